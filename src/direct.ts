@@ -1,7 +1,8 @@
 /**
  * `czmq/direct`: TCP and IPC sockets that speak ZMTP without libzmq's I/O thread. Linux only.
  *
- * **Internal.** This entry exists for `@czmq/remote`, which requires the same version of czmq. It may change in any release.
+ * **Internal.** This entry exists for `@czmq/remote`, which requires the same version of czmq. It may change
+ * in any release.
  *
  * @packageDocumentation
  */

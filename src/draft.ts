@@ -1,6 +1,6 @@
 /**
- * The draft sockets, exported as in zeromq.js: `zeromq/draft` becomes `czmq/draft`. They are the same classes as those of
- * `czmq`.
+ * The draft sockets, exported as in zeromq.js: replace `zeromq/draft` with `czmq/draft`. `czmq` exports the
+ * same classes.
  *
  * @module
  */

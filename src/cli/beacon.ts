@@ -6,7 +6,7 @@ import { print } from './output.ts'
 import { LONGEST } from './parsing.ts'
 import { inTimeOf } from './transfer.ts'
 
-/** What the options of `beacon` say. */
+/** The options of `czmq beacon`. */
 export interface BeaconCommandOptions {
   port: number
   interface?: string | undefined
@@ -20,7 +20,7 @@ export interface BeaconCommandOptions {
   timeout?: number | undefined
 }
 
-/** Announces something in the local network, and prints what others announce. */
+/** Broadcasts an announcement on the local network, and prints the announcements that it receives. */
 export async function beacon(options: BeaconCommandOptions): Promise<void> {
   catchSignals()
   const { port, interface: name, group, publish, interval, subscribe } = options
@@ -35,10 +35,10 @@ export async function beacon(options: BeaconCommandOptions): Promise<void> {
   }
 }
 
-/** Announces until it is asked to end, or for as long as was said. */
+/** Keeps the process alive for `time` milliseconds, or indefinitely if `time` is undefined. */
 function silence(time: number | undefined): Promise<void> {
   return new Promise((resolve) => {
-    // No timer is longer than 24.8 days, so one that repeats keeps the process
+    // A timeout is limited to 24.8 days, so use an interval to wait indefinitely
     if (time === undefined) setInterval(() => undefined, LONGEST)
     else setTimeout(resolve, time)
   })

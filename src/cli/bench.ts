@@ -5,14 +5,14 @@ import { printLine } from './output.ts'
 import type { TypeName } from './socket-types.ts'
 import { inTime, receiving, sending } from './transfer.ts'
 
-/** What the options of `bench` say. */
+/** The options of `czmq bench`. */
 export interface BenchOptions extends EndpointOptions {
   count: number
   size: number
   json?: boolean | undefined
 }
 
-/** A role of a benchmark: its type of socket and its work, which answers what was measured. */
+/** One side of a benchmark: its socket type, and a function that runs it and resolves to the results. */
 interface Role {
   type: TypeName
   work: (one: Opened, options: BenchOptions) => Promise<Record<string, number>>
@@ -25,7 +25,7 @@ const ROLES = {
   reply: { type: 'rep', work: answerRequests },
 } satisfies Record<string, Role>
 
-/** Plays a role of a benchmark and prints what was measured. */
+/** Runs one side of a benchmark and prints the results. */
 export async function bench(
   role: keyof typeof ROLES,
   endpoints: readonly string[],
@@ -43,7 +43,7 @@ export async function bench(
   }
 }
 
-/** Until the last message is with the system of the peer. */
+/** Measures the time until the last message has been handed to the operating system. */
 async function sendMessages(one: Opened, { count, size, timeout = -1 }: BenchOptions) {
   const socket = sending(one)
   const message = Buffer.alloc(size)
@@ -56,7 +56,10 @@ async function sendMessages(one: Opened, { count, size, timeout = -1 }: BenchOpt
   return { messages: count, ...throughput(count, count * size, performance.now() - start) }
 }
 
-/** From the first message on, which is not counted: nobody knows when the sender began. */
+/**
+ * Starts the clock at the first message, because the sender's start time is unknown. That message is not
+ * counted in the throughput.
+ */
 async function receiveMessages(one: Opened, { count, timeout = -1 }: BenchOptions) {
   const socket = receiving(one)
   const waiting = { timeout, signal: interruption }
@@ -77,7 +80,7 @@ function sizeOf(messages: readonly (readonly Uint8Array[])[]): number {
   return bytes
 }
 
-/** Nothing is known of no messages. */
+/** Computes the throughput. The result is empty if there were no messages. */
 function throughput(messages: number, bytes: number, milliseconds: number): Record<string, number> {
   if (messages === 0) return {}
   const seconds = Math.max(milliseconds, 1e-3) / 1000
@@ -93,7 +96,7 @@ async function measureRoundTrips(one: Opened, { count, size, timeout = -1 }: Ben
   const waiting = { timeout, signal: interruption }
   const [asker, listener] = [sending(one), receiving(one)]
   const times = new Float64Array(count)
-  // The first one waits for the connection
+  // The first round trip is not measured, because it waits for the connection
   for (let index = -1; index < count; index++) {
     const start = performance.now()
     await inTime(one, asker.send(message, waiting))
@@ -103,7 +106,7 @@ async function measureRoundTrips(one: Opened, { count, size, timeout = -1 }: Ben
   return latencies(times.sort())
 }
 
-/** In microseconds; of a whole round trip. */
+/** Summarises sorted round-trip times, in microseconds. */
 function latencies(sorted: Float64Array) {
   const at = (part: number) =>
     rounded(sorted[Math.min(sorted.length - 1, Math.floor(part * sorted.length))] ?? 0, 1)
@@ -116,7 +119,7 @@ function latencies(sorted: Float64Array) {
   }
 }
 
-/** For as many round trips as the other side makes, with the one before. */
+/** Echoes `count` requests, plus the first one, which the requester does not measure. */
 async function answerRequests(one: Opened, { count, timeout = -1 }: BenchOptions) {
   const waiting = { timeout, signal: interruption }
   let answered = 0

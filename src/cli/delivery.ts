@@ -3,18 +3,18 @@ import type { Opened } from './opening.ts'
 import { note } from './output.ts'
 import { Failure } from './problems.ts'
 
-/** Whether what a socket has accepted was sent: the last event of a closed socket comes when nothing waits any more. */
+/** Checks that queued messages were sent. A closed socket emits `end` once its queue is empty. */
 
-/** So early, in milliseconds, the timers of libzmq may be. */
+/** How much too early a libzmq timer may fire. */
 const EARLY = 5
-/** When to say that something is waited for. */
+/** The delay before the user is told that the command is waiting. */
 const NOTE_AFTER = 5000
 
 /**
- * Closes a socket and waits until its messages are with the system of a peer. libzmq does not report what happens to them after that. Who lets them linger for no time at all
- * drops them.
+ * Closes a socket and waits until its messages have been handed to the operating system. libzmq does not
+ * report what happens to them after that. With a linger of 0, it drops them instead.
  *
- * @throws {@link Failure} when some may be lost.
+ * @throws {@link Failure} If messages may have been lost.
  */
 export async function delivered({ socket, peers, sent }: Opened): Promise<void> {
   const { linger } = socket
@@ -26,7 +26,7 @@ export async function delivered({ socket, peers, sent }: Opened): Promise<void> 
     'waiting until all messages are sent; use --linger to limit the time',
   )
   waits.unref()
-  // It is closed, so nothing is left to be put in order: a signal ends the process at once
+  // No cleanup is left once the socket is closed, so a signal may kill the process immediately
   releaseSignals()
   socket.close()
   await peers.ended

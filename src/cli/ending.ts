@@ -2,27 +2,28 @@ import { escapeLines } from '../common/text.ts'
 import { Interrupted, judged } from './problems.ts'
 
 /**
- * How the command ends: by itself, by a failure, or by a signal like any other program. The sockets are closed, then the signal is raised again. So a
- * shell sees 130 or 143, and stops a script that was interrupted. Unsent messages are dropped then; a second signal waits for nothing.
+ * The signals that stop the command. It closes its sockets, dropping unsent messages, and raises the signal
+ * again. The shell then sees 130 or 143, and stops an interrupted script. A second signal kills the process
+ * immediately.
  */
 
 const CAUGHT = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 const controller = new AbortController()
 
-/** Aborted when the command is asked to end; its reason is an `Interrupted`. A second signal ends it at once. */
+/** Aborted with an `Interrupted` error when the first signal arrives. */
 export const interruption: AbortSignal = controller.signal
 
-/** Rejects when the command is asked to end: whatever it waits for is left. */
+/** Rejects when the first signal arrives, so that the command can abandon whatever it is waiting for. */
 export const interrupted: Promise<never> = new Promise((_, reject) => {
   interruption.addEventListener('abort', () => reject(interruption.reason), { once: true })
 })
 
-/** Catches signals from now on, for commands that have something to put in order. */
+/** Installs the signal handlers, for commands that need to clean up. */
 export function catchSignals(): void {
   for (const name of CAUGHT) process.once(name, interrupt)
 }
 
-/** Lets signals end the process at once again. */
+/** Removes the signal handlers, so that a signal kills the process immediately. */
 export function releaseSignals(): void {
   for (const each of CAUGHT) process.removeListener(each, interrupt)
 }
@@ -32,21 +33,23 @@ function interrupt(name: NodeJS.Signals): void {
   controller.abort(new Interrupted(name))
 }
 
-/** Prints what went wrong, and answers the exit code. */
+/** Prints an error and returns the exit code. */
 export function reportedCode(error: unknown): number {
   const { code, message } = judged(interruption.aborted ? interruption.reason : error)
   if (message !== null) process.stderr.write(`czmq: ${escapeLines(message)}\n`)
   return code
 }
 
-/** Ends the process when what was printed has been read. Input that nobody wants does not keep it. */
+/**
+ * Flushes stdout and exits, even if stdin has unread input. After a signal, raises it again without flushing.
+ */
 export async function finish(code: number): Promise<void> {
   const { reason } = interruption
   const caught = reason instanceof Interrupted ? reason.caught : null
   if (caught === null) await flushed()
   releaseSignals()
   if (caught !== null) {
-    // This event closes the sockets, after its listeners
+    // Emitting `exit` runs its listeners and then closes the sockets
     process.emit('exit', code)
     process.kill(process.pid, caught)
   }

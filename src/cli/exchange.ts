@@ -9,13 +9,13 @@ import { ignoreSubscriptions, subscribed } from './subscriptions.ts'
 import { Tally } from './tally.ts'
 import { receiveAll, sendAll, type TransferOptions } from './transfer.ts'
 
-/** What the options of the commands for sockets say. */
+/** The options of the commands that send or receive messages. */
 export interface ExchangeOptions extends EndpointOptions, InputOptions, TransferOptions {
   wait?: number | undefined
   quiet?: boolean | undefined
 }
 
-/** Sends what comes from the input. It ends when the last message is with the system of a peer. */
+/** Sends the input, and resolves once the last message has been handed to the operating system. */
 export async function send(
   type: TypeName,
   endpoints: readonly string[],
@@ -30,7 +30,7 @@ export async function send(
   })
 }
 
-/** Prints what comes. */
+/** Prints incoming messages. */
 export async function receive(
   type: TypeName,
   endpoints: readonly string[],
@@ -42,7 +42,7 @@ export async function receive(
   await withSocket(one, process.stdout, options, (tally) => receiveAll(one, format, options, tally))
 }
 
-/** Sends and prints at the same time, until so many messages have come; without a number it goes on. */
+/** Sends and receives concurrently until `count` messages have arrived, or indefinitely without `count`. */
 export async function converse(
   type: TypeName,
   endpoints: readonly string[],
@@ -56,7 +56,7 @@ export async function converse(
     await awaitPeers(one, options)
     const sent = sendAll(one, messagesOf(options, routed), { rate }, new Tally())
     const received = receiveAll(one, formatOf(options, routed), slow, tally)
-    // Whoever has got enough does not wait for the input; a failure of either one ends both
+    // Stop once enough messages have arrived, even if input remains. A failure in either direction ends both
     await Promise.race([received, sent.then(() => received)])
     if (options.count === 0) await sent
   })
@@ -77,7 +77,9 @@ async function awaitPeers({ socket, peers }: Opened, { wait, timeout }: Exchange
   void ignoreSubscriptions(socket)
 }
 
-/** Works with a socket; what it has accepted is sent at the end, but not after a failure. */
+/**
+ * Runs `work`, then closes the socket. Queued messages are sent if `work` succeeds, and dropped if it fails.
+ */
 export async function withSocket(
   one: Opened,
   data: { isTTY?: boolean },

@@ -2,33 +2,36 @@ import { isUtf8 } from 'node:buffer'
 import { escapeControls } from '../common/text.ts'
 import { Failure } from './problems.ts'
 
-/** How a message is written in a line. */
+/** Converts between messages and lines of input or output. */
 export interface Format {
-  /** The frames that a line means. */
+  /** Parses a line into frames. */
   decode(line: Buffer): Buffer[]
-  /** The frames of what is a message as it is, whatever its bytes are. */
+  /** Wraps arbitrary bytes in a message without parsing them. */
   whole(bytes: Buffer): Buffer[]
-  /** A message with the end of its line, if there is one. */
+  /** Formats a message, including the line ending if the format has one. */
   encode(frames: readonly Buffer[]): Buffer
 }
 
-/** What the options say about the format. */
+/** The options that select the format. */
 export interface FormatOptions {
   json?: boolean | undefined
   hex?: boolean | undefined
   raw?: boolean | undefined
   separator?: string | undefined
-  /** Whether messages are printed on a terminal, which would obey their control characters. Default: whether stdout is one. */
+  /**
+   * Whether to escape control characters, which a terminal would interpret. Default: whether stdout is a
+   * terminal.
+   */
   terminal?: boolean | undefined
 }
 
-/** Between frames where a line has several. */
+/** The default separator between frames. */
 const TAB = '\t'
 const END = Buffer.from('\n')
-/** How libzmq names a peer that has no name: a zero byte and four others. */
+/** Matches a routing id that libzmq generated: a zero byte followed by four more bytes, in hexadecimal. */
 const NAMELESS = /^0x(00[0-9a-f]{8})$/
 
-/** The format that the options ask for. */
+/** Returns the format that the options select. */
 export function formatOf(options: FormatOptions, routed = false): Format {
   const format = writingOf(options, routed)
   if (!routed) return { ...format, whole: (bytes) => [bytes] }
@@ -49,20 +52,23 @@ function writingOf(options: FormatOptions, routed: boolean): Writing {
   return routed ? routedLines(separator ?? TAB, terminal) : textLines(separator, terminal)
 }
 
-/** A router takes the first frame as the receiver, and sends nothing when there is no other. */
+/** Rejects a message with a single frame. A ROUTER would use that frame as the recipient and send nothing. */
 function withReceiver(frames: Buffer[]): Buffer[] {
   if (frames.length < 2)
     throw new Failure('a message without a receiver: its first frame must be the identity of a peer')
   return frames
 }
 
-/** Bytes as they are: all frames, one after the other, without ends of lines. */
+/** Raw bytes: frames are concatenated, without separators or line endings. */
 const RAW: Writing = {
   decode: (line) => [line],
   encode: (frames) => Buffer.concat(frames),
 }
 
-/** Lines as they are. Only who names a separator sends several frames; those that come are told apart by a tab. */
+/**
+ * Plain text lines. Input is split into frames only if a separator is given. On output, the default separator
+ * is a tab.
+ */
 function textLines(separator: string | undefined, terminal: boolean): Writing {
   const between = Buffer.from(separator ?? TAB)
   return {
@@ -71,12 +77,12 @@ function textLines(separator: string | undefined, terminal: boolean): Writing {
   }
 }
 
-/** What can be printed on a terminal. */
+/** Escapes the control characters in a frame, so that it is safe to print on a terminal. */
 export function visible(frame: Buffer): Buffer {
   return Buffer.from(escapeControls(frame.toString()))
 }
 
-/** As text, and the first frame says whom it is for, or from. */
+/** Text lines whose first frame is the routing id of the recipient or sender. */
 function routedLines(separator: string, terminal: boolean): Writing {
   const { decode, encode } = textLines(separator, terminal)
   return {
@@ -126,7 +132,7 @@ function hexBytes(digits: string): Buffer {
   return Buffer.from(digits, 'hex')
 }
 
-/** An array of frames a line: text, or `{"hex":"00ff"}` for what is no text. */
+/** One JSON array of frames per line. A frame is a string, or `{"hex":"00ff"}` for binary data. */
 const JSON_LINES: Writing = {
   decode: (line) => {
     const value = parsed(line)
@@ -153,7 +159,7 @@ function jsonBytes(value: unknown): Buffer {
   throw new Failure(`a frame is text or {"hex":"…"}: ${excerpt(JSON.stringify(value))}`)
 }
 
-/** A frame as JSON: text if its bytes are UTF-8. */
+/** Converts a frame to a JSON value: a string if it is valid UTF-8, otherwise `{ hex }`. */
 export function jsonFrame(frame: Buffer): string | { hex: string } {
   const text = frame.toString()
   return Buffer.from(text).equals(frame) ? text : { hex: frame.toString('hex') }

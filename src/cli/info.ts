@@ -2,7 +2,7 @@ import { library } from '../index.ts'
 import { printLine } from './output.ts'
 import { ownVersion } from './own-version.ts'
 
-/** What is known without the library. */
+/** Returns the information that is available without loading libczmq. */
 function surroundings() {
   return {
     czmq: ownVersion(),
@@ -11,7 +11,7 @@ function surroundings() {
   }
 }
 
-/** What this installation is made of, for reports about a problem. */
+/** Describes the loaded library and addon, for bug reports. */
 function facts() {
   const { path, origin, versions, capabilities, addon } = library
   return {
@@ -23,7 +23,10 @@ function facts() {
   }
 }
 
-/** Prints versions, where the library is, and what it can do; without a library the rest, before it fails. */
+/**
+ * Prints versions, and the library's path and capabilities. If loading fails, prints the rest and then
+ * throws.
+ */
 export async function info({ json }: { json?: boolean | undefined }): Promise<void> {
   const around = surroundings()
   if (!json) for (const [name, value] of Object.entries(around)) await printFact(name, value)

@@ -3,13 +3,13 @@ import { linesOf } from '../common/text.ts'
 import { type Format, type FormatOptions, formatOf } from './formats.ts'
 import { Failure } from './problems.ts'
 
-/** What the options say about where messages come from. */
+/** The options that select the source of messages. */
 export interface InputOptions extends FormatOptions {
   message?: string[] | undefined
   file?: string[] | undefined
 }
 
-/** The messages to send: those of the command line, files, all of stdin (`--raw`), or its lines. */
+/** Yields the messages to send, from `--message`, `--file`, all of stdin (`--raw`), or the lines of stdin. */
 export function messagesOf(options: InputOptions, routed = false): AsyncIterable<Buffer[]> {
   const format = formatOf(options, routed)
   const { message, file, raw } = options
@@ -22,7 +22,7 @@ async function* given(texts: readonly string[], format: Format): AsyncGenerator<
   for (const text of texts) yield format.decode(Buffer.from(text))
 }
 
-/** Each file is a message; `-` is stdin. */
+/** Yields each file as one message; `-` means stdin. */
 async function* files(paths: readonly string[], { whole }: Format): AsyncGenerator<Buffer[]> {
   for (const path of paths) yield whole(path === '-' ? await all(process.stdin) : await readFile(path))
 }
@@ -37,7 +37,7 @@ async function all(chunks: AsyncIterable<Uint8Array>): Promise<Buffer> {
   return Buffer.concat(parts)
 }
 
-/** Memory of stdin is not used again, so frames may be parts of it. */
+/** Yields each line of stdin as a message. Frames can be views of stdin's buffers, which are never reused. */
 async function* lines(format: Format): AsyncGenerator<Buffer[]> {
   let number = 0
   for await (const line of linesOf(process.stdin)) {
@@ -55,7 +55,7 @@ function decoded(line: Buffer, format: Format, number: number): Buffer[] {
   }
 }
 
-/** The same messages over and over, until there were `most`. */
+/** Cycles through the messages until `count` have been yielded. */
 export async function* repeated(messages: AsyncIterable<Buffer[]>, most: number): AsyncGenerator<Buffer[]> {
   const kept: Buffer[][] = []
   for await (const each of messages) kept.push(each)

@@ -2,15 +2,15 @@ import { Certificate, CzmqError } from '../index.ts'
 import { printLine } from './output.ts'
 import { Failure, UsageError } from './problems.ts'
 
-/** What the options of `keygen` say. */
+/** The options of `czmq keygen`. */
 export interface KeygenOptions {
   meta?: string[] | undefined
   json?: boolean | undefined
 }
 
 /**
- * Makes a certificate: the public file, and the secret one for its owner alone. Prints the public key. Both files are created with O_EXCL: two
- * commands that look before they write could both find nothing.
+ * Generates a certificate and prints its public key. Only the owner can read the secret file. Both files are
+ * created with O_EXCL, because checking for them first would race with another `keygen`.
  */
 export async function keygen(file: string, { meta = [], json }: KeygenOptions): Promise<void> {
   const metadata = Object.fromEntries(meta.map(pairOf))

@@ -3,7 +3,10 @@ import { finish, interrupted, reportedCode } from './ending.ts'
 import { watchOutput } from './output.ts'
 import { program } from './program.ts'
 
-/** The command `czmq`; nothing imports this file. It is in this package because `npx --no czmq` runs the command of the package of that name. */
+/**
+ * The entry point of the `czmq` command. It lives in this package because `npx --no czmq` runs the command of
+ * the package with that name.
+ */
 watchOutput()
 let code = 0
 try {

@@ -9,7 +9,7 @@ import { secure } from './security.ts'
 import { TYPES, type TypeName } from './socket-types.ts'
 import { inTimeOf } from './transfer.ts'
 
-/** What the options of `monitor` say. */
+/** The options of `czmq monitor`. */
 export interface MonitorOptions extends EndpointOptions {
   type: TypeName
   take?: boolean | undefined
@@ -17,10 +17,13 @@ export interface MonitorOptions extends EndpointOptions {
   count?: number | undefined
 }
 
-/** Types that a peer may send work to. The others get nothing: a SUB here subscribes to nothing. */
+/**
+ * The socket types that may take messages meant for other peers. SUB is absent because it subscribes to
+ * nothing here.
+ */
 const TAKERS: ReadonlySet<TypeName> = new Set(['pull', 'req', 'rep', 'dealer', 'router', 'pair'])
 
-/** Prints what happens to a socket at an endpoint, as it happens. It is a peer like any other. */
+/** Binds or connects an ordinary socket, and prints its events as they occur. */
 export async function monitor(endpoints: readonly string[], options: MonitorOptions): Promise<void> {
   catchSignals()
   const { type, take, json, count = Number.POSITIVE_INFINITY, timeout = -1 } = options

@@ -7,7 +7,7 @@ import { type SecurityOptions, secure } from './security.ts'
 import { TYPES, type TypeName } from './socket-types.ts'
 import type { Counted } from './tally.ts'
 
-/** What the options say about where a socket is, and how long it waits. */
+/** The options for a socket's endpoints, timeouts and settings. */
 export interface EndpointOptions extends SecurityOptions {
   bind?: string[] | undefined
   connect?: string[] | undefined
@@ -19,15 +19,15 @@ export interface EndpointOptions extends SecurityOptions {
   verbose?: boolean | undefined
 }
 
-/** A socket that is bound and connected, and what is known of its peers. */
+/** A bound or connected socket, with the state of its peers. */
 export interface Opened<S extends Socket = Socket> {
   socket: S
   peers: Peers
-  /** What was given to the socket for its peers. */
+  /** Counts the messages that have been queued for sending. */
   sent: Counted
 }
 
-/** Makes a socket of a type, bound and connected as the options and the arguments say. */
+/** Creates a socket, and binds or connects it to the endpoints in the arguments and options. */
 export async function opened(
   type: TypeName,
   marked: readonly string[],
@@ -38,13 +38,16 @@ export async function opened(
   return open(make(), places, options)
 }
 
-/** Where a socket is to be. */
+/** The endpoints to bind and to connect. */
 export interface Places {
   bind: string[]
   connect: string[]
 }
 
-/** Endpoints without `@` or `>` are bound or connected as `zsock_new_…` of CZMQ does it for this type. */
+/**
+ * Sorts endpoints into those to bind and those to connect. Without `@` or `>`, the socket type decides, as in
+ * CZMQ's `zsock_new_…`.
+ */
 export function placesOf(marked: readonly string[], options: EndpointOptions, binds: boolean): Places {
   const bound = marked.filter((each) => each.startsWith('@') || (binds && !each.startsWith('>')))
   const connected = marked.filter((each) => !bound.includes(each))
@@ -58,7 +61,7 @@ export function placesOf(marked: readonly string[], options: EndpointOptions, bi
   return places
 }
 
-/** Binds and connects a socket; it is closed should that fail. */
+/** Configures, binds and connects a socket. Closes it on failure. */
 export async function open<S extends Socket>(
   socket: S,
   places: Places,
@@ -78,14 +81,14 @@ export async function open<S extends Socket>(
 }
 
 async function prepare(socket: Socket, options: EndpointOptions): Promise<void> {
-  // A subscriber would wait for somebody who takes its subscriptions
+  // A subscriber must not linger: it would wait for a publisher to accept its subscriptions
   socket.linger = 'send' in socket ? (options.linger ?? options.timeout ?? -1) : 0
   if (options.ipv6) socket.ipv6 = true
   if (options.identity !== undefined) name(socket, options.identity)
   if (options.subscribe && !(socket instanceof Subscriber))
     throw new UsageError('--subscribe needs the socket type sub')
   if (socket instanceof Subscriber) socket.subscribe(...(options.subscribe ?? ['']))
-  // What is for nobody is an error, instead of lost without a word
+  // Fail on an unroutable message instead of dropping it silently
   if (socket instanceof Router) socket.mandatory = true
   await secure(socket, options)
   interruption.addEventListener('abort', () => abandon(socket), { once: true })
@@ -97,13 +100,13 @@ function name(socket: Socket, identity: string): void {
   Object.assign(socket, { routingId: identity })
 }
 
-/** Where the system chose the port, nobody would know it otherwise. */
+/** Binds, and prints the actual endpoint if it differs, for example because the system chose the port. */
 async function bind(socket: Socket, endpoint: string, { verbose }: EndpointOptions): Promise<void> {
   const real = await socket.bind(endpoint)
   if (verbose || real !== endpoint) note(`bound to ${real}`)
 }
 
-/** Closes a socket without sending what waits. */
+/** Closes a socket and drops its unsent messages. */
 export function abandon(socket: Socket): void {
   if (socket.closed) return
   socket.linger = 0

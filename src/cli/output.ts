@@ -2,28 +2,28 @@ import { escapeLines } from '../common/text.ts'
 import { interruption } from './ending.ts'
 import { ReaderGone } from './problems.ts'
 
-/**
- * Stdout. The command waits until what it printed has been read, and receives no messages meanwhile, so a slow end of a pipe slows down the other
- * one. A reader that has exited (EPIPE) is not an error.
- */
+/** The error that ended stdout, if any. EPIPE becomes `ReaderGone`, which is not reported as a failure. */
 
 let gone: Error | null = null
-/** Ends the waiting of the one who prints. */
+/** Resumes the pending call of `print`. */
 let wake: () => void = () => undefined
 
-/** Hears of a reader that has gone, or reads again; from the start, because others print, too. */
+/** Listens for errors and `drain` on stdout. Call it at startup, because commander writes to stdout too. */
 export function watchOutput(): void {
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     gone = error.code === 'EPIPE' ? new ReaderGone() : error
     wake()
   })
   process.stdout.on('drain', () => wake())
-  // Nobody is left to be told
+  // A failure of stderr cannot be reported anywhere
   process.stderr.on('error', () => undefined)
   interruption.addEventListener('abort', () => wake())
 }
 
-/** Prints, and waits while the reader is slow. */
+/**
+ * Writes to stdout, and waits for `drain` if necessary. The command receives no messages meanwhile, so a slow
+ * reader slows down the sender.
+ */
 export async function print(chunk: Buffer | string): Promise<void> {
   if (gone !== null) throw gone
   if (chunk.length === 0 || process.stdout.write(chunk)) return
@@ -34,12 +34,12 @@ export async function print(chunk: Buffer | string): Promise<void> {
   if (gone !== null) throw gone
 }
 
-/** {@link print}, with the end of a line. */
+/** Like {@link print}, but appends a newline. */
 export async function printLine(line: string): Promise<void> {
   await print(`${line}\n`)
 }
 
-/** Tells something that is no result, on stderr. */
+/** Prints a status message on stderr. */
 export function note(text: string): void {
   process.stderr.write(`czmq: ${escapeLines(text)}\n`)
 }

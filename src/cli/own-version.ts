@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 
-/** The version of this package: that of the nearest package.json above this file that is its own. */
+/** Returns this package's version, from the nearest package.json that has the name `czmq`. */
 export function ownVersion(): string {
   for (let folder = new URL('.', import.meta.url); ; folder = new URL('..', folder)) {
     const found = versionIn(new URL('package.json', folder))

@@ -1,13 +1,13 @@
 import { InvalidArgumentError } from 'commander'
 import { parseDuration } from '../common/text.ts'
 
-/** Texts of the command line, as values. What is wrong is an error of usage. */
+/** Parsers for command-line values. An invalid value is a usage error. */
 
-/** The longest that a timer takes. */
+/** The longest delay that a timer supports. */
 export const LONGEST: number = 2 ** 31 - 1
 const ESCAPES: Record<string, string> = { t: '\t', n: '\n', r: '\r', '0': '\0', '\\': '\\' }
 
-/** `'500ms'`, `'2s'`, `'1.5m'`; a number alone is milliseconds. */
+/** Parses `'500ms'`, `'2s'` or `'1.5m'` into milliseconds. A bare number means milliseconds. */
 export function duration(text: string): number {
   const milliseconds = parseDuration(text)
   if (milliseconds === null) throw new InvalidArgumentError('Use a time such as 500ms, 2s or 1m.')
@@ -15,7 +15,7 @@ export function duration(text: string): number {
   return milliseconds
 }
 
-/** A whole number, 0 or more. */
+/** Parses a non-negative integer. */
 export function count(text: string): number {
   const value = Number(text)
   if (!/^\d+$/.test(text) || !Number.isSafeInteger(value))
@@ -23,14 +23,14 @@ export function count(text: string): number {
   return value
 }
 
-/** A whole number, 1 or more. */
+/** Parses a positive integer. */
 export function positive(text: string): number {
   const value = count(text)
   if (value === 0) throw new InvalidArgumentError('Use 1 or more.')
   return value
 }
 
-/** A number above 0. */
+/** Parses a finite number above 0. */
 export function rate(text: string): number {
   const value = Number(text)
   if (!(value > 0 && value < Number.POSITIVE_INFINITY))
@@ -38,14 +38,14 @@ export function rate(text: string): number {
   return value
 }
 
-/** A UDP port. */
+/** Parses a UDP port. */
 export function port(text: string): number {
   const value = count(text)
   if (value < 1 || value > 65_535) throw new InvalidArgumentError('Use a port from 1 to 65535.')
   return value
 }
 
-/** Text in which `\t`, `\n`, `\r`, `\0`, `\\` and `\x1f` mean a character. */
+/** Replaces the escape sequences `\t`, `\n`, `\r`, `\0`, `\\` and `\xNN` with their characters. */
 export function escaped(text: string): string {
   const plain = text.replace(/\\(?:x([0-9a-f]{2})|(.))/gi, (whole, hex?: string, letter = '') =>
     hex === undefined ? (ESCAPES[letter] ?? whole) : String.fromCharCode(Number.parseInt(hex, 16)),
@@ -54,17 +54,17 @@ export function escaped(text: string): string {
   return plain
 }
 
-/** For options that can be given several times. */
+/** Collects the values of a repeatable option. */
 export function several(text: string, before: readonly string[] | undefined): string[] {
   return [...(before ?? []), text]
 }
 
-/** {@link several}, of endpoints. */
+/** Like {@link several}, but checks that each value is an endpoint. */
 export function endpoints(text: string, before: readonly string[] | undefined): string[] {
   return several(endpoint(text), before)
 }
 
-/** An endpoint that other processes can reach. */
+/** Checks that a value is an endpoint that other processes can reach. */
 export function endpoint(text: string): string {
   if (!/^[a-z]+:\/\/./.test(text))
     throw new InvalidArgumentError('Use an endpoint such as tcp://127.0.0.1:5555.')
@@ -73,7 +73,7 @@ export function endpoint(text: string): string {
   return text
 }
 
-/** An endpoint in the notation of CZMQ: `@` before those to bind, `>` before those to connect. */
+/** Collects endpoints in CZMQ's notation, where the prefix `@` means bind and `>` means connect. */
 export function markedEndpoint(text: string, before: readonly string[] | undefined): string[] {
   endpoint(text.replace(/^[@>]/, ''))
   return several(text, before)

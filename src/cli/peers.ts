@@ -7,32 +7,31 @@ import { Failure } from './problems.ts'
 const DISAGREED =
   'a connection was made, but the handshake failed; check --server-key, --certificate and the types of the sockets'
 
-/** What is to be known of a socket to tell about its peers. */
 interface PeersOptions {
-  /** Whether there can be one peer only, and this side connects to it. */
+  /** Whether the socket binds nothing and connects to exactly one endpoint. */
   isOnly: boolean
   verbose: boolean
 }
 
-/** Tells a client that it may try again; after every other status libzmq does not (RFC 27). */
+/** The ZAP status of a temporary failure (RFC 27). libzmq does not retry after any other failure status. */
 const TEMPORARY = 300
 
-/** Who is connected to a socket, by its events. */
+/** Tracks the peers of a socket through its events. */
 export class Peers {
   #reached = false
   #arrived = 0
   #gone = 0
-  /** Endpoints that this side connects to. */
+  /** The endpoints that the socket has connected to. */
   readonly #outgoing = new Set<string>()
   #refused: string | null = null
   #isRefused = false
   #isHopeless = false
   #wake: () => void = () => undefined
 
-  /** Fulfilled when the socket was closed and has nothing left to send. */
+  /** Resolves once the socket is closed and has nothing left to send. */
   readonly ended: Promise<void>
 
-  /** A socket whose only peer refuses it is closed: libzmq does not try again. */
+  /** Closes the socket if its only peer rejects it, because libzmq does not retry. */
   constructor(socket: Socket, { isOnly, verbose }: PeersOptions) {
     const { events } = socket
     this.ended = new Promise((resolve) => events.on('end', () => resolve()))
@@ -51,7 +50,7 @@ export class Peers {
     if (verbose) tellAll(socket)
   }
 
-  /** Waits until so many have connected. */
+  /** Waits until at least `min` peers have completed their handshake. */
   async arrived(least: number, timeout: number | undefined): Promise<void> {
     const late = timeout === undefined ? null : sleep(timeout, 'late', { ref: false })
     while (this.#arrived < least) {
@@ -65,17 +64,17 @@ export class Peers {
     }
   }
 
-  /** Throws when there is no use in waiting. */
+  /** Throws if the only peer has rejected this socket. */
   check(): void {
     if (this.#isHopeless) throw new Failure(this.reason)
   }
 
-  /** Whether a peer that this side connects to has refused it: libzmq drops what is for that one. */
+  /** Whether a server has rejected this socket. libzmq drops the messages queued for that server. */
   get isRefused(): boolean {
     return this.#isRefused
   }
 
-  /** Why nobody answers, as far as it is known. */
+  /** The likely reason why an operation has stalled. */
   get reason(): string {
     if (this.#refused !== null) return `the connection was refused: ${this.#refused}`
     if (this.#arrived > 0)
@@ -123,7 +122,7 @@ function tellAll({ events }: Socket): void {
   for (const type of TOLD) events.on(type, (event) => note(describedEvent(event)))
 }
 
-/** An event in a line. */
+/** Formats an event as one line. */
 export function describedEvent(event: Event): string {
   const { type, address, interval, error } = { address: '', interval: undefined, error: undefined, ...event }
   const more = error === undefined ? (interval === undefined ? '' : `again in ${interval} ms`) : error.message

@@ -1,13 +1,13 @@
 import { CommanderError } from 'commander'
 import { CzmqError } from '../index.ts'
 
-/** Something the caller must put right: its message is all that is printed, and the command ends with 1. */
+/** A failure that the user can fix. Only the message is printed, and the exit code is 1. */
 export class Failure extends Error {}
 
-/** The command was used wrongly: it ends with 2. */
+/** An invalid command line. The exit code is 2. */
 export class UsageError extends Error {}
 
-/** Somebody has pressed Ctrl-C, or asks the process to end. */
+/** A signal, such as SIGINT from Ctrl-C, has stopped the command. */
 export class Interrupted extends Error {
   readonly caught: NodeJS.Signals
 
@@ -17,14 +17,16 @@ export class Interrupted extends Error {
   }
 }
 
-/** Whoever reads the output has gone. */
+/** The process that reads stdout has closed the pipe. */
 export class ReaderGone extends Error {}
 
 /** Exit codes. */
 export const FAILURE = 1
 export const USAGE = 2
 
-/** What to print for an error, and the exit code; null where somebody has said it already. */
+/**
+ * Returns the exit code and the message for an error. The message is null if there is nothing more to print.
+ */
 export function judged(error: unknown): { code: number; message: string | null } {
   if (error instanceof CommanderError) return { code: error.exitCode === 0 ? 0 : USAGE, message: null }
   if (error instanceof ReaderGone || error instanceof Interrupted) return { code: 0, message: null }
@@ -34,15 +36,15 @@ export function judged(error: unknown): { code: number; message: string | null }
   return usage === null ? { code: FAILURE, message: described(error) } : { code: USAGE, message: usage }
 }
 
-/** Options of the library have the same names here, but for one. */
+/** The library's options that have a different name on the command line. */
 const RENAMED: Record<string, string> = { routingId: 'identity' }
 
-/** The option of the command line for one of the library. */
+/** Returns the command-line flag for an option of the library. */
 function optionFor(name: string): string {
   return `--${(RENAMED[name] ?? name).replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`
 }
 
-/** What the library says of a value that it does not take, with the name of the option; null for other errors. */
+/** Rewrites an argument error of the library to name the command-line flag. Returns null for other errors. */
 function usageOf(error: unknown): string | null {
   if (!(error instanceof TypeError || error instanceof RangeError) || !('code' in error)) return null
   const [, name, rest] =
@@ -51,7 +53,7 @@ function usageOf(error: unknown): string | null {
   return `${name.startsWith('address') ? `the ${name}` : optionFor(name)} ${rest}`
 }
 
-/** Errors of the library and of the system in a line; everything else is a mistake of ours, whose stack helps. */
+/** Returns the message of a library or system error. Any other error is a bug, so its stack is returned. */
 function described(error: unknown): string {
   if (!(error instanceof Error)) return String(error)
   if (!(error instanceof CzmqError || 'code' in error)) return error.stack ?? error.message

@@ -24,13 +24,13 @@ import {
 } from './socket-command.ts'
 import { TYPES, type TypeName } from './socket-types.ts'
 
-/** The whole command line. */
+/** Builds the `czmq` command with all its subcommands. */
 export function program(): Command {
   const czmq = new Command('czmq')
     .description('ZeroMQ in the shell: sockets whose messages are lines of stdin and stdout')
     .version(ownVersion(), '-V, --version', 'print the version')
     .helpOption('-h, --help', 'print this help')
-    // Otherwise a key that begins with -V, behind the option of a command, prints the version
+    // Otherwise a subcommand's option value that starts with -V, such as a key, would print the version
     .enablePositionalOptions()
     .showHelpAfterError('(--help lists all options)')
     .addHelpText('after', AFTERWORD)
@@ -46,7 +46,7 @@ Examples:
 
 Exit codes: 0, 1 after a failure, 2 for wrong usage; a signal ends it like any other program.`
 
-/** Errors are thrown, by commands of commands as well. */
+/** Makes a command and all its subcommands throw instead of calling `process.exit`. */
 function exiting(each: Command): Command {
   each.exitOverride()
   for (const inner of each.commands) exiting(inner)

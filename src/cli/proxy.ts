@@ -6,21 +6,24 @@ import type { SecurityOptions } from './security.ts'
 import { TYPES, type TypeName } from './socket-types.ts'
 import { Tally } from './tally.ts'
 
-/** The types of its two sockets, by the name of the proxy. */
+/** The front-end and back-end socket types of each kind of proxy. */
 const KINDS = {
   'router-dealer': ['router', 'dealer'],
   'xsub-xpub': ['xsub', 'xpub'],
   'pull-push': ['pull', 'push'],
 } as const satisfies Record<string, readonly [TypeName, TypeName]>
 
-/** The kinds of proxies. */
+/** The valid values of `--type`. */
 export const PROXY_KINDS: string[] = Object.keys(KINDS)
 
-/** Its sockets. Each of them is a server of CURVE, a client, or neither. */
+/**
+ * The sockets of a proxy, with their names in help texts. Each can be a CURVE server, a CURVE client or
+ * unencrypted.
+ */
 export const ENDS = { front: 'front-end', back: 'back-end', capture: 'capture socket' } as const
 type End = keyof typeof ENDS
 
-/** What the options of `proxy` say. */
+/** The options of `czmq proxy`. */
 export interface ProxyOptions
   extends Partial<Record<`${End}Allow`, string[]> & Record<`${End}ServerKey`, string>> {
   type: keyof typeof KINDS
@@ -31,7 +34,7 @@ export interface ProxyOptions
   quiet?: boolean | undefined
 }
 
-/** Passes messages between two endpoints until it is asked to end. */
+/** Forwards messages between two endpoints until a signal stops the command. */
 export async function proxy(front: string, back: string, options: ProxyOptions): Promise<void> {
   catchSignals()
   const { capture, quiet } = options
@@ -50,7 +53,10 @@ export async function proxy(front: string, back: string, options: ProxyOptions):
   await proxied.run()
 }
 
-/** An option without an effect would leave somebody believing that messages are encrypted. */
+/**
+ * Rejects security options that would have no effect, since the user would assume that messages are
+ * encrypted.
+ */
 function checkSecurity(options: ProxyOptions): void {
   const secured = (Object.keys(ENDS) as End[]).filter((end) => isSecure(end, options))
   if (options.capture === undefined && secured.includes('capture'))
@@ -65,7 +71,7 @@ function isSecure(end: End, options: ProxyOptions): boolean {
   return options[`${end}Allow`] !== undefined || options[`${end}ServerKey`] !== undefined
 }
 
-/** All ends bind if nothing else is said: a proxy is what others connect to. */
+/** Opens one of the proxy's sockets. It binds by default, because other programs connect to a proxy. */
 async function socketOf(end: End, type: TypeName, endpoint: string, options: ProxyOptions): Promise<Socket> {
   const security: SecurityOptions = {
     allow: options[`${end}Allow`],
@@ -82,7 +88,7 @@ async function socketOf(end: End, type: TypeName, endpoint: string, options: Pro
   }
 }
 
-/** What other commands call `--allow` is `--front-allow` here. */
+/** Rewrites the option names in an error for this socket, for example `--allow` to `--front-allow`. */
 function inWordsOf(end: End, error: unknown): unknown {
   const { code, message } = judged(error)
   if (message === null) return error

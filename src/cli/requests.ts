@@ -9,12 +9,12 @@ import { UsageError } from './problems.ts'
 import type { Tally } from './tally.ts'
 import { inTime, receiving, sending } from './transfer.ts'
 
-/** How requests are answered. */
+/** The options of `czmq rep`. */
 export interface ReplyOptions extends ExchangeOptions {
   echo?: boolean | undefined
 }
 
-/** Sends each message of the input as a request and prints its answer. */
+/** Sends each input message as a request, and prints the reply. */
 export async function request(endpoints: readonly string[], options: ExchangeOptions): Promise<void> {
   catchSignals()
   const one = await opened('req', endpoints, options)
@@ -49,7 +49,9 @@ async function askAll(
   }
 }
 
-/** Prints each request, and answers it: with itself, with what the command line says, or with a line of the input. */
+/**
+ * Prints each request, and replies with the request itself, `--message`, `--file` or the next line of stdin.
+ */
 export async function reply(endpoints: readonly string[], options: ReplyOptions): Promise<void> {
   if (options.echo && (options.message ?? options.file))
     throw new UsageError('--echo sends each request back, so it cannot be used with --message or --file')
@@ -75,7 +77,7 @@ async function answerAll(one: Opened, options: ReplyOptions, tally: Tally): Prom
   }
 }
 
-/** The answer for a request; null when the input has no more. */
+/** Returns a function that resolves to the reply for a request, or to null at the end of the input. */
 function answersOf(options: ReplyOptions): (asked: Buffer[]) => Promise<Buffer[] | null> {
   if (options.echo) return async (asked) => asked
   const messages = messagesOf(options)

@@ -2,7 +2,7 @@ import { stat } from 'node:fs/promises'
 import { Certificate, curveClient, curveServer, type Identity, type Socket } from '../index.ts'
 import { UsageError } from './problems.ts'
 
-/** What the options say about CURVE. */
+/** The CURVE options. */
 export interface SecurityOptions {
   certificate?: string | undefined
   allowExposed?: boolean | undefined
@@ -10,7 +10,7 @@ export interface SecurityOptions {
   allow?: string[] | undefined
 }
 
-/** Makes the socket a client or a server of CURVE, if the options say so. */
+/** Configures the socket as a CURVE client or server, if the options ask for it. */
 export async function secure(socket: Socket, options: SecurityOptions): Promise<void> {
   const { certificate: path, allowExposed, serverKey, allow } = options
   const certificate = allowExposed && path ? await Certificate.load(path, { allowExposed }) : path

@@ -1,16 +1,16 @@
 import { Command, Option } from 'commander'
 import { count, duration, endpoints, escaped, markedEndpoint, positive, rate, several } from './parsing.ts'
 
-/** Options that several commands have, each with the same words. */
+/** The options that several commands share, so that their help texts are identical. */
 
-/** An example of a command, for its help. */
+/** An example for a command's help. */
 export interface Example {
-  /** What it does. */
+  /** The comment that is printed after the example. */
   what: string
   command: string
 }
 
-/** A command with its sentence and its example. */
+/** Creates a command with a description and examples. */
 export function command(name: string, sentence: string, ...examples: Example[]): Command {
   const lines = examples.map(({ what, command }) => `  ${command}    # ${what}`)
   return new Command(name)
@@ -18,16 +18,16 @@ export function command(name: string, sentence: string, ...examples: Example[]):
     .addHelpText('after', `\n${examples.length > 1 ? 'Examples' : 'Example'}:\n${lines.join('\n')}`)
 }
 
-/** What is done with an endpoint that has no mark. */
+/** Whether an endpoint without the prefix `@` or `>` is bound or connected. */
 export type Way = 'bind' | 'connect' | 'be: the type binds or connects'
 
-/** {@link Way} of a type; where the type is chosen, it depends. */
+/** Returns the default {@link Way} of a socket type. */
 export function wayOf(type: { binds: boolean } | undefined): Way {
   if (type === undefined) return 'be: the type binds or connects'
   return type.binds ? 'bind' : 'connect'
 }
 
-/** Adds where a socket is. */
+/** Adds the endpoint arguments and options. */
 export function withEndpoints(command: Command, way: Way): Command {
   return command
     .argument(
@@ -41,7 +41,7 @@ export function withEndpoints(command: Command, way: Way): Command {
     .option('-v, --verbose', 'print on stderr when peers connect and disconnect')
 }
 
-/** Adds how long things may take. */
+/** Adds `--timeout` and `--linger`. */
 export function withTimes(command: Command): Command {
   return command
     .option(
@@ -60,7 +60,7 @@ export function withTimes(command: Command): Command {
 export const ALLOW_EXPOSED =
   'CURVE: accept a secret key that all users can read, as on a mount of Docker or Kubernetes'
 
-/** Adds CURVE. */
+/** Adds the CURVE options. */
 export function withSecurity(command: Command): Command {
   return command
     .option('--certificate <file>', 'CURVE: the certificate of this socket, made by "czmq keygen"')
@@ -73,7 +73,7 @@ export function withSecurity(command: Command): Command {
     )
 }
 
-/** Adds how messages are written. */
+/** Adds the options that select the message format. */
 export function withFormat(command: Command): Command {
   return command
     .addOption(
@@ -93,7 +93,7 @@ export function withFormat(command: Command): Command {
     .option('-s, --separator <text>', 'the separator between the frames of a line, such as "\\t"', escaped)
 }
 
-/** Adds where the messages to send come from. */
+/** Adds `--message` and `--file`. */
 export function withInput(command: Command): Command {
   return command
     .addOption(
@@ -104,7 +104,7 @@ export function withInput(command: Command): Command {
     .option('-f, --file <path>', 'send a file as one message; "-" is stdin (can be repeated)', several)
 }
 
-/** Adds how many, and how fast. */
+/** Adds `--count`, `--rate` and `--quiet`. */
 export function withFlow(command: Command, what: string): Command {
   return command
     .option('-n, --count <number>', `end after this number of messages was ${what}`, count)
@@ -112,7 +112,7 @@ export function withFlow(command: Command, what: string): Command {
     .option('-q, --quiet', 'show no progress on a terminal')
 }
 
-/** Adds whom to wait for. */
+/** Adds `--wait`. */
 export function withWait(command: Command, whom: string): Command {
   return command.option('-w, --wait <number>', `wait for this number of ${whom} before sending`, positive)
 }

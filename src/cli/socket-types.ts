@@ -13,7 +13,7 @@ import {
   XSubscriber,
 } from '../index.ts'
 
-/** Types of sockets by their short names. As in CZMQ each one binds or connects when nothing else is said. */
+/** The socket types by short name. `binds` says whether the type binds or connects by default, as in CZMQ. */
 export const TYPES = {
   push: { make: (): Socket => new Push(), binds: false },
   pull: { make: (): Socket => new Pull(), binds: true },
@@ -28,5 +28,5 @@ export const TYPES = {
   pair: { make: (): Socket => new Pair(), binds: false },
 } as const
 
-/** A type of socket. */
+/** The short name of a socket type. */
 export type TypeName = keyof typeof TYPES

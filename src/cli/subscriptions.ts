@@ -3,12 +3,12 @@ import type { XPublisher } from '../index.ts'
 import { interruption } from './ending.ts'
 import { Failure } from './problems.ts'
 
-/** The first byte of a message by which somebody subscribes. */
+/** The first byte of a subscription message. */
 const SUBSCRIBES = 1
 
 /**
- * Waits for so many subscriptions: what is published before is lost. A publisher that waits is an XPUB, because a PUB is
- * not told about subscriptions; to its subscribers they are the same.
+ * Waits for `min` subscriptions, because anything published earlier is lost. This needs an XPUB, since a PUB
+ * does not report subscriptions. Subscribers see no difference.
  */
 export async function subscribed(
   socket: XPublisher,
@@ -25,7 +25,7 @@ export async function subscribed(
   }
 }
 
-/** Takes subscriptions that come later, so that they do not pile up. */
+/** Discards later subscriptions, so that they do not accumulate. */
 export async function ignoreSubscriptions(socket: XPublisher): Promise<void> {
   for await (const _ of socket);
 }

@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs'
 import { interruption } from './ending.ts'
 
-/** How much has passed. */
+/** The totals of transferred messages and bytes. */
 export interface Counted {
   messages: number
   bytes: number
 }
 
-/** Counts what passes; on a terminal it is shown once a second. */
+/** Counts messages and bytes, and can show the progress on a terminal once a second. */
 export class Tally implements Counted {
   messages = 0
   bytes = 0
@@ -15,15 +15,14 @@ export class Tally implements Counted {
   #timer: NodeJS.Timeout | null = null
   #shown = false
 
-  /** Counts a message. */
   add(frames: readonly Uint8Array[]): void {
     this.messages++
     for (const { length } of frames) this.bytes += length
   }
 
   /**
-   * Shows it on stderr from now on, when that is a terminal and `beside` is none: they would disturb each other. Who
-   * counts somewhere else says where.
+   * Starts showing progress if stderr is a terminal. Does nothing if `dataStream` is a terminal too, because
+   * the output would mix. `count` supplies totals that are kept elsewhere.
    */
   show(beside: { isTTY?: boolean }, quiet: boolean | undefined, count?: () => Counted): void {
     if (quiet || beside.isTTY || !process.stderr.isTTY) return
@@ -32,7 +31,7 @@ export class Tally implements Counted {
     interruption.addEventListener('abort', () => this.hide(), { once: true })
   }
 
-  /** Removes what is shown. */
+  /** Stops showing progress and erases the line. */
   hide(): void {
     if (this.#timer !== null) clearInterval(this.#timer)
     if (this.#shown) process.stderr.write(`\r\x1b[K`)
@@ -52,10 +51,13 @@ export class Tally implements Counted {
   }
 }
 
-/** Whether somebody else has the terminal now: `czmq … &` writes nothing into what is typed. Only Linux tells. */
+/**
+ * Whether the process is a background job (`czmq … &`), whose progress would disturb typing. Works only on
+ * Linux.
+ */
 function isInBackground(): boolean {
   try {
-    // What follows the name: state, parent, group, session, terminal, and the group that has the terminal
+    // The fields after the name: state, parent, process group, session, terminal, foreground process group
     const [, , group, , , foreground] =
       readFileSync('/proc/self/stat', 'latin1').split(') ').at(-1)?.split(' ') ?? []
     return Number(foreground) > 0 && group !== foreground

@@ -12,29 +12,31 @@ export type Sending = Socket & Writable
 /** A socket that can receive. */
 export type Receiving = Socket & Readable
 
-/** How much, how fast and how long. */
+/** The limits of a transfer: number of messages, messages per second, and timeout in milliseconds. */
 export interface TransferOptions {
   count?: number | undefined
   rate?: number | undefined
   timeout?: number | undefined
 }
 
-/** So many messages are printed in one step. */
+/** The maximum number of messages printed in one write. */
 const BATCH = 256
 
-/** The socket of a type that sends. */
+/** Returns the socket, after checking that it can send. */
 export function sending({ socket }: Opened): Sending {
   if (!('send' in socket)) throw new TypeError('a socket that cannot send')
   return socket as Sending
 }
 
-/** The socket of a type that receives. */
+/** Returns the socket, after checking that it can receive. */
 export function receiving({ socket }: Opened): Receiving {
   if (!('receive' in socket)) throw new TypeError('a socket that cannot receive')
   return socket as Receiving
 }
 
-/** Sends the messages in their order. The next one is asked for when this one has room. */
+/**
+ * Sends the messages in order. Reads the next message only after the socket has accepted the previous one.
+ */
 export async function sendAll(
   opened: Opened,
   messages: AsyncIterable<Buffer[]>,
@@ -54,7 +56,7 @@ export async function sendAll(
   }
 }
 
-/** Receives messages and prints them, as many as asked for. */
+/** Receives and prints up to `count` messages. */
 export async function receiveAll(
   opened: Opened,
   format: Format,
@@ -74,7 +76,7 @@ export async function receiveAll(
   }
 }
 
-/** Waits for a call, and says why when it was too long. */
+/** Awaits a socket call. Turns a timeout into a `Failure` that describes the state of the peers. */
 export async function inTime<T>({ peers }: Opened, call: Promise<T>): Promise<T> {
   return inTimeOf(call, () => {
     peers.check()
@@ -82,7 +84,7 @@ export async function inTime<T>({ peers }: Opened, call: Promise<T>): Promise<T>
   })
 }
 
-/** {@link inTime}, with another reason. */
+/** Like {@link inTime}, but the caller supplies the reason. */
 export async function inTimeOf<T>(call: Promise<T>, reason: string | (() => string)): Promise<T> {
   try {
     return await call

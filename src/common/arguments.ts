@@ -2,8 +2,8 @@ import { types } from 'node:util'
 import { invalidType, invalidValue, outOfRange } from './errors.ts'
 
 /**
- * Checks of what callers give, made before C is entered. They trust nothing that a caller could redefine: neither
- * `instanceof` nor an object's own `byteLength`.
+ * Argument checks that run before C is called. They do not rely on anything that a caller could redefine,
+ * such as `instanceof` or an object's own `byteLength`.
  */
 
 export const INT_MIN = -(2 ** 31)
@@ -20,7 +20,7 @@ const byteOffsetOf = Object.getOwnPropertyDescriptor(
   'byteOffset',
 )?.get as (this: Uint8Array) => number
 
-/** A C `int` from `least` to `most`. */
+/** Checks for an integer from `min` to `max`. The default range is that of a C `int`. */
 export function integer(
   name: string,
   value: unknown,
@@ -34,7 +34,7 @@ export function integer(
   return value
 }
 
-/** Text for C, which ends it at the first NUL: one inside is refused, never cut. */
+/** Checks for a string without NUL, at which C would silently truncate it. */
 export function text(name: string, value: unknown): string {
   if (typeof value !== 'string') throw invalidType(name, 'a string', value)
   if (value.includes('\0'))
@@ -42,7 +42,7 @@ export function text(name: string, value: unknown): string {
   return value
 }
 
-/** {@link text} of at least one character and at most `most` bytes of UTF-8. */
+/** Like {@link text}, but also requires 1 to `max` bytes of UTF-8. */
 export function boundedText(name: string, value: unknown, most: number): string {
   const checked = text(name, value)
   const size = Buffer.byteLength(checked)
@@ -51,37 +51,42 @@ export function boundedText(name: string, value: unknown, most: number): string 
   return checked
 }
 
-/** Binary: a Uint8Array, of which Buffer is one. */
+/** Checks for a Uint8Array, which includes Buffer. */
 export function bytes(name: string, value: unknown): Uint8Array {
   if (!types.isUint8Array(value)) throw invalidType(name, 'a Uint8Array', value)
   return value
 }
 
-/** The size of a Uint8Array in bytes, whatever its own properties say; 0 when its buffer was detached. */
+/**
+ * Returns the real size of a Uint8Array, ignoring overridden properties. Returns 0 if its buffer is detached.
+ */
 export function sizeOf(value: Uint8Array): number {
   return byteLengthOf.call(value)
 }
 
-/** The same bytes without properties that a caller has redefined; none when their buffer was detached. */
+/**
+ * Returns a plain Uint8Array over the same memory, without overridden properties. It is empty if the buffer
+ * is detached.
+ */
 export function plainView(value: Uint8Array): Uint8Array {
   const size = sizeOf(value)
   return size === 0 ? new Uint8Array(0) : new Uint8Array(bufferOf.call(value), byteOffsetOf.call(value), size)
 }
 
-/** Binary, or text that becomes its UTF-8. Text may contain NUL, because its size goes with it. */
+/** Checks for a Uint8Array, or encodes a string as UTF-8. NUL is allowed, because C receives the size. */
 export function bytesOrText(name: string, value: unknown): Uint8Array {
   if (typeof value === 'string') return Buffer.from(value)
   if (!types.isUint8Array(value)) throw invalidType(name, 'a string or a Uint8Array', value)
   return value
 }
 
-/** The UTF-8 of text. It may contain NUL, because its size goes with it. */
+/** Checks for a string and encodes it as UTF-8. NUL is allowed, because C receives the size. */
 export function utf8(name: string, value: unknown): Buffer {
   if (typeof value !== 'string') throw invalidType(name, 'a string', value)
   return Buffer.from(value)
 }
 
-/** `true` and `false`, or 1 and 0 as in C. */
+/** Checks for a boolean, or 1 or 0 as in C. */
 export function flag(name: string, value: unknown): 0 | 1 {
   if (value === true || value === 1) return 1
   if (value === false || value === 0) return 0
@@ -90,19 +95,19 @@ export function flag(name: string, value: unknown): 0 | 1 {
     : invalidType(name, 'a boolean, 1 or 0', value)
 }
 
-/** A time in milliseconds; -1 is for ever. */
+/** Checks for a duration in milliseconds; -1 means no limit. */
 export function milliseconds(name: string, value: unknown): number {
   return integer(name, value, -1)
 }
 
-/** A C pointer, as the raw layer gives it. */
+/** Checks for a non-null C pointer, which `C` represents as a bigint. */
 export function address(name: string, value: unknown): bigint {
   if (typeof value !== 'bigint') throw invalidType(name, 'a pointer of the raw layer (a bigint)', value)
   if (value <= 0n || value >= 2n ** 64n) throw outOfRange(name, 'the address of a C object', value)
   return value
 }
 
-/** `transport://address`, with a port from 0 to 65535 where there is one. */
+/** Checks for the form `transport://address`. A port, if present, must be from 0 to 65535. */
 export function endpoint(name: string, value: unknown): string {
   const checked = text(name, value)
   if (!/^[a-z][a-z0-9+.-]*:\/\/./is.test(checked)) {
@@ -115,6 +120,9 @@ export function endpoint(name: string, value: unknown): string {
   return checked
 }
 
-/** Wrong interfaces, rates and sizes of packets end the process or hang it (`session_base.cpp:723`, `rate_control.c:45`). */
+/**
+ * With these transports, a bad interface, rate or packet size aborts or hangs the process
+ * (`session_base.cpp:723`, `rate_control.c:45`).
+ */
 const UNSAFE_TRANSPORT =
   'uses a transport (norm, pgm) with which libzmq can abort the process; use it through C'

@@ -1,6 +1,6 @@
-// Checks of the arguments that a C function has and its form in a namespace lacks. Each check accepts arguments that do
-// not change the result, and otherwise throws a TypeError with the form to use. Functions that are called for each
-// message first test `extra.length`, so that V8 does not have to create the array.
+// Checks for arguments that a C function takes but its namespace function does not. Each check accepts
+// arguments that would not change the result, and otherwise throws a TypeError that shows the correct call.
+// Functions that run for every message test `extra.length` first, so that V8 need not create the array.
 
 import { types } from 'node:util'
 import { sizeOf } from './arguments.ts'
@@ -27,7 +27,10 @@ export function checkFormat(form: string, format: unknown, extra: readonly unkno
     throw invalidValue('format', `is never formatted. Use ${form}, with a template literal for the values`)
 }
 
-/** Checks the arguments through which C returns results. A number cannot be one: it is the index of `Array.from`. */
+/**
+ * Rejects the output parameters through which C returns results. A number is accepted: it is an index from
+ * `Array.from`.
+ */
 export function checkOutputs(form: string, last: unknown, extra: readonly unknown[]): void {
   if (isAbsent(extra[0]) || typeof extra[0] === 'number' || isIteration(last, extra, checkOutputs)) return
   throw invalidValue('output', `is not supported, because the function returns its result. Use ${form}`)
@@ -43,7 +46,8 @@ type Check = (...args: never[]) => unknown
 /**
  * Whether the arguments are those that `map`, `forEach` or `Array.from` passes after a value.
  *
- * @param check - The running function of this module that the namespace's function has called.
+ * @param check - The function of this module that the namespace function called. It marks the position in the
+ *   stack.
  */
 export function isIteration(value: unknown, extra: readonly unknown[], check: Check = isIteration): boolean {
   const [key, collection] = extra
@@ -53,14 +57,14 @@ export function isIteration(value: unknown, extra: readonly unknown[], check: Ch
   return isList && typeof key === 'number' && Object.is(collection[key], value)
 }
 
-/** Whether a value is the second argument that `map` of a stream passes. */
+/** Whether a value is the options object that a stream's `map` passes as its second argument. */
 function isStreamOptions(value: unknown): boolean {
   return (value as { signal?: unknown } | null | undefined)?.signal instanceof AbortSignal
 }
 
 /**
- * Whether a built-in function has called the caller of `check`. `Array.from` and `map` of an iterator pass only an
- * index after the value, so the arguments alone look like C's `data, size`.
+ * Whether a built-in function has called the caller of `check`. `Array.from` and `map` of an iterator pass
+ * only an index after the value, so the arguments alone look like C's `data, size`.
  */
 function hasBuiltInCaller(check: Check): boolean {
   const saved = {

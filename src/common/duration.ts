@@ -1,6 +1,9 @@
 const UNITS: Readonly<Record<string, number>> = { '': 1, ms: 1, s: 1000, m: 60_000, h: 3_600_000 }
 
-/** The milliseconds of a duration such as `500ms`, `2s`, `1.5m` or `1h`; a number alone is milliseconds. Null for other text. */
+/**
+ * Parses a duration such as `500ms`, `2s`, `1.5m` or `1h` into milliseconds. A bare number means
+ * milliseconds. Returns null for invalid text.
+ */
 export function parseDuration(text: string): number | null {
   const [, number, unit = ''] = /^(\d{1,15}(?:\.\d+)?)(ms|s|m|h|)$/.exec(text) ?? []
   return number === undefined ? null : Math.round(Number(number) * (UNITS[unit] ?? 1))

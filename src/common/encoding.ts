@@ -2,9 +2,9 @@ import { isUtf8 } from 'node:buffer'
 import { TextDecoder } from 'node:util'
 
 /**
- * Text files as people save them. Editors put a byte order mark at the start, Windows writes UTF-16 and `\r\n`, and old
- * programs write code pages. Everything that reads a user's text goes through here, so one rule applies to all files: a
- * mark says what the bytes mean, and without a mark they are UTF-8.
+ * Decodes text files, which may have a byte order mark, UTF-16, `\r\n` or a legacy code page. All code that
+ * reads users' text uses this module, so one rule applies: a byte order mark determines the encoding, and the
+ * default is UTF-8.
  */
 
 const MARKS = [
@@ -15,30 +15,33 @@ const MARKS = [
   { mark: [0xfe, 0xff], encoding: 'utf-16be' },
 ] as const
 
-/** How a byte order mark says that text is written. */
+/** An encoding that a byte order mark can indicate. */
 export type Encoding = (typeof MARKS)[number]['encoding']
 
 const LF = 0x0a
 const CR = 0x0d
-/** What a decoder puts in the place of bytes that mean nothing. */
+/** The character that a decoder substitutes for invalid bytes. */
 const REPLACEMENT = '\ufffd'
 
-/** What is wrong with a text: the message begins with the line, for the file's name to go before it. */
+/**
+ * Creates an `EILSEQ` error. The message should start with the line number, so that callers can prepend the
+ * file name.
+ */
 export function encodingError(message: string): Error & { code: 'EILSEQ' } {
   return Object.assign(new Error(message), { code: 'EILSEQ' as const })
 }
 
-/** The encoding that the first bytes name, and the size of the mark; null if there is no mark. */
+/** Detects a byte order mark, and returns its encoding and size. Returns null if there is none. */
 export function markOf(bytes: Uint8Array): { encoding: Encoding; size: number } | null {
   const found = MARKS.find(({ mark }) => mark.every((byte, index) => bytes[index] === byte))
   return found ? { encoding: found.encoding, size: found.mark.length } : null
 }
 
 /**
- * The content of a text file as UTF-8, without a byte order mark and with `\n` behind each line. Bytes that are not UTF-8
- * stay as they are in text without a mark: what they mean is for the caller to say.
+ * Converts the content of a text file to UTF-8 with `\n` line endings and no byte order mark. Invalid UTF-8
+ * is left unchanged for the caller to handle.
  *
- * @throws Error `EILSEQ` for UTF-32, UTF-16 without a mark, and damaged UTF-16.
+ * @throws Error `EILSEQ` for UTF-32, UTF-16 without a byte order mark, and invalid UTF-16.
  */
 export function normalizeText(content: Uint8Array): Buffer {
   const bytes = Buffer.from(content.buffer, content.byteOffset, content.byteLength)
@@ -49,9 +52,9 @@ export function normalizeText(content: Uint8Array): Buffer {
 }
 
 /**
- * The content of a text file, as {@link normalizeText} reads it.
+ * Like {@link normalizeText}, but returns a string.
  *
- * @throws Error `EILSEQ`, also for a line that is not UTF-8. It names the line, and nothing of what is in it.
+ * @throws Error `EILSEQ`, also for invalid UTF-8. The message has the line number but none of the content.
  */
 export function decodeText(content: Uint8Array): string {
   const bytes = normalizeText(content)
@@ -59,7 +62,10 @@ export function decodeText(content: Uint8Array): string {
   return bytes.toString()
 }
 
-/** Every second byte of the first two letters is zero in UTF-16, and in no other text. */
+/**
+ * Returns the encoding of text without a byte order mark. Throws if alternating zero bytes at the start
+ * indicate UTF-16.
+ */
 function unmarked(bytes: Buffer): 'utf-8' {
   const [first, second, third, fourth] = bytes
   const isLittle = first !== 0 && second === 0 && third !== 0 && fourth === 0
@@ -79,7 +85,10 @@ function fromUtf16(bytes: Buffer, encoding: 'utf-16le' | 'utf-16be'): string {
   }
 }
 
-/** The number of the first line that is not UTF-8. No character has the byte of a line end in it. */
+/**
+ * Returns the number of the first line with invalid UTF-8. Splitting at LF is safe: no multi-byte character
+ * contains it.
+ */
 function firstBadLine(bytes: Buffer): number {
   let number = 1
   for (let start = 0; ; number++) {
@@ -89,7 +98,7 @@ function firstBadLine(bytes: Buffer): number {
   }
 }
 
-/** Lines end with `\n` or `\r\n`; with `\r` only in text that has no `\n`, because elsewhere it is part of a line. */
+/** Converts line endings to `\n`. A lone `\r` counts as a line ending only if the text has no `\n`. */
 function withNewlines(bytes: Buffer): Buffer {
   if (!bytes.includes(CR)) return bytes
   if (!bytes.includes(LF)) return bytes.map((byte) => (byte === CR ? LF : byte)) as Buffer

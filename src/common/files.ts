@@ -2,17 +2,20 @@ import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs'
 import { text } from './arguments.ts'
 import { CzmqError, type ErrorCode, errnoOf } from './errors.ts'
 
-/** Files of namespaces whose C functions take a path or a `FILE *`: the same work, with errors that say what failed. */
+/**
+ * File access for namespaces whose C functions take a path or a `FILE *`. Unlike C, it reports why an
+ * operation failed.
+ */
 
-/** Pipes and terminals must not block. */
+/** Prevents blocking on a pipe or terminal. Windows lacks this flag. */
 const { O_NONBLOCK = 0 } = constants
 const PIECE = 1 << 16
 
 /**
- * Opens a file, uses it, and closes it.
+ * Opens a file, passes its descriptor to `use`, and closes it.
  *
- * @param syscall - The C function that is stood for.
- * @param flags - Of `open(2)`.
+ * @param syscall - The C function to name in errors.
+ * @param flags - The flags for `open(2)`.
  * @throws {@link CzmqError} With the system's errno name.
  */
 export function withFile<Result>(
@@ -34,7 +37,7 @@ export function withFile<Result>(
   }
 }
 
-/** The system's error, as this library throws it; others as they are. */
+/** Converts a system error to a `CzmqError`. Returns other errors unchanged. */
 export function fileFailure(cause: NodeJS.ErrnoException, syscall: string, path: string): unknown {
   const { code } = cause
   if (cause instanceof CzmqError || code === undefined || code.startsWith('ERR_')) return cause
@@ -43,9 +46,9 @@ export function fileFailure(cause: NodeJS.ErrnoException, syscall: string, path:
 }
 
 /**
- * Reads up to `most` bytes from `position` on; less when the file ends there.
+ * Reads up to `max` bytes, starting at `position`.
  *
- * @throws {@link CzmqError} `EINVAL` for a device or a pipe, which would have no end; `EISDIR`.
+ * @throws {@link CzmqError} `EINVAL` for a device or a pipe, which may never end; `EISDIR`.
  */
 export function readUpTo(descriptor: number, position: number, most: number, syscall: string): Buffer {
   const kind = fstatSync(descriptor)

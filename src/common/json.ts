@@ -1,6 +1,6 @@
 /**
- * JSON that people write. The errors of `JSON.parse` quote the text, which may have tokens and passwords in it; these name
- * the line and what was expected there.
+ * Parses hand-written JSON. The errors of `JSON.parse` quote the text, which may contain tokens or passwords.
+ * These errors give only the position and what was expected.
  */
 
 type Expected = 'value' | 'first value' | 'name' | 'first name' | 'colon' | 'next'
@@ -19,9 +19,9 @@ const MESSAGES: Readonly<Record<Expected, string>> = {
 }
 
 /**
- * Reads JSON.
+ * Parses JSON.
  *
- * @throws SyntaxError That has the line and the column, and nothing of the text.
+ * @throws SyntaxError With the line and column, but none of the text.
  */
 export function parseJson(text: string): unknown {
   try {
@@ -34,9 +34,9 @@ export function parseJson(text: string): unknown {
   }
 }
 
-/** Where text that is not JSON stops being it. */
+/** Finds the position of the first syntax error. */
 function faultIn(text: string): { at: number; expected: Expected } {
-  /** What ends the objects and arrays that are open. */
+  /** The closing brackets of the objects and arrays that are still open. */
   const open: string[] = []
   let expected: Expected = 'value'
   for (let at = after(BLANKS, text, 0); ; at = after(BLANKS, text, at)) {
@@ -52,7 +52,7 @@ function faultIn(text: string): { at: number; expected: Expected } {
   }
 }
 
-/** The position behind what is expected; `at` if something else is there. */
+/** Returns the position after the expected token, or `at` if the token is not there. */
 function tokenEnd(text: string, at: number, expected: Expected, isInside: boolean): number {
   const found = text.charAt(at)
   if (expected === 'colon') return found === ':' ? at + 1 : at

@@ -1,20 +1,20 @@
 import { TextDecoder } from 'node:util'
 import { encodingError, markOf } from './encoding.ts'
 
-/** Lines of a stream of bytes, such as stdin. They need not be text: bytes that are not UTF-8 stay as they are. */
+/** Splits a byte stream, such as stdin, into lines. Bytes that are not valid UTF-8 are left unchanged. */
 
 const LF = 0x0a
 const CR = 0x0d
-/** Longer than any byte order mark but the one of UTF-32, which nobody pipes. */
+/** The size of the longest byte order mark, apart from UTF-32, which is not supported. */
 const LONGEST_MARK = 3
-/** Streams that begin so may have a byte order mark. */
+/** The incomplete prefixes of byte order marks. */
 const STARTS = [[0xef], [0xef, 0xbb], [0xff], [0xfe]]
 
 /**
- * The lines without their ends, which are `\n` or `\r\n`. What follows the last end is a line, too. A byte order mark is
- * left out, and UTF-16 with a mark becomes UTF-8.
+ * Yields the lines without their `\n` or `\r\n`. The last line needs no line ending. A byte order mark is
+ * removed, and UTF-16 with a mark is converted to UTF-8.
  *
- * @throws Error `EILSEQ` for damaged UTF-16.
+ * @throws Error `EILSEQ` for invalid UTF-16.
  */
 export async function* linesOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer, void> {
   let parts: Uint8Array[] = []
@@ -41,7 +41,10 @@ function view(bytes: Uint8Array): Buffer {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
 }
 
-/** The first bytes wait only while they can be the beginning of a mark, so whoever types is answered at once. */
+/**
+ * Removes a byte order mark and converts UTF-16. Holds back only bytes that could start a mark, so typed
+ * input is not delayed.
+ */
 async function* unmarkedChunks(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void> {
   let head: Buffer | null = Buffer.alloc(0)
   let decoder: Utf16 | null = null
@@ -64,7 +67,7 @@ function mayBecomeMark(head: Buffer): boolean {
   return head.length === 0 || STARTS.some((start) => head.equals(Uint8Array.from(start)))
 }
 
-/** UTF-16 that comes in pieces, which can end in the middle of a character. */
+/** Converts UTF-16 to UTF-8 incrementally. A chunk may end in the middle of a character. */
 class Utf16 {
   readonly #decoder: TextDecoder
 

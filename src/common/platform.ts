@@ -1,17 +1,23 @@
-/** What differs between systems for those who call C. Other files ask here, and do not name systems themselves. */
+/**
+ * The differences between operating systems that matter when calling C. Other modules use this instead of
+ * `process.platform`.
+ */
 export interface Platform {
-  /** Linux alone has `/proc`, and refuses priorities to threads. */
+  /** Only Linux has `/proc` and can deny a thread its requested priority. */
   readonly isLinux: boolean
-  /** Windows has none of POSIX: no `pipe`, `poll`, `pthread_create` or signals, no modes of files, and descriptors of sockets are not files. */
+  /**
+   * Windows lacks `pipe`, `poll`, `pthread_create`, signals and file modes. Its sockets are not file
+   * descriptors.
+   */
   readonly isWindows: boolean
-  /** Bytes of the descriptor of a socket, and so of `ZMQ_FD`: an `int`, or a `SOCKET` of Windows. */
+  /** The size in bytes of a socket descriptor, and so of `ZMQ_FD`: an `int`, or a `SOCKET` on Windows. */
   readonly descriptorSize: 4 | 8
   /** Whether a `struct sockaddr` begins with its own size, as in BSD. */
   readonly hasAddressSize: boolean
   readonly constants: PlatformConstants
 }
 
-/** Numbers of the system's headers that Node does not know. */
+/** The constants from system headers that Node does not expose. */
 export interface PlatformConstants {
   readonly AF_INET6: number
   readonly SOL_SOCKET: number
@@ -42,7 +48,7 @@ const LINUX: Platform = {
   },
 }
 
-/** Also for other systems that come from BSD. */
+/** Also used for the other BSD systems. */
 export const MACOS: Platform = {
   isLinux: false,
   isWindows: false,
@@ -61,7 +67,7 @@ export const MACOS: Platform = {
   },
 }
 
-/** Its constants for POSIX are never used. */
+/** The POSIX constants are placeholders, which are never used on Windows. */
 const WINDOWS: Platform = {
   isLinux: false,
   isWindows: true,
@@ -70,5 +76,5 @@ const WINDOWS: Platform = {
   constants: { ...MACOS.constants, AF_INET6: 23 },
 }
 
-/** The system that runs this program. */
+/** The current platform. */
 export const platform: Platform = { linux: LINUX, win32: WINDOWS }[process.platform as string] ?? MACOS

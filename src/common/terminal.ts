@@ -1,12 +1,15 @@
 /**
- * Text from elsewhere on a terminal. Control characters can colour, move the cursor and name the window, and direction
- * characters can make a name look like another one; so they are shown as escapes.
+ * The characters to escape in untrusted text for a terminal. Control characters can change colours, move the
+ * cursor or set the window title. Bidirectional controls can disguise one name as another.
  */
 
 const HIDDEN = /[\p{Cc}\p{Bidi_Control}\u2028\u2029]/gu
 const SHORT: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t' }
 
-/** Text for one line: control and direction characters become escapes as in JSON, so JSON keeps its meaning. */
+/**
+ * Replaces control and bidirectional characters, including newlines, with JSON escapes. Compact JSON stays
+ * valid.
+ */
 export function escapeControls(text: string): string {
   return text.replace(
     HIDDEN,
@@ -14,12 +17,12 @@ export function escapeControls(text: string): string {
   )
 }
 
-/** {@link escapeControls} for text that may have several lines. */
+/** Like {@link escapeControls}, but keeps newlines. */
 export function escapeLines(text: string): string {
   return text.split('\n').map(escapeControls).join('\n')
 }
 
-/** The lines of a table for a terminal, with aligned columns. The cells are escaped as by {@link escapeControls}. */
+/** Formats rows as lines with aligned columns. Escapes each cell with {@link escapeControls}. */
 export function alignColumns(rows: readonly (readonly string[])[]): string[] {
   const cells = rows.map((row) => row.map(escapeControls))
   const widths: number[] = []

@@ -1,6 +1,6 @@
 /**
- * `czmq/text`: how this package and those beside it read the text of users, and show text of others. It loads no native
- * code.
+ * `czmq/text`: functions that the czmq packages share for reading users' text and printing untrusted text.
+ * This entry loads no native code.
  */
 export { parseDuration } from './duration.ts'
 export { decodeText, normalizeText } from './encoding.ts'

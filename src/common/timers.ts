@@ -1,11 +1,14 @@
 import timers from 'node:timers'
 
 /**
- * The real timers and clock. Tests replace the global ones with fakes, and some also those of `node:timers`; sockets must
- * keep working, so they use the functions that were there when the package was imported.
+ * The real timers and clock, captured when the package is imported. Sockets must keep working when a test
+ * replaces the global timers, or those of `node:timers`, with fakes.
  */
 
-/** The fakes of @sinonjs/fake-timers, which jest and vitest use, keep the function that they replace. */
+/**
+ * Returns the original of a function that @sinonjs/fake-timers, which Jest and Vitest use, may already have
+ * replaced.
+ */
 function real<Owner extends object, Name extends keyof Owner & string>(
   owner: Owner,
   name: Name,
@@ -21,7 +24,7 @@ export const clearInterval: typeof timers.clearInterval = real(timers, 'clearInt
 export const setImmediate: typeof timers.setImmediate = real(timers, 'setImmediate')
 export const queueMicrotask: (callback: () => void) => void = real(globalThis, 'queueMicrotask')
 
-/** Milliseconds of a monotonic clock. Unlike `performance.now`, no tool replaces it. */
+/** Returns a monotonic time in milliseconds. Unlike `performance.now`, fake timers do not replace it. */
 export function monotonicTime(): number {
   return process.uptime() * 1000
 }

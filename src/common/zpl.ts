@@ -1,36 +1,38 @@
 import { normalizeText } from './text.ts'
 
-/** ZPL (RFC 4), the language of CZMQ's certificate files, read line by line as `zconfig_load` reads it. */
+/**
+ * A parser for ZPL (RFC 4), the format of CZMQ's certificate files. It reads lines as `zconfig_load` does.
+ */
 
-/** A name, its value, and what is indented below it. */
+/** A name with its value and its child items. */
 export interface ZplItem {
   readonly name: string
-  /** Empty where there is none. */
+  /** An empty string if the item has no value. */
   readonly value: string
-  /** The number of its line. */
+  /** The line number, starting at 1. */
   readonly line: number
   readonly items: ZplItem[]
 }
 
-/** Four spaces a level. */
+/** The number of spaces per level. */
 const INDENT = 4
-/** A line of bytes: indentation, name, and what follows. */
+/** Splits a line into indentation, name and the rest. */
 const LINE = /^( *)([A-Za-z0-9$\-_@.&+/]*)(.*)$/s
 const NOTHING = /^[ \t\v\f\r]*(?:#.*)?$/s
 const VALUE = /^[ \t\v\f\r]*=([ \t\v\f\r]*)(.*)$/s
 const QUOTED = /^(?:"([^"]*)"|'([^']*)')(.*)$/s
-/** “…” and ‘…’, as word processors write them. */
+/** Matches a value in curly quotes, as word processors write them. */
 const TYPOGRAPHIC = /^[\u2018-\u201f].*[\u2018-\u201f]$/s
 const SPACES_AT_END = /[ \t\v\f\r]+$/
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
-/** What {@link quoted} can write: text in one line, without quotes of both kinds unless it needs none. */
+/** Matches a value that can be written without quotes. */
 const PLAIN = /^[^\s"'#](?:[^#]*[^\s#])?$/
 
 /**
- * Reads ZPL. The whole is valid, or nothing of it is.
+ * Parses ZPL. A single invalid line fails the whole file.
  *
- * @throws Error That names the line, and never what is in it.
+ * @throws Error With the line number, but none of the content.
  */
 export function parseZpl(file: Uint8Array): ZplItem[] {
   const root: ZplItem = { name: '', value: '', line: 0, items: [] }
@@ -46,7 +48,10 @@ export function parseZpl(file: Uint8Array): ZplItem[] {
   return root.items
 }
 
-/** Bytes as Latin-1, because ZPL is made of bytes; values are decoded in the end. C ends a line at NUL. */
+/**
+ * Splits the file into Latin-1 lines, because ZPL is defined on bytes; values are decoded later. As in C, NUL
+ * ends a line.
+ */
 function linesOf(file: Uint8Array): string[] {
   const text = normalizeText(file).toString('latin1')
   return text.split('\n').map((line) => line.replace(/\0.*$/s, '').replace(SPACES_AT_END, ''))
@@ -78,7 +83,9 @@ function valueIn(rest: string, number: number): string {
   return value
 }
 
-/** As in C, no comment begins right after the blanks behind `=`. */
+/**
+ * Removes a trailing comment. As in C, a `#` directly after the spaces that follow `=` is part of the value.
+ */
 function unquoted(spaces: string, given: string): string {
   const isWhole = spaces !== '' && given.startsWith('#')
   return isWhole ? given : given.replace(/#.*$/s, '').replace(SPACES_AT_END, '')
@@ -104,7 +111,7 @@ function invalid(line: number, what: string): Error {
   return new Error(`line ${line} ${what}`)
 }
 
-/** A value as it is written behind `name = `; `null` for text that ZPL has no way to write. */
+/** Quotes a value for writing after `name = `. Returns `null` if ZPL cannot represent it. */
 export function quoted(value: string): string | null {
   if (!value.includes('"')) return `"${value}"`
   if (!value.includes("'")) return `'${value}'`

@@ -3,7 +3,9 @@ import { C } from '../raw/index.ts'
 
 export { type CurveKeypair, curveKeypair as curveKeyPair } from '../zmq/curve.ts'
 
-/** The libzmq version that this package was written for. `zmq.version()` returns the version that is loaded. */
+/**
+ * The libzmq version that this package was written for. `zmq.version()` returns the version that is loaded.
+ */
 export const version: string = `${VERSION_MAJOR}.${VERSION_MINOR}.${VERSION_PATCH}`
 
 /** The optional features of libzmq. */
@@ -14,7 +16,10 @@ export interface Capability {
   readonly pgm: boolean
   /** The `tipc://` transport. */
   readonly tipc: boolean
-  /** The `norm://` transport; sockets refuse it all the same, because libzmq aborts the process on a bad address. */
+  /**
+   * The `norm://` transport. Sockets refuse it even if it is available, because libzmq aborts the process on
+   * a bad address.
+   */
   readonly norm: boolean
   /** CURVE security. */
   readonly curve: boolean
@@ -27,8 +32,8 @@ export interface Capability {
 const has = (name: keyof Capability) => C.zmq_has(name) === 1
 
 /**
- * The features of the loaded libzmq. They are queried when a property is read, because importing this package loads no
- * library.
+ * The features of the loaded libzmq. They are queried when a property is read, because importing this package
+ * loads no library.
  *
  * C: `zmq_has`
  * @example

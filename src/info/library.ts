@@ -7,7 +7,7 @@ import { type Capability, capability } from './capability.ts'
 
 export type { AddonOrigin, LibraryOrigin }
 
-/** Versions as a string, such as `'4.2.1'`. */
+/** Library versions as strings, such as `'4.2.1'`. */
 export interface LibraryVersions {
   /** The version of libczmq. */
   readonly czmq: string
@@ -15,17 +15,17 @@ export interface LibraryVersions {
   readonly zmq: string
 }
 
-/** The native code that this package works with. */
+/** Information about the native code that this package has loaded. */
 export interface LoadedLibrary {
-  /** The file of libczmq. */
+  /** The path of libczmq. */
   readonly path: string
-  /** Where it was found: named by `CZMQ_LIBRARY`, in the package for the platform, or on the system. */
+  /** Where libczmq was found: through `CZMQ_LIBRARY`, in the platform package, or on the system. */
   readonly origin: LibraryOrigin
-  /** Its version, and that of its libzmq. */
+  /** The versions of libczmq and libzmq. */
   readonly versions: LibraryVersions
-  /** What its libzmq was built with. */
+  /** The optional features that libzmq was built with. */
   readonly capabilities: Capability
-  /** Where the addon was found; null when there is none and sockets work by `poll(2)`. */
+  /** Where the addon was found, or null if there is no addon and sockets use `poll(2)`. */
   readonly addon: AddonOrigin | null
 }
 

@@ -1,4 +1,4 @@
-/** The encodings, by their number in C. */
+/** The encoding modes, numbered as in C. */
 
 /** Standard base 64 (RFC 4648). */
 export const MODE_BASE64_STD = 0
@@ -6,22 +6,22 @@ export const MODE_BASE64_STD = 0
 export const MODE_BASE64_URL = 1
 /** Standard base 32. */
 export const MODE_BASE32_STD = 2
-/** Base 32 that sorts like what it encodes. */
+/** Base 32 with the extended hexadecimal alphabet, which preserves sort order. */
 export const MODE_BASE32_HEX = 3
 /** Hexadecimal digits. */
 export const MODE_BASE16 = 4
-/** Z85 (RFC 32 of ZeroMQ), which has neither padding nor lines. */
+/** Z85 (ZeroMQ RFC 32), which has no padding or line breaks. */
 export const MODE_Z85 = 5
 
-/** What is known of an encoding in digits of whole bits. */
+/** The properties of an encoding whose base is a power of two. */
 interface Alphabet {
-  /** All digits, in the case in which they may come. */
+  /** Matches a string of valid digits. */
   readonly digits: RegExp
-  /** How many bits a digit has. */
+  /** The number of bits per digit. */
   readonly bits: number
-  /** How many digits make whole bytes; a shorter rest is padded. */
+  /** The number of digits in a full group. A shorter final group is padded. */
   readonly group: number
-  /** The lengths of the rest that make whole bytes. */
+  /** The valid lengths of an unpadded final group. */
   readonly rests: readonly number[]
 }
 

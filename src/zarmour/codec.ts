@@ -15,16 +15,17 @@ import { pointer } from './settings.ts'
 
 type Armour = Pointer<'zarmour_t'>
 
-/** What C takes for no data. */
+/** A placeholder to pass to C for empty data. */
 const NOTHING = Buffer.alloc(1)
 
 /**
- * Binary as a string.
+ * Encodes binary data as a string.
  *
  * C: `zarmour_encode`
- * @param data - Bytes, or a string that is encoded as UTF-8. With Z85 a multiple of four bytes. Borrows.
- * @throws TypeError `ERR_INVALID_ARG_VALUE` for another size with Z85, RangeError `ERR_OUT_OF_RANGE` for more than a
- *   string holds; {@link CzmqError} `ENOMEM`.
+ * @param data - Bytes, or a string that is encoded as UTF-8. For Z85, the size must be a multiple of 4.
+ *   Borrows.
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` if the size is invalid for Z85; RangeError `ERR_OUT_OF_RANGE` if
+ *   the result is too long for a string; {@link CzmqError} `ENOMEM`.
  */
 export function encode(self: Zarmour, data: Uint8Array | string): string
 export function encode(self: Zarmour, data: Uint8Array | string, ...extra: unknown[]): string {
@@ -41,7 +42,7 @@ export function encode(self: Zarmour, data: Uint8Array | string, ...extra: unkno
   return encoded
 }
 
-/** The most characters that so many bytes become. */
+/** Returns an upper bound on the encoded length of `size` bytes. */
 function encodedLength(armour: Armour, size: number): number {
   const alphabet = ALPHABETS[C.zarmour_mode(armour)]
   if (!alphabet) {
@@ -54,12 +55,13 @@ function encodedLength(armour: Armour, size: number): number {
 }
 
 /**
- * Decodes the output of {@link encode}. Case is ignored if the alphabet has only one case. Line breaks and padding are
- * optional, regardless of the settings. Fresh.
+ * Decodes the output of {@link encode}. Case is ignored if the alphabet has only one case. Line breaks and
+ * padding are optional, regardless of the settings. Fresh.
  *
  * C: `zarmour_decode`
- * @returns A chunk with exactly what was encoded, without the NUL that C puts after it.
- * @throws TypeError `ERR_INVALID_ARG_VALUE` for text of another encoding; {@link CzmqError} `ENOMEM`.
+ * @returns A chunk with the decoded bytes, without the NUL that C appends.
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` if the text is invalid in this encoding; {@link CzmqError}
+ *   `ENOMEM`.
  */
 export function decode(self: Zarmour, data: string): Zchunk {
   const armour = pointer(self)
@@ -68,7 +70,10 @@ export function decode(self: Zarmour, data: string): Zchunk {
   return digits === '' ? newChunk(Buffer.alloc(0)) : decoded(armour, digits)
 }
 
-/** C ends the process over a base 32 text of a wrong length, and stops without a word at a character that it does not know. */
+/**
+ * Validates the text and removes line breaks and padding. C aborts on base 32 of an invalid length, and
+ * silently stops at an unknown character.
+ */
 function digitsOf(armour: Armour, data: string): string {
   const alphabet = ALPHABETS[C.zarmour_mode(armour)]
   if (!alphabet) throw invalidValue('self', 'has an unknown mode')

@@ -1,5 +1,6 @@
 /**
- * Binary as a string and back: base 64, base 32, base 16 and Z85. For base 64 and hexadecimal digits alone `Buffer` is enough.
+ * Encodes binary data as base 64, base 32, base 16 or Z85, and decodes it. If you need only base 64 or
+ * hexadecimal, use `Buffer`.
  *
  * @example
  * ```ts
@@ -44,7 +45,7 @@ export {
 export { create as new }
 
 /**
- * A new armour: base 64, padded with `'='`, in one line. Fresh.
+ * Creates an armour for base 64 with `'='` padding and no line breaks. Fresh.
  *
  * C: `zarmour_new`
  */
@@ -62,7 +63,7 @@ export function destroy(self: Zarmour | null): void {
 }
 
 /**
- * Writes what is set to CZMQ's log, as one line.
+ * Writes the settings to CZMQ's log, as one line.
  *
  * C: `zarmour_print`
  */

@@ -11,7 +11,7 @@ export function pointer(self: Zarmour): Pointer<'zarmour_t'> {
 }
 
 /**
- * The encoding: {@link MODE_BASE64_STD} by default.
+ * Returns the encoding. Default: {@link MODE_BASE64_STD}.
  *
  * C: `zarmour_mode`
  */
@@ -20,7 +20,7 @@ export function mode(self: Zarmour): number {
 }
 
 /**
- * The name of the encoding, for example `'base64'`.
+ * Returns the name of the encoding, for example `'base64'`.
  *
  * C: `zarmour_mode_str`
  */
@@ -59,7 +59,7 @@ export function setPad(self: Zarmour, pad: boolean): void {
 }
 
 /**
- * The character that pads: `'='` by default.
+ * Returns the padding character. Default: `'='`.
  *
  * C: `zarmour_pad_char`
  */
@@ -68,11 +68,11 @@ export function padChar(self: Zarmour): string {
 }
 
 /**
- * Sets the character that pads.
+ * Sets the padding character.
  *
  * C: `zarmour_set_pad_char`
- * @param padChar - One printable character of ASCII that is a digit of no encoding.
- * @throws TypeError `ERR_INVALID_ARG_VALUE` for any other.
+ * @param padChar - One printable ASCII character other than a letter, a digit, `_`, `+`, `/` or `-`.
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` for any other string.
  */
 export function setPadChar(self: Zarmour, padChar: string): void {
   const armour = pointer(self)
@@ -102,7 +102,7 @@ export function setLineBreaks(self: Zarmour, lineBreaks: boolean): void {
 }
 
 /**
- * How many characters a line has: 72 by default.
+ * Returns the number of characters per line. Default: 72.
  *
  * C: `zarmour_line_length`
  */
@@ -111,7 +111,7 @@ export function lineLength(self: Zarmour): number {
 }
 
 /**
- * Sets how many characters a line has; 0 means no limit.
+ * Sets the number of characters per line; 0 means no limit.
  *
  * C: `zarmour_set_line_length`
  * @param lineLength - 0 to 2147483647.

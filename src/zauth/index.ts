@@ -1,8 +1,10 @@
 /**
- * Authentication decides which peers may connect to the sockets of a context. It runs in its own thread, so clients are
- * accepted even while this thread is blocked. It applies to sockets that use PLAIN, CURVE or GSSAPI, and to NULL sockets with
- * a ZAP domain, but never to `inproc://`. It lives as long as its context. If its thread runs out of memory and ends, no
- * client is accepted, and its functions throw `EPIPE` until you create a new one.
+ * An authenticator decides which peers may connect to the sockets of a context. It runs in its own thread, so
+ * clients are accepted even while this thread is blocked. It applies to sockets that use PLAIN, CURVE or
+ * GSSAPI, and to NULL sockets with a ZAP domain, but never to `inproc://`.
+ *
+ * It lives as long as its context. If its thread runs out of memory and exits, no client is accepted, and
+ * these functions throw `EPIPE` until you create a new authenticator.
  *
  * @example
  * ```ts
@@ -39,10 +41,12 @@ export type { Clients, KnownClient, PasswordOptions, Passwords } from '../zap/so
 export type { Zauth } from './kind.ts'
 export { create as new }
 
-/** As a location, allows any client that has the server's public key. */
+/**
+ * Pass this as the `location` of {@link configureCurve} to allow any client that has the server's public key.
+ */
 export const CURVE_ALLOW_ANY = '*'
 
-/** The longest ZAP domain of a socket in bytes. */
+/** The maximum size of a socket's ZAP domain. */
 const LONGEST_DOMAIN = 255
 
 function agent(self: Zauth): ZapAgent {
@@ -50,12 +54,14 @@ function agent(self: Zauth): ZapAgent {
 }
 
 /**
- * Starts authentication for a context; each context can have one. By default, NULL clients are accepted, and PLAIN and CURVE
- * clients are rejected. Configure it before you yield to the event loop: until then, for at most a second, such clients wait.
- * Blocks until its thread has started: about 50 ms the first time, less than 1 ms later. Fresh.
+ * Starts an authenticator for a context; each context can have one. Blocks until its thread has started:
+ * about 50 ms the first time, and less than 1 ms later. Fresh.
+ *
+ * By default, NULL clients are accepted, and PLAIN and CURVE clients are rejected. Configure it before you
+ * yield to the event loop: PLAIN and CURVE clients wait until then, for at most a second.
  *
  * C: `zauth_new`
- * @throws {@link CzmqError} `EADDRINUSE` when the context has an authentication already, here or in another thread;
+ * @throws {@link CzmqError} `EADDRINUSE` if the context already has an authenticator, in any thread;
  *   `EMFILE`, `ETERM`, `ETIMEDOUT`.
  */
 function create(context: Zctx): Zauth {
@@ -63,8 +69,8 @@ function create(context: Zctx): Zauth {
 }
 
 /**
- * Stops authentication. From then on, clients are not checked, and sockets that enforce a ZAP domain reject them. Existing
- * connections stay open. Takes the handle; further calls do nothing.
+ * Stops authentication. From then on, clients are not checked, and sockets that enforce a ZAP domain reject
+ * them. Existing connections stay open. Takes the handle; further calls do nothing.
  *
  * C: `zauth_destroy`
  */
@@ -73,12 +79,13 @@ export function destroy(self: Zauth | null): void {
 }
 
 /**
- * Allows an address. Once any address is allowed, all others are denied, including IPC clients, which have no address. An
- * allowed address cannot be denied.
+ * Allows an address. Once any address is allowed, all others are denied, including IPC clients, which have no
+ * address. An allowed address cannot be denied.
  *
  * C: `zauth_allow`
- * @param address - IPv4 or IPv6, or a range: `'127.0.0.1'`, `'10.0.0.0/8'`, `'2001:db8::/32'`. IPv6 ranges never include IPv4
- *   addresses: `'::/0'` is all of IPv6, and `'0.0.0.0/0'` all of IPv4, whether the socket has both or not.
+ * @param address - An IPv4 or IPv6 address or range: `'127.0.0.1'`, `'10.0.0.0/8'`, `'2001:db8::/32'`. IPv6
+ *   ranges never include IPv4 addresses, even on a dual-stack socket: `'::/0'` is all of IPv6, and
+ *   `'0.0.0.0/0'` all of IPv4.
  * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`.
  */
 export function allow(self: Zauth, address: string): void {
@@ -86,7 +93,8 @@ export function allow(self: Zauth, address: string): void {
 }
 
 /**
- * Denies an address. This applies only while no address is allowed. IPC clients have no address, so they are never denied.
+ * Denies an address. This applies only while no address is allowed. IPC clients have no address, so they are
+ * never denied.
  *
  * C: `zauth_deny`
  * @param address - As for {@link allow}.
@@ -100,10 +108,11 @@ export function deny(self: Zauth, address: string): void {
  * Sets the users who may connect with PLAIN, replacing the previous setting for the domain.
  *
  * C: `zauth_configure_plain`
- * @param domain - The ZAP domain of the sockets that this is for; `'*'` or `''` for all that have none of their own here.
- * @param passwords - Passwords by user name, or a file with `user=password` lines, which is reloaded when it changes. While
- *   the file cannot be read, all users are temporarily refused.
- * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`: also for an option that does not exist.
+ * @param domain - The ZAP domain to configure. `'*'` or `''` applies to every domain without a setting of its
+ *   own.
+ * @param passwords - Passwords by user name, or a file with `user=password` lines, which is reloaded when it
+ *   changes. While the file cannot be read, all users are temporarily refused.
+ * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`, including for an unknown option.
  * @throws {@link CzmqError} `ERR_CZMQ_EXPOSED` with `refuseExposed`.
  */
 export function configurePlain(
@@ -118,7 +127,7 @@ export function configurePlain(
   agent(self).execute({ do: 'plain', domain: zapDomain(domain), source })
 }
 
-/** A misspelt option must not mean less security. */
+/** Rejects unknown options, so that a typo cannot weaken security. */
 function passwordOptions(value: unknown): PasswordOptions {
   if (typeof value !== 'object' || value === null) throw invalidType('options', 'an object', value)
   if (Object.keys(value).some((each) => each !== 'refuseExposed'))
@@ -128,14 +137,14 @@ function passwordOptions(value: unknown): PasswordOptions {
 }
 
 /**
- * Sets the clients that may connect with CURVE, replacing the previous setting for the domain. Their messages carry the
- * metadata of their certificates (`zframe.meta`), and their public key as `'User-Id'`.
+ * Sets the clients that may connect with CURVE, replacing the previous setting for the domain. Their messages
+ * carry the metadata of their certificates (`zframe.meta`), and their public key as `'User-Id'`.
  *
  * C: `zauth_configure_curve`
  * @param domain - As for {@link configurePlain}.
- * @param location - {@link CURVE_ALLOW_ANY}; a directory of certificates, which is reloaded when it changes; or a store,
- *   clients or public keys, which are copied. While a directory cannot be read, all clients are temporarily
- *   refused.
+ * @param location - {@link CURVE_ALLOW_ANY}; a directory of certificates, which is reloaded when it changes;
+ *   or a store, clients or public keys, which are copied. While a directory cannot be read, all clients are
+ *   temporarily refused.
  * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`.
  */
 export function configureCurve(self: Zauth, domain: string, location: Clients | Zcertstore): void
@@ -156,7 +165,8 @@ function zapDomain(domain: unknown): string {
 }
 
 /**
- * Whether each decision is written to CZMQ's log (`zsys.setLogstream`, …), without names and keys; off by default.
+ * Sets whether each decision is written to CZMQ's log (see `zsys.setLogstream`), without names or keys.
+ * Default: false.
  *
  * C: `zauth_set_verbose`
  */

@@ -7,13 +7,13 @@ import { type Zctx, zctxKind } from '../zctx/kind.ts'
 import { type Zauth, zauthKind } from './kind.ts'
 
 /**
- * Without its authentication a context lets everybody in. So it lives as long as its context, whoever refers to it; and
- * CZMQ's own context as long as the process.
+ * Keeps each authenticator alive as long as its context, because a context without one accepts every client.
+ * The authenticator of CZMQ's global context lives as long as the process.
  */
 const byContext = new WeakMap<Zctx, Zauth>()
 const global = new Set<Zauth>()
 
-/** The authentication of a context. Fresh. */
+/** Starts the authenticator of a context. Fresh. */
 export function open(context: Zctx, setup?: AgentSetup): Zauth {
   const owner = pointerOf(zctxKind, context, 'context')
   const pointer = newZauth(owner, setup)

@@ -4,17 +4,16 @@ import { destroy, meta, metaKeys, publicTxt, type Zcert } from '../zcert/index.t
 import { certs, type Zcertstore } from '../zcertstore/index.ts'
 import { zcertstoreKind } from '../zcertstore/kind.ts'
 
-/** Whether a value is a store of certificates. */
 export function isStore(value: unknown): value is Zcertstore {
   return isHandle(zcertstoreKind, value)
 }
 
-/** The clients whose certificates are in a store now. */
+/** Returns a snapshot of the clients whose certificates are in a store. */
 export function clientsIn(store: Zcertstore): KnownClient[] {
   return certs(store).map(clientOf)
 }
 
-/** Takes the certificate. */
+/** Converts a certificate to a client entry, and destroys the certificate. */
 function clientOf(certificate: Zcert): KnownClient {
   const metadata = metaKeys(certificate).map((key): [string, string] => [key, meta(certificate, key) ?? ''])
   const client = { publicKey: publicTxt(certificate), metadata }

@@ -1,15 +1,15 @@
 import { bytesOrText, sizeOf } from '../common/arguments.ts'
 import { invalidValue } from '../common/errors.ts'
 
-/** What a datagram of a beacon holds (`UDP_FRAME_MAX`); CZMQ ends the process over more. */
+/** The maximum size of an announcement (`UDP_FRAME_MAX`). CZMQ aborts the process on a larger one. */
 const MOST = 255
 
-/** What a beacon announces: a copy. */
+/** Checks and copies the data to announce. */
 export function transmitBytes(value: unknown): Uint8Array {
   return bounded('transmit', value, 1)
 }
 
-/** How what it receives begins: a copy. */
+/** Checks and copies a subscription prefix. */
 export function filterBytes(value: unknown): Uint8Array {
   return bounded('filter', value, 0)
 }
@@ -20,7 +20,7 @@ function bounded(name: string, value: unknown, least: number): Uint8Array {
   if (size < least || size > MOST)
     throw invalidValue(name, `must have ${least} to ${MOST} bytes; it has ${size}`)
   const copy = new Uint8Array(size)
-  // One whose memory is gone has size 0
+  // `set` would throw for a detached buffer, whose size is 0
   if (size > 0) copy.set(given)
   return copy
 }

@@ -1,7 +1,8 @@
 /**
- * Beacons are UDP broadcasts by which programs in a local network find each other. In the background, a beacon repeatedly
- * announces up to 255 bytes, and receives the announcements of others on the same port. It uses the interface set by
- * `zsys.setInterface`, or else the first that can broadcast. With `zsys.setIpv6`, it uses IPv6 multicast.
+ * Beacons are UDP broadcasts by which programs in a local network find each other. In the background, a
+ * beacon repeatedly announces up to 255 bytes, and receives the announcements of others on the same port. It
+ * uses the interface set by `zsys.setInterface`, or else the first that can broadcast. With `zsys.setIpv6`,
+ * it uses IPv6 multicast.
  *
  * @example
  * ```ts
@@ -41,7 +42,7 @@ export { create as new }
 export interface ReceivedBeacon {
   /** The IP address of the host that sent it. */
   address: string
-  /** What it announces, at most 255 bytes; a copy. */
+  /** A copy of the announced data, at most 255 bytes. */
   data: Buffer
 }
 
@@ -55,12 +56,13 @@ function pointer(self: Zbeacon): Pointer<'zbeacon_t'> {
 }
 
 /**
- * A new beacon on a UDP port, which it shares with all beacons of this host. Fresh; it ends with its context, if it
- * has one.
+ * Creates a beacon on a UDP port, which all beacons on this host can share. If you pass a context, the beacon
+ * is destroyed with it. Fresh.
  *
  * C: `zbeacon_new`
  * @param port - 1 to 65535.
- * @throws {@link CzmqError} `ENODEV` without a usable interface, `EADDRINUSE` when another program uses the port exclusively,
+ * @throws {@link CzmqError} `ENODEV` without a usable interface, `EADDRINUSE` when another program uses the
+ *   port exclusively,
  *   `EACCES`, `EMFILE`, `EAGAIN`; `ENOTSUP` on Windows, where only the class {@link Beacon} works.
  */
 function create(port: number): Zbeacon
@@ -98,7 +100,7 @@ function start(context: Pointer<'zctx_t'>, port: number): Pointer<'zbeacon_t'> {
 }
 
 /**
- * Destroys a beacon: it is silent at once. Takes the beacon; further calls do nothing.
+ * Destroys a beacon, which stops announcing immediately. Takes the beacon; further calls do nothing.
  *
  * C: `zbeacon_destroy`
  */
@@ -107,7 +109,7 @@ export function destroy(self: Zbeacon | null): void {
 }
 
 /**
- * The IP address of the beacon's interface, at which others can reach this host; `'*'` when it uses all interfaces.
+ * Returns the IP address of the beacon's interface, or `'*'` if it uses all interfaces.
  *
  * C: `zbeacon_hostname`
  */
@@ -120,14 +122,15 @@ export function hostname(self: Zbeacon): string {
  *
  * C: `zbeacon_set_interval`
  * @param interval - Milliseconds, 1 or more.
- * @throws {@link CzmqError} `EAGAIN` when the beacon takes no commands any more, because CZMQ was shut down.
+ * @throws {@link CzmqError} `EAGAIN` if CZMQ was shut down, so that the beacon no longer accepts commands.
  */
 export function setInterval(self: Zbeacon, interval: number): void {
   C.zbeacon_set_interval(pointer(self), integer('interval', interval, 1))
 }
 
 /**
- * Makes the beacon ignore its own announcements, and identical ones from others. By default, it receives them.
+ * Makes the beacon ignore its own announcements, and identical ones from others. By default, it receives
+ * them.
  *
  * C: `zbeacon_noecho`
  * @throws {@link CzmqError} As {@link setInterval}.
@@ -141,7 +144,7 @@ export function noecho(self: Zbeacon): void {
  *
  * C: `zbeacon_publish`
  * @param transmit - 1 to 255 bytes; a string is encoded as UTF-8. A copy is made.
- * @throws TypeError `ERR_INVALID_ARG_VALUE` for another size.
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` for any other size.
  * @throws {@link CzmqError} As {@link setInterval}.
  */
 export function publish(self: Zbeacon, transmit: Uint8Array | string): void
@@ -163,12 +166,12 @@ export function silence(self: Zbeacon): void {
 }
 
 /**
- * Receives announcements that begin with `filter`. Those already queued are kept. About 2000 can be queued; further ones are
- * dropped.
+ * Subscribes to announcements that begin with `filter`. Announcements already queued are kept. The queue
+ * holds about 2000; further ones are dropped.
  *
  * C: `zbeacon_subscribe`
  * @param filter - At most 255 bytes; a string is encoded as UTF-8. An empty filter matches all announcements.
- * @throws TypeError `ERR_INVALID_ARG_VALUE` for more.
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` for a longer filter.
  * @throws {@link CzmqError} As {@link setInterval}.
  */
 export function subscribe(self: Zbeacon, filter?: Uint8Array | string): void
@@ -190,8 +193,9 @@ export function unsubscribe(self: Zbeacon): void {
 }
 
 /**
- * The socket on which announcements arrive, for `zpoller`, `zmsg`, `zstr` and its options: messages of two frames, the
- * sender's address and the data. Nothing can be sent on it. Borrowed; it ends with the beacon.
+ * Returns the socket on which announcements arrive, for use with `zpoller`, `zmsg`, `zstr` and the option
+ * functions. Each message has two frames: the sender's address and the data. The socket cannot send.
+ * Borrowed; it is destroyed with the beacon.
  *
  * C: `zbeacon_socket`
  */
@@ -205,8 +209,8 @@ export function socket(self: Zbeacon): Zsocket {
 }
 
 /**
- * Receives an announcement. Blocks until one arrives; `null` when a signal with a listener interrupted it, so that the
- * listener can run, or when the {@link socket}'s `rcvtimeo` has expired.
+ * Blocks until an announcement arrives, and returns it. Returns `null` if the {@link socket}'s `rcvtimeo`
+ * expires, or if a signal arrives whose listener needs to run.
  *
  * C: `zmsg_recv` on `zbeacon_socket`
  * @throws {@link CzmqError} `ETERM` when CZMQ was shut down.
@@ -216,7 +220,7 @@ export function recv(self: Zbeacon): ReceivedBeacon | null {
 }
 
 /**
- * Receives an announcement if one has arrived, else `null`. Does not block.
+ * Returns a queued announcement, or `null` if there is none. Does not block.
  *
  * C: `zmsg_recv_nowait` on `zbeacon_socket`
  * @throws {@link CzmqError} As {@link recv}.

@@ -2,13 +2,13 @@ import type { Handle, Kind } from '../handles/handle.ts'
 import { C } from '../raw/index.ts'
 import { cast, type Pointer } from '../raw/types.ts'
 
-/** A beacon: it announces a service in the local network, and finds others. */
+/** A beacon, which announces a service on the local network and discovers other services. */
 export type Zbeacon = Handle<'zbeacon'>
 
-/** The contexts of beacons that were made without one. */
+/** The private contexts of beacons that were created without a context. */
 const contexts = new Map<Pointer, Pointer<'zctx_t'>>()
 
-/** The context ends with the beacon. */
+/** Registers a context to be destroyed together with the beacon. */
 export function ownContext(beacon: Pointer, context: Pointer<'zctx_t'>): void {
   contexts.set(beacon, context)
 }

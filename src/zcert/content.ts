@@ -7,13 +7,13 @@ import { C } from '../raw/index.ts'
 import { cast, type Pointer } from '../raw/types.ts'
 import { type Zcert, zcertKind } from './kind.ts'
 
-/** What is in a `zcert_t`, and the other way round. */
+/** Conversions between `zcert_t` and `CertificateContent`. */
 
 export function pointer(self: Zcert): Pointer<'zcert_t'> {
   return cast<'zcert_t'>(pointerOf(zcertKind, self))
 }
 
-/** The content of a certificate, its metadata in CZMQ's order. */
+/** Reads the keys and metadata of a certificate. The metadata keeps CZMQ's order. */
 export function contentOf(certificate: Pointer<'zcert_t'>): CertificateContent {
   const secretKey = C.zcert_secret_txt(certificate)
   return {
@@ -36,7 +36,7 @@ export function metadataNames(certificate: Pointer<'zcert_t'>): string[] {
   return names
 }
 
-/** A `zcert_t` with this content. Fresh. */
+/** Creates a `zcert_t` with this content. Fresh. */
 export function certificateOf({ publicKey, secretKey, metadata }: CertificateContent): Pointer<'zcert_t'> {
   const secret = secretKey === null ? Buffer.alloc(KEY_BYTES) : decodeKey(secretKey)
   const certificate = C.zcert_new_from(decodeKey(publicKey), secret)
@@ -45,7 +45,7 @@ export function certificateOf({ publicKey, secretKey, metadata }: CertificateCon
   return certificate
 }
 
-/** The value goes as an argument: it is text, never a format. */
+/** Adds metadata. Values are passed through `%s`, so that C never treats them as a format. */
 export function addMetadata(certificate: Pointer<'zcert_t'>, metadata: Metadata): void {
   for (const [name, value] of metadata) C.zcert_set_meta(certificate, name, '%s', value)
 }

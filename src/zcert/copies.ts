@@ -5,7 +5,7 @@ import { contentOf, pointer } from './content.ts'
 import { type Zcert, zcertKind } from './kind.ts'
 
 /**
- * A copy of a certificate. Fresh.
+ * Copies a certificate. Fresh.
  *
  * C: `zcert_dup`
  */
@@ -13,13 +13,13 @@ export function dup(self: Zcert): Zcert {
   return copyOf(pointer(self))
 }
 
-/** A handle for a copy of a certificate that belongs to someone else. */
+/** Copies a borrowed certificate and returns a handle for the copy. */
 export function copyOf(certificate: Pointer<'zcert_t'>): Zcert {
   return adopt(zcertKind, C.zcert_dup(certificate) as Pointer<'zcert_t'>)
 }
 
 /**
- * Whether two certificates have the same keys, both of them; metadata may differ.
+ * Whether two certificates have the same public and secret keys. Metadata is ignored.
  *
  * C: `zcert_eq`
  */
@@ -29,10 +29,10 @@ export function eq(self: Zcert, compare: Zcert): boolean {
 }
 
 /**
- * Writes a certificate to CZMQ's log, except for its secret key, which C would write, too.
+ * Writes a certificate to CZMQ's log. Unlike C, it omits the secret key.
  *
  * C: `zcert_print`
- * @returns What was written, one line for each item.
+ * @returns The logged text, with one line per item.
  */
 export function print(self: Zcert): string {
   const lines = linesOf(pointer(self))
@@ -40,7 +40,7 @@ export function print(self: Zcert): string {
   return lines.join('\n')
 }
 
-/** A certificate as lines of text, in the order of CZMQ's files, without the secret key. */
+/** Formats a certificate as lines in the order of CZMQ's files, without the secret key. */
 export function linesOf(certificate: Pointer<'zcert_t'>): string[] {
   const { publicKey, secretKey, metadata } = contentOf(certificate)
   const items = [...metadata].map(([name, value]) => `    ${name} = "${value}"`)

@@ -14,15 +14,15 @@ import { requireSecret } from './keys.ts'
 import { type Zcert, zcertKind } from './kind.ts'
 
 /**
- * Reads a certificate that {@link save} or C's `zcert_save` wrote: from `file_secret` if that exists, with both keys,
- * else from `file`. Fresh.
+ * Loads a certificate written by {@link save} or C's `zcert_save`. Reads both keys from `file_secret` if it
+ * exists, and otherwise the public key from `file`. Fresh.
  *
  * C: `zcert_load`
- * @param file - The path of the public file, up to 248 bytes: CZMQ would cut a longer one.
- * @throws TypeError `ERR_INVALID_ARG_VALUE` for an option that does not exist.
- * @throws {@link CzmqError} `ENOENT`, `EACCES`, `EISDIR`, …, also when the secret file exists and cannot be read; `EBADMSG`
- *   when something else is in the file, `EINVAL` when it is a device or a pipe, `EFBIG` for more than 64 KiB,
- *   `ERR_CZMQ_EXPOSED` with `refuseExposed`.
+ * @param file - The path of the public file, at most 248 bytes, because CZMQ would truncate a longer path.
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` for an unknown option.
+ * @throws {@link CzmqError} `ENOENT`, `EACCES`, `EISDIR`, …, including for an unreadable secret file;
+ *   `EBADMSG` if the file is not a certificate; `EINVAL` for a device or a pipe; `EFBIG` for more than 64
+ *   KiB; `ERR_CZMQ_EXPOSED` with `refuseExposed`.
  */
 export function load(file: string, options: LoadOptions = {}): Zcert {
   if (typeof options !== 'object') checkFormat('zcert.load(file)', file, [options])
@@ -33,13 +33,14 @@ export function load(file: string, options: LoadOptions = {}): Zcert {
 }
 
 /**
- * Writes a certificate to two files: the public one to `file`, and one with both keys to `file_secret`, which only its owner
- * can read (mode 0600). Each file is written atomically.
+ * Writes the public certificate to `file`, and both keys to `file_secret`, which only its owner can read
+ * (mode 0600). Each file is written atomically.
  *
  * C: `zcert_save`
- * @param file - The path of the public file, up to 248 bytes: CZMQ would cut a longer one.
- * @throws TypeError `ERR_INVALID_ARG_VALUE` for a certificate without a secret key: use {@link savePublic}.
- * @throws {@link CzmqError} `ENOENT`, `EACCES`, `EISDIR`, `ENOSPC`, …; then nothing was written.
+ * @param file - The path of the public file, at most 248 bytes, because CZMQ would truncate a longer path.
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` for a certificate without a secret key; use {@link savePublic}
+ *   instead.
+ * @throws {@link CzmqError} `ENOENT`, `EACCES`, `EISDIR`, `ENOSPC`, …, in which case nothing was written.
  */
 export function save(self: Zcert, file: string): void
 export function save(self: Zcert, file: string, ...extra: unknown[]): void {
@@ -52,7 +53,7 @@ export function save(self: Zcert, file: string, ...extra: unknown[]): void {
  * Writes a certificate without its secret key.
  *
  * C: `zcert_save_public`
- * @throws As {@link save}, except for the secret key.
+ * @throws As {@link save}, except that no secret key is required.
  */
 export function savePublic(self: Zcert, file: string): void
 export function savePublic(self: Zcert, file: string, ...extra: unknown[]): void {
@@ -61,8 +62,8 @@ export function savePublic(self: Zcert, file: string, ...extra: unknown[]): void
 }
 
 /**
- * Writes a certificate with both keys to a file that only its owner can read (mode 0600). CZMQ looks for it under a name
- * that ends with `_secret`.
+ * Writes a certificate with both keys to a file that only its owner can read (mode 0600). CZMQ looks for it
+ * under a name that ends with `_secret`.
  *
  * C: `zcert_save_secret`
  * @throws As {@link save}.

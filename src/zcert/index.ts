@@ -1,5 +1,6 @@
 /**
- * A certificate is a CURVE key pair, or a peer's public key, with metadata about the owner. Files use CZMQ's format.
+ * A certificate is a CURVE key pair, or a peer's public key, with metadata about the owner. Files use CZMQ's
+ * format.
  *
  * @example
  * ```ts
@@ -31,7 +32,7 @@ export type { Zcert } from './kind.ts'
 export { meta, metaKeys, setMeta, unsetMeta } from './metadata.ts'
 
 /**
- * Destroys a certificate; further calls do nothing. Files stay as they are.
+ * Destroys a certificate; further calls do nothing. Its files are not affected.
  *
  * C: `zcert_destroy`
  */

@@ -13,7 +13,7 @@ import { pointer } from './content.ts'
 import { type Zcert, zcertKind } from './kind.ts'
 
 /**
- * A new certificate with a new pair of keys. Fresh.
+ * Creates a certificate with a new key pair. Fresh.
  *
  * C: `zcert_new`
  * @throws {@link CzmqError} `ENOTSUP` when libzmq was built without CURVE.
@@ -24,7 +24,7 @@ export function create(): Zcert {
 }
 
 /**
- * A new certificate with these keys, of 32 bytes each. Fresh.
+ * Creates a certificate from two 32-byte keys. Fresh.
  *
  * C: `zcert_new_from`
  * @param publicKey - Borrows.
@@ -37,11 +37,11 @@ export function newFrom(publicKey: Uint8Array, secretKey: Uint8Array): Zcert {
 }
 
 /**
- * A new certificate with these keys, of 40 characters of Z85 each. Fresh.
+ * Creates a certificate from two keys of 40 Z85 characters each. Fresh.
  *
  * C: `zcert_new_from_txt`
  * @param secretTxt - 40 zeros for a certificate without a secret key.
- * @throws TypeError `ERR_INVALID_ARG_VALUE` for a key that is something else.
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` for an invalid key.
  */
 export function newFromTxt(publicTxt: string, secretTxt: string): Zcert {
   return newFrom(decodeKey(textKey('publicTxt', publicTxt)), decodeKey(textKey('secretTxt', secretTxt)))
@@ -54,7 +54,7 @@ function binaryKey(name: string, value: unknown): Uint8Array {
   return checked
 }
 
-/** A key as text; the error does not show it. */
+/** Checks for a key in Z85. The error does not include the value, which may be secret. */
 export function textKey(name: string, value: unknown): string {
   if (typeof value !== 'string') throw invalidType(name, 'a string', value)
   if (!isKey(value)) throw invalidValue(name, 'must have 40 characters of Z85')
@@ -62,7 +62,7 @@ export function textKey(name: string, value: unknown): string {
 }
 
 /**
- * The public key, 32 bytes. A copy.
+ * Returns a copy of the 32-byte public key.
  *
  * C: `zcert_public_key`
  */
@@ -71,7 +71,7 @@ export function publicKey(self: Zcert): Buffer {
 }
 
 /**
- * The secret key, 32 bytes; `null` when there is none, where C returns 32 zero bytes. A copy.
+ * Returns a copy of the 32-byte secret key, or `null` if there is none (C returns 32 zero bytes).
  *
  * C: `zcert_secret_key`
  */
@@ -81,7 +81,7 @@ export function secretKey(self: Zcert): Buffer | null {
 }
 
 /**
- * The public key as 40 characters of Z85.
+ * Returns the public key as 40 Z85 characters.
  *
  * C: `zcert_public_txt`
  */
@@ -90,7 +90,7 @@ export function publicTxt(self: Zcert): string {
 }
 
 /**
- * The secret key as 40 characters of Z85; `null` when there is none, where C returns 40 zeros.
+ * Returns the secret key as 40 Z85 characters, or `null` if there is none (C returns 40 zeros).
  *
  * C: `zcert_secret_txt`
  */
@@ -100,11 +100,12 @@ export function secretTxt(self: Zcert): string | null {
 }
 
 /**
- * Gives a socket the keys of a certificate, for connections made from now on. Borrows both.
+ * Sets a socket's CURVE keys from a certificate. They apply to later connections. Borrows both arguments.
  *
  * C: `zcert_apply`
- * @throws TypeError `ERR_INVALID_ARG_VALUE` for a certificate without a secret key, which could not be used.
- * @throws {@link CzmqError} `ENOTSUP` when libzmq was built without CURVE, where C does nothing; `ETERM`.
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` for a certificate without a secret key.
+ * @throws {@link CzmqError} `ENOTSUP` if libzmq was built without CURVE (C does nothing in that case);
+ *   `ETERM`.
  */
 export function apply(self: Zcert, socket: AnySocket): void {
   const certificate = requireSecret(pointer(self))
@@ -118,7 +119,7 @@ function setKey(socket: Pointer, option: number, key: Pointer): void {
   if (C.zmq_setsockopt(socket, option, key, KEY_BYTES) === -1) throw failure('zmq_setsockopt')
 }
 
-/** Refuses a certificate that has only the public key. */
+/** Throws if the certificate has no secret key. */
 export function requireSecret(certificate: Pointer<'zcert_t'>): Pointer<'zcert_t'> {
   if (hasSecret(certificate)) return certificate
   throw invalidValue('self', 'has no secret key: it is a public certificate')

@@ -8,15 +8,16 @@ import { addMetadata, certificateOf, contentOf, metadataNames, metadataOf, point
 import type { Zcert } from './kind.ts'
 
 /**
- * Sets one item of metadata. Unlike C, it replaces an existing item, which may change `self.pointer`. The value is never
- * treated as a format string.
+ * Sets one item of metadata. Unlike C, it replaces an existing item, which may change `self.pointer`. The
+ * value is never treated as a format string.
  *
  * C: `zcert_set_meta`
- * @param name - ASCII letters, digits and `$-_@.&+/`, with `/` inside; up to 255 bytes.
- * @param value - Text in one line. It must not contain both kinds of quotes, if it needs any to be written to a file.
- * @throws TypeError `ERR_INVALID_ARG_VALUE` for what a certificate file cannot hold.
- * @throws RangeError `ERR_OUT_OF_RANGE` when all metadata together would exceed the 512 bytes that CZMQ's `zauth` has
- *   for it: each item takes 5 bytes, its name and its value.
+ * @param name - At most 255 ASCII letters, digits or `$-_@.&+/`. It must not start or end with `/`.
+ * @param value - One line of text. It may contain both `'` and `"` only if it can be saved without
+ *   surrounding quotes.
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` if a certificate file cannot store the name or value.
+ * @throws RangeError `ERR_OUT_OF_RANGE` if the metadata would exceed 512 bytes, the limit of CZMQ's `zauth`.
+ *   Each item takes 5 bytes plus its name and value.
  */
 export function setMeta(self: Zcert, name: string, value: string): void
 export function setMeta(self: Zcert, name: string, value: string, ...extra: unknown[]): void {
@@ -31,7 +32,7 @@ export function setMeta(self: Zcert, name: string, value: string, ...extra: unkn
 }
 
 /**
- * Removes one item of metadata, if there is one of this name. This may change `self.pointer`.
+ * Removes an item of metadata, if it exists. This may change `self.pointer`.
  *
  * C: `zcert_unset_meta`
  */
@@ -45,7 +46,9 @@ export function unsetMeta(self: Zcert, name: string): void {
 
 const DRAFT: string = 'zcert_unset_meta'
 
-/** The released libraries have no function for it. */
+/**
+ * Recreates the certificate without one item, for libraries that lack the draft function `zcert_unset_meta`.
+ */
 function rebuildWithout(self: Zcert, name: string): void {
   const { metadata, ...keys } = contentOf(pointer(self))
   const rest = new Map([...metadata].filter(([each]) => each !== name))
@@ -54,7 +57,7 @@ function rebuildWithout(self: Zcert, name: string): void {
 }
 
 /**
- * The value of an item of metadata; `null` when there is none of this name.
+ * Returns the value of an item of metadata, or `null` if it does not exist.
  *
  * C: `zcert_meta`
  */
@@ -64,7 +67,7 @@ export function meta(self: Zcert, name: string): string | null {
 }
 
 /**
- * The names of all metadata, in no particular order.
+ * Returns the names of all metadata, in no particular order.
  *
  * C: `zcert_meta_keys`
  */

@@ -1,6 +1,6 @@
 /**
- * Stores of certificates, found by their public keys: the files of a directory, or certificates in memory. A store returns
- * copies, which outlive it.
+ * A certificate store looks up certificates by public key, in a directory or in memory. It returns copies,
+ * which remain valid after the store is destroyed.
  *
  * @example
  * ```ts
@@ -30,12 +30,12 @@ export type { Zcertstore } from './kind.ts'
 export type { Loader } from './source.ts'
 
 /**
- * A new store. Fresh. Its `pointer` changes whenever the store is emptied or a changed directory is read.
+ * Creates a store. Its `pointer` changes whenever the store is emptied or its directory is reloaded. Fresh.
  *
  * C: `zcertstore_new`
- * @param location - A directory of certificates, including subdirectories. It is checked on each access, so it may change and
- *   need not exist yet. Hidden files and invalid certificates are ignored. If two files have the same key, the first by name
- *   is used. `null` creates an empty store in memory.
+ * @param location - A directory of certificates, including subdirectories. It is checked on each access, so
+ *   it may change and need not exist yet. Hidden files and invalid certificates are ignored. If two files
+ *   have the same key, the first by name is used. `null` creates an empty store in memory.
  * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE` for an empty name.
  */
 function create(location: string | null): Zcertstore
@@ -51,7 +51,7 @@ function create(location: string | null, ...extra: unknown[]): Zcertstore {
 export { create as new }
 
 /**
- * Destroys a store and the certificates in it; files stay as they are. Further calls do nothing.
+ * Destroys a store and the certificates in it; further calls do nothing. Files are not affected.
  *
  * C: `zcertstore_destroy`
  */
@@ -60,12 +60,12 @@ export function destroy(self: Zcertstore | null): void {
 }
 
 /**
- * The certificate with this public key; `null` when there is none. A store of a directory looks first whether that has
- * changed. Fresh: a copy.
+ * Returns a copy of the certificate with this public key, or `null` if there is none. Reloads the store's
+ * directory first if it has changed. Fresh.
  *
  * C: `zcertstore_lookup`
- * @param publicKey - 40 characters of Z85.
- * @throws TypeError `ERR_INVALID_ARG_VALUE` for anything else; and what a loader throws.
+ * @param publicKey - 40 Z85 characters.
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` for an invalid key. Errors of a loader are rethrown.
  */
 export function lookup(self: Zcertstore, publicKey: string): Zcert | null {
   source.pointer(self)
@@ -76,11 +76,11 @@ export function lookup(self: Zcertstore, publicKey: string): Zcert | null {
 }
 
 /**
- * Adds a certificate, in memory: a store of a directory loses it when that changes. Takes it.
+ * Adds a certificate, in memory only. It is lost when the store's directory changes. Takes the certificate.
  *
  * C: `zcertstore_insert`
- * @throws TypeError `ERR_INVALID_ARG_VALUE` when one with this public key is in the store already, which would abort the
- *   process in C; then the certificate is still the caller's.
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` if the store already has this public key (C would abort the
+ *   process). The caller then keeps the certificate.
  */
 export function insert(self: Zcertstore, certificate: Zcert): void {
   source.pointer(self)
@@ -92,7 +92,7 @@ export function insert(self: Zcertstore, certificate: Zcert): void {
 }
 
 /**
- * Removes all certificates. A store of a directory stays empty until that changes.
+ * Removes all certificates. A store with a directory stays empty until the directory changes.
  *
  * C: `zcertstore_empty`
  */
@@ -101,18 +101,18 @@ export function empty(self: Zcertstore): void {
 }
 
 /**
- * All certificates. Fresh: copies, each of which the caller may destroy.
+ * Returns copies of all certificates. Fresh.
  *
  * C: `zcertstore_certs`
- * @throws What a loader throws.
+ * @throws Any error that the loader throws.
  */
 export function certs(self: Zcertstore): Zcert[] {
   return pointersIn(self).map(copyOf)
 }
 
 /**
- * Sets another source of certificates. `loader` is called on each access to the store, and may {@link empty} it and
- * {@link insert} certificates. The store keeps its content, but no longer reads its directory.
+ * Sets another source of certificates. `loader` is called on each access to the store, and may {@link empty}
+ * it and {@link insert} certificates. The store keeps its content, but no longer reads its directory.
  *
  * C: `zcertstore_set_loader`
  */
@@ -129,11 +129,11 @@ export function setLoader(self: Zcertstore, loader: source.Loader, ...extra: unk
 }
 
 /**
- * Writes all certificates to CZMQ's log, except for their secret keys.
+ * Writes all certificates to CZMQ's log, without their secret keys.
  *
  * C: `zcertstore_print`
- * @returns What was written, one line for each item.
- * @throws What a loader throws.
+ * @returns The logged text, with one line per item.
+ * @throws Any error that the loader throws.
  */
 export function print(self: Zcertstore): string {
   const lines = ['certificates in store', ...pointersIn(self).flatMap(linesOf)]
@@ -141,7 +141,7 @@ export function print(self: Zcertstore): string {
   return lines.join('\n')
 }
 
-/** The certificates inside: valid until the store is changed. */
+/** Returns pointers to the store's certificates, which are valid until the store changes. */
 function pointersIn(self: Zcertstore): Parameters<typeof copyOf>[0][] {
   source.pointer(self)
   source.refresh(self)

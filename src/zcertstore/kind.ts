@@ -2,7 +2,7 @@ import type { Handle, Kind } from '../handles/handle.ts'
 import { C } from '../raw/index.ts'
 import { cast } from '../raw/types.ts'
 
-/** A set of certificates, found by their public keys. */
+/** A set of certificates, indexed by public key. */
 export type Zcertstore = Handle<'zcertstore'>
 
 export const zcertstoreKind: Kind<'zcertstore'> = {

@@ -8,9 +8,9 @@ import { certificateOf } from '../zcert/content.ts'
 import { type Zcertstore, zcertstoreKind } from './kind.ts'
 
 /**
- * Where the certificates of a store come from. The C object is a store in memory, which is filled and emptied from here:
- * libczmq's own way to read a directory aborts the process when two files have the same key, and only its draft API can empty
- * a store or have another loader.
+ * Loads the certificates of a store. The C object is always an in-memory store that this module fills.
+ * libczmq's own directory loader aborts if two files have the same key, and only its draft API can empty a
+ * store or replace the loader.
  */
 
 /** Called before each access to a store; it may change the store. */
@@ -18,18 +18,18 @@ export type Loader = (store: Zcertstore) => void
 
 interface Source {
   directory: string | null
-  /** What the directory was like when it was read, from outside and from inside. */
+  /** Fingerprints from the last load: `state` of the files' status, and `text` of their content. */
   state: string | null
   text: string | null
   loader: Loader | null
   loading: boolean
-  /** In the order of insertion. */
+  /** The public keys, in insertion order. */
   readonly keys: Set<string>
 }
 
 const sources = new WeakMap<Zcertstore, Source>()
 
-/** Says where a new store has its certificates from; nothing is read yet. */
+/** Registers a new store and its directory, without reading it yet. */
 export function open(self: Zcertstore, directory: string | null): void {
   sources.set(self, { directory, state: null, text: null, loader: null, loading: false, keys: new Set() })
 }
@@ -42,7 +42,7 @@ function sourceOf(self: Zcertstore): Source {
   return sources.get(self) as Source
 }
 
-/** The keys of the certificates that are in the store now. */
+/** Returns the public keys that are currently in the store. */
 export function keysOf(self: Zcertstore): ReadonlySet<string> {
   return sourceOf(self).keys
 }
@@ -51,7 +51,7 @@ export function setLoader(self: Zcertstore, loader: Loader): void {
   Object.assign(sourceOf(self), { loader, directory: null })
 }
 
-/** Brings the store up to date. A loader that looks at its own store sees what is in it so far. */
+/** Brings the store up to date. If a loader accesses its own store, it is not called recursively. */
 export function refresh(self: Zcertstore): void {
   const source = sourceOf(self)
   if (source.loading) return
@@ -64,7 +64,10 @@ export function refresh(self: Zcertstore): void {
   }
 }
 
-/** The state is taken first: what changes while the files are read is read next time. */
+/**
+ * Reloads the directory if it has changed. The state is read before the files, so a concurrent change is
+ * noticed next time.
+ */
 function readAnew(self: Zcertstore, source: Source, directory: string): void {
   const state = directoryFingerprint(directory)
   if (state === source.state) return
@@ -77,12 +80,18 @@ function readAnew(self: Zcertstore, source: Source, directory: string): void {
   for (const each of contents) if (!source.keys.has(each.publicKey)) put(self, certificateOf(each))
 }
 
-/** Files that were touched and say the same do not cost the store what was added to it. */
+/**
+ * Serialises certificates for comparison, so that merely touching a file does not discard inserted
+ * certificates.
+ */
 function textOf(contents: readonly CertificateContent[]): string {
   return JSON.stringify(contents.map(({ metadata, ...keys }) => [keys, ...metadata]))
 }
 
-/** With the secret key if that can be read, else without, as CZMQ does; `null` for what is no certificate. */
+/**
+ * Loads a certificate, with its secret key if that is readable, as CZMQ does. Returns `null` for an invalid
+ * file.
+ */
 function readAny(path: string): CertificateContent | null {
   for (const secret of [true, false]) {
     try {
@@ -98,7 +107,7 @@ export function put(self: Zcertstore, certificate: Pointer<'zcert_t'>): void {
   C.zcertstore_insert(pointer(self), [certificate])
 }
 
-/** Another store takes the place of the full one. */
+/** Empties the store by replacing its C object. */
 export function empty(self: Zcertstore): void {
   pointer(self)
   const before = replacePointer(self, C.zcertstore_new(null))

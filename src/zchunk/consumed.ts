@@ -4,25 +4,25 @@ import { contentOf, pointer } from './content.ts'
 import type { Zchunk } from './kind.ts'
 
 /**
- * How much of a chunk others have consumed. C counts that itself, but not anew when the chunk gets other content, and
- * then ends the process (`zchunk.c:327`) or reads behind the end.
+ * The number of consumed bytes of each chunk. C does not reset its own counter when the content changes, and
+ * then aborts (`zchunk.c:327`) or reads past the end.
  */
 const consumed = new WeakMap<Zchunk, number>()
 
-/** How many bytes of a chunk were consumed; with a number, sets that. */
+/** Returns the number of consumed bytes of a chunk. If `count` is given, sets it first. */
 export function consumedOf(self: Zchunk, count?: number): number {
   if (count !== undefined) consumed.set(self, count)
   return consumed.get(self) ?? 0
 }
 
-/** The chunk has new content. */
+/** Resets the counter. Call it when the chunk's content is replaced. */
 export function forgetConsumed(self: Zchunk): void {
   consumed.delete(self)
 }
 
 /**
- * Appends as many unconsumed bytes of another chunk as fit, and returns the new size of this chunk. The other chunk keeps its
- * content, and remembers how much was consumed until `set`, `fill` or `resize` changes it.
+ * Appends as many unconsumed bytes of another chunk as fit, and returns the new size of this chunk. The other
+ * chunk keeps its content, and remembers how much was consumed until `set`, `fill` or `resize` changes it.
  *
  * C: `zchunk_consume`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` when both are the same chunk.
@@ -40,7 +40,7 @@ export function consume(self: Zchunk, source: Zchunk): number {
 }
 
 /**
- * Whether everything in a chunk was consumed by others.
+ * Whether {@link consume} has read all of a chunk's content.
  *
  * C: `zchunk_exhausted`
  */

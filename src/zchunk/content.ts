@@ -6,14 +6,13 @@ import { cast, type Pointer } from '../raw/types.ts'
 import { reserve } from '../zframe/content.ts'
 import { type Zchunk, zchunkKind } from './kind.ts'
 
-/** The most bytes of a chunk. */
 export const LARGEST = 2 ** 31 - 1
 
 export function pointer(self: Zchunk, name?: string): Pointer<'zchunk_t'> {
   return cast<'zchunk_t'>(pointerOf(zchunkKind, self, name))
 }
 
-/** A copy of what a chunk holds. */
+/** Returns a copy of a chunk's content. */
 export function contentOf(chunk: Pointer<'zchunk_t'>): Buffer {
   const size = C.zchunk_size(chunk)
   const data = C.zchunk_data(chunk)
@@ -21,7 +20,7 @@ export function contentOf(chunk: Pointer<'zchunk_t'>): Buffer {
 }
 
 /**
- * A new chunk of `room` bytes that holds a copy of `data`; fresh.
+ * Creates a chunk of `capacity` bytes that holds a copy of `data`. Fresh.
  *
  * @throws {@link CzmqError} `ENOMEM`.
  */
@@ -36,7 +35,7 @@ export function newChunk(data: Uint8Array, room: number = data.length): Zchunk {
 }
 
 /**
- * Empties a chunk, and gives it room for this many bytes.
+ * Empties a chunk and sets its capacity in bytes.
  *
  * @throws {@link CzmqError} `ENOMEM`.
  */

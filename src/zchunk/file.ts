@@ -9,12 +9,13 @@ const { O_RDONLY, O_WRONLY, O_CREAT, O_TRUNC } = constants
 const FARTHEST = Number.MAX_SAFE_INTEGER
 
 /**
- * Reads a chunk from a file. It is shorter than `bytes` if the file ends first, and empty past the end. Fresh.
+ * Reads a chunk from a file. It is shorter than `bytes` if the file ends first, and empty past the end.
+ * Fresh.
  *
  * C: `zchunk_read`
  * @param file - The path.
- * @param bytes - How many, up to 2147483647; the chunk has room for as many.
- * @param offset - Where in the file they begin; 0 is its start.
+ * @param bytes - The number of bytes to read, at most 2147483647. This is also the chunk's capacity.
+ * @param offset - The position in the file to read from.
  * @throws {@link CzmqError} `ENOENT`, `EACCES`, `EISDIR`, …; `EINVAL` for a device or a pipe; `ENOMEM`.
  */
 export function read(file: string, bytes: number, offset = 0): Zchunk {
@@ -27,12 +28,12 @@ export function read(file: string, bytes: number, offset = 0): Zchunk {
 }
 
 /**
- * Writes the content of a chunk to a file. Without `offset`, it replaces the file; with `offset`, the rest of the file is
- * kept.
+ * Writes the content of a chunk to a file. Without `offset`, it replaces the file; with `offset`, the rest of
+ * the file is kept.
  *
  * C: `zchunk_write`
- * @param file - The path; the file is made when it does not exist.
- * @param offset - Where in the file the content begins.
+ * @param file - The path. A missing file is created.
+ * @param offset - The position in the file to write to.
  * @throws {@link CzmqError} `ENOENT`, `EACCES`, `EISDIR`, `ENOSPC`, …
  */
 export function write(self: Zchunk, file: string, offset?: number): void {
@@ -46,12 +47,13 @@ export function write(self: Zchunk, file: string, offset?: number): void {
 }
 
 /**
- * A chunk with everything that is in a file, or its first `maxsize` bytes. Fresh.
+ * Reads a whole file, or its first `maxsize` bytes, into a chunk. Fresh.
  *
  * C: `zchunk_slurp`
  * @param filename - The path.
- * @param maxsize - The most bytes; 0 means no limit.
- * @throws {@link CzmqError} `ENOENT`, `EACCES`, `EISDIR`, …; `EINVAL` for a device or a pipe; `EFBIG` for more than
+ * @param maxsize - The maximum number of bytes; 0 means no limit.
+ * @throws {@link CzmqError} `ENOENT`, `EACCES`, `EISDIR`, …; `EINVAL` for a device or a pipe; `EFBIG` for
+ *   more than
  *   2147483647 bytes; `ENOMEM`.
  */
 export function slurp(filename: string, maxsize = 0): Zchunk {

@@ -1,5 +1,6 @@
 /**
- * Buffers in C memory that can grow. Most programs want a `Buffer`; a chunk is what other functions of CZMQ give and take.
+ * Chunks are resizable buffers in C memory. Use them with CZMQ functions that take or return one; otherwise
+ * prefer `Buffer`.
  *
  * @example
  * ```ts
@@ -31,10 +32,10 @@ export type { Zchunk } from './kind.ts'
 export { create as new }
 
 /**
- * A new chunk: with a copy of `data`, or empty with room for this many bytes. Fresh.
+ * Creates a chunk with a copy of `data`, or an empty chunk if `data` is a number. Fresh.
  *
  * C: `zchunk_new`
- * @param data - Bytes, a string that is encoded as UTF-8, or the size of the room, up to 2147483647.
+ * @param data - Bytes, a string that is encoded as UTF-8, or a capacity of at most 2147483647 bytes.
  * @throws {@link CzmqError} `ENOMEM`.
  */
 function create(data?: Uint8Array | string | number): Zchunk
@@ -44,7 +45,7 @@ function create(data: Uint8Array | string | number = 0, ...extra: unknown[]): Zc
   return newChunk(checked('data', data))
 }
 
-/** What goes into a chunk, as bytes of this module's own kind, so that nothing about them can be redefined. */
+/** Checks data for a chunk, and returns a plain view whose properties the caller cannot override. */
 function checked(name: string, value: Uint8Array | string): Uint8Array {
   const bytes = bytesOrText(name, value)
   const size = sizeOf(bytes)
@@ -62,7 +63,7 @@ export function destroy(self: Zchunk | null): void {
 }
 
 /**
- * Gives a chunk room for `size` bytes. What was in it is lost.
+ * Sets the capacity of a chunk to `size` bytes, and discards its content.
  *
  * C: `zchunk_resize`
  * @param size - 0 to 2147483647.
@@ -75,7 +76,7 @@ export function resize(self: Zchunk, size: number): void {
 }
 
 /**
- * How many bytes are in a chunk.
+ * Returns the number of bytes in a chunk.
  *
  * C: `zchunk_size`
  */
@@ -84,7 +85,7 @@ export function size(self: Zchunk): number {
 }
 
 /**
- * How many bytes a chunk has room for.
+ * Returns the capacity of a chunk in bytes.
  *
  * C: `zchunk_max_size`
  */
@@ -93,7 +94,7 @@ export function maxSize(self: Zchunk): number {
 }
 
 /**
- * The content of a chunk, copied.
+ * Returns a copy of a chunk's content.
  *
  * C: `zchunk_data`
  */
@@ -145,11 +146,13 @@ export function append(self: Zchunk, data: Uint8Array | string, ...extra: unknow
 }
 
 /**
- * Appends all of `data`, and returns the new size. If it does not fit, the chunk grows to twice the size needed.
+ * Appends all of `data`, and returns the new size. If it does not fit, the chunk grows to twice the size
+ * needed.
  *
  * C: `zchunk_extend`
  * @param data - Bytes, or a string that is encoded as UTF-8.
- * @throws RangeError `ERR_OUT_OF_RANGE` when the chunk would have more than 2147483647 bytes; {@link CzmqError} `ENOMEM`.
+ * @throws RangeError `ERR_OUT_OF_RANGE` when the chunk would have more than 2147483647 bytes;
+ *   {@link CzmqError} `ENOMEM`.
  */
 export function extend(self: Zchunk, data: Uint8Array | string): number
 export function extend(self: Zchunk, data: Uint8Array | string, ...extra: unknown[]): number {
@@ -167,7 +170,7 @@ export function extend(self: Zchunk, data: Uint8Array | string, ...extra: unknow
 }
 
 /**
- * A copy of a chunk, with as much room. Fresh.
+ * Copies a chunk, keeping its capacity. Fresh.
  *
  * C: `zchunk_dup`
  * @throws {@link CzmqError} `ENOMEM`.
@@ -180,7 +183,7 @@ export function dup(self: Zchunk): Zchunk {
 }
 
 /**
- * The content as upper-case hexadecimal digits.
+ * Returns the content as upper-case hexadecimal digits.
  *
  * C: `zchunk_strhex`
  */
@@ -189,7 +192,7 @@ export function strhex(self: Zchunk): string {
 }
 
 /**
- * The content as a string. Bytes that are not UTF-8 become U+FFFD, and NUL stays where it was.
+ * Returns the content as a string. Invalid UTF-8 becomes U+FFFD, and NUL characters are kept.
  *
  * C: `zchunk_strdup`
  */
@@ -198,7 +201,7 @@ export function strdup(self: Zchunk): string {
 }
 
 /**
- * Whether the content is the UTF-8 of `string`.
+ * Whether the content equals `string` encoded as UTF-8.
  *
  * C: `zchunk_streq`
  */
@@ -209,7 +212,7 @@ export function streq(self: Zchunk, string: string): boolean {
 }
 
 /**
- * The SHA-1 of the content, as 40 upper-case hexadecimal digits.
+ * Returns the SHA-1 of the content, as 40 upper-case hexadecimal digits.
  *
  * C: `zchunk_digest`
  */
@@ -218,7 +221,7 @@ export function digest(self: Zchunk): string {
 }
 
 /**
- * A frame with a copy of the content. Fresh.
+ * Copies the content into a new frame. Fresh.
  *
  * C: `zchunk_pack`
  * @throws {@link CzmqError} `ENOMEM`.
@@ -228,7 +231,7 @@ export function pack(self: Zchunk): Zframe {
 }
 
 /**
- * A frame with the content of a chunk. Takes the chunk, unless it throws. Fresh.
+ * Converts a chunk to a frame. Takes the chunk, unless the call throws. Fresh.
  *
  * C: `zchunk_packx`
  * @throws {@link CzmqError} `ENOMEM`.
@@ -242,7 +245,7 @@ export function packx(self: Zchunk): Zframe {
 }
 
 /**
- * A chunk with a copy of what is in a frame, which stays the caller's. Fresh.
+ * Copies the content of a frame into a new chunk. Borrows the frame. Fresh.
  *
  * C: `zchunk_unpack`
  * @throws {@link CzmqError} `ENOMEM`.
@@ -252,8 +255,8 @@ export function unpack(frame: Zframe): Zchunk {
 }
 
 /**
- * Writes a chunk to CZMQ's log: its size in brackets, then its text, or hexadecimal digits when it holds bytes that
- * are not printable ASCII; at most 70 characters.
+ * Writes a chunk to CZMQ's log: its size in brackets, then at most 70 characters of content. Content that is
+ * not printable ASCII is shown in hexadecimal.
  *
  * C: `zchunk_print`
  */

@@ -2,7 +2,7 @@ import type { Handle, Kind } from '../handles/handle.ts'
 import { C } from '../raw/index.ts'
 import { cast } from '../raw/types.ts'
 
-/** A buffer in C memory that can grow. */
+/** A resizable buffer in C memory. */
 export type Zchunk = Handle<'zchunk'>
 
 export const zchunkKind: Kind<'zchunk'> = {

@@ -20,10 +20,10 @@ import {
  * Sets the value of the item at a path, and creates any missing items along the path.
  *
  * C: `zconfig_put`
- * @param path - Names with `/` between them, for example `'/curve/secret-key'`.
- * @param value - One line, or `null` for none. It is taken as it is, not as a format string.
- * @throws TypeError `ERR_INVALID_ARG_VALUE` for what ZPL cannot hold; {@link CzmqError} `EMSGSIZE` for more than 20000
- *   items.
+ * @param path - Names separated by `/`, for example `'/curve/secret-key'`.
+ * @param value - One line, or `null` for no value. It is never treated as a format string.
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` if ZPL cannot represent a name or the value; {@link CzmqError}
+ *   `EMSGSIZE` for more than 20000 items.
  */
 export function put(self: Zconfig, path: string, value: string | null): void {
   let item = pointer(self)
@@ -36,7 +36,7 @@ export function put(self: Zconfig, path: string, value: string | null): void {
   setValueOf(item, checked)
 }
 
-/** How many of the items on the way are there. */
+/** Counts the leading segments of a path that already exist. */
 function existing(top: Item, segments: readonly string[]): number {
   let item: Item | null = top
   for (const [index, name] of segments.entries()) {
@@ -47,7 +47,7 @@ function existing(top: Item, segments: readonly string[]): number {
 }
 
 /**
- * A copy of an item and all below it, as a tree of its own. Fresh.
+ * Copies an item and its descendants into a new tree. Fresh.
  *
  * C: `zconfig_dup`
  */
@@ -58,9 +58,11 @@ export function dup(self: Zconfig): Zconfig {
 }
 
 /**
- * Removes an item and all below it; their handles end. Removing the root destroys the tree. Handles of other items
- * stay, but what `C` was given of them is not valid any more. It takes as long as copying the rest of the tree, because
- * libczmq 4.2 cannot remove items: to remove many at once, use {@link removeSubtree} of the item above them.
+ * Removes an item and its descendants, and invalidates their handles. Removing the root destroys the tree.
+ * Handles of other items stay valid, but their `pointer` changes.
+ *
+ * libczmq 4.2 cannot remove items, so each call copies the rest of the tree. To remove many items at once,
+ * call {@link removeSubtree} on their parent.
  *
  * C: `zconfig_remove`
  */
@@ -71,8 +73,8 @@ export function remove(self: Zconfig): void {
 }
 
 /**
- * Removes all below an item; their handles end. Handles of other items stay, but what `C` was given of them is not
- * valid any more.
+ * Removes the descendants of an item, and invalidates their handles. Handles of other items stay valid, but
+ * their `pointer` changes.
  *
  * C: `zconfig_remove_subtree`
  */
@@ -85,7 +87,7 @@ export function removeSubtree(self: Zconfig): void {
   rebuild(self, (each) => removed.has(each))
 }
 
-/** Not every libczmq can take items out of a tree, so the tree is made anew without them. */
+/** Rebuilds the tree without the removed items, because not every libczmq can remove them in place. */
 function rebuild(self: Zconfig, isRemoved: (item: Item) => boolean): void {
   const root = rootOf(self)
   const top = pointer(root)
@@ -93,7 +95,7 @@ function rebuild(self: Zconfig, isRemoved: (item: Item) => boolean): void {
   replant(root, became.get(top) as Item, became.size - 1, became)
 }
 
-/** Refuses to add an item whose line would be too long. */
+/** Throws if a new child would be too deep, or its line too long. */
 export function checkNew(parent: Zconfig, name: string): void {
   if (depthOf(parent) + 1 > 256) throw invalidValue('parent', 'is too deep')
   checkLine(depthOf(parent) + 1, name, null)

@@ -7,7 +7,7 @@ import { build, parse, read, strSave } from './text.ts'
 import { type Origin, pointer, replant, treeOf } from './tree.ts'
 
 const { O_RDONLY, O_WRONLY, O_CREAT, O_TRUNC } = constants
-/** More than the most items of the longest lines need. */
+/** Large enough for the maximum number of items, each with a line of the maximum length. */
 const LARGEST_FILE = 1 << 25
 
 interface Loaded {
@@ -20,7 +20,7 @@ function readFile(path: string, syscall: string): Loaded {
     const status = fstatSync(descriptor, { bigint: true })
     requireSize(Number(status.size), path, syscall)
     const content = readUpTo(descriptor, 0, LARGEST_FILE + 1, syscall)
-    // It may have grown meanwhile, and some files of the system have no size
+    // The file may have grown meanwhile, and some system files report a size of 0
     requireSize(content.length, path, syscall)
     return { origin: { path, stamp: stampOf(status) }, content }
   })
@@ -36,15 +36,14 @@ function stampOf(status: { ino: bigint; size: bigint; mtimeNs: bigint }): string
 }
 
 /**
- * A tree of what is in a file. Lines that begin with `#` become comments of the root; other comments are not kept. Fresh.
- *
- * It may have a byte order mark, be in UTF-16, and have line ends of Windows.
+ * Loads a tree from a file. Lines that begin with `#` become comments of the root; other comments are
+ * dropped. The file may have a byte order mark, be UTF-16, or have Windows line endings. Fresh.
  *
  * C: `zconfig_load`
  * @param filename - The path.
- * @throws {@link CzmqError} `ENOENT`, `EACCES`, `EISDIR`, `ENAMETOOLONG`, …; `EINVAL` for a device or a pipe; `EBADMSG`,
- *   with the number of the line, for what is not ZPL; `EMSGSIZE` for more than 20000 items and comments, `EFBIG` for more
- *   than 32 MiB.
+ * @throws {@link CzmqError} `ENOENT`, `EACCES`, `EISDIR`, `ENAMETOOLONG`, …; `EINVAL` for a device or a pipe;
+ *   `EBADMSG`, with the line number, for invalid ZPL; `EMSGSIZE` for more than 20000 items and comments;
+ *   `EFBIG` for more than 32 MiB.
  */
 export function load(filename: string): Zconfig {
   const { content, origin } = readFile(text('filename', filename), 'zconfig_load')
@@ -52,7 +51,7 @@ export function load(filename: string): Zconfig {
 }
 
 /**
- * Writes a tree to a file, which C's `zconfig_load` reads. What was in the file before is lost.
+ * Writes a tree to a file, replacing its content. C's `zconfig_load` can read the result.
  *
  * C: `zconfig_save`
  * @param filename - The path; `'-'` is stdout.
@@ -74,7 +73,7 @@ export function save(self: Zconfig, filename: string): void {
 }
 
 /**
- * The path that the tree was loaded from; `null` for one that was not loaded.
+ * Returns the path that the tree was loaded from, or `null` if it was not loaded from a file.
  *
  * C: `zconfig_filename`
  */
@@ -84,7 +83,8 @@ export function filename(self: Zconfig): string | null {
 }
 
 /**
- * Whether the file that the tree was loaded from has changed since, or no longer exists; false for a tree that was not loaded.
+ * Whether the tree's file has changed or been removed since it was loaded. Returns false if the tree has no
+ * file.
  *
  * C: `zconfig_has_changed`
  */
@@ -100,10 +100,12 @@ export function hasChanged(self: Zconfig): boolean {
 }
 
 /**
- * Loads the file of a tree again. Handles of items below the root end. When it throws, the tree is as it was.
+ * Reloads a tree from its file, and invalidates all its handles except the root. If it throws, the tree is
+ * unchanged.
  *
  * C: `zconfig_reload`
- * @throws TypeError `ERR_INVALID_ARG_VALUE` for a tree that was not loaded, and for an item that is not the root;
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` for a tree that was not loaded, and for an item that is not the
+ *   root;
  *   {@link CzmqError} as {@link load}.
  */
 export function reload(self: Zconfig): void {

@@ -1,6 +1,6 @@
 /**
- * Configuration trees, and ZPL (RFC 4), the text that they are kept in: names, values, and items below items. Whatever
- * can be put into a tree can be saved and loaded again.
+ * Configuration trees and their text format, ZPL (RFC 4). Each item has a name, a value and child items. A
+ * tree accepts only content that can be saved and loaded again.
  *
  * @example
  * ```ts
@@ -33,11 +33,13 @@ export { child, execute, next, type Visit, walk } from './walk.ts'
 export { create as new }
 
 /**
- * A new item: the last one below `parent`, borrowed, or without it the root of a new tree, fresh.
+ * Appends a new item to `parent` and returns it (borrowed). Without `parent`, creates the root of a new tree
+ * (fresh).
  *
  * C: `zconfig_new`
- * @param name - Letters, digits and `$-_@.&+/`. That of a root is not saved.
- * @throws TypeError `ERR_INVALID_ARG_VALUE` for another name; {@link CzmqError} `EMSGSIZE` for more than 20000 items.
+ * @param name - Letters, digits and `$-_@.&+/`. The name of a root is not saved.
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` for an invalid name; {@link CzmqError} `EMSGSIZE` for more than
+ *   20000 items.
  */
 function create(name: string, parent: Zconfig | null = null): Zconfig {
   const checked = checkName('name', name)
@@ -48,7 +50,7 @@ function create(name: string, parent: Zconfig | null = null): Zconfig {
 }
 
 /**
- * Destroys a tree; handles of its items end. Takes the root; further calls do nothing.
+ * Destroys a tree, and invalidates the handles of its items. Takes the root; further calls do nothing.
  *
  * C: `zconfig_destroy`
  * @throws {@link CzmqError} `ERR_CZMQ_BORROWED` for an item below a root; see {@link remove}.
@@ -58,7 +60,7 @@ export function destroy(self: Zconfig | null): void {
 }
 
 /**
- * The name of an item; that of a root that was loaded is `'root'`.
+ * Returns the name of an item. The root of a loaded tree is named `'root'`.
  *
  * C: `zconfig_name`
  */
@@ -71,7 +73,7 @@ export function name(self: Zconfig): string {
  *
  * C: `zconfig_set_name`
  * @param name - Letters, digits and `$-_@.&+/`.
- * @throws TypeError `ERR_INVALID_ARG_VALUE` for another name.
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` for an invalid name.
  */
 export function setName(self: Zconfig, name: string): void {
   const item = pointer(self)
@@ -81,7 +83,8 @@ export function setName(self: Zconfig, name: string): void {
 }
 
 /**
- * The value of an item; `null` when it was never given one. An item that was loaded without a value has an empty one.
+ * Returns the value of an item, or `null` if it has none. An item that was loaded without a value has an
+ * empty string.
  *
  * C: `zconfig_value`
  */
@@ -93,9 +96,9 @@ export function value(self: Zconfig): string | null {
  * Sets the value of an item.
  *
  * C: `zconfig_set_value`
- * @param value - One line, or `null` for none. It is taken as it is, not as a format string.
- * @throws TypeError `ERR_INVALID_ARG_VALUE` for what ZPL cannot hold: line breaks, both kinds of quotes at once, or so
- *   much that the line has more than 1024 bytes.
+ * @param value - One line, or `null` for no value. It is never treated as a format string.
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` if the value has a line break, has both kinds of quotes and needs
+ *   quoting, or makes the line longer than 1024 bytes.
  */
 export function setValue(self: Zconfig, value: string | null): void
 export function setValue(self: Zconfig, value: string | null, ...extra: unknown[]): void {
@@ -107,10 +110,11 @@ export function setValue(self: Zconfig, value: string | null, ...extra: unknown[
 }
 
 /**
- * The item at a path; `null` when there is none. Of several with one name the first is meant. Borrowed.
+ * Returns the item at a path, or `null` if there is none. If siblings share a name, the first is used.
+ * Borrowed.
  *
  * C: `zconfig_locate`
- * @param path - Names with `/` between them, for example `'/curve/secret-key'`.
+ * @param path - Names separated by `/`, for example `'/curve/secret-key'`.
  */
 export function locate(self: Zconfig, path: string): Zconfig | null {
   const item = pointer(self)
@@ -120,7 +124,7 @@ export function locate(self: Zconfig, path: string): Zconfig | null {
 }
 
 /**
- * The value of the item at a path.
+ * Returns the value of the item at a path.
  *
  * C: `zconfig_get`
  * @param path - As for {@link locate}.
@@ -133,7 +137,7 @@ export function get(self: Zconfig, path: string, defaultValue: string | null = n
 }
 
 /**
- * The item that is reached by following the last child `level` times; `null` if there is none. Borrowed.
+ * Follows the last child `level` times, and returns that item, or `null` if there is none. Borrowed.
  *
  * C: `zconfig_at_depth`
  * @param level - 0 is the item itself.
@@ -145,7 +149,7 @@ export function atDepth(self: Zconfig, level: number): Zconfig | null {
 }
 
 /**
- * The comments of an item. A root that was loaded has all those that stand at the beginning of a line.
+ * Returns the comments of an item. The root of a loaded tree has all comments that start a line.
  *
  * C: `zconfig_comments`
  */
@@ -154,10 +158,11 @@ export function comments(self: Zconfig): string[] {
 }
 
 /**
- * Adds a line of comment to an item, which is saved before it.
+ * Adds a comment line, which is saved before the item.
  *
  * C: `zconfig_set_comment`
- * @param comment - What is after the `#`, or `null` to remove all comments. It is taken as it is, not as a format string.
+ * @param comment - The text after the `#`, or `null` to remove all comments. It is never treated as a format
+ *   string.
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for a line break, or more than 1023 bytes.
  */
 export function setComment(self: Zconfig, comment: string | null): void

@@ -2,7 +2,7 @@ import type { Handle, Kind } from '../handles/handle.ts'
 import { C } from '../raw/index.ts'
 import { cast } from '../raw/types.ts'
 
-/** An item of a configuration tree: the root, which is garbage-collected, or one below it, which belongs to the root. */
+/** An item of a configuration tree. The root is garbage-collected, and owns all other items. */
 export type Zconfig = Handle<'zconfig'>
 
 export const zconfigKind: Kind<'zconfig'> = {

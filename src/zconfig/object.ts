@@ -5,9 +5,9 @@ import { checkCount, checkLine, checkName, checkValue } from './rules.ts'
 import { below, type Item, plant, pointer, setValueOf } from './tree.ts'
 
 /**
- * A tree as a plain value: text for an item with a value, `null` for one with nothing, and an object for one with items
- * below it. In an object the items are by their names, several of one name in an array, and the own value, if it is not
- * empty, under the name `''`, which no item can have.
+ * A tree as a plain value. A leaf is its string value, or `null` if it has none. An item with children is an
+ * object, keyed by their names; children that share a name form an array. If such an item also has a
+ * non-empty value, it is stored under the key `''`.
  */
 export type ConfigValue = string | null | ConfigValue[] | { [name: string]: ConfigValue }
 
@@ -21,19 +21,22 @@ export type ConfigInput =
   | readonly ConfigInput[]
   | { readonly [name: string]: ConfigInput }
 
-/** The own value of an item with others below it. */
+/** The key for the value of an item that has children. No item can have this name. */
 const OWN = ''
 
-/** An item while its object is being made. */
+/** An item that is being converted to a plain value. */
 interface Draft {
   value: string | null
   items: Map<string, Draft[]> | null
 }
 
 /**
- * A tree as a plain object, without the name of the item itself. What {@link fromObject} makes of it equals the tree, except
- * for comments, the order of items of different names where names repeat or are whole numbers, and the difference between an
- * empty value and none where there are items below.
+ * Converts a tree to a plain value, without the name of `self`. {@link fromObject} restores the tree, except
+ * for:
+ *
+ * - comments;
+ * - the order of siblings, if names repeat or are integers;
+ * - the difference between an empty value and no value, for an item with children.
  */
 export function toObject(self: Zconfig): ConfigValue {
   const top = pointer(self)
@@ -57,7 +60,10 @@ function draftOf(item: Item): Draft {
   return { value: C.zconfig_value(item), items: null }
 }
 
-/** From the leaves up, so that the depth of the tree does not matter. The root is an object even without items. */
+/**
+ * Builds the values from the leaves up, which avoids recursion. The root is an object even if it has no
+ * children.
+ */
 function finished(order: readonly Draft[], isRoot: boolean): ConfigValue {
   const done = new Map<Draft, ConfigValue>()
   for (const draft of order.toReversed()) {
@@ -77,11 +83,12 @@ function objectOf({ value, items }: Draft, done: ReadonlyMap<Draft, ConfigValue>
 }
 
 /**
- * A tree of a plain object, whose properties are items below the root. Numbers and booleans become text. Fresh.
+ * Creates a tree from a plain object, whose properties become the root's children. Numbers and booleans
+ * become strings. Fresh.
  *
- * @param object - As {@link toObject} returns it.
- * @throws TypeError `ERR_INVALID_ARG_TYPE` for other values, also further down; `ERR_INVALID_ARG_VALUE` for names and
- *   values that ZPL cannot hold, and for arrays in arrays.
+ * @param object - An object in the form that {@link toObject} returns.
+ * @throws TypeError `ERR_INVALID_ARG_TYPE` for an unsupported value at any depth; `ERR_INVALID_ARG_VALUE` for
+ *   nested arrays, and for names and values that ZPL cannot represent.
  * @throws {@link CzmqError} `EMSGSIZE` for more than 20000 items.
  */
 export function fromObject(object: { readonly [name: string]: ConfigInput }): Zconfig {
@@ -97,7 +104,7 @@ export function fromObject(object: { readonly [name: string]: ConfigInput }): Zc
   return plant(root, planned.length - 1)
 }
 
-/** An item that is to be made. */
+/** An item that has been validated but not yet created. */
 interface Planned {
   readonly name: string
   readonly parent: Planned | null
@@ -106,7 +113,7 @@ interface Planned {
   value: string | null
 }
 
-/** Reads all before anything is made: what is read may be a getter that throws. */
+/** Reads and validates the whole object before any C item is created, because a getter may throw. */
 function plan(object: object): Planned[] {
   const root: Planned = { name: 'root', parent: null, depth: 0, path: 'object', value: null }
   const planned = [root]
@@ -124,7 +131,6 @@ function plan(object: object): Planned[] {
   return planned
 }
 
-/** Whether a value is an object of no class. */
 function isObject(value: unknown): value is object {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return false
   const prototype: unknown = Object.getPrototypeOf(value)

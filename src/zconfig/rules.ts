@@ -3,14 +3,15 @@ import { CzmqError, invalidValue } from '../common/errors.ts'
 import { quoted } from '../common/zpl.ts'
 
 /**
- * What ZPL can hold. Whatever is in a tree can be saved and loaded again; so everything is checked when it gets there.
+ * The limits of ZPL. Content is checked when it enters a tree, so that every tree can be saved and loaded
+ * again.
  */
 
-/** C reads no more bytes of a line. */
+/** C truncates longer lines. */
 export const LONGEST_LINE = 1024
 /**
- * C calls itself for each item when it destroys a tree, and looks at all siblings when it adds one: 200 000 items take
- * the whole stack of a thread, and 100 000 siblings ten seconds.
+ * C destroys a tree recursively, and scans all siblings to add an item. 200,000 items overflow the stack of a
+ * thread, and adding 100,000 siblings takes ten seconds.
  */
 export const MOST_ITEMS = 20_000
 
@@ -19,7 +20,7 @@ const NAME = /^[A-Za-z0-9$\-_@.&+/]+$/
 const LINE_BREAK = /[\n\r]/
 const HALF = /\p{Surrogate}/u
 
-/** A name: letters, digits and `$-_@.&+/`; `/` not at its ends. */
+/** Checks a name: letters, digits and `$-_@.&+/`, with no `/` at either end. */
 export function checkName(name: string, value: unknown): string {
   const checked = text(name, value)
   if (!NAME.test(checked))
@@ -29,7 +30,9 @@ export function checkName(name: string, value: unknown): string {
   return checked
 }
 
-/** A value: one line, in which `'` and `"` must not both be, unless it can do without either around it. */
+/**
+ * Checks a value: a single line, which may contain both `'` and `"` only if it needs no surrounding quotes.
+ */
 export function checkValue(name: string, value: unknown): string | null {
   if (value === null) return null
   const checked = text(name, value)
@@ -39,7 +42,7 @@ export function checkValue(name: string, value: unknown): string | null {
   return checked
 }
 
-/** One line of a comment. */
+/** Checks one line of a comment. */
 export function checkComment(name: string, value: unknown): string | null {
   if (value === null) return null
   const checked = text(name, value)
@@ -49,7 +52,7 @@ export function checkComment(name: string, value: unknown): string | null {
   return checked
 }
 
-/** The names of a path like `/curve/secret-key`. */
+/** Checks a path such as `/curve/secret-key`, and returns its segments. */
 export function checkPath(name: string, value: unknown): string[] {
   const segments = text(name, value).replace(/^\//, '').split('/')
   if (segments.some((each) => !NAME.test(each)))
@@ -58,15 +61,15 @@ export function checkPath(name: string, value: unknown): string[] {
 }
 
 /**
- * A line of a file. Items below the root have depth 1. A value that cannot be quoted was loaded, so it can be read as it
- * is: to C `a = # it's "x"` has the value `# it's "x"`.
+ * Formats an item as a line. The root's children have depth 1. A value that cannot be quoted came from a
+ * file, so it can be written unquoted: C reads `a = # it's "x"` as the value `# it's "x"`.
  */
 export function line(depth: number, name: string, value: string | null): string {
   const indent = ' '.repeat(INDENT * (depth - 1))
   return value === null ? `${indent}${name}\n` : `${indent}${name} = ${quoted(value) ?? value}\n`
 }
 
-/** Refuses an item whose line C would cut. */
+/** Throws if C would truncate the item's line. */
 export function checkLine(depth: number, name: string, value: string | null): void {
   if (depth > LONGEST_LINE / INDENT || Buffer.byteLength(line(depth, name, value)) > LONGEST_LINE + 1)
     throw invalidValue(
@@ -75,7 +78,7 @@ export function checkLine(depth: number, name: string, value: string | null): vo
     )
 }
 
-/** Refuses a tree of more items than C can handle. */
+/** Throws if a tree would have more items than C can handle. */
 export function checkCount(count: number, syscall: string): void {
   if (count > MOST_ITEMS)
     throw new CzmqError('EMSGSIZE', `EMSGSIZE: more than ${MOST_ITEMS} items, ${syscall}`, { syscall })

@@ -13,7 +13,7 @@ import type { Zconfig } from './kind.ts'
 import { checkCount, LONGEST_LINE, line } from './rules.ts'
 import { below, commentsOf, type Item, type Origin, plant, pointer, setValueOf } from './tree.ts'
 
-/** The text of a tree without its root, as C writes it; but a value in which there is a `"` can be read again. */
+/** Formats a tree without its root, as C does. Unlike in C, a value that contains `"` can be parsed again. */
 export function textOf(top: Item): string {
   const lines = commentLines(top)
   for (const { item, depth } of below(top))
@@ -26,26 +26,27 @@ function commentLines(item: Item): string[] {
   return comments.length === 0 ? [] : [...comments.map((each) => `#${each}\n`), '\n']
 }
 
-/** What was read of a text, before anything is made of it. */
+/** Parsed ZPL, from which no C items have been created yet. */
 export interface Source {
   readonly items: readonly ZplItem[]
-  /** Lines that begin with `#`; the root has them all. */
+  /** The lines that begin with `#`. They all become comments of the root. */
   readonly comments: readonly string[]
   /** The number of items. */
   readonly count: number
 }
 
 /**
- * Makes a tree of text. C's own parser writes to stdout what it does not like, and cuts long lines.
+ * Parses ZPL into a tree. C's parser is not used, because it prints errors to stdout and truncates long
+ * lines.
  *
- * @throws {@link CzmqError} `EBADMSG` for what is not ZPL, `EMSGSIZE` for too many items.
+ * @throws {@link CzmqError} `EBADMSG` for invalid ZPL, `EMSGSIZE` for too many items.
  */
 export function parse(content: Uint8Array, syscall: string, origin: Origin | null = null): Zconfig {
   const source = read(content, syscall)
   return plant(build(source), source.count, origin)
 }
 
-/** C items for what was read; fresh. */
+/** Creates the C items for parsed ZPL, and returns the root. Fresh. */
 export function build({ items, comments }: Source): Item {
   const root = C.zconfig_new('root', null)
   for (const each of comments) C.zconfig_set_comment(root, '%s', each)
@@ -58,7 +59,7 @@ export function build({ items, comments }: Source): Item {
   return root
 }
 
-/** What ZPL says. */
+/** Parses and validates ZPL, without creating C items. */
 export function read(file: Uint8Array, syscall: string): Source {
   try {
     const content = normalizeText(file)
@@ -90,7 +91,7 @@ function commentsIn(content: Buffer): string[] {
   return lines.filter((each) => each.startsWith('#')).map((each) => each.slice(1).replace(SPACES_AT_END, ''))
 }
 
-/** What C's `isspace` takes for spaces. */
+/** Matches trailing whitespace, as defined by C's `isspace`. */
 const SPACES_AT_END = /[ \t\v\f\r]+$/
 
 function checkLines(content: Uint8Array): void {
@@ -105,10 +106,10 @@ function checkLines(content: Uint8Array): void {
 }
 
 /**
- * A tree of what is in ZPL text. Fresh.
+ * Parses a ZPL string into a tree. Fresh.
  *
  * C: `zconfig_str_load`
- * @throws {@link CzmqError} `EBADMSG`, with the number of the line, for what is not ZPL; `EMSGSIZE` for more than 20000
+ * @throws {@link CzmqError} `EBADMSG`, with the line number, for invalid ZPL; `EMSGSIZE` for more than 20000
  *   items and comments.
  */
 export function strLoad(string: string): Zconfig {
@@ -116,7 +117,7 @@ export function strLoad(string: string): Zconfig {
 }
 
 /**
- * A tree as ZPL text. The name and the value of the item itself are not in it.
+ * Formats a tree as ZPL, without the name and value of `self`.
  *
  * C: `zconfig_str_save`
  */
@@ -125,7 +126,7 @@ export function strSave(self: Zconfig): string {
 }
 
 /**
- * A tree of what is in a chunk, or other bytes. The chunk stays the caller's. Fresh.
+ * Parses ZPL from a chunk or a Uint8Array into a tree. Borrows the chunk. Fresh.
  *
  * C: `zconfig_chunk_load`
  * @throws {@link CzmqError} As {@link strLoad}.
@@ -141,7 +142,7 @@ function contentIn(chunk: Zchunk | Uint8Array): Uint8Array {
 }
 
 /**
- * A chunk with a tree as ZPL text. Fresh.
+ * Formats a tree as ZPL in a new chunk. Fresh.
  *
  * C: `zconfig_chunk_save`
  */

@@ -16,16 +16,16 @@ import { checkCount } from './rules.ts'
 const ITEM_BYTES = 250
 
 /**
- * Trees and the handles of their items: one for each item that was asked for. Whatever frees items comes through here,
- * so that no handle points to an item that C has freed.
+ * A pointer to an item. Handles are created on demand, one per item. All code that frees items goes through
+ * this module, so that no handle points to freed memory.
  */
 
 export type Item = Pointer<'zconfig_t'>
 
-/** What is known of the file of a tree. */
+/** The file that a tree was loaded from. */
 export interface Origin {
   readonly path: string
-  /** Changes when the file does. */
+  /** The inode, size and modification time, for detecting changes. */
   readonly stamp: string
 }
 
@@ -43,7 +43,7 @@ export function pointer(self: Zconfig, name?: string): Item {
   return cast<'zconfig_t'>(pointerOf(zconfigKind, self, name))
 }
 
-/** The handle of a new tree. */
+/** Registers a new tree and returns the handle of its root. */
 export function plant(root: Item, count: number, origin: Origin | null = null): Zconfig {
   const self = adopt(zconfigKind, root)
   trees.set(self, { lent: new Map(), count, origin })
@@ -64,12 +64,12 @@ export function treeOf(self: Zconfig): Tree {
   return made
 }
 
-/** How far below the root an item is. */
+/** Returns the depth of an item; the root has depth 0. */
 export function depthOf(self: Zconfig): number {
   return depths.get(self) ?? 0
 }
 
-/** The handle of an item of the same tree, so many levels below `self`; borrowed. */
+/** Returns the handle of an item that is `levels` below `self` in the same tree. Borrowed. */
 export function lend(self: Zconfig, item: Item | null, levels: number): Zconfig | null {
   return item === null ? null : lendItem(self, item, levels)
 }
@@ -99,7 +99,7 @@ export function setValueOf(item: Item, value: string | null): void {
   else C.zconfig_set_value(item, '%s', value)
 }
 
-/** All items below `top`, each after the one it belongs to. */
+/** Yields the descendants of `top` in pre-order. */
 export function* below(top: Item): Generator<{ item: Item; parent: Item; depth: number }, void> {
   const path: Item[] = [top]
   let item = C.zconfig_child(top)
@@ -116,7 +116,7 @@ export function* below(top: Item): Generator<{ item: Item; parent: Item; depth: 
   }
 }
 
-/** The comments of an item, one a line. */
+/** Returns the comment lines of an item. */
 export function commentsOf(item: Item): string[] {
   const list = C.zconfig_comments(item)
   if (list === null) return []
@@ -126,7 +126,9 @@ export function commentsOf(item: Item): string[] {
   return comments
 }
 
-/** A copy of a tree, or of a part of it, without some of its items. Answers which item became which. */
+/**
+ * Copies a tree or subtree, skipping the excluded items. Returns a map from each original item to its copy.
+ */
 export function copy(top: Item, isLeftOut: (item: Item) => boolean = () => false): Map<Item, Item> {
   const made = new Map([[top, copyItem(top, null)]])
   for (const { item, parent } of below(top)) {
@@ -144,9 +146,9 @@ function copyItem(item: Item, parent: Item | null): Item {
 }
 
 /**
- * Puts another tree into the place of this one, whose items are freed.
+ * Replaces the C items of a tree, and frees the old ones.
  *
- * @param became - Which item lives on as which; handles of the others end.
+ * @param copies - Maps old items to their replacements. The handles of all other items are invalidated.
  */
 export function replant(root: Zconfig, to: Item, count: number, became: ReadonlyMap<Item, Item>): void {
   const tree = treeOf(root)

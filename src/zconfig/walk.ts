@@ -8,12 +8,12 @@ import { lend, pointer } from './tree.ts'
 export interface Visit {
   /** The item; borrowed. */
   readonly item: Zconfig
-  /** How far it is below the item where the walk began, which has 0. */
+  /** The depth, relative to the item at which the walk started. */
   readonly depth: number
 }
 
 /**
- * The first item below an item; `null` when there is none. Borrowed.
+ * Returns the first child of an item, or `null` if there is none. Borrowed.
  *
  * C: `zconfig_child`
  */
@@ -22,7 +22,7 @@ export function child(self: Zconfig): Zconfig | null {
 }
 
 /**
- * The next item of the same parent; `null` when there is none. Borrowed.
+ * Returns the next sibling of an item, or `null` if there is none. Borrowed.
  *
  * C: `zconfig_next`
  */
@@ -31,8 +31,8 @@ export function next(self: Zconfig): Zconfig | null {
 }
 
 /**
- * Yields all items of a tree in pre-order, starting with `self`. You may change the tree during the walk, but if you remove
- * the current item, the next step throws.
+ * Yields all items of a tree in pre-order, starting with `self`. You may change the tree during the walk, but
+ * if you remove the current item, the next step throws.
  *
  * C: `zconfig_execute`
  * @throws {@link CzmqError} `ERR_CZMQ_DESTROYED` when the tree ends, or the item is removed.
@@ -53,7 +53,7 @@ function* visits(self: Zconfig): Generator<Visit, void, void> {
 }
 
 /**
- * Calls a handler for all items of a tree, as {@link walk} returns them, until it returns -1 or `false`.
+ * Calls a handler for each item, in the order of {@link walk}, until it returns -1 or `false`.
  *
  * C: `zconfig_execute`
  * @returns -1 when the handler returned -1 or `false`, else 0.

@@ -1,6 +1,6 @@
 /**
- * Contexts of CZMQ 2 and 3. Each is a ZeroMQ context of its own, made with its first socket, and the owner of its sockets:
- * what is `inproc://` in one cannot be reached from another.
+ * The contexts of CZMQ 2 and 3. Each owns its sockets and a separate ZeroMQ context, which is created with
+ * the first socket. An `inproc://` endpoint can be reached only within its own context.
  *
  * @example
  * ```ts
@@ -27,7 +27,7 @@ function pointer(self: Zctx): Pointer<'zctx_t'> {
 }
 
 /**
- * A new context: one I/O thread, no linger, 1000 messages as high-water mark of each socket. Fresh.
+ * Creates a context with one I/O thread, a linger of 0, and high-water marks of 1000 messages. Fresh.
  *
  * C: `zctx_new`
  */
@@ -36,8 +36,8 @@ function create(): Zctx {
 }
 
 /**
- * Closes the context's sockets and terminates it. Can block for the linger time if messages are unsent ({@link setLinger}),
- * and while sockets of a shadow are open. Takes the context; further calls do nothing.
+ * Closes the context's sockets and terminates it. Can block for the linger time if messages are unsent
+ * ({@link setLinger}), and while sockets of a shadow are open. Takes the context; further calls do nothing.
  *
  * C: `zctx_destroy`
  */
@@ -46,7 +46,8 @@ export function destroy(self: Zctx | null): void {
 }
 
 /**
- * Another context around the same ZeroMQ context, with its own sockets; for another part of a program. Fresh.
+ * Creates a context that shares this ZeroMQ context but owns its own sockets, for use by another part of a
+ * program. Fresh.
  *
  * C: `zctx_shadow`
  * @throws {@link CzmqError} `EMFILE` when the process has reached its limit of descriptors.
@@ -58,9 +59,9 @@ export function shadow(self: Zctx): Zctx {
 }
 
 /**
- * A context around a ZeroMQ context that someone else made and will terminate: C code, or another thread that gave the address
- * that {@link underlying} returns. Destroying it closes its own sockets only. Fresh; the ZeroMQ context is borrowed and must
- * live longer.
+ * Wraps a ZeroMQ context that belongs to C code or to another thread, which can get the address from
+ * {@link underlying}. Destroying the result closes only its own sockets. Fresh; the ZeroMQ context is
+ * borrowed and must outlive it.
  *
  * C: `zctx_shadow_zmq_ctx`
  */
@@ -69,8 +70,8 @@ export function shadowZmqCtx(zmqctx: Pointer): Zctx {
 }
 
 /**
- * CZMQ's own process-wide context, in which `zsock` and the actors live. All threads share it, and it ends with the
- * process. Borrowed.
+ * Returns CZMQ's global context, which `zsock` and the actors use. All threads share it until the process
+ * exits. Borrowed.
  *
  * C: `zsys_init`
  */
@@ -79,7 +80,7 @@ export function global(): Zctx {
 }
 
 /**
- * The number of I/O threads, one for each GB/s or so. Without effect after the first socket.
+ * Sets the number of I/O threads; allow about one per GB/s. Has no effect after the first socket is created.
  *
  * C: `zctx_set_iothreads`
  * @param iothreads - 0 (for `inproc://` only) or more.
@@ -89,7 +90,8 @@ export function setIothreads(self: Zctx, iothreads: number): void {
 }
 
 /**
- * How long messages may wait to be sent when a socket of this context is closed. It overrides the socket's own linger.
+ * Sets how long unsent messages are kept after a socket of this context is closed. This overrides the
+ * socket's own linger.
  *
  * C: `zctx_set_linger`
  * @param linger - Milliseconds; 0 (the default) drops them, -1 waits indefinitely.
@@ -99,7 +101,7 @@ export function setLinger(self: Zctx, linger: number): void {
 }
 
 /**
- * The high-water mark of the context's internal pipes, as between a program and its actors.
+ * Sets the high-water mark of the context's internal pipes, such as those between a program and its actors.
  *
  * C: `zctx_set_pipehwm`
  * @param pipehwm - Messages; 0 means no limit.
@@ -109,7 +111,7 @@ export function setPipehwm(self: Zctx, pipehwm: number): void {
 }
 
 /**
- * The send high-water mark of sockets made afterwards.
+ * Sets the send high-water mark of new sockets.
  *
  * C: `zctx_set_sndhwm`
  * @param sndhwm - Messages; 0 means no limit.
@@ -119,7 +121,7 @@ export function setSndhwm(self: Zctx, sndhwm: number): void {
 }
 
 /**
- * The receive high-water mark of sockets made afterwards.
+ * Sets the receive high-water mark of new sockets.
  *
  * C: `zctx_set_rcvhwm`
  * @param rcvhwm - Messages; 0 means no limit.
@@ -129,7 +131,8 @@ export function setRcvhwm(self: Zctx, rcvhwm: number): void {
 }
 
 /**
- * The ZeroMQ context inside, for `C.zmq_…` and for other threads; `null` before the first socket or shadow. Borrowed.
+ * Returns the underlying ZeroMQ context, for `C.zmq_…` and for other threads. Returns `null` until the first
+ * socket or shadow is created. Borrowed.
  *
  * C: `zctx_underlying`
  */
@@ -138,7 +141,7 @@ export function underlying(self: Zctx): Pointer<'void'> | null {
 }
 
 /**
- * Whether CZMQ was interrupted: its variable `zctx_interrupted`, which a program may set through `C`.
+ * Whether CZMQ's flag `zctx_interrupted` is set. A program can set it through `C`.
  *
  * C: `zctx_interrupted`
  */

@@ -5,17 +5,17 @@ import { copyBytes, copyBytesInto } from '../raw/binding/memory.ts'
 import { C } from '../raw/index.ts'
 import { MSG_T_SIZE, type Pointer } from '../raw/types.ts'
 
-/** Above this size memory is asked for before libczmq does. */
+/** The size from which `reserve` checks that memory is available. */
 const LARGE = 1 << 20
 
-/** A copy of what a frame holds. */
+/** Returns a copy of a frame's content. */
 export function contentOf(frame: Pointer<'zframe_t'>): Buffer {
   const size = C.zframe_size(frame)
   const data = C.zframe_data(frame)
   return size === 0 || data === null ? Buffer.alloc(0) : copyBytes(data, size)
 }
 
-/** Copies what a frame holds to the start of `target`, and returns its size. */
+/** Copies a frame's content to the start of `target`, and returns its size. */
 export function copyContent(frame: Pointer<'zframe_t'>, target: Uint8Array): number {
   const size = C.zframe_size(frame)
   if (size > sizeOf(target))
@@ -25,7 +25,7 @@ export function copyContent(frame: Pointer<'zframe_t'>, target: Uint8Array): num
   return size
 }
 
-/** A new frame around a copy of `data`; fresh. */
+/** Creates a frame with a copy of `data`. Fresh. */
 export function newFrame(data: Uint8Array): Pointer<'zframe_t'> {
   const size = sizeOf(data)
   reserve(size)
@@ -33,8 +33,7 @@ export function newFrame(data: Uint8Array): Pointer<'zframe_t'> {
 }
 
 /**
- * Proves that there is memory for a copy: libczmq does not look whether it got what it asked for, and would end the
- * process.
+ * Checks that `size` bytes can be allocated. libczmq does not check its allocations, and would crash.
  *
  * @throws {@link CzmqError} `ENOMEM`.
  */

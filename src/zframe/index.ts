@@ -1,6 +1,7 @@
 /**
- * Single frames of messages, in C memory. A frame is not garbage-collected: its owner must send it, add it to a message, or
- * destroy it. `CZMQ_DEBUG=handles` in the environment reports leaked frames.
+ * A frame is one part of a message, held in C memory. Frames are not garbage-collected: the owner must send
+ * each one, add it to a message, or destroy it. Set the environment variable `CZMQ_DEBUG=handles` to report
+ * leaked frames.
  *
  * @example
  * ```ts
@@ -43,16 +44,16 @@ export type { Zframe } from '../handles/message-kinds.ts'
 export { fprint, type Output, print } from './print.ts'
 export { create as new }
 
-/** Flag of {@link send}: another frame of the same message follows. */
+/** A flag for {@link send}: another frame of the same message follows. */
 export const MORE = 1
-/** Flag of {@link send}: the frame stays the caller's, to be sent again. */
+/** A flag for {@link send}: the caller keeps the frame, and can send it again. */
 export const REUSE = 2
-/** Flag of {@link send}: it fails with `EAGAIN` instead of blocking. */
+/** A flag for {@link send}: throw `EAGAIN` instead of blocking. */
 export const DONTWAIT = 4
 
 const UINT32_MAX = 2 ** 32 - 1
 const LONGEST_GROUP = 255
-/** What C takes for no data. */
+/** A placeholder to pass to C for empty data. */
 const NOTHING = Buffer.alloc(1)
 
 function pointer(self: Zframe): Pointer<'zframe_t'> {
@@ -60,7 +61,7 @@ function pointer(self: Zframe): Pointer<'zframe_t'> {
 }
 
 /**
- * A new frame around a copy of `data`; empty without it. Fresh.
+ * Creates a frame with a copy of `data`, or an empty frame if `data` is omitted. Fresh.
  *
  * C: `zframe_new`
  * @throws {@link CzmqError} `ENOMEM`.
@@ -74,7 +75,7 @@ function create(data?: Uint8Array, ...extra: unknown[]): Zframe {
 }
 
 /**
- * A new frame without content. Fresh.
+ * Creates an empty frame. Fresh.
  *
  * C: `zframe_new_empty`
  */
@@ -83,7 +84,7 @@ export function newEmpty(): Zframe {
 }
 
 /**
- * A new frame with the UTF-8 of a string, in which NUL is kept. Fresh.
+ * Creates a frame from a string, encoded as UTF-8. NUL characters are kept. Fresh.
  *
  * C: `zframe_from`
  */
@@ -102,11 +103,11 @@ export function destroy(self: Zframe | null): void {
 }
 
 /**
- * Receives one frame. Blocks until one arrives; `null` when a signal with a listener interrupted it, so that the listener can
- * run, or when the socket's `rcvtimeo` has expired. Fresh.
+ * Blocks until a frame arrives, and returns it. Returns `null` if the socket's `rcvtimeo` expires, or if a
+ * signal arrives whose listener needs to run. Fresh.
  *
  * C: `zframe_recv`
- * @throws {@link CzmqError} `ETERM` when the context is ending, `EFSM`, `ENOTSUP`.
+ * @throws {@link CzmqError} `ETERM` if the context is terminating, `EFSM`, `ENOTSUP`.
  */
 export function recv(source: AnySocket): Zframe | null {
   const socket = socketOf(source, 'source')
@@ -115,7 +116,7 @@ export function recv(source: AnySocket): Zframe | null {
 }
 
 /**
- * Receives one frame if one has arrived, else `null`. Does not block. Fresh.
+ * Returns a queued frame, or `null` if there is none. Does not block. Fresh.
  *
  * C: `zframe_recv_nowait`
  * @throws {@link CzmqError} As {@link recv}.
@@ -127,13 +128,15 @@ export function recvNowait(source: AnySocket): Zframe | null {
 }
 
 /**
- * Sends a frame. Blocks while the high-water mark is reached, unless {@link DONTWAIT} is in the flags. Takes the frame,
- * unless {@link REUSE} is in the flags or it throws; with {@link REUSE} it may be a frame that belongs to a message.
+ * Sends a frame. Blocks while the high-water mark is reached, unless {@link DONTWAIT} is set. Takes the
+ * frame, unless {@link REUSE} is set or the call throws. With {@link REUSE}, you can also send a frame that
+ * belongs to a message.
  *
  * C: `zframe_send`
- * @param flags - {@link MORE}, {@link REUSE} and {@link DONTWAIT}, added.
- * @throws {@link CzmqError} `EAGAIN` when it would block, or `sndtimeo` has expired; `EINTR` when a signal arrived;
- *   `EHOSTUNREACH`, `EFSM`, `ENOTSUP`, `ETERM`; `ERR_CZMQ_BORROWED`. The frame was not sent and is unchanged.
+ * @param flags - Any combination of {@link MORE}, {@link REUSE} and {@link DONTWAIT}.
+ * @throws {@link CzmqError} `EAGAIN` when it would block, or `sndtimeo` has expired; `EINTR` when a signal
+ *   arrived; `EHOSTUNREACH`, `EFSM`, `ENOTSUP`, `ETERM`; `ERR_CZMQ_BORROWED`. The frame was not sent and is
+ *   unchanged.
  */
 export function send(self: Zframe, dest: AnySocket, flags = 0): void {
   const checked = integer('flags', flags, 0, MORE + REUSE + DONTWAIT)
@@ -149,7 +152,7 @@ export function send(self: Zframe, dest: AnySocket, flags = 0): void {
 }
 
 /**
- * The size of a frame in bytes.
+ * Returns the size of a frame in bytes.
  *
  * C: `zframe_size`
  */
@@ -158,7 +161,7 @@ export function size(self: Zframe): number {
 }
 
 /**
- * The content of a frame, copied.
+ * Returns a copy of a frame's content.
  *
  * C: `zframe_data`
  */
@@ -167,8 +170,8 @@ export function data(self: Zframe): Buffer {
 }
 
 /**
- * Copies the content of a frame to the start of `target`, and returns its size in bytes. For large frames this is faster than
- * {@link data}, because it needs no new memory. Borrows `target`.
+ * Copies the content of a frame to the start of `target`, and returns its size in bytes. For large frames
+ * this is faster than {@link data}, because it needs no new memory. Borrows `target`.
  *
  * @throws RangeError `ERR_OUT_OF_RANGE` if the frame is larger than `target`; then nothing is copied.
  */
@@ -177,10 +180,10 @@ export function dataInto(self: Zframe, target: Uint8Array): number {
 }
 
 /**
- * Returns a connection property of a received frame, such as `'Socket-Type'`, `'Peer-Address'` or `'User-Id'`, or `null` if it
- * is not set. You can trust only the address and the properties that authentication has set, which always include `'User-Id'`.
- * All others are the peer's own claims. The routing id frame of a ROUTER has no metadata if the socket was polled before; use
- * a later frame.
+ * Returns a connection property of a received frame, such as `'Socket-Type'`, `'Peer-Address'` or
+ * `'User-Id'`, or `null` if it is not set. You can trust only the address and the properties that
+ * authentication has set, which always include `'User-Id'`. All others are the peer's own claims. The routing
+ * id frame of a ROUTER has no metadata if the socket was polled before; use a later frame.
  *
  * C: `zframe_meta`
  */
@@ -189,7 +192,7 @@ export function meta(self: Zframe, property: string): string | null {
 }
 
 /**
- * A copy of a frame, also of one that belongs to a message. Fresh.
+ * Copies a frame, which may belong to a message. Fresh.
  *
  * C: `zframe_dup`
  */
@@ -201,7 +204,7 @@ export function dup(self: Zframe): Zframe {
 }
 
 /**
- * The content as upper-case hexadecimal digits.
+ * Returns the content as upper-case hexadecimal digits.
  *
  * C: `zframe_strhex`
  */
@@ -210,7 +213,7 @@ export function strhex(self: Zframe): string {
 }
 
 /**
- * The content as a string. Bytes that are not UTF-8 become U+FFFD, and NUL stays where it was.
+ * Returns the content as a string. Invalid UTF-8 becomes U+FFFD, and NUL characters are kept.
  *
  * C: `zframe_strdup`
  */
@@ -219,7 +222,7 @@ export function strdup(self: Zframe): string {
 }
 
 /**
- * Whether the content is the UTF-8 of `string`.
+ * Whether the content equals `string` encoded as UTF-8.
  *
  * C: `zframe_streq`
  */
@@ -230,7 +233,8 @@ export function streq(self: Zframe, string: string): boolean {
 }
 
 /**
- * Whether more frames of the same message followed when this one was received, or what {@link setMore} has set.
+ * Whether another frame of the same message follows this received frame. {@link setMore} overrides the
+ * result.
  *
  * C: `zframe_more`
  */
@@ -239,7 +243,7 @@ export function more(self: Zframe): boolean {
 }
 
 /**
- * Sets what `zframe.more` returns. {@link send} looks at its flags instead.
+ * Sets the flag that `zframe.more` returns. {@link send} ignores it and uses its own `flags` argument.
  *
  * C: `zframe_set_more`
  */
@@ -259,7 +263,7 @@ export function eq(self: Zframe | null, other: Zframe | null): boolean {
 }
 
 /**
- * Gives a frame new content, a copy of `data`.
+ * Replaces a frame's content with a copy of `data`.
  *
  * C: `zframe_reset`
  * @throws {@link CzmqError} `ERR_CZMQ_BORROWED` for a frame that belongs to a message, `ENOMEM`.
@@ -283,7 +287,7 @@ export function is(value: unknown): boolean {
 }
 
 /**
- * The routing id of a frame that a SERVER socket received; 0 of any other. A draft.
+ * Returns the routing id of a frame received by a SERVER socket, or 0 for any other frame. Draft.
  *
  * C: `zframe_routing_id`
  * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` when the loaded library was built without drafts.
@@ -294,7 +298,7 @@ export function routingId(self: Zframe): number {
 }
 
 /**
- * Sets to which client a SERVER socket sends a frame. A draft.
+ * Sets the routing id of the client to which a SERVER socket will send this frame. Draft.
  *
  * C: `zframe_set_routing_id`
  * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` when the loaded library was built without drafts.
@@ -306,7 +310,7 @@ export function setRoutingId(self: Zframe, routingId: number): void {
 }
 
 /**
- * The group of a frame that a DISH socket received. A draft.
+ * Returns the group of a frame received by a DISH socket. Draft.
  *
  * C: `zframe_group`
  * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` when the loaded library was built without drafts.
@@ -317,10 +321,11 @@ export function group(self: Zframe): string | null {
 }
 
 /**
- * Sets to which group a RADIO socket sends a frame. A draft.
+ * Sets the group to which a RADIO socket will send this frame. Draft.
  *
  * C: `zframe_set_group`
- * @throws {@link CzmqError} `EINVAL` for a group that is too long, `ENOTSUP`, `ERR_CZMQ_SYMBOL` when the loaded library
+ * @throws {@link CzmqError} `EINVAL` for a group that is too long, `ENOTSUP`, `ERR_CZMQ_SYMBOL` when the
+ *   loaded library
  *   was built without drafts.
  */
 export function setGroup(self: Zframe, group: string): void {

@@ -6,20 +6,20 @@ import { C } from '../raw/index.ts'
 import { cast, type Pointer } from '../raw/types.ts'
 import { contentOf } from './content.ts'
 
-/** Where text can be written: `process.stderr`, any other stream, or an object with such a method. */
+/** A destination for text: a stream such as `process.stderr`, or any object with a `write` method. */
 export interface Output {
   /** Writes text. */
   write(text: string): unknown
 }
 
-/** How many bytes are shown. */
+/** The maximum number of bytes to show, as text and as hexadecimal. */
 const TEXT_SHOWN = 70
 const BINARY_SHOWN = 35
 
 /**
- * Writes a frame to CZMQ's log: its size in brackets, then its text, or hexadecimal digits when it holds bytes that are not
- * printable ASCII; at most 70 characters. Nothing in the frame or the prefix is treated as a format string. The log is
- * silent unless `ZSYS_LOGSTREAM` is set; {@link fprint} always writes.
+ * Writes a frame to CZMQ's log: its size in brackets, then at most 70 characters of content. Content that is
+ * not printable ASCII is shown in hexadecimal. Neither the frame nor the prefix is treated as a format
+ * string. The log is silent unless `ZSYS_LOGSTREAM` is set; {@link fprint} always writes.
  *
  * C: `zframe_print`
  * @param prefix - Shown before the frame.
@@ -45,12 +45,12 @@ function lineOf(self: Zframe, prefix: string): string {
   return text('prefix', prefix) + describe(pointer)
 }
 
-/** A frame in one line, as CZMQ shows it. */
+/** Formats a frame as CZMQ's print functions do. */
 export function describe(frame: Pointer<'zframe_t'>): string {
   return describeContent(contentOf(frame))
 }
 
-/** {@link describe} for bytes that are in no frame. */
+/** Like {@link describe}, but for a Buffer. */
 export function describeContent(content: Buffer): string {
   const binary = content.some((byte) => byte < 9 || byte > 127)
   const shown = content.subarray(0, binary ? BINARY_SHOWN : TEXT_SHOWN)
@@ -59,7 +59,10 @@ export function describeContent(content: Buffer): string {
   return `[${String(content.length).padStart(3, '0')}] ${body}${rest}`
 }
 
-/** Writes a line to CZMQ's log. C's own print functions take what they show for a format, so that `%n` ends the process. */
+/**
+ * Writes a line to CZMQ's log. C's own print functions use the content as a format string, so `%n` would
+ * abort the process.
+ */
 export function log(line: string): void {
   C.zsys_debug('%s', line)
 }

@@ -1,9 +1,10 @@
 /**
- * Gossip nodes in any topology exchange keys and values until every node has all of them. Use it for data that changes slowly:
- * configuration, membership, the addresses of services. A key can get a new value, but cannot be removed.
+ * Gossip nodes in any topology exchange keys and values until every node has all of them. Use them for data
+ * that changes slowly, such as configuration, membership or service addresses. A key can get a new value, but
+ * cannot be removed.
  *
- * It is not CZMQ's actor, which any unauthenticated peer can abort with four bytes, and which hangs the program if its news is not
- * received. But it speaks the same protocol, so it also works with CZMQ's nodes.
+ * This implementation is compatible with CZMQ's nodes, but does not use CZMQ's actor. Any unauthenticated
+ * peer can abort that actor with four bytes, and it hangs the program if its updates are not received.
  *
  * @example
  * ```ts
@@ -38,13 +39,13 @@ export { create as new }
 
 /** A key and its value in a gossip network. */
 export interface ZgossipTuple {
-  /** Its name. */
+  /** The key. */
   key: string
   /** The current value. */
   value: string
 }
 
-/** Security of the sockets that are made from now on. */
+/** The security options for the sockets that each node creates next. */
 const security = new WeakMap<AnyHandle, AgentSecurityOptions>()
 
 function pointer(self: Zgossip): ReturnType<typeof pointerOf> {
@@ -52,11 +53,12 @@ function pointer(self: Zgossip): ReturnType<typeof pointerOf> {
 }
 
 /**
- * A new node, in CZMQ's process-wide context. Blocks for about 50 ms, until its thread runs. Fresh.
+ * Creates a node in CZMQ's global context. Blocks for about 50 ms, until its thread has started. Fresh.
  *
  * C: `zactor_new (zgossip, name)`
  * @param name - The name of the node in the log.
- * @throws {@link CzmqError} `EMFILE`, `EAGAIN` when no thread can be started, `ETIMEDOUT` when it does not run in time.
+ * @throws {@link CzmqError} `EMFILE`, `EAGAIN` when no thread can be started, `ETIMEDOUT` if the thread
+ *   starts too slowly.
  */
 function create(name = 'zgossip'): Zgossip {
   const checked = boundedText('name', name, 255)
@@ -66,7 +68,7 @@ function create(name = 'zgossip'): Zgossip {
 }
 
 /**
- * Ends a node. What it published stays known to the others. Takes the node; further calls do nothing.
+ * Destroys a node. Other nodes keep the values that it published. Takes the node; further calls do nothing.
  *
  * C: `zactor_destroy`
  */
@@ -75,7 +77,7 @@ export function destroy(self: Zgossip | null): void {
 }
 
 /**
- * Lets other nodes connect, and returns the port; 0 when there is none.
+ * Binds a node so that other nodes can connect. Returns the port, or 0 for a transport without ports.
  *
  * C: `BIND`
  * @param endpoint - `tcp://127.0.0.1:*` takes the first free port from 49152.
@@ -91,12 +93,13 @@ export function bind(self: Zgossip, endpoint: string): number {
 }
 
 /**
- * Connects to a node; the connection is made in the background, and again when it breaks.
+ * Connects to another node in the background, and reconnects automatically.
  *
  * C: `CONNECT`
- * @param serverKey - The public key of the node, 40 characters of Z85, if it has one; then {@link setPublickey} and
- *   {@link setSecretkey} must be called before.
- * @throws TypeError `ERR_INVALID_ARG_VALUE` for a malformed endpoint or key, or a missing key of this node.
+ * @param serverKey - The other node's public key as 40 Z85 characters, if it uses CURVE. Call
+ *   {@link setPublickey} and {@link setSecretkey} first.
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` for a malformed endpoint or key, or if this node's keys are not
+ *   set.
  * @throws {@link CzmqError} `EPROTONOSUPPORT`, `EINVAL`, …
  */
 export function connect(self: Zgossip, endpoint: string, serverKey?: string): void {
@@ -118,7 +121,8 @@ function bothKeys(publicKey: string | undefined, secretKey: string | undefined):
 }
 
 /**
- * Publishes a key and its value to all nodes, including this one. A pair that is already known is not published again.
+ * Publishes a key and its value to all nodes, including this one. A pair that is already known is not
+ * published again.
  *
  * C: `PUBLISH`
  * @param key - 1 to 255 bytes.
@@ -135,7 +139,7 @@ export function publish(self: Zgossip, key: string, value: string): void {
 }
 
 /**
- * How many keys this node knows.
+ * Returns the number of keys that this node knows.
  *
  * C: `STATUS`
  */
@@ -144,7 +148,8 @@ export function status(self: Zgossip): number {
 }
 
 /**
- * The port that the node was bound to last; 0 before, and for transports without ports.
+ * Returns the port of the last {@link bind}. Returns 0 if the node is not bound, or for a transport without
+ * ports.
  *
  * C: `PORT`
  */
@@ -153,11 +158,11 @@ export function port(self: Zgossip): number {
 }
 
 /**
- * Receives the next key and value that the node has learned or published. Blocks until there is one; `null` if a signal with a
- * listener arrived. The queue has no limit.
+ * Blocks until the node learns or publishes a key and value, and returns them. Returns `null` if a signal
+ * arrives whose listener needs to run. The queue of unread values has no limit.
  *
  * C: `DELIVER`
- * @throws {@link CzmqError} `ETERM` when the context is ending.
+ * @throws {@link CzmqError} `ETERM` if the context is terminating.
  */
 export function recv(self: Zgossip): ZgossipTuple | null {
   return receive(self, 0)
@@ -186,7 +191,7 @@ function receive(self: Zgossip, flags: number): ZgossipTuple | null {
 }
 
 /**
- * Sets the public key of this node, for sockets that it makes afterwards. A draft in CZMQ.
+ * Sets this node's public key, for later calls of {@link bind} and {@link connect}. A draft in CZMQ.
  *
  * C: `SET PUBLICKEY`
  * @param key - 40 characters of Z85.
@@ -198,7 +203,8 @@ export function setPublickey(self: Zgossip, key: string): void {
 }
 
 /**
- * Sets the secret key of this node. From now on {@link bind} accepts only nodes that know its public key. A draft in CZMQ.
+ * Sets this node's secret key. Endpoints that are bound afterwards accept only nodes that know its public
+ * key. A draft in CZMQ.
  *
  * C: `SET SECRETKEY`
  * @param key - 40 characters of Z85.
@@ -232,7 +238,7 @@ function securityOf(self: Zgossip): AgentSecurityOptions {
 }
 
 /**
- * Writes what the node does to CZMQ's log.
+ * Makes the node write its activity to CZMQ's log.
  *
  * C: `VERBOSE`
  */

@@ -1,6 +1,6 @@
 /**
- * The network interfaces on which beacons can be sent: those that are up, have an IPv4 address and can broadcast; not
- * the loopback.
+ * Lists the network interfaces that beacons can use: those that are up, have an IPv4 address and can
+ * broadcast. The loopback interface is excluded.
  *
  * @example
  * ```ts
@@ -19,13 +19,13 @@ export { create as new }
 
 /** A network interface. */
 export interface NetworkInterface {
-  /** As the system calls it: `'eth0'`. */
+  /** The name, for example `'eth0'`. */
   name: string
-  /** Its IPv4 address: `'192.168.1.7'`. */
+  /** The IPv4 address, for example `'192.168.1.7'`. */
   address: string
-  /** The address at which all in its network can be reached: `'192.168.1.255'`. */
+  /** The broadcast address, for example `'192.168.1.255'`. */
   broadcast: string
-  /** Which part of the address is the network's: `'255.255.255.0'`. */
+  /** The netmask, for example `'255.255.255.0'`. */
   netmask: string
 }
 
@@ -34,7 +34,7 @@ function pointer(self: Ziflist): Pointer<'ziflist_t'> {
 }
 
 /**
- * The interfaces as they are now, as objects.
+ * Returns the current interfaces as plain objects.
  *
  * C: `ziflist_new`, `ziflist_first`, `ziflist_next`, …
  */
@@ -55,7 +55,7 @@ export function interfaces(): NetworkInterface[] {
 }
 
 /**
- * The list of interfaces as they are now. Fresh.
+ * Creates a list of the current interfaces. Fresh.
  *
  * C: `ziflist_new`
  */
@@ -73,7 +73,7 @@ export function destroy(self: Ziflist | null): void {
 }
 
 /**
- * Reads the interfaces from the system again; the cursor is reset.
+ * Reloads the interfaces from the system, and resets the cursor.
  *
  * C: `ziflist_reload`
  */
@@ -82,7 +82,7 @@ export function reload(self: Ziflist): void {
 }
 
 /**
- * How many interfaces there are.
+ * Returns the number of interfaces.
  *
  * C: `ziflist_size`
  */
@@ -91,7 +91,7 @@ export function size(self: Ziflist): number {
 }
 
 /**
- * Goes to the first interface and returns its name; `null` when there is none.
+ * Moves the cursor to the first interface and returns its name, or `null` if the list is empty.
  *
  * C: `ziflist_first`
  */
@@ -100,7 +100,8 @@ export function first(self: Ziflist): string | null {
 }
 
 /**
- * Goes to the next interface and returns its name; `null` after the last, and then the first again.
+ * Moves the cursor to the next interface and returns its name. Returns `null` after the last one; the next
+ * call starts over.
  *
  * C: `ziflist_next`
  */
@@ -109,7 +110,7 @@ export function next(self: Ziflist): string | null {
 }
 
 /**
- * The IPv4 address of the interface at the cursor; `null` before the first and after the last.
+ * Returns the IPv4 address of the interface at the cursor, or `null` if the cursor is outside the list.
  *
  * C: `ziflist_address`
  */
@@ -118,7 +119,7 @@ export function address(self: Ziflist): string | null {
 }
 
 /**
- * The broadcast address of the interface at the cursor; `null` before the first and after the last.
+ * Returns the broadcast address of the interface at the cursor, or `null` if the cursor is outside the list.
  *
  * C: `ziflist_broadcast`
  */
@@ -127,7 +128,7 @@ export function broadcast(self: Ziflist): string | null {
 }
 
 /**
- * The netmask of the interface at the cursor; `null` before the first and after the last.
+ * Returns the netmask of the interface at the cursor, or `null` if the cursor is outside the list.
  *
  * C: `ziflist_netmask`
  */

@@ -1,10 +1,10 @@
 /**
- * Reactors: a loop calls handlers when sockets have messages and when timers expire. It blocks the thread while it runs;
- * `types.Loop` is the same on the event loop. A loop keeps its sockets from being garbage-collected as long as it lives; a
- * socket that is destroyed leaves its loops first.
+ * A loop is a reactor that calls handlers when sockets have messages and when timers expire. It blocks the
+ * thread while it runs; `types.Loop` does the same job on Node's event loop. A loop keeps its sockets from
+ * being garbage-collected. Destroying a socket removes it from its loops.
  *
- * A handler that returns -1 or `false` ends the loop. What it throws ends the loop too, and is thrown by {@link start}.
- * A handler may destroy whatever it likes: its socket, the context, the loop itself.
+ * A handler stops the loop by returning -1 or `false`. If a handler throws, the loop stops and {@link start}
+ * rethrows the error. A handler may destroy its socket, the context or the loop itself.
  *
  * @example
  * ```ts
@@ -50,7 +50,7 @@ export {
 export { create as new }
 
 /**
- * A new loop without anything to do. Fresh.
+ * Creates an empty loop. Fresh.
  *
  * C: `zloop_new`
  */
@@ -61,8 +61,8 @@ function create(): Zloop {
 }
 
 /**
- * Destroys a loop; its sockets stay as they are. One that runs ends when the handler returns. Takes the loop; further calls do
- * nothing.
+ * Destroys a loop, but not its sockets. A running loop stops when the current handler returns. Takes the
+ * loop; further calls do nothing.
  *
  * C: `zloop_destroy`
  */
@@ -71,21 +71,26 @@ export function destroy(self: Zloop | null): void {
 }
 
 /**
- * Calls the handlers. Blocks until a handler ends the loop, a signal with a listener arrives, CZMQ is interrupted
- * (`zsys.interrupted`), the context of a socket is ending, or neither sockets nor timers are left. It can be started again;
- * then the delays of timers restart.
+ * Runs the loop. Blocks until one of these happens:
+ *
+ * - a handler stops the loop;
+ * - a signal arrives whose listener needs to run, or CZMQ is interrupted (`zsys.interrupted`);
+ * - a socket's context is terminating;
+ * - no sockets or timers are left.
+ *
+ * You can start the loop again, which restarts the delays of its timers.
  *
  * C: `zloop_start`
- * @returns -1 when a handler ended it, else 0.
- * @throws {@link CzmqError} `ERR_CZMQ_BUSY` when a handler of this loop starts it again; and what a handler throws.
+ * @returns -1 if a handler stopped the loop, otherwise 0.
+ * @throws {@link CzmqError} `ERR_CZMQ_BUSY` if the loop is already running. Errors of handlers are rethrown.
  */
 export function start(self: Zloop): -1 | 0 {
   return reactorOf(self).run()
 }
 
 /**
- * Lets a loop continue although CZMQ was interrupted (`zsys.interrupted`), so that a program can shut down gracefully. A
- * signal still ends it. Off by default.
+ * Sets whether a loop keeps running after CZMQ is interrupted (`zsys.interrupted`), so that a program can
+ * shut down gracefully. A signal still stops the loop. Default: false.
  *
  * C: `zloop_set_nonstop`
  */
@@ -94,7 +99,7 @@ export function setNonstop(self: Zloop, nonstop: boolean): void {
 }
 
 /**
- * Makes a loop write to CZMQ's log what it does. Off by default.
+ * Sets whether a loop writes its activity to CZMQ's log. Default: false.
  *
  * C: `zloop_set_verbose`
  */

@@ -2,7 +2,7 @@ import type { Handle, Kind } from '../handles/handle.ts'
 import { C } from '../raw/index.ts'
 import { cast } from '../raw/types.ts'
 
-/** A reactor: it calls handlers when sockets have messages and when timers expire. */
+/** A reactor, which calls handlers when sockets have messages and when timers expire. */
 export type Zloop = Handle<'zloop'>
 
 export const zloopKind: Kind<'zloop'> = {

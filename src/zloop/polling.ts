@@ -6,7 +6,10 @@ import type { Zloop } from './kind.ts'
 import { handler as checked, reactorOf } from './reactors.ts'
 import type { Source } from './sources.ts'
 
-/** A handler for a socket that has a message. It receives the loop, the socket and its `arg`. Returning -1 or `false` ends the loop. */
+/**
+ * A handler for a socket that has a message. It receives the loop, the socket and its `arg`. Returning -1 or
+ * `false` ends the loop.
+ */
 export type ReaderHandler<Socket extends AnySocket = AnySocket, Arg = void> = (
   loop: Zloop,
   reader: Socket,
@@ -17,13 +20,14 @@ export type ReaderHandler<Socket extends AnySocket = AnySocket, Arg = void> = (
 export type PollerHandler<Arg = void> = (loop: Zloop, item: Pollable, arg: Arg) => unknown
 
 /**
- * Calls a handler whenever a socket has a message, which the handler takes. A socket may have several. Keeps the
- * socket, until {@link readerEnd}, or until it is destroyed or the loop ends.
+ * Registers a handler that is called whenever a socket has a message. The handler must receive the message. A
+ * socket may have several handlers. Keeps the socket until {@link readerEnd} is called, or the socket or loop
+ * is destroyed.
  *
  * C: `zloop_reader`
  * @param arg - Passed to the handler as its last argument.
  * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` for a draft socket type that cannot be polled, `ETERM`.
- * @throws RangeError `ERR_OUT_OF_RANGE` for more sockets than the process may open files.
+ * @throws RangeError `ERR_OUT_OF_RANGE` if the number of sockets would exceed the limit of open files.
  */
 export function reader<Socket extends AnySocket, Arg = void>(
   self: Zloop,
@@ -58,7 +62,7 @@ export function readerEnd(self: Zloop, socket: AnySocket): void {
 }
 
 /**
- * Keeps the readers of a socket in the loop although the system reports errors of it.
+ * Keeps a socket's handlers registered even if polling reports errors for it.
  *
  * C: `zloop_reader_set_tolerant`
  */
@@ -73,15 +77,15 @@ function isReader(socket: AnySocket): (source: Source) => boolean {
 }
 
 /**
- * Calls a handler whenever something happens to an item: a socket, or a file descriptor. A descriptor of which the
- * system reports errors twice in a row is polled no more, unless {@link pollerSetTolerant} was called. Keeps the item's
- * socket, until {@link pollerEnd}, or until it is destroyed or the loop ends.
+ * Registers a handler for the events of a socket or file descriptor. A descriptor that reports an error twice
+ * in a row is removed, unless you call {@link pollerSetTolerant}. Keeps the item's socket until
+ * {@link pollerEnd} is called, or the socket or loop is destroyed.
  *
  * C: `zloop_poller`
- * @param item - From `zmq.pollitem`. Later changes of it have no effect.
+ * @param item - From `zmq.pollitem`. Changing the item later has no effect.
  * @param arg - Passed to the handler as its last argument.
  * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` for a draft socket type that cannot be polled, `ETERM`.
- * @throws RangeError `ERR_OUT_OF_RANGE` for more items than the process may open files.
+ * @throws RangeError `ERR_OUT_OF_RANGE` if the number of items would exceed the limit of open files.
  */
 export function poller<Arg = void>(
   self: Zloop,
@@ -114,7 +118,7 @@ export function pollerEnd(self: Zloop, item: Pollable): void {
 }
 
 /**
- * Keeps the pollers of an item's socket or descriptor in the loop although the system reports errors of it.
+ * Keeps the handlers of an item's socket or descriptor registered even if polling reports errors for it.
  *
  * C: `zloop_poller_set_tolerant`
  */

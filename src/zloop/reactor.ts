@@ -9,15 +9,16 @@ import { isCtrlCPending } from '../raw/io/signals.ts'
 import { isHopeless, type Source, Sources } from './sources.ts'
 import { type ScheduledCall, TimerHeap } from './timer-heap.ts'
 
-/** How a run ended: a handler said so (-1), or CZMQ was told to stop or nothing was left (0). */
+/** The result of a run: -1 if a handler stopped it, or 0 if it was interrupted or had nothing left to do. */
 export type Outcome = -1 | 0
 
-/** The longest wait at once, in milliseconds: longer ones C cannot count in microseconds. */
+/** The longest single wait. A much longer one would overflow when C converts it to microseconds. */
 const LONGEST_WAIT = 3_600_000
 
 /**
- * What a loop does. It is not `zloop_start`, whose handlers would be called by C: JavaScript could not be ended inside
- * of it, a worker could not be terminated, and each timer would take one of the few trampolines for good.
+ * The JavaScript implementation of a loop. `zloop_start` is not used, because C would call the handlers. A
+ * worker could not be terminated during that call, and each timer would permanently use one of the few
+ * callback trampolines.
  */
 export class Reactor {
   readonly schedule: TimerHeap = new TimerHeap()
@@ -39,7 +40,7 @@ export class Reactor {
     if (this.verbose) C.zsys_debug('%s', `zloop: ${what}`)
   }
 
-  /** The loop is being destroyed, perhaps by a handler of it. */
+  /** Removes all timers and sources when the loop is destroyed, which may happen inside a handler. */
   end(): void {
     this.#ended = true
     this.schedule.clear()
@@ -59,7 +60,7 @@ export class Reactor {
     }
   }
 
-  /** The delays of timers begin with the run, those of tickets when they are made. */
+  /** Restarts the timers. Tickets are left alone, because their delay counts from their creation. */
   #restart(): void {
     const now = monotonicTime()
     for (const each of this.schedule.all) if (!each.isTicket) this.schedule.put(each, now + each.delay)
@@ -69,7 +70,7 @@ export class Reactor {
     return !this.nonstop && C.zsys_interrupted !== 0
   }
 
-  /** Waits once, and calls all whose time has come. Null when the run goes on. */
+  /** Polls once, and calls the handlers that are due. Returns null if the loop should continue. */
   #turn(): Outcome | null {
     if (this.#interrupted || (this.sources.empty && this.schedule.size === 0)) return 0
     const sources = this.sources.all
@@ -87,7 +88,10 @@ export class Reactor {
     return waitInterruptibly(Math.min(left, LONGEST_WAIT), (slice) => poll(items, slice), isOver)
   }
 
-  /** What is scheduled meanwhile waits for the next turn, so that sockets get theirs. */
+  /**
+   * Calls the expired timers. Timers scheduled meanwhile wait for the next iteration, so that sockets are not
+   * starved.
+   */
   #callTimers(): Outcome | null {
     const now = monotonicTime()
     const { order } = this.schedule
@@ -102,7 +106,10 @@ export class Reactor {
     return null
   }
 
-  /** Before its handler is called, which may end it or reset it. One without delay must not always be the first. */
+  /**
+   * Reschedules or removes a timer. This must precede its handler, which may cancel or reset it. A timer with
+   * no delay is rescheduled for `now`, so that it does not always come first.
+   */
   #advance(each: ScheduledCall, when: number, now: number): void {
     if (each.left === 1) this.schedule.remove(each)
     else this.schedule.put(each, each.delay === 0 ? now : when + each.delay)
@@ -131,7 +138,9 @@ export class Reactor {
   }
 }
 
-/** A signal came, or a context is ending. */
+/**
+ * Handles a failed poll. A signal or a terminating context ends the run normally; other errors are thrown.
+ */
 function stopped(): Outcome {
   const error = failure('zmq_poll')
   if (error.code === 'EINTR' || error.code === 'ETERM') return 0

@@ -3,10 +3,12 @@ import { onDestroy, pointerOf } from '../handles/handle.ts'
 import { type Zloop, zloopKind } from './kind.ts'
 import { Reactor } from './reactor.ts'
 
-/** Here and nowhere else is what a loop does referred to for good, so handlers and sockets live as long as it does. */
+/**
+ * The only strong reference to each reactor, so that handlers and sockets live exactly as long as their loop.
+ */
 const reactors = new WeakMap<Zloop, Reactor>()
 
-/** Gives a new loop something that it does. */
+/** Creates the reactor for a loop, and ends it when the loop is destroyed. */
 export function rememberReactor(self: Zloop): Reactor {
   const made = new Reactor()
   reactors.set(self, made)
@@ -19,13 +21,13 @@ export function rememberReactor(self: Zloop): Reactor {
   return made
 }
 
-/** What a living loop does. */
+/** Returns the reactor of a loop. Throws if the loop was destroyed. */
 export function reactorOf(self: Zloop): Reactor {
   pointerOf(zloopKind, self)
   return reactors.get(self) ?? rememberReactor(self)
 }
 
-/** A function that is to be called. */
+/** Checks that a handler is a function. */
 export function handler<Handler>(value: Handler): Handler {
   if (typeof value !== 'function') throw invalidType('handler', 'a function', value)
   return value

@@ -6,23 +6,23 @@ import { openFilesLimit } from '../raw/io/poll.ts'
 import type { Pointer, PollItem } from '../raw/types.ts'
 import { checkPollable } from '../zpoller/readers.ts'
 
-/** What a loop polls, for one handler. */
+/** A polled socket or descriptor, with one handler. */
 export interface Source {
   readonly socket: AnySocket | null
   readonly isReader: boolean
-  /** What C is given. */
+  /** The item that is passed to `zmq_poll`. */
   readonly item: PollItem
-  /** Whether it stays when the system reports errors of it. */
+  /** Whether the source stays registered after poll errors. */
   tolerant: boolean
-  /** How many errors there were one after another. */
+  /** The number of consecutive poll errors. */
   errors: number
   ended: boolean
   readonly call: (revents: number) => unknown
 }
 
 /**
- * The sockets and descriptors of a loop. As with pollers, what a socket tells when it is destroyed must not refer to any
- * handle, or nothing of this would ever be collected.
+ * The sockets and descriptors of a loop. The destroy callbacks on the sockets must not refer strongly to any
+ * handle, or the loop and its sockets would never be garbage-collected.
  */
 export class Sources {
   #sources: Source[] = []
@@ -32,7 +32,7 @@ export class Sources {
     return this.#sources.length === 0
   }
 
-  /** Polls it from now on, readers before pollers. */
+  /** Adds a source. Readers are kept ahead of pollers. */
   add(source: Source): void {
     const most = openFilesLimit()
     if (this.#sources.length >= most)
@@ -55,12 +55,11 @@ export class Sources {
     )
   }
 
-  /** Those that are meant. */
   filter(isMeant: (source: Source) => boolean): Source[] {
     return this.#sources.filter(isMeant)
   }
 
-  /** Polls those that are meant no more. */
+  /** Removes the matching sources. */
   end(isMeant: (source: Source) => boolean): void {
     for (const each of this.filter(isMeant)) each.ended = true
     this.#sources = this.filter((each) => !each.ended)
@@ -72,12 +71,12 @@ export class Sources {
     }
   }
 
-  /** A snapshot: handlers may change what is polled. */
+  /** A copy of the list, because handlers may add and remove sources. */
   get all(): readonly Source[] {
     return [...this.#sources]
   }
 
-  /** What is to be done when the loop ends. */
+  /** A function that unregisters the destroy callbacks. Call it when the loop is destroyed. */
   get ending(): () => void {
     const watches = this.#watches
     return () => {
@@ -87,7 +86,9 @@ export class Sources {
   }
 }
 
-/** Whether one that has an error should go: its handler had the chance to do something about it. */
+/**
+ * Counts consecutive errors, and returns true on the second. The first gives the handler a chance to recover.
+ */
 export function isHopeless(source: Source, revents: number): boolean {
   source.errors = revents & POLLERR && !source.tolerant ? source.errors + 1 : 0
   return source.errors > 1

@@ -1,35 +1,34 @@
-/** A function that is to be called at a time. */
+/** A timer or ticket. */
 export interface ScheduledCall {
   readonly id: number
   readonly isTicket: boolean
-  /** In milliseconds. */
+  /** The delay in milliseconds. */
   readonly delay: number
-  /** How often it is called yet; 0 is for ever. */
+  /** The number of remaining calls; 0 means no limit. */
   left: number
-  /** Which of its places in the heap is the valid one. */
+  /** The `order` of its current heap entry. Entries with any other value are stale. */
   order: number
   readonly call: () => unknown
 }
 
-/** A place in the heap. */
 interface Place {
-  /** By `performance.now()`. */
+  /** The due time, as returned by `monotonicTime`. */
   readonly when: number
-  /** Which comes first at the same time. */
+  /** A sequence number that breaks ties between equal due times. */
   readonly order: number
   readonly scheduled: ScheduledCall
 }
 
-/** The number of outdated places that are not worth clearing away. */
+/** The number of extra stale entries to tolerate before compacting. */
 const FEW = 64
 
-/** Timers and tickets by their times: a heap, in which an outdated place stays until it is the first. */
+/** A min-heap of timers and tickets, ordered by due time. Stale entries are removed lazily. */
 export class TimerHeap {
   readonly #byId = new Map<number, ScheduledCall>()
   #heap: Place[] = []
-  /** The order of the next place. */
+  /** The sequence number for the next entry. */
   order = 0
-  /** How many are no tickets. */
+  /** The number of timers, excluding tickets. */
   timers = 0
 
   get size(): number {
@@ -44,7 +43,7 @@ export class TimerHeap {
     return [...this.#byId.values()]
   }
 
-  /** The first; undefined when there is none. */
+  /** The entry that is due first, or undefined if there is none. */
   get first(): Place | undefined {
     for (let top = this.#heap[0]; top; top = this.#heap[0]) {
       if (this.#isValid(top)) return top
@@ -57,7 +56,7 @@ export class TimerHeap {
     return scheduled.order === order && this.#byId.get(scheduled.id) === scheduled
   }
 
-  /** Adds one, or gives one that is there another time. */
+  /** Schedules or reschedules a call. */
   put(scheduled: ScheduledCall, when: number): void {
     if (!this.#byId.has(scheduled.id) && !scheduled.isTicket) this.timers += 1
     this.#byId.set(scheduled.id, scheduled)
@@ -66,7 +65,7 @@ export class TimerHeap {
     if (this.#heap.length > 2 * this.size + FEW) this.#clearAway()
   }
 
-  /** Removes one; one that is not there is left as it is. */
+  /** Cancels a call, if it is scheduled. */
   remove(scheduled: ScheduledCall): void {
     if (this.#byId.delete(scheduled.id) && !scheduled.isTicket) this.timers -= 1
   }
@@ -77,7 +76,7 @@ export class TimerHeap {
     this.timers = 0
   }
 
-  /** What is sorted is a heap. */
+  /** Removes the stale entries. A sorted array is a valid heap. */
   #clearAway(): void {
     this.#heap = this.#heap
       .filter((each) => this.#isValid(each))
@@ -96,7 +95,7 @@ export class TimerHeap {
     this.#heap[at] = place
   }
 
-  /** Removes the top: the last one sinks from there. */
+  /** Removes the top entry, and sifts the last entry down from there. */
   #drop(): void {
     const last = this.#heap.pop()
     if (last === undefined || this.#heap.length === 0) return

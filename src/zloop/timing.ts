@@ -5,20 +5,23 @@ import type { Zloop } from './kind.ts'
 import type { Reactor } from './reactor.ts'
 import { handler as checked, reactorOf } from './reactors.ts'
 
-/** A handler for an expired timer or ticket. It receives the loop, the id and its `arg`. Returning -1 or `false` ends the loop. */
+/**
+ * A handler for an expired timer or ticket. It receives the loop, the id and its `arg`. Returning -1 or
+ * `false` ends the loop.
+ */
 export type TimerHandler<Arg = void> = (loop: Zloop, id: number, arg: Arg) => unknown
 
 const FARTHEST_ID = Number.MAX_SAFE_INTEGER
 
 /**
- * Calls a handler every `delay` milliseconds, `times` times in total. The timer starts with `zloop.start`, or now if the loop
- * is running. Returns an id for {@link timerEnd}.
+ * Calls a handler every `delay` milliseconds, `times` times in total. The timer starts with `zloop.start`, or
+ * now if the loop is running. Returns an id for {@link timerEnd}.
  *
  * C: `zloop_timer`
  * @param delay - Milliseconds, 0 to 2147483647.
  * @param times - 0 repeats forever.
  * @param arg - Passed to the handler as its last argument.
- * @throws {@link CzmqError} `ENOBUFS` when there are as many timers as {@link setMaxTimers} allows.
+ * @throws {@link CzmqError} `ENOBUFS` if the limit set by {@link setMaxTimers} is reached.
  */
 export function timer<Arg = void>(
   self: Zloop,
@@ -57,7 +60,7 @@ function add(reactor: Reactor, plan: Plan, call: (id: number) => unknown): numbe
  * Cancels a timer, unless it has already expired.
  *
  * C: `zloop_timer_end`
- * @param timer - What `zloop.timer` returned.
+ * @param timer - The id from `zloop.timer`.
  */
 export function timerEnd(self: Zloop, timer: number): void {
   const { schedule } = reactorOf(self)
@@ -67,8 +70,8 @@ export function timerEnd(self: Zloop, timer: number): void {
 }
 
 /**
- * A ticket: a timer that calls its handler once after the delay of all tickets ({@link setTicketDelay}), counted from now or
- * from {@link ticketReset}. Returns a number for that and for {@link ticketDelete}.
+ * Adds a ticket and returns its id, for {@link ticketReset} and {@link ticketDelete}. A ticket is a one-shot
+ * timer that starts now. All tickets use the delay set by {@link setTicketDelay}.
  *
  * C: `zloop_ticket`
  * @param arg - Passed to the handler as its last argument.
@@ -88,7 +91,7 @@ export function ticket<Arg = void>(self: Zloop, handler: TimerHandler<Arg>, arg?
  * Restarts the delay of a ticket.
  *
  * C: `zloop_ticket_reset`
- * @param ticket - What `zloop.ticket` returned.
+ * @param ticket - The id from `zloop.ticket`.
  * @throws {@link CzmqError} `ERR_CZMQ_DESTROYED` when it has expired or was deleted.
  */
 export function ticketReset(self: Zloop, ticket: number): void {
@@ -102,7 +105,7 @@ export function ticketReset(self: Zloop, ticket: number): void {
  * Cancels a ticket, unless it has already expired.
  *
  * C: `zloop_ticket_delete`
- * @param ticket - What `zloop.ticket` returned.
+ * @param ticket - The id from `zloop.ticket`.
  */
 export function ticketDelete(self: Zloop, ticket: number): void {
   const reactor = reactorOf(self)
@@ -117,7 +120,7 @@ function findTicket(reactor: Reactor, ticket: number): ReturnType<Reactor['sched
 }
 
 /**
- * Sets the delay of all tickets that are made or reset from now on.
+ * Sets the delay of tickets that are created or reset afterwards.
  *
  * C: `zloop_set_ticket_delay`
  * @param ticketDelay - Milliseconds, 1 to 2147483647.
@@ -127,7 +130,7 @@ export function setTicketDelay(self: Zloop, ticketDelay: number): void {
 }
 
 /**
- * Sets how many timers a loop may have; tickets do not count. Those that it has already stay.
+ * Sets the maximum number of timers, not counting tickets. Existing timers are kept.
  *
  * C: `zloop_set_max_timers`
  * @param maxTimers - 0 (the default) means no limit.

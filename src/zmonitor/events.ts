@@ -20,7 +20,7 @@ export type ZmonitorEventName =
   | 'HANDSHAKE_FAILED_PROTOCOL'
   | 'HANDSHAKE_FAILED_AUTH'
 
-/** libzmq's numbers of the events. */
+/** libzmq's number for each event. */
 const NUMBERS: Readonly<Record<ZmonitorEventName, number>> = {
   CONNECTED: zmq.EVENT_CONNECTED,
   CONNECT_DELAYED: zmq.EVENT_CONNECT_DELAYED,
@@ -43,7 +43,10 @@ const NUMBERS: Readonly<Record<ZmonitorEventName, number>> = {
 export interface ZmonitorEvent {
   /** The name of the event; `UNKNOWN` for events that a later libzmq has added. */
   event: ZmonitorEventName | 'UNKNOWN'
-  /** The value that libzmq reports with the event: a descriptor, an errno, or the milliseconds until the next attempt. */
+  /**
+   * The value that libzmq reports with the event: a descriptor, an errno, or the milliseconds until the next
+   * attempt.
+   */
   value: number
   /** The endpoint. */
   address: string
@@ -53,14 +56,14 @@ const NAMES = new Map<number, ZmonitorEventName>(
   Object.entries(NUMBERS).map(([name, number]) => [number, name as ZmonitorEventName]),
 )
 
-/** The mask of an event, or of all of them. */
+/** Returns the bit mask for an event name, or for `'ALL'`. */
 export function maskOf(name: string, event: unknown): number {
   if (event === 'ALL') return zmq.EVENT_ALL
   if (typeof event === 'string' && Object.hasOwn(NUMBERS, event)) return NUMBERS[event as ZmonitorEventName]
   throw invalidValue(name, "must be 'ALL' or the name of an event, like 'ACCEPTED'")
 }
 
-/** The event that libzmq's two frames tell of. */
+/** Decodes the two frames of a monitor event. */
 export function eventIn([first, address]: readonly Buffer[]): ZmonitorEvent {
   const header = decodeEventHeader(first)
   if (!header) return { event: 'UNKNOWN', value: 0, address: '' }

@@ -1,8 +1,9 @@
 /**
- * A monitor reports the events of a socket, mainly its connections. You receive them from the monitor as from a socket. Only
- * `tcp://` and `ipc://` connections have events.
+ * A monitor reports the events of a socket, mainly its connections. You receive them from the monitor as from
+ * a socket. Only `tcp://` and `ipc://` connections have events.
  *
- * Unread events are queued without limit. CZMQ's actor is not used, because it blocks the socket if its events are not read.
+ * Unread events are queued without limit. CZMQ's actor is not used, because it blocks the socket if its
+ * events are not read.
  *
  * @example
  * ```ts
@@ -34,19 +35,19 @@ export type { Zmonitor } from '../handles/socket-kinds.ts'
 export type { ZmonitorEvent, ZmonitorEventName } from './events.ts'
 export { create as new }
 
-/** What is known about a monitor; referred to only by its handle. */
+/** The state of a monitor. Only the monitor's handle keeps it alive. */
 interface Progress {
   readonly socket: AnySocket
-  /** The events that were asked for. */
+  /** The bit mask of the events to report. */
   mask: number
   started: boolean
-  /** The last event has come. */
+  /** Whether MONITOR_STOPPED has been received. */
   ended: boolean
   verbose: boolean
 }
 
 const progress = new WeakMap<AnyHandle, Progress>()
-/** Which monitor libzmq tells of a socket; it tells one only. */
+/** The active monitor of each socket. libzmq supports only one at a time. */
 const monitors = new WeakMap<AnyHandle, WeakRef<Zmonitor>>()
 
 function pointer(self: Zmonitor): Pointer {
@@ -59,10 +60,11 @@ function progressOf(self: Zmonitor): Progress {
 }
 
 /**
- * A new monitor of a socket of any class. It reports nothing before {@link start}. Fresh; keeps the socket.
+ * Creates a monitor for a socket of any class. It reports nothing until you call {@link start}. Fresh; keeps
+ * the socket.
  *
  * C: `zactor_new (zmonitor, socket)`
- * @throws TypeError `ERR_INVALID_ARG_VALUE` for a socket that C code made in a context of its own.
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` for a socket that C code created in its own context.
  * @throws {@link CzmqError} `EMFILE`, `ETERM`.
  */
 function create(socket: AnySocket): Zmonitor
@@ -83,9 +85,8 @@ function create(socket: AnySocket, ...extra: unknown[]): Zmonitor {
 }
 
 /**
- * Ends a monitor; the socket stays as it is. Takes the monitor; further calls do nothing.
- *
- * The monitor and its socket can be destroyed in any order.
+ * Destroys a monitor, but not its socket. You can destroy the two in either order. Takes the monitor; further
+ * calls do nothing.
  *
  * C: `zactor_destroy`
  */
@@ -94,12 +95,12 @@ export function destroy(self: Zmonitor | null): void {
 }
 
 /**
- * Adds to the events that are reported.
+ * Adds events for the monitor to report.
  *
  * C: `LISTEN`
  * @param events - Names as in {@link ZmonitorEventName}, or `'ALL'`.
- * @throws TypeError `ERR_INVALID_ARG_VALUE` for an event that does not exist.
- * @throws {@link CzmqError} `EALREADY` when it was started.
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` for an unknown event.
+ * @throws {@link CzmqError} `EALREADY` if the monitor has already started.
  */
 export function listen(self: Zmonitor, ...events: (ZmonitorEventName | 'ALL')[]): void {
   const mine = progressOf(self)
@@ -116,8 +117,9 @@ function already(message: string): CzmqError {
  * Starts reporting events.
  *
  * C: `START`
- * @throws {@link CzmqError} `EINVAL` when no event was asked for, `EALREADY` when it was started, `EBUSY` when the socket has
- *   another monitor, `ERR_CZMQ_DESTROYED` when the socket was destroyed.
+ * @throws {@link CzmqError} `EINVAL` if {@link listen} has selected no events; `EALREADY` if the monitor has
+ *   already started; `EBUSY` if the socket has another monitor; `ERR_CZMQ_DESTROYED` if the socket was
+ *   destroyed.
  */
 export function start(self: Zmonitor): void {
   const mine = progressOf(self)
@@ -136,21 +138,21 @@ function monitorOf(socket: AnySocket): Zmonitor | null {
 }
 
 /**
- * Receives the next event. Blocks until there is one; `null` when the socket was destroyed and its last event has arrived,
- * when a signal with a listener arrived, and when the monitor was not started.
+ * Blocks until an event arrives, and returns it. Returns `null` if the monitor has not started, after the
+ * last event of a destroyed socket, or if a signal arrives whose listener needs to run.
  *
  * C: `zmsg_recv`
- * @throws {@link CzmqError} `ETERM` when the context is ending.
+ * @throws {@link CzmqError} `ETERM` if the context is terminating.
  */
 export function recv(self: Zmonitor): ZmonitorEvent | null {
   return next(self, 0)
 }
 
 /**
- * Receives an event if one has arrived, else `null`. Does not block.
+ * Returns a queued event, or `null` if there is none. Does not block.
  *
  * C: `zmsg_recv_nowait`
- * @throws {@link CzmqError} `ETERM` when the context is ending.
+ * @throws {@link CzmqError} `ETERM` if the context is terminating.
  */
 export function recvNowait(self: Zmonitor): ZmonitorEvent | null {
   return next(self, zmq.DONTWAIT)
@@ -179,7 +181,7 @@ function receive(socket: Pointer, flags: number): Buffer[] | null {
 }
 
 /**
- * Writes each event that is received to CZMQ's log, too.
+ * Makes the monitor also write each received event to CZMQ's log.
  *
  * C: `VERBOSE`
  */

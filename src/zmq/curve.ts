@@ -6,9 +6,9 @@ import { z85 } from './z85.ts'
 
 /** A pair of CURVE keys, each as 40 characters of Z85. */
 export interface CurveKeypair {
-  /** Known to the peers. */
+  /** The key to share with peers. */
   publicKey: string
-  /** Known only to its owner. */
+  /** The key to keep private. */
   secretKey: string
 }
 
@@ -20,7 +20,7 @@ function key(memory: Buffer): string {
 }
 
 /**
- * A new pair of keys for CURVE, from the system's random numbers.
+ * Generates a random CURVE key pair.
  *
  * C: `zmq_curve_keypair`
  * @throws {@link CzmqError} `ENOTSUP` when libzmq was built without CURVE.
@@ -35,11 +35,11 @@ export function curveKeypair(...extra: unknown[]): CurveKeypair {
 }
 
 /**
- * The public key that belongs to a secret key.
+ * Derives the public key from a secret key.
  *
  * C: `zmq_curve_public`
  * @param secretKey - 40 characters of Z85.
- * @throws TypeError `ERR_INVALID_ARG_VALUE` for anything else.
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` for an invalid key.
  * @throws {@link CzmqError} `ENOTSUP` when libzmq was built without CURVE.
  */
 export function curvePublic(secretKey: string): string

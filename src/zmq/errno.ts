@@ -1,8 +1,8 @@
 import { constants } from 'node:os'
 
 /**
- * The errno values of the system that functions of libzmq give; those of libzmq alone are among its constants. An
- * error's `code` is their name.
+ * The system's errno values that libzmq functions can report. libzmq's own values are among the generated
+ * constants. An error's `code` is the name of the value.
  */
 
 const { errno } = constants
@@ -23,15 +23,15 @@ export const ECONNABORTED: number = errno.ECONNABORTED
 export const ECONNREFUSED: number = errno.ECONNREFUSED
 /** The peer reset the connection. */
 export const ECONNRESET: number = errno.ECONNRESET
-/** An address in memory is wrong. */
+/** A memory address is invalid. */
 export const EFAULT: number = errno.EFAULT
 /** No peer can be reached. */
 export const EHOSTUNREACH: number = errno.EHOSTUNREACH
-/** The operation has begun. */
+/** The operation is in progress. */
 export const EINPROGRESS: number = errno.EINPROGRESS
 /** A signal arrived. */
 export const EINTR: number = errno.EINTR
-/** An argument or option is wrong. */
+/** An argument or option is invalid. */
 export const EINVAL: number = errno.EINVAL
 /** Too many files or sockets are open. */
 export const EMFILE: number = errno.EMFILE
@@ -53,11 +53,11 @@ export const ENOENT: number = errno.ENOENT
 export const ENOMEM: number = errno.ENOMEM
 /** The socket is not connected. */
 export const ENOTCONN: number = errno.ENOTCONN
-/** It is not a socket, or a closed one. */
+/** The socket is invalid or closed. */
 export const ENOTSOCK: number = errno.ENOTSOCK
-/** The socket or the library cannot do that. */
+/** The socket or the library does not support the operation. */
 export const ENOTSUP: number = errno.ENOTSUP
 /** The transport is not supported. */
 export const EPROTONOSUPPORT: number = errno.EPROTONOSUPPORT
-/** The time is over. */
+/** The operation timed out. */
 export const ETIMEDOUT: number = errno.ETIMEDOUT

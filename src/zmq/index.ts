@@ -1,10 +1,15 @@
 /**
- * libzmq: its constants without `ZMQ_` (`zmq.PUSH`), and those of its functions that need no C memory.
+ * libzmq's constants without the prefix `ZMQ_`, such as `zmq.PUSH`, and its functions that need no C memory.
  *
- * Only in `C`, because they block indefinitely, hand out memory or duplicate what Node has: `zmq_ctx_…` (use `zctx`),
- * `zmq_socket`, `zmq_bind`, `zmq_send`, … (`zsocket`, `zstr`), `zmq_msg_…` (`zframe`, `zmsg`), `zmq_proxy…` and `zmq_device`,
- * `zmq_socket_monitor`, `zmq_timers_…` (`setTimeout`), `zmq_stopwatch_…` (`performance.now`), `zmq_sleep`,
- * `zmq_atomic_counter_…` (`Atomics`), `zmq_threadstart` (`worker_threads`).
+ * The other functions are only in `C`, because they block indefinitely, expose memory or duplicate Node's
+ * features:
+ *
+ * - `zmq_ctx_…`: use `zctx`.
+ * - `zmq_socket`, `zmq_bind`, `zmq_send` and similar: use `zsocket` and `zstr`.
+ * - `zmq_msg_…`: use `zframe` and `zmsg`.
+ * - `zmq_proxy…`, `zmq_device` and `zmq_socket_monitor`: use `zproxy` and `zmonitor`.
+ * - `zmq_timers_…`, `zmq_sleep` and `zmq_stopwatch_…`: use `setTimeout` and `performance.now`.
+ * - `zmq_atomic_counter_…` and `zmq_threadstart`: use `Atomics` and `worker_threads`.
  *
  * @example
  * ```ts
@@ -242,7 +247,10 @@ export {
   ZAP_ENFORCE_DOMAIN,
   ZERO_COPY_RECV,
 } from '../raw/generated/constants.ts'
-/** Not C's `ZMQ_MSG_T_SIZE`, the option 6 of a context, but what that option answers: the size itself. */
+/**
+ * The size of `zmq_msg_t`. In C, `ZMQ_MSG_T_SIZE` is instead the number (6) of the context option that
+ * returns this size.
+ */
 export { MSG_T_SIZE } from '../raw/types.ts'
 export { type CurveKeypair, curveKeypair, curvePublic } from './curve.ts'
 export {

@@ -6,7 +6,8 @@ import { lastErrno } from '../raw/library/errno.ts'
 import type { Ref } from '../raw/types.ts'
 
 /**
- * The version of the libzmq that is loaded; `VERSION_MAJOR` and so on are of the one this package was made with.
+ * Returns the version of the loaded libzmq. `VERSION_MAJOR` and the related constants give the version that
+ * this package was written for.
  *
  * C: `zmq_version`
  */
@@ -19,7 +20,8 @@ export function version(...extra: unknown[]): Version {
 }
 
 /**
- * The errno value of the last C call of this thread, for use after a call through `C`. Errors have their own.
+ * Returns the errno value of this thread's last C call. Use it after a call through `C`; a `CzmqError` has
+ * its own `errno`.
  *
  * C: `zmq_errno`
  */
@@ -28,7 +30,7 @@ export function errno(): number {
 }
 
 /**
- * What an errno value means, in English or as the system's language is.
+ * Returns the description of an errno value, which may depend on the system's locale.
  *
  * C: `zmq_strerror`
  */
@@ -37,7 +39,8 @@ export function strerror(errnum: number): string {
 }
 
 /**
- * Whether the loaded libzmq can do something: `'ipc'`, `'pgm'`, `'tipc'`, `'norm'`, `'curve'`, `'gssapi'`, `'draft'`.
+ * Whether the loaded libzmq supports a feature: `'ipc'`, `'pgm'`, `'tipc'`, `'norm'`, `'curve'`, `'gssapi'`
+ * or `'draft'`.
  *
  * C: `zmq_has`
  */

@@ -20,18 +20,21 @@ import { lastErrno } from '../raw/library/errno.ts'
 import type { Pointer, Ref } from '../raw/types.ts'
 import { EINVAL } from './errno.ts'
 
-/** libzmq wants an int's own size, or room enough for text; it never fills in less than there is. */
+/**
+ * The buffer sizes to try. libzmq requires the exact size for a number and enough space for a string; it
+ * never truncates.
+ */
 const SIZES = [4, 8, 32, 256, 4096]
 
 /**
- * Options that libzmq takes from anyone and that end the process later: a descriptor that epoll does not want at
- * `bind`, a proxy that refuses the connection at `connect`, a second peer of the same routing id.
+ * Options that libzmq accepts unchecked and that can abort the process later: a descriptor that epoll rejects
+ * at `bind`, a proxy that refuses the connection, or a duplicate routing id.
  */
 const DANGEROUS = [USE_FD, SOCKS_PROXY, CONNECT_ROUTING_ID]
 
 /**
- * The value of any option of a socket, as bytes: a number in the machine's byte order, text with a NUL at its end.
- * Prefer the option's own function, like `zsocket.linger`. A copy.
+ * Returns a copy of any socket option as bytes. Numbers use native byte order, and strings end with NUL.
+ * Prefer the option's own function, such as `zsocket.linger`.
  *
  * C: `zmq_getsockopt`
  * @param option - `zmq.LINGER`, …
@@ -54,15 +57,16 @@ export function getsockopt(socket: AnySocket, option: number, ...extra: unknown[
 }
 
 /**
- * Sets any option of a socket to bytes: a number in the machine's byte order, text without NUL. Prefer the option's own
- * function, like `zsocket.setLinger`, which knows what libzmq takes.
+ * Sets any socket option from bytes. Numbers use native byte order, and strings have no trailing NUL. Prefer
+ * the option's own function, such as `zsocket.setLinger`, which validates the value.
  *
  * C: `zmq_setsockopt`
- * @param option - `zmq.LINGER`, …; not `USE_FD`, `SOCKS_PROXY` and `CONNECT_ROUTING_ID`, with which a wrong value aborts the
- *   process later.
+ * @param option - `zmq.LINGER`, … `USE_FD`, `SOCKS_PROXY` and `CONNECT_ROUTING_ID` are refused, because a bad
+ *   value aborts the process later.
  * @param value - Copied.
- * @throws {@link CzmqError} `EINVAL` for an option or a value that libzmq does not take or cannot use, `ERR_CZMQ_SOCKET_TYPE` for one
- *   that does not fit the socket's type, `EBUSY` for a high-water mark once the socket was bound or connected, `ETERM`.
+ * @throws {@link CzmqError} `EINVAL` for an invalid option or value; `ERR_CZMQ_SOCKET_TYPE` if the option
+ *   does not apply to this socket type; `EBUSY` for a high-water mark once the socket is bound or connected;
+ *   `ETERM`.
  */
 export function setsockopt(socket: AnySocket, option: number, value: Uint8Array): void
 export function setsockopt(socket: AnySocket, option: number, value: Uint8Array, ...extra: unknown[]): void {
@@ -82,7 +86,10 @@ function optionOf(option: number): SocketOption | undefined {
   return Object.values(socketOptions).find(({ number }) => number === option)
 }
 
-/** libzmq accepts numbers that the system refuses when it connects, and then never connects. */
+/**
+ * Rejects an out-of-range number. libzmq would accept it, and then never connect because the system refuses
+ * it.
+ */
 function refuseUselessNumber(option: number, value: Uint8Array): void {
   const known = optionOf(option)
   if (known?.type !== 'int' || value.length !== 4) return
@@ -91,7 +98,10 @@ function refuseUselessNumber(option: number, value: Uint8Array): void {
   throw new CzmqError('EINVAL', `EINVAL: the option ${option} must be ${rangeOf(known)}. Received ${number}`)
 }
 
-/** libzmq lets a REP socket be raw, and then ends the process (`fq.cpp:112`). */
+/**
+ * Rejects an option for the wrong socket type. libzmq would, for example, let a REP socket be raw and then
+ * abort (`fq.cpp:112`).
+ */
 function refuseOtherTypes(socket: Pointer, option: number): void {
   const known = optionOf(option)
   const type = C.zsocket_type_str(socket)

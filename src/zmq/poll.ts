@@ -9,40 +9,40 @@ import { waitInterruptibly } from '../raw/io/interruptible.ts'
 import { openFilesLimit, poll as pollItems } from '../raw/io/poll.ts'
 import type { PollItem } from '../raw/types.ts'
 
-/** Something to poll: a socket, or a file descriptor of the system. */
+/** A socket or file descriptor to poll. */
 export type PollRequest =
   | {
       /** A socket. */
       socket: AnySocket
-      /** What to wait for: `POLLIN`, `POLLOUT`, `POLLERR`, `POLLPRI`, or several of them by `|`. */
+      /** The events to wait for: `POLLIN`, `POLLOUT`, `POLLERR` or `POLLPRI`, combined with `|`. */
       events?: number
     }
   | {
       /** A file descriptor. */
       fd: number
-      /** As for a socket. */
+      /** The events to wait for, as for a socket. */
       events?: number
     }
 
-/** An item of {@link poll}, from {@link pollitem}. */
+/** An item for {@link poll}, created by {@link pollitem}. */
 export interface Pollable {
   /** The socket, or `null` for a file descriptor. */
   readonly socket: AnySocket | null
-  /** The file descriptor; without meaning for a socket. */
+  /** The file descriptor, which is ignored for a socket. */
   readonly fd: number
-  /** What to wait for. */
+  /** The events to wait for. */
   readonly events: number
-  /** What has happened: written by {@link poll}. */
+  /** The events that occurred, set by {@link poll}. */
   revents: number
 }
 
 const ALL_EVENTS = POLLIN | POLLOUT | POLLERR | POLLPRI
 
-/** What an item says, read once: getters are code of the caller, which might destroy a socket. */
+/** The fields of an item, read only once, because a getter could run user code that destroys a socket. */
 type Snapshot = Omit<Pollable, 'revents'>
 
 /**
- * An item for {@link poll}. It waits for `POLLIN` unless `events` says otherwise.
+ * Creates an item for {@link poll}. `events` defaults to `POLLIN`.
  *
  * C: `zmq_pollitem_t`
  * @throws {@link CzmqError} `ENOTSUP` for a descriptor on Windows.
@@ -62,7 +62,7 @@ function snapshot(item: Pollable, name: string): Snapshot {
   return { socket, fd, events }
 }
 
-/** The item as C wants it. */
+/** Validates an item and converts it to C's `zmq_pollitem_t`. */
 function native({ socket, fd, events }: Snapshot, name: string): PollItem {
   const item = {
     socket: socket === null ? null : socketOf(socket, `${name}.socket`),
@@ -70,26 +70,27 @@ function native({ socket, fd, events }: Snapshot, name: string): PollItem {
     events: integer(`${name}.events`, events, 0, ALL_EVENTS),
     revents: 0,
   }
-  // Node's descriptors are not sockets there, and libzmq aborts the process over anything else
+  // On Windows, libzmq aborts on any descriptor that is not a socket, and Node's descriptors are not
   if (socket === null && platform.isWindows)
     throw new CzmqError('ENOTSUP', 'File descriptors cannot be polled on Windows, only ZeroMQ sockets')
   return item
 }
 
 /**
- * Blocks until an item has an event, at most for `timeout`. Writes the events to each item's `revents`, and returns the number
- * of items with events. Returns 0 on timeout, or if a signal with a listener arrived, so that the listener can run.
+ * Blocks until an item has an event or `timeout` expires. Sets each item's `revents`, and returns the number
+ * of items with events. Returns 0 on timeout, or if a signal arrives whose listener needs to run.
  *
  * C: `zmq_poll`
  * @param items - From {@link pollitem}.
  * @param timeout - Milliseconds; 0 does not wait, -1 waits indefinitely.
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for an unlimited wait without items.
- * @throws RangeError `ERR_OUT_OF_RANGE` for more items than the process may open files: libzmq would abort.
- * @throws {@link CzmqError} `ETERM` when a socket's context is ending, `EINVAL` for a draft socket type that cannot be
- *   polled.
+ * @throws RangeError `ERR_OUT_OF_RANGE` if the number of items exceeds the limit of open files (libzmq would
+ *   abort).
+ * @throws {@link CzmqError} `ETERM` when a socket's context is terminating, `EINVAL` for a draft socket type
+ *   that cannot be polled.
  */
 export function poll(items: Pollable[], timeout: number): number
-/** The form of C: polls the first `count` items. */
+/** Polls the first `count` items, as C's signature does. */
 export function poll(items: Pollable[], count: number, timeout: number): number
 export function poll(items: Pollable[], timeout: number, ...extra: unknown[]): number {
   if (!Array.isArray(items)) throw invalidType('items', 'an array', items)

@@ -9,11 +9,12 @@ import { C } from '../raw/index.ts'
 const LONGEST = Math.floor(constants.MAX_STRING_LENGTH / 5) * 4 - 4
 
 /**
- * Binary as printable text: five characters for each four bytes.
+ * Encodes binary data as Z85, with five printable characters for every four bytes.
  *
  * C: `zmq_z85_encode`
- * @param data - Its size must be a multiple of four bytes. Borrows.
- * @throws TypeError `ERR_INVALID_ARG_VALUE` for another size, RangeError `ERR_OUT_OF_RANGE` for more than a string holds.
+ * @param data - The size must be a multiple of four bytes. Borrows.
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` for any other size; RangeError `ERR_OUT_OF_RANGE` if the result
+ *   is too long for a string.
  */
 export function z85Encode(data: Uint8Array): string
 export function z85Encode(data: Uint8Array, ...extra: unknown[]): string {
@@ -30,7 +31,7 @@ export function z85Encode(data: Uint8Array, ...extra: unknown[]): string {
 }
 
 /**
- * The binary that {@link z85Encode} made into text. A copy.
+ * Decodes a Z85 string into a new Buffer.
  *
  * C: `zmq_z85_decode`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for text that is not Z85.
@@ -44,7 +45,7 @@ export function z85Decode(string: string, ...extra: unknown[]): Buffer {
   return decoded
 }
 
-/** Text of Z85. What libzmq accepts beyond it depends on its version. */
+/** Checks for valid Z85. Which invalid strings libzmq itself rejects depends on its version. */
 export function z85(name: string, value: unknown): string {
   const checked = text(name, value)
   if (checked.length % 5 !== 0) {
@@ -56,7 +57,7 @@ export function z85(name: string, value: unknown): string {
   return checked
 }
 
-/** The number that five digits stand for; NaN when one of them is none. */
+/** Returns the value of five Z85 digits, or NaN if a digit is invalid. */
 function groupValue(string: string, at: number): number {
   let value = 0
   for (let index = at; index < at + 5; index++) {

@@ -5,22 +5,24 @@ import { type Zmsg, zmsgKind } from '../handles/message-kinds.ts'
 import { C } from '../raw/index.ts'
 import { reserve } from '../zframe/content.ts'
 
-/** More frames are refused: a single byte from a peer can mean an empty frame, for which C needs about a hundred bytes. */
+/**
+ * Limits memory use: one byte from a peer can encode an empty frame, for which C allocates about 100 bytes.
+ */
 const MOST_FRAMES = 100_000
-/** More than a frame takes besides its content. */
+/** An upper bound on the memory that a frame needs besides its content. */
 const FRAME_COST = 512
 
-/** Told about a frame: the bytes from `start` up to `end`. */
+/** Called with the byte range of each frame; `end` is exclusive. */
 export type Visit = (start: number, end: number) => void
 
-/** Goes through the frames in these bytes, from the first; false when it comes to something else. */
+/** Visits the encoded frames in order. Returns false if the content is malformed. */
 export type Walk = (content: Buffer, visit: Visit) => boolean
 
 /**
- * The message in these bytes; `null` when something else is in them. Nothing is made before they have been walked once.
- * Fresh.
+ * Builds a message from encoded frames, or returns `null` if they are malformed. Validates all of them before
+ * allocating anything. Fresh.
  *
- * @throws {@link CzmqError} `EMSGSIZE` for more than 100 000 frames, whatever follows them; `ENOMEM`.
+ * @throws {@link CzmqError} `EMSGSIZE` for more than 100,000 frames, even if the rest is malformed; `ENOMEM`.
  */
 export function assemble(content: Buffer, walk: Walk, syscall: string): Zmsg | null {
   let count = 0
@@ -38,7 +40,7 @@ function tooMany(syscall: string): CzmqError {
   })
 }
 
-/** A new message with the frames that `fill` appends; fresh. When that fails, the message is freed. */
+/** Creates a message with the frames that `fill` appends, and frees it if `fill` throws. Fresh. */
 export function build(fill: (append: (data: Uint8Array) => void) => void): Zmsg {
   const message = C.zmsg_new()
   try {

@@ -8,15 +8,16 @@ import { assemble, build, type Visit } from './assemble.ts'
 import { discard } from './lent.ts'
 import { pointer } from './pointer.ts'
 
-/** A length below this is one byte; otherwise the byte has this value, and four bytes in network order follow. */
+/** Marks a 4-byte length in network order. Smaller values of this byte are the length itself. */
 const LONG = 0xff
 const LONG_SIZE = 4
-/** What four bytes cannot say. */
+/** The first size that a 4-byte length cannot represent. */
 const TOO_LARGE = 2 ** 32
 
 /**
- * One frame that holds a whole message: each of its frames with its length before it, in one byte up to 254, or in
- * the byte 255 and four bytes in network order. {@link decode} refuses more than 100 000 frames. Fresh.
+ * Encodes a whole message as a single frame. Each frame is prefixed with its length: one byte up to 254,
+ * otherwise the byte 255 and four bytes in network order. {@link decode} accepts at most 100,000 frames.
+ * Fresh.
  *
  * C: `zmsg_encode`
  * @throws RangeError `ERR_OUT_OF_RANGE` for a message of 4 GiB or more; {@link CzmqError} `ENOMEM`.
@@ -33,17 +34,17 @@ function encoded(message: Pointer<'zmsg_t'>): Pointer<'zframe_t'> {
 }
 
 /**
- * The message that {@link encode} put into a frame; `null` when the frame holds something else. Bytes from
- * an unauthenticated peer are safe: a message of more than 100 000 frames is refused before it is built. Fresh.
+ * Decodes a frame created by {@link encode}, or returns `null` if it is malformed. It is safe for untrusted
+ * input: a message of more than 100,000 frames is refused before it is built. Fresh.
  *
  * C: `zmsg_decode`
- * @throws {@link CzmqError} `EMSGSIZE` for more than 100 000 frames; `ENOMEM`.
+ * @throws {@link CzmqError} `EMSGSIZE` for more than 100,000 frames; `ENOMEM`.
  */
 export function decode(frame: Zframe): Zmsg | null {
   return decoded(cast<'zframe_t'>(pointerOf(zframeKind, frame, 'frame')), 'zmsg_decode')
 }
 
-/** C's own decoder can exhaust the heap, and does not understand frames of 2 GiB and more. */
+/** Decodes in JavaScript, because C's decoder can exhaust the heap and mishandles frames of 2 GiB or more. */
 function decoded(frame: Pointer<'zframe_t'>, syscall: string): Zmsg | null {
   return assemble(contentOf(frame), walk, syscall)
 }
@@ -64,13 +65,13 @@ function walk(content: Buffer, visit: Visit): boolean {
   return true
 }
 
-/** A new message with these frames; fresh. */
+/** Creates a message with these frames. Fresh. */
 export function messageOf(parts: Uint8Array[]): Zmsg {
   return build((append) => parts.forEach(append))
 }
 
 /**
- * Puts another message, as {@link encode} makes one frame of it, after all frames. Takes the other message.
+ * Encodes another message as by {@link encode}, and appends it as one frame. Takes the other message.
  *
  * C: `zmsg_addmsg`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` when both are the same message.
@@ -86,11 +87,11 @@ export function addmsg(self: Zmsg, submessage: Zmsg): void {
 }
 
 /**
- * Drops the first frame and returns the message that {@link addmsg} put into it; `null` when there is no frame, or it holds
- * something else. When it throws, the frame stays the first. Fresh.
+ * Removes the first frame, and decodes the message that {@link addmsg} stored in it. Returns `null` if there
+ * is no frame or it is malformed. If the call throws, the frame is not removed. Fresh.
  *
  * C: `zmsg_popmsg`
- * @throws {@link CzmqError} `EMSGSIZE` for more than 100 000 frames; `ENOMEM`.
+ * @throws {@link CzmqError} `EMSGSIZE` for more than 100,000 frames; `ENOMEM`.
  */
 export function popmsg(self: Zmsg): Zmsg | null {
   const message = pointer(self)

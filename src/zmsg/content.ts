@@ -7,7 +7,7 @@ import { discard } from './lent.ts'
 import { pointer } from './pointer.ts'
 
 /**
- * Puts a new frame with a copy of `data` before all others.
+ * Prepends a frame with a copy of `data`.
  *
  * C: `zmsg_pushmem`
  * @throws {@link CzmqError} `ENOMEM`.
@@ -19,7 +19,7 @@ export function pushmem(self: Zmsg, data: Uint8Array, ...extra: unknown[]): void
 }
 
 /**
- * Puts a new frame with a copy of `data` after all others.
+ * Appends a frame with a copy of `data`.
  *
  * C: `zmsg_addmem`
  * @throws {@link CzmqError} `ENOMEM`.
@@ -31,7 +31,7 @@ export function addmem(self: Zmsg, data: Uint8Array, ...extra: unknown[]): void 
 }
 
 /**
- * Puts a new frame with the UTF-8 of a string, in which NUL is kept, before all others.
+ * Prepends a string as a UTF-8 frame. NUL characters are kept.
  *
  * C: `zmsg_pushstr`
  */
@@ -42,7 +42,7 @@ export function pushstr(self: Zmsg, string: string, ...extra: unknown[]): void {
 }
 
 /**
- * Puts a new frame with the UTF-8 of a string, in which NUL is kept, after all others.
+ * Appends a string as a UTF-8 frame. NUL characters are kept.
  *
  * C: `zmsg_addstr`
  */
@@ -60,8 +60,8 @@ function put(self: Zmsg, data: Uint8Array, call: 'zmsg_pushmem' | 'zmsg_addmem')
 }
 
 /**
- * Drops the first frame and returns its content as a string; `null` when there is none. Bytes that are not UTF-8 become
- * U+FFFD, and NUL stays where it was.
+ * Removes the first frame and returns it as a string, or `null` if the message is empty. Invalid UTF-8
+ * becomes U+FFFD, and NUL characters are kept.
  *
  * C: `zmsg_popstr`
  */

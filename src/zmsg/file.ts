@@ -6,14 +6,14 @@ import { contentOf } from '../zframe/content.ts'
 import { assemble, type Visit } from './assemble.ts'
 import { framesOf, pointer } from './pointer.ts'
 
-/** A `size_t`: its bytes stand before each frame in the order of the machine. */
+/** The size of the `size_t`, in native byte order, that precedes each frame. */
 const SIZE_BYTES = 8
-/** Pipes and terminals must not block. */
+/** O_NONBLOCK prevents blocking on a pipe or terminal. Windows lacks it. */
 const { O_RDONLY, O_WRONLY, O_CREAT, O_TRUNC, O_NONBLOCK = 0 } = constants
 
 /**
- * Writes a message to a file, which C's `zmsg_load` can read unless a frame is empty; {@link load} reads that, too,
- * but no more than 100 000 frames. What was in the file before is lost. The message stays the caller's.
+ * Writes a message to a file, replacing its content. Borrows the message. C's `zmsg_load` can read the file
+ * unless a frame is empty. {@link load} supports empty frames, but at most 100,000 frames.
  *
  * C: `zmsg_save`
  * @param file - The path.
@@ -36,9 +36,9 @@ function writeFrame(descriptor: number, content: Buffer): void {
  *
  * C: `zmsg_load`
  * @param file - The path.
- * @throws {@link CzmqError} `ENOENT`, `EACCES`, `EISDIR`, …; `EBADMSG` when something else is in the file, `EMSGSIZE`
- *   when the message has more than 100 000 frames, `EINVAL` when it is a device or a pipe, `EFBIG` when it has more than
- *   2 GiB, `ENOMEM`.
+ * @throws {@link CzmqError} `ENOENT`, `EACCES`, `EISDIR`, …; `EBADMSG` if the file is not a saved message;
+ *   `EMSGSIZE` for more than 100,000 frames; `EINVAL` for a device or a pipe; `EFBIG` for more than 2 GiB;
+ *   `ENOMEM`.
  */
 export function load(file: string): Zmsg {
   const content = withFile('zmsg_load', file, O_RDONLY, readWhole)

@@ -5,13 +5,13 @@ import { cast, type Pointer } from '../raw/types.ts'
 import { discard, isLentBy, lend, release } from './lent.ts'
 import { framesOf, pointer } from './pointer.ts'
 
-/** A frame that its caller may give away. */
+/** Returns the pointer of a frame, after checking that the caller owns it. */
 function ownFrame(frame: Zframe): Pointer<'zframe_t'> {
   return cast<'zframe_t'>(ownedPointerOf(zframeKind, frame, 'frame'))
 }
 
 /**
- * Puts a frame after all others. Takes the frame.
+ * Appends a frame to a message. Takes the frame.
  *
  * C: `zmsg_append`
  * @throws {@link CzmqError} `ERR_CZMQ_BORROWED` for a frame that belongs to a message.
@@ -22,7 +22,7 @@ export function append(self: Zmsg, frame: Zframe): void {
 }
 
 /**
- * {@link append}, by its older name. Takes the frame.
+ * The older name of {@link append}. Takes the frame.
  *
  * C: `zmsg_add`
  * @throws {@link CzmqError} As {@link append}.
@@ -33,7 +33,7 @@ export function add(self: Zmsg, frame: Zframe): void {
 }
 
 /**
- * Puts a frame before all others. Takes the frame.
+ * Prepends a frame to a message. Takes the frame.
  *
  * C: `zmsg_prepend`
  * @throws {@link CzmqError} As {@link append}.
@@ -44,7 +44,7 @@ export function prepend(self: Zmsg, frame: Zframe): void {
 }
 
 /**
- * {@link prepend}, by its older name. Takes the frame.
+ * The older name of {@link prepend}. Takes the frame.
  *
  * C: `zmsg_push`
  * @throws {@link CzmqError} As {@link append}.
@@ -55,7 +55,7 @@ export function push(self: Zmsg, frame: Zframe): void {
 }
 
 /**
- * Puts a frame and an empty one before all others: an address and the delimiter after it. Takes the frame.
+ * Prepends an envelope: the address frame, followed by an empty delimiter frame. Takes the frame.
  *
  * C: `zmsg_wrap`
  * @throws {@link CzmqError} As {@link append}.
@@ -66,8 +66,8 @@ export function wrap(self: Zmsg, frame: Zframe): void {
 }
 
 /**
- * Takes the first frame out of a message, and drops the next when that is empty: what {@link wrap} put there. `null`
- * when there is none. Fresh.
+ * Reverses {@link wrap}: removes and returns the first frame, and drops the next frame if it is empty.
+ * Returns `null` if the message is empty. Fresh.
  *
  * C: `zmsg_unwrap`
  */
@@ -80,8 +80,8 @@ export function unwrap(self: Zmsg): Zframe | null {
 }
 
 /**
- * Takes the first frame out of a message; `null` when there is none. A frame that the message had lent stays the same
- * object, and belongs to the caller from now on. Fresh.
+ * Removes and returns the first frame, or `null` if the message is empty. If you had borrowed that frame, you
+ * get the same handle and now own it. Fresh.
  *
  * C: `zmsg_pop`
  */
@@ -90,8 +90,8 @@ export function pop(self: Zmsg): Zframe | null {
 }
 
 /**
- * Takes a frame that {@link first}, {@link next} or {@link last} lent out of its message, and returns it; `null`, and nothing
- * happens, when it is not in this message. Fresh: the same object belongs to the caller from now on.
+ * Removes a frame that you borrowed with {@link first}, {@link next} or {@link last}, and returns the same
+ * handle, which you now own. Returns `null` if the frame is not in this message. Fresh.
  *
  * C: `zmsg_remove`
  */
@@ -104,7 +104,7 @@ export function remove(self: Zmsg, frame: Zframe): Zframe | null {
 }
 
 /**
- * Moves the cursor to the first frame and lends it; `null` when there is none. Borrowed.
+ * Moves the cursor to the first frame and returns it, or `null` if the message is empty. Borrowed.
  *
  * C: `zmsg_first`
  */
@@ -113,8 +113,10 @@ export function first(self: Zmsg): Zframe | null {
 }
 
 /**
- * Moves the cursor to the next frame and lends it; `null` after the last, and after that it begins again. Borrowed. The cursor
- * is also moved by {@link frames}, `dup`, `eq`, `encode`, `save` and `print`; and {@link pop} resets it.
+ * Moves the cursor to the next frame and returns it. Returns `null` after the last frame; the next call
+ * starts over. Borrowed.
+ *
+ * {@link frames}, `dup`, `eq`, `encode`, `save` and `print` also move the cursor, and {@link pop} resets it.
  *
  * C: `zmsg_next`
  */
@@ -123,7 +125,7 @@ export function next(self: Zmsg): Zframe | null {
 }
 
 /**
- * Moves the cursor to the last frame and lends it; `null` when there is none. Borrowed.
+ * Moves the cursor to the last frame and returns it, or `null` if the message is empty. Borrowed.
  *
  * C: `zmsg_last`
  */
@@ -132,7 +134,7 @@ export function last(self: Zmsg): Zframe | null {
 }
 
 /**
- * All frames, from the first: what {@link first} and {@link next} lend one after the other. Borrowed.
+ * Returns all frames in order. Borrowed.
  *
  * C: `zmsg_first`, `zmsg_next`
  */

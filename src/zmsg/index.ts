@@ -1,12 +1,14 @@
 /**
- * Multi-frame messages, in C memory. A message is not garbage-collected: its owner must send it, add it to another message, or
- * destroy it. `CZMQ_DEBUG=handles` in the environment reports leaked messages.
+ * Multi-frame messages, held in C memory. Messages are not garbage-collected: the owner must send each one,
+ * add it to another message, or destroy it. Set the environment variable `CZMQ_DEBUG=handles` to report
+ * leaked messages.
  *
- * A message owns its frames. {@link first}, {@link next}, {@link last} and {@link frames} lend them: such a frame can
- * be read, but neither destroyed nor given away, until {@link pop} or {@link remove} has taken it out.
+ * A message owns its frames. {@link first}, {@link next}, {@link last} and {@link frames} return borrowed
+ * frames. You can read such a frame, but you cannot destroy or transfer it until {@link pop} or
+ * {@link remove} has removed it.
  *
- * C's `zmsg_pushstrf` and `zmsg_addstrf` have no counterpart here: use a template string with {@link pushstr} and
- * {@link addstr}.
+ * C's `zmsg_pushstrf` and `zmsg_addstrf` have no counterpart here: use a template string with {@link pushstr}
+ * and {@link addstr}.
  *
  * @example
  * ```ts

@@ -4,15 +4,15 @@ import { C } from '../raw/index.ts'
 import type { Pointer } from '../raw/types.ts'
 
 /**
- * The frames that messages lend to JavaScript: one handle for each C frame, as long as it is in its message. Whatever
- * takes a frame out of a message comes through here, so that no handle points to a frame that C has freed.
+ * Tracks borrowed frames: one handle for each C frame while it is in its message. All code that removes a
+ * frame from a message goes through this module, so that no handle points to freed memory.
  */
 
 type FramePointer = Pointer<'zframe_t'>
 
 const lent = new WeakMap<Zmsg, Map<FramePointer, Zframe>>()
 
-/** The handle of a frame that stays in its message; borrowed. */
+/** Returns the handle of a frame that stays in its message. Borrowed. */
 export function lend(message: Zmsg, frame: FramePointer | null): Zframe | null {
   if (frame === null) return null
   const frames = lentBy(message)
@@ -31,12 +31,12 @@ function lentBy(message: Zmsg): Map<FramePointer, Zframe> {
   return frames
 }
 
-/** Whether the handle is one that this message has lent, of a frame that is still in it. */
+/** Whether the handle was borrowed from this message, and its frame is still in the message. */
 export function isLentBy(message: Zmsg, frame: FramePointer, handle: Zframe): boolean {
   return lent.get(message)?.get(frame) === handle
 }
 
-/** The handle of a frame that C has taken out of its message: the caller owns it now. */
+/** Returns an owned handle for a frame that C has removed from its message. */
 export function release(message: Zmsg, frame: FramePointer | null): Zframe | null {
   if (frame === null) return null
   const handle = withdraw(message, frame)
@@ -45,7 +45,7 @@ export function release(message: Zmsg, frame: FramePointer | null): Zframe | nul
   return handle
 }
 
-/** Frees a frame that C has taken out of its message. */
+/** Frees a frame that C has removed from its message. */
 export function discard(message: Zmsg, frame: FramePointer | null): void {
   if (frame === null) return
   const handle = withdraw(message, frame)
@@ -53,7 +53,7 @@ export function discard(message: Zmsg, frame: FramePointer | null): void {
   C.zframe_destroy([frame])
 }
 
-/** Ends the handles of frames that are not in their message any more, because C has sent them. */
+/** Invalidates the handles of the frames that C has sent, which are all those not in `present`. */
 export function forgetAllBut(message: Zmsg, present: FramePointer[]): void {
   const kept = new Set(present)
   for (const [frame, handle] of lent.get(message) ?? []) {

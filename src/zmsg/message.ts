@@ -9,7 +9,7 @@ const UINT8_MAX = 2 ** 8 - 1
 const UINT32_MAX = 2 ** 32 - 1
 
 /**
- * A new message without frames. Fresh.
+ * Creates an empty message. Fresh.
  *
  * C: `zmsg_new`
  */
@@ -18,7 +18,7 @@ export function create(): Zmsg {
 }
 
 /**
- * A message that {@link signal} recognises. Fresh.
+ * Creates a signal message, which {@link signal} recognises. Fresh.
  *
  * C: `zmsg_new_signal`
  * @param status - 0 to 255; 0 is success by convention.
@@ -37,7 +37,7 @@ export function destroy(self: Zmsg | null): void {
 }
 
 /**
- * The number of frames.
+ * Returns the number of frames.
  *
  * C: `zmsg_size`
  */
@@ -46,7 +46,7 @@ export function size(self: Zmsg): number {
 }
 
 /**
- * The size of all frames together, in bytes.
+ * Returns the total size of all frames in bytes.
  *
  * C: `zmsg_content_size`
  */
@@ -55,7 +55,7 @@ export function contentSize(self: Zmsg): number {
 }
 
 /**
- * A copy of a message and its frames. Fresh.
+ * Copies a message and its frames. Fresh.
  *
  * C: `zmsg_dup`
  * @throws {@link CzmqError} `ENOMEM`.
@@ -76,7 +76,7 @@ export function eq(self: Zmsg | null, other: Zmsg | null): boolean {
 }
 
 /**
- * The status of a signal, as made by {@link newSignal} or sent by `zsock.signal`; `null` for any other message.
+ * Returns the status of a signal from {@link newSignal} or `zsock.signal`, or `null` for any other message.
  *
  * C: `zmsg_signal`
  */
@@ -95,7 +95,7 @@ export function is(value: unknown): boolean {
 }
 
 /**
- * The routing id of a message that a SERVER socket received; 0 of any other. A draft.
+ * Returns the routing id of a message received by a SERVER socket, or 0 for any other message. Draft.
  *
  * C: `zmsg_routing_id`
  * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` when the loaded library was built without drafts.
@@ -106,7 +106,7 @@ export function routingId(self: Zmsg): number {
 }
 
 /**
- * Sets to which client a SERVER socket sends a message. A draft.
+ * Sets the routing id of the client to which a SERVER socket will send this message. Draft.
  *
  * C: `zmsg_set_routing_id`
  * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` when the loaded library was built without drafts.

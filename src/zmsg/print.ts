@@ -16,7 +16,7 @@ export function print(self: Zmsg): void {
 }
 
 /**
- * Writes a message to `file`: a rule, and a line for each of its first ten frames.
+ * Writes a message to `file`: a line of dashes, then one line for each of its first ten frames.
  *
  * C: `zmsg_fprint`
  * @param file - A stream, for example `process.stderr`.

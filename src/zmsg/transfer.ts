@@ -14,11 +14,11 @@ import { forgetAllBut } from './lent.ts'
 import { framesOf } from './pointer.ts'
 
 /**
- * Receives a whole message. Blocks until one arrives; `null` when a signal with a listener interrupted it, so that the
- * listener can run, or when the socket's `rcvtimeo` has expired. Fresh.
+ * Blocks until a whole message arrives, and returns it. Returns `null` if the socket's `rcvtimeo` expires, or
+ * if a signal arrives whose listener needs to run. Fresh.
  *
  * C: `zmsg_recv`
- * @throws {@link CzmqError} `ETERM` when the context is ending, `EFSM`, `ENOTSUP`.
+ * @throws {@link CzmqError} `ETERM` if the context is terminating, `EFSM`, `ENOTSUP`.
  */
 export function recv(source: AnySocket): Zmsg | null {
   const socket = socketOf(source, 'source')
@@ -27,7 +27,7 @@ export function recv(source: AnySocket): Zmsg | null {
 }
 
 /**
- * Receives a whole message if one has arrived, else `null`. Does not block. Fresh.
+ * Returns a queued message, or `null` if there is none. Does not block. Fresh.
  *
  * C: `zmsg_recv_nowait`
  * @throws {@link CzmqError} As {@link recv}.
@@ -39,22 +39,25 @@ export function recvNowait(source: AnySocket): Zmsg | null {
 }
 
 /**
- * Sends a message. Blocks while the high-water mark is reached. Takes the message, unless it throws. A message without frames
- * is taken, but not sent.
+ * Sends a message. Blocks while the high-water mark is reached. Takes the message, unless the call throws. A
+ * message without frames is taken, but not sent.
+ *
+ * After an error, the message is normally unchanged. However, libzmq can accept the first frames and refuse a
+ * later one: with `EINVAL` if the socket type allows fewer frames, or with `EAGAIN` if the peer has just
+ * disconnected. The accepted frames are then missing from the message, although `contentSize` still counts
+ * them.
  *
  * C: `zmsg_send`
- * @throws {@link CzmqError} `EAGAIN` when `sndtimeo` has expired; `EINTR` when a signal arrived; `EHOSTUNREACH`, `EFSM`,
- *   `ENOTSUP`, `ETERM`. The message is unchanged, unless libzmq had accepted its first frames and refused a later one
- *   (`EINVAL`: too many for this type of socket; `EAGAIN`: the peer has just disconnected): then those frames are no longer in
- *   it, though `contentSize` counts them.
+ * @throws {@link CzmqError} `EAGAIN` when `sndtimeo` has expired; `EINTR` when a signal arrived;
+ *   `EHOSTUNREACH`, `EFSM`, `ENOTSUP`, `ETERM`, `EINVAL`.
  */
 export function send(self: Zmsg, dest: AnySocket): void {
   transfer(self, dest, 'zmsg_send')
 }
 
 /**
- * Sends a message as the beginning of a longer one: end it with {@link send}. Blocks while the high-water mark is
- * reached. Takes the message, unless it throws.
+ * Sends a message as the beginning of a longer one: end it with {@link send}. Blocks while the high-water
+ * mark is reached. Takes the message, unless it throws.
  *
  * C: `zmsg_sendm`
  * @throws {@link CzmqError} As {@link send}.

@@ -1,6 +1,6 @@
 /**
- * Pollers: they wait until one of several sockets has a message. A poller keeps its readers from being garbage-collected as
- * long as it lives; a reader that is destroyed leaves its pollers first.
+ * A poller waits until one of several sockets, its readers, has a message. It keeps its readers from being
+ * garbage-collected. Destroying a reader removes it from its pollers.
  *
  * @example
  * ```ts
@@ -28,7 +28,7 @@ import { checkPollable, Readers } from './readers.ts'
 export type { Zpoller } from './kind.ts'
 export { create as new }
 
-/** Here and nowhere else are a poller's readers referred to for good, so they live as long as it does. */
+/** The only strong reference to each poller's readers, so that they are released together with the poller. */
 const readersOf = new WeakMap<Handle, Readers>()
 
 function pointer(self: Zpoller): Pointer<'zpoller_t'> {
@@ -47,7 +47,8 @@ function begin(self: Zpoller): Readers {
 }
 
 /**
- * A new poller. When more than one reader has a message, the one added first wins. Fresh; keeps the readers.
+ * Creates a poller. If several readers have a message, the one added first has priority. Fresh; keeps the
+ * readers.
  *
  * C: `zpoller_new`
  * @throws As {@link add}.
@@ -62,7 +63,7 @@ function create(...sources: AnySocket[]): Zpoller {
 }
 
 /**
- * Destroys a poller; its readers stay as they are. Takes the poller; further calls do nothing.
+ * Destroys a poller, but not its readers. Takes the poller; further calls do nothing.
  *
  * C: `zpoller_destroy`
  */
@@ -71,7 +72,7 @@ export function destroy(self: Zpoller | null): void {
 }
 
 /**
- * Adds a reader. Keeps it, until it is removed or destroyed or the poller ends.
+ * Adds a reader. Keeps it until it is removed or destroyed, or the poller is destroyed.
  *
  * C: `zpoller_add`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` when the reader is in the poller already.
@@ -99,9 +100,11 @@ export function remove(self: Zpoller, reader: AnySocket): void {
 }
 
 /**
- * Waits until a reader has a message and returns that reader, the very object that was added. Blocks up to `timeout`; `null`
- * on timeout ({@link expired}), and when a signal with a listener arrived, CZMQ was interrupted (`zsys.interrupted`) or the
- * readers' context is ending ({@link terminated}): the listener runs afterwards.
+ * Blocks until a reader has a message, and returns the handle that you added. Returns `null` in two cases:
+ *
+ * - {@link expired}: `timeout` has passed.
+ * - {@link terminated}: a signal arrived whose listener needs to run, CZMQ was interrupted
+ *   (`zsys.interrupted`), or the readers' context is terminating.
  *
  * C: `zpoller_wait`
  * @param timeout - Milliseconds; 0 does not wait, -1 waits indefinitely.
@@ -130,7 +133,8 @@ export function expired(self: Zpoller): boolean {
 }
 
 /**
- * Whether the last {@link wait} ended because a signal arrived, CZMQ was interrupted, or a context is ending.
+ * Whether the last {@link wait} ended because a signal arrived, CZMQ was interrupted, or a context is
+ * terminating.
  *
  * C: `zpoller_terminated`
  */
@@ -139,8 +143,8 @@ export function terminated(self: Zpoller): boolean {
 }
 
 /**
- * Lets a poller keep waiting although CZMQ was interrupted (`zsys.interrupted`), so that a program can shut down gracefully. A
- * signal still ends one wait. Off by default.
+ * Sets whether a poller keeps waiting after CZMQ is interrupted (`zsys.interrupted`), so that a program can
+ * shut down gracefully. A signal still ends the current wait. Default: false.
  *
  * C: `zpoller_set_nonstop`
  */

@@ -8,21 +8,20 @@ import { C } from '../raw/index.ts'
 import type { Pointer } from '../raw/types.ts'
 
 /**
- * What a poller polls. Sockets and pollers tell each other when they end, through functions that the records of both
- * refer to. The collector's registry holds these records; so the functions must not refer to any handle, or what they
- * refer to would never be collected: `handles` is theirs only as long as someone else has it.
+ * The sockets of a poller. Sockets and pollers notify each other through destroy callbacks, which the
+ * finalization registry keeps alive. These callbacks must therefore hold `#handles` only weakly, or the
+ * sockets would never be garbage-collected.
  */
 export class Readers {
   readonly #poller: Pointer<'zpoller_t'>
   readonly #handles = new Map<Pointer, AnySocket>()
   readonly #watches = new Map<Pointer, () => void>()
   /**
-   * Whether the last wait was interrupted. libczmq takes Ctrl-C on Windows for a timeout. If it was built with the drafts of libzmq, it
-   * reports neither a signal nor a terminated context.
+   * Whether the last wait was interrupted. libczmq reports Ctrl-C on Windows as a timeout. If it was built
+   * with libzmq's draft API, it reports neither a signal nor a terminated context.
    */
   wasInterrupted = false
 
-  /** The readers of this poller: none yet. */
   constructor(poller: Pointer<'zpoller_t'>) {
     this.#poller = poller
   }
@@ -39,7 +38,7 @@ export class Readers {
     return this.#handles.get(socket) ?? null
   }
 
-  /** Polls the socket until it ends. */
+  /** Adds a socket, and removes it automatically when it is destroyed. */
   add(reader: AnySocket, socket: Pointer): void {
     if (C.zpoller_add(this.#poller, socket) === -1) throw failure('zpoller_add')
     this.#handles.set(socket, reader)
@@ -51,7 +50,7 @@ export class Readers {
     leaving(this.#poller, socket, this.#watches, new WeakRef(this.#handles))()
   }
 
-  /** What is to be done when the poller ends: its readers forget it. */
+  /** A function that unregisters the readers' destroy callbacks. Call it when the poller is destroyed. */
   get ending(): () => void {
     const watches = this.#watches
     const handles = new WeakRef(this.#handles)
@@ -62,7 +61,7 @@ export class Readers {
   }
 }
 
-/** What is to be done when a reader leaves its poller. */
+/** Returns a function that removes a reader from its poller. */
 function leaving(
   poller: Pointer<'zpoller_t'>,
   socket: Pointer,
@@ -77,7 +76,10 @@ function leaving(
   }
 }
 
-/** Refuses the thread-safe types of the draft API: they have no descriptor, and CZMQ would take them for one. */
+/**
+ * Rejects the thread-safe draft socket types. They have no descriptor, and CZMQ would mistake their pointer
+ * for one.
+ */
 export function checkPollable(socket: Pointer): void {
   if (C.zmq_getsockopt(socket, FD, new Uint8Array(8), [platform.descriptorSize]) === 0) return
   const error = failure('zmq_getsockopt')

@@ -1,9 +1,9 @@
 /**
- * Proxies that work in the background: a thread of their own passes messages between a front-end and a back-end, also
- * while the program blocks. Each command returns when it is carried out.
+ * A proxy forwards messages between a front-end and a back-end. It runs in its own thread, so it keeps
+ * working while the program blocks. Each function returns once the proxy has executed the command.
  *
- * It works like CZMQ's actor, but never waits for a peer. That actor is not used, because it aborts the process if a port is
- * taken, and cannot be stopped while its messages are unread.
+ * It works like CZMQ's actor, but never waits for a peer. That actor is not used, because it aborts the
+ * process if a port is in use, and cannot be stopped while its messages are unread.
  *
  * @example
  * ```ts
@@ -33,36 +33,37 @@ export type { Zproxy } from './kind.ts'
 export type { Side } from './settings.ts'
 export { create as new }
 
-/** The traffic, in whole messages and in bytes of their frames. */
+/** Traffic counters for one direction. */
 export interface ZproxyTraffic {
-  /** Whole messages. */
+  /** The number of whole messages. */
   messages: number
-  /** The sizes of their frames. */
+  /** The total size of their frames. */
   bytes: number
 }
 
-/** The traffic through an end of a proxy. */
+/** The traffic through one end of a proxy. */
 export interface ZproxyEnd {
-  /** From its peers. */
+  /** The traffic received from peers. */
   received: ZproxyTraffic
-  /** To its peers. */
+  /** The traffic sent to peers. */
   sent: ZproxyTraffic
 }
 
 /** The traffic through a proxy. */
 export interface ZproxyStatistics {
-  /** Through the front-end. */
+  /** The traffic through the front-end. */
   frontend: ZproxyEnd
-  /** Through the back-end. */
+  /** The traffic through the back-end. */
   backend: ZproxyEnd
 }
 
 /**
- * A new proxy in CZMQ's process-wide context, so that `inproc://` connects it with every `zsock`. It does nothing before it
- * has both ends. Blocks for about 50 ms, until its thread runs. Fresh.
+ * Creates a proxy in CZMQ's global context, so that any `zsock` can reach it over `inproc://`. It starts
+ * forwarding once both ends are set. Blocks for about 50 ms, until its thread has started. Fresh.
  *
  * C: `zactor_new (zproxy, NULL)`
- * @throws {@link CzmqError} `EMFILE`, `EAGAIN` when no thread can be started, `ETIMEDOUT` when it does not run in time.
+ * @throws {@link CzmqError} `EMFILE`, `EAGAIN` when no thread can be started, `ETIMEDOUT` if the thread
+ *   starts too slowly.
  */
 function create(): Zproxy
 function create(...extra: unknown[]): Zproxy {
@@ -72,7 +73,8 @@ function create(...extra: unknown[]): Zproxy {
 }
 
 /**
- * Ends a proxy and closes its sockets; messages on their way are dropped. Takes the proxy; further calls do nothing.
+ * Destroys a proxy and closes its sockets, dropping messages in transit. Takes the proxy; further calls do
+ * nothing.
  *
  * C: `zactor_destroy`
  */
@@ -81,15 +83,15 @@ export function destroy(self: Zproxy | null): void {
 }
 
 /**
- * Creates the front end, and returns the last port that it bound, or 0. A previous front end is closed only if the call
- * succeeds.
+ * Creates the front-end, and returns the last port that it bound, or 0. A previous front-end is closed only
+ * if the call succeeds.
  *
  * C: `FRONTEND`
- * @param type - `zmq.PULL`, `zmq.ROUTER`, `zmq.XSUB`, …; neither STREAM nor drafts.
- * @param endpoints - Separated by commas. An endpoint with the prefix `>` is connected; others are bound. `tcp://127.0.0.1:*`
- *   takes the first free port from 49152.
- * @param topics - What a SUB socket subscribes to; everything without them.
- * @throws TypeError `ERR_INVALID_ARG_VALUE` for a type that a proxy cannot use, or a malformed endpoint.
+ * @param type - `zmq.PULL`, `zmq.ROUTER`, `zmq.XSUB`, … STREAM and the draft types are not supported.
+ * @param endpoints - Separated by commas. An endpoint with the prefix `>` is connected; others are bound.
+ *   `tcp://127.0.0.1:*` takes the first free port from 49152.
+ * @param topics - The subscriptions of a SUB socket. Default: all messages.
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` for an unsupported type or a malformed endpoint.
  * @throws {@link CzmqError} `EADDRINUSE`, `EADDRNOTAVAIL`, `EACCES`, `EINVAL`, `ENODEV`, …
  */
 export function frontend(self: Zproxy, type: number, endpoints: string, ...topics: string[]): number {
@@ -97,7 +99,7 @@ export function frontend(self: Zproxy, type: number, endpoints: string, ...topic
 }
 
 /**
- * Makes the back-end, as {@link frontend} makes the front-end.
+ * Creates the back-end. The arguments and the result are as for {@link frontend}.
  *
  * C: `BACKEND`
  * @throws As {@link frontend}.
@@ -134,20 +136,20 @@ function checkedTopics(type: number, topics: readonly string[]): string[] {
 const LONGEST_TOPIC = 65_535
 
 /**
- * From now on sends a copy of every message that passes, of either direction, to a PULL socket. A message passes only
- * when that has room for the copy.
+ * Starts sending a copy of every message, in both directions, to a PULL socket. Forwarding pauses while that
+ * socket cannot accept the copy.
  *
  * C: `CAPTURE`
- * @param endpoint - Where a PULL socket is bound, or will be.
+ * @param endpoint - The endpoint of the PULL socket, which may bind later.
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for a malformed endpoint.
- * @throws {@link CzmqError} `EPROTONOSUPPORT`, `EINVAL`, … when it cannot be connected to.
+ * @throws {@link CzmqError} `EPROTONOSUPPORT`, `EINVAL`, … if connecting fails.
  */
 export function capture(self: Zproxy, endpoint: string): void {
   request(pointerOf(zproxyKind, self, 'self'), 'capture', zmq.PUSH, agentEndpoint('endpoint', endpoint))
 }
 
 /**
- * Lets messages wait, up to the high-water marks of the sockets, until {@link resume}.
+ * Stops forwarding until {@link resume}. Messages are queued up to the sockets' high-water marks.
  *
  * C: `PAUSE`
  */
@@ -164,14 +166,14 @@ export function resume(self: Zproxy): void {
   request(pointerOf(zproxyKind, self, 'self'), 'resume')
 }
 
-/** The traffic since the proxy was made. CZMQ's own has no such command. */
+/** Returns the traffic since the proxy was created. CZMQ's actor has no such command. */
 export function statistics(self: Zproxy): ZproxyStatistics {
   return request(pointerOf(zproxyKind, self, 'self'), 'statistics') as ZproxyStatistics
 }
 
 /**
- * Sets the ZAP domain for an end that is created afterwards. With a domain, the authenticator checks the addresses of clients
- * even if they use no security mechanism.
+ * Sets the ZAP domain for an end that is created afterwards. With a domain, the authenticator checks the
+ * addresses of clients even if they use no security mechanism.
  *
  * C: `DOMAIN`
  * @param name - 1 to 255 bytes.
@@ -182,7 +184,7 @@ export function domain(self: Zproxy, side: Side, name: string): void {
 }
 
 /**
- * Accepts only clients that give a name and password (PLAIN), at an end that is made afterwards.
+ * Requires PLAIN (a user name and password) from the clients of one end. Call it before you create that end.
  *
  * C: `PLAIN`
  */
@@ -194,7 +196,7 @@ export function plain(self: Zproxy, side: Side): void {
 }
 
 /**
- * Accepts only clients that know the public key (CURVE), at an end that is made afterwards.
+ * Makes one end a CURVE server, whose clients must know its public key. Call it before you create that end.
  *
  * C: `CURVE`
  * @param publicKey - 40 characters of Z85.
@@ -214,7 +216,7 @@ export function curve(self: Zproxy, side: Side, publicKey: string, secretKey: st
 }
 
 /**
- * Writes the commands that are given from now on to CZMQ's log.
+ * Makes the proxy write each later command to CZMQ's log.
  *
  * C: `VERBOSE`
  */

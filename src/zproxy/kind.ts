@@ -1,7 +1,7 @@
 import type { Handle, Kind } from '../handles/handle.ts'
 import { endAgent } from '../raw/threads/agents.ts'
 
-/** A proxy at work in a thread of its own. */
+/** A proxy that runs in its own thread. */
 export type Zproxy = Handle<'zproxy'>
 
 export const zproxyKind: Kind<'zproxy'> = {

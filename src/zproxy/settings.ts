@@ -4,10 +4,10 @@ import type { Handle } from '../handles/handle.ts'
 import type { AgentSecurityOptions } from '../raw/agent/socket-set-up.ts'
 import * as zmq from '../raw/generated/constants.ts'
 
-/** Which end of a proxy. */
+/** One of the two ends of a proxy. */
 export type Side = 'frontend' | 'backend'
 
-/** The types that a proxy can use: all that pass whole messages and need nothing else. */
+/** The socket types that a proxy can use, because they forward whole messages without special handling. */
 const TYPES: readonly number[] = [
   zmq.PAIR,
   zmq.PUB,
@@ -22,10 +22,10 @@ const TYPES: readonly number[] = [
   zmq.XSUB,
 ]
 
-/** Security of the ends that are not made yet. */
+/** The security options that apply when each end is next created. */
 const settings = new WeakMap<Handle, Record<Side, AgentSecurityOptions>>()
 
-/** What was asked for an end of a proxy. */
+/** Returns the security options of one end, which the caller may modify. */
 export function settingsOf(self: Handle, side: Side): AgentSecurityOptions {
   const found = settings.get(self) ?? { frontend: {}, backend: {} }
   settings.set(self, found)
@@ -42,7 +42,7 @@ export function checkedType(value: unknown): number {
   throw invalidValue('type', 'must be a type that a proxy can use: zmq.PULL, zmq.ROUTER, zmq.XSUB, …')
 }
 
-/** RFC 27 gives a domain one byte for its length. */
+/** Checks a ZAP domain, which RFC 27 limits to 255 bytes. */
 export function checkedDomain(value: unknown): string {
   return boundedText('domain', value, 255)
 }

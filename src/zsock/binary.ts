@@ -16,7 +16,10 @@ import {
   uuidText,
 } from './values.ts'
 
-/** Binary pictures: values packed into the first frame in network order; frames and messages follow it. */
+/**
+ * Binary pictures pack values into the first frame, in network byte order. Frames (`f`) and messages (`m`)
+ * follow that frame.
+ */
 
 type Packer = (name: string, value: unknown) => Buffer
 
@@ -45,7 +48,7 @@ function packShortText(name: string, value: unknown): Buffer {
   return Buffer.concat([Buffer.of(packed.length), packed])
 }
 
-/** Bytes after their size, which no buffer of Node reaches. */
+/** Prefixes bytes with their 4-byte length. */
 function packSized(content: Buffer): Buffer {
   return Buffer.concat([sized32(content.length), content])
 }
@@ -66,7 +69,7 @@ const FRAMERS: Record<string, (name: string, value: unknown) => Buffer[]> = {
   m: messageFrames,
 }
 
-/** The frames of a message with these values. */
+/** Packs values into the frames of a message. */
 export function pack(picture: string, values: unknown[]): Uint8Array[] {
   const packed: Buffer[] = []
   const frames: Buffer[] = []
@@ -92,7 +95,7 @@ const UNPACKERS: Record<string, Unpacker> = {
   p: (reader) => pointerIn(reader.take(POINTER_SIZE)),
 }
 
-/** The letters of a binary picture that can be received. */
+/** Validates a picture for `brecv`, and returns its letters. */
 export function brecvLetters(picture: unknown): string[] {
   const letters = lettersOf(picture, { ...UNPACKERS, ...FRAMERS })
   requireNothingAfter(letters, 'fm')
@@ -100,7 +103,7 @@ export function brecvLetters(picture: unknown): string[] {
 }
 
 /**
- * The values of a message. Handles are made last, when nothing can fail any more.
+ * Unpacks the values of a message. Handles are created last, so that a failure cannot leak them.
  *
  * @throws {@link CzmqError} `ENOMEM`.
  */

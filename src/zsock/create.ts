@@ -14,13 +14,13 @@ import { type Attachment, attach } from './endpoints.ts'
 import { requireRoom } from './room.ts'
 
 /**
- * A new socket in CZMQ's process-wide context. Fresh.
+ * Creates a socket in CZMQ's global context. Fresh.
  *
  * C: `zsock_new`
  * @param type - `zmq.PUSH`, `zmq.PULL`, …
- * @throws {@link CzmqError} `EMFILE` when the limit of sockets (`zsys.maxSockets`) or of file descriptors is reached, `EAGAIN`
- *   when no thread can be started; `ERR_CZMQ_SYMBOL` for a draft type that the loaded library does not have; `ETERM` when the
- *   context is ending.
+ * @throws {@link CzmqError} `EMFILE` when the limit of sockets (`zsys.maxSockets`) or of file descriptors is
+ *   reached, `EAGAIN` when no thread can be started; `ERR_CZMQ_SYMBOL` for a draft type that the loaded
+ *   library does not have; `ETERM` when the context is terminating.
  */
 export function create(type: number): Zsock {
   const checked = socketType('type', type)
@@ -33,7 +33,7 @@ export function create(type: number): Zsock {
   return self
 }
 
-/** A new socket that is attached already, or does not exist. */
+/** Creates a socket and attaches it to endpoints. Destroys the socket on failure. */
 export function attached(
   type: number,
   endpoints: string | undefined,
@@ -52,20 +52,22 @@ export function attached(
 }
 
 /**
- * A new PUB socket, attached to endpoints as {@link attach} reads them; those without `@` or `>` are bound. Fresh.
+ * Creates a PUB socket and attaches it to endpoints, as {@link attach} does. Endpoints without `@` or `>` are
+ * bound. Fresh.
  *
  * C: `zsock_new_pub`
- * @throws As {@link create} and {@link attach}; then there is no socket.
+ * @throws As {@link create} and {@link attach}. The socket is destroyed on failure.
  */
 export function newPub(endpoints?: string): Zsock {
   return attached(zmq.PUB, endpoints, 'bind')
 }
 
 /**
- * A new SUB socket, subscribed and then attached to endpoints; those without `@` or `>` are connected. Fresh.
+ * Creates a SUB socket, subscribes it, and attaches it to endpoints. Endpoints without `@` or `>` are
+ * connected. Fresh.
  *
  * C: `zsock_new_sub`
- * @param subscribe - What messages must begin with; `''` is all of them. Without it there is no subscription yet.
+ * @param subscribe - The prefix to subscribe to; `''` matches all messages. Default: no subscription.
  * @throws As {@link newPub}.
  */
 export function newSub(endpoints?: string, subscribe?: string | Uint8Array): Zsock {
@@ -79,7 +81,7 @@ export function newSub(endpoints?: string, subscribe?: string | Uint8Array): Zso
 }
 
 /**
- * A new REQ socket, attached to endpoints; those without `@` or `>` are connected. Fresh.
+ * Creates a REQ socket. Endpoints without `@` or `>` are connected. Fresh.
  *
  * C: `zsock_new_req`
  * @throws As {@link newPub}.
@@ -89,7 +91,7 @@ export function newReq(endpoints?: string): Zsock {
 }
 
 /**
- * A new REP socket, attached to endpoints; those without `@` or `>` are bound. Fresh.
+ * Creates a REP socket. Endpoints without `@` or `>` are bound. Fresh.
  *
  * C: `zsock_new_rep`
  * @throws As {@link newPub}.
@@ -99,7 +101,7 @@ export function newRep(endpoints?: string): Zsock {
 }
 
 /**
- * A new DEALER socket, attached to endpoints; those without `@` or `>` are connected. Fresh.
+ * Creates a DEALER socket. Endpoints without `@` or `>` are connected. Fresh.
  *
  * C: `zsock_new_dealer`
  * @throws As {@link newPub}.
@@ -109,7 +111,7 @@ export function newDealer(endpoints?: string): Zsock {
 }
 
 /**
- * A new ROUTER socket, attached to endpoints; those without `@` or `>` are bound. Fresh.
+ * Creates a ROUTER socket. Endpoints without `@` or `>` are bound. Fresh.
  *
  * C: `zsock_new_router`
  * @throws As {@link newPub}.
@@ -119,7 +121,7 @@ export function newRouter(endpoints?: string): Zsock {
 }
 
 /**
- * A new PUSH socket, attached to endpoints; those without `@` or `>` are connected. Fresh.
+ * Creates a PUSH socket. Endpoints without `@` or `>` are connected. Fresh.
  *
  * C: `zsock_new_push`
  * @throws As {@link newPub}.
@@ -129,7 +131,7 @@ export function newPush(endpoints?: string): Zsock {
 }
 
 /**
- * A new PULL socket, attached to endpoints; those without `@` or `>` are bound. Fresh.
+ * Creates a PULL socket. Endpoints without `@` or `>` are bound. Fresh.
  *
  * C: `zsock_new_pull`
  * @throws As {@link newPub}.
@@ -139,7 +141,7 @@ export function newPull(endpoints?: string): Zsock {
 }
 
 /**
- * A new XPUB socket, attached to endpoints; those without `@` or `>` are bound. Fresh.
+ * Creates an XPUB socket. Endpoints without `@` or `>` are bound. Fresh.
  *
  * C: `zsock_new_xpub`
  * @throws As {@link newPub}.
@@ -149,7 +151,7 @@ export function newXpub(endpoints?: string): Zsock {
 }
 
 /**
- * A new XSUB socket, attached to endpoints; those without `@` or `>` are connected. Fresh.
+ * Creates an XSUB socket. Endpoints without `@` or `>` are connected. Fresh.
  *
  * C: `zsock_new_xsub`
  * @throws As {@link newPub}.
@@ -159,7 +161,7 @@ export function newXsub(endpoints?: string): Zsock {
 }
 
 /**
- * A new PAIR socket, attached to endpoints; those without `@` or `>` are connected. Fresh.
+ * Creates a PAIR socket. Endpoints without `@` or `>` are connected. Fresh.
  *
  * C: `zsock_new_pair`
  * @throws As {@link newPub}.
@@ -169,7 +171,7 @@ export function newPair(endpoints?: string): Zsock {
 }
 
 /**
- * A new STREAM socket, attached to endpoints; those without `@` or `>` are connected. Fresh.
+ * Creates a STREAM socket. Endpoints without `@` or `>` are connected. Fresh.
  *
  * C: `zsock_new_stream`
  * @throws As {@link newPub}.
@@ -179,8 +181,8 @@ export function newStream(endpoints?: string): Zsock {
 }
 
 /**
- * Closes a socket. Queued messages are still sent during its linger time, which is 0 by default. Takes the socket; further
- * calls do nothing. If it was {@link wrap | wrapped}, only the handle becomes invalid.
+ * Closes a socket. Queued messages are still sent during its linger time, which is 0 by default. Takes the
+ * socket; further calls do nothing. If it was {@link wrap | wrapped}, only the handle becomes invalid.
  *
  * C: `zsock_destroy`
  */
@@ -189,12 +191,12 @@ export function destroy(self: Zsock | null): void {
 }
 
 /**
- * A handle for a `zsock_t` that someone else owns, for example one that C code gave. Destroying the handle does not close the
- * socket. Borrowed: the address cannot be verified, and a wrong one crashes.
+ * Returns a handle for a `zsock_t` that other code owns, such as a C library. Destroying the handle does not
+ * close the socket. The address cannot be verified, so a wrong one crashes the process. Borrowed.
  *
- * @param pointer - A `zsock_t *`; a libzmq socket is for `zsocket.wrap`.
- * @throws {@link CzmqError} `ERR_CZMQ_THREAD` for a socket that this package has opened in another thread, and that is open
- *   there. The owner of a socket that C code has opened is unknown: make sure that only one thread uses it at a time.
+ * @param pointer - A `zsock_t *`. For a libzmq socket, use `zsocket.wrap`.
+ * @throws {@link CzmqError} `ERR_CZMQ_THREAD` if this package has the socket open in another thread. This
+ *   cannot be detected for a socket opened by C code, so make sure that only one thread uses it at a time.
  */
 export function wrap(pointer: Pointer): Zsock {
   return borrowSocket(zsockKind, address('pointer', pointer) as Pointer)

@@ -30,7 +30,7 @@ function ofSize<Value>(size: number, decode: (frame: Buffer) => Value): Decoder 
     frame.length === size ? decode(frame) : misfit(`a frame has ${frame.length} bytes, not ${size}`)
 }
 
-/** `zsock_send` of C prints the number with `%ud`, so that a `d` follows it. */
+/** Decodes the deprecated letter `u`. C's `zsock_send` prints it with `%ud`, which appends a literal `d`. */
 const deprecated: Decoder = (frame) => DECODERS[4]?.(frame.at(-1) === 0x64 ? frame.subarray(0, -1) : frame)
 
 const DECODERS: Record<string, Decoder> = {
@@ -51,7 +51,7 @@ const DECODERS: Record<string, Decoder> = {
 }
 const LETTERS = { ...DECODERS, m: true }
 
-/** The letters of a picture that can be received. */
+/** Validates a picture for `recv`, and returns its letters. */
 export function recvLetters(picture: unknown): string[] {
   const letters = lettersOf(picture, LETTERS)
   requireNothingAfter(letters, Object.keys(LETTERS).join(''))
@@ -59,7 +59,7 @@ export function recvLetters(picture: unknown): string[] {
 }
 
 /**
- * The values of a message. Handles are made last, when nothing can fail any more.
+ * Decodes the values of a message. Handles are created last, so that a failure cannot leak them.
  *
  * @throws {@link CzmqError} `ENOMEM`.
  */
@@ -77,7 +77,8 @@ export function decode(letters: string[], frames: Buffer[]): unknown[] {
 }
 
 /**
- * Proves that there is memory for copies of all frames that become handles: before the first, so that none is lost.
+ * Checks that there is memory to copy all these frames. Call it before creating the first handle, so that
+ * none can leak.
  *
  * @throws {@link CzmqError} `ENOMEM`.
  */
@@ -85,12 +86,12 @@ export function reserveFor(frames: Buffer[]): void {
   reserve(frames.reduce((size, frame) => size + frame.length, 0))
 }
 
-/** A frame handle with a copy of these bytes, after {@link reserveFor}. */
+/** Creates a frame handle with a copy of the bytes. Call {@link reserveFor} first. */
 export function newFrame(bytes: Buffer): Zframe {
   return adopt(zframeKind, C.zframe_new(bytes, bytes.length))
 }
 
-/** A message handle with copies of these frames, after {@link reserveFor}. */
+/** Creates a message handle with copies of the frames. Call {@link reserveFor} first. */
 export function newMessage(frames: Buffer[]): Zmsg {
   const message = C.zmsg_new()
   for (const frame of frames) C.zmsg_addmem(message, frame, frame.length)

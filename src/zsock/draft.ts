@@ -7,7 +7,7 @@ import { attached } from './create.ts'
 import type { Attachment } from './endpoints.ts'
 import { zsockPointer } from './pointer.ts'
 
-/** What CZMQ calls draft: there only where libczmq was built with its draft API, else `ERR_CZMQ_SYMBOL`. */
+/** CZMQ's draft API. These functions throw `ERR_CZMQ_SYMBOL` unless libczmq was built with drafts. */
 
 function draft(
   name: keyof CFunctions,
@@ -20,17 +20,17 @@ function draft(
 }
 
 /**
- * A new SERVER socket, attached to endpoints; those without `@` or `>` are bound. Fresh. Draft.
+ * Creates a SERVER socket. Endpoints without `@` or `>` are bound. Fresh. Draft.
  *
  * C: `zsock_new_server`
- * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL`; else as `newPub`.
+ * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` if the library was built without drafts; otherwise as `newPub`.
  */
 export function newServer(endpoints?: string): Zsock {
   return draft('zsock_new_server', zmq.SERVER, endpoints, 'bind')
 }
 
 /**
- * A new CLIENT socket, attached to endpoints; those without `@` or `>` are connected. Fresh. Draft.
+ * Creates a CLIENT socket. Endpoints without `@` or `>` are connected. Fresh. Draft.
  *
  * C: `zsock_new_client`
  * @throws As {@link newServer}.
@@ -40,7 +40,7 @@ export function newClient(endpoints?: string): Zsock {
 }
 
 /**
- * A new RADIO socket, attached to endpoints; those without `@` or `>` are bound. Fresh. Draft.
+ * Creates a RADIO socket. Endpoints without `@` or `>` are bound. Fresh. Draft.
  *
  * C: `zsock_new_radio`
  * @throws As {@link newServer}.
@@ -50,7 +50,7 @@ export function newRadio(endpoints?: string): Zsock {
 }
 
 /**
- * A new DISH socket, attached to endpoints; those without `@` or `>` are connected. Fresh. Draft.
+ * Creates a DISH socket. Endpoints without `@` or `>` are connected. Fresh. Draft.
  *
  * C: `zsock_new_dish`
  * @throws As {@link newServer}.
@@ -60,7 +60,7 @@ export function newDish(endpoints?: string): Zsock {
 }
 
 /**
- * A new GATHER socket, attached to endpoints; those without `@` or `>` are bound. Fresh. Draft.
+ * Creates a GATHER socket. Endpoints without `@` or `>` are bound. Fresh. Draft.
  *
  * C: `zsock_new_gather`
  * @throws As {@link newServer}.
@@ -70,7 +70,7 @@ export function newGather(endpoints?: string): Zsock {
 }
 
 /**
- * A new SCATTER socket, attached to endpoints; those without `@` or `>` are connected. Fresh. Draft.
+ * Creates a SCATTER socket. Endpoints without `@` or `>` are connected. Fresh. Draft.
  *
  * C: `zsock_new_scatter`
  * @throws As {@link newServer}.
@@ -80,7 +80,7 @@ export function newScatter(endpoints?: string): Zsock {
 }
 
 /**
- * A new DGRAM socket, attached to `udp://` endpoints; those without `@` or `>` are bound. Fresh. Draft.
+ * Creates a DGRAM socket for `udp://`. Endpoints without `@` or `>` are bound. Fresh. Draft.
  *
  * C: `zsock_new_dgram`
  * @throws As {@link newServer}.
@@ -90,11 +90,12 @@ export function newDgram(endpoints?: string): Zsock {
 }
 
 /**
- * Joins a group on a DISH socket: it receives what RADIO sockets send to it. Draft.
+ * Joins a DISH socket to a group, so that it receives the messages that RADIO sockets send to that group.
+ * Draft.
  *
  * C: `zsock_join`
- * @param group - 1 to 255 bytes of UTF-8; before libzmq 4.3.5 1 to 15.
- * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL`, `ENOTSUP` for other types of sockets, `EINVAL`.
+ * @param group - 1 to 255 bytes of UTF-8, or at most 15 bytes before libzmq 4.3.5.
+ * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL`, `ENOTSUP` for other socket types, `EINVAL`.
  */
 export function join(self: Zsock, group: string): void {
   const pointer = zsockPointer(self)
@@ -115,7 +116,7 @@ export function leave(self: Zsock, group: string): void {
 }
 
 /**
- * The routing id of the last message that a SERVER socket received. Draft.
+ * Returns the routing id of the last message that a SERVER socket received. Draft.
  *
  * C: `zsock_routing_id`
  * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL`.
@@ -139,7 +140,7 @@ export function setRoutingId(self: Zsock, id: number): void {
 }
 
 /**
- * Whether a message can be received. Draft; `zpoller` does it with every library.
+ * Whether a message is ready to be received. Draft; `zpoller` works without drafts.
  *
  * C: `zsock_has_in`
  * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL`.

@@ -12,7 +12,7 @@ import {
 
 type Encoder = (name: string, value: unknown) => Uint8Array
 
-/** Numbers travel as decimal text. */
+/** Returns an encoder for an integer range. Numbers are sent as decimal text. */
 function number(least: number, most: number): Encoder {
   return (name, value) => Buffer.from(String(integer(name, value, least, most)))
 }
@@ -35,7 +35,7 @@ const ENCODERS: Record<string, Encoder> = {
 }
 const LETTERS = { ...ENCODERS, m: messageFrames }
 
-/** The frames of a message with these values. */
+/** Encodes values as the frames of a message. */
 export function encode(picture: string, values: unknown[]): Uint8Array[] {
   return pairs(lettersOf(picture, LETTERS), values).flatMap(([letter, value, name]) => {
     const encoder = ENCODERS[letter]

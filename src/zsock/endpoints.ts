@@ -13,18 +13,21 @@ import { C } from '../raw/index.ts'
 import type { Pointer } from '../raw/types.ts'
 import { zsockPointer } from './pointer.ts'
 
-/** The dynamic ports of IANA. */
+/** IANA's range of dynamic ports. */
 const FIRST_PORT = 49152
 const LAST_PORT = 65535
 
-/** `tcp://host:*`, `tcp://host:!`, and both with a range of ports: `*[60000-]`, `![-60000]`, `*[55000-55999]`. */
+/**
+ * Matches `tcp://host:*` or `tcp://host:!`, with an optional port range: `*[60000-]`, `![-60000]`,
+ * `*[55000-55999]`.
+ */
 const EPHEMERAL = /^(tcp:\/\/.*:)([*!])(?:\[(\d*)-(\d*)\])?$/s
 
-/** What {@link attach} does with an endpoint without `@` or `>`. */
+/** The action that {@link attach} takes for an endpoint without `@` or `>`. */
 export type Attachment = 'bind' | 'connect'
 
 interface PortRange {
-  /** The endpoint up to the port. */
+  /** The part of the endpoint before the port. */
   prefix: string
   first: number
   last: number
@@ -32,12 +35,16 @@ interface PortRange {
 }
 
 /**
- * Binds a socket and returns its port; 0 for transports without ports. `tcp://127.0.0.1:*` takes the first free port from
- * 49152 on, `:!` a random one; `:*[60000-]`, `:![-60000]` and `:*[55000-55999]` limit where it looks. `tcp://127.0.0.1:0`
- * takes one that the system chooses.
+ * Binds a socket and returns its port, or 0 for a transport without ports. In place of a TCP port, you can
+ * write:
+ *
+ * - `*` for the first free port from 49152, or `!` for a random free port;
+ * - either with a range to search: `*[60000-]`, `![-60000]`, `*[55000-55999]`;
+ * - `0` to let the system choose.
  *
  * C: `zsock_bind`
- * @throws TypeError `ERR_INVALID_ARG_VALUE` for a malformed endpoint or range, RangeError `ERR_OUT_OF_RANGE` for a port
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` for a malformed endpoint or range, RangeError `ERR_OUT_OF_RANGE`
+ *   for a port
  *   above 65535.
  * @throws {@link CzmqError} `EADDRINUSE`, `EADDRNOTAVAIL`, `ENODEV`, `EPROTONOSUPPORT`, `EINVAL`, `EACCES`, …
  */
@@ -59,7 +66,7 @@ export function bind(self: Zsock, address: string, ...extra: unknown[]): number 
   ).result
 }
 
-/** An endpoint that this socket may be told to bind to. */
+/** Checks that the socket can bind to an endpoint, without binding it. */
 function bindable(self: Zsock, name: string, value: unknown): string {
   const checked = checkedEndpoint(name, value)
   checkBindable(socketOf(self, 'self'), checked)
@@ -82,15 +89,15 @@ function portRange(name: string, address: string): PortRange | null {
   return { prefix, first, last, random: mark === '!' }
 }
 
-/** The port that the system has chosen; 0 for transports without ports. */
+/** Returns the port that the system chose, or 0 for a transport without ports. */
 function portOf(pointer: Pointer<'zsock_t'>, address: string): number {
   if (!/^(tcp|udp|ws|wss):/.test(address)) return 0
   return Number(/:(\d+)(?:\/.*)?$/.exec(C.zsock_last_endpoint(pointer) ?? '')?.[1] ?? 0)
 }
 
 /**
- * Tries one port after the other, here and not in C, which would go on after a failure that no port avoids: with a
- * host that cannot be resolved, for minutes.
+ * Tries each port in a range. C's own loop continues after any error, which takes minutes if the host cannot
+ * be resolved.
  */
 function bindWithin({ prefix, first, last, random }: PortRange, bindOnce: (tried: string) => number): number {
   const count = last - first + 1
@@ -106,8 +113,8 @@ function bindWithin({ prefix, first, last, random }: PortRange, bindOnce: (tried
 }
 
 /**
- * The endpoint that the socket was bound to last, as it was given, with the port that was found for `*` or `!`;
- * `null` before.
+ * Returns the endpoint of the last {@link bind}, with the actual port in place of `*` or `!`. Returns `null`
+ * if the socket has not been bound.
  *
  * C: `zsock_endpoint`
  */
@@ -120,8 +127,8 @@ export function endpoint(self: Zsock): string | null {
  *
  * C: `zsock_unbind`
  * @param address - As it was given to {@link bind}, or as {@link endpoint} reports it, with the real port.
- * @throws {@link CzmqError} `ENOENT` when the socket is not bound to it, `EINVAL`, `EPROTONOSUPPORT`; `ENOTSUP` when
- *   a ROUTER or a REP is connected to it inside the process.
+ * @throws {@link CzmqError} `ENOENT` when the socket is not bound to it, `EINVAL`, `EPROTONOSUPPORT`;
+ *   `ENOTSUP` when a ROUTER or REP socket is connected to it over `inproc://`.
  */
 export function unbind(self: Zsock, address: string): void
 export function unbind(self: Zsock, address: string, ...extra: unknown[]): void {
@@ -134,7 +141,7 @@ export function unbind(self: Zsock, address: string, ...extra: unknown[]): void 
 }
 
 /**
- * Connects a socket; the connection itself is made in the background, and again when it breaks.
+ * Connects a socket to an endpoint. It connects in the background, and reconnects automatically.
  *
  * C: `zsock_connect`
  * @throws {@link CzmqError} `EINVAL`, `EPROTONOSUPPORT`, `ENOCOMPATPROTO`, `EMFILE`.
@@ -150,11 +157,12 @@ export function connect(self: Zsock, address: string, ...extra: unknown[]): void
 }
 
 /**
- * Ends the connections to an endpoint.
+ * Disconnects a socket from an endpoint.
  *
  * C: `zsock_disconnect`
- * @throws {@link CzmqError} `ENOENT` when the socket is not connected to it, `EINVAL`, `EPROTONOSUPPORT`; `ENOTSUP` for
- *   `inproc://` of a ROUTER or a REP.
+ * @throws {@link CzmqError} `ENOENT` when the socket is not connected to it, `EINVAL`, `EPROTONOSUPPORT`;
+ *   `ENOTSUP` for
+ *   an `inproc://` endpoint of a ROUTER or REP socket.
  */
 export function disconnect(self: Zsock, address: string): void
 export function disconnect(self: Zsock, address: string, ...extra: unknown[]): void {
@@ -168,12 +176,14 @@ export function disconnect(self: Zsock, address: string, ...extra: unknown[]): v
 }
 
 /**
- * Binds and connects a socket to a list of endpoints with commas between: `'@tcp://127.0.0.1:*,>inproc://there'`. `@`
- * binds and `>` connects; an endpoint without either does what `otherwise` says. All are checked first; when one
- * fails, those before it stay attached.
+ * Binds and connects a socket to a comma-separated list of endpoints, such as
+ * `'@tcp://127.0.0.1:*,>inproc://workers'`. The prefix `@` binds and `>` connects; `otherwise` applies to
+ * endpoints without a prefix. All endpoints are validated first. If one then fails, the earlier ones stay
+ * attached.
  *
  * C: `zsock_attach`, where `otherwise` is the boolean `serverish`
- * @param endpoints - `''` attaches to nothing. An endpoint with a comma in it is for {@link bind} or {@link connect}.
+ * @param endpoints - `''` attaches nothing. For an endpoint that contains a comma, use {@link bind} or
+ *   {@link connect}.
  * @throws TypeError, RangeError, {@link CzmqError} As {@link bind} and {@link connect}.
  */
 export function attach(self: Zsock, endpoints: string, otherwise: Attachment): void {

@@ -6,7 +6,7 @@ import { endBrokenMessage } from '../raw/io/broken-message.ts'
 import { hasMoreFrames, receiveBytes, sendBytes } from '../raw/io/messages.ts'
 import type { Pointer } from '../raw/types.ts'
 
-/** Sends frames as one message; without frames, nothing. */
+/** Sends frames as one message. Does nothing for an empty array. */
 export function sendFrames(socket: Pointer, frames: Uint8Array[], syscall: string): void {
   if (frames.length > 1) refuseParts(socket)
   frames.forEach((frame, index) => {
@@ -18,8 +18,8 @@ export function sendFrames(socket: Pointer, frames: Uint8Array[], syscall: strin
 }
 
 /**
- * Receives a whole message; null when that failed. libzmq delivers it whole, so later frames are there already, unless
- * the context ends in between.
+ * Receives a whole message, or returns null on failure. libzmq delivers messages atomically, so only a
+ * terminating context can make a later frame fail.
  */
 export function receiveFrames(socket: Pointer): Buffer[] | null {
   const frames: Buffer[] = []

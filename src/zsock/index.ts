@@ -1,7 +1,7 @@
 /**
- * Sockets of CZMQ 4. They live in CZMQ's process-wide context, so that `inproc://` connects all of them, and each belongs to
- * the thread that made it. The constructors know whether their type binds or connects; `@` and `>` before an endpoint override
- * that.
+ * The sockets of CZMQ 4. They all use CZMQ's global context, so they can reach each other over `inproc://`.
+ * Each socket belongs to the thread that created it. Each type binds or connects by default; the prefix `@`
+ * (bind) or `>` (connect) on an endpoint overrides that.
  *
  * @example
  * ```ts

@@ -10,18 +10,20 @@ import type { BrecvValues, BsendValues, CheckedPicture, RecvValues, SendValues }
 import { fitting } from './reader.ts'
 
 /**
- * Sends a message with a frame for each letter of the picture. Blocks while the high-water mark is reached. The peer receives
- * it with {@link recv}, or with `zsock_recv` in C. Borrows handles and copies what they hold.
+ * Sends a message with one frame for each letter of the picture. Blocks while the high-water mark is reached.
+ * The peer receives it with {@link recv}, or with `zsock_recv` in C. Borrows handles and copies their
+ * content.
  *
- * - `i` a number from -2³¹ to 2³¹−1; `1` `2` `4` `8` one of this many bytes, without sign; `u` as `4`
- * - `s` text; `b` and `c` bytes; `f` a zframe; `z` an empty frame, without a value
- * - `h` a Map of strings; `U` a UUID, as a string or 16 bytes; `p` a pointer, for sockets of this process
- * - `m` all frames of a zmsg
+ * - `i`: a signed 32-bit integer
+ * - `1`, `2`, `4`, `8`: an unsigned integer of that many bytes; `u` is the same as `4`
+ * - `s`: a string; `b`, `c`: bytes; `z`: an empty frame, which takes no value
+ * - `h`: a Map of strings; `U`: a UUID, as a string or 16 bytes; `p`: a pointer, valid only in this process
+ * - `f`: a zframe; `m`: all frames of a zmsg
  *
  * C: `zsock_send`
- * @throws TypeError, RangeError for a picture that is wrong, or values that do not fit it; nothing is sent.
- * @throws {@link CzmqError} `EAGAIN` when `sndtimeo` has expired, `EINTR` when a signal arrived, `EHOSTUNREACH`, `EFSM`,
- *   `ENOTSUP`, `ETERM`.
+ * @throws TypeError, RangeError for an invalid picture, or values that do not match it; nothing is sent.
+ * @throws {@link CzmqError} `EAGAIN` when `sndtimeo` has expired, `EINTR` when a signal arrived,
+ *   `EHOSTUNREACH`, `EFSM`, `ENOTSUP`, `ETERM`.
  */
 export function send<const Picture extends string>(
   dest: AnySocket,
@@ -33,14 +35,14 @@ export function send<const Picture extends string>(
 }
 
 /**
- * Receives a message as {@link send} or `zsock_send` in C makes it: a value for each letter of the picture. Blocks until one
- * arrives; `null` when a signal with a listener interrupted it, or the socket's `rcvtimeo` has expired. Handles for `f` and
- * `m` are fresh. `m` comes last and takes all frames that are left.
+ * Blocks until a message from {@link send} or C's `zsock_send` arrives, and returns one value for each letter
+ * of the picture. Returns `null` if the socket's `rcvtimeo` expires, or if a signal arrives whose listener
+ * needs to run. Handles for `f` and `m` are fresh. `m` must be last, and takes all remaining frames.
  *
  * C: `zsock_recv`
- * @throws TypeError for a picture that is wrong; nothing is received.
- * @throws {@link CzmqError} `ERR_CZMQ_PICTURE` for a message with more frames, fewer, or others than the picture, `ENOMEM`
- *   where handles of its frames have no room; its frames are in the error. `ETERM`, `EFSM`, `ENOTSUP`.
+ * @throws TypeError for an invalid picture; nothing is received.
+ * @throws {@link CzmqError} `ERR_CZMQ_PICTURE` if the message does not match the picture, or `ENOMEM`; in
+ *   both cases the message is in the error's `frames`. Also `ETERM`, `EFSM`, `ENOTSUP`.
  */
 export function recv<const Picture extends string>(
   source: AnySocket,
@@ -60,12 +62,13 @@ export function recv<const Picture extends string>(
 }
 
 /**
- * Sends a message with the values of the picture packed into its first frame, in network order, as zproto does.
- * Blocks while the high-water mark is reached. Borrows handles and copies what they hold.
+ * Sends a message with the values packed into its first frame, in network byte order, as zproto does. Blocks
+ * while the high-water mark is reached. Borrows handles and copies their content.
  *
- * - `1` `2` `4` `8` a number of this many bytes, without sign; `p` a pointer, for sockets of this process
- * - `s` text of up to 255 bytes, `S` of up to 2³²−1; `c` bytes; `u` a UUID, as a string or 16 bytes
- * - `f` a zframe and `m` all frames of a zmsg, as frames after the first
+ * - `1`, `2`, `4`, `8`: an unsigned integer of that many bytes; `p`: a pointer, valid only in this process
+ * - `s`: a string of at most 255 bytes; `S`: a string of at most 2³²−1 bytes
+ * - `c`: bytes; `u`: a UUID, as a string or 16 bytes
+ * - `f`: a zframe; `m`: all frames of a zmsg. These are sent after the first frame
  *
  * C: `zsock_bsend`
  * @throws As {@link send}.
@@ -80,11 +83,11 @@ export function bsend<const Picture extends string>(
 }
 
 /**
- * Receives a message as {@link bsend} or `zsock_bsend` in C makes it. Blocks, and returns `null`, as {@link recv} does.
- * Handles for `f` and `m` are fresh; no `f` comes after `m`, which takes all frames that are left.
+ * Receives a message from {@link bsend} or C's `zsock_bsend`. Blocks and returns `null` as {@link recv} does.
+ * Handles for `f` and `m` are fresh. `m` takes all remaining frames, so no `f` may follow it.
  *
  * C: `zsock_brecv`
- * @throws As {@link recv}: what does not fit the picture exactly is in the error's frames.
+ * @throws As {@link recv}. A message that does not match the picture exactly is in the error's `frames`.
  */
 export function brecv<const Picture extends string>(
   source: AnySocket,

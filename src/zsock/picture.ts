@@ -3,11 +3,11 @@ import type { Zframe, Zmsg } from '../handles/message-kinds.ts'
 import type { Pointer } from '../raw/types.ts'
 
 /**
- * Pictures: one letter for each value of a message. The types of the values follow from the picture's text; of a
- * picture that is only known at run time they are `unknown[]`.
+ * A picture is a string with one letter for each value of a message. TypeScript derives the types of the
+ * values from a literal picture. For any other string, they are `unknown[]`.
  */
 
-/** What `send` takes for each letter; `z` takes nothing. */
+/** The type that `send` takes for each letter. `z` takes no value. */
 export interface SendTypes {
   /** -2³¹ to 2³¹−1. */
   i: number
@@ -17,29 +17,29 @@ export interface SendTypes {
   '2': number
   /** 0 to 2³²−1. */
   '4': number
-  /** 0 to 2⁶⁴−1; a number only as far as it is safe. */
+  /** 0 to 2⁶⁴−1. Use a bigint above `Number.MAX_SAFE_INTEGER`. */
   '8': number | bigint
-  /** As `4`; its old name. */
+  /** The old name of `4`. */
   u: number
-  /** Text without NUL. */
+  /** A string without NUL. */
   s: string
-  /** Copied. */
+  /** Bytes, which are copied. */
   b: Uint8Array
-  /** As `b`; what C takes from a `zchunk_t`. */
+  /** The same as `b`. In C, this is a `zchunk_t`. */
   c: Uint8Array
-  /** Borrowed; what it holds is copied. */
+  /** A frame, whose content is copied. Borrowed. */
   f: Zframe
-  /** Names of 1 to 255 bytes; neither they nor the values contain NUL. */
+  /** A dictionary with keys of 1 to 255 bytes. Keys and values must not contain NUL. */
   h: ReadonlyMap<string, string>
-  /** Its text, with or without hyphens, or its 16 bytes. */
+  /** A UUID, as 16 bytes or as a string with or without hyphens. */
   U: string | Uint8Array
-  /** Means something within this process only. */
+  /** A pointer, which is valid only in this process. */
   p: Pointer | null
-  /** Borrowed; its frames are copied. */
+  /** A message, whose frames are copied. Borrowed. */
   m: Zmsg
 }
 
-/** What `recv` returns for each letter; nothing for `z`, which is an empty frame. */
+/** The type that `recv` returns for each letter. `z`, an empty frame, yields no value. */
 export interface RecvTypes {
   /** -2³¹ to 2³¹−1. */
   i: number
@@ -51,45 +51,45 @@ export interface RecvTypes {
   '4': number
   /** 0 to 2⁶⁴−1. */
   '8': bigint
-  /** As `4`; its old name. */
+  /** The old name of `4`. */
   u: number
-  /** UTF-8; bytes that are not become U+FFFD, and NUL stays where it was. */
+  /** A string. Invalid UTF-8 becomes U+FFFD, and NUL characters are kept. */
   s: string
-  /** A copy. */
+  /** A copy of the bytes. */
   b: Buffer
-  /** As `b`. */
+  /** The same as `b`. */
   c: Buffer
-  /** Fresh. */
+  /** A frame. Fresh. */
   f: Zframe
-  /** A dictionary as `zhashx_pack` writes it. */
+  /** A dictionary in the format of `zhashx_pack`. */
   h: Map<string, string>
-  /** As `crypto.randomUUID()` writes it. */
+  /** A UUID, in the format of `crypto.randomUUID()`. */
   U: string
-  /** Not checked; use it only if sender and receiver are parts of this process. */
+  /** An unchecked pointer. Use it only if the sender is in this process. */
   p: Pointer | null
-  /** All the frames that are left. Fresh. */
+  /** A message with all remaining frames. Fresh. */
   m: Zmsg
 }
 
-/** What `bsend` takes for each letter. */
+/** The type that `bsend` takes for each letter. */
 export interface BsendTypes extends Pick<SendTypes, '1' | '2' | '4' | '8' | 'c' | 'f' | 'm' | 'p'> {
-  /** Text of up to 255 bytes without NUL. */
+  /** A string of at most 255 bytes, without NUL. */
   s: string
-  /** Text of up to 2³²−1 bytes without NUL. */
+  /** A string of at most 2³²−1 bytes, without NUL. */
   S: string
-  /** A UUID: its text, with or without hyphens, or its 16 bytes. */
+  /** A UUID, as 16 bytes or as a string with or without hyphens. */
   u: string | Uint8Array
 }
 
-/** What `brecv` returns for each letter. */
+/** The type that `brecv` returns for each letter. */
 export interface BrecvTypes extends Pick<RecvTypes, '1' | '2' | '4' | '8' | 's' | 'c' | 'f' | 'm' | 'p'> {
-  /** As `s`, of any length. */
+  /** Like `s`, but of any length. */
   S: string
-  /** A UUID, as `crypto.randomUUID()` writes it. */
+  /** A UUID, in the format of `crypto.randomUUID()`. */
   u: string
 }
 
-/** The types of a picture's values; `never` when it has a letter that does not exist. */
+/** The types of a picture's values, or `never` if it has an unknown letter. */
 export type PictureValues<
   Picture extends string,
   Types,
@@ -123,14 +123,14 @@ export type BrecvValues<Picture extends string> = Picture extends
   ? never
   : PictureValues<Picture, BrecvTypes>
 
-/** The picture itself if it has values, else nothing that could be given. */
+/** The picture if it is valid. Otherwise `never`, so that the call does not compile. */
 export type CheckedPicture<Picture extends string, Types> = Picture extends ''
   ? never
   : [Types] extends [never]
     ? never
     : Picture
 
-/** The letters of a picture; `known` are those that there are. */
+/** Splits a picture into letters, and checks that each is a key of `known`. */
 export function lettersOf(picture: unknown, known: object): string[] {
   if (typeof picture !== 'string') throw invalidType('picture', 'a string', picture)
   if (picture === '') throw invalidValue('picture', 'must have a letter for each value')
@@ -142,7 +142,7 @@ export function lettersOf(picture: unknown, known: object): string[] {
   return letters
 }
 
-/** Pairs of letters and values; `z` has none. */
+/** Pairs each letter with its value and a name for error messages. `z` takes no value. */
 export function pairs(
   letters: string[],
   values: unknown[],
@@ -156,7 +156,7 @@ export function pairs(
   })
 }
 
-/** Refuses letters that would get nothing, because `m` has taken all frames that were left. */
+/** Rejects a picture in which one of `frameLetters` follows `m`, which takes all remaining frames. */
 export function requireNothingAfter(letters: string[], takers: string): void {
   const end = letters.indexOf('m')
   if (end >= 0 && letters.slice(end + 1).some((letter) => takers.includes(letter))) {

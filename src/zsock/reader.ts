@@ -1,18 +1,19 @@
 import { constants } from 'node:buffer'
 import { CzmqError } from '../common/errors.ts'
 
-/** A received message does not fit its picture; {@link fitting} makes an error for the caller of it. */
+/** Signals that a message does not match its picture. {@link fitting} converts it to a `CzmqError`. */
 class Misfit extends Error {}
 
-/** Ends the decoding of a message. */
+/** Aborts the decoding of a message. */
 export function misfit(reason: string): never {
   throw new Misfit(reason)
 }
 
 /**
- * What `decode` makes of a message.
+ * Runs `decode`, and attaches the message's frames to any `CzmqError`.
  *
- * @throws {@link CzmqError} `ERR_CZMQ_PICTURE` when it does not fit, or as `decode`; with all frames of the message.
+ * @throws {@link CzmqError} `ERR_CZMQ_PICTURE` if the message does not match the picture, or the error of
+ *   `decode`.
  */
 export function fitting<Value>(
   picture: string,
@@ -30,13 +31,13 @@ export function fitting<Value>(
   }
 }
 
-/** Text as `zstr` receives it. */
+/** Decodes a frame as UTF-8, as `zstr` does. */
 export function textIn(frame: Buffer): string {
   if (frame.length > constants.MAX_STRING_LENGTH) misfit(`${frame.length} bytes do not fit into a string`)
   return frame.toString()
 }
 
-/** Reads packed values one after the other, never beyond the end. */
+/** Reads packed values in sequence, with bounds checks. */
 export class Reader {
   readonly #bytes: Buffer
   #next = 0
@@ -45,12 +46,12 @@ export class Reader {
     this.#bytes = bytes
   }
 
-  /** How many bytes are left. */
+  /** The number of unread bytes. */
   get left(): number {
     return this.#bytes.length - this.#next
   }
 
-  /** The next `size` bytes, copied. */
+  /** Reads and copies the next `size` bytes. */
   take(size: number): Buffer {
     if (size > this.left) misfit(`${size} bytes are needed, but only ${this.left} are left`)
     const start = this.#next
@@ -58,13 +59,13 @@ export class Reader {
     return Buffer.from(this.#bytes.subarray(start, this.#next))
   }
 
-  /** An unsigned number of 1 to 4 bytes in network order. */
+  /** Reads an unsigned integer in network byte order. */
   number(size: 1 | 2 | 4): number {
     return this.take(size).readUIntBE(0, size)
   }
 }
 
-/** The dictionary in a frame that `zhashx_pack` has written. */
+/** Decodes a dictionary in the format of `zhashx_pack`. */
 export function hashIn(frame: Buffer): Map<string, string> {
   const reader = new Reader(frame)
   const map = new Map<string, string>()

@@ -12,19 +12,19 @@ import { closeSocket, openSocket } from '../raw/threads/worker-cleanup.ts'
 import type { Pointer } from '../raw/types.ts'
 
 /**
- * `zsock_new` ends the process where libzmq gives it no socket. So what libzmq would say is found out before, without
- * taking a socket away: another thread that takes the last one in between is the one case that is left.
+ * `zsock_new` aborts the process if libzmq cannot create the socket. These checks predict that failure
+ * without using up a slot. One race remains: another thread can take the last slot after the check.
  */
 
-/** A type that no libzmq has. */
+/** An invalid socket type, used as a probe. */
 const NO_TYPE = 9999
 
 let started = false
-/** Types that were found to exist, besides those that always do. */
+/** The draft types that the library is known to support. */
 const known = new Set<number>()
 
 /**
- * Refuses to go on when `zsock_new` could not make a socket of this type.
+ * Throws if `zsock_new` would fail to create a socket of this type.
  *
  * @throws {@link CzmqError} `EMFILE`, `EAGAIN`, `EINVAL`, `ETERM`.
  */
@@ -40,7 +40,10 @@ export function requireRoom(type: number): void {
   requireSlot(context)
 }
 
-/** libzmq looks for a free slot before it looks at the type, and gives it back at once when there is no such type. */
+/**
+ * Probes for a free slot with an invalid type. libzmq takes a slot before it checks the type, and then
+ * releases it immediately.
+ */
 function requireSlot(context: Pointer): void {
   if (!started && !hasRoomForContext(C.zmq_ctx_get(context, IO_THREADS))) throw failure('zsock_new')
   started = true

@@ -12,12 +12,12 @@ import { receiveFrames } from './frames.ts'
 import { zsockPointer } from './pointer.ts'
 
 /**
- * Sends a signal, for which the peer waits with {@link wait}. Blocks while the high-water mark is reached.
+ * Sends a signal, which the peer can await with {@link wait}. Blocks while the high-water mark is reached.
  *
  * C: `zsock_signal`
- * @param status - 0 to 255; by convention 0 means that all is well.
- * @throws {@link CzmqError} `EAGAIN` when `sndtimeo` has expired, `EINTR` when a signal of the system arrived, `EHOSTUNREACH`,
- *   `EFSM`, `ENOTSUP`, `ETERM`.
+ * @param status - 0 to 255; by convention, 0 means success.
+ * @throws {@link CzmqError} `EAGAIN` when `sndtimeo` has expired, `EINTR` when an operating system signal
+ *   arrived, `EHOSTUNREACH`, `EFSM`, `ENOTSUP`, `ETERM`.
  */
 export function signal(dest: AnySocket, status: number): void {
   const socket = socketOf(dest, 'dest')
@@ -26,11 +26,12 @@ export function signal(dest: AnySocket, status: number): void {
 }
 
 /**
- * Waits for a signal and returns its status, 0 to 255. Blocks. Messages that arrive first and are not signals are dropped.
+ * Waits for a signal and returns its status, 0 to 255. Blocks. Messages that arrive first and are not signals
+ * are dropped.
  *
  * C: `zsock_wait`
- * @throws {@link CzmqError} `EAGAIN` when `rcvtimeo` has expired, `EINTR` when a signal of the system arrived, `ENOTSUP`,
- *   `EFSM`, `ETERM`.
+ * @throws {@link CzmqError} `EAGAIN` when `rcvtimeo` has expired, `EINTR` when an operating system signal
+ *   arrived, `ENOTSUP`, `EFSM`, `ETERM`.
  */
 export function wait(source: AnySocket): number {
   const socket = socketOf(source, 'source')
@@ -52,8 +53,8 @@ export function flush(source: AnySocket): void {
 }
 
 /**
- * Lets a socket queue as many messages as memory can hold, by setting both high-water marks to 0. For connections
- * that are made afterwards.
+ * Sets both high-water marks to 0, so that only memory limits the socket's queues. Call it before you bind or
+ * connect.
  *
  * C: `zsock_set_unbounded`
  * @throws {@link CzmqError} `EBUSY` once the socket was bound or connected.
@@ -74,7 +75,7 @@ export function is(value: unknown): value is Zsock {
 }
 
 /**
- * The libzmq socket inside, for `C.zmq_…`. Borrowed.
+ * Returns the underlying libzmq socket, for `C.zmq_…`. Borrowed.
  *
  * C: `zsock_resolve`
  */
@@ -83,7 +84,7 @@ export function resolve(self: AnySocket): Pointer {
 }
 
 /**
- * The name of the socket's type, for example `'PUSH'`.
+ * Returns the name of the socket's type, for example `'PUSH'`.
  *
  * C: `zsock_type_str`
  */

@@ -7,15 +7,15 @@ import { copyBytes } from '../raw/binding/memory.ts'
 import { C } from '../raw/index.ts'
 import { cast, type Pointer } from '../raw/types.ts'
 
-/** Values that have the same bytes in both kinds of pictures, checked and copied. */
+/** Conversions of the values that text pictures and binary pictures encode in the same way. */
 
 const MAX_SAFE = BigInt(Number.MAX_SAFE_INTEGER)
 const LAST_64 = 2n ** 64n - 1n
 const UUID = /^[0-9a-f]{8}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{12}$/i
-/** A pointer has 8 bytes on every system that libczmq is loaded from here. */
+/** The size of a pointer on every supported platform. */
 export const POINTER_SIZE = 8
 
-/** 0 to 2⁶⁴−1. */
+/** Checks for an integer from 0 to 2⁶⁴−1. */
 export function unsigned64(name: string, value: unknown): bigint {
   if (typeof value === 'bigint') {
     if (value < 0n || value > LAST_64) throw outOfRange(name, 'an integer from 0 to 2^64-1', value)
@@ -24,7 +24,7 @@ export function unsigned64(name: string, value: unknown): bigint {
   return BigInt(integer(name, value, 0, Number(MAX_SAFE)))
 }
 
-/** Copies bytes, so that their size cannot change any more; none of an array whose buffer is detached. */
+/** Checks and copies bytes, so that their size cannot change later. A detached buffer gives an empty copy. */
 export function copyOf(name: string, value: unknown): Buffer {
   const given = bytes(name, value)
   const copy = Buffer.alloc(sizeOf(given))
@@ -32,7 +32,7 @@ export function copyOf(name: string, value: unknown): Buffer {
   return copy
 }
 
-/** The 16 bytes of a UUID. */
+/** Converts a UUID, given as a string or as bytes, to 16 bytes. */
 export function uuidBytes(name: string, value: unknown): Buffer {
   if (typeof value === 'string') {
     if (!UUID.test(value)) throw invalidValue(name, 'must be a UUID of 32 hexadecimal digits')
@@ -43,28 +43,28 @@ export function uuidBytes(name: string, value: unknown): Buffer {
   return copy
 }
 
-/** The text of a UUID. */
+/** Formats 16 bytes as a UUID string. */
 export function uuidText(frame: Buffer): string {
   return frame.toString('hex').replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')
 }
 
-/** An address in the byte order of the machine; `null` is 0. */
+/** Encodes a pointer in native byte order; `null` becomes 0. */
 export function pointerBytes(name: string, value: unknown): Buffer {
   return Buffer.from(BigUint64Array.of(value === null ? 0n : address(name, value)).buffer)
 }
 
-/** The address in those bytes. */
+/** Decodes a pointer in native byte order; 0 becomes `null`. */
 export function pointerIn(frame: Buffer): Pointer | null {
   const [value = 0n] = new BigUint64Array(new Uint8Array(frame).buffer)
   return value === 0n ? null : (value as Pointer)
 }
 
-/** A copy of what a frame holds. */
+/** Returns a copy of a zframe's content. */
 export function frameBytes(name: string, value: unknown): Buffer {
   return contentOf(cast<'zframe_t'>(pointerOf(zframeKind, value, name)))
 }
 
-/** A copy of what each frame of a message holds. */
+/** Returns a copy of each frame of a zmsg. */
 export function messageFrames(name: string, value: unknown): Buffer[] {
   const message = cast<'zmsg_t'>(pointerOf(zmsgKind, value, name))
   const frames: Buffer[] = []
@@ -78,7 +78,10 @@ function contentOf(frame: Pointer<'zframe_t'>): Buffer {
   return data === null || size === 0 ? Buffer.alloc(0) : copyBytes(data, size)
 }
 
-/** A dictionary as `zhashx_pack` writes it: how many, then each name with a size of 1 byte, its value with one of 4. */
+/**
+ * Encodes a Map as `zhashx_pack` does: a 4-byte count, then each key with a 1-byte length and its value with
+ * a 4-byte length.
+ */
 export function hashBytes(name: string, value: unknown): Buffer {
   const parts: Buffer[] = [sized32(0)]
   entriesOf(name, value).forEach(([key, each], index) => {
@@ -93,14 +96,14 @@ export function hashBytes(name: string, value: unknown): Buffer {
   return Buffer.concat(parts)
 }
 
-/** A number of 4 bytes in network order. */
+/** Encodes a 4-byte integer in network byte order. */
 export function sized32(value: number): Buffer {
   const buffer = Buffer.alloc(4)
   buffer.writeUInt32BE(value)
   return buffer
 }
 
-/** The entries of a Map, whatever its own methods say. */
+/** Returns the entries of a Map, ignoring overridden methods. */
 function entriesOf(name: string, value: unknown): [unknown, unknown][] {
   if (!types.isMap(value)) throw invalidType(name, 'a Map of strings', value)
   const entries: [unknown, unknown][] = []

@@ -1,5 +1,5 @@
 /**
- * Sockets of CZMQ 2 and 3. A socket belongs to the context that it was made in and to the thread that made it.
+ * The sockets of CZMQ 2 and 3. A socket belongs to its context and to the thread that created it.
  *
  * @example
  * ```ts
@@ -214,13 +214,13 @@ export {
 export { create as new }
 
 /**
- * A new socket in a context, which closes it at the latest when it is destroyed. Fresh.
+ * Creates a socket in a context. Destroying the context closes the socket. Fresh.
  *
  * C: `zsocket_new`
  * @param type - `zmq.PUSH`, `zmq.PULL`, …
- * @throws {@link CzmqError} `EMFILE` when the context's limit of sockets or the process's limit of descriptors is reached;
- *   `EAGAIN` when there are too many threads; `ERR_CZMQ_SYMBOL` for a draft type that the loaded library does not have,
- *   `ENOTSUP` for `zmq.DGRAM`.
+ * @throws {@link CzmqError} `EMFILE` when the context's limit of sockets or the process's limit of
+ *   descriptors is reached; `EAGAIN` when there are too many threads; `ERR_CZMQ_SYMBOL` for a draft type that
+ *   the loaded library does not have, `ENOTSUP` for `zmq.DGRAM`.
  */
 function create(context: Zctx, type: number): Zsocket {
   pointerOf(zctxKind, context, 'context')
@@ -228,11 +228,11 @@ function create(context: Zctx, type: number): Zsocket {
 }
 
 /**
- * Closes a socket. Queued messages are still sent during its context's linger time. Takes the socket; further calls do
- * nothing.
+ * Closes a socket. Queued messages are still sent during its context's linger time. Takes the socket; further
+ * calls do nothing.
  *
  * C: `zsocket_destroy`
- * @param context - The context that it was made in.
+ * @param context - The socket's context.
  */
 export function destroy(context: Zctx, socket: Zsocket | null): void {
   if (!isHandle(zctxKind, context)) throw invalidType('context', 'a zctx', context)
@@ -243,11 +243,11 @@ export function destroy(context: Zctx, socket: Zsocket | null): void {
 }
 
 /**
- * A handle for a libzmq socket that someone else owns, for example one that C code gave. Destroying the handle does not close
- * the socket. Borrowed: the address cannot be verified, and a wrong one crashes.
+ * Returns a handle for a libzmq socket that other code owns, such as a C library. Destroying the handle does
+ * not close the socket. The address cannot be verified, so a wrong one crashes the process. Borrowed.
  *
- * @throws {@link CzmqError} `ERR_CZMQ_THREAD` for a socket that this package has opened in another thread, and that is open
- *   there. The owner of a socket that C code has opened is unknown: make sure that only one thread uses it at a time.
+ * @throws {@link CzmqError} `ERR_CZMQ_THREAD` if this package has the socket open in another thread. This
+ *   cannot be detected for a socket opened by C code, so make sure that only one thread uses it at a time.
  */
 export function wrap(pointer: Pointer): Zsocket {
   return borrowSocket(zsocketKind, address('pointer', pointer) as Pointer)
@@ -258,8 +258,8 @@ function pointerOfSocket(socket: Zsocket): Pointer {
 }
 
 /**
- * Binds a socket and returns its port; 0 for transports without ports. `tcp://127.0.0.1:*` takes the first free port from
- * 49152 on, `tcp://127.0.0.1:0` one that the system chooses.
+ * Binds a socket and returns its port, or 0 for a transport without ports. `tcp://127.0.0.1:*` takes the
+ * first free port from 49152, and `tcp://127.0.0.1:0` lets the system choose.
  *
  * C: `zsocket_bind`
  * @throws {@link CzmqError} `EADDRINUSE`, `EADDRNOTAVAIL`, `ENODEV`, `EPROTONOSUPPORT`, `EINVAL`, `EACCES`, …
@@ -284,8 +284,8 @@ export function bind(socket: Zsocket, address: string, ...extra: unknown[]): num
  *
  * C: `zsocket_unbind`
  * @param address - As it was given to {@link bind}, or as `zsocket.lastEndpoint` reports it.
- * @throws {@link CzmqError} `ENOENT` when the socket is not bound to it, `EINVAL`, `EPROTONOSUPPORT`; `ENOTSUP` when
- *   a ROUTER or a REP is connected to it inside the process.
+ * @throws {@link CzmqError} `ENOENT` when the socket is not bound to it, `EINVAL`, `EPROTONOSUPPORT`;
+ *   `ENOTSUP` when a ROUTER or REP socket is connected to it over `inproc://`.
  */
 export function unbind(socket: Zsocket, address: string): void
 export function unbind(socket: Zsocket, address: string, ...extra: unknown[]): void {
@@ -298,7 +298,7 @@ export function unbind(socket: Zsocket, address: string, ...extra: unknown[]): v
 }
 
 /**
- * Connects a socket; the connection itself is made in the background, and again when it breaks.
+ * Connects a socket to an endpoint. It connects in the background, and reconnects automatically.
  *
  * C: `zsocket_connect`
  * @throws {@link CzmqError} `EINVAL`, `EPROTONOSUPPORT`, `ENOCOMPATPROTO`, `EMFILE`.
@@ -315,7 +315,7 @@ export function connect(socket: Zsocket, address: string, ...extra: unknown[]): 
 }
 
 /**
- * Ends the connections to an endpoint.
+ * Disconnects a socket from an endpoint.
  *
  * C: `zsocket_disconnect`
  * @throws {@link CzmqError} `ENOENT` when the socket is not connected to it, `EINVAL`, `EPROTONOSUPPORT`.
@@ -332,7 +332,7 @@ export function disconnect(socket: Zsocket, address: string, ...extra: unknown[]
 }
 
 /**
- * Waits until a message can be received. Blocks up to `msecs`; false when none arrived, or a signal interrupted it.
+ * Blocks for at most `msecs` until a message is ready. Returns false on timeout, or if a signal arrives.
  *
  * C: `zsocket_poll`
  * @param msecs - Milliseconds; 0 does not wait, -1 waits indefinitely.
@@ -344,7 +344,7 @@ export function poll(socket: Zsocket, msecs: number): boolean {
 }
 
 /**
- * The name of the socket's type, for example `'PUSH'`.
+ * Returns the name of the socket's type, for example `'PUSH'`.
  *
  * C: `zsocket_type_str`
  */
@@ -358,8 +358,8 @@ export function typeStr(socket: Zsocket): string {
  * C: `zsocket_sendmem`
  * @param data - Copied.
  * @param flags - `zframe.MORE`: another frame of the same message follows; `zframe.DONTWAIT`.
- * @throws {@link CzmqError} `EAGAIN` when it would block, or `sndtimeo` has expired; `EINTR` when a signal arrived;
- *   `EHOSTUNREACH`, `EFSM`, `ENOTSUP`, `ETERM`.
+ * @throws {@link CzmqError} `EAGAIN` when it would block, or `sndtimeo` has expired; `EINTR` when a signal
+ *   arrived; `EHOSTUNREACH`, `EFSM`, `ENOTSUP`, `ETERM`.
  */
 export function sendmem(socket: Zsocket, data: Uint8Array, flags?: number): void
 export function sendmem(socket: Zsocket, data: Uint8Array, flags = 0, ...extra: unknown[]): void {
@@ -375,19 +375,19 @@ export function sendmem(socket: Zsocket, data: Uint8Array, flags = 0, ...extra: 
   if (result === -1) throw transferFailure('zsocket_sendmem', pointer)
 }
 
-/** `ZFRAME_MORE | ZFRAME_REUSE | ZFRAME_DONTWAIT`. */
 /** The first port that {@link bind} tries for `:*`. C: `ZSOCKET_DYNFROM` */
 export const DYNFROM: number = DYNAMIC_PORTS.first
 /** The last port that {@link bind} tries for `:*`. C: `ZSOCKET_DYNTO` */
 export const DYNTO: number = DYNAMIC_PORTS.last
 
+/** `ZFRAME_MORE | ZFRAME_REUSE | ZFRAME_DONTWAIT`. */
 const FRAME_FLAGS = 7
 const FRAME_MORE = 1
 const FRAME_DONTWAIT = 4
 
 /**
- * Sends an empty frame, for which the peer waits with {@link wait}. Blocks while the high-water mark is reached. It is not the
- * signal of `zsock.signal`, which carries a status.
+ * Sends an empty frame, which the peer can await with {@link wait}. Blocks while the high-water mark is
+ * reached. This differs from `zsock.signal`, whose frame carries a status.
  *
  * C: `zsocket_signal`
  * @throws {@link CzmqError} As {@link sendmem}.
@@ -399,10 +399,11 @@ export function signal(socket: Zsocket): void {
 }
 
 /**
- * Waits for one frame, of {@link signal} or any other, and drops it. Blocks.
+ * Blocks until any frame arrives, usually from {@link signal}, and drops it.
  *
  * C: `zsocket_wait`
- * @throws {@link CzmqError} `EINTR` when a signal arrived, `EAGAIN` when `rcvtimeo` has expired, `ENOTSUP`, `EFSM`, `ETERM`.
+ * @throws {@link CzmqError} `EINTR` when a signal arrived, `EAGAIN` when `rcvtimeo` has expired, `ENOTSUP`,
+ *   `EFSM`, `ETERM`.
  */
 export function wait(socket: Zsocket): void {
   const pointer = pointerOfSocket(socket)

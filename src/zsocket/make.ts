@@ -13,7 +13,7 @@ import { openCzmqSocket } from '../raw/threads/worker-cleanup.ts'
 import { cast, type Pointer } from '../raw/types.ts'
 import { type Zctx, zctxKind } from '../zctx/kind.ts'
 
-/** A new socket of a type that the loaded library has, in a context. Fresh. */
+/** Creates a socket in a context. The caller has checked that the library supports the type. Fresh. */
 export function make(context: Zctx, type: number): Zsocket {
   const self = cast<'zctx_t'>(pointerOf(zctxKind, context, 'context'))
   refuseScheduling(context)
@@ -26,7 +26,7 @@ export function make(context: Zctx, type: number): Zsocket {
   return adopt(zsocketKind, pointer, context)
 }
 
-/** One that CZMQ counts, so that it ends its context in peace. */
+/** Creates a socket in the global context through CZMQ, which must know of it to shut down cleanly. */
 function createGlobal(context: Pointer, type: number): Pointer | null {
   const socket = canStart(context) ? openCzmqSocket(type) : null
   if (socket) inheritMessageLimit(globalContext(), socket)

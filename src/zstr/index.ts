@@ -1,5 +1,5 @@
 /**
- * Messages of text. A frame is one string; UTF-8 on the wire, without a NUL at its end.
+ * Sends and receives strings. Each string is one UTF-8 frame, without a trailing NUL.
  *
  * @example
  * ```ts
@@ -22,13 +22,13 @@ import { hasMoreFrames, receiveText as receiveTextFrame } from '../raw/io/messag
 import { receiveText, sendText } from '../raw/io/text.ts'
 
 /**
- * Receives one frame as a string. Blocks until one arrives; `null` when a signal with a listener interrupted it, so that the
- * listener can run, or when the socket's `rcvtimeo` has expired. Bytes that are not UTF-8 become U+FFFD, and NUL stays where
- * it was: receive binary with `zframe` or `zmsg`.
+ * Blocks until a frame arrives, and returns it as a string. Returns `null` if the socket's `rcvtimeo`
+ * expires, or if a signal arrives whose listener needs to run. Invalid UTF-8 becomes U+FFFD, and NUL
+ * characters are kept. For binary data, use `zframe` or `zmsg`.
  *
  * C: `zstr_recv`
- * @throws {@link CzmqError} `ETERM` when the context is ending, `EFSM`, `ENOTSUP`, `EMSGSIZE` for more than a string
- *   can hold.
+ * @throws {@link CzmqError} `ETERM` if the context is terminating, `EFSM`, `ENOTSUP`, `EMSGSIZE` for more
+ *   than a string can hold.
  */
 export function recv(source: AnySocket): string | null {
   const socket = socketOf(source, 'source')
@@ -36,7 +36,7 @@ export function recv(source: AnySocket): string | null {
 }
 
 /**
- * Receives one frame as a string if one has arrived, else `null`. Does not block.
+ * Returns a queued frame as a string, or `null` if there is none. Does not block.
  *
  * C: `zstr_recv_nowait`
  * @throws {@link CzmqError} As {@link recv}.
@@ -50,9 +50,9 @@ export function recvNowait(source: AnySocket): string | null {
  * Sends one frame of text. Blocks while the high-water mark is reached.
  *
  * C: `zstr_send`
- * @throws TypeError `ERR_INVALID_ARG_VALUE` for text with NUL, which C would cut.
- * @throws {@link CzmqError} `EINTR` when a signal arrived, `EAGAIN` when `sndtimeo` has expired, `EHOSTUNREACH`, `EFSM`,
- *   `ENOTSUP`, `ETERM`; the text was not sent.
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` for a string with NUL, at which C would truncate it.
+ * @throws {@link CzmqError} `EINTR` when a signal arrived, `EAGAIN` when `sndtimeo` has expired,
+ *   `EHOSTUNREACH`, `EFSM`, `ENOTSUP`, `ETERM`; the text was not sent.
  */
 export function send(dest: AnySocket, string: string): void
 export function send(dest: AnySocket, string: string, ...extra: unknown[]): void {
@@ -62,7 +62,7 @@ export function send(dest: AnySocket, string: string, ...extra: unknown[]): void
 }
 
 /**
- * Sends one frame of text, which another frame of the same message follows. Blocks as {@link send}.
+ * Sends a string as a frame that is not the last of its message. Blocks as {@link send} does.
  *
  * C: `zstr_sendm`
  * @throws As {@link send}.
@@ -76,10 +76,11 @@ export function sendm(dest: AnySocket, string: string, ...extra: unknown[]): voi
 }
 
 /**
- * Sends a message of one frame for each string; without strings, nothing. Blocks as {@link send}.
+ * Sends a message with one frame per string. Does nothing if there are no strings. Blocks as {@link send}
+ * does.
  *
  * C: `zstr_sendx`
- * @throws As {@link send}; then nothing was sent.
+ * @throws As {@link send}, in which case nothing was sent.
  */
 export function sendx(dest: AnySocket, ...strings: string[]): void {
   const socket = socketOf(dest, 'dest')
@@ -94,7 +95,7 @@ export function sendx(dest: AnySocket, ...strings: string[]): void {
 }
 
 /**
- * Receives a whole message as a string, one string for each frame. Blocks as {@link recv}, and returns `null` when that does.
+ * Receives a whole message, with one string per frame. Blocks and returns `null` as {@link recv} does.
  *
  * C: `zstr_recvx`
  * @throws {@link CzmqError} As {@link recv}.

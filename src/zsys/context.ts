@@ -7,9 +7,9 @@ import { C } from '../raw/index.ts'
 import { init } from './system.ts'
 
 /**
- * Settings of CZMQ's own context. CZMQ's functions end the process when any thread has a socket open; libzmq's, which
- * they call, never do, and come to the same otherwise. A socket of this thread is an error; one that nobody here can
- * know of, of another thread or of C code, makes the setting come too late without a word.
+ * Sets an option of CZMQ's global context through libzmq, because CZMQ's own setters abort if any thread has
+ * an open socket. Throws if this thread has a socket. Sockets of other threads or of C code cannot be
+ * detected; with those, the option silently has no effect.
  */
 function setContext(option: number, value: number, name: string): void {
   if (liveHandles('zsock') + liveHandles('zactor') > 0) {
@@ -18,14 +18,15 @@ function setContext(option: number, value: number, name: string): void {
   if (C.zmq_ctx_set(init(), option, value) === -1) throw failure('zmq_ctx_set')
 }
 
-/** Each has two descriptors, and libzmq ends the process when it gets none. */
+/** Each I/O thread needs two descriptors, and libzmq aborts if it cannot get them. */
 const MOST_THREADS = 64
 
 /**
- * The number of I/O threads of CZMQ's own context; 1 by default. Without effect after its first socket.
+ * Sets the number of I/O threads of CZMQ's global context. Default: 1. Has no effect after the first socket
+ * is created.
  *
  * C: `zsys_set_io_threads`
- * @param ioThreads - 0 (for `inproc://` only) to 64; one for each GB/s or so.
+ * @param ioThreads - 0 (for `inproc://` only) to 64. Allow about one per GB/s.
  * @throws {@link CzmqError} `EBUSY` when this thread has a zsock or a zactor.
  */
 export function setIoThreads(ioThreads: number): void {
@@ -33,10 +34,11 @@ export function setIoThreads(ioThreads: number): void {
 }
 
 /**
- * How many sockets CZMQ's own context may have at once; 1024 by default. Without effect after its first socket.
+ * Sets the maximum number of open sockets in CZMQ's global context. Default: 1024. Has no effect after the
+ * first socket is created.
  *
  * C: `zsys_set_max_sockets`
- * @param maxSockets - At most {@link socketLimit}, which 0 stands for.
+ * @param maxSockets - At most {@link socketLimit}; 0 means that limit.
  * @throws {@link CzmqError} `EBUSY` when this thread has a zsock or a zactor.
  */
 export function setMaxSockets(maxSockets: number): void {
@@ -45,7 +47,7 @@ export function setMaxSockets(maxSockets: number): void {
 }
 
 /**
- * How many sockets the system supports.
+ * Returns the maximum number of sockets that the system supports.
  *
  * C: `zsys_socket_limit`
  */
@@ -54,8 +56,8 @@ export function socketLimit(): number {
 }
 
 /**
- * The largest frame that sockets made afterwards in CZMQ's own context accept, as by `zsock.setMaxmsgsize`: a peer that sends
- * more is disconnected. Sockets connected by `inproc://` have no limit.
+ * Sets the maximum frame size for new sockets in CZMQ's global context, as `zsock.setMaxmsgsize` does for one
+ * socket. A peer that sends a larger frame is disconnected. The limit does not apply to `inproc://`.
  *
  * C: `zsys_set_max_msgsz`
  * @param maxMsgsz - Bytes; 2147483647 (the default) means no limit.
@@ -65,7 +67,7 @@ export function setMaxMsgsz(maxMsgsz: number): void {
 }
 
 /**
- * What {@link setMaxMsgsz} has set, in bytes.
+ * Returns the limit set by {@link setMaxMsgsz}, in bytes.
  *
  * C: `zsys_max_msgsz`
  */

@@ -1,21 +1,21 @@
 import { flag, integer } from '../common/arguments.ts'
 import { C } from '../raw/index.ts'
 
-/** What CZMQ gives to every socket that it makes from now on, in all threads: to zsocks and to those of actors. */
+/** The defaults for the sockets that CZMQ creates, in all threads: zsocks and the sockets of actors. */
 
 /**
- * How long the messages of a zsock made from now on may wait to be sent when it is destroyed; 0 by default.
+ * Sets how long new zsocks keep unsent messages after they are destroyed. Default: 0.
  *
  * C: `zsys_set_linger`
  * @param linger - Milliseconds; 0 drops them, -1 waits indefinitely.
  */
 export function setLinger(linger: number): void {
-  // C's size_t becomes an int again: its 32 bits are what counts.
+  // C takes a size_t and casts it back to int, so -1 is passed as an unsigned 32-bit value
   C.zsys_set_linger(integer('linger', linger, -1) >>> 0)
 }
 
 /**
- * The send high-water mark of zsocks made from now on; 1000 by default.
+ * Sets the send high-water mark of new zsocks. Default: 1000.
  *
  * C: `zsys_set_sndhwm`
  * @param sndhwm - Messages; 0 means no limit.
@@ -25,7 +25,7 @@ export function setSndhwm(sndhwm: number): void {
 }
 
 /**
- * The receive high-water mark of zsocks made from now on; 1000 by default.
+ * Sets the receive high-water mark of new zsocks. Default: 1000.
  *
  * C: `zsys_set_rcvhwm`
  * @param rcvhwm - Messages; 0 means no limit.
@@ -35,7 +35,7 @@ export function setRcvhwm(rcvhwm: number): void {
 }
 
 /**
- * The high-water mark of the pipe between an actor made from now on and its program, both ways; 1000 by default.
+ * Sets the high-water mark of the pipes of new actors, in both directions. Default: 1000.
  *
  * C: `zsys_set_pipehwm`
  * @param pipehwm - Messages; 0 means no limit.
@@ -45,7 +45,7 @@ export function setPipehwm(pipehwm: number): void {
 }
 
 /**
- * The high-water mark of actors' pipes, in messages.
+ * Returns the high-water mark of actors' pipes, in messages.
  *
  * C: `zsys_pipehwm`
  */
@@ -54,7 +54,7 @@ export function pipehwm(): number {
 }
 
 /**
- * Whether zsocks made from now on use IPv6 besides IPv4; off by default.
+ * Sets whether new zsocks use IPv6 as well as IPv4. Default: false.
  *
  * C: `zsys_set_ipv6`
  */
@@ -72,7 +72,8 @@ export function ipv6(): boolean {
 }
 
 /**
- * Whether binding a zsock uses the listening descriptor that systemd opened for the endpoint, if there is one.
+ * Sets whether binding a zsock uses the listening descriptor that systemd opened for the endpoint, if there
+ * is one.
  *
  * C: `zsys_set_auto_use_fd`
  */

@@ -1,14 +1,22 @@
 /**
- * Process-wide settings: defaults of `zsock` sockets, CZMQ's log, signals, versions. CZMQ's own context (`zctx.global()`), in
- * which `zsock` and the actors live, is made when the library is loaded and ends with the process.
+ * Process-wide settings: the defaults of `zsock` sockets, CZMQ's log, signals and versions. CZMQ's global
+ * context (`zctx.global()`), which `zsock` and the actors use, exists from loading the library until the
+ * process exits.
  *
- * Only in `C`, because Node has it: `zsys_file_…`, `zsys_dir_…` (`node:fs`), `zsys_udp_…` (`node:dgram`), `zsys_sprintf` and
- * so on (template strings, `util.format`), `zsys_daemonize` (`child_process.spawn` with `detached`), `zsys_run_as`
- * (`process.setuid`). Only in `C`, because they cannot be made safe: `zsys_shutdown`, which takes the context away from every
- * thread; `zsys_handler_…` and `zsys_catch_interrupts` of C, which take the signals away from Node;
- * `zsys_set_thread_sched_policy`, `zsys_set_thread_priority` and `zsys_thread_affinity_…`, which the system may refuse with
- * the first socket only, and then libzmq aborts the process. `zsys_socket`, `zsys_close`, `zsys_create_pipe` and
- * `zsys_sockname`'s like are for CZMQ itself.
+ * These functions are only in `C`, because Node has equivalents:
+ *
+ * - `zsys_file_…` and `zsys_dir_…`: use `node:fs`.
+ * - `zsys_udp_…`: use `node:dgram`.
+ * - `zsys_sprintf` and similar: use template strings or `util.format`.
+ * - `zsys_daemonize` and `zsys_run_as`: use `child_process.spawn` with `detached`, and `process.setuid`.
+ *
+ * These are only in `C`, because they cannot be made safe or are internal to CZMQ:
+ *
+ * - `zsys_shutdown` terminates the context for every thread.
+ * - `zsys_handler_…` and C's `zsys_catch_interrupts` replace Node's signal handlers.
+ * - `zsys_set_thread_sched_policy`, `zsys_set_thread_priority` and `zsys_thread_affinity_…` take effect with
+ *   the first socket. If the system refuses the setting then, libzmq aborts the process.
+ * - `zsys_socket`, `zsys_close` and `zsys_create_pipe` are internal.
  *
  * @example
  * ```ts

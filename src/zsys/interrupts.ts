@@ -12,7 +12,8 @@ export function interrupted(): boolean {
 }
 
 /**
- * Sets or clears CZMQ's interrupt flag, for all threads. While it is set, `zpoller.wait` and loops return immediately.
+ * Sets or clears CZMQ's interrupt flag, for all threads. While it is set, `zpoller.wait` and loops return
+ * immediately.
  *
  * C: `zsys_interrupted`, `zctx_interrupted`
  */
@@ -23,12 +24,13 @@ export function setInterrupted(interrupted: boolean): void {
 }
 
 /**
- * Makes Ctrl-C (SIGINT) and SIGTERM set {@link interrupted} instead of killing the process. The flag is set at once, also
- * while the program blocks, and the signal ends the call that is waiting. If no call is waiting, it ends the next wait of a
- * namespace, unless the program has read the flag by then. In a worker thread, this function does nothing.
+ * Makes Ctrl-C (SIGINT) and SIGTERM set {@link interrupted} instead of killing the process. The flag is set
+ * immediately, even while the program blocks, and the signal ends the waiting call. If no call is waiting, it
+ * ends the next wait in a namespace function, unless the program has read the flag by then. In a worker
+ * thread, this function does nothing.
  *
- * Signal listeners are still called. Without the addon, a program that has listeners for these signals gets the flag only
- * when the event loop runs.
+ * Signal listeners are still called. Without the addon, a program that has listeners for these signals sees
+ * the flag only after the event loop has run.
  *
  * C: `zsys_catch_interrupts`
  * @returns A function that undoes this call. It does not reset {@link interrupted}.

@@ -9,20 +9,20 @@ import { ZAP_ENDPOINT } from '../raw/threads/zap-address.ts'
 import type { Pointer } from '../raw/types.ts'
 import { init } from './system.ts'
 
-/** CZMQ copies endpoints into a buffer of 256 bytes, with `@` or `>`. */
+/** CZMQ copies an endpoint into a 256-byte buffer, together with its `@` or `>` and a NUL. */
 const LONGEST = 254
 
-/** An endpoint that `zsys_set_logsender` can use at this moment, with the sign that says how. */
+/** Checks that `zsys_set_logsender` can use an endpoint right now. Returns it with the prefix `@` or `>`. */
 export function checkLogEndpoint(value: unknown): string {
   const given = boundedText('endpoint', value, LONGEST)
   const sign = given.startsWith('>') ? '>' : '@'
   const address = endpoint('endpoint', given.replace(/^[@>]/, ''))
   if (/[,*!]/.test(address)) throw invalidValue('endpoint', 'must be one address with its own port')
-  // libzmq ends the process when a PUB socket is bound there
+  // libzmq aborts if a PUB socket is bound to the ZAP endpoint
   if (address === ZAP_ENDPOINT)
     throw invalidValue('endpoint', `must not be ${ZAP_ENDPOINT}, which is for authentication`)
   const attempt = sign === '>' ? 'zmq_connect' : 'zmq_bind'
-  // CZMQ's own context and that of the attempt
+  // Two contexts are needed: CZMQ's global one, and a temporary one for the probe
   if (!hasRoomForContext(2)) throw failure('zsys_set_logsender')
   if (address.startsWith('inproc:')) attemptInside(attempt, address)
   else attemptOutside(attempt, address)
@@ -31,7 +31,10 @@ export function checkLogEndpoint(value: unknown): string {
 
 type Attempt = 'zmq_bind' | 'zmq_connect'
 
-/** Names of `inproc://` are those of one context, and are free again at once. */
+/**
+ * Probes an `inproc://` endpoint in CZMQ's global context, where the name must be free. Unbinding releases it
+ * immediately.
+ */
 function attemptInside(attempt: Attempt, address: string): void {
   const socket = publisher(init())
   const failed = C[attempt](socket, address) === -1 && failure(attempt, { address })
@@ -40,7 +43,10 @@ function attemptInside(attempt: Attempt, address: string): void {
   if (failed) throw failed
 }
 
-/** Everything else is free again when a context has ended. */
+/**
+ * Probes any other endpoint in a temporary context, whose termination guarantees that the address is
+ * released.
+ */
 function attemptOutside(attempt: Attempt, address: string): void {
   closeSocket(publisher(init()))
   const context = openContext(0)

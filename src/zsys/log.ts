@@ -9,15 +9,15 @@ import { C } from '../raw/index.ts'
 import type { Pointer } from '../raw/types.ts'
 import { checkLogEndpoint } from './log-endpoint.ts'
 
-/** Where the log can be written. */
+/** A destination for CZMQ's log. */
 export type LogStream = 'stdout' | 'stderr'
 
 const DESCRIPTORS = { stdout: 1, stderr: 2 } as const
-/** C keeps the stream, and other threads write to it: so they are never closed. */
+/** The C streams. They are never closed, because C keeps the pointer and other threads may write to it. */
 const streams = new Map<LogStream, Pointer<'FILE'>>()
 
 /**
- * Logs an error. All log functions end a line after 1023 bytes, as C does.
+ * Logs an error. As in C, all log functions truncate a line after 1023 bytes.
  *
  * C: `zsys_error`
  */
@@ -39,7 +39,7 @@ export function warning(message: string, ...extra: unknown[]): void {
 }
 
 /**
- * Logs something normal but significant.
+ * Logs a normal but significant event.
  *
  * C: `zsys_notice`
  */
@@ -72,11 +72,12 @@ export function debug(message: string, ...extra: unknown[]): void {
 }
 
 /**
- * Where CZMQ's log is written, its own messages and those of this module; nowhere by default.
+ * Sets the stream for CZMQ's log, which includes the messages logged through this module. By default, there
+ * is none.
  *
  * C: `zsys_set_logstream`
- * @param stream - `null` writes it nowhere.
- * @throws {@link CzmqError} `EBADF` when the process has no such stream.
+ * @param stream - `null` stops writing to a stream.
+ * @throws {@link CzmqError} `EBADF` if the stream is closed.
  */
 export function setLogstream(stream: LogStream | null): void {
   C.zsys_set_logstream(stream === null ? null : fileOf(stream))
@@ -108,7 +109,7 @@ function isClosed(descriptor: number): boolean {
 }
 
 /**
- * A name of the program at the beginning of every line of the log.
+ * Sets the program name that starts each line of the log.
  *
  * C: `zsys_set_logident`
  */
@@ -117,14 +118,16 @@ export function setLogident(value: string): void {
 }
 
 /**
- * Also publishes the log on a PUB socket, one single-frame message per line. Each call binds a further endpoint; `null` stops
- * publishing. The socket belongs to CZMQ and is not thread-safe: do not use this if actors or workers log.
+ * Also publishes the log on a PUB socket, one single-frame message per line. Each call binds a further
+ * endpoint; `null` stops publishing. The socket belongs to CZMQ and is not thread-safe, so do not use this if
+ * actors or workers log.
  *
- * The endpoint is tried out first, because CZMQ aborts the process when it cannot be bound. Another program must not take it
- * in that very moment. Can block, while the attempt is cleared away.
+ * CZMQ aborts the process if binding fails, so the endpoint is first probed with a temporary socket. Closing
+ * that socket can block. The process still aborts if another program takes the endpoint between the probe and
+ * the real bind.
  *
  * C: `zsys_set_logsender`
- * @param endpoint - To connect to a SUB socket instead, with `>` before it.
+ * @param endpoint - The endpoint to bind. With the prefix `>`, it connects to a SUB socket instead.
  * @throws {@link CzmqError} `EADDRINUSE`, `EADDRNOTAVAIL`, `ENODEV`, `EPROTONOSUPPORT`, `EINVAL`, `EMFILE`, …
  */
 export function setLogsender(endpoint: string | null): void {
@@ -132,7 +135,7 @@ export function setLogsender(endpoint: string | null): void {
 }
 
 /**
- * Whether the log goes to the system's (syslog) instead; off by default.
+ * Sets whether the log is written to syslog instead of the stream. Default: false.
  *
  * C: `zsys_set_logsystem`
  * @throws {@link CzmqError} `ENOTSUP` on Windows.

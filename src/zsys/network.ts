@@ -2,16 +2,16 @@ import { text } from '../common/arguments.ts'
 import { type BeaconNetwork, refuseNetwork } from '../guards/beacons.ts'
 import { C } from '../raw/index.ts'
 
-/** Where zbeacon sends and listens. */
+/** The network settings of `zbeacon`. */
 
 export { currentInterface as interface }
 
 /**
- * The network interface for beacons.
+ * Sets the network interface for beacons.
  *
  * C: `zsys_set_interface`
- * @param value - Its name; `'*'` for all, `''` for the system's choice.
- * @throws {@link CzmqError} `ENODEV` when it does not exist and the IPv6 address is a link-local one.
+ * @param value - The interface's name, `'*'` for all interfaces, or `''` for the default.
+ * @throws {@link CzmqError} `ENODEV` if the interface does not exist and the IPv6 address is link-local.
  */
 export function setInterface(value: string): void {
   const name = text('value', value)
@@ -19,7 +19,10 @@ export function setInterface(value: string): void {
   C.zsys_set_interface(name)
 }
 
-/** A beacon that runs reads the settings again, so they must do together at any time. */
+/**
+ * Checks a change together with the other settings. They must always be consistent, because a running beacon
+ * rereads them.
+ */
 function refuse(change: Partial<BeaconNetwork>): void {
   refuseNetwork({
     interface: C.zsys_interface(),
@@ -30,7 +33,7 @@ function refuse(change: Partial<BeaconNetwork>): void {
 }
 
 /**
- * The network interface for beacons; `''` when none was set.
+ * Returns the network interface for beacons, or `''` if none is set.
  *
  * C: `zsys_interface`
  */
@@ -39,12 +42,12 @@ function currentInterface(): string {
 }
 
 /**
- * The IPv6 address at which beacons are received.
+ * Sets the IPv6 address at which beacons are received.
  *
  * C: `zsys_set_ipv6_address`
- * @param value - `''` for the interface's own.
+ * @param value - `''` uses the interface's own address.
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for an invalid IPv6 address.
- * @throws {@link CzmqError} `ENODEV` for one of an interface that does not exist.
+ * @throws {@link CzmqError} `ENODEV` if the address refers to an interface that does not exist.
  */
 export function setIpv6Address(value: string): void {
   const address = text('value', value)
@@ -53,7 +56,7 @@ export function setIpv6Address(value: string): void {
 }
 
 /**
- * The IPv6 address at which beacons are received; `''` when none was set.
+ * Returns the IPv6 address at which beacons are received, or `''` if none is set.
  *
  * C: `zsys_ipv6_address`
  */
@@ -62,7 +65,7 @@ export function ipv6Address(): string {
 }
 
 /**
- * The IPv6 multicast address to which beacons are sent.
+ * Sets the IPv6 multicast address to which beacons are sent.
  *
  * C: `zsys_set_ipv6_mcast_address`
  * @throws As {@link setIpv6Address}; also for `''`.
@@ -74,7 +77,7 @@ export function setIpv6McastAddress(value: string): void {
 }
 
 /**
- * The IPv6 multicast address to which beacons are sent; `''` when none was set.
+ * Returns the IPv6 multicast address to which beacons are sent, or `''` if none is set.
  *
  * C: `zsys_ipv6_mcast_address`
  */

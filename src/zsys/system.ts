@@ -6,7 +6,7 @@ import { C } from '../raw/index.ts'
 import type { Pointer, Ref } from '../raw/types.ts'
 
 /**
- * The version of the libczmq that is loaded.
+ * Returns the version of the loaded libczmq.
  *
  * C: `zsys_version`
  */
@@ -19,7 +19,8 @@ export function version(...extra: unknown[]): Version {
 }
 
 /**
- * CZMQ's own ZeroMQ context, for `C.zmq_…`; `zctx.global()` is the same as a handle. Borrowed: never terminate it.
+ * Returns CZMQ's global ZeroMQ context, for `C.zmq_…`. For a handle, use `zctx.global()`. Borrowed: never
+ * terminate it.
  *
  * C: `zsys_init`
  */
@@ -28,7 +29,7 @@ export function init(): Pointer {
 }
 
 /**
- * This machine's name for `tcp://` endpoints. Can block while it is looked up; `null` when that fails.
+ * Returns this machine's name for `tcp://` endpoints, or `null` if the lookup fails. The lookup can block.
  *
  * C: `zsys_hostname`
  */
@@ -45,11 +46,13 @@ export function hasCurve(): boolean {
   return C.zsys_has_curve()
 }
 
-/** STREAM: the last type that has a name in a libczmq without the draft API, which ends the process over others. */
+/**
+ * STREAM, the last type that libczmq can name without the draft API. It aborts the process for later types.
+ */
 const LAST_NAMED = 11
 
 /**
- * The name of a socket type: `'PUSH'` for `zmq.PUSH`.
+ * Returns the name of a socket type, for example `'PUSH'` for `zmq.PUSH`.
  *
  * C: `zsys_sockname`
  * @param socktype - One of the stable types, `zmq.PAIR` to `zmq.STREAM`.

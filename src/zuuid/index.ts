@@ -29,7 +29,7 @@ function pointer(self: Zuuid): Pointer<'zuuid_t'> {
   return cast<'zuuid_t'>(pointerOf(zuuidKind, self))
 }
 
-/** A copy of 16 bytes, which nobody else can change. */
+/** Checks for 16 bytes, and copies them so that the caller cannot change them. */
 function octets(name: string, value: unknown): Uint8Array {
   const given = bytes(name, value)
   const size = sizeOf(given)
@@ -40,7 +40,7 @@ function octets(name: string, value: unknown): Uint8Array {
 }
 
 /**
- * A new random UUID. Fresh.
+ * Generates a random UUID. Fresh.
  *
  * C: `zuuid_new`
  */
@@ -49,10 +49,10 @@ function create(): Zuuid {
 }
 
 /**
- * A UUID of 16 bytes. Fresh.
+ * Creates a UUID from 16 bytes. Fresh.
  *
  * C: `zuuid_new_from`
- * @throws TypeError `ERR_INVALID_ARG_VALUE` for another size.
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` for any other size.
  */
 export function newFrom(source: Uint8Array): Zuuid {
   return adopt(zuuidKind, C.zuuid_new_from(octets('source', source)))
@@ -68,10 +68,10 @@ export function destroy(self: Zuuid | null): void {
 }
 
 /**
- * Gives it a value of 16 bytes.
+ * Sets the value from 16 bytes.
  *
  * C: `zuuid_set`
- * @throws TypeError `ERR_INVALID_ARG_VALUE` for another size.
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` for any other size.
  */
 export function set(self: Zuuid, source: Uint8Array): void {
   const uuid = pointer(self)
@@ -79,11 +79,11 @@ export function set(self: Zuuid, source: Uint8Array): void {
 }
 
 /**
- * Sets the value from a string of 32 hexadecimal digits; `-`, `{` and `}` are skipped. Unlike in C, an invalid string leaves
- * the UUID unchanged.
+ * Sets the value from a string of 32 hexadecimal digits; `-`, `{` and `}` are skipped. Unlike in C, an
+ * invalid string leaves the UUID unchanged.
  *
  * C: `zuuid_set_str`
- * @throws TypeError `ERR_INVALID_ARG_VALUE` for other text.
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` for an invalid string.
  */
 export function setStr(self: Zuuid, source: string): void {
   const uuid = pointer(self)
@@ -93,7 +93,7 @@ export function setStr(self: Zuuid, source: string): void {
 }
 
 /**
- * Its value; a copy.
+ * Returns a copy of the 16 bytes.
  *
  * C: `zuuid_data`
  */
@@ -103,7 +103,7 @@ export function data(self: Zuuid): Buffer {
 }
 
 /**
- * Its size in bytes: 16.
+ * Returns the size in bytes, which is always 16.
  *
  * C: `zuuid_size`
  */
@@ -112,7 +112,7 @@ export function size(self: Zuuid): number {
 }
 
 /**
- * The UUID as 32 hexadecimal digits in upper case.
+ * Returns the UUID as 32 upper-case hexadecimal digits.
  *
  * C: `zuuid_str`
  */
@@ -121,7 +121,7 @@ export function str(self: Zuuid): string {
 }
 
 /**
- * The UUID in canonical form: 8-4-4-4-12 hexadecimal digits in lower case.
+ * Returns the UUID in canonical form: 8-4-4-4-12 lower-case hexadecimal digits.
  *
  * C: `zuuid_str_canonical`
  */
@@ -130,10 +130,10 @@ export function strCanonical(self: Zuuid): string {
 }
 
 /**
- * Writes its value into the first 16 bytes of the caller's memory.
+ * Copies the UUID into the first 16 bytes of `target`.
  *
  * C: `zuuid_export`
- * @throws TypeError `ERR_INVALID_ARG_VALUE` when there are fewer.
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` if `target` is smaller.
  */
 function exportTo(self: Zuuid, target: Uint8Array): void {
   const value = data(self)
@@ -143,10 +143,10 @@ function exportTo(self: Zuuid, target: Uint8Array): void {
 }
 
 /**
- * Whether its value is these 16 bytes.
+ * Whether the UUID equals these 16 bytes.
  *
  * C: `zuuid_eq`
- * @throws TypeError `ERR_INVALID_ARG_VALUE` for another size.
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` for any other size.
  */
 export function eq(self: Zuuid, compare: Uint8Array): boolean {
   const uuid = pointer(self)
@@ -154,10 +154,10 @@ export function eq(self: Zuuid, compare: Uint8Array): boolean {
 }
 
 /**
- * Whether its value is other than these 16 bytes.
+ * Whether the UUID differs from these 16 bytes.
  *
  * C: `zuuid_neq`
- * @throws TypeError `ERR_INVALID_ARG_VALUE` for another size.
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` for any other size.
  */
 export function neq(self: Zuuid, compare: Uint8Array): boolean {
   const uuid = pointer(self)
@@ -165,7 +165,7 @@ export function neq(self: Zuuid, compare: Uint8Array): boolean {
 }
 
 /**
- * Another UUID with the same value. Fresh.
+ * Copies a UUID. Fresh.
  *
  * C: `zuuid_dup`
  */

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { Forwarder } from '../helpers/forwarder.ts'
 import { freePort } from '../helpers/port.ts'
-import { Link } from './link.ts'
 import { newFolder, type Program, start } from './program.ts'
 
 export type ServerName = 'ventilator' | 'sink'
@@ -10,17 +10,16 @@ export type ServerName = 'ventilator' | 'sink'
 /** The example `pipeline-credit`: its keys, its addresses, and a link in front of each server. */
 export class CreditPipeline {
   readonly folder: string = newFolder()
-  readonly links: Link[] = []
+  readonly links: Forwarder[] = []
   /** Where clients connect. */
   readonly addresses: Record<ServerName, string> = { ventilator: '', sink: '' }
   readonly #bound: Record<ServerName, string> = { ventilator: '', sink: '' }
 
   async prepare(...workers: string[]): Promise<void> {
     for (const name of ['ventilator', 'sink'] as const) {
-      const port = await freePort('tcp')
-      const link = new Link(port)
+      this.#bound[name] = `tcp://127.0.0.1:${await freePort('tcp')}`
+      const link = new Forwarder(this.#bound[name])
       this.links.push(link)
-      this.#bound[name] = `tcp://127.0.0.1:${port}`
       this.addresses[name] = await link.start()
     }
     await start('pipeline-credit/keys', this.folder, ...workers).endsWith(0)

@@ -67,7 +67,7 @@ class Run {
     renameSync(folder, `${folder}.away`)
     await meanwhile()
     this.sendStrangers()
-    for (const each of this.pipeline.links) each.cut()
+    for (const each of this.pipeline.links) each.reset()
     for (const server of SERVERS.map((name) => this.#program(name)))
       await eventually(() => warnings(server) > (before.get(server) ?? 0))
     renameSync(`${folder}.away`, folder)
@@ -136,7 +136,7 @@ const EVENTS: Record<string, (run: Run, choice: number) => Promise<void> | void>
   'hide the keys': (run) => run.hideKeys(() => {}),
   'hide the keys, and restart a server': (run, choice) =>
     run.hideKeys(() => run.restart(pick(SERVERS, choice), 'SIGTERM')),
-  'cut a link': (run, choice) => pick(run.pipeline.links, choice).cut(),
+  'cut a link': (run, choice) => pick(run.pipeline.links, choice).reset(),
   'silence a link': (run, choice) => pick(run.pipeline.links, choice).silence(),
 }
 

@@ -5,8 +5,7 @@ import { connect } from 'node:net'
 import { C, Dish, Pull, Push, Radio, Subscriber, XPublisher } from '../../src/index.ts'
 import { library } from '../../src/raw/library/library.ts'
 import { describePatched } from '../helpers/patched.ts'
-
-const portOf = (endpoint: string): number => Number(endpoint.split(':').at(-1))
+import { portOf } from '../helpers/port.ts'
 
 describePatched('the library of the native packages', () => {
   it('has the draft functions of libczmq', () => {

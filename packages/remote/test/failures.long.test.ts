@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { Dealer } from 'czmq'
+import { Forwarder } from '../../../test/helpers/forwarder.ts'
 import {
   Busy,
   batch,
@@ -30,7 +31,6 @@ import {
   Timeout,
 } from '../src/index.ts'
 import { freeAddress } from './helpers/address.ts'
-import { Cable, portOf } from './helpers/cable.ts'
 import { freshFolder } from './helpers/folder.ts'
 import { deferred, opened, until } from './helpers/opened.ts'
 import { type Program, typescript } from './helpers/programs.ts'
@@ -273,7 +273,7 @@ describe('when a connection breaks', function () {
   this.timeout(180_000)
   const { daemon: start, context, also } = opened()
   let daemon: Daemon
-  let cable: Cable
+  let forwarder: Forwarder
   let through: string
   let worker: Remote<{
     count(): number
@@ -301,7 +301,7 @@ describe('when a connection breaks', function () {
       },
       tell: (isHeld: boolean) => {
         calls++
-        cable.cut()
+        forwarder.cut()
         return isHeld ? gate.promise : undefined
       },
       async *numbers(count: number) {
@@ -316,7 +316,7 @@ describe('when a connection breaks', function () {
       },
       large: () => {
         calls++
-        cable.cut()
+        forwarder.cut()
         return Buffer.alloc(100_000)
       },
       forever: () => {
@@ -326,19 +326,19 @@ describe('when a connection breaks', function () {
       },
     }
     daemon.provide('com.foo.worker', provided, { methods: { tell: { oneway: true } } })
-    cable = also(new Cable(portOf(daemon.address)))
+    forwarder = also(new Forwarder(daemon.address))
     const com = context({ heartbeat: HEARTBEAT, patience: 15_000, timeout: 60_000 })
-    through = await cable.start()
+    through = await forwarder.start()
     worker = com.connect(through, 'com.foo.worker')
   })
 
   it('a call that runs is answered after it, and is not made twice', async () => {
     const running = worker.gated()
     await until(() => calls === 1)
-    cable.cut()
+    forwarder.cut()
     gate.resolve()
     await until(() => daemon.statistics.running === 0)
-    cable.mend()
+    forwarder.restore()
     assert.equal(await running, 1)
     assert.equal(await worker.count(), 2)
     assert.equal(daemon.statistics.sessions, 1)
@@ -349,9 +349,9 @@ describe('when a connection breaks', function () {
     const running = worker.gated()
     await until(() => calls === 64)
     gate.resolve()
-    cable.cut()
+    forwarder.cut()
     await until(() => daemon.statistics.running === 0)
-    cable.mend()
+    forwarder.restore()
     assert.equal(await running, 64)
     assert.equal(await worker.count(), 65)
   })
@@ -362,7 +362,7 @@ describe('when a connection breaks', function () {
       const told = worker.tell(isHeld)
       await until(() => calls === (isHeld ? 3 : 2))
       // The cable is in this process: the answer cannot have passed before it was cut
-      cable.mend()
+      forwarder.restore()
       await told
     }
     gate.resolve()
@@ -373,16 +373,16 @@ describe('when a connection breaks', function () {
   it('nor is one whose answer was too large to be kept: that is told', async () => {
     const answer = worker.large()
     await until(() => calls === 1)
-    cable.mend()
+    forwarder.restore()
     await assert.rejects(async () => answer, Gone)
     assert.equal(await worker.count(), 2)
   })
 
   it('a call that was made meanwhile waits for the next one', async () => {
     assert.equal(await worker.count(), 1)
-    cable.cut()
+    forwarder.cut()
     const waiting = worker.count()
-    cable.mend()
+    forwarder.restore()
     assert.equal(await waiting, 2)
   })
 
@@ -391,9 +391,9 @@ describe('when a connection breaks', function () {
     for await (const each of worker.numbers(3000)) {
       seen.push(each)
       if (each !== 900) continue
-      cable.cut()
+      forwarder.cut()
       gate.resolve()
-      setTimeout(() => cable.mend(), 50)
+      setTimeout(() => forwarder.restore(), 50)
     }
     assert.deepEqual(
       seen,
@@ -407,7 +407,7 @@ describe('when a connection breaks', function () {
     const giveUp = new AbortController()
     const running = call(worker, { signal: giveUp.signal }).forever()
     await until(() => calls === 1)
-    cable.cut()
+    forwarder.cut()
     // What is sent before anybody has noticed is told by its time-out
     const isConnected = (): Promise<boolean> =>
       ping(worker, { timeout: 20 }).then(
@@ -418,7 +418,7 @@ describe('when a connection breaks', function () {
     await stream.return?.()
     giveUp.abort()
     await assert.rejects(async () => running, Cancelled)
-    cable.mend()
+    forwarder.restore()
     await until(() => left.length === 2)
     assert.deepEqual(left.sort(), ['call', 'stream'])
     gate.resolve()
@@ -449,12 +449,12 @@ describe('when a connection breaks', function () {
     const running = call(other, { signal: giveUp.signal }).forever()
     await until(() => calls === 1)
     // Nobody has noticed yet, so all this is sent, and lost
-    cable.cut()
+    forwarder.cut()
     release(lent)
     giveUp.abort()
     await stream.return?.()
     await assert.rejects(async () => running, Cancelled)
-    cable.mend()
+    forwarder.restore()
     await until(() => left.length === 3)
     assert.deepEqual(left.sort(), ['call', 'object', 'stream'])
     gate.resolve()
@@ -463,9 +463,7 @@ describe('when a connection breaks', function () {
   it('and does not come back, calls are lost', async () => {
     const com = context({ heartbeat: HEARTBEAT, patience: 100 })
     const other = com.connect<{ gated(): Promise<number> }>(
-      await also(new Cable(portOf(daemon.address)))
-        .start()
-        .then((address) => address),
+      await also(new Forwarder(daemon.address)).start(),
       'com.foo.worker',
     )
     const running = other.gated()

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { Certificate, Router } from 'czmq'
+import { Forwarder } from '../../../test/helpers/forwarder.ts'
 import { skipWithout } from '../../../test/helpers/skip.ts'
 import {
   Busy,
@@ -23,7 +24,6 @@ import {
 import type { Faults } from './fault-worker.ts'
 import { freeAddress } from './helpers/address.ts'
 import { block } from './helpers/block.ts'
-import { Cable, portOf } from './helpers/cable.ts'
 import { collect, growth, type Memory, memory } from './helpers/memory.ts'
 import { Network } from './helpers/network.ts'
 import { deferred, opened, until } from './helpers/opened.ts'
@@ -84,9 +84,9 @@ describe('whatever happens', function () {
   it('a call is made once at most, and one that is answered was made', async () => {
     const peers = [worker(await freeAddress())]
     const address = await (peers[0] as Program).says()
-    const cable = also(new Cable(portOf(address)))
+    const forwarder = also(new Forwarder(address))
     const com = client({ patience: 60_000, timeout: 60_000, connectTimeout: 60_000 })
-    const faults = com.connect<Faults>(await cable.start(), 'com.foo.faults')
+    const faults = com.connect<Faults>(await forwarder.start(), 'com.foo.faults')
     await ping(faults)
     const next = chosenBy(random(20_260_720))
     const answers = new Map<string, Promise<unknown>>()
@@ -104,13 +104,13 @@ describe('whatever happens', function () {
         )
       }
       await new Promise((resolve) => setTimeout(resolve, next(30)))
-      cable.cut()
+      forwarder.cut()
       if (round % 6 === 3) {
         await peers.at(-1)?.close()
         peers.push(worker(address))
         await peers.at(-1)?.says()
       }
-      cable.mend()
+      forwarder.restore()
       if (next(2)) await ping(faults, { timeout: 60_000 })
     }
     const outcomes = await Promise.all(
@@ -292,8 +292,8 @@ describe('whatever happens', function () {
     const names = also(typescript(join(import.meta.dirname, 'helpers/nameserver.ts'), ['tcp://127.0.0.1:*']))
     const nameserver = await names.says()
     const address = await worker(undefined, { nameserver, linger: 100 }).says()
-    const cable = also(new Cable(portOf(address)))
-    const through = await cable.start()
+    const forwarder = also(new Forwarder(address))
+    const through = await forwarder.start()
     const observer = client().connect<Faults>(address, 'com.foo.faults')
     const visit = async (isLost: boolean): Promise<void> => {
       const com = new Context({ heartbeat: HEARTBEAT, nameserver, timeout: 60_000, patience: 0 })
@@ -306,10 +306,10 @@ describe('whatever happens', function () {
       const lent = await faults.lend()
       const left = assert.rejects(async () => faults.never(), RemoteError)
       assert.equal(await lent.use(), 1)
-      if (isLost) cable.cut()
+      if (isLost) forwarder.cut()
       await com.close()
       await left
-      cable.mend()
+      forwarder.restore()
     }
     // V8 forgets the code of functions that were not used for some collections: here there are many, of all the tests
     for (let each = 0; each < 12; each++) collect()

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Certificate } from 'czmq'
+import { Forwarder } from '../../../test/helpers/forwarder.ts'
 import { type Daemon, Nameserver, oneway } from '../src/index.ts'
-import { Forwarder } from './helpers/forwarder.ts'
 import { opened, until } from './helpers/opened.ts'
 
 const ROUNDS = 10

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { getEventListeners } from 'node:events'
 import { Readable } from 'node:stream'
+import { Forwarder } from '../../../test/helpers/forwarder.ts'
 import { batch, type Context, call, current, expose, Nameserver, oneway, ping } from '../src/index.ts'
-import { Forwarder } from './helpers/forwarder.ts'
 import { deferred, opened, until } from './helpers/opened.ts'
 
 const traceparent = '00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01'
@@ -52,7 +52,7 @@ describe('a call that is made again', () => {
     /** Ends the connection without a word, as a crash does. Resolves to a function that lets the client reach the new daemon. */
     const crash = async (): Promise<() => void> => {
       forwarder.backends = []
-      forwarder.cut()
+      forwarder.reset()
       await until(() => forwarder.connections > 1)
       return () => {
         forwarder.backends = [next.address]
@@ -95,7 +95,7 @@ describe('a call that is made again', () => {
     const { forwarder, proxy } = await start()
     async function* cutting(): AsyncGenerator<number> {
       yield 1
-      forwarder.cut()
+      forwarder.reset()
       yield 2
     }
     await assert.rejects(async () => call(proxy, { idempotent: true }).upload(cutting()), {
@@ -178,7 +178,7 @@ describe('a one-way call that waits for a connection', () => {
       .connect<{ open(): typeof notes }>(address, 'test.notes')
       .open()
     forwarder.backends = []
-    forwarder.cut()
+    forwarder.reset()
     await until(() => forwarder.connections > 1)
     const reconnect = (): Promise<unknown> => {
       forwarder.backends = [service.address]

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
-import { once } from 'node:events'
-import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { liveHandles } from 'czmq'
+import { Forwarder, mapChunks } from '../../../test/helpers/forwarder.ts'
 import { ServiceNotFound } from '../src/index.ts'
 import { TestBed } from '../src/testing.ts'
 
@@ -72,13 +72,14 @@ describe('the test bed', () => {
   })
 
   it('can have a service far away: latency chooses the one that answers sooner', async () => {
-    const relay = await Relay.start(30)
+    const forwarder = new Forwarder()
+    forwarder.through = () => mapChunks((chunk) => sleep(30, chunk))
     try {
       await using bed = await TestBed.start({ context: { balance: 'latency' } })
       bed.daemon.provide('com.foo.who', who('near'))
-      const options = { address: 'tcp://127.0.0.1:*', advertise: `tcp://127.0.0.1:${relay.port}` }
+      const options = { address: 'tcp://127.0.0.1:*', advertise: await forwarder.start() }
       const far = await bed.start(options)
-      relay.target = Number(far.address.split(':').at(-1))
+      forwarder.backends = [far.address]
       far.provide('com.foo.who', who('far'))
       const proxy = await bed.locate<Who>('com.foo.who')
       // Chance alone would need a million attempts
@@ -87,45 +88,7 @@ describe('the test bed', () => {
         assert(Date.now() < end, 'calls go on being shared out evenly')
       }
     } finally {
-      relay.close()
+      forwarder.close()
     }
   })
 })
-
-/** Passes on what comes to a port, some milliseconds later. */
-class Relay {
-  readonly #server: Server
-  readonly #sockets = new Set<Socket>()
-  target = 0
-
-  private constructor(delay: number) {
-    this.#server = createServer((near) => {
-      const far = connect(this.target, '127.0.0.1')
-      this.#pass(near, far, delay)
-      this.#pass(far, near, delay)
-    })
-  }
-
-  static async start(delay: number): Promise<Relay> {
-    const relay = new Relay(delay)
-    relay.#server.listen(0, '127.0.0.1')
-    await once(relay.#server, 'listening')
-    return relay
-  }
-
-  get port(): number {
-    return (this.#server.address() as AddressInfo).port
-  }
-
-  #pass(from: Socket, to: Socket, delay: number): void {
-    this.#sockets.add(from)
-    from.on('data', (bytes) => setTimeout(() => to.write(bytes), delay))
-    from.on('error', () => to.destroy())
-    from.on('close', () => to.destroy())
-  }
-
-  close(): void {
-    for (const each of this.#sockets) each.destroy()
-    this.#server.close()
-  }
-}

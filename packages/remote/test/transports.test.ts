@@ -3,13 +3,13 @@ import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { Certificate } from 'czmq'
+import { Forwarder } from '../../../test/helpers/forwarder.ts'
 import { itIf } from '../../../test/helpers/skip.ts'
 import { batch, call, current, expose, Nameserver, oneway, ping, type RemoteError } from '../src/index.ts'
 import { pauseAfter } from '../src/transport/connector.ts'
 import { probe } from '../src/transport/probe.ts'
 import { withStoppedClock } from './helpers/clock.ts'
 import { freshFolder } from './helpers/folder.ts'
-import { Forwarder } from './helpers/forwarder.ts'
 import { deferred, opened, until } from './helpers/opened.ts'
 import { TRANSPORTS } from './helpers/transports.ts'
 
@@ -192,7 +192,7 @@ for (const { name, options } of TRANSPORTS)
       const proxy = com.connect<Who>(await forwarder.start(), 'test.who')
       await ping(proxy)
       forwarder.backends = []
-      forwarder.cut()
+      forwarder.reset()
       oneway(proxy).note(1)
       await until(() => forwarder.connections > 1)
       const warned = once(process, 'warning')
@@ -220,7 +220,7 @@ describe('a client', () => {
     forwarder.backends = [service.address]
     service.provide('test.key', {
       async key() {
-        if (!current().session.has('cut')) forwarder.cut()
+        if (!current().session.has('cut')) forwarder.reset()
         current().session.set('cut', true)
         await until(() => forwarder.connections > 1)
         return current().caller.key
@@ -242,7 +242,7 @@ describe('a client', () => {
       .connect<{ open(): Who }>(await forwarder.start(), 'test.notes')
       .open()
     forwarder.backends = []
-    forwarder.cut()
+    forwarder.reset()
     await until(() => forwarder.connections > 1)
     oneway(book).note(1)
     forwarder.backends = [service.address]

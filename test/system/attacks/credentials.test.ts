@@ -12,12 +12,12 @@ import {
   Push,
 } from '../../../src/index.ts'
 import { freshFolder } from '../../helpers/folder.ts'
+import { Forwarder, mapChunks } from '../../helpers/forwarder.ts'
 import { Random } from '../../helpers/random.ts'
 import { eventually } from '../../security/authentication.ts'
 import { keysFrom } from './box.ts'
 import { CurvePeer } from './curve-peer.ts'
 import { Peer } from './peer.ts'
-import { Relay } from './relay.ts'
 import * as zmtp from './zmtp.ts'
 
 describe('whoever has not the right credentials stays out', () => {
@@ -84,6 +84,14 @@ describe('whoever has not the right credentials stays out', () => {
     assert.equal(String(await server.receive({ timeout: 30_000 })), 'hello')
   }
 
+  /** Returns an address in front of the server, at which the bytes of clients pass through `map`. */
+  function intercept(map: (bytes: Buffer) => Buffer): Promise<string> {
+    const forwarder = new Forwarder(address)
+    forwarder.through = (direction) => (direction === 'toBackend' ? mapChunks(map) : undefined)
+    ends.push(() => forwarder.close())
+    return forwarder.start()
+  }
+
   describe('over CURVE', () => {
     beforeEach(async () => serve(curve))
 
@@ -130,10 +138,13 @@ describe('whoever has not the right credentials stays out', () => {
     })
 
     it('by saying again what somebody has said who came in', async () => {
-      const relay = await Relay.before(address)
-      ends.push(() => relay.close())
-      await comesIn(client(curveClient(known), relay.address))
-      const [recorded = Buffer.alloc(0)] = relay.said
+      const chunks: Buffer[] = []
+      const intercepted = await intercept((bytes) => {
+        chunks.push(bytes)
+        return bytes
+      })
+      await comesIn(client(curveClient(known), intercepted))
+      const recorded = Buffer.concat(chunks)
       assert.ok(recorded.includes('INITIATE') && !recorded.includes('hello'))
       const before = authenticator.counters
       // All at once, and in the server's own time
@@ -149,25 +160,22 @@ describe('whoever has not the right credentials stays out', () => {
     })
 
     it('when somebody between makes it another mechanism', async () => {
-      const relay = await Relay.before(address)
-      ends.push(() => relay.close())
       for (const mechanism of ['NULL', 'PLAIN']) {
-        relay.tamper = (bytes) =>
-          Buffer.from(bytes.toString('latin1').replace('CURVE', mechanism.padEnd(5, '\0')), 'latin1')
-        await fails(client(curveClient(known), relay.address))
+        const intercepted = await intercept((bytes) =>
+          Buffer.from(bytes.toString('latin1').replace('CURVE', mechanism.padEnd(5, '\0')), 'latin1'),
+        )
+        await fails(client(curveClient(known), intercepted))
       }
     })
 
     it('when somebody between changes what is said', async () => {
-      const relay = await Relay.before(address)
-      ends.push(() => relay.close())
-      relay.tamper = (bytes) => {
+      const intercepted = await intercept((bytes) => {
         const changed = Buffer.from(bytes)
         const last = changed.length - 1
         if (bytes.includes('INITIATE')) changed[last] = (changed[last] ?? 0) ^ 1
         return changed
-      }
-      client(curveClient(known), relay.address)
+      })
+      client(curveClient(known), intercepted)
       await fails(server)
     })
   })
@@ -214,10 +222,13 @@ describe('whoever has not the right credentials stays out', () => {
     writeFileSync(file, 'user=password\n', { mode: 0o600 })
     authenticator.plain(file)
     await serve(plain)
-    const relay = await Relay.before(address)
-    ends.push(() => relay.close())
-    await comesIn(client({ plainUsername: 'user', plainPassword: 'password' }, relay.address))
-    const [recorded = Buffer.alloc(0)] = relay.said
+    const chunks: Buffer[] = []
+    const intercepted = await intercept((bytes) => {
+      chunks.push(bytes)
+      return bytes
+    })
+    await comesIn(client({ plainUsername: 'user', plainPassword: 'password' }, intercepted))
+    const recorded = Buffer.concat(chunks)
     assert.ok(recorded.includes('password'))
     const initiate = recorded.indexOf('\x08INITIATE', 0, 'latin1') - 2
     const replay = async () => {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { setImmediate } from 'node:timers/promises'
+import { Forwarder } from '../../../../test/helpers/forwarder.ts'
 import {
   AccessDenied,
   batch,
@@ -11,7 +12,6 @@ import {
   ping,
 } from '../../src/index.ts'
 import { freeAddress } from '../helpers/address.ts'
-import { Forwarder } from '../helpers/forwarder.ts'
 import { deferred, opened, until } from '../helpers/opened.ts'
 import { deliveryWarnings } from '../helpers/warnings.ts'
 
@@ -47,7 +47,7 @@ describe('a one-way call that cannot be delivered', () => {
     const com = context(options)
     const book = await com.connect<Notes>(await forwarder.start(), 'test.notes').open()
     forwarder.backends = []
-    forwarder.cut()
+    forwarder.reset()
     await until(() => forwarder.connections > 1)
     const restore = (): void => void forwarder.backends.push(address)
     return { com, book, notes, restore }

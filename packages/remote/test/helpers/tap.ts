@@ -1,8 +1,7 @@
-import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
-import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
+import type { Socket } from 'node:net'
+import { Forwarder, mapChunks } from '../../../../test/helpers/forwarder.ts'
 import { encodeCommand } from '../../../../test/helpers/zmtp.ts'
-import { portOf } from './cable.ts'
 import { until } from './opened.ts'
 
 /** Whether the peer of a local connection has read all that was written. Only for Linux. */
@@ -15,41 +14,37 @@ function isDrained({ writableLength, localPort = 0, remotePort = 0 }: Socket): b
 
 /** Forwards a client's connection, and finds out how much a daemon has read while its JavaScript is blocked. */
 export class Tap {
-  readonly #server = createServer({ noDelay: true })
-  readonly #ends: Socket[] = []
-  #sent = ''
-  #received = ''
+  readonly #forwarder = new Forwarder()
+  /** The data that has been forwarded in each direction, as Latin-1. */
+  readonly #forwarded = { toBackend: '', toClient: '' }
+  #daemonSocket: Socket | undefined
 
-  async start(address: string): Promise<string> {
-    this.#server.once('connection', (near) => this.#join(near, portOf(address)))
-    await once(this.#server.listen(0, '127.0.0.1'), 'listening')
-    return `tcp://127.0.0.1:${(this.#server.address() as AddressInfo).port}`
-  }
-
-  #join(near: Socket, port: number): void {
-    const far = connect({ port, host: '127.0.0.1', noDelay: true })
-    this.#ends.push(near, far)
-    for (const each of this.#ends) each.on('error', () => undefined)
-    near.on('data', (chunk: Buffer) => (this.#sent += chunk.toString('latin1')))
-    far.on('data', (chunk: Buffer) => (this.#received += chunk.toString('latin1')))
-    near.pipe(far).pipe(near)
+  start(address: string): Promise<string> {
+    this.#forwarder.backends = [address]
+    this.#forwarder.through = (direction, destination) => {
+      if (direction === 'toBackend') this.#daemonSocket ??= destination
+      return mapChunks((chunk) => {
+        this.#forwarded[direction] += chunk.toString('latin1')
+        return chunk
+      })
+    }
+    return this.#forwarder.start()
   }
 
   /** Resolves when the daemon's I/O thread has read the client's last message, whose end matches `end`. */
   async untilRead(end: RegExp, transport: 'direct' | 'libzmq'): Promise<void> {
-    await until(() => end.test(this.#sent))
-    const far = this.#ends[1] as Socket
+    await until(() => end.test(this.#forwarded.toBackend))
+    const far = this.#daemonSocket as Socket
     // The I/O thread of direct sockets does not parse PINGs
     if (transport === 'direct') return until(() => isDrained(far))
     // libzmq replies to a PING before it passes on the messages of the same read
     for (const context of ['first', 'second']) {
       far.write(encodeCommand('PING', `\0\0${context}`))
-      await until(() => this.#received.includes(`PONG${context}`))
+      await until(() => this.#forwarded.toClient.includes(`PONG${context}`))
     }
   }
 
   close(): void {
-    for (const each of this.#ends) each.destroy()
-    this.#server.close()
+    this.#forwarder.close()
   }
 }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { Dealer, Router } from 'czmq'
+import { Forwarder } from '../../../../test/helpers/forwarder.ts'
 import {
   AccessDenied,
   type Context,
@@ -9,7 +10,6 @@ import {
   RemoteError,
   ServiceNotAvailable,
 } from '../../src/index.ts'
-import { Cable, portOf } from '../helpers/cable.ts'
 import { withStoppedClock } from '../helpers/clock.ts'
 import { deferred, opened, until } from '../helpers/opened.ts'
 
@@ -107,12 +107,12 @@ describe('a handshake', () => {
   it('is not done again when a connection breaks and comes back', async () => {
     const said: unknown[] = []
     const daemon = await room((data) => void said.push(data))
-    const cable = also(new Cable(portOf(daemon.address)))
+    const forwarder = also(new Forwarder(daemon.address))
     const com = context({ handshake: { data: 1 }, patience: 15_000, timeout: 20_000 })
-    const proxy = com.connect<Room>(await cable.start(), 'com.foo.room')
+    const proxy = com.connect<Room>(await forwarder.start(), 'com.foo.room')
     assert.equal(await proxy.count(), 1)
-    cable.cut()
-    cable.mend()
+    forwarder.cut()
+    forwarder.restore()
     assert.equal(await proxy.count(), 2)
     assert.deepEqual(said, [1])
   })

@@ -1,9 +1,7 @@
 import assert from 'node:assert/strict'
-import { once } from 'node:events'
-import { type AddressInfo, connect, createServer } from 'node:net'
-import { Transform } from 'node:stream'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { Forwarder, mapChunks } from '../../../../test/helpers/forwarder.ts'
 import { oneway, ping } from '../../src/index.ts'
-import { portOf } from '../helpers/cable.ts'
 import { deferred, opened } from '../helpers/opened.ts'
 
 describe('a daemon that drains over a slow line', () => {
@@ -17,25 +15,13 @@ describe('a daemon that drains over a slow line', () => {
     const began = deferred()
     let slowUntil = 0
     // Until then, 4 kB pass every 10 ms
-    const throttle = (): Transform =>
-      new Transform({
-        transform(chunk: Buffer, _, done) {
-          if (chunk.length > 1000) began.resolve()
-          setTimeout(() => done(null, chunk), performance.now() < slowUntil ? chunk.length / 400 : 0)
-        },
-      })
-    const line = also(
-      createServer((near) => {
-        const far = connect(portOf(service.address), '127.0.0.1')
-        for (const each of [near, far]) each.on('error', () => undefined)
-        near.pipe(throttle()).pipe(far).pipe(near)
-      }),
-    )
-    await once(line.listen(0, '127.0.0.1'), 'listening')
-    const shop = context().connect<{ store: typeof store }>(
-      `tcp://127.0.0.1:${(line.address() as AddressInfo).port}`,
-      'test.shop',
-    )
+    const throttle = (chunk: Buffer): Promise<Buffer> => {
+      if (chunk.length > 1000) began.resolve()
+      return sleep(performance.now() < slowUntil ? chunk.length / 400 : 0, chunk)
+    }
+    const forwarder = also(new Forwarder(service.address))
+    forwarder.through = (direction) => (direction === 'toBackend' ? mapChunks(throttle) : undefined)
+    const shop = context().connect<{ store: typeof store }>(await forwarder.start(), 'test.shop')
     await ping(shop)
     slowUntil = performance.now() + 1200
     oneway(shop).store(new Uint8Array(2_000_000))

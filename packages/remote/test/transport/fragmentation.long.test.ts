@@ -1,12 +1,10 @@
 import assert from 'node:assert/strict'
-import { once } from 'node:events'
-import { type AddressInfo, connect, createServer, type Server } from 'node:net'
-import { Transform } from 'node:stream'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { Forwarder, mapChunks } from '../../../../test/helpers/forwarder.ts'
 import { Cancelled, call, NAMESERVER, Nameserver, type NameserverApi, TooLarge } from '../../src/index.ts'
 import { type Frame, MOST_ATTACHMENTS, type Packet, pack, unpack } from '../../src/protocol/messages.ts'
 import { FragmentReceiver } from '../../src/transport/fragment-receiver.ts'
 import { FragmentSender } from '../../src/transport/fragment-sender.ts'
-import { portOf } from '../helpers/cable.ts'
 import { deferred, opened, until } from '../helpers/opened.ts'
 
 const MEGABYTE = 2 ** 20
@@ -31,26 +29,11 @@ function received(messages: readonly Frame[][], largest: number = -1): Packet | 
   return last
 }
 
-/** An address by which another one is reached at 2.5 MB/s, and the connections that are made. */
-async function slowTo(address: string): Promise<{ address: string; cables: unknown[]; server: Server }> {
-  const cables: unknown[] = []
-  const slow = (): Transform =>
-    new Transform({
-      transform: (chunk: Buffer, _, done) => void setTimeout(() => done(null, chunk), chunk.length / 2500),
-    })
-  const server = createServer((near) => {
-    cables.push(near)
-    const far = connect(portOf(address), '127.0.0.1')
-    for (const [one, other] of [
-      [near, far],
-      [far, near],
-    ] as const) {
-      one.on('error', () => undefined).on('close', () => other.destroy())
-      one.pipe(slow()).pipe(other)
-    }
-  }).listen(0, '127.0.0.1')
-  await once(server, 'listening')
-  return { address: `tcp://127.0.0.1:${(server.address() as AddressInfo).port}`, cables, server }
+/** Starts a forwarder that passes 2.5 MB/s in each direction. */
+async function startSlowForwarder(backend: string): Promise<{ address: string; forwarder: Forwarder }> {
+  const forwarder = new Forwarder(backend)
+  forwarder.through = () => mapChunks((chunk) => sleep(chunk.length / 2500, chunk))
+  return { address: await forwarder.start(), forwarder }
 }
 
 describe('messages with many attachments', function () {
@@ -90,8 +73,8 @@ describe('large frames', function () {
   it('begin the time of their call anew with each part, there and back', async () => {
     const daemon = await start()
     daemon.provide('com.foo.store', { turn: (bytes: Uint8Array) => bytes })
-    const { address, server } = await slowTo(daemon.address)
-    also(server)
+    const { address, forwarder } = await startSlowForwarder(daemon.address)
+    also(forwarder)
     const store = context().connect<Store>(address, 'com.foo.store')
     const begin = performance.now()
     const { length } = await call(store, { timeout: 2500 }).turn(new Uint8Array(8 * MEGABYTE))
@@ -297,14 +280,14 @@ describe('large frames', function () {
         return new Uint8Array(size)
       },
     })
-    const { address, cables, server } = await slowTo(daemon.address)
+    const { address, forwarder } = await startSlowForwarder(daemon.address)
     const com = context({ heartbeat: HEARTBEAT, timeout: 90_000 })
     try {
       const store = com.connect<Store>(address, 'com.foo.store')
       const bytes = new Uint8Array(6 * MEGABYTE)
       bytes[0] = 1
       assert.equal((await store.turn(bytes)).at(-1), 1)
-      assert.deepEqual([calls, cables.length], [1, 1])
+      assert.deepEqual([calls, forwarder.connections], [1, 1])
       await assert.rejects(async () => store.turn(new Uint8Array(8 * MEGABYTE + 1)), TooLarge)
       const leaving = new AbortController()
       const left = assert.rejects(async () => call(store, { signal: leaving.signal }).turn(bytes), Cancelled)
@@ -319,7 +302,7 @@ describe('large frames', function () {
       assert.equal((await last).length, 6 * MEGABYTE)
     } finally {
       await com.close()
-      server.close()
+      forwarder.close()
     }
   })
 
@@ -345,17 +328,17 @@ describe('large frames', function () {
     assert.deepEqual((await com.connect<NameserverApi>(names.address, NAMESERVER).list())[0]?.address, [
       daemon.address,
     ])
-    const { address, cables, server } = await slowTo(told)
+    const { address, forwarder } = await startSlowForwarder(told)
     try {
       const store = com.connect<{ size(bytes: Uint8Array): number }>(address, 'com.foo.store', {
         version: '1.0',
       })
       // Two seconds and more; one without a sign of life would end the connection
       assert.equal(await store.size(new Uint8Array(6 * MEGABYTE)), 6 * MEGABYTE)
-      assert.equal(cables.length, 1)
+      assert.equal(forwarder.connections, 1)
     } finally {
       await com.close()
-      server.close()
+      forwarder.close()
     }
   })
 })

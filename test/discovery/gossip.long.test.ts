@@ -115,14 +115,14 @@ describe('Gossip', () => {
       const { stdout, stderr, code } = await runCode(
         `
         import { Gossip, liveHandles } from '$src/index.ts'
-        import { setImmediate } from 'node:timers/promises'
+        import { collectUntil } from '$test/helpers/gc.ts'
         const idle = new Gossip()
         await (async () => {
           const dropped = new Gossip()
           await dropped.receive({ timeout: 10 }).catch((error) => console.log(error.code))
           new Gossip()
         })()
-        for (let round = 0; round < 200 && liveHandles() > 1; round++) { gc(); await setImmediate() }
+        await collectUntil(() => liveHandles() <= 1)
         console.log(liveHandles())
         setTimeout(() => idle.publish('late', 'but it comes'), 50)
         console.log(await idle.receive())`,

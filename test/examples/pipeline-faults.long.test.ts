@@ -2,12 +2,13 @@
  * Runs the example `pipeline-credit` through random events. By default, each kind of event happens once;
  * `npm run test:pipeline-faults` runs 220. `PIPELINE_EVENTS` sets their number, and `PIPELINE_SEED` their order.
  */
+
 import assert from 'node:assert/strict'
 import { renameSync } from 'node:fs'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { Context, curveClient, Dealer, Push, type Socket } from '../../src/index.ts'
-import { eventually } from '../security/authentication.ts'
+import { until } from '../helpers/until.ts'
 import { CreditPipeline, type ServerName } from './credit-pipeline.ts'
 import { endPrograms, type Program } from './program.ts'
 
@@ -69,7 +70,7 @@ class Run {
     this.sendStrangers()
     for (const each of this.pipeline.links) each.reset()
     for (const server of SERVERS.map((name) => this.#program(name)))
-      await eventually(() => warnings(server) > (before.get(server) ?? 0))
+      await until(() => warnings(server) > (before.get(server) ?? 0))
     renameSync(`${folder}.away`, folder)
   }
 
@@ -100,7 +101,7 @@ class Run {
         await sink.line(new RegExp(`by ${name}$`), sink.lines.length)
       }),
     )
-    await eventually(() => this.#strangers.size === 0 || this.#acceptedStrangers > 0)
+    await until(() => this.#strangers.size === 0 || this.#acceptedStrangers > 0)
     assert.equal(this.#acceptedStrangers, 0)
   }
 

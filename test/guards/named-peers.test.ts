@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { Context, Dealer, Router, zctx, zmq, zsock, zsocket, zstr } from '../../src/index.ts'
-import { eventually } from '../security/authentication.ts'
+import { until } from '../helpers/until.ts'
 
 const wait = { timeout: 30_000 }
 const taken = { code: 'EADDRINUSE' }
@@ -55,7 +55,7 @@ it('a peer that has sent nothing keeps its name', async () => {
   using router = new Router({ context, linger: 0, mandatory: true })
   using ada = new Dealer({ context, linger: 0, routingId: 'ada' })
   ada.connect(await router.bind('tcp://127.0.0.1:*'))
-  await eventually(() => {
+  await until(() => {
     try {
       return router.trySend(['ada', 'hello'])
     } catch {

@@ -323,20 +323,15 @@ describe('CZMQ_DEBUG=handles', () => {
     zmsg.append(message, zframe.from('taken'))
     zmsg.first(message)
     zmsg.destroy(message)`
-  const collect = `async function collect(isDone) {
-      for (let turn = 0; turn < 500 && !isDone(); turn++) {
-        globalThis.gc()
-        await new Promise((resolve) => setImmediate(resolve))
-      }
-    }`
+  const importCollectUntil = `import { collectUntil } from '$test/helpers/gc.ts'`
   const drop = `import { diagnostics, Gossip, liveHandles, Push, zctx, zmq, zmsg, zsocket } from '$src/index.ts'
     function dropMessage() { zmsg.addstr(zmsg.new(), 'dropped') }
     function dropContext() { zsocket.new(zctx.new(), zmq.PUSH) }
     function dropSocket() { new Push().connect('inproc://nobody') }
     function dropNode() { new Gossip() }
-    ${collect}
+    ${importCollectUntil}
     for (const each of [dropMessage, dropMessage, dropContext, dropSocket, dropNode]) each()
-    await collect(() => liveHandles() === 0 && diagnostics().leaked.length === 5)
+    await collectUntil(() => liveHandles() === 0 && diagnostics().leaked.length === 5)
     const { debugging, live, open, leaked } = diagnostics()
     const named = (reports) => reports.map(({ kind, count, place }) => kind + ' ' + count + ' ' + place.split(' ')[1])
     console.log(JSON.stringify({ debugging, live, open: named(open), leaked: named(leaked).sort() }))`
@@ -450,12 +445,12 @@ describe('CZMQ_DEBUG=handles', () => {
 
   it('is silent unless it is asked for', async () => {
     const lose = `import { zmsg } from '$src/index.ts'
-      ${collect}
+      ${importCollectUntil}
       let collected = false
       const registry = new FinalizationRegistry(() => { collected = true })
       function dropMessage() { registry.register(zmsg.new(), null) }
       dropMessage()
-      await collect(() => collected)
+      await collectUntil(() => collected)
       process.exitCode = collected ? 0 : 1`
     for (const program of [leaveOpen, lose]) {
       const outcome = await runCode(program, { ...quiet, execArgv: ['--expose-gc'] })

@@ -5,7 +5,8 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { Dealer, liveHandles, Pull, Push } from '../../src/index.ts'
 import { describePatched } from '../helpers/patched.ts'
 import { skipWithout } from '../helpers/skip.ts'
-import { eventually, keysOf } from '../security/authentication.ts'
+import { until } from '../helpers/until.ts'
+import { keysOf } from '../security/authentication.ts'
 import { closeAll, open, upTo } from '../sockets/ends.ts'
 import * as zmtp from '../system/attacks/zmtp.ts'
 
@@ -52,7 +53,7 @@ describePatched('a receiver of the native packages that is behind', () => {
   afterEach(async () => {
     closeAll()
     // Monitors end after their sockets
-    await eventually(() => liveHandles() === 0)
+    await until(() => liveHandles() === 0)
   })
 
   it('keeps its connection and its backlog, whichever side has heartbeats', async () => {

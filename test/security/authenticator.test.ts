@@ -18,7 +18,8 @@ import {
 } from '../../src/index.ts'
 import { isMusl } from '../../src/raw/library/musl.ts'
 import { runCode } from '../helpers/child.ts'
-import { eventually, keysOf } from './authentication.ts'
+import { until } from '../helpers/until.ts'
+import { keysOf } from './authentication.ts'
 
 describe('an authenticator', () => {
   let context: Context
@@ -57,7 +58,7 @@ describe('an authenticator', () => {
     const [server, address] = await serve(options.server)
     const push = client(address, options.client)
     const sent = push.send('hello', { timeout: 30_000 }).catch(() => undefined)
-    await eventually(() => total(authenticator) > others)
+    await until(() => total(authenticator) > others)
     if (authenticator.counters.accepted === before) {
       push.close()
       server.close()
@@ -235,7 +236,7 @@ describe('an authenticator', () => {
       make({ limits: { pending: 1 } }).use(() => new Promise(() => {}))
       const [server, address] = await serve()
       const clients = [client(address), client(address), client(address)]
-      await eventually(() => authenticator.counters.limited > 0)
+      await until(() => authenticator.counters.limited > 0)
       assert.equal(authenticator.counters.accepted, 0)
       for (const each of [server, ...clients]) each.close()
     })
@@ -252,7 +253,7 @@ describe('an authenticator', () => {
     make({ limits: { rate: 1 } })
     const [server, address] = await serve()
     const clients = [client(address), client(address), client(address)]
-    await eventually(() => authenticator.counters.limited > 1)
+    await until(() => authenticator.counters.limited > 1)
     assert.ok(authenticator.counters.accepted >= 1)
     for (const each of [server, ...clients]) each.close()
   })
@@ -268,13 +269,13 @@ describe('an authenticator', () => {
       const server = new Pull({ context, zapDomain: 'test', linger: 0 })
       await server.bind(`ipc://${folder}/socket`)
       client(server.lastEndpoint ?? '')
-      await eventually(() => authenticator.counters.accepted === 1)
+      await until(() => authenticator.counters.accepted === 1)
       if (isMusl) assert.deepEqual(addresses, [''])
       else if (process.platform === 'linux')
         assert.deepEqual(addresses, [`localhost:${process.getuid?.()}:${process.getgid?.()}:${process.pid}`])
       for (const each of ['0.0.0.0/0', '::/0']) authenticator.allow(each)
       client(server.lastEndpoint ?? '')
-      await eventually(() => authenticator.counters.refused > 0)
+      await until(() => authenticator.counters.refused > 0)
       assert.equal(addresses.length, 1)
       server.close()
     } finally {
@@ -376,14 +377,14 @@ describe('an authenticator', () => {
   it('lives as long as its context, although nobody refers to it', async () => {
     const { stdout, stderr } = await runCode(
       `import { Authenticator, Context, liveHandles } from '$src/index.ts'
+      import { collectRepeatedly } from '$test/helpers/gc.ts'
       let context = new Context()
       const make = () => void new Authenticator({ context }).use(() => ({ status: 200 }))
       make()
-      const collect = async () => { for (let i = 0; i < 20; i++) { gc(); await new Promise(setImmediate) } }
-      await collect()
+      await collectRepeatedly(20)
       console.log(liveHandles('zauth'))
       context = null
-      await collect()
+      await collectRepeatedly(20)
       console.log(liveHandles('zauth'), liveHandles('zctx'))`,
       { execArgv: ['--expose-gc'] },
     )

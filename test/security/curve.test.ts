@@ -19,7 +19,7 @@ import {
 } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
 import { itWithC } from '../helpers/tools.ts'
-import { eventually } from './authentication.ts'
+import { until } from '../helpers/until.ts'
 
 describe('a server and a client of CURVE', () => {
   const own = Certificate.generate({ metadata: { Name: 'server' } })
@@ -73,7 +73,7 @@ describe('a server and a client of CURVE', () => {
   it('keep a stranger out', async () => {
     const { authenticator, address } = await serve([known])
     connect(address, { certificate: stranger })
-    await eventually(() => authenticator.counters.refused > 0)
+    await until(() => authenticator.counters.refused > 0)
     assert.equal(authenticator.counters.accepted, 0)
   })
 
@@ -117,11 +117,11 @@ describe('a server and a client of CURVE', () => {
     client.close()
     rmSync(join(folder, 'clients', 'known'))
     connect(address, files)
-    await eventually(() => authenticator.counters.refused > 0)
+    await until(() => authenticator.counters.refused > 0)
     await known.toPublic().save(join(folder, 'clients', 'again'))
     // libzmq does not try again after a refusal
     connect(address, files)
-    await eventually(() => authenticator.counters.accepted > 1)
+    await until(() => authenticator.counters.accepted > 1)
   })
 
   it('read certificates whose paths look like keys', async () => {
@@ -143,7 +143,7 @@ describe('a server and a client of CURVE', () => {
     assert.deepEqual(await nameOf(server, connect(address), 'Name'), ['Jürgen'])
     await store.remove(known.publicKey)
     connect(address)
-    await eventually(() => authenticator.counters.refused > 0)
+    await until(() => authenticator.counters.refused > 0)
     assert.throws(() => authenticator.curve(new CertificateStore()), { code: 'ERR_INVALID_ARG_VALUE' })
     authenticator.curve(await store.list())
   })
@@ -153,7 +153,7 @@ describe('a server and a client of CURVE', () => {
     assert.equal(first.authenticator, second.authenticator)
     assert.deepEqual(await nameOf(first.server, connect(first.address), 'Name'), ['Jürgen'])
     connect(second.address)
-    await eventually(() => first.authenticator.counters.refused > 0)
+    await until(() => first.authenticator.counters.refused > 0)
     const friend = connect(second.address, { certificate: stranger })
     assert.deepEqual(await nameOf(second.server, friend, 'User-Id'), [stranger.publicKey])
     first.server.close()
@@ -184,7 +184,7 @@ describe('a server and a client of CURVE', () => {
     const later = new Authenticator({ context, curve: '*' }).use(() => ({ status: 200 }))
     await serve('*')
     connect(address, { certificate: stranger })
-    await eventually(() => later.counters.later > 0)
+    await until(() => later.counters.later > 0)
     assert.equal(later.counters.accepted, 0)
     later.curve([known], { domain: server.zapDomain ?? '' })
     assert.deepEqual(await nameOf(server, connect(address), 'Name'), ['Jürgen'])

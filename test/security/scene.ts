@@ -9,7 +9,7 @@ import {
   Push,
   type Socket,
 } from '../../src/index.ts'
-import { eventually } from './authentication.ts'
+import { until } from '../helpers/until.ts'
 
 /** Less than libzmq's 30 s for a handshake, after which every refused client would retry. */
 const DEADLINE_MS = 20_000
@@ -61,7 +61,7 @@ export class Scene {
   /** Waits for a warning, and returns it. */
   async warning(pattern: RegExp): Promise<Error | undefined> {
     const find = () => this.warnings.find(({ message }) => pattern.test(message))
-    await eventually(() => find() !== undefined)
+    await until(() => find() !== undefined)
     return find()
   }
 

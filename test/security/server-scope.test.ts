@@ -10,7 +10,7 @@ import {
 } from '../../src/index.ts'
 import { isPatched } from '../helpers/patched.ts'
 import { freePort } from '../helpers/port.ts'
-import { eventually } from './authentication.ts'
+import { until } from '../helpers/until.ts'
 import { ada, assertGreeted, greet, guest, Scene, service, statusAt } from './scene.ts'
 
 const only =
@@ -94,14 +94,14 @@ describe('the settings of a CURVE server', () => {
       curveServer(server, { certificate: service, allow: '*', handler })
       const first = await listen(ada)
       greet(server, address)
-      await eventually(() => decisions.length === 1)
+      await until(() => decisions.length === 1)
       if (!isPatched) {
         await scene.warning(/applies the decision to the next peer/)
         return
       }
       first.close()
       const second = await listen(guest)
-      await eventually(() => decisions.length === 2)
+      await until(() => decisions.length === 2)
       decisions[0]?.({ status: 200 })
       decisions[1]?.({ status: 400 })
       assert.equal(await statusAt(second), 400)

@@ -3,8 +3,8 @@ import { mkdirSync, readFileSync, renameSync, symlinkSync, writeFileSync } from 
 import { join } from 'node:path'
 import { Authenticator, C, curveClient, curveServer, zauth, zmq, zsocket } from '../../src/index.ts'
 import { freshFolder } from '../helpers/folder.ts'
+import { until } from '../helpers/until.ts'
 import { answer, ask, askerOf } from '../zauth/client.ts'
-import { eventually } from './authentication.ts'
 import { ada, assertGreeted, greet, guest, Scene, service, statusAt } from './scene.ts'
 
 describe('a server that cannot know whether a client is allowed', () => {
@@ -36,7 +36,7 @@ describe('a server that cannot know whether a client is allowed', () => {
     renameSync(directory, `${directory}.old`)
     scene.connect(address, ada)
     const stranger = scene.connect(address, guest)
-    await eventually(() => authenticator.counters.later > 3)
+    await until(() => authenticator.counters.later > 3)
     await scene.warning(/clients' does not exist/)
     assert.equal(scene.warnings.length, 1)
     renameSync(`${directory}.old`, directory)
@@ -128,7 +128,7 @@ describe('a server that cannot know whether a client is allowed', () => {
     const { address, authenticator } = await scene.serve({ allow: '*' })
     authenticator.use(() => new Promise(() => {}), { timeout: 1 })
     scene.connect(address, ada)
-    await eventually(() => authenticator.counters.later > 2)
+    await until(() => authenticator.counters.later > 2)
     await scene.warning(/did not decide in time/)
     assert.equal(scene.warnings.length, 1)
   })

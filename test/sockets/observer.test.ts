@@ -1,13 +1,11 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
-import { setImmediate } from 'node:timers/promises'
 import { liveHandles } from '../../src/index.ts'
 import { Pull, Push, Reply } from '../../src/sockets/classes/index.ts'
 import { Context } from '../../src/sockets/context/index.ts'
 import { type Event, type EventOfType, type EventType, Observer } from '../../src/sockets/events/observer.ts'
 import { runCode } from '../helpers/child.ts'
-
-declare const gc: () => void
+import { collectRepeatedly } from '../helpers/gc.ts'
 
 const DEADLINE = { timeout: 30_000 }
 
@@ -250,10 +248,7 @@ describe('listeners', () => {
       return socket.bindSync('tcp://127.0.0.1:*')
     }
     const address = serve()
-    for (let round = 0; round < 20; round++) {
-      gc()
-      await setImmediate()
-    }
+    await collectRepeatedly(20)
     using client = new Push()
     client.connect(address)
     await seen

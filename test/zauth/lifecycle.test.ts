@@ -88,14 +88,14 @@ describe('zauth in all its states', () => {
   it('lives as long as its context, although nobody refers to it', async () => {
     const { stdout, stderr } = await runCode(
       `import { zauth, zctx, liveHandles } from '$src/index.ts'
+      import { collectRepeatedly } from '$test/helpers/gc.ts'
       let context = zctx.new()
       zauth.new(context)
       zauth.new(zctx.global())
-      const collect = async () => { for (let i = 0; i < 20; i++) { gc(); await new Promise(setImmediate) } }
-      await collect()
+      await collectRepeatedly(20)
       console.log(liveHandles('zauth'))
       context = null
-      await collect()
+      await collectRepeatedly(20)
       console.log(liveHandles('zauth'), liveHandles('zctx'))`,
       { execArgv: ['--expose-gc'] },
     )

@@ -78,8 +78,8 @@ describeNetwork('a process with beacons ends as Node ends it, and prints nothing
     const { stdout, stderr, code } = await runCode(
       `
       import { liveHandles, zbeacon, zctx } from '$src/index.ts'
+      import { collectUntil } from '$test/helpers/gc.ts'
       import { readdirSync } from 'node:fs'
-      import { setImmediate } from 'node:timers/promises'
       const drop = () => {
         for (const beacon of [zbeacon.new(9999), zbeacon.new(zctx.new(), 9999)]) zbeacon.socket(beacon)
       }
@@ -87,7 +87,7 @@ describeNetwork('a process with beacons ends as Node ends it, and prints nothing
       zbeacon.destroy(zbeacon.new(9999))
       const before = threads()
       for (let count = 0; count < 20; count++) drop()
-      for (let round = 0; round < 100 && liveHandles() > 0; round++) { gc(); await setImmediate() }
+      await collectUntil(() => liveHandles() === 0)
       console.log(liveHandles(), threads() <= before)`,
       { execArgv: ['--expose-gc'] },
     )

@@ -7,6 +7,7 @@ describe('zcert and the collector', () => {
       `
       import { setImmediate } from 'node:timers/promises'
       import { liveHandles, zcert } from '$src/index.ts'
+      import { collectUntil } from '$test/helpers/gc.ts'
       const drop = () => {
         const cert = zcert.new()
         zcert.setMeta(cert, 'a', '1')
@@ -14,7 +15,7 @@ describe('zcert and the collector', () => {
         zcert.dup(cert)
       }
       for (let each = 0; each < 1000; each++) drop()
-      for (let round = 0; round < 50 && liveHandles() > 0; round++) { gc(); await setImmediate() }
+      await collectUntil(() => liveHandles() === 0)
       console.log(liveHandles())`,
       { execArgv: ['--expose-gc'] },
     )

@@ -7,6 +7,7 @@ describe('zcertstore and the collector', () => {
       `
       import { setImmediate } from 'node:timers/promises'
       import { liveHandles, zcert, zcertstore } from '$src/index.ts'
+      import { collectUntil } from '$test/helpers/gc.ts'
       const drop = () => {
         const store = zcertstore.new(null)
         zcertstore.setLoader(store, () => zcertstore.empty(store))
@@ -14,7 +15,7 @@ describe('zcertstore and the collector', () => {
         zcertstore.certs(store)
       }
       for (let each = 0; each < 500; each++) drop()
-      for (let round = 0; round < 50 && liveHandles() > 0; round++) { gc(); await setImmediate() }
+      await collectUntil(() => liveHandles() === 0)
       console.log(liveHandles())`,
       { execArgv: ['--expose-gc'] },
     )

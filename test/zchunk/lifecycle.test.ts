@@ -72,9 +72,9 @@ describe('zchunk in all its states', () => {
   it('is collected when nobody refers to it', async () => {
     const { stdout, stderr } = await runCode(
       `import { liveHandles, zchunk } from '$src/index.ts'
-      import { setImmediate } from 'node:timers/promises'
+      import { collectUntil } from '$test/helpers/gc.ts'
       for (let each = 0; each < 1000; each++) zchunk.new(each)
-      for (let round = 0; round < 50 && liveHandles(); round++) { gc(); await setImmediate() }
+      await collectUntil(() => liveHandles() === 0)
       console.log(liveHandles())`,
       { execArgv: ['--expose-gc'] },
     )

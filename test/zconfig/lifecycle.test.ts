@@ -87,14 +87,11 @@ describe('zconfig in all its states', () => {
   it('is collected when nobody has an item of it, and not before', async () => {
     const { stdout, stderr } = await runCode(
       `import { liveHandles, zconfig } from '$src/index.ts'
-      import { setImmediate } from 'node:timers/promises'
-      const collected = async (done) => {
-        for (let round = 0; round < 50 && !done(); round++) { gc(); await setImmediate() }
-      }
+      import { collectUntil } from '$test/helpers/gc.ts'
       const item = (() => zconfig.locate(zconfig.strLoad('a\\n    b = 1\\n'), 'a/b'))()
       const drop = () => { for (const { item } of zconfig.walk(zconfig.strLoad('a\\n    b = 1\\n'))) item.kind }
       for (let each = 0; each < 500; each++) drop()
-      await collected(() => liveHandles() === 1)
+      await collectUntil(() => liveHandles() === 1)
       console.log(liveHandles(), zconfig.value(item))`,
       { execArgv: ['--expose-gc'] },
     )

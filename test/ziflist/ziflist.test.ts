@@ -67,8 +67,8 @@ describe('ziflist', () => {
     const { stdout, stderr } = await runCode(
       `
       import { liveHandles, ziflist } from '$src/index.ts'
+      import { collectUntil } from '$test/helpers/gc.ts'
       import { attack, report } from '$test/zmq/attack.ts'
-      import { setImmediate } from 'node:timers/promises'
       const one = () => [ziflist.new()]
       report(attack(ziflist, {
         new: () => [],
@@ -82,7 +82,7 @@ describe('ziflist', () => {
         broadcast: one,
         netmask: one,
       }))
-      for (let round = 0; round < 50 && liveHandles('ziflist') > 0; round++) { gc(); await setImmediate() }
+      await collectUntil(() => liveHandles('ziflist') === 0)
       console.log(' left', liveHandles('ziflist'))`,
       { execArgv: ['--expose-gc'] },
     )

@@ -91,10 +91,7 @@ function open(): Scene {
 async function told(code: string): Promise<string> {
   const outcome = await runCode(
     `import { liveHandles, zctx, zloop, zmq, zsocket, zstr } from '$src/index.ts'
-    import { setImmediate } from 'node:timers/promises'
-    const collected = async (done) => {
-      for (let round = 0; round < 50 && !done(); round++) { gc(); await setImmediate() }
-    }
+    import { collectRepeatedly, collectUntil } from '$test/helpers/gc.ts'
     const context = zctx.new()
     ${code}`,
     { execArgv: ['--expose-gc'] },
@@ -116,7 +113,7 @@ describe('zloop and the collector', () => {
         zloop.start(loop)
       }
       for (let each = 0; each < 300; each++) drop()
-      await collected(() => liveHandles() === 1)
+      await collectUntil(() => liveHandles() === 1)
       console.log(liveHandles('zloop'), liveHandles('zsocket'))`)
     assert.equal(stdout, '0 0')
   })
@@ -130,13 +127,13 @@ describe('zloop and the collector', () => {
         zloop.reader(loop, socket, (_, socket) => { console.log(zstr.recv(socket)); return -1 })
         return loop
       })()
-      await collected(() => false)
+      await collectRepeatedly(50)
       const sender = zsocket.new(context, zmq.PUSH)
       zsocket.connect(sender, 'inproc://reader')
       zstr.send(sender, 'hello')
       console.log(zloop.start(loop))
       zloop.destroy(loop)
-      await collected(() => liveHandles('zsocket') === 1)
+      await collectUntil(() => liveHandles('zsocket') === 1)
       console.log(liveHandles('zsocket'), loop.destroyed)`)
     assert.equal(stdout, 'hello\n-1\n1 true')
   })

@@ -3,10 +3,7 @@ import { runCode } from '../helpers/child.ts'
 
 const PRELUDE = `
 import { liveHandles, zctx, zmq, zpoller, zsocket, zstr } from '$src/index.ts'
-import { setImmediate } from 'node:timers/promises'
-const collected = async (done) => {
-  for (let round = 0; round < 50 && !done(); round++) { gc(); await setImmediate() }
-}
+import { collectRepeatedly, collectUntil } from '$test/helpers/gc.ts'
 const context = zctx.new()
 const pull = (address) => {
   const reader = zsocket.new(context, zmq.PULL)
@@ -32,7 +29,7 @@ describe('zpoller and the collector', () => {
         if (each % 2) zpoller.remove(poller, readers[0])
       }
       for (let each = 0; each < 400; each++) drop(each)
-      await collected(() => liveHandles() === 1)
+      await collectUntil(() => liveHandles() === 1)
       console.log(liveHandles('zpoller'), liveHandles('zsocket'))`)
     assert.equal(stdout, '0 0')
   })
@@ -41,7 +38,7 @@ describe('zpoller and the collector', () => {
     const stdout = await told(`
       const reader = pull('inproc://reader')
       ;(() => { zpoller.new(reader) })()
-      await collected(() => liveHandles('zpoller') === 0)
+      await collectUntil(() => liveHandles('zpoller') === 0)
       const poller = zpoller.new(reader)
       console.log(liveHandles('zpoller'), liveHandles('zsocket'), zpoller.wait(poller, 0), zpoller.expired(poller))
       zsocket.destroy(context, reader)`)
@@ -51,13 +48,13 @@ describe('zpoller and the collector', () => {
   it('keeps readers that nobody else has as long as the poller lives, and no longer', async () => {
     const stdout = await told(`
       let poller = (() => zpoller.new(pull('inproc://reader')))()
-      await collected(() => false)
+      await collectRepeatedly(50)
       const sender = zsocket.new(context, zmq.PUSH)
       zsocket.connect(sender, 'inproc://reader')
       zstr.send(sender, 'hello')
       console.log(zstr.recv(zpoller.wait(poller, 1000)))
       zpoller.destroy(poller)
-      await collected(() => liveHandles('zsocket') === 1)
+      await collectUntil(() => liveHandles('zsocket') === 1)
       console.log(liveHandles('zsocket'), poller.destroyed)`)
     assert.equal(stdout, 'hello\n1 true')
   })

@@ -109,8 +109,8 @@ describe('zuuid', () => {
     const { stdout, stderr } = await runCode(
       `
       import { liveHandles, zuuid } from '$src/index.ts'
+      import { collectUntil } from '$test/helpers/gc.ts'
       import { attack, report } from '$test/zmq/attack.ts'
-      import { setImmediate } from 'node:timers/promises'
       const bytes = Buffer.alloc(16)
       report(attack(zuuid, {
         new: () => [],
@@ -127,7 +127,7 @@ describe('zuuid', () => {
         neq: () => [zuuid.new(), bytes],
         dup: () => [zuuid.new()],
       }))
-      for (let round = 0; round < 50 && liveHandles('zuuid') > 0; round++) { gc(); await setImmediate() }
+      await collectUntil(() => liveHandles('zuuid') === 0)
       console.log(' left', liveHandles('zuuid'))`,
       { execArgv: ['--expose-gc'] },
     )

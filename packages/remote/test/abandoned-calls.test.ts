@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { mock } from 'node:test'
+import { until } from '../../../test/helpers/until.ts'
 import {
   batchSettled,
   type CallOptions,
@@ -10,7 +11,7 @@ import {
   ping,
   type Remote,
 } from '../src/index.ts'
-import { deferred, opened, timedOut, until } from './helpers/opened.ts'
+import { deferred, opened, timedOut } from './helpers/opened.ts'
 
 interface Service {
   save(value?: number): void

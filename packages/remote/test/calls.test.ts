@@ -8,7 +8,9 @@ import { mock } from 'node:test'
 import { setImmediate } from 'node:timers/promises'
 import { inspect } from 'node:util'
 import { Dealer } from 'czmq'
+import { collectUntil } from '../../../test/helpers/gc.ts'
 import { skipWithout } from '../../../test/helpers/skip.ts'
+import { until } from '../../../test/helpers/until.ts'
 import {
   AccessDenied,
   assign,
@@ -39,8 +41,7 @@ import {
   unregisterType,
 } from '../src/index.ts'
 import { freshFolder } from './helpers/folder.ts'
-import { collect } from './helpers/memory.ts'
-import { deferred, opened, timedOut, until } from './helpers/opened.ts'
+import { deferred, opened, timedOut } from './helpers/opened.ts'
 import { happened, Stock } from './helpers/stock.ts'
 
 interface Untyped {
@@ -653,14 +654,6 @@ describe('hooks', () => {
 describe('what goes by reference', () => {
   const { daemon: start, context } = opened()
 
-  /** Collections come when the engine likes; what is reported comes later still. */
-  async function collected(condition: () => boolean): Promise<void> {
-    await until(() => {
-      collect()
-      return condition()
-    })
-  }
-
   it('is released when the call is not made; and made of its JSON only for who may call', async () => {
     const gate = deferred()
     const rules: Rule<'call'>[] = [{ deny: 'call', names: ['*.never'] }, { allow: 'call' }]
@@ -692,7 +685,7 @@ describe('what goes by reference', () => {
       )
       const running = proxy.wait()
       await assert.rejects(async () => proxy.never(give()), Busy)
-      await collected(() => given.every((each) => each.deref() === undefined))
+      await collectUntil(() => given.every((each) => each.deref() === undefined))
       assert.deepEqual([given.length, decoded], [4, 0])
       gate.resolve()
       await running
@@ -733,13 +726,12 @@ describe('what goes by reference', () => {
     // An answer is kept until the caller has acknowledged a later one
     await batch(proxy, (each) => Array.from({ length: 2 }, () => each.unread([] as never)))
     for (let each = 0; each < 200; each++) await proxy.unread([] as never)
-    await collected(() => list.every((each) => each.deref() === undefined) && ended === 1)
+    await collectUntil(() => list.every((each) => each.deref() === undefined) && ended === 1)
   })
 })
 
 describe('answers', () => {
   const { daemon: start, context } = opened()
-  const collect = (globalThis as { gc?: () => void }).gc ?? (() => undefined)
 
   it('are not kept for who has them, also when it makes no further call, and waits for another one', async () => {
     const daemon = await start()
@@ -755,10 +747,7 @@ describe('answers', () => {
     const proxy = context().connect<typeof makes>(daemon.address, 'com.foo.makes')
     const waiting = proxy.wait()
     release(await proxy.make())
-    await until(() => {
-      collect()
-      return answered !== undefined && answered.deref() === undefined
-    })
+    await collectUntil(() => answered !== undefined && answered.deref() === undefined)
     gate.resolve()
     await waiting
   })
@@ -1357,10 +1346,7 @@ describe('limits', () => {
     for (let count = 0; count < 20; count++) await assert.rejects(async () => nobody.run())
     hook.disable()
     assert(timers.length > 20)
-    await until(() => {
-      collect()
-      return timers.filter((each) => each.deref() !== undefined).length < 10
-    })
+    await collectUntil(() => timers.filter((each) => each.deref() !== undefined).length < 10)
   })
 
   it('are for values, too: what cannot travel is refused on this side', async () => {

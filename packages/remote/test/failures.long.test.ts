@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import { join } from 'node:path'
 import { Dealer } from 'czmq'
 import { Forwarder } from '../../../test/helpers/forwarder.ts'
+import { until } from '../../../test/helpers/until.ts'
 import {
   Busy,
   batch,
@@ -32,7 +33,7 @@ import {
 } from '../src/index.ts'
 import { freeAddress } from './helpers/address.ts'
 import { freshFolder } from './helpers/folder.ts'
-import { deferred, opened, until } from './helpers/opened.ts'
+import { deferred, opened } from './helpers/opened.ts'
 import { type Program, typescript } from './helpers/programs.ts'
 
 interface Worker {

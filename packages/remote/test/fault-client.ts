@@ -1,9 +1,10 @@
 // A client in a process of its own: `fault-client.ts ADDRESS`. Does what it is told by lines `patient|impatient METHOD TOKEN
 // NUMBER`, and says how it ended: `TOKEN ok`, or `TOKEN` and the name of the error.
+
 import { createInterface } from 'node:readline'
+import { collectGarbage } from '../../../test/helpers/gc.ts'
 import { Context, type Remote, RemoteError } from '../src/index.ts'
 import type { Faults } from './fault-worker.ts'
-import { collect } from './helpers/memory.ts'
 
 const [, , address = ''] = process.argv
 const heartbeat = { interval: 200, timeout: 2000 }
@@ -36,10 +37,10 @@ const tasks: Record<string, Task> = {
   async forget(proxy, token, milliseconds) {
     const answer = connect().slowly(token, milliseconds)
     await (async () => (await proxy.lend()).use())()
-    collect()
+    collectGarbage()
     await answer
     do {
-      collect()
+      collectGarbage()
       // The service keeps what it has answered until some later answers are acknowledged
       for (let each = 0; each < 200; each++) await proxy.made()
     } while ((await proxy.lent()) > 0)

@@ -1,10 +1,12 @@
 // A daemon in a process of its own: `fault-worker.ts ADDRESS JOURNAL [OPTIONS]`, of which the last are those of a daemon as JSON. Writes
 // down what it does, so that it can be counted when it was killed. Says its address; ends in good order on SIGTERM.
+
 import { once } from 'node:events'
 import { appendFileSync, existsSync, readFileSync } from 'node:fs'
+import { collectGarbage } from '../../../test/helpers/gc.ts'
 import { Daemon, type DaemonOptions, expose } from '../src/index.ts'
 import { block } from './helpers/block.ts'
-import { collect, type Memory, memory } from './helpers/memory.ts'
+import { type Memory, memory } from './helpers/memory.ts'
 
 /** What clients of it call. */
 export interface Faults {
@@ -92,7 +94,7 @@ const faults: Faults = {
     return made
   },
   lent() {
-    collect()
+    collectGarbage()
     return lent.filter((each) => each.deref() !== undefined).length
   },
   statistics: () => daemon?.statistics ?? { sessions: 0, running: 0, malformed: 0 },

@@ -5,7 +5,9 @@ import { join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { Certificate, Router } from 'czmq'
 import { Forwarder } from '../../../test/helpers/forwarder.ts'
+import { collectGarbage } from '../../../test/helpers/gc.ts'
 import { skipWithout } from '../../../test/helpers/skip.ts'
+import { until } from '../../../test/helpers/until.ts'
 import {
   Busy,
   ConnectionLost,
@@ -24,9 +26,9 @@ import {
 import type { Faults } from './fault-worker.ts'
 import { freeAddress } from './helpers/address.ts'
 import { block } from './helpers/block.ts'
-import { collect, growth, type Memory, memory } from './helpers/memory.ts'
+import { growth, type Memory, memory } from './helpers/memory.ts'
 import { Network } from './helpers/network.ts'
-import { deferred, opened, until } from './helpers/opened.ts'
+import { deferred, opened } from './helpers/opened.ts'
 import { Program, typescript } from './helpers/programs.ts'
 import { chosenBy, random } from './helpers/random.ts'
 
@@ -142,7 +144,7 @@ describe('whatever happens', function () {
     asking.tell('patient read stream 300')
     asking.tell('patient held three')
     asking.tell('impatient held four')
-    await until(() => done().length === 4, 60_000)
+    await until(() => done().length === 4)
     network.cut()
     serving.process.kill('SIGUSR2')
     assert.equal(await asking.says(), 'four ConnectionLost')
@@ -312,7 +314,7 @@ describe('whatever happens', function () {
       forwarder.restore()
     }
     // V8 forgets the code of functions that were not used for some collections: here there are many, of all the tests
-    for (let each = 0; each < 12; each++) collect()
+    for (let each = 0; each < 12; each++) collectGarbage()
     const held: Record<string, Memory[]> = { client: [], daemon: [], nameserver: [] }
     for (let round = 0; round < (LONG ? 200 : 9); round++) {
       for (const isLost of [false, true, false]) await visit(isLost)

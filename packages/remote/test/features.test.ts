@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { channel, tracingChannel } from 'node:diagnostics_channel'
+import { until } from '../../../test/helpers/until.ts'
 import {
   AccessDenied,
   BadRequest,
@@ -24,7 +25,7 @@ import {
   type ServeEvent,
   TokenAuthenticator,
 } from '../src/index.ts'
-import { deferred, opened, until } from './helpers/opened.ts'
+import { deferred, opened } from './helpers/opened.ts'
 
 /** A schema of the standard, as libraries make them. */
 function schema<Value>(text: string, check: (value: unknown) => value is Value): Schema<Value> {

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
+import { until } from '../../../test/helpers/until.ts'
 import { call, current, oneway } from '../src/index.ts'
 import { freeAddress } from './helpers/address.ts'
 import { block } from './helpers/block.ts'
 import { withStoppedClock } from './helpers/clock.ts'
-import { deferred, opened, until } from './helpers/opened.ts'
+import { deferred, opened } from './helpers/opened.ts'
 import { deliveryWarnings } from './helpers/warnings.ts'
 
 interface Log {

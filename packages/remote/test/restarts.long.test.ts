@@ -2,8 +2,9 @@ import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Certificate } from 'czmq'
 import { Forwarder } from '../../../test/helpers/forwarder.ts'
+import { until } from '../../../test/helpers/until.ts'
 import { type Daemon, Nameserver, oneway } from '../src/index.ts'
-import { opened, until } from './helpers/opened.ts'
+import { opened } from './helpers/opened.ts'
 
 const ROUNDS = 10
 const INSTANCES = [0, 1, 2]

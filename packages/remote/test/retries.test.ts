@@ -3,8 +3,9 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import { getEventListeners } from 'node:events'
 import { Readable } from 'node:stream'
 import { Forwarder } from '../../../test/helpers/forwarder.ts'
+import { until } from '../../../test/helpers/until.ts'
 import { batch, type Context, call, current, expose, Nameserver, oneway, ping } from '../src/index.ts'
-import { deferred, opened, until } from './helpers/opened.ts'
+import { deferred, opened } from './helpers/opened.ts'
 
 const traceparent = '00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01'
 

@@ -1,8 +1,10 @@
 /** Argument: what the program does with an asynchronous beacon before it ends. */
+
 import { readdirSync, writeSync } from 'node:fs'
 import { setImmediate } from 'node:timers/promises'
 import { isMainThread, parentPort, Worker } from 'node:worker_threads'
 import { Beacon } from '../../../src/index.ts'
+import { collectUntil } from '../../helpers/gc.ts'
 
 const [situation = ''] = process.argv.slice(2)
 
@@ -28,11 +30,8 @@ function descriptors(): number {
 }
 
 async function collectAll(least: number): Promise<string> {
-  for (let round = 0; round < 200 && descriptors() > least; round++) {
-    gc?.()
-    await setImmediate()
-  }
-  return descriptors() <= least ? 'collected' : `${descriptors() - least} descriptors are left`
+  await collectUntil(() => descriptors() <= least)
+  return 'collected'
 }
 
 const situations: Record<string, () => unknown> = {

@@ -1,13 +1,13 @@
 /** Programs that asynchronous sockets are tried with; the argument names one. They print what they found out as JSON. */
+
 import { EventEmitter, once } from 'node:events'
 import { connect } from 'node:net'
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads'
 import { context, Dealer, Pull, Push, Router } from '../../../src/index.ts'
+import { collectRepeatedly } from '../gc.ts'
 
 const [, , program = '', address = '', amount = '0'] = process.argv
 const COUNT = Number(amount)
-
-declare const gc: () => void
 
 function upTo(count: number): number[] {
   return Array.from({ length: count }, (_, index) => index)
@@ -25,14 +25,6 @@ const GREETING = Buffer.concat([
 ])
 const READY = Buffer.from('\x04\x1b\x05READY\x0bSocket-Type\0\0\0\x06DEALER', 'latin1')
 READY[1] = READY.length - 2
-
-/** Memory and open sockets settle. */
-async function collect(): Promise<void> {
-  for (const _ of upTo(5)) {
-    gc()
-    await turn()
-  }
-}
 
 const programs: Record<string, () => Promise<unknown>> = {
   /** Sends numbers to the address, as fast as it can. */
@@ -107,9 +99,9 @@ const programs: Record<string, () => Promise<unknown>> = {
     const references: WeakRef<Push>[] = []
     for (const index of upTo(COUNT)) {
       references.push(await make())
-      if (index % 100 === 99) await collect()
+      if (index % 100 === 99) await collectRepeatedly(5)
     }
-    await collect()
+    await collectRepeatedly(5)
     const left = references.filter((each) => each.deref()).length
     const push = new Push()
     push.connect(waiting.at)

@@ -1,9 +1,10 @@
 // Closes monitored sockets in every order, and checks after each that an unrelated connection still works.
+
 import { once } from 'node:events'
-import { setImmediate } from 'node:timers/promises'
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads'
 import { liveHandles, Pull, Push, zctx, zmonitor, zmq, zsock, zsocket, zstr } from '../../../src/index.ts'
 import { addonOrigin } from '../../../src/raw/library/addon.ts'
+import { collectUntil } from '../../helpers/gc.ts'
 
 const ANY = 'tcp://127.0.0.1:*'
 const ABSENT = process.env.CZMQ_TEST_ABSENT ?? ''
@@ -79,10 +80,6 @@ async function observeAndDrop(closesObserver: boolean): Promise<void> {
   await socket.bind(ANY)
   await events.receive()
   if (closesObserver) events.close()
-}
-
-async function collectUntil(isDone: () => boolean): Promise<void> {
-  for (; !isDone(); await setImmediate()) globalThis.gc?.()
 }
 
 if (isMainThread) {

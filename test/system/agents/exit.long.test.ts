@@ -56,8 +56,8 @@ describe('a process with proxies, gossip nodes and monitors ends as Node ends it
     const { stdout, stderr, code } = await runCode(
       `
       import { liveHandles, zctx, zgossip, zmonitor, zmq, zproxy, zsock, zsocket } from '$src/index.ts'
+      import { collectUntil } from '$test/helpers/gc.ts'
       import { threadIds } from '$test/helpers/system.ts'
-      import { setTimeout } from 'node:timers/promises'
       const started = (socket) => {
         const monitor = zmonitor.new(socket)
         zmonitor.listen(monitor, 'ALL')
@@ -74,8 +74,7 @@ describe('a process with proxies, gossip nodes and monitors ends as Node ends it
       const before = threads()
       for (let count = 0; count < 5; count++) drop()
       const most = threads()
-      const deadline = Date.now() + 60_000
-      while ((liveHandles() > 0 || threads() > before) && Date.now() < deadline) { gc(); await setTimeout(10) }
+      await collectUntil(() => liveHandles() === 0 && threads() <= before)
       console.log(liveHandles(), threads() <= before, most > before + 10)`,
       { execArgv: ['--expose-gc'] },
     )

@@ -14,7 +14,7 @@ import {
 import { freshFolder } from '../../helpers/folder.ts'
 import { Forwarder, mapChunks } from '../../helpers/forwarder.ts'
 import { Random } from '../../helpers/random.ts'
-import { eventually } from '../../security/authentication.ts'
+import { until } from '../../helpers/until.ts'
 import { keysFrom } from './box.ts'
 import { CurvePeer } from './curve-peer.ts'
 import { Peer } from './peer.ts'
@@ -243,7 +243,7 @@ describe('whoever has not the right credentials stays out', () => {
     await first.end()
     writeFileSync(file, 'user=another\n')
     await (await replay()).end()
-    await eventually(() => authenticator.counters.refused === 1)
+    await until(() => authenticator.counters.refused === 1)
     assert.equal(server.tryReceive(), null)
   })
 })

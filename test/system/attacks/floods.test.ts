@@ -9,7 +9,7 @@ import {
   Reply,
   Request,
 } from '../../../src/index.ts'
-import { eventually } from '../../security/authentication.ts'
+import { until } from '../../helpers/until.ts'
 import { Peer } from './peer.ts'
 import * as zmtp from './zmtp.ts'
 
@@ -57,10 +57,10 @@ describe('an honest client is served', () => {
     const before = descriptors()
     peers = Array.from({ length: CROWD }, () => new Peer(address))
     for (const [index, peer] of peers.entries()) peer.write(zmtp.greeting('CURVE').subarray(0, index % 64))
-    await eventually(() => descriptors() >= before + CROWD)
+    await until(() => descriptors() >= before + CROWD)
     await asks(address)
     await Promise.all(peers.map((each) => each.gone(20_000)))
-    await eventually(() => descriptors() <= before)
+    await until(() => descriptors() <= before)
     await asks(address)
     server.close()
   })
@@ -90,7 +90,7 @@ describe('an honest client is served', () => {
     const hello = zmtp.command('HELLO', zmtp.credentials('user', 'guessed'))
     peers = Array.from({ length: CROWD }, () => new Peer(address))
     for (const peer of peers) peer.write(Buffer.concat([zmtp.greeting('PLAIN'), hello]))
-    await eventually(() => authenticator.counters.limited > 0)
+    await until(() => authenticator.counters.limited > 0)
     for (const peer of peers) peer.destroy()
     using client = new Request({ context, linger: 0, plainUsername: 'user', plainPassword: 'password' })
     // Whoever is put off waits until the handshake has taken too long, and tries again

@@ -15,7 +15,7 @@ import {
 } from '../../../src/index.ts'
 import { runCode } from '../../helpers/child.ts'
 import { skipWithout } from '../../helpers/skip.ts'
-import { eventually } from '../../security/authentication.ts'
+import { until } from '../../helpers/until.ts'
 import { Peer } from './peer.ts'
 import * as zmtp from './zmtp.ts'
 
@@ -248,12 +248,12 @@ describe('libzmq', () => {
       for await (const _ of server) read++
     })()
     await first.send('hello')
-    await eventually(() => read === 1)
+    await until(() => read === 1)
     for (let count = 0; count < 20; count++) await peerTo(address, 'PAIR')
     for (let round = 2; round < 4; round++) {
       for (const each of peers) each.write(zmtp.frame('hello'))
       await first.send('still served')
-      await eventually(() => read >= round)
+      await until(() => read >= round)
     }
     const before = readdirSync('/proc/self/fd').length
     for (const each of peers) void each.end().catch(() => {})
@@ -271,7 +271,7 @@ describe('libzmq', () => {
     server.close()
     await reading
     await Promise.all(peers.map(async (each) => each.gone(10_000)))
-    await eventually(() => readdirSync('/proc/self/fd').length < before)
+    await until(() => readdirSync('/proc/self/fd').length < before)
   })
 
   it('4.3.4 answers a PING without a time to live with bytes of messages before', async function () {

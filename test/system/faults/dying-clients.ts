@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { Publisher, Pull, Reply, Router } from '../../../src/index.ts'
+import { until } from '../../helpers/until.ts'
 import { closeAll, codeOf, open, turn, upTo } from '../../sockets/ends.ts'
-import { type Fault, settled, until } from './fault.ts'
+import { type Fault, settled } from './fault.ts'
 import { Ledger } from './ledger.ts'
 import { Peer } from './peer.ts'
 
@@ -90,7 +91,9 @@ const router: Fault = {
     for (const index of upTo(count)) assert.equal(await peer.line(), `to-peer ${index}`)
     await settled('all sends', Promise.all(sent))
     await peer.kill()
-    await until('the dead peer is unreachable', () => codeOfTry(socket, id) === 'EHOSTUNREACH')
+    await until(() => codeOfTry(socket, id) === 'EHOSTUNREACH', {
+      description: 'the dead peer is unreachable',
+    })
     for (const index of upTo(100)) {
       await settled('a send', socket.send([another, `other ${index}`]))
       assert.equal(await other.line(), `other ${index}`)

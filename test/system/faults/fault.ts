@@ -17,15 +17,6 @@ export class Impossible extends Error {}
 /** Far more than anything takes on a busy machine: what is not there by then never comes. */
 export const DEADLINE = 60_000
 
-/** Waits for what nothing tells of. */
-export async function until(what: string, isSo: () => boolean): Promise<void> {
-  const deadline = performance.now() + DEADLINE
-  while (!isSo()) {
-    if (performance.now() > deadline) throw new Error(`after ${DEADLINE} ms still not: ${what}`)
-    await new Promise((resolve) => setTimeout(resolve, 2))
-  }
-}
-
 /** Rejects where a promise is not settled in time: nothing may be pending for ever. `what` is asked then. */
 export async function settled<T>(what: string | (() => string), promise: Promise<T>): Promise<T> {
   let timer: NodeJS.Timeout | undefined

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { Dealer, Publisher, Push, Router } from '../../../src/index.ts'
+import { collectGarbage } from '../../helpers/gc.ts'
 import { closeAll, open, upTo } from '../../sockets/ends.ts'
 import { type Extent, type Fault, Impossible, settled } from './fault.ts'
 import { Ledger } from './ledger.ts'
@@ -17,7 +18,7 @@ const MOST_GROWN = 40 * MIB
 
 /** Resident memory in bytes, after a collection. */
 function resident(): number {
-  ;(globalThis as { gc?: () => void }).gc?.()
+  collectGarbage()
   return process.memoryUsage().rss
 }
 

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
+import { until } from '../../helpers/until.ts'
 import { type Host, INTERFACE, makeNetwork, type Network, plugIn, unplug } from '../../zbeacon/network.ts'
-import { type Fault, Impossible, until } from './fault.ts'
+import { type Fault, Impossible } from './fault.ts'
 import { Peer } from './peer.ts'
 
 /** What becomes of a TCP connection whose packets do not arrive: nobody says goodbye. */
@@ -63,7 +64,9 @@ function count(peer: Peer, line: string): number {
 /** Milliseconds until a process says once more that its connection has broken. */
 async function noticed(peer: Peer, before: number): Promise<number> {
   const start = performance.now()
-  await until('heartbeats tell', () => count(peer, 'beating disconnect') > before)
+  await until(() => count(peer, 'beating disconnect') > before, {
+    description: 'heartbeats detect the disconnect',
+  })
   return performance.now() - start
 }
 

@@ -2,7 +2,8 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { compiledPath } from '../../helpers/compiled.ts'
-import { settled, until } from './fault.ts'
+import { until } from '../../helpers/until.ts'
+import { settled } from './fault.ts'
 
 const running = new Set<Peer>()
 
@@ -76,7 +77,7 @@ export class Peer {
 
   /** Waits until it has printed a line. */
   async says(line: string): Promise<void> {
-    await until(`${this.pid} says ${line}`, () => this.lines.includes(line) || this.ended)
+    await until(() => this.lines.includes(line) || this.ended, { description: `${this.pid} prints ${line}` })
     if (!this.lines.includes(line))
       throw new Error(`it ended before it said ${line}: ${this.lines.join(' ')}`)
   }
@@ -88,7 +89,9 @@ export class Peer {
   /** SIGSTOP; resolves when it has stopped. */
   async stop(): Promise<void> {
     this.#child.kill('SIGSTOP')
-    await until(`${this.pid} has stopped`, () => / T /.test(readFileSync(`/proc/${this.pid}/stat`, 'utf8')))
+    await until(() => / T /.test(readFileSync(`/proc/${this.pid}/stat`, 'utf8')), {
+      description: `${this.pid} has stopped`,
+    })
   }
 
   /** SIGCONT. */

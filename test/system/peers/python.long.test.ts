@@ -17,7 +17,7 @@ import {
 } from '../../../src/index.ts'
 import { describeWith } from '../../helpers/describe-with.ts'
 import { freshFolder } from '../../helpers/folder.ts'
-import { eventually } from '../../security/authentication.ts'
+import { until } from '../../helpers/until.ts'
 import { Program, python } from './program.ts'
 
 const DEADLINE = { timeout: 60_000 }
@@ -138,7 +138,7 @@ describeWith('Python with the package zmq', interpreter !== null, "programs with
     for (let type = ''; type !== 'handshake'; ) ({ type } = await events.receive(DEADLINE))
     start('monitor', 'null', address)
     for (let type = ''; !type.startsWith('handshake:error'); ) ({ type } = await events.receive(DEADLINE))
-    await eventually(() => authenticator.counters.accepted === 1)
+    await until(() => authenticator.counters.accepted === 1)
   })
 
   const IDENTITY = Buffer.from('00ff0a007f80', 'hex').subarray(1)

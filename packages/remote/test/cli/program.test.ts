@@ -5,9 +5,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { PassThrough, Readable } from 'node:stream'
 import { liveHandles } from 'czmq'
+import { until } from '../../../../test/helpers/until.ts'
 import { execute } from '../../src/cli/execute.ts'
 import { Daemon, TokenAuthenticator } from '../../src/index.ts'
-import { deferred, until } from '../helpers/opened.ts'
+import { deferred } from '../helpers/opened.ts'
 import { Program, typescript } from '../helpers/programs.ts'
 
 const MAIN = join(import.meta.dirname, '../../src/cli/main.ts')

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
 import { networkInterfaces } from 'node:os'
 import { Certificate, Dealer } from 'czmq'
+import { collectGarbage } from '../../../../test/helpers/gc.ts'
+import { until } from '../../../../test/helpers/until.ts'
 import {
   assign,
   batch,
@@ -16,7 +18,7 @@ import {
   ServiceNotAvailable,
   uriOf,
 } from '../../src/index.ts'
-import { opened, until } from '../helpers/opened.ts'
+import { opened } from '../helpers/opened.ts'
 import { Stock } from '../helpers/stock.ts'
 
 type Item = { total(): string }
@@ -227,7 +229,7 @@ describe('a proxy that is passed on', () => {
     const com = context()
     const early = com.connect<Stock>(one.address, 'com.foo.stock')
     const used = (): number => {
-      ;(globalThis as { gc?: () => void }).gc?.()
+      collectGarbage()
       return process.memoryUsage().heapUsed
     }
     const before = used()

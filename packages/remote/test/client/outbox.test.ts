@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { setImmediate } from 'node:timers/promises'
 import { Forwarder } from '../../../../test/helpers/forwarder.ts'
+import { until } from '../../../../test/helpers/until.ts'
 import {
   AccessDenied,
   batch,
@@ -12,7 +13,7 @@ import {
   ping,
 } from '../../src/index.ts'
 import { freeAddress } from '../helpers/address.ts'
-import { deferred, opened, until } from '../helpers/opened.ts'
+import { deferred, opened } from '../helpers/opened.ts'
 import { deliveryWarnings } from '../helpers/warnings.ts'
 
 interface Notes {

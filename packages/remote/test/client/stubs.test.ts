@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
-import { setImmediate } from 'node:timers/promises'
+import { collectRepeatedly } from '../../../../test/helpers/gc.ts'
+import { until } from '../../../../test/helpers/until.ts'
 import { call, current, isProxy, oneway, ping, release, uriOf } from '../../src/index.ts'
-import { deferred, opened, until } from '../helpers/opened.ts'
+import { deferred, opened } from '../helpers/opened.ts'
 
 describe('functions that were passed', () => {
   const { daemon: start, context } = opened()
@@ -52,7 +53,6 @@ describe('functions that were passed', () => {
   })
 
   it('are there as long as what was made of them by options', async () => {
-    const collect = (globalThis as { gc?: () => void }).gc ?? (() => undefined)
     const kept: ((text: string) => unknown)[] = []
     const news = await serve(async (tell) =>
       kept.push(kept.length === 0 ? oneway(tell) : call(tell, { timeout: 60_000 })),
@@ -60,10 +60,7 @@ describe('functions that were passed', () => {
     const heard: string[] = []
     await news.given((text) => heard.push(text))
     await news.given((text) => heard.push(text))
-    for (let each = 0; each < 3; each++) {
-      collect()
-      await setImmediate()
-    }
+    await collectRepeatedly(3)
     for (const each of kept) await each('still there')
     await until(() => heard.length === 2)
   })

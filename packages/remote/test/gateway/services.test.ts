@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
+import { until } from '../../../../test/helpers/until.ts'
 import { Recent } from '../../src/gateway/recent.ts'
 import { Services } from '../../src/gateway/services.ts'
 import { ServiceNotFound } from '../../src/index.ts'
 import { TestBed } from '../../src/testing.ts'
-import { until } from '../helpers/opened.ts'
 
 describe('the interfaces that a gateway has looked for', () => {
   it('are remembered for a while, and so is what nobody provides', async () => {

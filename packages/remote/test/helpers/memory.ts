@@ -1,21 +1,13 @@
 import { readdirSync } from 'node:fs'
 import { setImmediate } from 'node:timers/promises'
-import { getHeapCodeStatistics, setFlagsFromString } from 'node:v8'
-import { runInNewContext } from 'node:vm'
+import { getHeapCodeStatistics } from 'node:v8'
+import { collectGarbage } from '../../../../test/helpers/gc.ts'
 
 /** What a process holds when nothing is left to collect; without the machine code that V8 makes of functions in the course of time. */
 export interface Memory {
   heap: number
   external: number
   descriptors: number
-}
-
-let gc: (() => void) | undefined
-
-export function collect(): void {
-  setFlagsFromString('--expose-gc')
-  gc ??= runInNewContext('gc') as () => void
-  gc()
 }
 
 /** What is held when collecting finds nothing more: buffers of what was sent go some turns after whoever held them. */
@@ -31,7 +23,7 @@ export async function memory(): Promise<Memory> {
 }
 
 function measure(): Memory {
-  collect()
+  collectGarbage()
   const { heapUsed, external } = process.memoryUsage()
   const { code_and_metadata_size: code, bytecode_and_metadata_size: bytecode } = getHeapCodeStatistics()
   return { heap: heapUsed - code - bytecode, external, descriptors: readdirSync('/proc/self/fd').length }

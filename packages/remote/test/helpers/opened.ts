@@ -32,18 +32,6 @@ export function opened(): {
   }
 }
 
-/** Waits until something is so. */
-export async function until(
-  condition: () => boolean | Promise<boolean>,
-  deadline: number = 60_000,
-): Promise<void> {
-  const end = Date.now() + deadline
-  while (!(await condition())) {
-    if (Date.now() > end) throw new Error(`not within ${deadline} ms: ${condition}`)
-    await new Promise((resolve) => setTimeout(resolve, 5))
-  }
-}
-
 /**
  * Has a call end by its time-out when it has begun, which takes a busy machine some time: until then it is made again with
  * more of that. There may not even be a connection before.

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs'
 import type { Socket } from 'node:net'
 import { Forwarder, mapChunks } from '../../../../test/helpers/forwarder.ts'
+import { until } from '../../../../test/helpers/until.ts'
 import { encodeCommand } from '../../../../test/helpers/zmtp.ts'
-import { until } from './opened.ts'
 
 /** Whether the peer of a local connection has read all that was written. Only for Linux. */
 function isDrained({ writableLength, localPort = 0, remotePort = 0 }: Socket): boolean {

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import type { Socket } from 'node:net'
 import { gzipSync } from 'node:zlib'
+import { until } from '../../../../test/helpers/until.ts'
 import type { HttpGateway } from '../../src/http.ts'
-import { until } from '../helpers/opened.ts'
 import { connectTo, gatewayTo, responseOf } from './gateway.ts'
 
 const BINARY = { 'content-type': 'application/octet-stream' }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { Certificate } from 'czmq'
+import { until } from '../../../../test/helpers/until.ts'
 import type { InstanceRow, Reply, Views } from '../../src/http/dashboard/views.ts'
 import { HttpGateway, type HttpGatewayOptions } from '../../src/http.ts'
 import {
@@ -16,7 +17,7 @@ import {
 import { LATENCY_BUCKETS } from '../../src/services/metrics.ts'
 import { TestBed } from '../../src/testing.ts'
 import { freeAddress } from '../helpers/address.ts'
-import { deferred, until } from '../helpers/opened.ts'
+import { deferred } from '../helpers/opened.ts'
 
 describe('the data of the dashboard', () => {
   let bed: TestBed

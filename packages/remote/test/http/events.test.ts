@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
+import { until } from '../../../../test/helpers/until.ts'
 import { current, type Daemon } from '../../src/index.ts'
-import { until } from '../helpers/opened.ts'
 import { gatewayTo } from './gateway.ts'
 
 /** What a browser does with a stream of events: it connects again whenever the response ends, and stops at 204. */

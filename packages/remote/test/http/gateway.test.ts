@@ -4,6 +4,7 @@ import { once } from 'node:events'
 import { request as httpRequest, type IncomingMessage } from 'node:http'
 import { connect } from 'node:net'
 import { Script } from 'node:vm'
+import { until } from '../../../../test/helpers/until.ts'
 import { HttpGateway, type HttpGatewayOptions } from '../../src/http.ts'
 import {
   Busy,
@@ -18,7 +19,7 @@ import {
   RemoteError,
 } from '../../src/index.ts'
 import { TestBed } from '../../src/testing.ts'
-import { deferred, until } from '../helpers/opened.ts'
+import { deferred } from '../helpers/opened.ts'
 
 const KEY = 'a key that is long enough'
 const happened: string[] = []

@@ -2,10 +2,11 @@ import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
 import { Certificate } from 'czmq'
+import { until } from '../../../../test/helpers/until.ts'
 import { HandshakeQueue, LONGEST_TURN, MOST_HANDSHAKES } from '../../src/http/handshake-queue.ts'
 import { HttpGateway } from '../../src/http.ts'
 import { Nameserver } from '../../src/index.ts'
-import { deferred, opened, until } from '../helpers/opened.ts'
+import { deferred, opened } from '../helpers/opened.ts'
 
 describe("the gateway's CURVE handshakes", () => {
   const { also, context } = opened()

@@ -8,11 +8,12 @@ import type { Browser, Page } from 'puppeteer-core'
 import { hasBrowser, launchBrowser, openPage } from '../../../../test/helpers/browser.ts'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { checkAccessible, shows, textsOf } from '../../../../test/helpers/tab.ts'
+import { until } from '../../../../test/helpers/until.ts'
 import { HttpGateway, type HttpGatewayOptions } from '../../src/http.ts'
 import { current, type Daemon, type DaemonOptions, METRICS, Nameserver, TABLES } from '../../src/index.ts'
 import { freeAddress } from '../helpers/address.ts'
 import { freshFolder } from '../helpers/folder.ts'
-import { opened, until } from '../helpers/opened.ts'
+import { opened } from '../helpers/opened.ts'
 import { typescript } from '../helpers/programs.ts'
 
 describeWith('chromium', hasBrowser, 'the dashboard in a browser', function () {

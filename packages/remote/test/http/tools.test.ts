@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { Validator } from '@seriousme/openapi-schema-validator'
+import { until } from '../../../../test/helpers/until.ts'
 import { HttpGateway } from '../../src/http.ts'
 import { Demo, type JsonSchema, type Schema } from '../../src/index.ts'
 import { TestBed } from '../../src/testing.ts'
-import { until } from '../helpers/opened.ts'
 
 const schemaOf = (json: JsonSchema): Schema => ({
   '~standard': {

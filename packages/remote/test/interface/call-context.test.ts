@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { until } from '../../../../test/helpers/until.ts'
 import {
   type CallContext,
   call,
@@ -9,7 +10,7 @@ import {
   outsideCalls,
   type Remote,
 } from '../../src/index.ts'
-import { deferred, opened, timedOut, until } from '../helpers/opened.ts'
+import { deferred, opened, timedOut } from '../helpers/opened.ts'
 
 /** When the caller of the call that runs has given up. */
 function aborted(): Promise<unknown> {

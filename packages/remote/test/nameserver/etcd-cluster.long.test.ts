@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { cpSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { until } from '../../../../test/helpers/until.ts'
 import { EtcdStore, type NameRecord, type Store } from '../../src/index.ts'
 import { describeEtcd, Etcd } from '../helpers/etcd.ts'
-import { until } from '../helpers/opened.ts'
 import { record } from '../helpers/records.ts'
 
 interface Range {

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { mock } from 'node:test'
 import { setImmediate } from 'node:timers/promises'
 import { Certificate } from 'czmq'
+import { until } from '../../../../test/helpers/until.ts'
 import { Exposure } from '../../src/gateway/exposure.ts'
 import { Scraper } from '../../src/http/metrics.ts'
 import {
@@ -32,7 +33,7 @@ import {
 import { freeAddress } from '../helpers/address.ts'
 import { withStoppedClock } from '../helpers/clock.ts'
 import { freshFolder } from '../helpers/folder.ts'
-import { opened, until } from '../helpers/opened.ts'
+import { opened } from '../helpers/opened.ts'
 
 interface Who {
   who(): string
@@ -502,7 +503,7 @@ describe('a nameserver', () => {
     await until(async () => (await com.lookup('com.foo.who')).length > 0)
     // No attempt to connect times out meanwhile
     await withStoppedClock(() => daemon.close())
-    await until(async () => (await com.lookup('com.foo.who')).length === 0, 5000)
+    await until(async () => (await com.lookup('com.foo.who')).length === 0, { timeout: 5000 })
   })
 
   it('may tell several addresses of a service: one that answers is used', async () => {

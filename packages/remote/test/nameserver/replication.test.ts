@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
+import { inspect } from 'node:util'
 import { Certificate } from 'czmq'
+import { until } from '../../../../test/helpers/until.ts'
 import type { Remote } from '../../src/client/remote-types.ts'
 import {
   batch,
@@ -15,21 +17,26 @@ import { Registry } from '../../src/nameserver/registry.ts'
 import { MemoryStore } from '../../src/nameserver/stores/memory.ts'
 import { NAMESERVER } from '../../src/services/nameserver-api.ts'
 import { freshFolder } from '../helpers/folder.ts'
-import { opened, until } from '../helpers/opened.ts'
+import { opened } from '../helpers/opened.ts'
 import { typescript } from '../helpers/programs.ts'
 import { record } from '../helpers/records.ts'
 
 const HEARTBEAT = { interval: 200, timeout: 2000 }
 
-/** Waits until a promise gives what is wanted. */
-async function eventually<T>(ask: () => PromiseLike<T>, wanted: (value: T) => boolean): Promise<T> {
-  const end = Date.now() + 60_000
-  for (;;) {
-    const value = await Promise.resolve(ask()).catch((error: unknown) => error as T)
-    if (!(value instanceof Error) && wanted(value)) return value
-    if (Date.now() > end) throw new Error(`not within a minute, but ${JSON.stringify(value)}: ${wanted}`)
-    await new Promise((resolve) => setTimeout(resolve, 50))
+/** Repeats a request until it succeeds with an acceptable result, and resolves to that result. */
+async function repeatUntil<T>(
+  request: () => PromiseLike<T>,
+  isAcceptable: (result: T) => boolean,
+): Promise<T> {
+  let result: unknown
+  const hasSucceeded = async (): Promise<boolean> => {
+    result = await Promise.resolve(request()).catch((error: unknown) => error)
+    return !(result instanceof Error) && isAcceptable(result as T)
   }
+  await until(hasSucceeded, { description: String(isAcceptable) }).catch((cause: unknown) => {
+    throw new Error(`The last result was ${inspect(result)}`, { cause })
+  })
+  return result as T
 }
 
 describe('versions of names', () => {
@@ -146,28 +153,28 @@ describe('nameservers that are each other’s peers', () => {
       ask(com, 'a').register('tcp://127.0.0.1:1', ['com.foo.x'], '/x', { boot: '1', lease })
     await register(30_000)
     for (const each of ['a', 'b', 'c'])
-      await eventually(
+      await repeatUntil(
         () => names(com, each),
         (list) => list.join() === '/x',
       )
     await ask(com, 'b').set_metadata('/x', ['tagged'])
-    await eventually(
+    await repeatUntil(
       () => ask(com, 'c').lookup('/x'),
       ([one]) => one?.metadata.join() === 'tagged',
     )
-    await eventually(
+    await repeatUntil(
       () => ask(com, 'a').lookup('/x'),
       ([one]) => one?.metadata.join() === 'tagged',
     )
     await register(50_000)
-    const [kept] = await eventually(
+    const [kept] = await repeatUntil(
       () => ask(com, 'c').lookup('/x'),
       ([one]) => one?.lease === 50_000,
     )
     assert.deepEqual(kept?.metadata, ['tagged'])
     assert.equal(await ask(com, 'c').unregister('/x'), true)
     for (const each of ['a', 'b', 'c'])
-      await eventually(
+      await repeatUntil(
         () => names(com, each),
         (list) => list.length === 0,
       )
@@ -179,7 +186,7 @@ describe('nameservers that are each other’s peers', () => {
     await until(() => one.peers.heard === 1)
     const com = context()
     await ask(com, 'a').register(at('a'), ['com.foo.x'], '/x', { boot: '1' })
-    await eventually(
+    await repeatUntil(
       () => names(com, 'b'),
       (list) => list.length === 1,
     )
@@ -207,11 +214,11 @@ describe('nameservers that are each other’s peers', () => {
     const right = await start('b', ['a'], { store })
     await until(() => left.peers.heard === 1 && right.peers.heard === 1)
     for (const each of ['a', 'b']) {
-      await eventually(
+      await repeatUntil(
         () => names(com, each),
         (list) => list.join() === '/only-left,/only-right,/x',
       )
-      await eventually(
+      await repeatUntil(
         () => ask(com, each).lookup('/x'),
         ([one]) => one?.boot === 'right',
       )
@@ -240,7 +247,7 @@ describe('nameservers that are each other’s peers', () => {
     await nameserver.register('tcp://127.0.0.1:1', ['com.foo.x'], '/x')
     const own = context({ certificate: two })
     const other = own.connect<NameserverApi>(curve('b', two.publicKey), NAMESERVER)
-    await eventually(
+    await repeatUntil(
       () => other.lookup('/x'),
       ([record]) => record?.key === mallory.publicKey,
     )
@@ -277,14 +284,14 @@ describe('nameservers that are each other’s peers', () => {
     await register('a', '/com/1')
     await register('a', '/com/2')
     await until(() => seen.length === 2)
-    await eventually(
+    await repeatUntil(
       () => names(com, 'b'),
       (list) => list.length === 2,
     )
     await one.close()
     await register('b', '/com/3')
     await ask(com, 'b').unregister('/com/1')
-    await until(() => seen.length === 4, 30_000)
+    await until(() => seen.length === 4)
     stop.abort()
     await watching
     assert.deepEqual(seen.slice(0, 2), ['registered /com/1', 'registered /com/2'])
@@ -306,7 +313,7 @@ describe('nameservers that are each other’s peers', () => {
     const echo = await com.locate<{ echo(text: string): string }>('com.foo.echo')
     assert.equal(await echo.echo('first'), 'first')
     await ask(com, 'a').register(at('t'), ['com.foo.other'], '/com/foo/other', { lease: 60_000 })
-    await eventually(
+    await repeatUntil(
       () => names(com, 'b'),
       (list) => list.length === 2,
     )
@@ -320,7 +327,7 @@ describe('nameservers that are each other’s peers', () => {
     ;[one, two] = [program('a', 'b'), program('b', 'a')]
     await Promise.all([one.says(), two.says()])
     for (const each of ['a', 'b'])
-      await eventually(
+      await repeatUntil(
         () => names(com, each),
         (list) => list.join() === '/com/foo',
       )

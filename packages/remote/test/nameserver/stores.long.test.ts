@@ -11,6 +11,7 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { skipWithout } from '../../../../test/helpers/skip.ts'
+import { until } from '../../../../test/helpers/until.ts'
 import {
   Context,
   EtcdStore,
@@ -25,7 +26,6 @@ import {
 } from '../../src/index.ts'
 import { describeEtcd } from '../helpers/etcd.ts'
 import { freshFolder } from '../helpers/folder.ts'
-import { until } from '../helpers/opened.ts'
 import { typescript } from '../helpers/programs.ts'
 import { record } from '../helpers/records.ts'
 
@@ -294,8 +294,7 @@ describeEtcd('the store in etcd', function (etcd) {
       stores.map((each, index) => each.put(record('a', { boot: String(index) }), null)),
     )
     assert.equal(results.filter((each) => each).length, 1)
-    for (const each of stores)
-      await until(() => each.get('a')?.boot === String(results.indexOf(true)), 30_000)
+    for (const each of stores) await until(() => each.get('a')?.boot === String(results.indexOf(true)))
     for (const each of stores) await each.close()
   })
 
@@ -308,7 +307,7 @@ describeEtcd('the store in etcd', function (etcd) {
     await one.delete('a')
     await one.put(record('b', { expires: Date.now() + 1000, lease: 1000 }))
     await one.close()
-    await until(() => seen.length === 5, 60_000)
+    await until(() => seen.length === 5)
     assert.deepEqual(seen, ['registered a', 'changed a', 'gone a', 'registered b', 'gone b'])
     const later = await etcd().open()
     assert.equal(later.get('a'), undefined)
@@ -318,7 +317,7 @@ describeEtcd('the store in etcd', function (etcd) {
   it('answers from what it knows while etcd is away, says so to who writes, and goes on when it is back', async () => {
     const [one, other] = [await etcd().fresh(), await etcd().open()]
     await one.put(record('a'))
-    await until(() => other.get('a') !== undefined, 30_000)
+    await until(() => other.get('a') !== undefined)
     await etcd().kill()
     assert.equal(other.get('a')?.service, 'a')
     await assert.rejects(one.put(record('b')), { name: 'StoreError', reason: 'ECONNREFUSED' })
@@ -326,7 +325,7 @@ describeEtcd('the store in etcd', function (etcd) {
     assert.equal(one.get('b'), undefined)
     await etcd().start()
     await one.put(record('c'))
-    await until(() => other.get('c') !== undefined, 60_000)
+    await until(() => other.get('c') !== undefined)
     for (const each of [one, other]) await each.close()
   })
 
@@ -342,7 +341,7 @@ describeEtcd('the store in etcd', function (etcd) {
     await etcd().ask('kv/deleterange', { key: key('a') })
     const put = (await etcd().ask('kv/put', { key: key('c'), value })) as { header: { revision: string } }
     await etcd().ask('kv/compaction', { revision: put.header.revision })
-    await until(() => store.get('c') !== undefined && store.get('a') === undefined, 60_000)
+    await until(() => store.get('c') !== undefined && store.get('a') === undefined)
     assert.deepEqual(services(store), ['b', 'c'])
     await store.close()
   })
@@ -354,7 +353,7 @@ describeEtcd('the store in etcd', function (etcd) {
     const base64 = (text: string) => Buffer.from(text).toString('base64')
     for (const text of ['nonsense', '{}', 'null', JSON.stringify(record('other'))]) await put('x', text)
     await put('last', JSON.stringify(record('last')))
-    await until(() => store.get('last') !== undefined, 30_000)
+    await until(() => store.get('last') !== undefined)
     assert.deepEqual(services(store), ['last'])
     await store.close()
   })

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { collectGarbage } from '../../../../test/helpers/gc.ts'
+import { until } from '../../../../test/helpers/until.ts'
 import {
   assign,
   batch,
@@ -18,8 +20,7 @@ import {
   uriOf,
 } from '../../src/index.ts'
 import { float, kwargs, PyroClient, type PyroClientOptions, tuple } from '../../src/pyro.ts'
-import { collect } from '../helpers/memory.ts'
-import { opened, until } from '../helpers/opened.ts'
+import { opened } from '../helpers/opened.ts'
 import { deliveryWarnings } from '../helpers/warnings.ts'
 import { all, type Lab, nested } from './lab.ts'
 import { describeWithPyro, SERIALIZERS, sharedPython } from './python.ts'
@@ -329,7 +330,7 @@ class Odd:
       .proxy<Lab>(uri)
       .run('api.current_context.track_resource(notes.append(Resource()) or notes[-1])')
     await until(async () => {
-      collect()
+      collectGarbage()
       return (await python().run("events['resource closed'].wait(0.05)")) === 'True'
     })
   })
@@ -341,7 +342,7 @@ class Odd:
     const waiting = lab.wait('collected')
     const weak = await result
     await happened('collected begun')
-    collect()
+    collectGarbage()
     const isKept = weak.deref() !== undefined
     await python().run("events['collected'].set()")
     await waiting

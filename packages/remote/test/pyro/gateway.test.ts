@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { until } from '../../../../test/helpers/until.ts'
 import {
   behavior,
   type Context,
@@ -15,7 +16,7 @@ import {
 } from '../../src/index.ts'
 import { float, PyroGateway, type PyroGatewayOptions, tuple } from '../../src/pyro.ts'
 import { withStoppedClock } from '../helpers/clock.ts'
-import { deferred, opened, until } from '../helpers/opened.ts'
+import { deferred, opened } from '../helpers/opened.ts'
 import { describeWithPyro, SERIALIZERS, sharedPython } from './python.ts'
 
 const events: unknown[] = []
@@ -267,7 +268,7 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
       await python().run(`p = ${target}; p.queue('first'); p.queue('second'); p._pyroRelease()`)
       await happened('first')
       // Longer than the two retries of other calls
-      await assert.rejects(until(() => events.includes('second'), 400))
+      await assert.rejects(until(() => events.includes('second'), { timeout: 400 }))
       gate.resolve()
       await happened('second')
     })

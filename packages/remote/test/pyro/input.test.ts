@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { buffer } from 'node:stream/consumers'
 import fc from 'fast-check'
+import { collectGarbage } from '../../../../test/helpers/gc.ts'
 import { BadRequest, Nameserver } from '../../src/index.ts'
 import { Callbacks } from '../../src/pyro/callbacks.ts'
 import type { Connection } from '../../src/pyro/calling/connection.ts'
@@ -12,7 +13,6 @@ import { Builder } from '../../src/pyro/values/builder.ts'
 import { Converter } from '../../src/pyro/values/converter.ts'
 import { SERIALIZERS, type Serializer } from '../../src/pyro/values/serializers.ts'
 import { PyroClient, PyroGateway } from '../../src/pyro.ts'
-import { collect } from '../helpers/memory.ts'
 import { opened } from '../helpers/opened.ts'
 import { describeWithPyro, sharedPython } from './python.ts'
 
@@ -119,10 +119,10 @@ describe("the readers of Pyro's data", () => {
     const item = [{ 1000: 0 }, [0, 0], [0, 0], [0, 0], [0, 0]]
     const items = new Array<unknown>(2000).fill(item)
     const [text, bytes] = [write(serpent, items), write(msgpack, items)]
-    collect()
+    collectGarbage()
     const before = process.memoryUsage().heapUsed
     const values = [read(serpent, text), read(msgpack, bytes)].flat()
-    collect()
+    collectGarbage()
     const each = (process.memoryUsage().heapUsed - before) / values.length
     assert(each < 1000, `${each} bytes for each item`)
     assert.deepEqual(values.at(-1), item)

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { Dealer, Router } from 'czmq'
 import { Forwarder } from '../../../../test/helpers/forwarder.ts'
+import { until } from '../../../../test/helpers/until.ts'
 import {
   AccessDenied,
   type Context,
@@ -11,7 +12,7 @@ import {
   ServiceNotAvailable,
 } from '../../src/index.ts'
 import { withStoppedClock } from '../helpers/clock.ts'
-import { deferred, opened, until } from '../helpers/opened.ts'
+import { deferred, opened } from '../helpers/opened.ts'
 
 interface Room {
   who(): string

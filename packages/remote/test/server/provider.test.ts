@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
+import { until } from '../../../../test/helpers/until.ts'
 import {
   assign,
   call,
@@ -10,7 +11,7 @@ import {
   method,
   type Remote,
 } from '../../src/index.ts'
-import { deferred, opened, timedOut, until } from '../helpers/opened.ts'
+import { deferred, opened, timedOut } from '../helpers/opened.ts'
 
 class Users {
   static ended = 0

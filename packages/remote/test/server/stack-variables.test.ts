@@ -9,8 +9,9 @@ import {
   type Remote,
   RemoteError,
 } from '@czmq/remote'
-import { collect } from '../helpers/memory.ts'
-import { opened, until } from '../helpers/opened.ts'
+import { collectGarbage } from '../../../../test/helpers/gc.ts'
+import { until } from '../../../../test/helpers/until.ts'
+import { opened } from '../helpers/opened.ts'
 
 const config = { database: { user: 'admin', password: 'in the module' } }
 
@@ -164,7 +165,7 @@ describe('variables', () => {
         return new WeakRef(value)
       })
     const areFreed = (values: readonly WeakRef<object>[]) => (): boolean => {
-      collect()
+      collectGarbage()
       return values.every((each) => each.deref() === undefined)
     }
     const first = print()

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { until } from '../../../../test/helpers/until.ts'
 import {
   behavior,
   type Context,
@@ -10,7 +11,7 @@ import {
   provides,
   SessionExpired,
 } from '../../src/index.ts'
-import { deferred, opened, until } from '../helpers/opened.ts'
+import { deferred, opened } from '../helpers/opened.ts'
 
 interface Who {
   who(): string

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { Dealer, Request, Router } from 'czmq'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
+import { until } from '../../../../test/helpers/until.ts'
 import {
   behavior,
   Cancelled,
@@ -23,7 +24,7 @@ import {
 import { SessionTable10 } from '../../src/server/client-sessions.ts'
 import { freeAddress } from '../helpers/address.ts'
 import { freshFolder } from '../helpers/folder.ts'
-import { opened, until } from '../helpers/opened.ts'
+import { opened } from '../helpers/opened.ts'
 import { Program, python } from '../helpers/programs.ts'
 
 const DEADLINE = { timeout: 60_000 }

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
+import { until } from '../../../../test/helpers/until.ts'
 import { type CallLogEntry, callLog, invoke, type Remote } from '../../src/index.ts'
-import { opened, until } from '../helpers/opened.ts'
+import { opened } from '../helpers/opened.ts'
 
 const HERE = /call-log\.test\.ts:\d+/
 

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
+import { until } from '../../../../test/helpers/until.ts'
 import {
   Cancelled,
   type Context,
@@ -14,7 +15,7 @@ import { Encoder } from '../../src/protocol/encoder.ts'
 import { Inflow } from '../../src/session/streams/inflow.ts'
 import { Outflow } from '../../src/session/streams/outflow.ts'
 import type { StreamPort } from '../../src/session/streams/stream-port.ts'
-import { deferred, opened, until } from '../helpers/opened.ts'
+import { deferred, opened } from '../helpers/opened.ts'
 
 async function collect<T>(stream: AsyncIterable<T>, into: T[] = []): Promise<T[]> {
   for await (const each of stream) into.push(each)

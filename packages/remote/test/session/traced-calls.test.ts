@@ -1,8 +1,10 @@
 // test/package/remote-tools checks the same with the OpenTelemetry SDK.
+
 import assert from 'node:assert/strict'
 import { tracingChannel } from 'node:diagnostics_channel'
+import { until } from '../../../../test/helpers/until.ts'
 import { batch, type CallEvent, current, expose, oneway } from '../../src/index.ts'
-import { opened, until } from '../helpers/opened.ts'
+import { opened } from '../helpers/opened.ts'
 
 const trace = { traceparent: '00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01', baggage: 'a=1' }
 

@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Forwarder, mapChunks } from '../../../../test/helpers/forwarder.ts'
+import { until } from '../../../../test/helpers/until.ts'
 import { Cancelled, call, NAMESERVER, Nameserver, type NameserverApi, TooLarge } from '../../src/index.ts'
 import { type Frame, MOST_ATTACHMENTS, type Packet, pack, unpack } from '../../src/protocol/messages.ts'
 import { FragmentReceiver } from '../../src/transport/fragment-receiver.ts'
 import { FragmentSender } from '../../src/transport/fragment-sender.ts'
-import { deferred, opened, until } from '../helpers/opened.ts'
+import { deferred, opened } from '../helpers/opened.ts'
 
 const MEGABYTE = 2 ** 20
 /** Shorter than a large frame takes over the slow cable, and longer than a part of it. */

@@ -2,10 +2,11 @@ import assert from 'node:assert/strict'
 import { connect } from 'node:net'
 import { Dealer, Router } from 'czmq'
 import { portOf } from '../../../../test/helpers/port.ts'
+import { until } from '../../../../test/helpers/until.ts'
 import { DEALER, encodeParts } from '../../../../test/helpers/zmtp.ts'
 import { pack, splitAddress, unpack, VERSION } from '../../src/protocol/messages.ts'
 import { heartbeatOf, heartbeatOptions, requestedInterval } from '../../src/transport/heartbeat.ts'
-import { opened, until } from '../helpers/opened.ts'
+import { opened } from '../helpers/opened.ts'
 import { TRANSPORTS } from '../helpers/transports.ts'
 
 describe('the heartbeat of a socket', () => {

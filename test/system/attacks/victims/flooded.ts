@@ -2,8 +2,10 @@
  * A PULL that gets more messages than fit before it reads any, and PINGs behind them; then its peer resets. What libzmq's
  * thread has noticed is seen in the list of what it polls.
  */
+
 import { readdirSync, readFileSync } from 'node:fs'
 import { Pull, type SocketOptions } from '../../../../src/index.ts'
+import { until } from '../../../helpers/until.ts'
 import { Peer } from '../peer.ts'
 import * as zmtp from '../zmtp.ts'
 
@@ -29,14 +31,6 @@ function polled(): string[] {
 }
 
 const notRead = () => polled().filter((events) => (Number.parseInt(events, 16) & 1) === 0).length
-
-async function until(condition: () => boolean): Promise<void> {
-  const end = performance.now() + DEADLINE
-  while (!condition()) {
-    if (performance.now() > end) throw new Error(`not so: ${condition}`)
-    await new Promise((resolve) => setTimeout(resolve, 5))
-  }
-}
 
 const server = new Pull({ linger: 0, ...options })
 const { events } = server

@@ -1,7 +1,8 @@
 /** One round of making and dropping each; what it answers must not keep what it made. */
-import { setImmediate as turn } from 'node:timers/promises'
+
 import { C, type Handle, liveHandles, zctx, zsock, zsocket, zstr } from '../../../../src/index.ts'
 import { absentPeer } from '../../../helpers/absent.ts'
+import { collectUntil } from '../../../helpers/gc.ts'
 
 const PUSH = 8
 const PULL = 7
@@ -14,14 +15,6 @@ type Zsocket = Handle<'zsocket'>
 
 function times(count: number, make: (index: number) => void): void {
   for (let index = 0; index < count; index++) make(index)
-}
-
-async function collect(isDone: () => boolean): Promise<void> {
-  const deadline = performance.now() + 60_000
-  while (!isDone() && performance.now() < deadline) {
-    globalThis.gc?.()
-    await turn()
-  }
 }
 
 function boundAndDropped(): number {
@@ -40,7 +33,7 @@ function pair(): [Zsocket, Zsocket] {
 async function socketsOutliveVariables(): Promise<string | null> {
   const [receiver, sender] = pair()
   times(10, () => void zctx.new())
-  await collect(() => liveHandles('zctx') === 1)
+  await collectUntil(() => liveHandles('zctx') === 1)
   zstr.send(sender, 'still there')
   return zstr.recvNowait(receiver)
 }
@@ -48,7 +41,7 @@ async function socketsOutliveVariables(): Promise<string | null> {
 async function contextOutlivesSockets(): Promise<string> {
   const context = zctx.new()
   times(50, () => void zsocket.new(context, PUSH))
-  await collect(() => liveHandles('zsocket') === 0)
+  await collectUntil(() => liveHandles('zsocket') === 0)
   return `${liveHandles('zsocket')} ${zsocket.typeStr(zsocket.new(context, PULL))}`
 }
 
@@ -56,7 +49,7 @@ async function portIsFree(): Promise<boolean> {
   const port = boundAndDropped()
   const context = C.zctx_new()
   const socket = C.zsocket_new(context, PULL)
-  await collect(() => C.zsocket_bind(socket, `tcp://127.0.0.1:${port}`) === port)
+  await collectUntil(() => C.zsocket_bind(socket, `tcp://127.0.0.1:${port}`) === port)
   const isBound = C.zsocket_unbind(socket, `tcp://127.0.0.1:${port}`) === 0
   C.zctx_destroy([context])
   return isBound
@@ -75,7 +68,7 @@ async function delivered(): Promise<string | null> {
   const context = C.zctx_new()
   const socket = C.zsocket_new(context, PULL)
   pending(-1, `tcp://127.0.0.1:${C.zsocket_bind(socket, LOCAL)}`)
-  await collect(() => liveHandles() === 0)
+  await collectUntil(() => liveHandles() === 0)
   C.zsock_set_rcvtimeo(socket, 30_000)
   const text = C.zstr_recv(socket)
   C.zctx_destroy([context])
@@ -92,7 +85,7 @@ function shadowed(): [Zctx, Zctx] {
 
 async function shadowOutlivesVariables(): Promise<string> {
   const [, shadow] = shadowed()
-  await collect(() => liveHandles('zsocket') === 0)
+  await collectUntil(() => liveHandles('zsocket') === 0)
   return `${liveHandles('zctx')} ${zsocket.typeStr(zsocket.new(shadow, PULL))}`
 }
 

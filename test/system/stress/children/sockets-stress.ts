@@ -1,12 +1,12 @@
 /** Arguments: `messages` or `sockets`, and how many. Prints how resident memory grew, in bytes for each of them. */
+
 import { Dealer, Pull, Push } from '../../../../src/index.ts'
+import { collectRepeatedly } from '../../../helpers/gc.ts'
 
 const [, , what = '', amount = '0'] = process.argv
 const COUNT = Number(amount)
 const SAMPLES = 40
 const BURST = 250
-
-declare const gc: () => void
 
 /** The slope of the straight line through the samples of the second half, when everything has found its size. */
 function slope(samples: readonly number[], step: number): number {
@@ -33,7 +33,7 @@ async function makePush(): Promise<Push> {
       return new Push({ linger: 0 })
     } catch (error) {
       if ((error as { code?: string }).code !== 'EMFILE') throw error
-      await settle()
+      await collectRepeatedly(3)
     }
   }
 }
@@ -46,17 +46,9 @@ async function sockets(count: number): Promise<void> {
     const push = await makePush()
     push.connect(address)
     if (index % 2) push.close()
-    if (index % 100 === 99) await settle()
+    if (index % 100 === 99) await collectRepeatedly(3)
   }
   pull.close()
-}
-
-/** What was dropped is collected, and what was closed is gone. */
-async function settle(): Promise<void> {
-  for (let turn = 0; turn < 3; turn++) {
-    gc()
-    await new Promise((resolve) => setImmediate(resolve))
-  }
 }
 
 const dealers: [Dealer, Dealer] = [
@@ -69,7 +61,7 @@ const began = performance.now()
 for (let sample = 0; sample < SAMPLES; sample++) {
   const part = Math.ceil(COUNT / SAMPLES)
   await (what === 'messages' ? messages(part, dealers) : sockets(part))
-  await settle()
+  await collectRepeatedly(3)
   samples.push(process.memoryUsage.rss())
 }
 for (const each of dealers) each.close()

@@ -8,6 +8,7 @@ import { Dealer, Router, context as shared } from 'czmq'
 import fc from 'fast-check'
 import { portOf } from '../../../../../test/helpers/port.ts'
 import { describeIf } from '../../../../../test/helpers/skip.ts'
+import { until } from '../../../../../test/helpers/until.ts'
 import {
   asBuffers,
   bytesOf,
@@ -24,7 +25,7 @@ import type { ServerSocketOptions } from '../../../src/transport/server-socket.t
 import { bindServerSocket, transportTo } from '../../../src/transport/sockets.ts'
 import { block } from '../../helpers/block.ts'
 import { freshFolder } from '../../helpers/folder.ts'
-import { opened, until } from '../../helpers/opened.ts'
+import { opened } from '../../helpers/opened.ts'
 import { Program } from '../../helpers/programs.ts'
 import { hasDirectSockets } from '../../helpers/transports.ts'
 

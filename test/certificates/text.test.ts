@@ -71,8 +71,8 @@ describe('the text of a certificate', () => {
 
 /** Damages a file of CZMQ's, and has both read it. CZMQ complains on stdout. */
 const DIFFERENTIAL = `
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { temporaryFolder } from '$test/helpers/folder.ts'
 import { readCertificate } from '$src/certificates/file.ts'
 import { C } from '$src/raw/index.ts'
 import { contentOf } from '$src/zcert/content.ts'
@@ -86,7 +86,7 @@ const random = (most) => {
 }
 const BITS = ['    ', '\\n', '"', "'", '#', '=', ' = ', '\\t', '\\r', '\\r\\n', ' ', '/', 'metadata', 'curve', 'public-key',
   '\\0', 'name', '        ', 'a', '\\xff', '\\x0b', '\\xc3\\xa9', '%', '!']
-const folder = mkdtempSync(tmpdir() + '/czmq-text-')
+const folder = temporaryFolder()
 const cert = C.zcert_new()
 for (const [name, value] of [['name', "Joe's"], ['a/b', 'x # y'], ['c', '100 %']]) C.zcert_set_meta(cert, name, '%s', value)
 C.zcert_save_public(cert, folder + '/good')
@@ -123,7 +123,6 @@ for (let round = 0; round < 3000; round++) {
   counts[outcome]++
   if (outcome === 'different') console.error(mine, other, JSON.stringify(bad.toString('latin1')))
 }
-rmSync(folder, { recursive: true })
 C.fflush(null)
 console.log(JSON.stringify(counts))
 `

@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { C, type Pointer, readBytes, readPointer, readString } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
+import { temporaryFolder } from '../helpers/folder.ts'
 
 const WRONG_TYPE = { name: 'TypeError', code: 'ERR_INVALID_ARG_TYPE' }
 const OUT_OF_RANGE = { name: 'RangeError', code: 'ERR_OUT_OF_RANGE' }
@@ -87,7 +86,7 @@ describe('the functions of the C library', () => {
   })
 
   it('write, seek and read a file, but not past the end of a buffer', () => {
-    const folder = mkdtempSync(join(tmpdir(), 'czmq-libc-'))
+    const folder = temporaryFolder()
     const file = C.fopen(join(folder, 'data'), 'w+b') as Pointer<'FILE'>
     try {
       const bytes = Buffer.alloc(4)
@@ -100,7 +99,6 @@ describe('the functions of the C library', () => {
       assert.throws(() => C.fwrite(bytes, 1, 5, file), { code: 'ERR_OUT_OF_RANGE' })
     } finally {
       C.fclose(file)
-      rmSync(folder, { recursive: true })
     }
   })
 })

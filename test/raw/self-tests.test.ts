@@ -1,10 +1,8 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { C } from '../../src/raw/checked.ts'
 import { classes } from '../../src/raw/generated/index.ts'
 import { runChild } from '../helpers/child.ts'
+import { temporaryFolder } from '../helpers/folder.ts'
 
 /** They take seconds, or take part in the network; `zsock_test` binds a port again that another process may take. */
 const SKIPPED = [
@@ -31,10 +29,9 @@ describe('the self-tests of libczmq', () => {
   })
 
   it('pass through C, but for those that are slow or not alone', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'czmq-self-tests-'))
+    const folder = temporaryFolder()
     const fast = exported.filter((each) => !SKIPPED.includes(each))
     const outcome = await runChild('test/raw/children/self-tests.ts', { args: fast, cwd: folder })
-    rmSync(folder, { recursive: true })
     assert.deepEqual(
       { code: outcome.code, signal: outcome.signal, ended: outcome.stderr.trim().split('\n') },
       { code: 0, signal: null, ended: fast },

@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { C, type Pointer } from '../../src/index.ts'
+import { temporaryFolder } from '../helpers/folder.ts'
 
 type Item = Pointer<'zconfig_t'>
 
@@ -23,7 +22,7 @@ function found(item: Item | null): Item {
 
 describe("C's zconfig, as in CZMQ's self-test", () => {
   it('is made, saved, loaded and reloaded', () => {
-    const folder = mkdtempSync(join(tmpdir(), 'czmq-zconfig-'))
+    const folder = temporaryFolder()
     const file = join(folder, 'test.cfg')
     const root = C.zconfig_new('root', null)
     const section = C.zconfig_new('headers', root)
@@ -47,7 +46,6 @@ describe("C's zconfig, as in CZMQ's self-test", () => {
     assert.equal(C.zconfig_has_changed(reloaded), false)
     assert.equal(C.zconfig_savef(reloaded, '%s/path/that/doesnt/exist/%s', folder, 'test.cfg'), -1)
     C.zconfig_destroy([reloaded])
-    rmSync(folder, { recursive: true })
   })
 
   it('goes through chunks and text', () => {

@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { C } from '../../src/raw/checked.ts'
 import type { Pointer } from '../../src/raw/types.ts'
+import { temporaryFolder } from '../helpers/folder.ts'
 import { closePair, openPair, type Pair } from '../zmsg/pair.ts'
 
 type Message = Pointer<'zmsg_t'>
@@ -77,7 +76,7 @@ describe('C.zmsg_*', () => {
   })
 
   it('saves to an open file, and loads from it', () => {
-    const folder = mkdtempSync(join(tmpdir(), 'czmq-'))
+    const folder = temporaryFolder()
     const path = join(folder, 'message')
     const message = messageOf('a', 'bc', 'def')
     const writable = C.fopen(path, 'w')
@@ -90,7 +89,6 @@ describe('C.zmsg_*', () => {
     assert.deepEqual(textsOf(C.zmsg_load(readable)), ['a', 'bc', 'def'])
     C.fclose(readable)
     C.zmsg_destroy([message])
-    rmSync(folder, { recursive: true })
   })
 
   it('removes frames from the middle', () => {

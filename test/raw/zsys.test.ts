@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { C, type Pointer, type Ref, zmq } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
+import { temporaryFolder } from '../helpers/folder.ts'
 
 describe('C.zsys', () => {
   it('answers one context, whoever asks', () => {
@@ -80,11 +80,10 @@ describe('C.zsys', () => {
     let file: string
 
     before(() => {
-      folder = mkdtempSync(join(tmpdir(), 'czmq-'))
+      folder = temporaryFolder()
       file = join(folder, '100%s')
       writeFileSync(file, 'four')
     })
-    after(() => rmSync(folder, { recursive: true }))
 
     it('tells what they are', () => {
       assert.equal(C.zsys_file_exists(file), true)

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { execFileSync, spawnSync } from 'node:child_process'
 import { copyFileSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { buildSync } from 'esbuild'
 import { checkExports, checkPatterns } from '../../scripts/compile/bundle/exports.mjs'
 import * as source from '../../src/index.ts'
+import { temporaryFolder } from '../helpers/folder.ts'
 
 const PROJECT = join(import.meta.dirname, '../..')
 
@@ -218,14 +218,12 @@ describe('a program that was bundled', function () {
   let folder = ''
 
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'czmq-program-'))
+    folder = temporaryFolder()
     mkdirSync(join(folder, 'node_modules'))
     install('koffi', join(PROJECT, 'node_modules/koffi'))
     // As npm init writes it: what is beside the bundle is taken for CommonJS
     writeFileSync(join(folder, 'package.json'), '{ "type": "commonjs" }')
   })
-
-  afterEach(() => rmSync(folder, { recursive: true }))
 
   function install(name: string, target: string): void {
     symlinkSync(target, join(folder, 'node_modules', name))
@@ -275,15 +273,11 @@ describe('a program that was bundled', function () {
   }
 
   it('names koffi when that is not installed for it', () => {
-    const elsewhere = mkdtempSync(join(tmpdir(), 'czmq-program-'))
-    try {
-      const file = join(elsewhere, 'program.cjs')
-      copyFileSync(bundled(gossip, 'cjs'), file)
-      const { stderr } = spawnSync(process.execPath, [file], { encoding: 'utf8' })
-      assert.ok(stderr.includes(`CzmqError: The package koffi is missing. Install it for ${file}. `), stderr)
-    } finally {
-      rmSync(elsewhere, { recursive: true })
-    }
+    const elsewhere = temporaryFolder()
+    const file = join(elsewhere, 'program.cjs')
+    copyFileSync(bundled(gossip, 'cjs'), file)
+    const { stderr } = spawnSync(process.execPath, [file], { encoding: 'utf8' })
+    assert.ok(stderr.includes(`CzmqError: The package koffi is missing. Install it for ${file}. `), stderr)
   })
 
   it('has the same classes by require and import', () => {

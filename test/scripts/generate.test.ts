@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { toBaseline } from '../../scripts/generate/raw/baseline.ts'
@@ -11,6 +10,7 @@ import { koffiPrototype } from '../../scripts/generate/raw/koffi-types.ts'
 import { notes } from '../../scripts/generate/raw/notes.ts'
 import { reviewNotes } from '../../scripts/generate/raw/review.ts'
 import { method } from '../../scripts/generate/raw/typescript-types.ts'
+import { temporaryFolder } from '../helpers/folder.ts'
 import { describeWithC } from '../helpers/tools.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
@@ -23,15 +23,11 @@ typedef unsigned char byte;
 
 /** What the generator reads in a header of the class `zthing`. */
 function read(text: string): Headers {
-  const folder = mkdtempSync(join(tmpdir(), 'czmq-generate-'))
-  try {
-    writeFileSync(join(folder, 'czmq.h'), `${MACROS}#include "zthing.h"\n#include "system.h"\n`)
-    writeFileSync(join(folder, 'zthing.h'), text)
-    writeFileSync(join(folder, 'system.h'), 'extern int not_ours (int argument);\n')
-    return readHeaders(folder)
-  } finally {
-    rmSync(folder, { recursive: true })
-  }
+  const folder = temporaryFolder()
+  writeFileSync(join(folder, 'czmq.h'), `${MACROS}#include "zthing.h"\n#include "system.h"\n`)
+  writeFileSync(join(folder, 'zthing.h'), text)
+  writeFileSync(join(folder, 'system.h'), 'extern int not_ours (int argument);\n')
+  return readHeaders(folder)
 }
 
 /** The one function that a header declares. */

@@ -1,18 +1,17 @@
 import assert from 'node:assert/strict'
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { thisMachine } from '../../scripts/setup/machine.mjs'
 import { buildLibrary } from '../../scripts/setup/own-library.mjs'
+import { temporaryFolder } from '../helpers/folder.ts'
 
 describe('an installation that builds libczmq', () => {
   let project = ''
   before(() => {
-    project = mkdtempSync(join(tmpdir(), 'czmq-installation-'))
+    project = temporaryFolder()
     for (const folder of ['dist', 'scripts/prebuild']) mkdirSync(join(project, folder), { recursive: true })
     writeFileSync(join(project, 'scripts/prebuild/local.mjs'), '')
   })
-  after(() => rmSync(project, { recursive: true }))
 
   it('succeeds only if the library loads', () => {
     const machine = { ...thisMachine(), project }

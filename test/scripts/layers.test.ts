@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { checkLayers } from '../../scripts/layers/main.ts'
+import { temporaryFolder } from '../helpers/folder.ts'
 
 /** A tree in which every import is allowed. */
 const good: Record<string, string> = {
@@ -66,9 +66,8 @@ describe('layer check', () => {
   let root: string
 
   beforeEach(() => {
-    root = mkdtempSync(join(tmpdir(), 'czmq-layers-'))
+    root = temporaryFolder()
   })
-  afterEach(() => rmSync(root, { recursive: true }))
 
   /** What the check says of the good tree with these files in addition. */
   function check(files: Record<string, string>): string[] {

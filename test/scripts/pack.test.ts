@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { keepInCache, takeFromCache } from '../../scripts/prebuild/cache.mjs'
 import { checkPins, pins } from '../../scripts/prebuild/compilers/zig.mjs'
@@ -14,7 +13,7 @@ import { declarations } from '../../scripts/release/pack/declarations.mjs'
 import { adaptDocuments } from '../../scripts/release/pack/documents.mjs'
 import { builtPackages } from '../../scripts/release/pack/tarballs.mjs'
 import { thisMachine } from '../../scripts/setup/machine.mjs'
-import { freshFolder } from '../helpers/folder.ts'
+import { freshFolder, temporaryFolder } from '../helpers/folder.ts'
 import { skipWithout } from '../helpers/skip.ts'
 import { makeSandbox } from './sandbox.ts'
 
@@ -71,10 +70,8 @@ describe('the pinned compiler', () => {
 
 describe('the packages', () => {
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'czmq-pack-'))
+    folder = temporaryFolder()
   })
-
-  afterEach(() => rmSync(folder, { recursive: true }))
 
   it('have the declarations that index.d.ts leads to, and no others', () => {
     const files = {

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { changelogProblems, isDated } from '../../scripts/release/changelog.mjs'
 import { licenceProblems } from '../../scripts/release/licences.mjs'
@@ -12,6 +11,7 @@ import { sizeProblems } from '../../scripts/release/sizes.mjs'
 import { treeProblems } from '../../scripts/release/tree.mjs'
 import { manifestsOf, missingNatives, versionProblems } from '../../scripts/release/versions.mjs'
 import { findProgram, type Machine, thisMachine } from '../../scripts/setup/machine.mjs'
+import { temporaryFolder } from '../helpers/folder.ts'
 import { skipWithout } from '../helpers/skip.ts'
 
 const czmq = { name: 'czmq', version: '1.2.0', license: 'MIT' }
@@ -23,11 +23,9 @@ describe('a release', () => {
   let machine: Machine
 
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'czmq-release-'))
+    folder = temporaryFolder()
     machine = { ...thisMachine(), project: folder }
   })
-
-  afterEach(() => rmSync(folder, { recursive: true }))
 
   it('has packages of one version that need this version of each other', () => {
     assert.deepEqual(versionProblems([czmq, remote, native]), [])

@@ -1,20 +1,19 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { mkdirSync, realpathSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { groupsOf, jobsOf, testFiles } from '../../scripts/test/files.mjs'
 import { EMPTY_RESULT, judge } from '../../scripts/test/judge.mjs'
 import { compiledPath } from '../helpers/compiled.ts'
+import { temporaryFolder } from '../helpers/folder.ts'
 
 /** `npm test` without its checks, on a test file of its own. */
 describe('node scripts/test.mjs', () => {
   let folder: string
 
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'czmq-runner-'))
+    folder = temporaryFolder()
   })
-  afterEach(() => rmSync(folder, { recursive: true }))
 
   function run(
     source: string,

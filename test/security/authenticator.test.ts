@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict'
-import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { chmodSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { inspect } from 'node:util'
 import {
@@ -18,6 +17,7 @@ import {
 } from '../../src/index.ts'
 import { isMusl } from '../../src/raw/library/musl.ts'
 import { runCode } from '../helpers/child.ts'
+import { temporaryFolder } from '../helpers/folder.ts'
 import { until } from '../helpers/until.ts'
 import { keysOf } from './authentication.ts'
 
@@ -115,23 +115,19 @@ describe('an authenticator', () => {
   })
 
   it('takes no file of passwords that everybody can read, unless that is asked for', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'czmq-passwords-'))
-    try {
-      const file = join(folder, 'passwords')
-      writeFileSync(file, 'admin=secret\n', { mode: 0o644 })
-      assert.throws(() => new Authenticator({ context, plain: file }), { code: 'ERR_CZMQ_EXPOSED' })
-      make({})
-      assert.throws(() => authenticator.plain(file), { code: 'ERR_CZMQ_EXPOSED' })
-      authenticator.plain(file, { allowExposed: true })
-      assert.deepEqual(await tell(plain('secret'), 'User-Id'), ['admin'])
-      chmodSync(file, 0o600)
-      authenticator.plain(file)
-      assert.deepEqual(await tell(plain('secret'), 'User-Id'), ['admin'])
-      chmodSync(file, 0o644)
-      assert.equal(await tell(plain('secret')), null)
-    } finally {
-      rmSync(folder, { recursive: true })
-    }
+    const folder = temporaryFolder()
+    const file = join(folder, 'passwords')
+    writeFileSync(file, 'admin=secret\n', { mode: 0o644 })
+    assert.throws(() => new Authenticator({ context, plain: file }), { code: 'ERR_CZMQ_EXPOSED' })
+    make({})
+    assert.throws(() => authenticator.plain(file), { code: 'ERR_CZMQ_EXPOSED' })
+    authenticator.plain(file, { allowExposed: true })
+    assert.deepEqual(await tell(plain('secret'), 'User-Id'), ['admin'])
+    chmodSync(file, 0o600)
+    authenticator.plain(file)
+    assert.deepEqual(await tell(plain('secret'), 'User-Id'), ['admin'])
+    chmodSync(file, 0o644)
+    assert.equal(await tell(plain('secret')), null)
   })
 
   it('honours domains', async () => {
@@ -259,28 +255,24 @@ describe('an authenticator', () => {
   })
 
   it('has no address for clients by ipc: none is denied, and with the first that is allowed they stay out', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'czmq-ipc-'))
-    try {
-      const addresses: string[] = []
-      make({ deny: ['0.0.0.0/0', '::/0'] }).use(({ address }) => {
-        addresses.push(address)
-        return { status: 200 }
-      })
-      const server = new Pull({ context, zapDomain: 'test', linger: 0 })
-      await server.bind(`ipc://${folder}/socket`)
-      client(server.lastEndpoint ?? '')
-      await until(() => authenticator.counters.accepted === 1)
-      if (isMusl) assert.deepEqual(addresses, [''])
-      else if (process.platform === 'linux')
-        assert.deepEqual(addresses, [`localhost:${process.getuid?.()}:${process.getgid?.()}:${process.pid}`])
-      for (const each of ['0.0.0.0/0', '::/0']) authenticator.allow(each)
-      client(server.lastEndpoint ?? '')
-      await until(() => authenticator.counters.refused > 0)
-      assert.equal(addresses.length, 1)
-      server.close()
-    } finally {
-      rmSync(folder, { recursive: true })
-    }
+    const folder = temporaryFolder()
+    const addresses: string[] = []
+    make({ deny: ['0.0.0.0/0', '::/0'] }).use(({ address }) => {
+      addresses.push(address)
+      return { status: 200 }
+    })
+    const server = new Pull({ context, zapDomain: 'test', linger: 0 })
+    await server.bind(`ipc://${folder}/socket`)
+    client(server.lastEndpoint ?? '')
+    await until(() => authenticator.counters.accepted === 1)
+    if (isMusl) assert.deepEqual(addresses, [''])
+    else if (process.platform === 'linux')
+      assert.deepEqual(addresses, [`localhost:${process.getuid?.()}:${process.getgid?.()}:${process.pid}`])
+    for (const each of ['0.0.0.0/0', '::/0']) authenticator.allow(each)
+    client(server.lastEndpoint ?? '')
+    await until(() => authenticator.counters.refused > 0)
+    assert.equal(addresses.length, 1)
+    server.close()
   })
 
   it('tells of every decision, without secrets', async () => {

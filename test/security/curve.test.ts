@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { chmodSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { inspect } from 'node:util'
 import {
@@ -18,6 +17,7 @@ import {
   types,
 } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
+import { temporaryFolder } from '../helpers/folder.ts'
 import { itWithC } from '../helpers/tools.ts'
 import { until } from '../helpers/until.ts'
 
@@ -32,13 +32,12 @@ describe('a server and a client of CURVE', () => {
 
   beforeEach(() => {
     context = new Context()
-    folder = mkdtempSync(join(tmpdir(), 'czmq-curve-'))
+    folder = temporaryFolder()
   })
 
   afterEach(() => {
     context.close()
     clients = []
-    rmSync(folder, { recursive: true })
   })
 
   const serve = async (

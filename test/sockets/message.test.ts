@@ -1,6 +1,4 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import {
@@ -16,6 +14,7 @@ import {
   zframe,
   zmsg,
 } from '../../src/index.ts'
+import { temporaryFolder } from '../helpers/folder.ts'
 
 const { Frame, Message } = types
 const texts = (message: types.Message): string[] => message.contents.map(String)
@@ -111,15 +110,11 @@ describe('Message', () => {
   })
 
   it('can be saved and loaded', () => {
-    const folder = mkdtempSync(join(tmpdir(), 'czmq-'))
-    try {
-      using message = new Message(['a', '', 'c'])
-      message.save(join(folder, 'message'))
-      using loaded = Message.load(join(folder, 'message'))
-      assert.equal(loaded.equals(message), true)
-    } finally {
-      rmSync(folder, { recursive: true })
-    }
+    const folder = temporaryFolder()
+    using message = new Message(['a', '', 'c'])
+    message.save(join(folder, 'message'))
+    using loaded = Message.load(join(folder, 'message'))
+    assert.equal(loaded.equals(message), true)
   })
 
   it('can be around a handle', () => {

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
-import { chmodSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { chmodSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { decodeKey } from '../../src/certificates/curve-keys.ts'
 import {
@@ -15,6 +14,7 @@ import {
   zctx,
   zmq,
 } from '../../src/index.ts'
+import { temporaryFolder } from '../helpers/folder.ts'
 import { answer, ask, askerOf } from './client.ts'
 
 describe('zauth follows', () => {
@@ -24,7 +24,7 @@ describe('zauth follows', () => {
   let folder: string
 
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'czmq-zauth-'))
+    folder = temporaryFolder()
     context = zctx.new()
     auth = zauth.new(context)
     asker = askerOf(context)
@@ -32,7 +32,6 @@ describe('zauth follows', () => {
 
   afterEach(() => {
     zctx.destroy(context)
-    rmSync(folder, { recursive: true })
   })
 
   const comesIn = (...credentials: (string | Uint8Array)[]) => {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { decodeKey } from '../../src/certificates/curve-keys.ts'
 import { C, type Zauth, type Zctx, zauth, zctx, zmq, zsocket } from '../../src/index.ts'
+import { temporaryFolder } from '../helpers/folder.ts'
 import { connects, pair } from './connections.ts'
 
 /** What CZMQ 2's self-test of zauth shows, step by step, on a context of one's own. */
@@ -13,14 +13,13 @@ describe('zauth shows what its self-test in CZMQ 2 shows', () => {
   let folder: string
 
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'czmq-zauth-'))
+    folder = temporaryFolder()
     context = zctx.new()
     auth = zauth.new(context)
   })
 
   afterEach(() => {
     zctx.destroy(context)
-    rmSync(folder, { recursive: true })
   })
 
   const null_ = (expected: boolean, domain?: string) => {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { decodeKey } from '../../src/certificates/curve-keys.ts'
 import { C, type Zauth, zauth, zctx, zmq, zsock } from '../../src/index.ts'
+import { temporaryFolder } from '../helpers/folder.ts'
 import { passes } from './connections.ts'
 
 const REFUSAL = 250
@@ -15,13 +15,12 @@ describe('zauth shows what its self-test in CZMQ 4 shows', () => {
   let folder: string
 
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'czmq-zauth-'))
+    folder = temporaryFolder()
     auth = zauth.new(zctx.global())
   })
 
   afterEach(() => {
     zauth.destroy(auth)
-    rmSync(folder, { recursive: true })
   })
 
   type SetUp = (server: zsock.Zsock, client: zsock.Zsock) => void

@@ -1,9 +1,8 @@
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
+import { temporaryFolder } from '../helpers/folder.ts'
 import type { Host } from './network.ts'
 
 /** Programs in C that use libczmq's `zbeacon`, compiled when the first is started. */
@@ -12,8 +11,7 @@ let program = ''
 
 function compiled(): string {
   if (program) return program
-  const folder = mkdtempSync(join(tmpdir(), 'czmq-peer-'))
-  process.once('exit', () => rmSync(folder, { recursive: true, force: true }))
+  const folder = temporaryFolder()
   program = join(folder, 'peer')
   const source = join(import.meta.dirname, 'peer.c')
   execFileSync('cc', ['-Wall', '-Werror', source, '-o', program, '-lczmq', '-lzmq'], { stdio: 'inherit' })

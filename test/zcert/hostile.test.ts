@@ -11,11 +11,11 @@ describe('zcert with hostile arguments', () => {
   it('reads any file without harm', async () => {
     const { stdout, stderr, code } = await runCode(`
       import { zcert, liveHandles } from '$src/index.ts'
-      import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-      import { tmpdir } from 'node:os'
+      import { readFileSync, writeFileSync } from 'node:fs'
+      import { temporaryFolder } from '$test/helpers/folder.ts'
       let seed = 20_261
       const random = (most) => (seed = (seed * 1_103_515_245 + 12_345) % 2 ** 31, seed % most)
-      const folder = mkdtempSync(tmpdir() + '/czmq-fuzz-')
+      const folder = temporaryFolder()
       const cert = zcert.new()
       zcert.setMeta(cert, 'name', "Joe's %s%n")
       zcert.setMeta(cert, 'a/b', 'x')
@@ -38,7 +38,6 @@ describe('zcert with hostile arguments', () => {
         try { zcert.destroy(zcert.load(folder + '/bad')) } catch (error) { outcome = error.code ?? error.stack }
         outcomes[outcome] = (outcomes[outcome] ?? 0) + 1
       }
-      rmSync(folder, { recursive: true })
       zcert.destroy(cert)
       console.log(Object.keys(outcomes).sort().join(), liveHandles())`)
     assert.equal(stdout.trim(), 'EBADMSG,read 0', stderr)

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { temporaryFolder } from '../helpers/folder.ts'
 
 /** CZMQ's own C code as the peer: it writes and reads certificates in a process of its own. */
 
@@ -47,8 +47,7 @@ let program: string | undefined
 
 function compiled(): string {
   if (program !== undefined) return program
-  const folder = mkdtempSync(join(tmpdir(), 'czmq-peer-'))
-  process.once('exit', () => rmSync(folder, { recursive: true, force: true }))
+  const folder = temporaryFolder()
   const source = join(folder, 'peer.c')
   writeFileSync(source, SOURCE)
   program = join(folder, 'peer')

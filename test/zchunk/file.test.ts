@@ -1,19 +1,18 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Zchunk, zchunk } from '../../src/index.ts'
+import { temporaryFolder } from '../helpers/folder.ts'
 
 describe('chunks and files', () => {
   let folder: string
   let file: string
 
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'czmq-zchunk-'))
+    folder = temporaryFolder()
     file = join(folder, 'file')
   })
-  afterEach(() => rmSync(folder, { recursive: true }))
 
   function content(chunk: Zchunk): string {
     const text = zchunk.strdup(chunk)

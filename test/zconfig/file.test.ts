@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs'
-import { EOL, tmpdir } from 'node:os'
+import { readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs'
+import { EOL } from 'node:os'
 import { join } from 'node:path'
 import { C, type Zconfig, zconfig } from '../../src/index.ts'
 import { runChild } from '../helpers/child.ts'
+import { temporaryFolder } from '../helpers/folder.ts'
 
 describe('configuration files', () => {
   let folder: string
@@ -12,14 +13,13 @@ describe('configuration files', () => {
   let root: Zconfig
 
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'czmq-zconfig-'))
+    folder = temporaryFolder()
     file = join(folder, 'test.cfg')
     writeFileSync(file, '# comment\nserver\n    port = 5555\n')
     root = zconfig.load(file)
   })
   afterEach(() => {
     zconfig.destroy(root)
-    rmSync(folder, { recursive: true })
   })
 
   it('are loaded again when they have changed', () => {

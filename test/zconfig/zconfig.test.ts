@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type Zconfig, zchunk, zconfig } from '../../src/index.ts'
+import { temporaryFolder } from '../helpers/folder.ts'
 
 const MALAMUTE = `malamute
     endpoint = ipc://@/malamute
@@ -71,7 +70,7 @@ function row(item: Zconfig | null): string[] {
 
 describe("zconfig, in CZMQ's self-test", () => {
   it('is made, saved, loaded and reloaded', () => {
-    const folder = mkdtempSync(join(tmpdir(), 'czmq-zconfig-'))
+    const folder = temporaryFolder()
     const file = join(folder, 'test.cfg')
     using(zconfig.new('root'), (root) => {
       const section = zconfig.new('headers', root)
@@ -93,7 +92,6 @@ describe("zconfig, in CZMQ's self-test", () => {
       assert.equal(zconfig.hasChanged(root), false)
       assert.throws(() => zconfig.save(root, join(folder, 'path/that/doesnt/exist')), { code: 'ENOENT' })
     })
-    rmSync(folder, { recursive: true })
   })
 
   it('goes through chunks and text', () => {

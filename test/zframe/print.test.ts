@@ -1,22 +1,21 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { C } from '../../src/raw/index.ts'
 import { cast, type Pointer } from '../../src/raw/types.ts'
 import * as zframe from '../../src/zframe/index.ts'
 import { runCode } from '../helpers/child.ts'
+import { temporaryFolder } from '../helpers/folder.ts'
 
 /** What C writes to an open file. */
 function writtenByC(write: (file: Pointer<'FILE'>) => void): string {
-  const folder = mkdtempSync(join(tmpdir(), 'czmq-'))
+  const folder = temporaryFolder()
   const path = join(folder, 'printed')
   const file = C.fopen(path, 'wb')
   assert.ok(file)
   write(file)
   C.fclose(file)
   const text = readFileSync(path, 'latin1')
-  rmSync(folder, { recursive: true })
   return text
 }
 

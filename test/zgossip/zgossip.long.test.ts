@@ -1,9 +1,7 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { type Zgossip, zgossip, zmq, zpoller, zstr } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
+import { temporaryFolder } from '../helpers/folder.ts'
 import { freePort } from '../helpers/port.ts'
 
 let nodes: Zgossip[]
@@ -61,7 +59,7 @@ describe('zgossip', () => {
 
   for (const transport of ['tcp', 'ipc']) {
     it(`works over ${transport}, also with values that change`, () => {
-      const folder = mkdtempSync(join(tmpdir(), 'gossip-'))
+      const folder = temporaryFolder()
       const base = node()
       const port = zgossip.bind(base, transport === 'tcp' ? 'tcp://127.0.0.1:*' : `ipc://${folder}/base`)
       assert.equal(zgossip.port(base), port)
@@ -88,7 +86,6 @@ describe('zgossip', () => {
           ['end', ''],
         ],
       )
-      rmSync(folder, { recursive: true })
     })
   }
 

@@ -1,12 +1,11 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { writeFileSync } from 'node:fs'
 import { isHandle, liveHandles } from '../../src/handles/handle.ts'
 import { zframeKind, zmsgKind } from '../../src/handles/message-kinds.ts'
 import * as zctx from '../../src/zctx/index.ts'
 import * as zframe from '../../src/zframe/index.ts'
 import * as zmsg from '../../src/zmsg/index.ts'
+import { enterFreshFolder } from '../helpers/folder.ts'
 import { openPair, setTimeouts } from './pair.ts'
 
 /**
@@ -150,8 +149,7 @@ const makes = Object.entries(values)
 
 /** Calls all functions; answers how many calls there were, and what went wrong. */
 export function attack(namespace: Record<string, unknown>): { calls: number; wrong: string[] } {
-  const folder = mkdtempSync(join(tmpdir(), 'czmq-'))
-  process.chdir(folder)
+  enterFreshFolder()
   writeFileSync('text', '')
   const wrong: string[] = []
   let calls = 0
@@ -170,8 +168,6 @@ export function attack(namespace: Record<string, unknown>): { calls: number; wro
   zmsg.destroy(lender)
   zctx.destroy(pair.context)
   // Windows does not remove the working directory
-  process.chdir(tmpdir())
-  rmSync(folder, { recursive: true })
   if (liveHandles() !== 0) wrong.push(`${liveHandles()} handles are left`)
   return { calls, wrong }
 }

@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { existsSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
-import { constants, tmpdir } from 'node:os'
+import { existsSync, readFileSync, truncateSync, writeFileSync } from 'node:fs'
+import { constants } from 'node:os'
 import { join } from 'node:path'
 import { C } from '../../src/raw/index.ts'
 import { cast } from '../../src/raw/types.ts'
 import * as zmsg from '../../src/zmsg/index.ts'
+import { temporaryFolder } from '../helpers/folder.ts'
 import { skipWithout } from '../helpers/skip.ts'
 import { isWindows } from '../helpers/system.ts'
 import { messageOf, textsOf } from './texts.ts'
@@ -15,10 +16,9 @@ describe('zmsg.save and zmsg.load', () => {
   let path: string
 
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'czmq-'))
+    folder = temporaryFolder()
     path = join(folder, isWindows ? 'message %s%n' : 'message %s%n ü')
   })
-  afterEach(() => rmSync(folder, { recursive: true }))
 
   it('keep a message in a file', () => {
     using message = messageOf('a', 'bc', 'x'.repeat(100_000))

@@ -1,22 +1,21 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { C } from '../../src/raw/index.ts'
 import { cast } from '../../src/raw/types.ts'
 import * as zmsg from '../../src/zmsg/index.ts'
 import { runCode } from '../helpers/child.ts'
+import { temporaryFolder } from '../helpers/folder.ts'
 import { messageOf } from './texts.ts'
 
 function printedByC(message: zmsg.Zmsg): string {
-  const folder = mkdtempSync(join(tmpdir(), 'czmq-'))
+  const folder = temporaryFolder()
   const path = join(folder, 'printed')
   const file = C.fopen(path, 'wb')
   assert.ok(file)
   C.zmsg_fprint(cast<'zmsg_t'>(message.pointer), file)
   C.fclose(file)
   const text = readFileSync(path, 'latin1')
-  rmSync(folder, { recursive: true })
   return text
 }
 

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import {
   type Zauth,
@@ -14,6 +13,7 @@ import {
   zsock,
   zstr,
 } from '../../src/index.ts'
+import { temporaryFolder } from '../helpers/folder.ts'
 
 /** How long a message that passes may take, and how long one that does not is given. */
 const DEADLINE = 30_000
@@ -26,14 +26,13 @@ describe('zproxy shows what its self-test in CZMQ 4 shows', () => {
   let folder: string
 
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'czmq-zproxy-'))
+    folder = temporaryFolder()
     proxy = zproxy.new()
     auth = null
   })
   afterEach(() => {
     if (auth) zauth.destroy(auth)
     zproxy.destroy(proxy)
-    rmSync(folder, { recursive: true })
   })
 
   type SetUp = (client: Zsock) => void

@@ -8,6 +8,7 @@ import { mock } from 'node:test'
 import { setImmediate } from 'node:timers/promises'
 import { inspect } from 'node:util'
 import { Dealer } from 'czmq'
+import { freshFolder } from '../../../test/helpers/folder.ts'
 import { collectUntil } from '../../../test/helpers/gc.ts'
 import { skipWithout } from '../../../test/helpers/skip.ts'
 import { until } from '../../../test/helpers/until.ts'
@@ -40,7 +41,6 @@ import {
   SessionExpired,
   unregisterType,
 } from '../src/index.ts'
-import { freshFolder } from './helpers/folder.ts'
 import { deferred, opened, timedOut } from './helpers/opened.ts'
 import { happened, Stock } from './helpers/stock.ts'
 

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { Dealer } from 'czmq'
+import { freshFolder } from '../../../test/helpers/folder.ts'
 import { Forwarder } from '../../../test/helpers/forwarder.ts'
 import { until } from '../../../test/helpers/until.ts'
 import {
@@ -32,7 +33,6 @@ import {
   Timeout,
 } from '../src/index.ts'
 import { freeAddress } from './helpers/address.ts'
-import { freshFolder } from './helpers/folder.ts'
 import { deferred, opened } from './helpers/opened.ts'
 import { type Program, typescript } from './helpers/programs.ts'
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { Certificate, Router } from 'czmq'
+import { temporaryFolder } from '../../../test/helpers/folder.ts'
 import { Forwarder } from '../../../test/helpers/forwarder.ts'
 import { collectGarbage } from '../../../test/helpers/gc.ts'
 import { skipWithout } from '../../../test/helpers/skip.ts'
@@ -57,11 +57,10 @@ describe('whatever happens', function () {
   let journal = ''
 
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'czmq-remote-'))
+    folder = temporaryFolder()
     journal = join(folder, 'journal')
     writeFileSync(journal, '')
   })
-  afterEach(() => rmSync(folder, { recursive: true, force: true }))
 
   const worker = (address = 'tcp://127.0.0.1:*', options: Partial<DaemonOptions> = {}): Program =>
     also(typescript(WORKER, [address, journal, JSON.stringify(options)]))

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
+import { freshFolder } from '../../../test/helpers/folder.ts'
 import { type Daemon, Nameserver, type Remote } from '../src/index.ts'
-import { freshFolder } from './helpers/folder.ts'
 import { opened } from './helpers/opened.ts'
 import { Program } from './helpers/programs.ts'
 

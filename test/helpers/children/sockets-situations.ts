@@ -1,9 +1,8 @@
 /** What asynchronous sockets do when their thread ends; each answers what keeps them reachable. */
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+
 import { isMainThread } from 'node:worker_threads'
 import { absentPeer } from '../absent.ts'
+import { temporaryFolder } from '../folder.ts'
 import { freePort } from '../port.ts'
 
 type Library = typeof import('../../../src/index.ts')
@@ -162,8 +161,7 @@ async function everything(library: Library) {
   for (const each of pulls) await each.bind('tcp://127.0.0.1:*')
   const observed = new Pull()
   const agents = [zauth.new(zctx.new()), zproxy.new()]
-  const folder = mkdtempSync(join(tmpdir(), 'czmq-exit-'))
-  process.once('exit', () => rmSync(folder, { recursive: true, force: true }))
+  const folder = temporaryFolder()
   const store = new CertificateStore(folder)
   return { beacon, gossip, other, proxy, pulls, observed, agents, store, loop: new types.Loop() }
 }

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { provide } from '../../../scripts/test/runtimes/install.mjs'
 import { names, type Runtime, select } from '../../../scripts/test/runtimes/list.mjs'
 import { judge, testFiles, waysOf } from '../../../scripts/test/runtimes/suites.mjs'
 import { missing, report } from '../../../scripts/test/runtimes/table.mjs'
+import { temporaryFolder } from '../../helpers/folder.ts'
 import { skipWithout } from '../../helpers/skip.ts'
 
 /** `npm run test:runtimes`, but for its runs. */
@@ -63,12 +63,11 @@ describe('node scripts/test/runtimes/main.mjs', () => {
     })
 
     beforeEach(() => {
-      folder = mkdtempSync(join(tmpdir(), 'czmq-runtimes-'))
+      folder = temporaryFolder()
       process.env.PATH = folder
     })
     afterEach(() => {
       process.env.PATH = path
-      rmSync(folder, { recursive: true })
     })
 
     /** Has `npm` be a script of the shell. */

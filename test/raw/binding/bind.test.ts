@@ -1,11 +1,10 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { CzmqError } from '../../../src/common/errors.ts'
 import { C } from '../../../src/raw/checked.ts'
 import { MSG_T_SIZE, type Pointer } from '../../../src/raw/types.ts'
 import { runCode } from '../../helpers/child.ts'
+import { temporaryFolder } from '../../helpers/folder.ts'
 import { skipWithout } from '../../helpers/skip.ts'
 
 const PAIR = 0
@@ -260,7 +259,7 @@ describe('C', () => {
   })
 
   it('gives C a FILE', () => {
-    const folder = mkdtempSync(join(tmpdir(), 'czmq-file-'))
+    const folder = temporaryFolder()
     const path = join(folder, 'message')
     const message = C.zmsg_new()
     C.zmsg_addstr(message, 'saved')
@@ -276,7 +275,6 @@ describe('C', () => {
     assert.ok(loaded && C.zmsg_eq(message, loaded))
     assert.equal(C.fopen(join(folder, 'absent'), 'r'), null)
     for (const each of [message, loaded]) C.zmsg_destroy([each])
-    rmSync(folder, { recursive: true })
   })
 
   it('makes a poller of any number of readers', () => {

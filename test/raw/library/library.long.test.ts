@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { copyFileSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { copyFileSync, readFileSync, realpathSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { C } from '../../../src/raw/checked.ts'
 import { library } from '../../../src/raw/library/library.ts'
 import { type Outcome, type RunOptions, runCode } from '../../helpers/child.ts'
+import { temporaryFolder } from '../../helpers/folder.ts'
 import { itWithC } from '../../helpers/tools.ts'
 
 const FAILING = `import { C } from '$src/raw/index.ts'
@@ -57,10 +57,8 @@ async function print(code: string, options: RunOptions = {}): Promise<string> {
 
 describe('the library', () => {
   before(() => {
-    folder = mkdtempSync(join(tmpdir(), 'czmq-library-'))
+    folder = temporaryFolder()
   })
-
-  after(() => rmSync(folder, { recursive: true }))
 
   it('is not loaded by the import alone', async () => {
     const mapped = `import { readFileSync } from 'node:fs'

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { nodeIncludeOptions, thisMachine } from '../../../scripts/setup/machine.mjs'
 import { libraryFile } from '../../../src/raw/library/library-file.ts'
 import { type RunOptions, runCode } from '../../helpers/child.ts'
+import { temporaryFolder } from '../../helpers/folder.ts'
 import { describeWithC } from '../../helpers/tools.ts'
 
 const PROJECT = join(import.meta.dirname, '../../..')
@@ -68,11 +68,9 @@ describeWithC('the package for the platform', () => {
   let file = ''
 
   before(() => {
-    folder = mkdtempSync(join(tmpdir(), 'czmq-package-'))
+    folder = temporaryFolder()
     file = install('good')
   })
-
-  after(() => rmSync(folder, { recursive: true }))
 
   it('is where library and addon are looked for first', async () => {
     const text = await print(REPORT, { NODE_PATH: join(folder, 'good') })
@@ -102,10 +100,8 @@ describeWithC('the package for the platform', () => {
 
 describeWithC('the error without a library', () => {
   before(() => {
-    folder = mkdtempSync(join(tmpdir(), 'czmq-unfit-'))
+    folder = temporaryFolder()
   })
-
-  after(() => rmSync(folder, { recursive: true }))
 
   it('says that a file is for another architecture', async () => {
     const other = join(folder, 'other.so')

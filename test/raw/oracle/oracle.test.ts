@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { runChild } from '../../helpers/child.ts'
+import { temporaryFolder } from '../../helpers/folder.ts'
 import { describeWithC } from '../../helpers/tools.ts'
 import { describeNetwork, enter, makeNetwork } from '../../zbeacon/network.ts'
 
@@ -50,11 +50,10 @@ describeWithC('a program in C and its port to `C`', () => {
   }
 
   before(async () => {
-    folder = mkdtempSync(join(tmpdir(), 'czmq-oracle-'))
+    folder = temporaryFolder()
     await run('cc', ['-o', join(folder, 'programs'), join(import.meta.dirname, 'main.c'), '-lczmq', '-lzmq'])
     assertSame = await runBoth(LOCAL_NAMES)
   })
-  after(() => rmSync(folder, { recursive: true }))
 
   for (const name of LOCAL_NAMES) it(`print the same: ${name}`, () => assertSame(name))
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { temporaryFolder } from '../../helpers/folder.ts'
 import { describeIf } from '../../helpers/skip.ts'
 import { hasCompiler } from '../../helpers/tools.ts'
 
@@ -30,13 +30,12 @@ describeIf('a C compiler on Linux', isSupported)('replacing an import of a libra
     execFileSync('cc', [...paths, ...line.split(' ')], { cwd: folder })
 
   before(() => {
-    folder = mkdtempSync(join(tmpdir(), 'czmq-imports-'))
+    folder = temporaryFolder()
     writeFileSync(join(folder, 'library.c'), LIBRARY)
     writeFileSync(join(folder, 'program.c'), PROGRAM)
     compile('-shared -fPIC -o libsample.so library.c')
     compile('program.c -pthread -L. -lsample -Wl,-rpath,$ORIGIN', `-I${SYSTEM}`, `${SYSTEM}/imports-elf.c`)
   })
-  after(() => rmSync(folder, { recursive: true }))
 
   for (const flags of ['-Wl,-z,lazy', '-Wl,-z,relro,-z,now', '-fno-plt -Wl,-z,relro,-z,now'])
     it(`affects only that library, if it was built with ${flags}`, () => {

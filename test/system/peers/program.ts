@@ -1,9 +1,8 @@
 import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
+import { temporaryFolder } from '../../helpers/folder.ts'
 
 /** Programs in other languages that use ZeroMQ; each says what it sees, line by line. */
 
@@ -54,8 +53,7 @@ let program = ''
 /** The path of peer.c, compiled when it is first asked for. */
 export function compiled(): string {
   if (program) return program
-  const folder = mkdtempSync(join(tmpdir(), 'czmq-peer-'))
-  process.once('exit', () => rmSync(folder, { recursive: true, force: true }))
+  const folder = temporaryFolder()
   program = join(folder, 'peer')
   const source = join(import.meta.dirname, 'peer.c')
   execFileSync('cc', ['-Wall', '-Werror', source, '-o', program, '-lczmq', '-lzmq'], { stdio: 'inherit' })

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { temporaryFolder } from '../../helpers/folder.ts'
 import { trendOf } from './judge.mjs'
 import { judged, type Result } from './run.mjs'
 
@@ -116,9 +116,8 @@ describe('a short soak', function () {
   this.timeout(180_000)
   let folder: string
   before(() => {
-    folder = mkdtempSync(join(tmpdir(), 'czmq-soak-'))
+    folder = temporaryFolder()
   })
-  after(() => rmSync(folder, { recursive: true }))
 
   async function soak(only: string, samples: number): Promise<{ code: number; output: string }> {
     const short = ['--minutes', '0.005', '--interval', '30', '--samples', String(samples)]

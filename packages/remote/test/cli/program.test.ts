@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
-import { chmodSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { chmodSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { PassThrough, Readable } from 'node:stream'
 import { liveHandles } from 'czmq'
+import { temporaryFolder } from '../../../../test/helpers/folder.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { execute } from '../../src/cli/execute.ts'
 import { Daemon, TokenAuthenticator } from '../../src/index.ts'
@@ -89,7 +89,7 @@ describe('the command czmq-remote', () => {
   }
 
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'czmq-remote-'))
+    folder = temporaryFolder()
     running = []
     programs = []
   })
@@ -97,7 +97,6 @@ describe('the command czmq-remote', () => {
   afterEach(async () => {
     for (const each of running) await each.stop()
     for (const each of programs) await each.close()
-    rmSync(folder, { recursive: true })
     assert.equal(liveHandles(), 0)
   })
 

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { mock } from 'node:test'
 import { setImmediate } from 'node:timers/promises'
 import { Certificate } from 'czmq'
+import { freshFolder } from '../../../../test/helpers/folder.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { Exposure } from '../../src/gateway/exposure.ts'
 import { Scraper } from '../../src/http/metrics.ts'
@@ -32,7 +33,6 @@ import {
 } from '../../src/index.ts'
 import { freeAddress } from '../helpers/address.ts'
 import { withStoppedClock } from '../helpers/clock.ts'
-import { freshFolder } from '../helpers/folder.ts'
 import { opened } from '../helpers/opened.ts'
 
 interface Who {

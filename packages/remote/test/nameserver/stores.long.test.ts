@@ -10,6 +10,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
+import { freshFolder } from '../../../../test/helpers/folder.ts'
 import { skipWithout } from '../../../../test/helpers/skip.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import {
@@ -25,7 +26,6 @@ import {
   StoreError,
 } from '../../src/index.ts'
 import { describeEtcd } from '../helpers/etcd.ts'
-import { freshFolder } from '../helpers/folder.ts'
 import { typescript } from '../helpers/programs.ts'
 import { record } from '../helpers/records.ts'
 

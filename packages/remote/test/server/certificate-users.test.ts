@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import { renameSync } from 'node:fs'
 import { join } from 'node:path'
 import { Certificate, CertificateStore } from 'czmq'
+import { freshFolder } from '../../../../test/helpers/folder.ts'
 import {
   AccessDenied,
   call,
@@ -12,7 +13,6 @@ import {
   type Remote,
   type User,
 } from '../../src/index.ts'
-import { freshFolder } from '../helpers/folder.ts'
 import { opened } from '../helpers/opened.ts'
 
 interface Who {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { Dealer, Request, Router } from 'czmq'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
+import { freshFolder } from '../../../../test/helpers/folder.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import {
   behavior,
@@ -23,7 +24,6 @@ import {
 } from '../../src/index.ts'
 import { SessionTable10 } from '../../src/server/client-sessions.ts'
 import { freeAddress } from '../helpers/address.ts'
-import { freshFolder } from '../helpers/folder.ts'
 import { opened } from '../helpers/opened.ts'
 import { Program, python } from '../helpers/programs.ts'
 

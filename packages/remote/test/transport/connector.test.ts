@@ -3,8 +3,8 @@ import { execFileSync } from 'node:child_process'
 import { closeSync, openSync } from 'node:fs'
 import { open } from 'node:fs/promises'
 import { join } from 'node:path'
+import { freshFolder } from '../../../../test/helpers/folder.ts'
 import { itIf } from '../../../../test/helpers/skip.ts'
-import { freshFolder } from '../helpers/folder.ts'
 import { opened } from '../helpers/opened.ts'
 
 const withFifos = itIf(

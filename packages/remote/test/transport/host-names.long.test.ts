@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
-import { freshFolder } from '../helpers/folder.ts'
+import { freshFolder } from '../../../../test/helpers/folder.ts'
 import { TRANSPORTS } from '../helpers/transports.ts'
 
 const canIsolate = spawnSync('unshare', ['-rmn', 'ip', 'link', 'set', 'lo', 'up']).status === 0

@@ -76,14 +76,9 @@ import { temporaryFolder } from '$test/helpers/folder.ts'
 import { readCertificate } from '$src/certificates/file.ts'
 import { C } from '$src/raw/index.ts'
 import { contentOf } from '$src/zcert/content.ts'
+import { Random } from '$test/helpers/random.ts'
 
-let seed = 7
-const random = (most) => {
-  seed = (seed + 0x6d2b79f5) | 0
-  let mixed = Math.imul(seed ^ (seed >>> 15), 1 | seed)
-  mixed = (mixed + Math.imul(mixed ^ (mixed >>> 7), 61 | mixed)) ^ mixed
-  return ((mixed ^ (mixed >>> 14)) >>> 0) % most
-}
+const random = new Random(7)
 const BITS = ['    ', '\\n', '"', "'", '#', '=', ' = ', '\\t', '\\r', '\\r\\n', ' ', '/', 'metadata', 'curve', 'public-key',
   '\\0', 'name', '        ', 'a', '\\xff', '\\x0b', '\\xc3\\xa9', '%', '!']
 const folder = temporaryFolder()
@@ -96,10 +91,10 @@ const start = good.indexOf('metadata')
 
 function damaged() {
   let bad = good
-  for (let count = random(4); count >= 0; count--) {
-    const at = start - 20 + random(bad.length - start + 20)
-    const gone = random(3) === 0 ? random(12) : random(2)
-    bad = Buffer.concat([bad.subarray(0, at), Buffer.from(BITS[random(BITS.length)], 'latin1'), bad.subarray(at + gone)])
+  for (let count = random.below(4); count >= 0; count--) {
+    const at = start - 20 + random.below(bad.length - start + 20)
+    const gone = random.below(3) === 0 ? random.below(12) : random.below(2)
+    bad = Buffer.concat([bad.subarray(0, at), Buffer.from(BITS[random.below(BITS.length)], 'latin1'), bad.subarray(at + gone)])
   }
   return bad
 }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { Queue } from '../../src/sockets/io/queue.ts'
+import { Random } from '../helpers/random.ts'
 import { turn, upTo } from './ends.ts'
 
 /** Processor time in microseconds, of the quickest of some rounds: others make some slower, and none quicker. */
@@ -17,22 +18,18 @@ describe('a queue', () => {
   it('has what an array has, whatever comes, goes and leaves before its turn', () => {
     const queue = new Queue<number>()
     let model: number[] = []
-    let seed = 1
-    const random = (below: number) => {
-      seed = (seed * 48_271) % 2_147_483_647
-      return seed % below
-    }
+    const random = new Random(1)
     for (const step of upTo(60_000)) {
       // It grows for a while, then it shrinks
       const isGrowing = step % 12_000 < 6000
-      if (random(10) < (isGrowing ? 7 : 2)) {
+      if (random.below(10) < (isGrowing ? 7 : 2)) {
         queue.push(step)
         model.push(step)
-      } else if (random(2) === 0 && model.length > 0) {
-        const [gone] = model.splice(random(model.length), 1)
+      } else if (random.below(2) === 0 && model.length > 0) {
+        const [gone] = model.splice(random.below(model.length), 1)
         queue.remove(gone as number)
       } else assert.equal(queue.shift(), model.shift())
-      if (random(9000) === 0) {
+      if (random.below(9000) === 0) {
         assert.deepEqual(queue.drain(), model)
         model = []
       }

@@ -13,8 +13,8 @@ describe('zcert with hostile arguments', () => {
       import { zcert, liveHandles } from '$src/index.ts'
       import { readFileSync, writeFileSync } from 'node:fs'
       import { temporaryFolder } from '$test/helpers/folder.ts'
-      let seed = 20_261
-      const random = (most) => (seed = (seed * 1_103_515_245 + 12_345) % 2 ** 31, seed % most)
+      import { Random } from '$test/helpers/random.ts'
+      const random = new Random(20_261)
       const folder = temporaryFolder()
       const cert = zcert.new()
       zcert.setMeta(cert, 'name', "Joe's %s%n")
@@ -24,13 +24,13 @@ describe('zcert with hostile arguments', () => {
       const outcomes = {}
       for (let round = 0; round < 2000; round++) {
         let bad = Buffer.from(good)
-        for (let change = random(4); change >= 0; change--) {
-          const at = random(bad.length)
-          const kind = random(4)
-          if (kind === 0) bad[at] = random(256)
-          if (kind === 1) bad = Buffer.concat([bad.subarray(0, at), bad.subarray(at + 1 + random(20))])
-          if (kind === 2) bad = Buffer.concat([bad.subarray(0, at), bad.subarray(random(bad.length), at), bad.subarray(at)])
-          if (kind === 3) bad[at] = Buffer.from('\\n"\\'#=/ %\\0')[random(9)]
+        for (let change = random.below(4); change >= 0; change--) {
+          const at = random.below(bad.length)
+          const kind = random.below(4)
+          if (kind === 0) bad[at] = random.below(256)
+          if (kind === 1) bad = Buffer.concat([bad.subarray(0, at), bad.subarray(at + 1 + random.below(20))])
+          if (kind === 2) bad = Buffer.concat([bad.subarray(0, at), bad.subarray(random.below(bad.length), at), bad.subarray(at)])
+          if (kind === 3) bad[at] = Buffer.from('\\n"\\'#=/ %\\0')[random.below(9)]
           if (bad.length === 0) break
         }
         writeFileSync(folder + '/bad', bad)

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { C, type Pointer, type Zgossip, zgossip, zmq, zpoller, zsock, zstr } from '../../src/index.ts'
+import { Random } from '../helpers/random.ts'
 
 /** CZMQ's own nodes, and peers that follow no protocol. */
 describe('zgossip and other peers', () => {
@@ -78,7 +79,7 @@ describe('zgossip and other peers', () => {
   })
 
   it('goes on whatever strangers send, as clients and as servers', () => {
-    const seed = { value: 20261120 }
+    const random = new Random(20261120)
     const client = zsock.newDealer(address)
     const server = zsock.newRouter('tcp://127.0.0.1:*')
     zsock.setRcvtimeo(server, 30_000)
@@ -87,7 +88,7 @@ describe('zgossip and other peers', () => {
     assert.ok(identity)
     zsock.send(client, 'b', Buffer.from('aaa00101', 'hex'))
     for (let count = 0; count < 10_000; count++) {
-      const frames = hostile(seed)
+      const frames = hostile(random)
       const socket = zsock.resolve(count % 2 ? client : server)
       const message = count % 2 ? frames : [identity, ...frames]
       message.forEach((each, index) => {
@@ -102,25 +103,16 @@ describe('zgossip and other peers', () => {
   })
 })
 
-function random(seed: { value: number }, below: number): number {
-  seed.value = (Math.imul(seed.value, 1_103_515_245) + 12_345) >>> 0
-  return (seed.value >>> 8) % below
-}
-
-function randomBytes(seed: { value: number }, size: number): Buffer {
-  return Buffer.from(Array.from({ length: size }, () => random(seed, 256)))
-}
-
 /** Nearly messages: cut, changed, of other versions, with sizes that are not theirs, and of many frames. */
-function hostile(seed: { value: number }): Buffer[] {
-  const kind = random(seed, 7)
-  if (kind === 0) return [randomBytes(seed, random(seed, 64))]
-  const key = randomBytes(seed, random(seed, 8))
-  const value = randomBytes(seed, random(seed, 40))
-  const header = Buffer.from([0xaa, 0xa0, random(seed, 8), random(seed, 8) === 0 ? 2 : 1])
-  const size = Buffer.from([kind === 1 ? random(seed, 256) : 0, 0, 0, value.length])
+function hostile(random: Random): Buffer[] {
+  const kind = random.below(7)
+  if (kind === 0) return [random.bytes(random.below(64))]
+  const key = random.bytes(random.below(8))
+  const value = random.bytes(random.below(40))
+  const header = Buffer.from([0xaa, 0xa0, random.below(8), random.below(8) === 0 ? 2 : 1])
+  const size = Buffer.from([kind === 1 ? random.below(256) : 0, 0, 0, value.length])
   const whole = Buffer.concat([header, Buffer.from([key.length]), key, size, value, Buffer.alloc(4)])
-  if (kind === 2) return [whole.subarray(0, random(seed, whole.length))]
-  if (kind === 3) whole[random(seed, whole.length)] = random(seed, 256)
+  if (kind === 2) return [whole.subarray(0, random.below(whole.length))]
+  if (kind === 3) whole[random.below(whole.length)] = random.below(256)
   return kind === 4 ? [whole, whole] : [whole]
 }

@@ -6,6 +6,7 @@ import { Certificate, Router } from 'czmq'
 import { temporaryFolder } from '../../../test/helpers/folder.ts'
 import { Forwarder } from '../../../test/helpers/forwarder.ts'
 import { collectGarbage } from '../../../test/helpers/gc.ts'
+import { Random } from '../../../test/helpers/random.ts'
 import { skipWithout } from '../../../test/helpers/skip.ts'
 import { until } from '../../../test/helpers/until.ts'
 import {
@@ -30,7 +31,6 @@ import { growth, type Memory, memory } from './helpers/memory.ts'
 import { Network } from './helpers/network.ts'
 import { deferred, opened } from './helpers/opened.ts'
 import { Program, typescript } from './helpers/programs.ts'
-import { chosenBy, random } from './helpers/random.ts'
 
 /** `npm run test:remote-faults` does more of everything. */
 const LONG = process.env.REMOTE_FAULTS === 'long'
@@ -89,22 +89,22 @@ describe('whatever happens', function () {
     const com = client({ patience: 60_000, timeout: 60_000, connectTimeout: 60_000 })
     const faults = com.connect<Faults>(await forwarder.start(), 'com.foo.faults')
     await ping(faults)
-    const next = chosenBy(random(20_260_720))
+    const random = new Random(20_260_720)
     const answers = new Map<string, Promise<unknown>>()
     for (let round = 0; round < (LONG ? 60 : 12); round++) {
       for (let each = 0; each < 20; each++) {
         const token = `${round}.${each}`
         const answer = [
           () => faults.mark(token),
-          () => faults.slowly(token, next(20)),
+          () => faults.slowly(token, random.below(20)),
           () => faults.tell(token).then(() => TOLD),
-        ][next(3)]?.() as Promise<unknown>
+        ][random.below(3)]?.() as Promise<unknown>
         answers.set(
           token,
           answer.catch((error: unknown) => error),
         )
       }
-      await new Promise((resolve) => setTimeout(resolve, next(30)))
+      await new Promise((resolve) => setTimeout(resolve, random.below(30)))
       forwarder.cut()
       if (round % 6 === 3) {
         await peers.at(-1)?.close()
@@ -112,7 +112,7 @@ describe('whatever happens', function () {
         await peers.at(-1)?.says()
       }
       forwarder.restore()
-      if (next(2)) await ping(faults, { timeout: 60_000 })
+      if (random.below(2)) await ping(faults, { timeout: 60_000 })
     }
     const outcomes = await Promise.all(
       [...answers].map(async ([token, answer]) => ({ token, outcome: await answer })),
@@ -433,17 +433,23 @@ describe('what nobody should do, in processes of their own', function () {
 })
 
 async function answerGarbage(router: Router): Promise<void> {
-  const next = chosenBy(random(20_260_721))
+  const random = new Random(20_260_721)
   const commands = 'OK FAIL ITEM END NEXT CANCEL CALL DROP PING BATCH X '.split(' ')
   const fields = 'id code result error seq values refs method object meta calls'.split(' ')
   const values = '1 2 0 -1 null "x" [] {} {"$":"ref","v":{"stream":1}} {"$":1} [[1'.split(' ')
-  const one = (list: string[]): string => list[next(list.length)] as string
+  const one = (list: string[]): string => list[random.below(list.length)] as string
   const garbage = (): string =>
-    `{${Array.from({ length: next(5) }, () => `"${one(fields)}":${one(values)}`)}}`
+    `{${Array.from({ length: random.below(5) }, () => `"${one(fields)}":${one(values)}`)}}`
   for await (const [id] of router) {
     if (!id) continue
     router.trySend([id, '', 'OK', '{"code":0,"session_id":"x","boot":"y"}'])
     for (let each = 0; each < 200; each++)
-      router.trySend([id, next(20) ? '' : 'x', one(commands), garbage(), ...(next(8) ? [] : ['frame'])])
+      router.trySend([
+        id,
+        random.below(20) ? '' : 'x',
+        one(commands),
+        garbage(),
+        ...(random.below(8) ? [] : ['frame']),
+      ])
   }
 }

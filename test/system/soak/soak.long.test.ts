@@ -3,16 +3,14 @@ import { execFile } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { temporaryFolder } from '../../helpers/folder.ts'
+import { Random } from '../../helpers/random.ts'
 import { trendOf } from './judge.mjs'
 import { judged, type Result } from './run.mjs'
 
-/** Numbers that look random and are the same in every run: -1 to 1. */
+/** Returns a seeded source of numbers from -1 to 1. */
 function noise(seed: number): () => number {
-  let state = seed
-  return () => {
-    state = (state * 1_103_515_245 + 12_345) % 2 ** 31
-    return state / 2 ** 30 - 1
-  }
+  const random = new Random(seed)
+  return () => 2 * random.fraction() - 1
 }
 
 function series(count: number, value: (second: number) => number): { x: number; y: number }[] {

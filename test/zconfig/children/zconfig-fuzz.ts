@@ -2,21 +2,15 @@
  * Reads generated ZPL text in both ways, by this library and by C, and prints how often they agreed, or the first text
  * about which they did not. The argument is a seed.
  */
+
 import { writeSync } from 'node:fs'
 import { C, CzmqError, zconfig } from '../../../src/index.ts'
 import { copyString } from '../../../src/raw/binding/memory.ts'
 import type { Pointer } from '../../../src/raw/types.ts'
+import { Random } from '../../helpers/random.ts'
 
 const COUNT = 10_000
-let state = Number(process.argv[2] ?? 1)
-
-/** xorshift32: the same on every machine. */
-function random(below: number): number {
-  state ^= state << 13
-  state ^= state >>> 17
-  state ^= state << 5
-  return (state >>> 0) % below
-}
+const random = new Random(Number(process.argv[2] ?? 1))
 
 // biome-ignore format: short
 const PIECES = [
@@ -26,7 +20,7 @@ const PIECES = [
 
 function generated(): string {
   let text = ''
-  for (let left = random(30); left > 0; left--) text += PIECES[random(PIECES.length)]
+  for (let left = random.below(30); left > 0; left--) text += PIECES[random.below(PIECES.length)]
   return text
 }
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
+import { Random } from '../../../../test/helpers/random.ts'
 import { NumberedTable } from '../../src/common/numbered-table.ts'
 import { ResponseCache } from '../../src/session/response-cache.ts'
-import { chosenBy, random } from '../helpers/random.ts'
 
 interface Item {
   id: number
@@ -9,7 +9,7 @@ interface Item {
 
 describe('a table of numbered things', () => {
   it('has what a Map has, whoever stays for long', () => {
-    const choose = chosenBy(random(7))
+    const random = new Random(7)
     const table = new NumberedTable<Item>()
     const map = new Map<number, Item>()
     for (let id = 1; id <= 5000; id++) {
@@ -19,7 +19,7 @@ describe('a table of numbered things', () => {
       // Few at once, then hundreds, then few again; every 401st is never taken
       while (map.size > (id > 2000 && id < 3000 ? 400 : 30)) {
         const ids = [...map.keys()].filter((each) => each % 401 !== 0)
-        const gone = ids[choose(ids.length)] ?? 0
+        const gone = ids[random.below(ids.length)] ?? 0
         assert.equal(table.delete(gone), map.delete(gone))
       }
       if (id % 100 === 0) assert.deepEqual(table.inOrder(), [...map.values()])

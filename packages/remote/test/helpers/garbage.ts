@@ -1,12 +1,13 @@
 // A process that sends a daemon what no correct client sends, and reads nothing: `garbage.ts ADDRESS`. Says `done` when all that is
 // sent; then it stays, as long as nobody ends it.
+
 import { Dealer } from 'czmq'
+import { Random } from '../../../../test/helpers/random.ts'
 import { COMMANDS } from '../../src/protocol/messages.ts'
-import { chosenBy, random } from './random.ts'
 
 const [, , address = ''] = process.argv
-const next = chosenBy(random(20_260_101))
-const one = <Item>(list: readonly Item[]): Item => list[next(list.length)] as Item
+const random = new Random(20_260_101)
+const one = <Item>(list: readonly Item[]): Item => list[random.below(list.length)] as Item
 
 const FIELDS = [
   'id',
@@ -52,10 +53,10 @@ function deaf(): Dealer {
 }
 
 function garbage(): (string | Buffer)[] {
-  const header = `{${Array.from({ length: next(6) }, () => `"${one(FIELDS)}":${one(VALUES)}`)}}`
-  const text = next(10) ? header : header.slice(next(header.length))
-  const frames = [next(20) ? '' : 'x', one([...COMMANDS, 'X', '']), text]
-  return next(8) ? frames : [...frames, Buffer.from([next(256)])]
+  const header = `{${Array.from({ length: random.below(6) }, () => `"${one(FIELDS)}":${one(VALUES)}`)}}`
+  const text = random.below(10) ? header : header.slice(random.below(header.length))
+  const frames = [random.below(20) ? '' : 'x', one([...COMMANDS, 'X', '']), text]
+  return random.below(8) ? frames : [...frames, Buffer.from([random.below(256)])]
 }
 
 const inSession = deaf()

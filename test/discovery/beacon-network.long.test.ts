@@ -7,10 +7,9 @@ import {
   enter,
   type Host,
   INTERFACE,
-  makeNetwork,
-  type Network,
   plugIn,
   unplug,
+  useNetwork,
 } from '../zbeacon/network.ts'
 import { Peer } from '../zbeacon/peer.ts'
 
@@ -32,20 +31,11 @@ const NEIGHBOUR = `
 `
 
 describeNetwork('Beacon in a network', () => {
-  let network: Network
-  let leave: () => void
   let made: Beacon[]
   let peer: Peer | null
   let neighbours: Neighbour[]
 
-  before(() => {
-    network = makeNetwork(3)
-    leave = enter(host(0))
-  })
-  after(() => {
-    leave()
-    network.remove()
-  })
+  const network = useNetwork(3)
   beforeEach(() => {
     made = []
     peer = null
@@ -58,7 +48,7 @@ describeNetwork('Beacon in a network', () => {
   })
 
   function host(index: number): Host {
-    return network.hosts[index] ?? assert.fail()
+    return network().hosts[index] ?? assert.fail()
   }
 
   function beacon(options: Partial<BeaconOptions> = {}): Beacon {
@@ -111,7 +101,7 @@ describeNetwork('Beacon in a network', () => {
     const self = beacon()
     self.subscribe()
     self.publish(`I am ${self.hostname}`, { interval: 20 })
-    const all = network.hosts.map(({ address }) => `${address}: I am ${address}`)
+    const all = network().hosts.map(({ address }) => `${address}: I am ${address}`)
     for (const each of others) assert.equal(await each.heard, `${all.join()}\n`)
     const missing = new Set(all)
     while (missing.size > 0) {

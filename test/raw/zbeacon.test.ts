@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { C, type Pointer, type Ref, zmq } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
-import { describeNetwork, enter, makeNetwork, type Network } from '../zbeacon/network.ts'
+import { describeNetwork, useNetwork } from '../zbeacon/network.ts'
 
 type Context = Pointer<'zctx_t'>
 type Beacon = Pointer<'zbeacon_t'>
@@ -39,18 +39,9 @@ describe('C.zbeacon', () => {
 })
 
 describeNetwork('C.zbeacon in a network', () => {
-  let network: Network
-  let leave: () => void
   let context: Context
 
-  before(() => {
-    network = makeNetwork(1)
-    leave = enter(network.hosts[0] ?? assert.fail())
-  })
-  after(() => {
-    leave()
-    network.remove()
-  })
+  useNetwork()
   beforeEach(() => {
     context = C.zctx_new()
   })
@@ -205,18 +196,9 @@ describeNetwork('C.zbeacon in a network', () => {
 type Actor = Pointer<'zactor_t'>
 
 describeNetwork('C.zbeacon, the actor of CZMQ 4', () => {
-  let network: Network
-  let leave: () => void
   let made: Actor[]
 
-  before(() => {
-    network = makeNetwork(1)
-    leave = enter(network.hosts[0] ?? assert.fail())
-  })
-  after(() => {
-    leave()
-    network.remove()
-  })
+  useNetwork()
   beforeEach(() => {
     made = []
   })

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { constants } from 'node:os'
 import { C, type Pointer } from '../../src/index.ts'
 import { CHANNEL, DEALER, EFSM, PAIR, PULL, PUSH, REP, ROUTER } from '../../src/raw/generated/constants.ts'
+import { SOCKET_TYPE_NAMES } from '../helpers/socket-types.ts'
 
 const { errno } = constants
 const MORE = 1
@@ -93,21 +94,7 @@ describe('C.zsocket', () => {
   })
 
   it('names the type of a socket', () => {
-    const names = [
-      'PAIR',
-      'PUB',
-      'SUB',
-      'REQ',
-      'REP',
-      'DEALER',
-      'ROUTER',
-      'PULL',
-      'PUSH',
-      'XPUB',
-      'XSUB',
-      'STREAM',
-    ]
-    names.forEach((name, type) => {
+    SOCKET_TYPE_NAMES.forEach((name, type) => {
       assert.equal(C.zsocket_type_str(C.zsocket_new(context, type)), name)
     })
     assert.equal(C.zsocket_type_str(C.zsocket_new(context, CHANNEL)), 'CHANNEL')

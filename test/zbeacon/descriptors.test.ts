@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { runCode } from '../helpers/child.ts'
-import { describeNetwork, enter, makeNetwork, type Network } from './network.ts'
+import { describeNetwork, useNetwork } from './network.ts'
 
 /** Leaves fewer and fewer descriptors, and says how making a beacon ends with each number of them. */
 function attempt(make: string): string {
@@ -23,17 +23,7 @@ function attempt(make: string): string {
 }
 
 describeNetwork('beacons without descriptors', () => {
-  let network: Network
-  let leave: () => void
-
-  before(() => {
-    network = makeNetwork(1)
-    leave = enter(network.hosts[0] ?? assert.fail())
-  })
-  after(() => {
-    leave()
-    network.remove()
-  })
+  useNetwork()
 
   const makers = {
     zbeacon: '() => { const self = zbeacon.new(9999); return () => zbeacon.destroy(self) }',

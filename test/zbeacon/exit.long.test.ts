@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { runChild, runCode } from '../helpers/child.ts'
-import { describeNetwork, enter, makeNetwork, type Network } from './network.ts'
+import { describeNetwork, useNetwork } from './network.ts'
 
 const CODES = { 'a normal end': 0, 'process.exit': 7, 'an uncaught exception': 1 }
 const PLACES = ['the main thread', 'a worker', 'a terminated worker']
@@ -8,17 +8,8 @@ const SITUATIONS = ['a beacon', 'a beacon without context', 'a raw beacon']
 
 describeNetwork('a process with beacons ends as Node ends it, and prints nothing', function () {
   this.timeout(180_000)
-  let network: Network
-  let leave: () => void
 
-  before(() => {
-    network = makeNetwork(1)
-    leave = enter(network.hosts[0] ?? assert.fail())
-  })
-  after(() => {
-    leave()
-    network.remove()
-  })
+  useNetwork()
 
   async function assertEnds(situation: string, place: string): Promise<void> {
     for (const [ending, expected] of Object.entries(CODES)) {

@@ -1,19 +1,9 @@
 import assert from 'node:assert/strict'
 import { runCode } from '../helpers/child.ts'
-import { describeNetwork, enter, makeNetwork, type Network } from './network.ts'
+import { describeNetwork, useNetwork } from './network.ts'
 
 describeNetwork('zbeacon with hostile arguments', () => {
-  let network: Network
-  let leave: () => void
-
-  before(() => {
-    network = makeNetwork(1)
-    leave = enter(network.hosts[0] ?? assert.fail())
-  })
-  after(() => {
-    leave()
-    network.remove()
-  })
+  useNetwork()
 
   it('throws typed errors, whatever it is given', async () => {
     const { stdout, stderr, code } = await runCode(`import '$test/zbeacon/attack-zbeacon.ts'`)

@@ -1,25 +1,16 @@
 import assert from 'node:assert/strict'
 import { type Zbeacon, zbeacon, zpoller, zsocket } from '../../src/index.ts'
 import { itWithC } from '../helpers/tools.ts'
-import { describeNetwork, enter, type Host, makeNetwork, type Network } from './network.ts'
+import { describeNetwork, type Host, useNetwork } from './network.ts'
 import { Peer } from './peer.ts'
 
 const PORT = 5670
 
 describeNetwork('zbeacon and a program in C', () => {
-  let network: Network
-  let leave: () => void
   let beacon: Zbeacon
   let peer: Peer | null
 
-  before(() => {
-    network = makeNetwork(3)
-    leave = enter(network.hosts[0] ?? assert.fail())
-  })
-  after(() => {
-    leave()
-    network.remove()
-  })
+  const network = useNetwork(3)
   beforeEach(() => {
     peer = null
     beacon = zbeacon.new(PORT)
@@ -32,8 +23,8 @@ describeNetwork('zbeacon and a program in C', () => {
   })
 
   const hosts: Record<string, () => Host> = {
-    'the same host': () => network.hosts[0] ?? assert.fail(),
-    'another host': () => network.hosts[1] ?? assert.fail(),
+    'the same host': () => network().hosts[0] ?? assert.fail(),
+    'another host': () => network().hosts[1] ?? assert.fail(),
   }
 
   for (const [where, host] of Object.entries(hosts)) {
@@ -56,12 +47,12 @@ describeNetwork('zbeacon and a program in C', () => {
   }
 
   itWithC('talks with several of them at once', async () => {
-    const peers = network.hosts.map((each) => new Peer(each, PORT, `from ${each.address}`, 'mine'))
+    const peers = network().hosts.map((each) => new Peer(each, PORT, `from ${each.address}`, 'mine'))
     try {
       for (const each of peers) await each.says()
       zbeacon.publish(beacon, 'mine')
       zbeacon.subscribe(beacon, 'from')
-      const missing = new Set(network.hosts.map(({ address }) => address))
+      const missing = new Set(network().hosts.map(({ address }) => address))
       const poller = zpoller.new(zbeacon.socket(beacon))
       while (missing.size > 0 && zpoller.wait(poller, 5000)) {
         const { address, data } = zbeacon.recv(beacon) ?? assert.fail()

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { type Zbeacon, type Zctx, type Zpoller, zbeacon, zctx, zpoller, zsocket } from '../../src/index.ts'
-import { describeNetwork, enter, makeNetwork, type Network, plugIn, unplug } from './network.ts'
+import { describeNetwork, plugIn, unplug, useNetwork } from './network.ts'
 
 interface Scene {
   context: Zctx
@@ -67,17 +67,7 @@ const STATES: Record<string, { enter: (scene: Scene) => void; expected: Record<s
 }
 
 describeNetwork('zbeacon in all its states', () => {
-  let network: Network
-  let leave: () => void
-
-  before(() => {
-    network = makeNetwork(1)
-    leave = enter(network.hosts[0] ?? assert.fail())
-  })
-  after(() => {
-    leave()
-    network.remove()
-  })
+  const network = useNetwork()
 
   for (const [state, { enter: begin, expected }] of Object.entries(STATES)) {
     for (const [name, operation] of Object.entries(OPERATIONS)) {
@@ -91,7 +81,7 @@ describeNetwork('zbeacon in all its states', () => {
 
   it('survives that its interface vanishes, and goes on when there is one again', () =>
     inScene(({ context, beacon }) => {
-      const host = network.hosts[0] ?? assert.fail()
+      const host = network().hosts[0] ?? assert.fail()
       const listener = zbeacon.new(context, 9999)
       zsocket.setRcvtimeo(zbeacon.socket(listener), 5000)
       zbeacon.setInterval(beacon, 20)

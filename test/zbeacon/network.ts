@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { closeSync, openSync } from 'node:fs'
 import koffi from 'koffi'
@@ -105,6 +106,21 @@ export function enter(host: Host): () => void {
     moveTo(home)
     closeSync(home)
   }
+}
+
+/** Runs the calling suite on the first host of a new network. Returns a function that returns the network. */
+export function useNetwork(hostCount = 1): () => Network {
+  let network: Network
+  let leave: () => void
+  before(() => {
+    network = makeNetwork(hostCount)
+    leave = enter(network.hosts[0] ?? assert.fail())
+  })
+  after(() => {
+    leave()
+    network.remove()
+  })
+  return () => network
 }
 
 function setNamespace(path: string): void {

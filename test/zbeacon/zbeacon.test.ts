@@ -16,7 +16,7 @@ import {
   zsys,
 } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
-import { describeNetwork, enter, INTERFACE, makeNetwork, type Network } from './network.ts'
+import { describeNetwork, INTERFACE, useNetwork } from './network.ts'
 
 const PORT = 9999
 const HERE = '10.77.0.1'
@@ -54,18 +54,9 @@ describe('zbeacon', () => {
 })
 
 describeNetwork('zbeacon in a network', () => {
-  let network: Network
-  let leave: () => void
   let made: Zbeacon[]
 
-  before(() => {
-    network = makeNetwork(1)
-    leave = enter(network.hosts[0] ?? assert.fail())
-  })
-  after(() => {
-    leave()
-    network.remove()
-  })
+  useNetwork()
   beforeEach(() => {
     made = []
   })

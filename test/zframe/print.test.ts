@@ -1,23 +1,9 @@
 import assert from 'node:assert/strict'
-import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { C } from '../../src/raw/index.ts'
-import { cast, type Pointer } from '../../src/raw/types.ts'
+import { cast } from '../../src/raw/types.ts'
 import * as zframe from '../../src/zframe/index.ts'
 import { runCode } from '../helpers/child.ts'
-import { temporaryFolder } from '../helpers/folder.ts'
-
-/** What C writes to an open file. */
-function writtenByC(write: (file: Pointer<'FILE'>) => void): string {
-  const folder = temporaryFolder()
-  const path = join(folder, 'printed')
-  const file = C.fopen(path, 'wb')
-  assert.ok(file)
-  write(file)
-  C.fclose(file)
-  const text = readFileSync(path, 'latin1')
-  return text
-}
+import { printedByC } from '../helpers/printed-by-c.ts'
 
 function printed(frame: zframe.Zframe, prefix: string): string {
   const written: string[] = []
@@ -45,7 +31,7 @@ describe('zframe.fprint', () => {
     it(`shows ${what} as C does`, () => {
       using frame = zframe.new(bytes)
       for (const prefix of ['', 'prefix ']) {
-        const expected = writtenByC((file) => C.zframe_fprint(cast<'zframe_t'>(frame.pointer), prefix, file))
+        const expected = printedByC((file) => C.zframe_fprint(cast<'zframe_t'>(frame.pointer), prefix, file))
         assert.equal(printed(frame, prefix), expected)
       }
     })

@@ -3,7 +3,7 @@ import { isIPv4 } from 'node:net'
 import os from 'node:os'
 import { type Ziflist, ziflist } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
-import { describeNetwork, enter, makeNetwork, type Network, plugIn, unplug } from '../zbeacon/network.ts'
+import { describeNetwork, plugIn, unplug, useNetwork } from '../zbeacon/network.ts'
 
 const gone = { code: 'ERR_CZMQ_DESTROYED' }
 
@@ -91,17 +91,7 @@ describe('ziflist', () => {
 })
 
 describeNetwork('ziflist in a network', () => {
-  let network: Network
-  let leave: () => void
-
-  before(() => {
-    network = makeNetwork(1)
-    leave = enter(network.hosts[0] ?? assert.fail())
-  })
-  after(() => {
-    leave()
-    network.remove()
-  })
+  const network = useNetwork()
 
   it('has the interface with its addresses, and not the loopback', () => {
     assert.deepEqual(ziflist.interfaces(), [
@@ -110,7 +100,7 @@ describeNetwork('ziflist in a network', () => {
   })
 
   it('knows after reading again that an interface has vanished or come', () => {
-    const host = network.hosts[0] ?? assert.fail()
+    const host = network().hosts[0] ?? assert.fail()
     const list = ziflist.new()
     unplug(host)
     assert.equal(ziflist.first(list), 'net0')

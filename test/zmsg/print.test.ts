@@ -1,22 +1,13 @@
 import assert from 'node:assert/strict'
-import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { C } from '../../src/raw/index.ts'
 import { cast } from '../../src/raw/types.ts'
 import * as zmsg from '../../src/zmsg/index.ts'
 import { runCode } from '../helpers/child.ts'
-import { temporaryFolder } from '../helpers/folder.ts'
+import { printedByC } from '../helpers/printed-by-c.ts'
 import { messageOf } from './texts.ts'
 
-function printedByC(message: zmsg.Zmsg): string {
-  const folder = temporaryFolder()
-  const path = join(folder, 'printed')
-  const file = C.fopen(path, 'wb')
-  assert.ok(file)
-  C.zmsg_fprint(cast<'zmsg_t'>(message.pointer), file)
-  C.fclose(file)
-  const text = readFileSync(path, 'latin1')
-  return text
+function referenceText(message: zmsg.Zmsg): string {
+  return printedByC((file) => C.zmsg_fprint(cast<'zmsg_t'>(message.pointer), file))
 }
 
 describe('zmsg.fprint', () => {
@@ -25,7 +16,7 @@ describe('zmsg.fprint', () => {
       using message = messageOf(...Array.from({ length: count }, (_, index) => `part ${index} %s%n`))
       const written: string[] = []
       zmsg.fprint(message, { write: (text) => written.push(text) })
-      assert.equal(written.join(''), printedByC(message))
+      assert.equal(written.join(''), referenceText(message))
     })
   }
 

@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import { createServer, type Server } from 'node:net'
 import { C, type Pointer, zctx, zframe, zsock, zsocket, zstr } from '../../src/index.ts'
 import { DEALER, PAIR, PULL, PUSH, REP, ROUTER } from '../../src/raw/generated/constants.ts'
+import { SOCKET_TYPE_NAMES } from '../helpers/socket-types.ts'
 
 type Zctx = ReturnType<typeof zctx.new>
 type Zsocket = ReturnType<typeof zsocket.new>
@@ -57,21 +58,7 @@ describe('zsocket', () => {
 
   describe('new', () => {
     it('makes a socket of every type', () => {
-      const names = [
-        'PAIR',
-        'PUB',
-        'SUB',
-        'REQ',
-        'REP',
-        'DEALER',
-        'ROUTER',
-        'PULL',
-        'PUSH',
-        'XPUB',
-        'XSUB',
-        'STREAM',
-      ]
-      names.forEach((name, type) => {
+      SOCKET_TYPE_NAMES.forEach((name, type) => {
         const socket = zsocket.new(context, type)
         assert.deepEqual(
           [zsocket.typeStr(socket), zsocket.type(socket), socket.kind],

@@ -8,6 +8,7 @@ import { type OptionName, type SocketOption, socketOptions } from '../../src/raw
 import * as zsockOptions from '../../src/zsock/options.ts'
 import * as zsocketOptions from '../../src/zsocket/options.ts'
 import { skipWithout } from '../helpers/skip.ts'
+import { SOCKET_TYPE_NAMES } from '../helpers/socket-types.ts'
 import { camel, find, setterName, spaces } from './option-spaces.ts'
 
 const names = Object.keys(socketOptions) as OptionName[]
@@ -126,20 +127,7 @@ for (const space of spaces) {
 
     for (const name of names.filter((each) => option(each).sockets)) {
       it(`sets ${name} for ${option(name).sockets?.join(', ')} only`, () => {
-        for (const type of [
-          'PAIR',
-          'PUB',
-          'SUB',
-          'REQ',
-          'REP',
-          'DEALER',
-          'ROUTER',
-          'PULL',
-          'PUSH',
-          'XPUB',
-          'XSUB',
-          'STREAM',
-        ] as const) {
+        for (const type of SOCKET_TYPE_NAMES) {
           const attempt = () =>
             withSocket(zmqType(type), (socket) => {
               if (type === 'XPUB' && name.endsWith('subscribe')) set('xpub_manual', socket, true)

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import os from 'node:os'
 import { C, zctx, zmq, zsys } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
+import { SOCKET_TYPE_NAMES } from '../helpers/socket-types.ts'
 
 /** The value of an option of a zsock made now, a C int. */
 function madeWith(option: number): number {
@@ -36,21 +37,7 @@ describe('zsys', () => {
   })
 
   it('names socket types, the stable ones only', () => {
-    const names = [
-      'PAIR',
-      'PUB',
-      'SUB',
-      'REQ',
-      'REP',
-      'DEALER',
-      'ROUTER',
-      'PULL',
-      'PUSH',
-      'XPUB',
-      'XSUB',
-      'STREAM',
-    ]
-    for (const name of names) assert.equal(zsys.sockname(Reflect.get(zmq, name)), name)
+    for (const name of SOCKET_TYPE_NAMES) assert.equal(zsys.sockname(Reflect.get(zmq, name)), name)
     for (const type of [-1, 12, 99]) assert.throws(() => zsys.sockname(type), { code: 'ERR_OUT_OF_RANGE' })
   })
 

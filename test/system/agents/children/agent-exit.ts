@@ -1,18 +1,11 @@
-/** Arguments: what the program leaves behind, how it ends, and which thread has made it. */
 import { writeSync } from 'node:fs'
-import { isMainThread, parentPort, Worker } from 'node:worker_threads'
 import { absentPeer } from '../../../helpers/absent.ts'
-
-type Library = typeof import('../../../../src/index.ts')
-
-const [situation = '', ending = '', place = ''] = process.argv.slice(2)
-let kept: unknown
-const keepAlive = setInterval(() => kept, 2 ** 30)
-
-function announce(): void {
-  if (isMainThread) writeSync(1, 'ready\n')
-  else parentPort?.postMessage('ready')
-}
+import {
+  announce,
+  type Library,
+  runExitScenario,
+  type Situations,
+} from '../../../helpers/children/exit-scenario.ts'
 
 /** Messages wait on both sides of it. */
 function stuckProxy({ zmq, zproxy, zsock, zstr }: Library): unknown {
@@ -25,11 +18,8 @@ function stuckProxy({ zmq, zproxy, zsock, zstr }: Library): unknown {
   return [proxy, faucet]
 }
 
-/**
- * Each answers what keeps it reachable. Those that block use the function before, because binding it in a Worker that
- * is being terminated ends the process.
- */
-const situations: Record<string, (library: Library) => unknown> = {
+/** Blocking situations call their function once first: binding it in a terminating worker aborts the process. */
+const situations: Situations = {
   'a proxy': stuckProxy,
   'a gossip node': ({ zgossip }) => {
     const node = zgossip.new()
@@ -69,38 +59,4 @@ const situations: Record<string, (library: Library) => unknown> = {
   },
 }
 
-async function leaveBehind(): Promise<void> {
-  kept = situations[situation]?.(await import('../../../../src/index.ts'))
-  if (!situation.startsWith('blocked')) announce()
-}
-
-const endings: Record<string, () => void> = {
-  'a normal end': () => clearInterval(keepAlive),
-  'process.exit': () => process.exit(7),
-  'an uncaught exception': () => {
-    throw new Error('boom')
-  },
-}
-
-function end(): void {
-  setImmediate(endings[ending] ?? (() => {}))
-}
-
-/** The main thread ends when its worker is ready, or has been terminated. */
-function inMainThread(): void {
-  const worker = new Worker(new URL(import.meta.url), { argv: process.argv.slice(2) })
-  const proceed = () => {
-    announce()
-    end()
-  }
-  worker.once('message', () => {
-    if (place === 'a terminated worker') void worker.terminate().then(proceed)
-    else proceed()
-  })
-  worker.unref()
-}
-
-if (process.env.LISTENER) process.on('SIGINT', () => process.exit(5))
-if (!isMainThread) await leaveBehind()
-else if (place === 'the main thread') await leaveBehind().then(end)
-else inMainThread()
+await runExitScenario(import.meta.url, situations)

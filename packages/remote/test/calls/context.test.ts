@@ -1,0 +1,140 @@
+import assert from 'node:assert/strict'
+import { batch, call, current, method, ping, RemoteError } from '../../src/index.ts'
+import { deferred, opened, timedOut } from '../helpers/opened.ts'
+import { happened, Stock } from '../helpers/stock.ts'
+
+describe('the context of a call', () => {
+  const { daemon: start, context } = opened()
+
+  it('has the session, annotations, and the id of all calls that belong together', async () => {
+    const daemon = await start()
+    const com = context()
+    daemon.provide('com.foo.inner', { id: () => current().correlationId, left: () => current().remaining })
+    const inner = com.connect<{ id(): string; left(): number }>(daemon.address, 'com.foo.inner')
+    daemon.provide('com.foo.outer', {
+      ids: async () => [current().correlationId, await inner.id()],
+      left: () => inner.left(),
+      note: (_: Buffer) => current().annotations.note,
+      mark: async (mark: string) => {
+        Object.assign(current().reply.annotations, { mark, bytes: Buffer.from(mark) })
+        if (mark === 'fail') throw new RemoteError('no')
+        return 'marked'
+      },
+      visits: () => {
+        const { session } = current()
+        session.set('visits', ((session.get('visits') as number | undefined) ?? 0) + 1)
+        return session.get('visits')
+      },
+    })
+    const outer = context().connect<{
+      ids(): string[]
+      left(): number
+      note(bytes?: Buffer): unknown
+      mark(mark: string): Promise<string>
+      visits(): number
+    }>(daemon.address, 'com.foo.outer')
+    const [own, nested] = await outer.ids()
+    assert.equal(own, nested)
+    // Less than a call of its own would have
+    assert((await call(outer, { timeout: 60_000 }).left()) <= 60_000)
+    assert.deepEqual(await call(outer, { annotations: { note: [1n] } }).note(), [1n])
+    const bytes = { annotations: { note: [Buffer.from('note')] } }
+    assert.deepEqual(await call(outer, bytes).note(Buffer.from('x')), [Buffer.from('note')])
+    assert.deepEqual(await batch(call(outer, bytes), (each) => [each.note(Buffer.from('x'))]), [
+      [Buffer.from('note')],
+    ])
+    const told: unknown[] = []
+    const annotated = call(outer, { annotated: (annotations) => told.push({ ...annotations }) })
+    assert.equal(await annotated.mark('first'), 'marked')
+    await assert.rejects(async () => annotated.mark('fail'), /no/)
+    assert.equal(await outer.mark('unheard'), 'marked')
+    assert.deepEqual(told, [
+      { mark: 'first', bytes: Buffer.from('first') },
+      { mark: 'fail', bytes: Buffer.from('fail') },
+    ])
+    assert.deepEqual([await outer.visits(), await outer.visits()], [1, 2])
+    assert.throws(() => current(), /only be used during a remote call/)
+  })
+
+  it('cancels nested calls', async () => {
+    const daemon = await start()
+    happened.length = 0
+    daemon.provide(Stock)
+    const com = context()
+    const stock = com.connect<Stock>(daemon.address, 'com.foo.stock')
+    daemon.provide('com.foo.outer', { run: () => stock.untilAborted() })
+    const outer = context().connect<{ run(): Promise<string> }>(daemon.address, 'com.foo.outer')
+    await Promise.all([ping(stock), ping(outer)])
+    await timedOut(
+      (timeout) => call(outer, { timeout }).run(),
+      () => happened.includes('aborted'),
+    )
+  })
+
+  it('releases what is tracked when the session ends', async () => {
+    const daemon = await start()
+    const released = deferred()
+    daemon.provide('com.foo.tracker', { track: () => current().track({ close: released.resolve }) })
+    const com = context()
+    await com.connect<{ track(): void }>(daemon.address, 'com.foo.tracker').track()
+    await com.close()
+    await released.promise
+  })
+
+  it('ends the session of its caller, who begins anew', async () => {
+    const daemon = await start()
+    const ended: string[] = []
+    class Account {
+      calls = 0
+
+      @method count(): number {
+        const { session } = current()
+        session.set('calls', ++this.calls)
+        return session.size
+      }
+
+      @method logout(): number {
+        current().track({ close: () => ended.push('tracked') })
+        current().endSession()
+        return current().session.size + ++this.calls
+      }
+
+      [Symbol.dispose](): void {
+        ended.push(`after ${this.calls} calls`)
+      }
+    }
+    daemon.provide('com.foo.account', Account, { instance: 'session' })
+    for (const version of ['2.0', '1.0'] as const) {
+      const [ada, bob] = [1, 2].map(() =>
+        context().connect<Account>(daemon.address, 'com.foo.account', { version }),
+      )
+      for (const each of [ada, bob]) assert.equal(await each?.count(), 1)
+      assert.deepEqual([await ada?.logout(), await ada?.count(), await ada?.logout()], [2, 1, 2])
+      assert.equal(await bob?.logout(), 2)
+      assert.deepEqual(ended.splice(0), Array(3).fill(['tracked', 'after 2 calls']).flat())
+    }
+  })
+})
+
+describe('hooks', () => {
+  const { daemon: start, context } = opened()
+
+  it('are around calls on both sides, the first outermost', async () => {
+    const daemon = await start()
+    const order: string[] = []
+    daemon.use(async ({ interface: name, method }, next) => {
+      order.push(`daemon ${name}.${method}`)
+      return `[${await next()}]`
+    })
+    daemon.provide('com.foo.hooked', { run: () => 'run' })
+    const com = context()
+    for (const name of ['outer', 'inner'])
+      com.use(async ({ method }, next) => {
+        order.push(`${name} ${method}`)
+        return `${name}(${await next()})`
+      })
+    const hooked = com.connect<{ run(): string }>(daemon.address, 'com.foo.hooked')
+    assert.equal(await hooked.run(), 'outer(inner([run]))')
+    assert.deepEqual(order, ['outer run', 'inner run', 'daemon com.foo.hooked.run'])
+  })
+})

@@ -1,0 +1,57 @@
+import assert from 'node:assert/strict'
+import { batch, RemoteError, registerType, unregisterType } from '../../src/index.ts'
+import { opened } from '../helpers/opened.ts'
+
+describe('errors of registered classes', () => {
+  const { daemon: start, context } = opened()
+
+  class OutOfStock extends Error {
+    readonly left: number
+
+    constructor(left: number) {
+      super(`${left} are left`)
+      this.left = left
+    }
+  }
+
+  it('arrive as what they are where the class is known, and else as all others', async () => {
+    const daemon = await start()
+    daemon.provide('com.foo.shop', {
+      sell: () => {
+        throw new OutOfStock(3)
+      },
+      all: async function* () {
+        yield 1
+        throw new OutOfStock(4)
+      },
+    })
+    interface Shop {
+      sell(): never
+      all(): AsyncGenerator<number>
+    }
+    const shop = context().connect<Shop>(daemon.address, 'com.foo.shop')
+    const failure = (): Promise<Error> => shop.sell().then(assert.fail, (error: Error) => error)
+    const plain = await failure()
+    assert(plain instanceof RemoteError && plain.type === 'Error' && plain.message === '3 are left')
+    registerType({
+      name: 'OutOfStock',
+      class: OutOfStock,
+      encode: ({ left }) => left,
+      decode: (left: number) => new OutOfStock(left),
+    })
+    try {
+      const own = await failure()
+      assert(own instanceof OutOfStock && own.left === 3)
+      assert(own.cause instanceof RemoteError && own.cause.remoteStack?.includes('errors.test.ts'))
+      await assert.rejects(async () => {
+        for await (const each of shop.all()) assert.equal(each, 1)
+      }, OutOfStock)
+      await assert.rejects(
+        batch(shop, (each) => [each.sell()]),
+        (error) => error instanceof OutOfStock && error.left === 3 && error.cause instanceof RemoteError,
+      )
+    } finally {
+      unregisterType('OutOfStock')
+    }
+  })
+})

@@ -1,0 +1,199 @@
+import assert from 'node:assert/strict'
+import { until } from '../../../../test/helpers/until.ts'
+import {
+  batch,
+  expose,
+  method,
+  oneway,
+  type Remote,
+  RemoteError,
+  release,
+  SessionExpired,
+} from '../../src/index.ts'
+import { opened } from '../helpers/opened.ts'
+import { happened, Stock } from '../helpers/stock.ts'
+
+interface Untyped {
+  [name: string]: (...args: unknown[]) => unknown
+}
+
+interface Drawer {
+  look(): boolean
+}
+
+/** Makes `inproc://` names unique, because a name stays in use for a moment after its socket has closed. */
+let inprocs = 0
+
+describe('instances', () => {
+  const { daemon: start, context } = opened()
+
+  beforeEach(() => {
+    happened.length = 0
+  })
+
+  it('serve one session, and end with it', async () => {
+    const daemon = await start()
+    daemon.provide(Stock)
+    const [one, other] = [context(), context()].map((each) =>
+      each.connect<Stock>(daemon.address, 'com.foo.stock'),
+    )
+    assert.deepEqual([await one?.count(), await one?.count(), await other?.count()], [1, 2, 1])
+  })
+
+  it('of a session are gone with it, which is told once', async () => {
+    const address = `inproc://instances-${++inprocs}`
+    const [first, com] = [await start({ address }), context()]
+    first.provide(Stock)
+    const [one, other] = [1, 2].map(() => com.connect<Stock>(address, 'com.foo.stock'))
+    assert.deepEqual([await one?.count(), await other?.count()], [1, 2])
+    await first.close()
+    const second = await start({ address })
+    second.provide(Stock)
+    await assert.rejects(async () => one?.count(), SessionExpired)
+    await assert.rejects(async () => batch(other as Remote<Stock>, (each) => [each.count()]), SessionExpired)
+    assert.deepEqual([await one?.count(), await other?.count()], [1, 2])
+  })
+
+  it('are disposed of when the client says goodbye', async () => {
+    const daemon = await start()
+    daemon.provide(Stock)
+    const com = context()
+    await com.connect<Stock>(daemon.address, 'com.foo.stock').count()
+    await com.close()
+    await until(() => happened.includes('disposed') && daemon.statistics.sessions === 0)
+  })
+
+  it('serve one call', async () => {
+    const daemon = await start()
+    daemon.provide(Stock, { instance: 'percall' })
+    const stock = context().connect<Stock>(daemon.address, 'com.foo.stock')
+    assert.deepEqual([await stock.count(), await stock.count()], [1, 1])
+    assert.deepEqual(happened, ['disposed', 'disposed'])
+  })
+
+  it('serve one call for as long as a stream, or an object by reference, lives on them', async () => {
+    class Desk {
+      open = true
+      @method async *items(): AsyncGenerator<boolean> {
+        try {
+          for (let each = 0; each < 3; each++) yield this.open
+        } finally {
+          happened.push(`items ended, open ${this.open}`)
+        }
+      }
+      @method drawer(): { inside: Drawer[] } {
+        return { inside: [expose({ look: () => this.open })] }
+      }
+      @method async strange(): Promise<unknown> {
+        return [this.items(), Symbol('x')]
+      }
+      @method one(): number {
+        return 1
+      }
+      [Symbol.dispose](): void {
+        this.open = false
+        happened.push('disposed')
+      }
+    }
+    const daemon = await start()
+    daemon.provide('com.foo.desk', Desk, { instance: 'percall' })
+    const com = context()
+    const desk = com.connect<Desk>(daemon.address, 'com.foo.desk')
+    const seen: boolean[] = []
+    for await (const each of desk.items()) seen.push(each)
+    assert.deepEqual(seen, [true, true, true])
+    const ended = ['items ended, open true', 'disposed']
+    await until(() => happened.length === 2)
+    for await (const each of desk.items()) if (each) break
+    await until(() => happened.length === 4)
+    assert.deepEqual(happened, [...ended, ...ended])
+    const [drawer] = ((await desk.drawer()) as unknown as { inside: Remote<Drawer>[] }).inside
+    assert.deepEqual([await drawer?.look(), happened.length], [true, 4])
+    release(drawer as object)
+    await until(() => happened.length === 5)
+    await assert.rejects(async () => desk.strange(), { type: 'TypeError' })
+    assert.equal(happened.length, 6)
+    oneway(desk).items()
+    await until(() => happened.length === 7)
+    assert.deepEqual(await batch(desk, (each) => [each.one(), each.one()]), [1, 1])
+    assert.equal(happened.length, 9)
+    assert.deepEqual(await (await desk.items()).next(), { value: true, done: false })
+    await com.close()
+    await until(() => happened.length === 11)
+  })
+
+  it('serve one call, whose caller is told when they cannot be disposed of, whatever it has answered', async () => {
+    class Transaction {
+      @method number(): number {
+        return 1
+      }
+      @method object(): object {
+        return { list: [{ map: new Map([[1, { a: 1 }]]) }] }
+      }
+      async [Symbol.asyncDispose](): Promise<void> {
+        throw new RemoteError('the commit has failed')
+      }
+    }
+    const daemon = await start()
+    daemon.provide('com.foo.transaction', Transaction, { instance: 'percall' })
+    const transaction = context().connect<Transaction>(daemon.address, 'com.foo.transaction')
+    await assert.rejects(async () => transaction.number(), /the commit has failed/)
+    await assert.rejects(async () => transaction.object(), /the commit has failed/)
+  })
+
+  it('serve all, and are disposed of with the daemon', async () => {
+    const daemon = await start()
+    daemon.provide(Stock, { instance: 'single' })
+    const counts = []
+    for (const each of [context(), context()])
+      counts.push(await each.connect<Stock>(daemon.address, 'com.foo.stock').count())
+    assert.deepEqual(counts, [1, 2])
+    await daemon.close()
+    assert.deepEqual(happened, ['disposed'])
+  })
+})
+
+describe('plain objects', () => {
+  const { daemon: start, context } = opened()
+
+  it('are called by position or by name, checked where arguments are declared', async () => {
+    const daemon = await start()
+    const add = (a: number, b: number): number => a + b
+    daemon.provide('com.foo.adder', { add, _hidden: () => 0 }, { methods: { add: { args: ['a', 'b'] } } })
+    const adder = context().connect<{ add: typeof add; _hidden: unknown }>(daemon.address, 'com.foo.adder')
+    assert.equal(await adder.add(1, 2), 3)
+    const loose = adder as unknown as Untyped
+    await assert.rejects(async () => loose.add?.(1), {
+      code: 4,
+      message: "Method 'add' takes 2 arguments, got 1",
+    })
+    assert.equal(loose._hidden, undefined)
+  })
+
+  it('refuse what exposes nothing, bad names, and the same name twice', async () => {
+    const daemon = await start()
+    assert.throws(() => daemon.provide('com.foo.nothing', { value: 1 }), /no functions to expose/)
+    assert.throws(() => daemon.provide('com foo', { run: () => 1 }), /not a valid interface name/)
+    assert.throws(
+      () => daemon.provide('com.foo.x', Object.fromEntries([['then', () => 1]])),
+      /cannot be exposed/,
+    )
+    daemon.provide('com.foo.x', { run: () => 1 })
+    assert.throws(() => daemon.provide('com.foo.x', { run: () => 1 }), /provided already/)
+    class Bare {}
+    assert.throws(() => daemon.provide(Bare), /exposes nothing/)
+    assert.throws(() => daemon.provide('com.foo.bare', new Bare()), /An instance of Bare exposes nothing/)
+  })
+
+  it('travel by reference when they are exposed', async () => {
+    const daemon = await start()
+    const counter = (): { next: () => number } => {
+      let count = 0
+      return expose({ next: () => ++count })
+    }
+    daemon.provide('com.foo.counters', { counter })
+    const counters = context().connect<{ counter: typeof counter }>(daemon.address, 'com.foo.counters')
+    const one = await counters.counter()
+    assert.deepEqual([await one.next(), await one.next()], [1, 2])
+  })
+})

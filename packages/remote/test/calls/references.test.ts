@@ -1,0 +1,210 @@
+import assert from 'node:assert/strict'
+import { setImmediate } from 'node:timers/promises'
+import { collectUntil } from '../../../../test/helpers/gc.ts'
+import { until } from '../../../../test/helpers/until.ts'
+import {
+  AccessDenied,
+  Busy,
+  batch,
+  expose,
+  type Rule,
+  registerType,
+  release,
+  unregisterType,
+} from '../../src/index.ts'
+import { deferred, opened } from '../helpers/opened.ts'
+
+describe('what goes by reference', () => {
+  const { daemon: start, context } = opened()
+
+  it('is released when the call is not made; and made of its JSON only for who may call', async () => {
+    const gate = deferred()
+    const rules: Rule<'call'>[] = [{ deny: 'call', names: ['*.never'] }, { allow: 'call' }]
+    const daemon = await start({ maxInFlight: 1, rules })
+    const methods = { wait: () => gate.promise, never: () => undefined }
+    daemon.provide('com.foo.gate', methods)
+    const given: WeakRef<object>[] = []
+    const proxy = context().connect<{ wait(): Promise<void>; never(...args: unknown[]): void }>(
+      daemon.address,
+      'com.foo.gate',
+    )
+    const give = (): (() => number) => {
+      const made = (): number => given.length
+      given.push(new WeakRef(made))
+      return made
+    }
+    let decoded = 0
+    class Parcel {}
+    const decode = (): Parcel => {
+      decoded++
+      return new Parcel()
+    }
+    registerType({ name: 'parcel', class: Parcel, encode: () => 1, decode })
+    try {
+      await assert.rejects(async () => proxy.never(give(), new Parcel()), AccessDenied)
+      await assert.rejects(
+        batch(proxy, (each) => [each.never(give(), new Parcel()), each.never(give())]),
+        AccessDenied,
+      )
+      const running = proxy.wait()
+      await assert.rejects(async () => proxy.never(give()), Busy)
+      await collectUntil(() => given.every((each) => each.deref() === undefined))
+      assert.deepEqual([given.length, decoded], [4, 0])
+      gate.resolve()
+      await running
+    } finally {
+      unregisterType('parcel')
+    }
+  })
+
+  it('is released when nobody refers to it any more', async () => {
+    const daemon = await start()
+    let ended = 0
+    const list: WeakRef<object>[] = []
+    daemon.provide('com.foo.makes', {
+      object: () => {
+        const made = expose({ run: () => 1 })
+        list.push(new WeakRef(made))
+        return made
+      },
+      unread: (_: AsyncIterable<number>) => 1,
+    })
+    const proxy = context().connect<{
+      object(): { run(): number }
+      unread(_: AsyncIterable<number>): number
+    }>(daemon.address, 'com.foo.makes')
+    await (async () => {
+      for (let each = 0; each < 10; each++) assert.equal(await proxy.object().run(), 1)
+      const stream = {
+        [Symbol.asyncIterator]: () => ({
+          next: async () => ({ value: 1, done: false as const }),
+          return: async () => {
+            ended++
+            return { value: undefined, done: true as const }
+          },
+        }),
+      }
+      await proxy.unread(stream)
+    })()
+    // An answer is kept until the caller has acknowledged a later one
+    await batch(proxy, (each) => Array.from({ length: 2 }, () => each.unread([] as never)))
+    for (let each = 0; each < 200; each++) await proxy.unread([] as never)
+    await collectUntil(() => list.every((each) => each.deref() === undefined) && ended === 1)
+  })
+})
+
+describe('answers', () => {
+  const { daemon: start, context } = opened()
+
+  it('are not kept for who has them, also when it makes no further call, and waits for another one', async () => {
+    const daemon = await start()
+    const gate = deferred()
+    let answered: WeakRef<object> | undefined
+    const make = (): object => {
+      const made = expose({ run: () => 1 })
+      answered = new WeakRef(made)
+      return made
+    }
+    const makes = { make, wait: () => gate.promise }
+    daemon.provide('com.foo.makes', makes)
+    const proxy = context().connect<typeof makes>(daemon.address, 'com.foo.makes')
+    const waiting = proxy.wait()
+    release(await proxy.make())
+    await collectUntil(() => answered !== undefined && answered.deref() === undefined)
+    gate.resolve()
+    await waiting
+  })
+})
+
+describe('listeners', () => {
+  const { daemon: start, context } = opened()
+  const unheard: unknown[] = []
+  const note = (reason: unknown): void => void unheard.push(reason)
+
+  beforeEach(() => void process.on('unhandledRejection', note))
+  afterEach(() => {
+    process.off('unhandledRejection', note)
+    assert.deepEqual(unheard.splice(0), [])
+  })
+
+  it('that have gone, or fail, do no harm to who wants no answer', async () => {
+    const daemon = await start()
+    interface Listener {
+      hear(text: string): void
+    }
+    type Tell = (text: string) => void
+    let late: Tell = assert.fail
+    daemon.provide('com.foo.news', {
+      // What these answer nobody can see by their types
+      listen: (tell: Tell, listener: Listener) => {
+        for (const text of ['bad', 'last']) {
+          tell(text)
+          listener.hear(text)
+        }
+        late = tell
+      },
+      wait: async (tell: (text: string) => Promise<void>) => tell('bad'),
+    })
+    const com = context()
+    interface News {
+      listen(tell: (text: string) => unknown, listener: object): void
+      wait(tell: (text: string) => unknown): void
+    }
+    const news = com.connect<News>(daemon.address, 'com.foo.news')
+    const heard = [deferred(), deferred()]
+    const hear = (index: number) => (text: string) => {
+      if (text === 'bad') throw new Error('not me')
+      heard[index]?.resolve()
+      return new Promise(() => undefined)
+    }
+    await news.listen(hear(0), expose({ hear: hear(1) }))
+    for (const { promise } of heard) await promise
+    await assert.rejects(async () => news.wait(hear(0)), /not me/, 'who waits is told')
+    await com.close()
+    await until(() => daemon.statistics.sessions === 0)
+    late('nobody')
+    await setImmediate()
+  })
+
+  it('nor do those that are called of what a listener answers', async () => {
+    const daemon = await start()
+    interface Step {
+      next(): Step
+    }
+    interface Walker extends Step {
+      walk(): Step
+    }
+    const listeners: Walker[] = []
+    const twice = (listener: Walker): void => {
+      void listener.next().next()
+      void listener.walk().next().next()
+    }
+    daemon.provide('com.foo.way', {
+      listen: (listener: Walker) => {
+        listeners.push(listener)
+        twice(listener)
+      },
+    })
+    const com = context()
+    const walked = deferred()
+    const last: Step = expose({
+      next: () => {
+        walked.resolve()
+        return last
+      },
+    })
+    const walk = (): Step => last
+    const next = (): never => {
+      throw new Error('no further')
+    }
+    await com
+      .connect<{ listen(listener: object): void }>(daemon.address, 'com.foo.way')
+      .listen(expose({ walk, next }))
+    await walked.promise
+    await com.close()
+    await until(() => daemon.statistics.sessions === 0)
+    for (const each of listeners) twice(each)
+    await setImmediate()
+    assert.equal(listeners.length, 1)
+  })
+})

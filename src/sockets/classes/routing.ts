@@ -88,10 +88,10 @@ export interface Router extends Readable, Writable, RoutingIdOptions, ProbeRoute
    */
   notify: number
   /**
-   * The names of at most 8 connection properties, such as `'User-Id'`, whose values are appended to each received message, as
-   * one frame each; none by default. A value ends at its first NUL byte. It is empty if the property is missing, and in the
-   * messages of `notify`. Set the option before `bind` and `connect`, or it throws `EBUSY`. `receiveJson` skips these frames, the
-   * namespaces do not get them, and `Proxy` and `types.Message.recv` refuse such a socket.
+   * The names of at most 8 connection properties, such as `'User-Id'`, whose values are appended to each
+   * received message, one frame each; none by default. A value ends at its first NUL, and is empty if missing
+   * or in `notify` messages. Setting it after `bind` or `connect` throws `EBUSY`. `receiveJson` and the
+   * namespaces omit these frames; `Proxy` and `types.Message.recv` refuse the socket.
    *
    * C: none
    */

@@ -20,7 +20,7 @@ addon_throw (napi_env env, const char *message)
 }
 
 napi_status
-addon_address_and_linger (napi_env env, napi_callback_info info, instance_t **instance, void **address, int32_t *linger)
+addon_read_address_and_linger (napi_env env, napi_callback_info info, instance_t **instance, void **address, int32_t *linger)
 {
     size_t count = 2;
     napi_value arguments [2];
@@ -50,7 +50,7 @@ s_free_bound (napi_env env, void *data, void *hint)
 }
 
 napi_value
-addon_bound_function (napi_env env, napi_callback_info info, const char *name, napi_callback callback)
+addon_bind_to_socket (napi_env env, napi_callback_info info, const char *name, napi_callback callback)
 {
     size_t count = 1;
     napi_value argument, function;
@@ -59,7 +59,7 @@ addon_bound_function (napi_env env, napi_callback_info info, const char *name, n
     bool lossless;
     CHECK (napi_get_cb_info (env, info, &count, &argument, NULL, (void **) &instance));
     CHECK (napi_get_value_bigint_uint64 (env, argument, &socket, &lossless));
-    bound_t *self = instance->configured? (bound_t *) malloc (sizeof (bound_t)): NULL;
+    bound_socket_t *self = instance->configured? (bound_socket_t *) malloc (sizeof (bound_socket_t)): NULL;
     if (!self)
         return addon_throw (env, "there is no function for the socket");
     self->instance = instance;
@@ -73,7 +73,7 @@ addon_bound_function (napi_env env, napi_callback_info info, const char *name, n
 }
 
 void
-addon_end_if_last (instance_t *instance)
+addon_finish_cleanup (instance_t *instance)
 {
     if (instance->ending && instance->open == 0 && instance->hook) {
         napi_async_cleanup_hook_handle hook = instance->hook;

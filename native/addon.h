@@ -79,21 +79,21 @@ typedef struct tracked_s tracked_t;
 typedef struct actor_s actor_t;
 typedef struct exit_message_s exit_message_t;
 
-enum { BUCKETS = 256 };
+enum { BUCKET_COUNT = 256 };
 
 typedef struct {
     void *address;
     size_t size;
 } mapping_t;
 
-enum { KOFFI_MAPPINGS = 2 };
+enum { MAX_KOFFI_MAPPINGS = 2 };
 
 //  A socket whose timeout was shortened, with the original timeout to restore.
 typedef struct {
     void *socket;
     int option;
     int timeout;
-} shortened_t;
+} saved_timeout_t;
 
 //  The state of one environment: Node's main thread or a worker.
 typedef struct {
@@ -105,26 +105,26 @@ typedef struct {
     size_t open;                        //  Watchers that libuv has not closed yet
     napi_async_cleanup_hook_handle hook;
     message_t message;                  //  Every frame is received into this message
-    tracked_t *tracked [BUCKETS];       //  Sockets and contexts of a worker, by address
+    tracked_t *tracked [BUCKET_COUNT];  //  Sockets and contexts of a worker, by address
     uint64_t *shared;                   //  Shared memory for a nested worker's context address, or NULL
     napi_ref shared_reference;          //  Keeps that memory alive
     actor_t *actors;
     napi_threadsafe_function warning_listener;  //  NULL if warnings are written to stderr
-    exit_message_t *exit_messages [BUCKETS];    //  Exit messages, by id
-    mapping_t koffi [KOFFI_MAPPINGS];   //  koffi's stack and heap in a worker; NULL if unused
-    shortened_t shortened;
+    exit_message_t *exit_messages [BUCKET_COUNT]; //  Exit messages, by id
+    mapping_t koffi [MAX_KOFFI_MAPPINGS]; //  koffi's stack and heap in a worker; NULL if unused
+    saved_timeout_t saved_timeout;
 } instance_t;
 
 enum { ZMQ_DONTWAIT = 1, ZMQ_SNDMORE = 2, ZMQ_SHARED = 3 };
 //  Frames of at least this size are received without a copy, and sent from the send pool.
-enum { SHARED_SIZE = 65536 };
+enum { ZERO_COPY_MIN_SIZE = 65536 };
 enum { OWN_LINGER = INT32_MIN };        //  Each socket uses its own linger, not the context's
 
 //  Returns true if a signal interrupted a non-blocking call, which must then be retried. The call has
 //  transferred nothing, but it may have consumed the notification that a message is ready.
 //  src/raw/binding/eintr.ts does the same for JavaScript.
 static inline bool
-addon_interrupted (const functions_t *zmq, int result, int flags)
+addon_was_interrupted (const functions_t *zmq, int result, int flags)
 {
     return result < 0 && (flags & ZMQ_DONTWAIT) && zmq->error_number () == EINTR;
 }
@@ -136,7 +136,7 @@ addon_receive (const functions_t *zmq, message_t *message, void *socket, int fla
     int size;
     do
         size = zmq->msg_recv (message, socket, flags);
-    while (addon_interrupted (zmq, size, flags));
+    while (addon_was_interrupted (zmq, size, flags));
     return size;
 }
 
@@ -156,22 +156,22 @@ int64_t
 
 //  Reads the arguments (address, linger). If the linger is null or missing, it becomes OWN_LINGER.
 napi_status
-    addon_address_and_linger (napi_env env, napi_callback_info info, instance_t **instance, void **address, int32_t *linger);
+    addon_read_address_and_linger (napi_env env, napi_callback_info info, instance_t **instance, void **address, int32_t *linger);
 
 //  The state of a send or receive function. Each socket gets its own function, because reading the socket
 //  from an argument would take a fifth of the call's time.
 typedef struct {
     instance_t *instance;
     void *socket;
-} bound_t;
+} bound_socket_t;
 
 //  Returns a JavaScript function that is bound to a socket. The socket is the only argument in `info`.
 napi_value
-    addon_bound_function (napi_env env, napi_callback_info info, const char *name, napi_callback callback);
+    addon_bind_to_socket (napi_env env, napi_callback_info info, const char *name, napi_callback callback);
 
 //  Finishes the cleanup of an ending environment, if libuv has closed all its watchers.
 void
-    addon_end_if_last (instance_t *instance);
+    addon_finish_cleanup (instance_t *instance);
 
 //  --------------------------------------------------------------------------
 //  The functions that each file exports to JavaScript. An entry without a name ends each list.
@@ -191,21 +191,21 @@ extern const export_t
 //  Initialisation, once per process and before any other call. Each returns false if it fails.
 
 bool
-    send_pool_begin (void);
+    send_pool_init (void);
 bool
-    receive_pool_begin (void);
+    receive_pool_init (void);
 bool
-    context_end_begin (void);
+    context_end_init (void);
 bool
-    socket_owners_begin (void);
+    socket_owners_init (void);
 bool
-    worker_cleanup_begin (void);
+    worker_cleanup_init (void);
 bool
-    koffi_begin (void);
+    koffi_init (void);
 bool
-    monitors_begin (void);
+    monitors_init (void);
 bool
-    delivery_begin (void);
+    delivery_init (void);
 
 //  --------------------------------------------------------------------------
 //  Cleanup at the end of an environment, when its sockets are no longer used
@@ -217,7 +217,7 @@ void
 
 //  Records the library's functions, for the cleanup of threads that never called configure.
 void
-    worker_cleanup_configured (instance_t *instance);
+    worker_cleanup_configure (instance_t *instance);
 void
     actor_end_all (instance_t *instance);
 void
@@ -232,7 +232,7 @@ void
 
 //  Moves the last received frame into a Buffer, without a copy.
 napi_status
-    receive_pool_buffer (instance_t *instance, napi_value *buffer);
+    receive_pool_create_buffer (instance_t *instance, napi_value *buffer);
 
 //  Frees pooled frames of about `bytes` in total, the amount just received. JavaScript must call
 //  freeCollected later.
@@ -241,7 +241,7 @@ void
 
 //  Frees all frames in the pool, as freeCollected does.
 void
-    receive_pool_end_all (void);
+    receive_pool_free_all (void);
 
 //  --------------------------------------------------------------------------
 //  send-pool.c
@@ -324,7 +324,7 @@ void
 
 //  Asks a patched libzmq to hand the connections of closed sockets over to delivery.c.
 void
-    delivery_configured (const functions_t *zmq);
+    delivery_configure (const functions_t *zmq);
 
 //  --------------------------------------------------------------------------
 //  actors.c

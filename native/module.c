@@ -10,7 +10,7 @@
 
 //  The version of the exported interface. Increment it whenever the exports change, here and in
 //  src/raw/library/addon-file.ts.
-enum { INTERFACE = 19 };
+enum { INTERFACE_VERSION = 19 };
 
 static napi_value
 s_configure (napi_env env, napi_callback_info info)
@@ -27,8 +27,8 @@ s_configure (napi_env env, napi_callback_info info)
     memcpy (&instance->zmq, addresses, sizeof (functions_t));
     instance->zmq.msg_init (&instance->message);
     instance->configured = true;
-    worker_cleanup_configured (instance);
-    delivery_configured (&instance->zmq);
+    worker_cleanup_configure (instance);
+    delivery_configure (&instance->zmq);
     return NULL;
 }
 
@@ -46,11 +46,11 @@ s_on_ending (napi_async_cleanup_hook_handle hook, void *data)
     actor_end_all (instance);
     exit_messages_write_all (instance);
     koffi_end_all (instance);
-    receive_pool_end_all ();
+    receive_pool_free_all ();
     if (instance->configured)
         instance->zmq.msg_close (&instance->message);
     instance->configured = false;
-    addon_end_if_last (instance);
+    addon_finish_cleanup (instance);
 }
 
 static void
@@ -69,17 +69,17 @@ static const export_t s_exports [] = {
 static uv_once_t s_once = UV_ONCE_INIT;
 
 static void
-s_begin (void)
+s_init (void)
 {
-    if (!send_pool_begin () || !receive_pool_begin () || !context_end_begin () || !socket_owners_begin () || !worker_cleanup_begin () || !koffi_begin ())
+    if (!send_pool_init () || !receive_pool_init () || !context_end_init () || !socket_owners_init () || !worker_cleanup_init () || !koffi_init ())
         abort ();
-    if (!monitors_begin () || !delivery_begin ())
+    if (!monitors_init () || !delivery_init ())
         abort ();
 }
 
 NAPI_MODULE_INIT ()
 {
-    uv_once (&s_once, s_begin);
+    uv_once (&s_once, s_init);
     instance_t *instance = (instance_t *) calloc (1, sizeof (instance_t));
     if (!instance)
         return addon_throw (env, "out of memory");
@@ -102,7 +102,7 @@ NAPI_MODULE_INIT ()
             CHECK (napi_set_named_property (env, exports, each->name, function));
         }
     napi_value version;
-    CHECK (napi_create_int32 (env, INTERFACE, &version));
+    CHECK (napi_create_int32 (env, INTERFACE_VERSION, &version));
     CHECK (napi_set_named_property (env, exports, "interface", version));
     return exports;
 }

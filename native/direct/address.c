@@ -16,8 +16,8 @@
 
 typedef union {
     struct sockaddr any;
-    struct sockaddr_in four;
-    struct sockaddr_in6 six;
+    struct sockaddr_in ipv4;
+    struct sockaddr_in6 ipv6;
     struct sockaddr_un local;
 } address_t;
 
@@ -33,18 +33,18 @@ s_parse (address_t *address, const char *host, int port)
         memcpy (address->local.sun_path, host, strlen (host));
         return sizeof (address->local);
     }
-    if (inet_pton (AF_INET, host, &address->four.sin_addr) == 1) {
-        address->four.sin_family = AF_INET;
-        address->four.sin_port = htons ((uint16_t) port);
-        return sizeof (address->four);
+    if (inet_pton (AF_INET, host, &address->ipv4.sin_addr) == 1) {
+        address->ipv4.sin_family = AF_INET;
+        address->ipv4.sin_port = htons ((uint16_t) port);
+        return sizeof (address->ipv4);
     }
-    address->six.sin6_family = AF_INET6;
-    address->six.sin6_port = htons ((uint16_t) port);
-    return inet_pton (AF_INET6, host, &address->six.sin6_addr) == 1? sizeof (address->six): 0;
+    address->ipv6.sin6_family = AF_INET6;
+    address->ipv6.sin6_port = htons ((uint16_t) port);
+    return inet_pton (AF_INET6, host, &address->ipv6.sin6_addr) == 1? sizeof (address->ipv6): 0;
 }
 
 static void
-s_set (int descriptor, int level, int option, int value)
+s_set_option (int descriptor, int level, int option, int value)
 {
     setsockopt (descriptor, level, option, &value, sizeof (value));
 }
@@ -61,16 +61,16 @@ s_open (int family)
     if (descriptor < 0)
         return -errno;
     if (family == AF_UNIX)
-        s_set (descriptor, SOL_SOCKET, SO_SNDBUF, IPC_BUFFER_SIZE);
+        s_set_option (descriptor, SOL_SOCKET, SO_SNDBUF, IPC_BUFFER_SIZE);
     else
-        s_set (descriptor, IPPROTO_TCP, TCP_NODELAY, 1);
+        s_set_option (descriptor, IPPROTO_TCP, TCP_NODELAY, 1);
     if (family == AF_INET6)
-        s_set (descriptor, IPPROTO_IPV6, IPV6_V6ONLY, 0);
+        s_set_option (descriptor, IPPROTO_IPV6, IPV6_V6ONLY, 0);
     return descriptor;
 }
 
 static int
-s_give_up (int descriptor)
+s_close_with_errno (int descriptor)
 {
     int reason = errno;
     close (descriptor);
@@ -86,16 +86,16 @@ address_listen (const char *host, int port)
     if (descriptor < 0)
         return descriptor;
     if (port >= 0) {
-        s_set (descriptor, SOL_SOCKET, SO_REUSEADDR, 1);
-        s_set (descriptor, SOL_SOCKET, SO_KEEPALIVE, 1);    //  Peers before ZMTP 3.0 get no heartbeats
+        s_set_option (descriptor, SOL_SOCKET, SO_REUSEADDR, 1);
+        s_set_option (descriptor, SOL_SOCKET, SO_KEEPALIVE, 1); //  Peers before ZMTP 3.0 get no heartbeats
     }
-    return bind (descriptor, &address.any, size) == 0 && listen (descriptor, SOMAXCONN) == 0? descriptor: s_give_up (descriptor);
+    return bind (descriptor, &address.any, size) == 0 && listen (descriptor, SOMAXCONN) == 0? descriptor: s_close_with_errno (descriptor);
 }
 
 //  Detects a TCP self-connection. If nothing listens on a local port, the kernel may choose that same port as
 //  the source port, which connects the socket to itself.
 static bool
-s_is_own (int descriptor, const address_t *target, socklen_t size)
+s_is_self_connected (int descriptor, const address_t *target, socklen_t size)
 {
     address_t own;
     memset (&own, 0, sizeof (own));
@@ -111,13 +111,13 @@ address_connect (const char *host, int port)
     if (descriptor < 0)
         return descriptor;
     if (connect (descriptor, &address.any, size) != 0 && errno != EINPROGRESS)
-        return s_give_up (descriptor);
-    if (!s_is_own (descriptor, &address, size))
+        return s_close_with_errno (descriptor);
+    if (!s_is_self_connected (descriptor, &address, size))
         return descriptor;
     //  Close with a TCP reset, which frees the port immediately
     setsockopt (descriptor, SOL_SOCKET, SO_LINGER, &(struct linger) { 1, 0 }, sizeof (struct linger));
     errno = ECONNREFUSED;
-    return s_give_up (descriptor);
+    return s_close_with_errno (descriptor);
 }
 
 int
@@ -127,7 +127,7 @@ address_accept (int listener)
     socklen_t size = sizeof (address);
     int descriptor = accept4 (listener, &address.any, &size, SOCK_NONBLOCK | SOCK_CLOEXEC);
     if (descriptor >= 0 && address.any.sa_family == AF_UNIX)
-        s_set (descriptor, SOL_SOCKET, SO_SNDBUF, IPC_BUFFER_SIZE);
+        s_set_option (descriptor, SOL_SOCKET, SO_SNDBUF, IPC_BUFFER_SIZE);
     return descriptor;
 }
 
@@ -138,7 +138,7 @@ address_local_port (int descriptor)
     socklen_t size = sizeof (address);
     if (getsockname (descriptor, &address.any, &size) != 0 || address.any.sa_family == AF_UNIX)
         return -1;
-    return ntohs (address.any.sa_family == AF_INET? address.four.sin_port: address.six.sin6_port);
+    return ntohs (address.any.sa_family == AF_INET? address.ipv4.sin_port: address.ipv6.sin6_port);
 }
 
 void
@@ -151,10 +151,10 @@ address_of_peer (int descriptor, char *text, size_t size)
     if (getpeername (descriptor, &address.any, &address_size) != 0)
         return;
     if (address.any.sa_family == AF_INET)
-        inet_ntop (AF_INET, &address.four.sin_addr, text, (socklen_t) size);
+        inet_ntop (AF_INET, &address.ipv4.sin_addr, text, (socklen_t) size);
     else
     if (address.any.sa_family == AF_INET6)
-        inet_ntop (AF_INET6, &address.six.sin6_addr, text, (socklen_t) size);
+        inet_ntop (AF_INET6, &address.ipv6.sin6_addr, text, (socklen_t) size);
     else
     if (getsockopt (descriptor, SOL_SOCKET, SO_PEERCRED, &peer, &peer_size) == 0)
         snprintf (text, size, "localhost:%u:%u:%d", peer.uid, peer.gid, peer.pid);

@@ -11,7 +11,7 @@
 #include <string.h>
 #include <sys/eventfd.h>
 
-enum { MOST_ARGUMENTS = 5 };
+enum { MAX_ARGUMENTS = 5 };
 
 //  The handle that JavaScript holds. A lingering socket outlives its handle.
 typedef struct {
@@ -20,15 +20,15 @@ typedef struct {
 
 //  The arguments of a call. The first argument is always a socket.
 typedef struct {
-    napi_value values [MOST_ARGUMENTS];
+    napi_value values [MAX_ARGUMENTS];
     handle_t *handle;
     direct_t *socket;
 } call_t;
 
 static napi_status
-s_arguments (napi_env env, napi_callback_info info, call_t *call)
+s_read_arguments (napi_env env, napi_callback_info info, call_t *call)
 {
-    size_t count = MOST_ARGUMENTS;
+    size_t count = MAX_ARGUMENTS;
     if (napi_get_cb_info (env, info, &count, call->values, NULL, NULL) != napi_ok
     ||  napi_get_value_external (env, call->values [0], (void **) &call->handle) != napi_ok)
         return napi_invalid_arg;
@@ -37,13 +37,13 @@ s_arguments (napi_env env, napi_callback_info info, call_t *call)
 }
 
 static napi_status
-s_bytes (napi_env env, napi_value value, struct iovec *bytes)
+s_get_bytes (napi_env env, napi_value value, struct iovec *bytes)
 {
     return napi_get_buffer_info (env, value, &bytes->iov_base, &bytes->iov_len);
 }
 
 static napi_value
-s_number (napi_env env, int64_t number)
+s_create_number (napi_env env, int64_t number)
 {
     napi_value value;
     CHECK (napi_create_int64 (env, number, &value));
@@ -51,7 +51,7 @@ s_number (napi_env env, int64_t number)
 }
 
 static napi_value
-s_boolean (napi_env env, bool flag)
+s_create_boolean (napi_env env, bool flag)
 {
     napi_value value;
     CHECK (napi_get_boolean (env, flag, &value));
@@ -80,23 +80,23 @@ s_wrap (napi_env env, direct_t *socket)
     if (!handle || napi_create_external (env, handle, s_on_collected, NULL, &external) != napi_ok) {
         free (handle);
         io_thread_close (socket, 0);
-        return s_number (env, -ENOMEM);
+        return s_create_number (env, -ENOMEM);
     }
     handle->socket = socket;
     return external;
 }
 
 static napi_value
-s_notifier (napi_env env, napi_callback_info info)
+s_open_notifier (napi_env env, napi_callback_info info)
 {
     (void) info;
     int descriptor = eventfd (0, EFD_NONBLOCK | EFD_CLOEXEC);
     direct_t *socket = descriptor < 0? NULL: io_thread_open (NOTIFIER, descriptor, NULL, &(settings_t) { .linger = 0 });
-    return socket? s_wrap (env, socket): s_number (env, -errno);
+    return socket? s_wrap (env, socket): s_create_number (env, -errno);
 }
 
 static napi_status
-s_field (napi_env env, napi_value object, const char *name, int32_t *number)
+s_get_int_property (napi_env env, napi_value object, const char *name, int32_t *number)
 {
     napi_value value;
     napi_status status = napi_get_named_property (env, object, name, &value);
@@ -111,24 +111,24 @@ s_open (napi_env env, napi_callback_info info, direct_kind_t kind)
     int32_t port;
     struct iovec opening;
     settings_t settings = { .linger = 0 };
-    CHECK (s_arguments (env, info, &call));
+    CHECK (s_read_arguments (env, info, &call));
     CHECK (napi_get_value_string_utf8 (env, call.values [1], host, sizeof (host), NULL));
     CHECK (napi_get_value_int32 (env, call.values [2], &port));
-    CHECK (s_bytes (env, call.values [3], &opening));
-    CHECK (s_field (env, call.values [4], "heartbeatInterval", &settings.interval));
-    CHECK (s_field (env, call.values [4], "heartbeatTimeout", &settings.timeout));
-    CHECK (s_field (env, call.values [4], "heartbeatTimeToLive", &settings.time_to_live));
-    CHECK (s_field (env, call.values [4], "linger", &settings.linger));
-    CHECK (s_field (env, call.values [4], "awaited", &settings.awaited));
+    CHECK (s_get_bytes (env, call.values [3], &opening));
+    CHECK (s_get_int_property (env, call.values [4], "heartbeatInterval", &settings.interval));
+    CHECK (s_get_int_property (env, call.values [4], "heartbeatTimeout", &settings.timeout));
+    CHECK (s_get_int_property (env, call.values [4], "heartbeatTimeToLive", &settings.time_to_live));
+    CHECK (s_get_int_property (env, call.values [4], "linger", &settings.linger));
+    CHECK (s_get_int_property (env, call.values [4], "awaited", &settings.awaited));
     if (opening.iov_len > sizeof (settings.opening))
         return addon_throw (env, "the greeting is too long");
     memcpy (settings.opening, opening.iov_base, opening.iov_len);
     settings.opening_size = opening.iov_len;
     int descriptor = kind == LISTENER? address_listen (host, port): address_connect (host, port);
     if (descriptor < 0)
-        return s_number (env, descriptor);
+        return s_create_number (env, descriptor);
     direct_t *socket = io_thread_open (kind, descriptor, call.socket, &settings);
-    return socket? s_wrap (env, socket): s_number (env, -errno);
+    return socket? s_wrap (env, socket): s_create_number (env, -errno);
 }
 
 static napi_value
@@ -147,44 +147,44 @@ static napi_value
 s_accept (napi_env env, napi_callback_info info)
 {
     call_t call;
-    CHECK (s_arguments (env, info, &call));
-    direct_t *socket = io_thread_take (call.socket);
-    return socket? s_wrap (env, socket): s_number (env, -errno);
+    CHECK (s_read_arguments (env, info, &call));
+    direct_t *socket = io_thread_accept (call.socket);
+    return socket? s_wrap (env, socket): s_create_number (env, -errno);
 }
 
 static napi_value
-s_news (napi_env env, napi_callback_info info)
+s_list_ready (napi_env env, napi_callback_info info)
 {
     call_t call;
     struct iovec list;
-    CHECK (s_arguments (env, info, &call));
-    CHECK (s_bytes (env, call.values [1], &list));
-    return s_number (env, (int64_t) io_thread_news (call.socket, (int32_t *) list.iov_base, list.iov_len / sizeof (int32_t)));
+    CHECK (s_read_arguments (env, info, &call));
+    CHECK (s_get_bytes (env, call.values [1], &list));
+    return s_create_number (env, (int64_t) io_thread_list_ready (call.socket, (int32_t *) list.iov_base, list.iov_len / sizeof (int32_t)));
 }
 
 static napi_value
-s_descriptor (napi_env env, napi_callback_info info)
+s_get_descriptor (napi_env env, napi_callback_info info)
 {
     call_t call;
-    CHECK (s_arguments (env, info, &call));
-    return s_number (env, call.socket->descriptor);
+    CHECK (s_read_arguments (env, info, &call));
+    return s_create_number (env, call.socket->descriptor);
 }
 
 static napi_value
-s_port (napi_env env, napi_callback_info info)
+s_get_port (napi_env env, napi_callback_info info)
 {
     call_t call;
-    CHECK (s_arguments (env, info, &call));
-    return s_number (env, address_local_port (call.socket->descriptor));
+    CHECK (s_read_arguments (env, info, &call));
+    return s_create_number (env, address_local_port (call.socket->descriptor));
 }
 
 static napi_value
-s_peer (napi_env env, napi_callback_info info)
+s_get_peer_address (napi_env env, napi_callback_info info)
 {
     call_t call;
     char text [64];
     napi_value value;
-    CHECK (s_arguments (env, info, &call));
+    CHECK (s_read_arguments (env, info, &call));
     address_of_peer (call.socket->descriptor, text, sizeof (text));
     CHECK (napi_create_string_utf8 (env, text, NAPI_AUTO_LENGTH, &value));
     return value;
@@ -196,23 +196,23 @@ s_read (napi_env env, napi_callback_info info)
     call_t call;
     struct iovec target;
     int64_t offset;
-    CHECK (s_arguments (env, info, &call));
-    CHECK (s_bytes (env, call.values [1], &target));
+    CHECK (s_read_arguments (env, info, &call));
+    CHECK (s_get_bytes (env, call.values [1], &target));
     CHECK (napi_get_value_int64 (env, call.values [2], &offset));
     if ((uint64_t) offset >= target.iov_len)
         return addon_throw (env, "the offset is outside of the buffer");
     pthread_mutex_lock (&call.socket->lock);
     ssize_t size = connection_read (call.socket, (uint8_t *) target.iov_base + offset, target.iov_len - (size_t) offset);
     pthread_mutex_unlock (&call.socket->lock);
-    return s_number (env, size);
+    return s_create_number (env, size);
 }
 
 static napi_value
-s_waited (napi_env env, napi_callback_info info)
+s_get_wait_time (napi_env env, napi_callback_info info)
 {
     call_t call;
-    CHECK (s_arguments (env, info, &call));
-    return s_number (env, (int64_t) call.socket->waited);
+    CHECK (s_read_arguments (env, info, &call));
+    return s_create_number (env, (int64_t) call.socket->waited);
 }
 
 static bool
@@ -230,13 +230,13 @@ s_write (napi_env env, napi_callback_info info)
     call_t call;
     struct iovec bytes;
     uint32_t size;
-    CHECK (s_arguments (env, info, &call));
-    CHECK (s_bytes (env, call.values [1], &bytes));
+    CHECK (s_read_arguments (env, info, &call));
+    CHECK (s_get_bytes (env, call.values [1], &bytes));
     CHECK (napi_get_value_uint32 (env, call.values [2], &size));
     if (size > bytes.iov_len)
         return addon_throw (env, "the size is larger than the buffer");
     bytes.iov_len = size;
-    return s_boolean (env, s_write_locked (call.socket, &bytes, 1));
+    return s_create_boolean (env, s_write_locked (call.socket, &bytes, 1));
 }
 
 static napi_value
@@ -244,24 +244,24 @@ s_write_parts (napi_env env, napi_callback_info info)
 {
     call_t call;
     uint32_t count;
-    CHECK (s_arguments (env, info, &call));
+    CHECK (s_read_arguments (env, info, &call));
     CHECK (napi_get_array_length (env, call.values [1], &count));
     struct iovec *parts = (struct iovec *) calloc (count, sizeof (struct iovec));
     bool is_valid = parts != NULL;
     for (uint32_t index = 0; is_valid && index < count; index++) {
         napi_value part;
-        is_valid = napi_get_element (env, call.values [1], index, &part) == napi_ok && s_bytes (env, part, &parts [index]) == napi_ok;
+        is_valid = napi_get_element (env, call.values [1], index, &part) == napi_ok && s_get_bytes (env, part, &parts [index]) == napi_ok;
     }
     bool is_held = is_valid && s_write_locked (call.socket, parts, count);
     free (parts);
-    return is_valid? s_boolean (env, is_held): addon_throw (env, "the parts cannot be read");
+    return is_valid? s_create_boolean (env, is_held): addon_throw (env, "the parts cannot be read");
 }
 
 static napi_value
 s_flush (napi_env env, napi_callback_info info)
 {
     call_t call;
-    CHECK (s_arguments (env, info, &call));
+    CHECK (s_read_arguments (env, info, &call));
     pthread_mutex_lock (&call.socket->lock);
     if (!call.socket->blocked)
         connection_flush (call.socket);
@@ -270,29 +270,29 @@ s_flush (napi_env env, napi_callback_info info)
 }
 
 static napi_value
-s_position (napi_env env, napi_callback_info info)
+s_get_position (napi_env env, napi_callback_info info)
 {
     call_t call;
     bool with_queued;
-    CHECK (s_arguments (env, info, &call));
+    CHECK (s_read_arguments (env, info, &call));
     CHECK (napi_get_value_bool (env, call.values [1], &with_queued));
     pthread_mutex_lock (&call.socket->lock);
     uint64_t position = call.socket->sent + (with_queued? call.socket->output.size: 0);
     pthread_mutex_unlock (&call.socket->lock);
-    return s_number (env, (int64_t) position);
+    return s_create_number (env, (int64_t) position);
 }
 
 static napi_value
-s_pinged (napi_env env, napi_callback_info info)
+s_on_ping (napi_env env, napi_callback_info info)
 {
     call_t call;
     uint32_t time_to_live;
-    CHECK (s_arguments (env, info, &call));
+    CHECK (s_read_arguments (env, info, &call));
     CHECK (napi_get_value_uint32 (env, call.values [1], &time_to_live));
     pthread_mutex_lock (&call.socket->lock);
-    bool needs_pong = connection_pinged (call.socket, time_to_live);
+    bool needs_pong = connection_on_ping (call.socket, time_to_live);
     pthread_mutex_unlock (&call.socket->lock);
-    return s_boolean (env, needs_pong);
+    return s_create_boolean (env, needs_pong);
 }
 
 static napi_value
@@ -300,7 +300,7 @@ s_set_heartbeat (napi_env env, napi_callback_info info)
 {
     call_t call;
     int32_t interval, time_to_live;
-    CHECK (s_arguments (env, info, &call));
+    CHECK (s_read_arguments (env, info, &call));
     CHECK (napi_get_value_int32 (env, call.values [1], &interval));
     CHECK (napi_get_value_int32 (env, call.values [2], &time_to_live));
     pthread_mutex_lock (&call.socket->lock);
@@ -315,7 +315,7 @@ s_close (napi_env env, napi_callback_info info)
 {
     call_t call;
     int32_t linger;
-    CHECK (s_arguments (env, info, &call));
+    CHECK (s_read_arguments (env, info, &call));
     CHECK (napi_get_value_int32 (env, call.values [1], &linger));
     call.handle->socket = NULL;
     io_thread_close (call.socket, linger);
@@ -323,21 +323,21 @@ s_close (napi_env env, napi_callback_info info)
 }
 
 static const export_t s_functions [] = {
-    { "notifier", s_notifier },
-    { "news", s_news },
+    { "notifier", s_open_notifier },
+    { "news", s_list_ready },
     { "listen", s_listen },
     { "accept", s_accept },
     { "connect", s_connect },
-    { "descriptor", s_descriptor },
-    { "port", s_port },
-    { "peer", s_peer },
+    { "descriptor", s_get_descriptor },
+    { "port", s_get_port },
+    { "peer", s_get_peer_address },
     { "read", s_read },
-    { "waited", s_waited },
+    { "waited", s_get_wait_time },
     { "write", s_write },
     { "writeParts", s_write_parts },
     { "flush", s_flush },
-    { "position", s_position },
-    { "pinged", s_pinged },
+    { "position", s_get_position },
+    { "pinged", s_on_ping },
     { "setHeartbeat", s_set_heartbeat },
     { "close", s_close },
     { NULL, NULL }
@@ -345,7 +345,7 @@ static const export_t s_functions [] = {
 
 //  Creates the functions on demand, so that they add no startup time to programs without @czmq/remote.
 static napi_value
-s_direct_sockets (napi_env env, napi_callback_info info)
+s_create_functions (napi_env env, napi_callback_info info)
 {
     (void) info;
     napi_value functions, function;
@@ -360,7 +360,7 @@ s_direct_sockets (napi_env env, napi_callback_info info)
 
 const export_t direct_exports [] = {
 #if defined (__linux__)
-    { "directSockets", s_direct_sockets },
+    { "directSockets", s_create_functions },
 #endif
     { NULL, NULL }
 };

@@ -12,16 +12,16 @@
 
 enum { SIGNATURE_SIZE = 10, VERSION_SIZE = 11, GREETING_SIZE = 64 };
 //  Messages written in quick succession are batched into one system call, up to these limits.
-enum { BURST_TIME = 200000, BURST_SIZE = 16384 };
+enum { BATCH_WINDOW_NS = 200000, MAX_BATCH_SIZE = 16384 };
 //  If JavaScript reads at least this much per tick, read-ahead is turned off: it would only add a copy.
-enum { FAST_READING = 4 << 20 };
+enum { FAST_READER_BYTES = 4 << 20 };
 //  The maximum number of chunks to process for one connection before serving the others.
-enum { CHUNKS_AT_ONCE = 16 };
+enum { MAX_CHUNKS_PER_CALL = 16 };
 //  While at least BULK_SIZE bytes arrive per tick, the PONG for unread input is delayed by up to
 //  MAX_PONG_DELAY_MS.
-enum { BULK_SIZE = 16384, PONG_DELAY = 500 };
+enum { BULK_SIZE = 16384, MAX_PONG_DELAY_MS = 500 };
 //  SIOCOUTQNSD, which musl's headers do not define.
-enum { UNSENT_BYTES = 0x894B };
+enum { IOCTL_UNSENT_BYTES = 0x894B };
 
 //  Marks the connection as failed and discards its output. Input stays readable, because it may contain the
 //  peer's last messages.
@@ -61,8 +61,8 @@ connection_flush (direct_t *self)
 {
     if (self->output.size == 0)
         return;
-    struct iovec parts [CHUNKS_AT_ONCE];
-    size_t size = s_send (self, parts, queue_peek (&self->output, parts, CHUNKS_AT_ONCE));
+    struct iovec parts [MAX_CHUNKS_PER_CALL];
+    size_t size = s_send (self, parts, queue_peek (&self->output, parts, MAX_CHUNKS_PER_CALL));
     queue_take (&self->output, NULL, size);
     if (size > 0 && self->blocked)
         self->expires_at = 0;           //  The peer is reading; our PING may be far back in the queue
@@ -103,12 +103,12 @@ s_write_bytes (direct_t *self, uint8_t *bytes, size_t size)
 bool
 connection_write (direct_t *self, struct iovec *parts, size_t count)
 {
-    if (self->blocked || count != 1 || parts->iov_len >= BURST_SIZE) {
+    if (self->blocked || count != 1 || parts->iov_len >= MAX_BATCH_SIZE) {
         s_write_now (self, parts, count);
         return false;
     }
     s_enqueue (self, parts, count, 0);
-    if (self->output.size < BURST_SIZE && uv_hrtime () - self->flushed_at < BURST_TIME) {
+    if (self->output.size < MAX_BATCH_SIZE && uv_hrtime () - self->flushed_at < BATCH_WINDOW_NS) {
         wakeup_flush_soon ();
         return true;
     }
@@ -164,7 +164,7 @@ connection_note_arrival (direct_t *self, uint64_t now)
     size_t count = self->arrival_count;
     if (self->input.size == 0 || (count > 0 && self->arrivals [count - 1].position == self->received))
         return;
-    if (count == MOST_ARRIVALS) {       //  Merge pairs of entries, keeping the later one
+    if (count == MAX_ARRIVALS) {        //  Merge pairs of entries, keeping the later one
         count /= 2;
         for (size_t index = 0; index < count; index++)
             self->arrivals [index] = self->arrivals [2 * index + 1];
@@ -197,7 +197,7 @@ connection_read (direct_t *self, uint8_t *target, size_t size)
     if (count < size)
         count += s_receive (self, target + count, size - count);
     self->taken += count;
-    if (count < size || self->taken >= FAST_READING) {
+    if (count < size || self->taken >= FAST_READER_BYTES) {
         self->keeps_up = true;
         self->reads_ahead = false;
     }
@@ -209,7 +209,7 @@ bool
 connection_read_ahead (direct_t *self)
 {
     size_t before = self->input.size;
-    for (int turn = 0; turn < CHUNKS_AT_ONCE && wakeup_wants_input (self); turn++) {
+    for (int turn = 0; turn < MAX_CHUNKS_PER_CALL && wakeup_wants_input (self); turn++) {
         struct iovec space = queue_reserve (&self->input);
         if (space.iov_len == 0) {
             s_fail (self, ENOMEM);
@@ -233,7 +233,7 @@ s_expect_input (direct_t *self, uint64_t deadline)
 }
 
 bool
-connection_pinged (direct_t *self, uint32_t time_to_live)
+connection_on_ping (direct_t *self, uint32_t time_to_live)
 {
     self->peer_pings = true;
     self->peer_time_to_live = time_to_live;
@@ -260,14 +260,14 @@ s_ping (direct_t *self, uint64_t now)
 //  Returns true if the PONG should be delayed. A peer that sends in bulk may already have closed its socket.
 //  A PONG would then reset the connection, and the peer's kernel would discard its unsent data.
 static bool
-s_delays_pong (direct_t *self, uint64_t now)
+s_should_delay_pong (direct_t *self, uint64_t now)
 {
     int unread = 0;
     if (ioctl (self->descriptor, FIONREAD, &unread) != 0 || self->received - self->received_at_tick + (uint64_t) unread < BULK_SIZE)
         return false;
     uint32_t allowed = self->peer_time_to_live / 4;
     if (!self->pong_due_at)
-        self->pong_due_at = now + (allowed > 0 && allowed < PONG_DELAY? allowed: PONG_DELAY);
+        self->pong_due_at = now + (allowed > 0 && allowed < MAX_PONG_DELAY_MS? allowed: MAX_PONG_DELAY_MS);
     return now < self->pong_due_at;
 }
 
@@ -278,21 +278,21 @@ s_pong (direct_t *self)
 {
     uint8_t pong [] = { 4, 5, 4, 'P', 'O', 'N', 'G' };
     //  Some ZMTP 3.0 peers do not support heartbeats, so they get a PONG only if either side sends PINGs.
-    bool knows_pong = self->peer_version [VERSION_SIZE] > 0 || self->peer_pings || self->settings.interval > 0;
-    if (knows_pong && !self->blocked)
+    bool supports_pong = self->peer_version [VERSION_SIZE] > 0 || self->peer_pings || self->settings.interval > 0;
+    if (supports_pong && !self->blocked)
         s_write_bytes (self, pong, sizeof (pong));
     self->owes_pong = false;
     self->pong_due_at = 0;
 }
 
 void
-connection_beat (direct_t *self, uint64_t now)
+connection_check_heartbeats (direct_t *self, uint64_t now)
 {
     if (!self->next_ping || self->error)
         return;
     if (self->settings.interval > 0 && now >= self->next_ping)
         s_ping (self, now);
-    if (self->owes_pong && !s_delays_pong (self, now))
+    if (self->owes_pong && !s_should_delay_pong (self, now))
         s_pong (self);
     self->received_at_tick = self->received;
     if (self->expires_at && now >= self->expires_at)
@@ -308,7 +308,7 @@ connection_finish (direct_t *self)
     connection_read_ahead (self);
     queue_take (&self->input, NULL, SIZE_MAX);
     int unsent = 0;
-    return self->error || (self->output.size == 0 && (ioctl (self->descriptor, UNSENT_BYTES, &unsent) != 0 || unsent == 0));
+    return self->error || (self->output.size == 0 && (ioctl (self->descriptor, IOCTL_UNSENT_BYTES, &unsent) != 0 || unsent == 0));
 }
 
 #endif

@@ -46,7 +46,7 @@ typedef struct {
     uint64_t time;
 } arrival_t;
 
-enum { MOST_ARRIVALS = 64 };
+enum { MAX_ARRIVALS = 64 };
 
 //  A notifier is an eventfd that the I/O thread uses to wake one JavaScript thread.
 typedef enum { NOTIFIER, LISTENER, CONNECTION } direct_kind_t;
@@ -59,7 +59,7 @@ struct direct_s {
 
     //  Protected by the global lock
     direct_t *notifier;
-    bool has_news;                      //  Has queued connections or input, invisible on the descriptor
+    bool has_pending_input;             //  Has queued connections or input, invisible on the descriptor
     direct_t *accepted;                 //  Head (in a listener) or next link of the accept queue
     direct_t *last_accepted;
     uint64_t closes_at;                 //  The linger deadline; 0 while the socket is open
@@ -70,7 +70,7 @@ struct direct_s {
     queue_t output;
     uint64_t received;                  //  In bytes
     uint64_t sent;
-    arrival_t arrivals [MOST_ARRIVALS]; //  Arrival times of the read-ahead input, oldest first
+    arrival_t arrivals [MAX_ARRIVALS];  //  Arrival times of the read-ahead input, oldest first
     size_t arrival_count;
     uint64_t waited;                    //  Minimum age in ms of the last bytes read; for JavaScript only
     uint8_t peer_version [12];          //  The peer's greeting, up to the minor version
@@ -108,7 +108,7 @@ bool
 
 //  Points `parts` at the first chunks of the queue, and returns how many parts it filled.
 size_t
-    queue_peek (const queue_t *self, struct iovec *parts, size_t most);
+    queue_peek (const queue_t *self, struct iovec *parts, size_t max_count);
 
 //  Removes up to `size` bytes, and copies them to `target` unless it is NULL. Returns the number of bytes
 //  removed.
@@ -168,11 +168,11 @@ bool
 //  Records a PING that JavaScript has read. Returns true if a PONG is needed. Pending output counts as a
 //  reply, so it makes a PONG unnecessary.
 bool
-    connection_pinged (direct_t *self, uint32_t time_to_live);
+    connection_on_ping (direct_t *self, uint32_t time_to_live);
 
 //  Sends any heartbeats that are due, and fails the connection if the peer has timed out.
 void
-    connection_beat (direct_t *self, uint64_t now);
+    connection_check_heartbeats (direct_t *self, uint64_t now);
 
 //  Discards the input of a closed connection, and sends its output. Returns true if nothing is left to send.
 bool
@@ -191,11 +191,11 @@ void
 
 //  Returns a listener's next connection, or NULL with errno set.
 direct_t *
-    io_thread_take (direct_t *listener);
+    io_thread_accept (direct_t *listener);
 
 //  Fills `descriptors` with the sockets that have queued connections or input, and returns their count.
 size_t
-    io_thread_news (direct_t *notifier, int32_t *descriptors, size_t most);
+    io_thread_list_ready (direct_t *notifier, int32_t *descriptors, size_t max_count);
 
 //  --------------------------------------------------------------------------
 //  wakeup.c
@@ -217,7 +217,7 @@ bool
 
 //  wakeup_wait is the I/O thread's epoll_wait. Other threads interrupt it with wakeup_signal.
 int
-    wakeup_wait (struct epoll_event *events, int most, int timeout);
+    wakeup_wait (struct epoll_event *events, int max_count, int timeout);
 void
     wakeup_signal (void);
 

@@ -15,15 +15,15 @@
 #include <unistd.h>
 
 //  The interval between ticks, and the delay before batched output is flushed.
-enum { TICK = 50, FLUSH_DELAY = 5 };
-enum { AT_ONCE = 64 };
+enum { TICK_MS = 50, FLUSH_DELAY_MS = 5 };
+enum { MAX_EVENTS = 64 };
 
 static pthread_mutex_t s_lock = PTHREAD_MUTEX_INITIALIZER;
 static direct_t **s_sockets;            //  Indexed by descriptor. Stale events for a reused one are harmless.
-static struct epoll_event *s_unread;    //  Has room for one event per socket
+static struct epoll_event *s_input_events; //  Has room for one event per socket
 static int s_capacity;
-static size_t s_served;                 //  The number of listeners and connections
-static int s_inputs = -1;               //  The epoll set of all inputs, checked on each tick
+static size_t s_socket_count;           //  The number of listeners and connections
+static int s_input_set = -1;            //  The epoll set of all inputs, checked on each tick
 static bool s_started;
 static bool s_ticking;
 
@@ -31,15 +31,15 @@ static bool s_ticking;
 //  The table of sockets
 
 static bool
-s_make_room (int descriptor)
+s_grow_table (int descriptor)
 {
     if (descriptor < s_capacity)
         return true;
     size_t capacity = (size_t) descriptor + 256;
-    struct epoll_event *unread = (struct epoll_event *) realloc (s_unread, capacity * sizeof (*unread));
+    struct epoll_event *unread = (struct epoll_event *) realloc (s_input_events, capacity * sizeof (*unread));
     if (!unread)
         return false;
-    s_unread = unread;
+    s_input_events = unread;
     direct_t **sockets = (direct_t **) realloc (s_sockets, capacity * sizeof (*sockets));
     if (!sockets)
         return false;
@@ -52,20 +52,20 @@ s_make_room (int descriptor)
 static direct_t *
 s_add (direct_kind_t kind, int descriptor, direct_t *notifier, const settings_t *settings)
 {
-    if (!s_make_room (descriptor)
-    ||  (kind != NOTIFIER && !wakeup_watch (s_inputs, EPOLL_CTL_ADD, descriptor, EPOLLIN)))
+    if (!s_grow_table (descriptor)
+    ||  (kind != NOTIFIER && !wakeup_watch (s_input_set, EPOLL_CTL_ADD, descriptor, EPOLLIN)))
         return NULL;
     direct_t *self = (direct_t *) malloc (sizeof (direct_t));
     if (!self)
         return NULL;
     *self = (direct_t) { .kind = kind, .descriptor = descriptor, .settings = *settings, .notifier = notifier };
     pthread_mutex_init (&self->lock, NULL);
-    s_served += kind != NOTIFIER;
+    s_socket_count += kind != NOTIFIER;
     return s_sockets [descriptor] = self;
 }
 
 static direct_t *
-s_take (direct_t *listener)
+s_dequeue_accepted (direct_t *listener)
 {
     direct_t *self = listener->accepted;
     if (self)
@@ -77,15 +77,15 @@ static void
 s_destroy (direct_t *self)
 {
     while (self->kind == LISTENER && self->accepted)
-        s_destroy (s_take (self));
+        s_destroy (s_dequeue_accepted (self));
     for (int index = 0; self->kind == NOTIFIER && index < s_capacity; index++)
         if (s_sockets [index] && s_sockets [index]->notifier == self)
             s_sockets [index]->notifier = NULL;
     s_sockets [self->descriptor] = NULL;
-    s_served -= self->kind != NOTIFIER;
+    s_socket_count -= self->kind != NOTIFIER;
     //  Remove it explicitly: a child process may hold a copy of the descriptor, which would keep it in the
     //  epoll sets
-    wakeup_watch (s_inputs, EPOLL_CTL_DEL, self->descriptor, 0);
+    wakeup_watch (s_input_set, EPOLL_CTL_DEL, self->descriptor, 0);
     wakeup_forget (self);
     close (self->descriptor);
     queue_take (&self->input, NULL, SIZE_MAX);
@@ -95,7 +95,7 @@ s_destroy (direct_t *self)
 }
 
 static direct_t *
-s_connection (int descriptor)
+s_find_connection (int descriptor)
 {
     direct_t *self = s_sockets [descriptor];
     return self && self->kind == CONNECTION? self: NULL;
@@ -107,9 +107,9 @@ s_connection (int descriptor)
 static void
 s_notify (direct_t *self)
 {
-    if (!self->has_news && self->notifier)
+    if (!self->has_pending_input && self->notifier)
         eventfd_write (self->notifier->descriptor, 1);
-    self->has_news = true;
+    self->has_pending_input = true;
 }
 
 //  Accepts and greets a connection. Returns NULL with errno set if none is pending or resources are
@@ -170,7 +170,7 @@ s_on_ready (direct_t *self)
 }
 
 static void
-s_on_unread (direct_t *self)
+s_on_unread_input (direct_t *self)
 {
     self->expires_at = 0;
     self->owes_pong = true;
@@ -201,16 +201,16 @@ s_dispatch (const struct epoll_event *events, int count, void (*serve) (direct_t
 static void
 s_tick (uint64_t now)
 {
-    s_ticking = queue_trim () || s_served > 0;
-    int count = epoll_wait (s_inputs, s_unread, s_capacity, 0);
-    s_dispatch (s_unread, count, s_on_unread);
+    s_ticking = queue_trim () || s_socket_count > 0;
+    int count = epoll_wait (s_input_set, s_input_events, s_capacity, 0);
+    s_dispatch (s_input_events, count, s_on_unread_input);
     for (int index = 0; index < count; index++) {
-        direct_t *self = s_sockets [s_unread [index].data.fd];
+        direct_t *self = s_sockets [s_input_events [index].data.fd];
         if (self && self->kind == LISTENER)
             s_accept_ahead (self);
     }
     for (int descriptor = 0; descriptor < s_capacity; descriptor++) {
-        direct_t *self = s_connection (descriptor);
+        direct_t *self = s_find_connection (descriptor);
         if (self && self->closes_at)
             s_linger (self);
         else
@@ -219,18 +219,18 @@ s_tick (uint64_t now)
             self->keeps_up = false;
             self->taken = 0;
             connection_note_arrival (self, now);
-            connection_beat (self, now);
+            connection_check_heartbeats (self, now);
             pthread_mutex_unlock (&self->lock);
         }
     }
 }
 
 static void
-s_flush_held (void)
+s_flush_batches (void)
 {
     wakeup_clear_flush ();
     for (int descriptor = 0; descriptor < s_capacity; descriptor++) {
-        direct_t *self = s_connection (descriptor);
+        direct_t *self = s_find_connection (descriptor);
         if (!self)
             continue;
         pthread_mutex_lock (&self->lock);
@@ -245,20 +245,20 @@ s_run (void *unused)
 {
     uint64_t tick_at = 0, flush_at = UINT64_MAX;
     for (int timeout = 0;;) {
-        struct epoll_event events [AT_ONCE];
-        int count = wakeup_wait (events, AT_ONCE, timeout);
+        struct epoll_event events [MAX_EVENTS];
+        int count = wakeup_wait (events, MAX_EVENTS, timeout);
         pthread_mutex_lock (&s_lock);
         s_dispatch (events, count, s_on_ready);
         uint64_t now = wakeup_now ();
         if (now >= flush_at) {
-            s_flush_held ();
+            s_flush_batches ();
             flush_at = UINT64_MAX;
         }
         if (wakeup_is_flush_due () && flush_at == UINT64_MAX)
-            flush_at = now + FLUSH_DELAY;
+            flush_at = now + FLUSH_DELAY_MS;
         if (now >= tick_at) {
             s_tick (now);
-            tick_at = now + TICK;
+            tick_at = now + TICK_MS;
         }
         timeout = s_ticking? (int) ((flush_at < tick_at? flush_at: tick_at) - now): -1;
         pthread_mutex_unlock (&s_lock);
@@ -275,7 +275,7 @@ s_at_exit (void)
     for (bool waits = true; waits;) {
         waits = false;
         for (int descriptor = 0; descriptor < s_capacity; descriptor++) {
-            direct_t *self = s_connection (descriptor);
+            direct_t *self = s_find_connection (descriptor);
             if (!self)
                 continue;
             uint64_t end = self->closes_at? self->closes_at: start + (uint64_t) self->settings.linger;
@@ -293,7 +293,7 @@ s_at_exit (void)
 static bool
 s_start (void)
 {
-    if (!wakeup_open () || (s_inputs < 0 && (s_inputs = epoll_create1 (EPOLL_CLOEXEC)) < 0))
+    if (!wakeup_open () || (s_input_set < 0 && (s_input_set = epoll_create1 (EPOLL_CLOEXEC)) < 0))
         return false;
     s_started = system_at_exit (s_at_exit) && system_start_thread (s_run, NULL);
     if (!s_started)
@@ -338,10 +338,10 @@ io_thread_close (direct_t *self, int32_t linger)
 }
 
 direct_t *
-io_thread_take (direct_t *listener)
+io_thread_accept (direct_t *listener)
 {
     pthread_mutex_lock (&s_lock);
-    direct_t *self = listener->accepted? s_take (listener): s_accept (listener);
+    direct_t *self = listener->accepted? s_dequeue_accepted (listener): s_accept (listener);
     int reason = errno;
     pthread_mutex_unlock (&s_lock);
     errno = reason;
@@ -349,19 +349,19 @@ io_thread_take (direct_t *listener)
 }
 
 size_t
-io_thread_news (direct_t *notifier, int32_t *descriptors, size_t most)
+io_thread_list_ready (direct_t *notifier, int32_t *descriptors, size_t max_count)
 {
     size_t count = 0;
     eventfd_t ignored;
     pthread_mutex_lock (&s_lock);
-    for (int descriptor = 0; descriptor < s_capacity && count < most; descriptor++) {
+    for (int descriptor = 0; descriptor < s_capacity && count < max_count; descriptor++) {
         direct_t *self = s_sockets [descriptor];
-        if (self && self->has_news && self->notifier == notifier) {
-            self->has_news = false;
+        if (self && self->has_pending_input && self->notifier == notifier) {
+            self->has_pending_input = false;
             descriptors [count++] = descriptor;
         }
     }
-    if (count < most)                   //  If more sockets remain, leave the notifier readable
+    if (count < max_count)              //  If more sockets remain, leave the notifier readable
         eventfd_read (notifier->descriptor, &ignored);
     pthread_mutex_unlock (&s_lock);
     return count;

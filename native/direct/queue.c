@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { CHUNK_SIZE = 65536, MOST_SPARE = 256, FREED_AT_ONCE = 8 };
+enum { CHUNK_SIZE = 65536, MAX_SPARE_CHUNKS = 256, CHUNKS_PER_TRIM = 8 };
 
 struct chunk_s {
     chunk_t *next;
@@ -15,7 +15,7 @@ struct chunk_s {
 };
 
 static pthread_mutex_t s_lock = PTHREAD_MUTEX_INITIALIZER;
-static chunk_t *s_spare [MOST_SPARE];
+static chunk_t *s_spare [MAX_SPARE_CHUNKS];
 static size_t s_spare_count;
 
 static chunk_t *
@@ -35,7 +35,7 @@ s_remove_first (queue_t *self)
     if (!self->first)
         self->last = NULL;
     pthread_mutex_lock (&s_lock);
-    if (s_spare_count < MOST_SPARE)
+    if (s_spare_count < MAX_SPARE_CHUNKS)
         s_spare [s_spare_count++] = chunk;
     else
         free (chunk);
@@ -45,7 +45,7 @@ s_remove_first (queue_t *self)
 bool
 queue_trim (void)
 {
-    for (int count = 0; count < FREED_AT_ONCE; count++) {
+    for (int count = 0; count < CHUNKS_PER_TRIM; count++) {
         chunk_t *chunk = s_take_spare ();
         if (!chunk)
             return false;
@@ -96,10 +96,10 @@ queue_append (queue_t *self, const void *bytes, size_t size)
 }
 
 size_t
-queue_peek (const queue_t *self, struct iovec *parts, size_t most)
+queue_peek (const queue_t *self, struct iovec *parts, size_t max_count)
 {
     size_t count = 0;
-    for (chunk_t *chunk = self->first; chunk && count < most; chunk = chunk->next)
+    for (chunk_t *chunk = self->first; chunk && count < max_count; chunk = chunk->next)
         parts [count++] = (struct iovec) { chunk->bytes + chunk->start, chunk->end - chunk->start };
     return count;
 }

@@ -21,7 +21,7 @@ struct pooled_frame_s {
 };
 
 //  The pool's size limit. V8 always collects garbage once external memory has grown by this much.
-enum { COLLECTED_MOST = 64 << 20 };
+enum { MAX_POOL_BYTES = 64 << 20 };
 
 static uv_mutex_t s_mutex;              //  Protects the variables below
 static pooled_frame_t *s_collected;
@@ -29,7 +29,7 @@ static size_t s_collected_bytes;
 static bool s_is_receiving;
 
 bool
-receive_pool_begin (void)
+receive_pool_init (void)
 {
     return uv_mutex_init (&s_mutex) == 0;
 }
@@ -63,7 +63,7 @@ receive_pool_release (size_t bytes)
 }
 
 void
-receive_pool_end_all (void)
+receive_pool_free_all (void)
 {
     s_free_collected (SIZE_MAX, false);
 }
@@ -75,19 +75,19 @@ s_on_collected (napi_env env, void *data, void *hint)
     (void) data;
     pooled_frame_t *self = (pooled_frame_t *) hint;
     uv_mutex_lock (&s_mutex);
-    bool waits = s_is_receiving && s_collected_bytes + self->size <= COLLECTED_MOST;
-    if (waits) {
+    bool is_pooled = s_is_receiving && s_collected_bytes + self->size <= MAX_POOL_BYTES;
+    if (is_pooled) {
         self->next = s_collected;
         s_collected = self;
         s_collected_bytes += self->size;
     }
     uv_mutex_unlock (&s_mutex);
-    if (!waits)
+    if (!is_pooled)
         s_destroy (self);
 }
 
 napi_status
-receive_pool_buffer (instance_t *instance, napi_value *buffer)
+receive_pool_create_buffer (instance_t *instance, napi_value *buffer)
 {
     functions_t *zmq = &instance->zmq;
     pooled_frame_t *self = (pooled_frame_t *) malloc (sizeof (pooled_frame_t));
@@ -112,7 +112,7 @@ s_free_all (napi_env env, napi_callback_info info)
 {
     (void) env;
     (void) info;
-    receive_pool_end_all ();
+    receive_pool_free_all ();
     return NULL;
 }
 

@@ -13,20 +13,20 @@
 
 enum { FRAME_MORE = 1, FRAME_LARGE = 2 };
 //  Frames up to this size are copied to the slab, which must have this much space before each receive.
-enum { SMALL_SIZE = 4096 };
+enum { MAX_SLAB_FRAME_SIZE = 4096 };
 //  Larger frames are decoded by JavaScript, which knows the maximum length of a string.
-enum { TEXT_SIZE = 1 << 28 };
+enum { MAX_TEXT_SIZE = 1 << 28 };
 //  A drain stops after this many bytes of large frames, so that unrequested data stays in libzmq's queue.
-enum { LARGE_BUDGET = 1 << 20 };
+enum { MAX_DRAIN_BYTES = 1 << 20 };
 //  Frames of this size or more are copied: Node 20 rejects such an external buffer, but still frees its
 //  memory.
-static const uint64_t SHARED_MOST = UINT64_C (1) << 32;
+static const uint64_t EXTERNAL_SIZE_LIMIT = UINT64_C (1) << 32;
 
 //  Frees a large frame as soon as it has been copied, instead of at the next receive.
 static void
 s_free_copied (instance_t *instance, size_t size)
 {
-    if (size <= SHARED_SIZE)
+    if (size <= ZERO_COPY_MIN_SIZE)
         return;
     instance->zmq.msg_close (&instance->message);
     instance->zmq.msg_init (&instance->message);
@@ -36,13 +36,13 @@ s_free_copied (instance_t *instance, size_t size)
 //  several inproc subscribers share the memory, because one of them might modify it. Uses msg_size, because
 //  the result of msg_recv is capped at 2 GiB.
 static napi_status
-s_large_frame (instance_t *instance, napi_value *buffer)
+s_frame_to_buffer (instance_t *instance, napi_value *buffer)
 {
     napi_env env = instance->env;
     size_t size = instance->zmq.msg_size (&instance->message);
     void *data = instance->zmq.msg_data (&instance->message);
-    if (size >= SHARED_SIZE && size < SHARED_MOST && instance->zmq.msg_get (&instance->message, ZMQ_SHARED) == 0)
-        return receive_pool_buffer (instance, buffer);
+    if (size >= ZERO_COPY_MIN_SIZE && size < EXTERNAL_SIZE_LIMIT && instance->zmq.msg_get (&instance->message, ZMQ_SHARED) == 0)
+        return receive_pool_create_buffer (instance, buffer);
     napi_status status = napi_create_buffer_copy (env, size, data, NULL, buffer);
     s_free_copied (instance, size);
     return status;
@@ -56,11 +56,11 @@ typedef struct {
     size_t room;                        //  The capacity of `frames`
     napi_value large;
     int32_t offset;
-    int32_t most;
+    int32_t max_messages;
 } drain_t;
 
 static napi_status
-s_drain_arguments (napi_env env, napi_callback_info info, drain_t *self, instance_t **instance)
+s_read_drain_arguments (napi_env env, napi_callback_info info, drain_t *self, instance_t **instance)
 {
     size_t count = 6;
     napi_value arguments [6];
@@ -81,7 +81,7 @@ s_drain_arguments (napi_env env, napi_callback_info info, drain_t *self, instanc
         status = napi_invalid_arg;
     self->large = arguments [4];
     if (status == napi_ok)
-        status = napi_get_value_int32 (env, arguments [5], &self->most);
+        status = napi_get_value_int32 (env, arguments [5], &self->max_messages);
     return status;
 }
 
@@ -93,15 +93,15 @@ s_drain (napi_env env, napi_callback_info info)
 {
     drain_t self;
     instance_t *instance;
-    if (s_drain_arguments (env, info, &self, &instance) != napi_ok || !instance->configured)
+    if (s_read_drain_arguments (env, info, &self, &instance) != napi_ok || !instance->configured)
         return addon_throw (env, "drain was called with other arguments");
     functions_t *zmq = &instance->zmq;
     size_t offset = (size_t) self.offset;
     int32_t frames = 0, messages = 0;
     uint32_t large = 0;
     size_t large_bytes = 0;
-    while (large_bytes < LARGE_BUDGET && (size_t) frames < self.room && messages < self.most
-    &&     offset <= self.capacity && self.capacity - offset >= SMALL_SIZE) {
+    while (large_bytes < MAX_DRAIN_BYTES && (size_t) frames < self.room && messages < self.max_messages
+    &&     offset <= self.capacity && self.capacity - offset >= MAX_SLAB_FRAME_SIZE) {
         int size = addon_receive (zmq, &instance->message, (void *) (uintptr_t) self.socket, ZMQ_DONTWAIT);
         if (size < 0) {
             int reason = zmq->error_number ();
@@ -110,14 +110,14 @@ s_drain (napi_env env, napi_callback_info info)
             break;
         }
         int more = zmq->msg_more (&instance->message)? FRAME_MORE: 0;
-        if (size <= SMALL_SIZE) {
+        if (size <= MAX_SLAB_FRAME_SIZE) {
             memcpy (self.slab + offset, zmq->msg_data (&instance->message), (size_t) size);
             self.frames [frames++] = size << 2 | more;
             offset += ((size_t) size + 7) & ~ (size_t) 7;
         }
         else {
             napi_value buffer;
-            CHECK (s_large_frame (instance, &buffer));
+            CHECK (s_frame_to_buffer (instance, &buffer));
             CHECK (napi_set_element (env, self.large, large++, buffer));
             self.frames [frames++] = FRAME_LARGE | more;
             large_bytes += (size_t) size;
@@ -135,10 +135,10 @@ s_drain (napi_env env, napi_callback_info info)
 //  Copies one frame into the caller's memory, so that libzmq can reuse its own at once. A frame that does not
 //  fit, or that is not the last of its message, is returned as a Buffer.
 static napi_value
-s_into (napi_env env, napi_callback_info info)
+s_receive_into (napi_env env, napi_callback_info info)
 {
     size_t count = 3, capacity, length;
-    napi_value arguments [3], answer;
+    napi_value arguments [3], js_result;
     napi_typedarray_type type, flag_type;
     instance_t *instance;
     uint64_t socket;
@@ -155,19 +155,19 @@ s_into (napi_env env, napi_callback_info info)
     message_t *message = &instance->message;
     int size = addon_receive (zmq, message, (void *) (uintptr_t) socket, ZMQ_DONTWAIT);
     if (size < 0)
-        CHECK (napi_create_int32 (env, -zmq->error_number (), &answer));
+        CHECK (napi_create_int32 (env, -zmq->error_number (), &js_result));
     else {
         *flag = zmq->msg_more (message)? FRAME_MORE: 0;
         if ((size_t) size > capacity || *flag || size == INT32_MAX)
-            CHECK (s_large_frame (instance, &answer));
+            CHECK (s_frame_to_buffer (instance, &js_result));
         else {
             if (size > 0)
                 memcpy (room, zmq->msg_data (message), (size_t) size);
             s_free_copied (instance, (size_t) size);
-            CHECK (napi_create_int32 (env, size, &answer));
+            CHECK (napi_create_int32 (env, size, &js_result));
         }
     }
-    return answer;
+    return js_result;
 }
 
 //  --------------------------------------------------------------------------
@@ -191,8 +191,8 @@ static napi_value
 s_receive (napi_env env, napi_callback_info info)
 {
     size_t count = 1;
-    napi_value argument, answer;
-    bound_t *self;
+    napi_value argument, js_result;
+    bound_socket_t *self;
     int32_t flags;
     CHECK (napi_get_cb_info (env, info, &count, &argument, NULL, (void **) &self));
     CHECK (napi_get_value_int32 (env, argument, &flags));
@@ -202,29 +202,29 @@ s_receive (napi_env env, napi_callback_info info)
         return addon_throw (env, "the environment is ending");
     int size = addon_receive (zmq, &instance->message, self->socket, flags);
     if (size < 0) {
-        CHECK (napi_create_int32 (env, -zmq->error_number (), &answer));
-        return answer;
+        CHECK (napi_create_int32 (env, -zmq->error_number (), &js_result));
+        return js_result;
     }
-    if (size > TEXT_SIZE) {
-        CHECK (s_large_frame (instance, &answer));
-        return answer;
+    if (size > MAX_TEXT_SIZE) {
+        CHECK (s_frame_to_buffer (instance, &js_result));
+        return js_result;
     }
     const char *data = (const char *) zmq->msg_data (&instance->message);
     bool ascii = s_is_ascii ((const unsigned char *) data, (size_t) size);
-    CHECK ((ascii? napi_create_string_latin1: napi_create_string_utf8) (env, data, (size_t) size, &answer));
+    CHECK ((ascii? napi_create_string_latin1: napi_create_string_utf8) (env, data, (size_t) size, &js_result));
     s_free_copied (instance, (size_t) size);
-    return answer;
+    return js_result;
 }
 
 static napi_value
-s_receiver (napi_env env, napi_callback_info info)
+s_create_receiver (napi_env env, napi_callback_info info)
 {
-    return addon_bound_function (env, info, "receive", s_receive);
+    return addon_bind_to_socket (env, info, "receive", s_receive);
 }
 
 const export_t receive_exports [] = {
     { "drain", s_drain },
-    { "receiveInto", s_into },
-    { "receiver", s_receiver },
+    { "receiveInto", s_receive_into },
+    { "receiver", s_create_receiver },
     { NULL, NULL }
 };

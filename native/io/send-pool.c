@@ -19,32 +19,32 @@ struct block_s {
 };
 
 enum {
-    BLOCK_UNIT = 65536,                 //  Capacities are multiples of this
-    FREE_MOST = 8 << 20,                //  The maximum total size of free blocks
-    AHEAD = 4 << 20,                    //  Enough bytes in flight to keep libzmq's threads busy
-    BATCH = 1 << 20,                    //  Bytes to wait for, and to send before waiting again
+    BLOCK_UNIT_BYTES = 65536,           //  Capacities are multiples of this
+    MAX_FREE_BYTES = 8 << 20,           //  The maximum total size of free blocks
+    BACKLOG_BYTES = 4 << 20,            //  Enough bytes in flight to keep libzmq's threads busy
+    BATCH_BYTES = 1 << 20,              //  Bytes to wait for, and to send before waiting again
     WAIT_NANOSECONDS = 1000000,
-    PATIENCE = 3                        //  After this many timeouts, peers count as slow or absent
+    MAX_TIMEOUTS = 3                    //  After this many timeouts, peers count as slow or absent
 };
 
 static uv_mutex_t s_mutex;              //  Protects the variables below
-static uv_cond_t s_returned;
-static block_t *s_free;                 //  Newest first, because it may still be in the CPU cache
+static uv_cond_t s_block_returned;
+static block_t *s_free_blocks;          //  Newest first, because it may still be in the CPU cache
 static size_t s_used_bytes;
 static size_t s_returned_bytes;         //  Since the last wait began
 static size_t s_allocated_bytes;        //  Since the last wait began
-static int s_waits_left = PATIENCE;
+static int s_waits_left = MAX_TIMEOUTS;
 
 bool
-send_pool_begin (void)
+send_pool_init (void)
 {
-    return uv_mutex_init (&s_mutex) == 0 && uv_cond_init (&s_returned) == 0;
+    return uv_mutex_init (&s_mutex) == 0 && uv_cond_init (&s_block_returned) == 0;
 }
 
 static block_t *
 s_take (size_t capacity)
 {
-    block_t **link = &s_free;
+    block_t **link = &s_free_blocks;
     while (*link && (*link)->capacity != capacity)
         link = &(*link)->next;
     block_t *self = *link;
@@ -56,17 +56,17 @@ s_take (size_t capacity)
 static block_t *
 s_wait_and_take (size_t capacity)
 {
-    if (s_used_bytes < AHEAD) {
-        s_waits_left = PATIENCE;
+    if (s_used_bytes < BACKLOG_BYTES) {
+        s_waits_left = MAX_TIMEOUTS;
         return NULL;
     }
-    bool is_promising = s_waits_left > 0 || s_returned_bytes >= AHEAD;
-    if (!SYSTEM_HAS_SHORT_WAITS || !is_promising || s_allocated_bytes < BATCH || capacity > AHEAD)
+    bool is_worth_waiting = s_waits_left > 0 || s_returned_bytes >= BACKLOG_BYTES;
+    if (!SYSTEM_HAS_SHORT_WAITS || !is_worth_waiting || s_allocated_bytes < BATCH_BYTES || capacity > BACKLOG_BYTES)
         return NULL;
     s_returned_bytes = s_allocated_bytes = 0;
-    bool in_time = uv_cond_timedwait (&s_returned, &s_mutex, WAIT_NANOSECONDS) == 0;
+    bool in_time = uv_cond_timedwait (&s_block_returned, &s_mutex, WAIT_NANOSECONDS) == 0;
     if (in_time)
-        s_waits_left = PATIENCE;
+        s_waits_left = MAX_TIMEOUTS;
     else
     if (s_waits_left > 0)
         s_waits_left--;
@@ -76,7 +76,7 @@ s_wait_and_take (size_t capacity)
 void *
 send_pool_allocate (size_t size)
 {
-    size_t capacity = (size + BLOCK_UNIT - 1) / BLOCK_UNIT * BLOCK_UNIT;
+    size_t capacity = (size + BLOCK_UNIT_BYTES - 1) / BLOCK_UNIT_BYTES * BLOCK_UNIT_BYTES;
     uv_mutex_lock (&s_mutex);
     block_t *self = s_take (capacity);
     if (!self)
@@ -95,15 +95,15 @@ send_pool_allocate (size_t size)
 //  Adds a block to the pool. Returns the least recently used blocks that exceed MAX_FREE_BYTES, for the
 //  caller to free.
 static block_t *
-s_keep (block_t *self)
+s_add_to_pool (block_t *self)
 {
     self->next = NULL;
-    if (self->capacity > FREE_MOST)
+    if (self->capacity > MAX_FREE_BYTES)
         return self;
-    self->next = s_free;
-    s_free = self;
-    block_t **link = &s_free;
-    for (size_t kept = 0; *link && kept + (*link)->capacity <= FREE_MOST; link = &(*link)->next)
+    self->next = s_free_blocks;
+    s_free_blocks = self;
+    block_t **link = &s_free_blocks;
+    for (size_t kept = 0; *link && kept + (*link)->capacity <= MAX_FREE_BYTES; link = &(*link)->next)
         kept += (*link)->capacity;
     block_t *surplus = *link;
     *link = NULL;
@@ -118,11 +118,11 @@ send_pool_free (void *data, void *hint)
     uv_mutex_lock (&s_mutex);
     s_used_bytes -= self->capacity;
     s_returned_bytes += self->capacity;
-    bool wakes = s_returned_bytes >= BATCH;
-    block_t *surplus = s_keep (self);
+    bool wakes = s_returned_bytes >= BATCH_BYTES;
+    block_t *surplus = s_add_to_pool (self);
     uv_mutex_unlock (&s_mutex);
     if (wakes)
-        uv_cond_broadcast (&s_returned);
+        uv_cond_broadcast (&s_block_returned);
     while (surplus) {
         block_t *next = surplus->next;
         free (surplus);

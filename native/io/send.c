@@ -13,19 +13,19 @@
 #include <string.h>
 
 static int
-s_send_copy (bound_t *self, const void *data, size_t size, int flags)
+s_send_copy (bound_socket_t *self, const void *data, size_t size, int flags)
 {
     functions_t *zmq = &self->instance->zmq;
     int result;
     do
         result = zmq->send (self->socket, data, size, flags);
-    while (addon_interrupted (zmq, result, flags));
+    while (addon_was_interrupted (zmq, result, flags));
     return result;
 }
 
 //  Sends a pool block without a copy. Takes ownership of the block, even if sending fails.
 static int
-s_send_block (bound_t *self, void *block, size_t size, int flags)
+s_send_block (bound_socket_t *self, void *block, size_t size, int flags)
 {
     functions_t *zmq = &self->instance->zmq;
     message_t message;
@@ -38,7 +38,7 @@ s_send_block (bound_t *self, void *block, size_t size, int flags)
     int result;
     do
         result = zmq->msg_send (&message, self->socket, flags);
-    while (addon_interrupted (zmq, result, flags));
+    while (addon_was_interrupted (zmq, result, flags));
     if (result < 0) {
         int reason = errno;
         zmq->msg_close (&message);
@@ -48,7 +48,7 @@ s_send_block (bound_t *self, void *block, size_t size, int flags)
 }
 
 static int
-s_send_large (bound_t *self, const void *data, size_t size, int flags)
+s_send_large (bound_socket_t *self, const void *data, size_t size, int flags)
 {
     void *block = send_pool_allocate (size);
     if (!block)
@@ -59,7 +59,7 @@ s_send_large (bound_t *self, const void *data, size_t size, int flags)
 
 //  Encodes a string of `size` bytes directly into a pool block, and sends the block.
 static napi_status
-s_send_large_text (napi_env env, bound_t *self, napi_value frame, size_t size, int flags, int *result)
+s_send_large_text (napi_env env, bound_socket_t *self, napi_value frame, size_t size, int flags, int *result)
 {
     char *block = (char *) send_pool_allocate (size + 1);
     if (!block)
@@ -72,19 +72,19 @@ s_send_large_text (napi_env env, bound_t *self, napi_value frame, size_t size, i
     return status;
 }
 
-enum { SHORT_TEXT = 1024 };
+enum { STACK_BUFFER_SIZE = 1024 };
 
 //  Sends a string as UTF-8, including any NUL characters.
 static napi_status
-s_send_text (napi_env env, bound_t *self, napi_value frame, int flags, int *result)
+s_send_text (napi_env env, bound_socket_t *self, napi_value frame, int flags, int *result)
 {
-    char brief [SHORT_TEXT];
-    char *text = brief;
+    char stack_buffer [STACK_BUFFER_SIZE];
+    char *text = stack_buffer;
     size_t size;
-    napi_status status = napi_get_value_string_utf8 (env, frame, brief, SHORT_TEXT, &size);
-    if (status == napi_ok && size >= SHORT_TEXT - 4) {      //  May be truncated before a 4-byte character
+    napi_status status = napi_get_value_string_utf8 (env, frame, stack_buffer, STACK_BUFFER_SIZE, &size);
+    if (status == napi_ok && size >= STACK_BUFFER_SIZE - 4) { //  May be truncated before a 4-byte character
         status = napi_get_value_string_utf8 (env, frame, NULL, 0, &size);
-        if (status == napi_ok && size >= SHARED_SIZE)
+        if (status == napi_ok && size >= ZERO_COPY_MIN_SIZE)
             return s_send_large_text (env, self, frame, size, flags, result);
         text = status == napi_ok? (char *) malloc (size + 1): NULL;
         if (!text)
@@ -94,7 +94,7 @@ s_send_text (napi_env env, bound_t *self, napi_value frame, int flags, int *resu
     if (status == napi_ok)
         *result = s_send_copy (self, text, size, flags);
     int reason = errno;
-    if (text != brief)
+    if (text != stack_buffer)
         free (text);
     errno = reason;
     return status;
@@ -103,20 +103,20 @@ s_send_text (napi_env env, bound_t *self, napi_value frame, int flags, int *resu
 //  JavaScript has checked that the frame is a Uint8Array. Checking it here would take a tenth of the call's
 //  time.
 static napi_status
-s_send_bytes (napi_env env, bound_t *self, napi_value frame, int flags, int *result)
+s_send_bytes (napi_env env, bound_socket_t *self, napi_value frame, int flags, int *result)
 {
     size_t size;
     void *data;
     napi_status status = napi_get_typedarray_info (env, frame, NULL, &size, &data, NULL, NULL);
     if (status == napi_ok)
-        *result = size < SHARED_SIZE? s_send_copy (self, data, size, flags):
+        *result = size < ZERO_COPY_MIN_SIZE? s_send_copy (self, data, size, flags):
                                       s_send_large (self, data, size, flags);
     return status;
 }
 
 //  Sends a string or bytes. Trying bytes first is faster than checking the type.
 static inline napi_status
-s_send_frame (napi_env env, bound_t *self, napi_value frame, int flags, int *result)
+s_send_frame (napi_env env, bound_socket_t *self, napi_value frame, int flags, int *result)
 {
     napi_status status = s_send_bytes (env, self, frame, flags, result);
     return status == napi_invalid_arg? s_send_text (env, self, frame, flags, result): status;
@@ -126,8 +126,8 @@ static napi_value
 s_send (napi_env env, napi_callback_info info)
 {
     size_t count = 2;
-    napi_value arguments [2], answer = NULL;
-    bound_t *self;
+    napi_value arguments [2], js_result = NULL;
+    bound_socket_t *self;
     int32_t flags = ZMQ_DONTWAIT;
     int result = 0;
     CHECK (napi_get_cb_info (env, info, &count, arguments, NULL, (void **) &self));
@@ -135,28 +135,28 @@ s_send (napi_env env, napi_callback_info info)
         CHECK (napi_get_value_int32 (env, arguments [1], &flags));
     CHECK (s_send_frame (env, self, arguments [0], flags, &result));
     if (result < 0)
-        CHECK (napi_create_int32 (env, self->instance->zmq.error_number (), &answer));
-    return answer;
+        CHECK (napi_create_int32 (env, self->instance->zmq.error_number (), &js_result));
+    return js_result;
 }
 
 static napi_value
-s_sender (napi_env env, napi_callback_info info)
+s_create_sender (napi_env env, napi_callback_info info)
 {
-    return addon_bound_function (env, info, "send", s_send);
+    return addon_bind_to_socket (env, info, "send", s_send);
 }
 
 //  Must match the limit in src/event-loop/watcher.ts.
-enum { MOST_PARTS = 8 };
+enum { MAX_PARTS = 8 };
 
 //  Takes the frames as separate arguments, because reading an array element costs more than a call.
 static napi_value
 s_send_parts (napi_env env, napi_callback_info info)
 {
-    size_t count = MOST_PARTS;
-    napi_value frames [MOST_PARTS], answer = NULL;
-    bound_t *self;
+    size_t count = MAX_PARTS;
+    napi_value frames [MAX_PARTS], js_result = NULL;
+    bound_socket_t *self;
     CHECK (napi_get_cb_info (env, info, &count, frames, NULL, (void **) &self));
-    if (count > MOST_PARTS)
+    if (count > MAX_PARTS)
         return addon_throw (env, "sendParts was called with too many frames");
     for (size_t index = 0; index < count; index++) {
         bool more = index + 1 < count;
@@ -164,43 +164,43 @@ s_send_parts (napi_env env, napi_callback_info info)
         CHECK (s_send_frame (env, self, frames [index], ZMQ_DONTWAIT | (more? ZMQ_SNDMORE: 0), &result));
         if (result < 0) {
             int reason = self->instance->zmq.error_number ();
-            CHECK (napi_create_int32 (env, index > 0 && more? -reason: reason, &answer));
+            CHECK (napi_create_int32 (env, index > 0 && more? -reason: reason, &js_result));
             break;
         }
     }
-    return answer;
+    return js_result;
 }
 
 static napi_value
-s_parts_sender (napi_env env, napi_callback_info info)
+s_create_parts_sender (napi_env env, napi_callback_info info)
 {
-    return addon_bound_function (env, info, "sendParts", s_send_parts);
+    return addon_bind_to_socket (env, info, "sendParts", s_send_parts);
 }
 
 //  Sends a string without flags. Takes a sixth less time than s_send.
 static napi_value
-s_send_plain (napi_env env, napi_callback_info info)
+s_send_text_without_flags (napi_env env, napi_callback_info info)
 {
     size_t count = 1;
-    napi_value text, answer = NULL;
-    bound_t *self;
+    napi_value text, js_result = NULL;
+    bound_socket_t *self;
     int result = 0;
     CHECK (napi_get_cb_info (env, info, &count, &text, NULL, (void **) &self));
     CHECK (s_send_text (env, self, text, 0, &result));
     if (result < 0)
-        CHECK (napi_create_int32 (env, self->instance->zmq.error_number (), &answer));
-    return answer;
+        CHECK (napi_create_int32 (env, self->instance->zmq.error_number (), &js_result));
+    return js_result;
 }
 
 static napi_value
-s_text_sender (napi_env env, napi_callback_info info)
+s_create_text_sender (napi_env env, napi_callback_info info)
 {
-    return addon_bound_function (env, info, "sendText", s_send_plain);
+    return addon_bind_to_socket (env, info, "sendText", s_send_text_without_flags);
 }
 
 const export_t send_exports [] = {
-    { "sender", s_sender },
-    { "partsSender", s_parts_sender },
-    { "textSender", s_text_sender },
+    { "sender", s_create_sender },
+    { "partsSender", s_create_parts_sender },
+    { "textSender", s_create_text_sender },
     { NULL, NULL }
 };

@@ -17,7 +17,7 @@ typedef struct {
 } search_t;
 
 static void
-s_look (uv_handle_t *handle, void *argument)
+s_find_pending_signal (uv_handle_t *handle, void *argument)
 {
     search_t *search = (search_t *) argument;
     const uv_signal_t *signal = (const uv_signal_t *) handle;
@@ -27,18 +27,18 @@ s_look (uv_handle_t *handle, void *argument)
 
 //  uv_walk skips libuv's internal SIGCHLD watcher, so the exit of a child process does not count as a signal.
 static napi_value
-s_signalled (napi_env env, napi_callback_info info)
+s_was_signalled (napi_env env, napi_callback_info info)
 {
     size_t count = 1;
     search_t search = { 0, system_has_own_handler () };
     uv_loop_t *loop;
-    napi_value argument, answer;
+    napi_value argument, js_result;
     CHECK (napi_get_cb_info (env, info, &count, &argument, NULL, NULL));
     CHECK (napi_get_value_uint32 (env, argument, &search.wanted));
     CHECK (napi_get_uv_event_loop (env, &loop));
-    uv_walk (loop, s_look, &search);
-    CHECK (napi_get_boolean (env, search.found, &answer));
-    return answer;
+    uv_walk (loop, s_find_pending_signal, &search);
+    CHECK (napi_get_boolean (env, search.found, &js_result));
+    return js_result;
 }
 
 static volatile int *s_flags [2];
@@ -78,13 +78,13 @@ static napi_value
 s_get_interrupt_count (napi_env env, napi_callback_info info)
 {
     (void) info;
-    napi_value answer;
-    CHECK (napi_create_uint32 (env, s_interrupt_count, &answer));
-    return answer;
+    napi_value js_result;
+    CHECK (napi_create_uint32 (env, s_interrupt_count, &js_result));
+    return js_result;
 }
 
 static void
-s_look_for_end (uv_handle_t *handle, void *found)
+s_find_termination_signal (uv_handle_t *handle, void *found)
 {
     const uv_signal_t *signal = (const uv_signal_t *) handle;
     if (handle->type == UV_SIGNAL && (signal->signum == SIGINT || signal->signum == SIGTERM) && system_was_caught (signal))
@@ -97,12 +97,12 @@ s_was_asked_to_end (napi_env env, napi_callback_info info)
     (void) info;
     bool found = false;
     uv_loop_t *loop;
-    napi_value answer;
+    napi_value js_result;
     //  Runtimes without libuv have no loop
     if (napi_get_uv_event_loop (env, &loop) == napi_ok && loop)
-        uv_walk (loop, s_look_for_end, &found);
-    CHECK (napi_get_boolean (env, found, &answer));
-    return answer;
+        uv_walk (loop, s_find_termination_signal, &found);
+    CHECK (napi_get_boolean (env, found, &js_result));
+    return js_result;
 }
 
 static napi_value
@@ -115,7 +115,7 @@ s_reset_signals (napi_env env, napi_callback_info info)
 }
 
 const export_t signals_exports [] = {
-    { "signalled", s_signalled },
+    { "signalled", s_was_signalled },
     { "catchInterrupts", s_catch_interrupts },
     { "interruptCount", s_get_interrupt_count },
     { "wasAskedToEnd", s_was_asked_to_end },

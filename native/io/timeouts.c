@@ -39,7 +39,7 @@ s_shorten_timeout (napi_env env, napi_callback_info info)
         return NULL;
     CHECK (napi_create_int32 (env, timeout, &result));
     if (timeout != 0 && zmq->setsockopt (socket, option, &shortest, sizeof (int)) == 0)
-        instance->shortened = (shortened_t) { socket, option, timeout };
+        instance->saved_timeout = (saved_timeout_t) { socket, option, timeout };
     return result;
 }
 
@@ -48,7 +48,7 @@ s_restore_timeout (napi_env env, napi_callback_info info)
 {
     instance_t *instance;
     CHECK (napi_get_cb_info (env, info, NULL, NULL, NULL, (void **) &instance));
-    shortened_t *last = &instance->shortened;
+    saved_timeout_t *last = &instance->saved_timeout;
     if (last->socket)
         instance->zmq.setsockopt (last->socket, last->option, &last->timeout, sizeof (int));
     last->socket = NULL;

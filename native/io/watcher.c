@@ -36,7 +36,7 @@ s_on_closed (uv_handle_t *handle)
     self->closed = true;
     instance->open--;
     s_free_when_done (self);
-    addon_end_if_last (instance);
+    addon_finish_cleanup (instance);
 }
 
 static void
@@ -92,7 +92,7 @@ s_on_collected (napi_env env, void *data, void *hint)
 
 //  Returns the watcher in a call's first argument, or throws and returns NULL.
 static watcher_t *
-s_watcher (napi_env env, napi_callback_info info)
+s_read_watcher_argument (napi_env env, napi_callback_info info)
 {
     size_t count = 1;
     napi_value value;
@@ -110,7 +110,7 @@ s_watcher (napi_env env, napi_callback_info info)
 static napi_value
 s_start (napi_env env, napi_callback_info info)
 {
-    watcher_t *self = s_watcher (env, info);
+    watcher_t *self = s_read_watcher_argument (env, info);
     if (self && !self->closing && uv_poll_start (&self->poll, UV_READABLE, s_on_ready) != 0)
         return addon_throw (env, "uv_poll_start failed");
     return NULL;
@@ -119,7 +119,7 @@ s_start (napi_env env, napi_callback_info info)
 static napi_value
 s_stop (napi_env env, napi_callback_info info)
 {
-    watcher_t *self = s_watcher (env, info);
+    watcher_t *self = s_read_watcher_argument (env, info);
     if (self && !self->closing)
         uv_poll_stop (&self->poll);
     return NULL;
@@ -128,7 +128,7 @@ s_stop (napi_env env, napi_callback_info info)
 static napi_value
 s_reference (napi_env env, napi_callback_info info)
 {
-    watcher_t *self = s_watcher (env, info);
+    watcher_t *self = s_read_watcher_argument (env, info);
     if (self && !self->closing)
         uv_ref ((uv_handle_t *) &self->poll);
     return NULL;
@@ -137,7 +137,7 @@ s_reference (napi_env env, napi_callback_info info)
 static napi_value
 s_unreference (napi_env env, napi_callback_info info)
 {
-    watcher_t *self = s_watcher (env, info);
+    watcher_t *self = s_read_watcher_argument (env, info);
     if (self && !self->closing)
         uv_unref ((uv_handle_t *) &self->poll);
     return NULL;
@@ -146,7 +146,7 @@ s_unreference (napi_env env, napi_callback_info info)
 static napi_value
 s_close_watcher (napi_env env, napi_callback_info info)
 {
-    watcher_t *self = s_watcher (env, info);
+    watcher_t *self = s_read_watcher_argument (env, info);
     if (self)
         s_close (self);
     return NULL;

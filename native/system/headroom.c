@@ -9,12 +9,12 @@
 #include "../addon.h"
 #include <uv.h>
 
-enum { MOST_PROBES = 256 };
+enum { MAX_PROBES = 256 };
 
 static int
 s_probe_descriptors (int count)
 {
-    uv_file opened [MOST_PROBES + 1];
+    uv_file opened [MAX_PROBES + 1];
     int found = 0, reason = 0;
     while (found < count && reason == 0) {
         reason = -uv_pipe (opened + found, 0, 0);
@@ -30,53 +30,53 @@ s_probe_descriptors (int count)
 }
 
 static void
-s_pass (void *gate)
+s_wait_for_mutex (void *mutex)
 {
-    uv_mutex_lock ((uv_mutex_t *) gate);
-    uv_mutex_unlock ((uv_mutex_t *) gate);
+    uv_mutex_lock ((uv_mutex_t *) mutex);
+    uv_mutex_unlock ((uv_mutex_t *) mutex);
 }
 
 //  Starts `count` threads. None of them ends before all have started.
 static int
 s_probe_threads (int count)
 {
-    uv_thread_t threads [MOST_PROBES];
-    uv_mutex_t gate;
-    int started = 0, reason = -uv_mutex_init (&gate);
+    uv_thread_t threads [MAX_PROBES];
+    uv_mutex_t mutex;
+    int started = 0, reason = -uv_mutex_init (&mutex);
     if (reason != 0)
         return reason;
-    uv_mutex_lock (&gate);
+    uv_mutex_lock (&mutex);
     while (started < count && reason == 0) {
-        reason = -uv_thread_create (&threads [started], s_pass, &gate);
+        reason = -uv_thread_create (&threads [started], s_wait_for_mutex, &mutex);
         if (reason == 0)
             started++;
     }
-    uv_mutex_unlock (&gate);
+    uv_mutex_unlock (&mutex);
     while (started > 0)
         uv_thread_join (&threads [--started]);
-    uv_mutex_destroy (&gate);
+    uv_mutex_destroy (&mutex);
     return reason;
 }
 
 static napi_value
-s_room (napi_env env, napi_callback_info info)
+s_check_headroom (napi_env env, napi_callback_info info)
 {
     size_t count = 2;
-    napi_value arguments [2], answer;
+    napi_value arguments [2], js_result;
     int32_t descriptors, threads;
     CHECK (napi_get_cb_info (env, info, &count, arguments, NULL, NULL));
     CHECK (napi_get_value_int32 (env, arguments [0], &descriptors));
     CHECK (napi_get_value_int32 (env, arguments [1], &threads));
-    if (descriptors > MOST_PROBES || threads > MOST_PROBES)
+    if (descriptors > MAX_PROBES || threads > MAX_PROBES)
         return addon_throw (env, "nobody can know that");
     int reason = s_probe_descriptors (descriptors);
     if (reason == 0)
         reason = s_probe_threads (threads);
-    CHECK (napi_create_int32 (env, reason, &answer));
-    return answer;
+    CHECK (napi_create_int32 (env, reason, &js_result));
+    return js_result;
 }
 
 const export_t headroom_exports [] = {
-    { "checkHeadroom", s_room },
+    { "checkHeadroom", s_check_headroom },
     { NULL, NULL }
 };

@@ -19,7 +19,7 @@ typedef struct {
 
 //  Returns an address from the dynamic section. glibc has relocated these values already; musl has not.
 static uintptr_t
-s_address (const struct dl_phdr_info *file, uintptr_t value)
+s_relocate (const struct dl_phdr_info *file, uintptr_t value)
 {
     return value < file->dlpi_addr? file->dlpi_addr + value: value;
 }
@@ -78,10 +78,10 @@ s_replace (const struct dl_phdr_info *file, const ElfW (Dyn) *entry, const repla
     bool has_addends = true;
     for (; entry->d_tag != DT_NULL; entry++)
         switch (entry->d_tag) {
-            case DT_JMPREL:   calls = (const ElfW (Rela) *) s_address (file, entry->d_un.d_ptr); break;
-            case DT_RELA:     others = (const ElfW (Rela) *) s_address (file, entry->d_un.d_ptr); break;
-            case DT_SYMTAB:   symbols = (const ElfW (Sym) *) s_address (file, entry->d_un.d_ptr); break;
-            case DT_STRTAB:   names = (const char *) s_address (file, entry->d_un.d_ptr); break;
+            case DT_JMPREL:   calls = (const ElfW (Rela) *) s_relocate (file, entry->d_un.d_ptr); break;
+            case DT_RELA:     others = (const ElfW (Rela) *) s_relocate (file, entry->d_un.d_ptr); break;
+            case DT_SYMTAB:   symbols = (const ElfW (Sym) *) s_relocate (file, entry->d_un.d_ptr); break;
+            case DT_STRTAB:   names = (const char *) s_relocate (file, entry->d_un.d_ptr); break;
             case DT_PLTRELSZ: call_count = entry->d_un.d_val / sizeof (*calls); break;
             case DT_RELASZ:   other_count = entry->d_un.d_val / sizeof (*others); break;
             case DT_PLTREL:   has_addends = entry->d_un.d_val == DT_RELA; break;
@@ -100,7 +100,7 @@ s_replace (const struct dl_phdr_info *file, const ElfW (Dyn) *entry, const repla
 }
 
 static int
-s_look_at (struct dl_phdr_info *file, size_t size, void *argument)
+s_patch_if_named (struct dl_phdr_info *file, size_t size, void *argument)
 {
     (void) size;
     const request_t *request = (const request_t *) argument;
@@ -117,7 +117,7 @@ void
 imports_replace (const char *file, const replacement_t *replacements)
 {
     request_t request = { file, replacements };
-    dl_iterate_phdr (s_look_at, &request);
+    dl_iterate_phdr (s_patch_if_named, &request);
 }
 
 #endif

@@ -12,7 +12,7 @@ static SRWLOCK s_lock = SRWLOCK_INIT;
 
 //  Returns NULL if the file has no such directory.
 static void *
-s_directory (char *file, int which)
+s_find_directory (char *file, int which)
 {
     IMAGE_NT_HEADERS *headers = (IMAGE_NT_HEADERS *) (file + ((IMAGE_DOS_HEADER *) file)->e_lfanew);
     DWORD offset = headers->OptionalHeader.DataDirectory [which].VirtualAddress;
@@ -21,7 +21,7 @@ s_directory (char *file, int which)
 
 //  `names` and `addresses` are the offsets of two parallel tables, for the imports from one library.
 static uintptr_t *
-s_find_in (char *file, DWORD names, DWORD addresses, const char *name)
+s_find_in_table (char *file, DWORD names, DWORD addresses, const char *name)
 {
     const uintptr_t *entries = (const uintptr_t *) (file + names);
     for (size_t index = 0; names && entries [index]; index++)
@@ -36,12 +36,12 @@ static uintptr_t *
 s_find (char *file, const char *name)
 {
     uintptr_t *place = NULL;
-    const IMAGE_IMPORT_DESCRIPTOR *direct = s_directory (file, IMAGE_DIRECTORY_ENTRY_IMPORT);
+    const IMAGE_IMPORT_DESCRIPTOR *direct = s_find_directory (file, IMAGE_DIRECTORY_ENTRY_IMPORT);
     for (; !place && direct && direct->Name; direct++)
-        place = s_find_in (file, direct->OriginalFirstThunk, direct->FirstThunk, name);
-    const IMAGE_DELAYLOAD_DESCRIPTOR *delayed = s_directory (file, IMAGE_DIRECTORY_ENTRY_DELAY_IMPORT);
+        place = s_find_in_table (file, direct->OriginalFirstThunk, direct->FirstThunk, name);
+    const IMAGE_DELAYLOAD_DESCRIPTOR *delayed = s_find_directory (file, IMAGE_DIRECTORY_ENTRY_DELAY_IMPORT);
     for (; !place && delayed && delayed->DllNameRVA; delayed++)
-        place = s_find_in (file, delayed->ImportNameTableRVA, delayed->ImportAddressTableRVA, name);
+        place = s_find_in_table (file, delayed->ImportNameTableRVA, delayed->ImportAddressTableRVA, name);
     return place;
 }
 

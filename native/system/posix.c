@@ -46,7 +46,7 @@ system_write_stderr (const char *text, size_t size)
 }
 
 static void
-s_exit_by (int number)
+s_exit_on_signal (int number)
 {
     _exit (128 + number);
 }
@@ -55,7 +55,7 @@ s_exit_by (int number)
 void
 system_reset_signals (void)
 {
-    void (*handler) (int) = getpid () == 1? s_exit_by: SIG_DFL;
+    void (*handler) (int) = getpid () == 1? s_exit_on_signal: SIG_DFL;
     signal (SIGHUP, handler);
     signal (SIGINT, handler);
     signal (SIGTERM, handler);
@@ -108,7 +108,7 @@ system_was_caught (const uv_signal_t *signal)
 }
 
 int
-system_unsent_of (int descriptor)
+system_send_queue_size (int descriptor)
 {
     int unsent = 0;
     socklen_t size = sizeof (int);
@@ -135,7 +135,7 @@ system_unsent_bytes (void)
     uint64_t unsent = 0;
     for (struct dirent *each; (each = readdir (descriptors));) {
         int descriptor = atoi (each->d_name);
-        int bytes = descriptor > STDERR_FILENO? system_unsent_of (descriptor): 0;
+        int bytes = descriptor > STDERR_FILENO? system_send_queue_size (descriptor): 0;
         if (bytes >= BACKLOG_BYTES)
             unsent += (uint64_t) bytes;
     }

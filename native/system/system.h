@@ -49,7 +49,7 @@ bool
 #if !defined (_WIN32)
 //  Returns the number of bytes in a connection's kernel send queue, or 0 for any other descriptor.
 int
-    system_unsent_of (int descriptor);
+    system_send_queue_size (int descriptor);
 #endif
 
 //  Returns the total bytes in the kernel send queues of all connections with a backlog. Always 0 on Windows.

@@ -18,28 +18,28 @@
 
 static uv_mutex_t s_mutex;              //  Protects the variables below
 static uv_cond_t s_ended;
-static context_end_t *s_endings;
+static context_end_t *s_terminating;
 static uint32_t s_last_id;
 static bool s_is_limited;
 static int64_t s_longest_linger;        //  In milliseconds; 0 unless it exceeds ABSENT_PEER_LIMIT_MS
 
 //  The delay before process exit prints a warning and lets signals end the wait.
-enum { WARNING_AFTER = 500 };
+enum { WARNING_DELAY_MS = 500 };
 //  Extra time that is added to a linger for closing the connections.
-enum { GRACE = 1000 };
+enum { CLOSE_GRACE_MS = 1000 };
 static const char s_warning [] =
     "czmq: waiting for queued messages to be delivered. Check that the peer is running and accepts this connection. "
     "To discard the messages, set a finite linger, or the context's blocky to false. "
     "If C code has opened a socket, close it.\n";
-static const char s_discarded [] =
+static const char s_discarded_warning [] =
     "czmq: queued messages were discarded, because no peer took them. To wait longer, set linger.\n";
-static const char s_maybe_discarded [] =
+static const char s_maybe_discarded_warning [] =
     "czmq: any queued messages of sockets with the default linger were discarded.\n";
 
 //  How long a limited exit waits for an absent peer, and for a connected peer that has stopped reading.
-enum { ABSENT_LIMIT = 5000, STALLED_LIMIT = 10000 };
+enum { ABSENT_PEER_LIMIT_MS = 5000, STALLED_PEER_LIMIT_MS = 10000 };
 //  The interval between checks of the send queues.
-enum { SAMPLE_INTERVAL = 100 };
+enum { SAMPLE_INTERVAL_MS = 100 };
 static const int64_t FOREVER = INT64_MAX / 2;
 
 //  Tracks delivery progress, which libzmq does not report for closed sockets. If libzmq still holds messages
@@ -50,23 +50,23 @@ typedef struct {
 } progress_t;
 
 static void
-s_sample (progress_t *self, int64_t waited)
+s_sample_progress (progress_t *self, int64_t waited)
 {
     uint64_t unsent = system_unsent_bytes ();
     if (unsent != self->unsent)
-        self->deadline = waited + (unsent > 0? STALLED_LIMIT: ABSENT_LIMIT);
+        self->deadline = waited + (unsent > 0? STALLED_PEER_LIMIT_MS: ABSENT_PEER_LIMIT_MS);
     self->unsent = unsent;
 }
 
 //  Returns the deadline for all contexts, in milliseconds since the wait began. `own` applies to contexts
 //  whose sockets use their own linger.
 static int64_t
-s_deadline (int64_t own)
+s_find_latest_deadline (int64_t own)
 {
     int64_t latest = 0;
-    for (context_end_t *each = s_endings; each; each = each->next) {
+    for (context_end_t *each = s_terminating; each; each = each->next) {
         int64_t deadline = each->linger == OWN_LINGER? own: each->linger < 0? FOREVER:
-                           each->linger == 0? 0: (int64_t) each->linger + GRACE;
+                           each->linger == 0? 0: (int64_t) each->linger + CLOSE_GRACE_MS;
         if (deadline > latest)
             latest = deadline;
     }
@@ -76,17 +76,17 @@ s_deadline (int64_t own)
 static bool
 s_has_own_linger (void)
 {
-    for (context_end_t *each = s_endings; each; each = each->next)
+    for (context_end_t *each = s_terminating; each; each = each->next)
         if (each->linger == OWN_LINGER)
             return true;
     return false;
 }
 
 static void
-s_forget_ending (context_end_t *self)
+s_unregister (context_end_t *self)
 {
     uv_mutex_lock (&s_mutex);
-    context_end_t **link = &s_endings;
+    context_end_t **link = &s_terminating;
     while (*link != self)
         link = &(*link)->next;
     *link = self->next;
@@ -101,7 +101,7 @@ s_terminate (void *argument)
     context_end_t *self = (context_end_t *) argument;
     while (!monitors_await (self->context, 60000));
     while (self->zmq.ctx_term (self->context) != 0 && self->zmq.error_number () == EINTR);
-    s_forget_ending (self);
+    s_unregister (self);
     return NULL;
 }
 
@@ -111,23 +111,23 @@ static int64_t
 s_wait (void)
 {
     uint64_t start = uv_hrtime ();
-    progress_t progress = { 0, s_is_limited? ABSENT_LIMIT: FOREVER };
-    int64_t chosen = s_longest_linger > 0? s_longest_linger + GRACE: 0;
+    progress_t progress = { 0, s_is_limited? ABSENT_PEER_LIMIT_MS: FOREVER };
+    int64_t chosen = s_longest_linger > 0? s_longest_linger + CLOSE_GRACE_MS: 0;
     bool warned = false;
     for (;;) {
         int64_t waited = (int64_t) ((uv_hrtime () - start) / 1000000);
-        if (s_is_limited && waited >= SAMPLE_INTERVAL)
-            s_sample (&progress, waited);
-        int64_t left = s_deadline (progress.deadline > chosen? progress.deadline: chosen) - waited;
+        if (s_is_limited && waited >= SAMPLE_INTERVAL_MS)
+            s_sample_progress (&progress, waited);
+        int64_t left = s_find_latest_deadline (progress.deadline > chosen? progress.deadline: chosen) - waited;
         if (left <= 0)
             return waited;
-        if (!warned && waited >= WARNING_AFTER) {
+        if (!warned && waited >= WARNING_DELAY_MS) {
             warned = true;
             system_reset_signals ();
             if (!s_is_limited || chosen > 0)
                 system_write_stderr (s_warning, sizeof (s_warning) - 1);
         }
-        int64_t slice = s_is_limited || !warned? SAMPLE_INTERVAL: 60000;
+        int64_t slice = s_is_limited || !warned? SAMPLE_INTERVAL_MS: 60000;
         uv_cond_timedwait (&s_ended, &s_mutex, (uint64_t) (left < slice? left: slice) * 1000000);
     }
 }
@@ -138,7 +138,7 @@ s_at_exit (void)
 {
     monitors_at_exit ();
     uv_mutex_lock (&s_mutex);
-    for (context_end_t *each = s_endings; each; each = each->next)
+    for (context_end_t *each = s_terminating; each; each = each->next)
         if (each->later) {
             each->later = false;
             if (!system_start_thread (s_terminate, each))
@@ -146,11 +146,11 @@ s_at_exit (void)
         }
     int64_t waited = s_wait ();
     if (s_is_limited && s_has_own_linger ())
-        system_write_stderr (s_discarded, sizeof (s_discarded) - 1);
+        system_write_stderr (s_discarded_warning, sizeof (s_discarded_warning) - 1);
     //  libzmq may have discarded messages at the limit, which it does not report. Its timers started shortly
     //  before this wait.
-    else if (s_is_limited && s_longest_linger > 0 && waited >= ABSENT_LIMIT - GRACE)
-        system_write_stderr (s_maybe_discarded, sizeof (s_maybe_discarded) - 1);
+    else if (s_is_limited && s_longest_linger > 0 && waited >= ABSENT_PEER_LIMIT_MS - CLOSE_GRACE_MS)
+        system_write_stderr (s_maybe_discarded_warning, sizeof (s_maybe_discarded_warning) - 1);
     uv_mutex_unlock (&s_mutex);
     monitors_at_exit ();
 }
@@ -165,7 +165,7 @@ context_end_is_limited (void)
 }
 
 bool
-context_end_begin (void)
+context_end_init (void)
 {
     return uv_mutex_init (&s_mutex) == 0 && uv_cond_init (&s_ended) == 0 && system_at_exit (s_at_exit);
 }
@@ -182,8 +182,8 @@ context_end_new (functions_t *zmq, void *context, int32_t linger, bool later)
     self->later = later;
     uv_mutex_lock (&s_mutex);
     self->id = ++s_last_id;
-    self->next = s_endings;
-    s_endings = self;
+    self->next = s_terminating;
+    s_terminating = self;
     uv_mutex_unlock (&s_mutex);
     return self;
 }
@@ -193,7 +193,7 @@ context_end_start (context_end_t *self)
 {
     bool started = system_start_thread (s_terminate, self);
     if (!started)
-        s_forget_ending (self);
+        s_unregister (self);
     return started;
 }
 
@@ -203,7 +203,7 @@ s_end_at_exit (napi_env env, napi_callback_info info)
     instance_t *instance;
     void *context;
     int32_t linger;
-    CHECK (addon_address_and_linger (env, info, &instance, &context, &linger));
+    CHECK (addon_read_address_and_linger (env, info, &instance, &context, &linger));
     if (!context_end_new (&instance->zmq, context, linger, true))
         return addon_throw (env, "out of memory");
     return NULL;
@@ -236,9 +236,9 @@ s_note_linger (napi_env env, napi_callback_info info)
 }
 
 static bool
-s_is_ending (uint32_t id)
+s_is_terminating (uint32_t id)
 {
-    context_end_t *each = s_endings;
+    context_end_t *each = s_terminating;
     while (each && each->id != id)
         each = each->next;
     return each != NULL;
@@ -248,19 +248,19 @@ static napi_value
 s_has_ended (napi_env env, napi_callback_info info)
 {
     size_t count = 2;
-    napi_value arguments [2], answer;
+    napi_value arguments [2], js_result;
     uint32_t id, milliseconds;
     CHECK (napi_get_cb_info (env, info, &count, arguments, NULL, NULL));
     CHECK (napi_get_value_uint32 (env, arguments [0], &id));
     CHECK (napi_get_value_uint32 (env, arguments [1], &milliseconds));
     uint64_t until = uv_hrtime () + (uint64_t) milliseconds * 1000000, now;
     uv_mutex_lock (&s_mutex);
-    while (s_is_ending (id) && (now = uv_hrtime ()) < until)
+    while (s_is_terminating (id) && (now = uv_hrtime ()) < until)
         uv_cond_timedwait (&s_ended, &s_mutex, until - now);
-    bool ended = !s_is_ending (id);
+    bool ended = !s_is_terminating (id);
     uv_mutex_unlock (&s_mutex);
-    CHECK (napi_get_boolean (env, ended, &answer));
-    return answer;
+    CHECK (napi_get_boolean (env, ended, &js_result));
+    return js_result;
 }
 
 const export_t context_end_exports [] = {

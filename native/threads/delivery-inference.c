@@ -20,19 +20,19 @@ const export_t delivery_exports [] = { { NULL, NULL } };
 #include <sys/un.h>
 #include <unistd.h>
 
-enum { MAX_CLOSED = 1024 };
+enum { MAX_CLOSED_ENDPOINTS = 1024 };
 //  Sockets that are closed within this interval count as closed together.
-enum { TOGETHER = 1000 };
+enum { CLOSE_WINDOW_MS = 1000 };
 
 //  An endpoint of a socket that was closed.
 typedef struct {
     uint64_t hash;
     int64_t closed_at;
-    terms_t terms;
-} closed_t;
+    linger_policy_t policy;
+} closed_endpoint_t;
 
 static pthread_mutex_t s_mutex = PTHREAD_MUTEX_INITIALIZER;     //  Protects the variables below
-static closed_t s_closed [MAX_CLOSED];  //  A ring buffer of the latest entries
+static closed_endpoint_t s_closed [MAX_CLOSED_ENDPOINTS]; //  A ring buffer of the latest entries
 static size_t s_closed_count;
 
 //  Returns the FNV-1a hash of `first` followed by `rest`.
@@ -47,7 +47,7 @@ s_hash (char first, const char *rest)
 
 //  Returns the hash of a connection's address in noteClosed's format, or 0 if the descriptor has no address.
 static uint64_t
-s_hash_of (int descriptor, int (*get) (int, struct sockaddr *, socklen_t *), char direction)
+s_hash_address (int descriptor, int (*get) (int, struct sockaddr *, socklen_t *), char direction)
 {
     union { struct sockaddr any; struct sockaddr_in ip; struct sockaddr_un ipc; char bytes [256]; } address;
     memset (&address, 0, sizeof (address));
@@ -63,37 +63,37 @@ s_hash_of (int descriptor, int (*get) (int, struct sockaddr *, socklen_t *), cha
 }
 
 static int
-s_peer_name (int descriptor, struct sockaddr *address, socklen_t *size)
+s_get_peer_name (int descriptor, struct sockaddr *address, socklen_t *size)
 {
     return getpeername (descriptor, address, size);
 }
 
 static int
-s_own_name (int descriptor, struct sockaddr *address, socklen_t *size)
+s_get_local_name (int descriptor, struct sockaddr *address, socklen_t *size)
 {
     return getsockname (descriptor, address, size);
 }
 
 //  Returns the linger policy of the most recently closed socket with this endpoint. If several were closed
 //  together, the longest linger wins.
-static terms_t
-s_infer (uint64_t peer, uint64_t own)
+static linger_policy_t
+s_infer_policy (uint64_t peer, uint64_t own)
 {
-    terms_t terms = { 0, true, false };
+    linger_policy_t policy = { 0, true, false };
     int64_t since = 0;
     pthread_mutex_lock (&s_mutex);
-    for (size_t age = 1; age <= s_closed_count && age <= MAX_CLOSED; age++) {
-        const closed_t *each = &s_closed [(s_closed_count - age) % MAX_CLOSED];
+    for (size_t age = 1; age <= s_closed_count && age <= MAX_CLOSED_ENDPOINTS; age++) {
+        const closed_endpoint_t *each = &s_closed [(s_closed_count - age) % MAX_CLOSED_ENDPOINTS];
         if (each->closed_at < since)
             break;
         if (each->hash != peer && each->hash != own)
             continue;
-        since = since? since: each->closed_at - TOGETHER;
-        if (each->terms.deadline > terms.deadline)
-            terms = each->terms;
+        since = since? since: each->closed_at - CLOSE_WINDOW_MS;
+        if (each->policy.deadline > policy.deadline)
+            policy = each->policy;
     }
     pthread_mutex_unlock (&s_mutex);
-    return terms;
+    return policy;
 }
 
 //  Replaces libzmq's `close`. Like the original, it leaves errno unchanged on success.
@@ -101,8 +101,8 @@ static int
 s_close (int descriptor)
 {
     int previous_error = errno;
-    uint64_t peer = s_hash_of (descriptor, s_peer_name, '>');
-    bool is_taken = peer && delivery_take (descriptor, s_infer (peer, s_hash_of (descriptor, s_own_name, '<')));
+    uint64_t peer = s_hash_address (descriptor, s_get_peer_name, '>');
+    bool is_taken = peer && delivery_take (descriptor, s_infer_policy (peer, s_hash_address (descriptor, s_get_local_name, '<')));
     errno = previous_error;
     return is_taken? 0: close (descriptor);
 }
@@ -131,8 +131,8 @@ s_note_closed (napi_env env, napi_callback_info info)
     pthread_mutex_lock (&s_mutex);
     bool is_first = s_closed_count == 0;
     if (!is_first || linger != 0)
-        s_closed [s_closed_count++ % MAX_CLOSED] =
-            (closed_t) { s_hash (endpoint [0], endpoint + 1), addon_now (), delivery_terms (linger, type, true) };
+        s_closed [s_closed_count++ % MAX_CLOSED_ENDPOINTS] =
+            (closed_endpoint_t) { s_hash (endpoint [0], endpoint + 1), addon_now (), delivery_create_policy (linger, type, true) };
     pthread_mutex_unlock (&s_mutex);
     if (is_first && linger != 0)
         s_replace_close ();

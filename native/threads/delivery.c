@@ -14,13 +14,13 @@
 #if defined (_WIN32)
 //  Does nothing on Windows, which does not report a connection's undelivered bytes.
 bool
-delivery_begin (void)
+delivery_init (void)
 {
     return true;
 }
 
 void
-delivery_configured (const functions_t *zmq)
+delivery_configure (const functions_t *zmq)
 {
     (void) zmq;
 }
@@ -33,20 +33,20 @@ delivery_configured (const functions_t *zmq)
 #include <unistd.h>
 
 //  How long a peer may be inactive before its connection is closed: during process exit, and otherwise.
-enum { EXIT_PATIENCE = 10000, PATIENCE = 600000, SIGNALS_AFTER = 500, WARNING_AFTER = 2000 };
+enum { EXIT_IDLE_TIMEOUT_MS = 10000, IDLE_TIMEOUT_MS = 600000, SIGNAL_RESET_DELAY_MS = 500, WARNING_DELAY_MS = 2000 };
 //  The idle thread stays alive briefly, so that a series of closes does not start one thread each.
-enum { IDLE_TIME = 20, MAX_PAUSE = 100, MAX_READS = 64 };
+enum { THREAD_IDLE_MS = 20, MAX_PAUSE_MS = 100, MAX_READS = 64 };
 enum { ZMQ_PUB = 1, ZMQ_XPUB = 9, ZMQ_PUSH = 8, ZMQ_RADIO = 14, ZMQ_SCATTER = 17 };
 
-static const char s_waiting [] =
+static const char s_waiting_warning [] =
     "czmq: waiting for a peer to read the last messages. To limit the wait, set a finite linger.\n";
-static const char s_maybe_lost [] =
+static const char s_loss_warning [] =
     "czmq: messages may be lost, because a peer has stopped reading them. To be sure of delivery, have the peer confirm it.\n";
 
 typedef struct connection_s connection_t;
 struct connection_s {
     int descriptor;
-    terms_t terms;
+    linger_policy_t policy;
     int unsent;                         //  Bytes that the peer's kernel has not acknowledged
     int64_t progress_at;                //  When `unsent` last changed
     int64_t input_at;
@@ -57,14 +57,14 @@ struct connection_s {
 static uv_mutex_t s_mutex;              //  Protects the variables below
 static uv_cond_t s_changed;
 static connection_t *s_added;           //  Connections that the thread has not taken yet
-static size_t s_open;
-static bool s_is_running, s_is_exiting, s_is_limited, s_has_announced_wait, s_has_lost;
+static size_t s_open_count;
+static bool s_is_running, s_is_exiting, s_is_limited, s_has_announced_wait, s_has_reported_loss;
 
-terms_t
-delivery_terms (int linger, int type, bool is_inferred)
+linger_policy_t
+delivery_create_policy (int linger, int type, bool is_inferred)
 {
     bool only_sends = type == ZMQ_PUSH || type == ZMQ_PUB || type == ZMQ_XPUB || type == ZMQ_RADIO || type == ZMQ_SCATTER;
-    return (terms_t) { linger < 0? INT64_MAX: addon_now () + linger, is_inferred, !only_sends };
+    return (linger_policy_t) { linger < 0? INT64_MAX: addon_now () + linger, is_inferred, !only_sends };
 }
 
 //  Discards input, and records progress. Returns false if the connection has failed or the peer has closed
@@ -83,7 +83,7 @@ s_poll (connection_t *self, int64_t now)
             break;
         self->input_at = now;
     }
-    int unsent = system_unsent_of (self->descriptor);
+    int unsent = system_send_queue_size (self->descriptor);
     if (unsent <= 1)                    //  Linux counts the FIN as one byte
         unsent = 0;
     if (unsent != self->unsent)
@@ -94,35 +94,35 @@ s_poll (connection_t *self, int64_t now)
 
 //  Whether closing the connection now could lose messages.
 static bool
-s_could_lose (const connection_t *self)
+s_could_lose_messages (const connection_t *self)
 {
-    return self->unsent > 0 || self->terms.has_replies || self->input_at > 0;
+    return self->unsent > 0 || self->policy.has_replies || self->input_at > 0;
 }
 
 //  Returns true if a connection's failure should be reported. A reset means that the peer chose to close
 //  without reading everything, so it is reported only if process exit has already announced that it is
 //  waiting.
 static bool
-s_is_reported (const connection_t *self, bool has_announced_wait)
+s_should_report (const connection_t *self, bool has_announced_wait)
 {
     return self->error == ECONNRESET || self->error == EPIPE? has_announced_wait: self->error != 0 && self->unsent > 0;
 }
 
 static bool
-s_is_given_up (const connection_t *self, int64_t now, bool is_exiting, bool is_limited)
+s_has_timed_out (const connection_t *self, int64_t now, bool is_exiting, bool is_limited)
 {
     if (is_limited)
-        return now - self->progress_at > EXIT_PATIENCE;
-    if (self->unsent > 0 && !self->terms.is_inferred)
+        return now - self->progress_at > EXIT_IDLE_TIMEOUT_MS;
+    if (self->unsent > 0 && !self->policy.is_inferred)
         return false;
     int64_t active_at = self->input_at > self->progress_at? self->input_at: self->progress_at;
-    return now - active_at > (is_exiting? EXIT_PATIENCE: PATIENCE);
+    return now - active_at > (is_exiting? EXIT_IDLE_TIMEOUT_MS: IDLE_TIMEOUT_MS);
 }
 
 //  Closes the connections that are finished. Must be called with the mutex held, and releases it while
 //  working.
 static void
-s_serve (connection_t **link)
+s_close_finished (connection_t **link)
 {
     bool is_exiting = s_is_exiting, is_limited = s_is_limited, has_announced_wait = s_has_announced_wait, has_lost = false;
     size_t closed = 0;
@@ -130,25 +130,25 @@ s_serve (connection_t **link)
     int64_t now = addon_now ();
     while (*link) {
         connection_t *each = *link;
-        if (s_poll (each, now) && now < each->terms.deadline) {
-            if (!s_is_given_up (each, now, is_exiting, is_limited)) {
+        if (s_poll (each, now) && now < each->policy.deadline) {
+            if (!s_has_timed_out (each, now, is_exiting, is_limited)) {
                 link = &each->next;
                 continue;
             }
-            has_lost |= s_could_lose (each);
+            has_lost |= s_could_lose_messages (each);
         }
-        has_lost |= s_is_reported (each, has_announced_wait);
+        has_lost |= s_should_report (each, has_announced_wait);
         *link = each->next;
         close (each->descriptor);
         free (each);
         closed++;
     }
     uv_mutex_lock (&s_mutex);
-    if (has_lost && !s_has_lost)
-        system_write_stderr (s_maybe_lost, sizeof (s_maybe_lost) - 1);
-    s_has_lost |= has_lost;
-    s_open -= closed;
-    if (s_open == 0)
+    if (has_lost && !s_has_reported_loss)
+        system_write_stderr (s_loss_warning, sizeof (s_loss_warning) - 1);
+    s_has_reported_loss |= has_lost;
+    s_open_count -= closed;
+    if (s_open_count == 0)
         uv_cond_broadcast (&s_changed);
 }
 
@@ -159,9 +159,9 @@ s_run (void *argument)
     (void) argument;
     connection_t *connections = NULL;
     uv_mutex_lock (&s_mutex);
-    for (int pause = 1; ; pause = pause < MAX_PAUSE? pause + 1 + pause / 4: MAX_PAUSE) {
-        uv_cond_timedwait (&s_changed, &s_mutex, (uint64_t) (s_open > 0? pause: IDLE_TIME) * 1000000);
-        if (s_open == 0)
+    for (int pause = 1; ; pause = pause < MAX_PAUSE_MS? pause + 1 + pause / 4: MAX_PAUSE_MS) {
+        uv_cond_timedwait (&s_changed, &s_mutex, (uint64_t) (s_open_count > 0? pause: THREAD_IDLE_MS) * 1000000);
+        if (s_open_count == 0)
             break;
         while (s_added) {
             connection_t *each = s_added;
@@ -170,7 +170,7 @@ s_run (void *argument)
             connections = each;
             pause = 0;
         }
-        s_serve (&connections);
+        s_close_finished (&connections);
     }
     s_is_running = false;
     uv_mutex_unlock (&s_mutex);
@@ -178,11 +178,11 @@ s_run (void *argument)
 }
 
 bool
-delivery_take (int descriptor, terms_t terms)
+delivery_take (int descriptor, linger_policy_t policy)
 {
     int64_t now = addon_now ();
-    connection_t connection = { descriptor, terms, 0, now, 0, 0, NULL };
-    if (now >= terms.deadline || shutdown (descriptor, SHUT_WR) != 0 || !s_poll (&connection, now))
+    connection_t connection = { descriptor, policy, 0, now, 0, 0, NULL };
+    if (now >= policy.deadline || shutdown (descriptor, SHUT_WR) != 0 || !s_poll (&connection, now))
         return false;
     connection_t *self = (connection_t *) malloc (sizeof (connection_t));
     uv_mutex_lock (&s_mutex);
@@ -192,7 +192,7 @@ delivery_take (int descriptor, terms_t terms)
         *self = connection;
         self->next = s_added;
         s_added = self;
-        s_open++;
+        s_open_count++;
     }
     uv_mutex_unlock (&s_mutex);
     if (!is_taken)
@@ -203,10 +203,10 @@ delivery_take (int descriptor, terms_t terms)
 static int
 s_on_linger (int descriptor, int linger, int type)
 {
-    return delivery_take (descriptor, delivery_terms (linger, type, false));
+    return delivery_take (descriptor, delivery_create_policy (linger, type, false));
 }
 
-static pid_t s_process;                 //  0 until delivery_begin has run
+static pid_t s_process;                 //  0 until delivery_init has run
 
 //  Waits for the remaining connections. This is a destructor so that it runs after our exit handler and
 //  libczmq's, which terminate the contexts.
@@ -221,27 +221,27 @@ s_at_exit (void)
     s_is_exiting = true;
     s_is_limited = is_limited;
     uv_cond_broadcast (&s_changed);
-    while (s_open > 0) {
-        uv_cond_timedwait (&s_changed, &s_mutex, (uint64_t) MAX_PAUSE * 1000000);
-        if (addon_now () - start >= SIGNALS_AFTER)
+    while (s_open_count > 0) {
+        uv_cond_timedwait (&s_changed, &s_mutex, (uint64_t) MAX_PAUSE_MS * 1000000);
+        if (addon_now () - start >= SIGNAL_RESET_DELAY_MS)
             system_reset_signals ();
-        if (s_open > 0 && !is_limited && !s_has_announced_wait && addon_now () - start >= WARNING_AFTER) {
+        if (s_open_count > 0 && !is_limited && !s_has_announced_wait && addon_now () - start >= WARNING_DELAY_MS) {
             s_has_announced_wait = true;
-            system_write_stderr (s_waiting, sizeof (s_waiting) - 1);
+            system_write_stderr (s_waiting_warning, sizeof (s_waiting_warning) - 1);
         }
     }
     uv_mutex_unlock (&s_mutex);
 }
 
 bool
-delivery_begin (void)
+delivery_init (void)
 {
     s_process = getpid ();
     return uv_mutex_init (&s_mutex) == 0 && uv_cond_init (&s_changed) == 0;
 }
 
 void
-delivery_configured (const functions_t *zmq)
+delivery_configure (const functions_t *zmq)
 {
     if (zmq->set_linger_handler)
         zmq->set_linger_handler (s_on_linger);

@@ -11,13 +11,13 @@ typedef struct {
     int64_t deadline;                   //  When the linger time ends
     bool is_inferred;
     bool has_replies;                   //  Whether the socket's type lets the peer send messages
-} terms_t;
+} linger_policy_t;
 
-terms_t
-    delivery_terms (int linger, int type, bool is_inferred);
+linger_policy_t
+    delivery_create_policy (int linger, int type, bool is_inferred);
 
 //  Takes over a descriptor; runs on a libzmq I/O thread. Returns false if the caller must close it instead.
 bool
-    delivery_take (int descriptor, terms_t terms);
+    delivery_take (int descriptor, linger_policy_t policy);
 
 #endif

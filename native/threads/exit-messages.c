@@ -17,9 +17,9 @@ struct exit_message_s {
 
 //  Returns the list pointer to the message with this id, or to the position for inserting it.
 static exit_message_t **
-s_place (instance_t *instance, uint32_t id)
+s_find_link (instance_t *instance, uint32_t id)
 {
-    exit_message_t **link = &instance->exit_messages [id % BUCKETS];
+    exit_message_t **link = &instance->exit_messages [id % BUCKET_COUNT];
     while (*link && (*link)->id < id)
         link = &(*link)->next;
     return link;
@@ -43,17 +43,17 @@ s_set_message (napi_env env, napi_callback_info info)
     CHECK (napi_get_cb_info (env, info, &count, arguments, NULL, (void **) &instance));
     CHECK (napi_get_value_uint32 (env, arguments [0], &id));
     CHECK (napi_get_value_string_utf8 (env, arguments [1], NULL, 0, &size));
-    exit_message_t *note = (exit_message_t *) malloc (sizeof (exit_message_t) + size + 1);
-    if (!note)
+    exit_message_t *message = (exit_message_t *) malloc (sizeof (exit_message_t) + size + 1);
+    if (!message)
         return addon_throw (env, "out of memory");
-    if (napi_get_value_string_utf8 (env, arguments [1], note->text, size + 1, &note->size) != napi_ok) {
-        free (note);
+    if (napi_get_value_string_utf8 (env, arguments [1], message->text, size + 1, &message->size) != napi_ok) {
+        free (message);
         return addon_throw (env, "the note cannot be read");
     }
-    exit_message_t **link = s_place (instance, id);
-    note->id = id;
-    note->next = *link;
-    *link = note;
+    exit_message_t **link = s_find_link (instance, id);
+    message->id = id;
+    message->next = *link;
+    *link = message;
     return NULL;
 }
 
@@ -66,7 +66,7 @@ s_clear_message (napi_env env, napi_callback_info info)
     uint32_t id;
     CHECK (napi_get_cb_info (env, info, &count, &argument, NULL, (void **) &instance));
     CHECK (napi_get_value_uint32 (env, argument, &id));
-    exit_message_t **link = s_place (instance, id);
+    exit_message_t **link = s_find_link (instance, id);
     if (*link && (*link)->id == id)
         free (s_unlink (link));
     return NULL;
@@ -74,10 +74,10 @@ s_clear_message (napi_env env, napi_callback_info info)
 
 //  Returns the bucket that holds the message with the lowest id; NULL if there are no messages.
 static exit_message_t **
-s_first (instance_t *instance)
+s_find_lowest_id (instance_t *instance)
 {
     exit_message_t **first = NULL;
-    for (size_t index = 0; index < BUCKETS; index++) {
+    for (size_t index = 0; index < BUCKET_COUNT; index++) {
         exit_message_t **each = &instance->exit_messages [index];
         if (*each && (!first || (*each)->id < (*first)->id))
             first = each;
@@ -89,10 +89,10 @@ void
 exit_messages_write_all (instance_t *instance)
 {
     exit_message_t **link;
-    while ((link = s_first (instance))) {
-        exit_message_t *note = s_unlink (link);
-        system_write_stderr (note->text, note->size);
-        free (note);
+    while ((link = s_find_lowest_id (instance))) {
+        exit_message_t *message = s_unlink (link);
+        system_write_stderr (message->text, message->size);
+        free (message);
     }
 }
 

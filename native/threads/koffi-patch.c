@@ -19,16 +19,16 @@
 #include "../system/imports.h"
 
 //  The arguments of patchKoffi
-enum { OWN, USUAL, MUSL, PATHS };
+enum { ADDON_PATH, KOFFI_PATH, KOFFI_MUSL_PATH, PATH_COUNT };
 enum { PATH_SIZE = 4096 };
 
 #if defined (IMPORTS_CAN_BE_REPLACED)
 #include <uv.h>
 
 //  Smaller mappings are ignored: koffi creates them for asynchronous calls, and unmaps them itself.
-enum { LEAST_SIZE = 1 << 20 };
+enum { MIN_MAPPING_SIZE = 1 << 20 };
 
-static uv_key_t s_key;                  //  The current worker's instance_t
+static uv_key_t s_instance_key;         //  The current worker's instance_t
 
 static napi_status
 s_throw (napi_env env, napi_value error)
@@ -130,10 +130,10 @@ s_get_named_property (napi_env env, napi_value object, const char *key, napi_val
 }
 
 static void
-s_remember (void *address, size_t size)
+s_track_mapping (void *address, size_t size)
 {
-    instance_t *instance = (instance_t *) uv_key_get (&s_key);
-    for (size_t index = 0; instance && size >= LEAST_SIZE && index < KOFFI_MAPPINGS; index++)
+    instance_t *instance = (instance_t *) uv_key_get (&s_instance_key);
+    for (size_t index = 0; instance && size >= MIN_MAPPING_SIZE && index < MAX_KOFFI_MAPPINGS; index++)
         if (!instance->koffi [index].address) {
             instance->koffi [index] = (mapping_t) { address, size };
             break;
@@ -141,10 +141,10 @@ s_remember (void *address, size_t size)
 }
 
 static void
-s_forget (void *address)
+s_untrack_mapping (void *address)
 {
-    instance_t *instance = (instance_t *) uv_key_get (&s_key);
-    for (size_t index = 0; instance && index < KOFFI_MAPPINGS; index++)
+    instance_t *instance = (instance_t *) uv_key_get (&s_instance_key);
+    for (size_t index = 0; instance && index < MAX_KOFFI_MAPPINGS; index++)
         if (instance->koffi [index].address == address)
             instance->koffi [index].address = NULL;
 }
@@ -152,18 +152,18 @@ s_forget (void *address)
 #if defined (_WIN32)
 
 static void * WINAPI
-s_virtual_alloc (void *wish, SIZE_T size, DWORD type, DWORD protection)
+s_virtual_alloc (void *hint, SIZE_T size, DWORD type, DWORD protection)
 {
-    void *address = VirtualAlloc (wish, size, type, protection);
+    void *address = VirtualAlloc (hint, size, type, protection);
     if (address && (type & MEM_RESERVE))
-        s_remember (address, size);
+        s_track_mapping (address, size);
     return address;
 }
 
 static BOOL WINAPI
 s_virtual_free (void *address, SIZE_T size, DWORD type)
 {
-    s_forget (address);
+    s_untrack_mapping (address);
     return VirtualFree (address, size, type);
 }
 
@@ -177,18 +177,18 @@ s_release (mapping_t mapping)
 #include <sys/mman.h>
 
 static void *
-s_mmap (void *wish, size_t size, int protection, int flags, int file, off_t offset)
+s_mmap (void *hint, size_t size, int protection, int flags, int file, off_t offset)
 {
-    void *address = mmap (wish, size, protection, flags, file, offset);
+    void *address = mmap (hint, size, protection, flags, file, offset);
     if (address != MAP_FAILED)
-        s_remember (address, size);
+        s_track_mapping (address, size);
     return address;
 }
 
 static int
 s_munmap (void *address, size_t size)
 {
-    s_forget (address);
+    s_untrack_mapping (address);
     return munmap (address, size);
 }
 
@@ -236,48 +236,48 @@ s_open (const char *path)
 }
 
 static void
-s_patch (instance_t *instance, char paths [PATHS] [PATH_SIZE])
+s_patch (instance_t *instance, char paths [PATH_COUNT] [PATH_SIZE])
 {
 #if defined (__GLIBC__) || !defined (__linux__)
-    const char *koffi = paths [USUAL];
+    const char *koffi = paths [KOFFI_PATH];
 #else
-    const char *koffi = paths [MUSL];
+    const char *koffi = paths [KOFFI_MUSL_PATH];
 #endif
-    if (!s_open (paths [OWN]))
+    if (!s_open (paths [ADDON_PATH]))
         return;
     if (*koffi)
         s_open (koffi);
-    uv_key_set (&s_key, instance);
+    uv_key_set (&s_instance_key, instance);
     imports_replace ("koffi.node", s_functions);
 }
 
 bool
-koffi_begin (void)
+koffi_init (void)
 {
-    return uv_key_create (&s_key) == 0;
+    return uv_key_create (&s_instance_key) == 0;
 }
 
 void
 koffi_end_all (instance_t *instance)
 {
-    for (size_t index = 0; index < KOFFI_MAPPINGS; index++)
+    for (size_t index = 0; index < MAX_KOFFI_MAPPINGS; index++)
         if (instance->koffi [index].address)
             s_release (instance->koffi [index]);
-    if (uv_key_get (&s_key) == instance)
-        uv_key_set (&s_key, NULL);
+    if (uv_key_get (&s_instance_key) == instance)
+        uv_key_set (&s_instance_key, NULL);
 }
 
 #else
 
 static void
-s_patch (instance_t *instance, char paths [PATHS] [PATH_SIZE])
+s_patch (instance_t *instance, char paths [PATH_COUNT] [PATH_SIZE])
 {
     (void) instance;
     (void) paths;
 }
 
 bool
-koffi_begin (void)
+koffi_init (void)
 {
     return true;
 }
@@ -293,12 +293,12 @@ koffi_end_all (instance_t *instance)
 static napi_value
 s_patch_koffi (napi_env env, napi_callback_info info)
 {
-    size_t count = PATHS;
-    napi_value arguments [PATHS];
+    size_t count = PATH_COUNT;
+    napi_value arguments [PATH_COUNT];
     instance_t *instance;
-    char paths [PATHS] [PATH_SIZE];
+    char paths [PATH_COUNT] [PATH_SIZE];
     CHECK (napi_get_cb_info (env, info, &count, arguments, NULL, (void **) &instance));
-    for (size_t index = 0; index < PATHS; index++)
+    for (size_t index = 0; index < PATH_COUNT; index++)
         CHECK (napi_get_value_string_utf8 (env, arguments [index], paths [index], PATH_SIZE, NULL));
     s_patch (instance, paths);
     return NULL;

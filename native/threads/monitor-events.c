@@ -17,8 +17,8 @@ s_on_server_event (monitor_t *self, uint16_t event, uint32_t value)
         self->connects++;
     else if ((event == CONNECTED || event == CLOSED) && self->connects > 0)
         self->connects--;
-    else if (event == CONNECT_RETRIED && addon_now () + value + MAX_CLOSE_DELAY > self->retry_due)
-        self->retry_due = addon_now () + value + MAX_CLOSE_DELAY;
+    else if (event == CONNECT_RETRIED && addon_now () + value + MAX_CLOSE_DELAY_MS > self->retry_due)
+        self->retry_due = addon_now () + value + MAX_CLOSE_DELAY_MS;
     else if (!self->socket && event == SUCCEEDED)
         self->outcome = HAS_SUCCEEDED;
     else if (!self->socket && (event == FAILED_AUTH || event == FAILED_PROTOCOL || (event == FAILED_OTHER && value == EFAULT)))
@@ -34,7 +34,7 @@ s_on_event (monitor_t *self, uint16_t event, uint32_t value, const char *address
     else if ((is_failure || event == SUCCEEDED) && self->handshakes > 0)
         self->handshakes--;
     if (event != DISCONNECTED)
-        self->settled_at = is_failure || event == CONNECT_DELAYED? addon_now () + SETTLING_TIME: 0;
+        self->settled_at = is_failure || event == CONNECT_DELAYED? addon_now () + SETTLING_TIME_MS: 0;
 
     if (self->role == CONNECTING_SERVER)
         s_on_server_event (self, event, value);
@@ -61,7 +61,7 @@ s_receive (monitor_t *self, void *target, size_t size)
 
 //  Returns an integer option, or 0. Reading ZMQ_EVENTS also processes the socket's commands.
 int
-monitor_option (const functions_t *zmq, void *socket, int option)
+monitor_read_option (const functions_t *zmq, void *socket, int option)
 {
     int value = 0;
     size_t size = sizeof (value);
@@ -85,7 +85,7 @@ monitor_read (monitor_t *self)
 {
     if (!self->pair)
         return;
-    bool is_connected = monitor_option (&self->zmq, self->pair, ZMQ_EVENTS) & ZMQ_POLLOUT;
+    bool is_connected = monitor_read_option (&self->zmq, self->pair, ZMQ_EVENTS) & ZMQ_POLLOUT;
     for (unsigned char header [6] = { 0 }; s_receive (self, header, sizeof (header));) {
         char address [512] = "";
         uint16_t event;
@@ -108,7 +108,7 @@ monitor_may_close (monitor_t *self, int64_t close_by)
     int64_t now = addon_now ();
     if (now >= close_by || (self->handshakes == 0 && now >= self->settled_at))
         return true;
-    int linger = monitor_option (&self->zmq, self->socket, ZMQ_LINGER);
+    int linger = monitor_read_option (&self->zmq, self->socket, ZMQ_LINGER);
     return self->role == CLIENT? linger >= 0 || self->zmq.set_linger_handler: linger == 0;
 }
 

@@ -20,7 +20,7 @@
 
 //  Reads `addresses` bigints, followed by `numbers` integers.
 static napi_status
-s_arguments (napi_env env, napi_callback_info info, instance_t **instance, size_t addresses, void **address, size_t numbers, int32_t *number)
+s_read_arguments (napi_env env, napi_callback_info info, instance_t **instance, size_t addresses, void **address, size_t numbers, int32_t *number)
 {
     size_t count = 5;
     napi_value arguments [5];
@@ -41,7 +41,7 @@ s_discard_events (napi_env env, napi_callback_info info)
 {
     instance_t *instance;
     void *pair;
-    CHECK (s_arguments (env, info, &instance, 1, &pair, 0, NULL));
+    CHECK (s_read_arguments (env, info, &instance, 1, &pair, 0, NULL));
     worker_cleanup_forget (instance, pair);
     monitors_discard (&instance->zmq, pair);
     return NULL;
@@ -53,7 +53,7 @@ s_watch_events (napi_env env, napi_callback_info info)
     instance_t *instance;
     void *addresses [3];
     int32_t numbers [2];
-    CHECK (s_arguments (env, info, &instance, 3, addresses, 2, numbers));
+    CHECK (s_read_arguments (env, info, &instance, 3, addresses, 2, numbers));
     worker_cleanup_forget (instance, addresses [0]);
     uv_mutex_lock (&monitors_mutex);
     monitor_t *self = monitors_take (&instance->zmq, addresses [0], addresses [1]);
@@ -75,7 +75,7 @@ s_close_watched (napi_env env, napi_callback_info info)
     void *socket;
     int32_t flags [2];
     napi_value result;
-    CHECK (s_arguments (env, info, &instance, 1, &socket, 2, flags));
+    CHECK (s_read_arguments (env, info, &instance, 1, &socket, 2, flags));
     bool is_taken = monitors_close (socket, flags [0], flags [1]);
     if (is_taken)
         worker_cleanup_forget (instance, socket);
@@ -90,7 +90,7 @@ s_await_watched (napi_env env, napi_callback_info info)
     void *context;
     int32_t milliseconds;
     napi_value result;
-    CHECK (s_arguments (env, info, &instance, 1, &context, 1, &milliseconds));
+    CHECK (s_read_arguments (env, info, &instance, 1, &context, 1, &milliseconds));
     CHECK (napi_get_boolean (env, monitors_await (context, milliseconds), &result));
     return result;
 }
@@ -130,11 +130,11 @@ s_take_warning (napi_env env, napi_callback_info info)
 {
     instance_t *instance;
     napi_value result = NULL;
-    CHECK (s_arguments (env, info, &instance, 0, NULL, 0, NULL));
+    CHECK (s_read_arguments (env, info, &instance, 0, NULL, 0, NULL));
     uv_mutex_lock (&monitors_mutex);
     text_t **link = monitor_next_warning (instance);
     if (*link && napi_create_string_utf8 (env, (*link)->text, NAPI_AUTO_LENGTH, &result) == napi_ok)
-        monitor_forget_text (link);
+        monitor_remove_text (link);
     monitors_notify ();
     uv_mutex_unlock (&monitors_mutex);
     return result;

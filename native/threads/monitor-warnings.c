@@ -8,7 +8,7 @@
 static text_t *s_warnings;
 
 //  Must match the message in src/endpoints/rejections.ts.
-static const char s_rejected [] = ": the server rejected this client (";
+static const char s_rejection_text [] = ": the server rejected this client (";
 static const char s_advice [] =
     "). Messages that were queued for it are lost, and the socket does not connect to it again. "
     "Without another peer, sending may wait indefinitely. Check that the server allows this client's key or password.";
@@ -50,7 +50,7 @@ monitor_write_warnings (int64_t now, const instance_t *owner)
 }
 
 static text_t **
-s_rejection (monitor_t *self, const char *address)
+s_find_rejection (monitor_t *self, const char *address)
 {
     text_t **link = &self->rejected_by;
     while (*link && strcmp ((*link)->text, address) != 0)
@@ -59,7 +59,7 @@ s_rejection (monitor_t *self, const char *address)
 }
 
 void
-monitor_forget_text (text_t **link)
+monitor_remove_text (text_t **link)
 {
     text_t *found = *link;
     if (found)
@@ -70,12 +70,12 @@ monitor_forget_text (text_t **link)
 void
 monitor_warn (monitor_t *self, const char *address, const char *reason)
 {
-    text_t **link = s_rejection (self, address);
+    text_t **link = s_find_rejection (self, address);
     if (*link)
         return;
     *link = s_text_new ((const char *[]) { address, NULL });
     for (link = &s_warnings; *link; link = &(*link)->next);
-    text_t *warning = *link = s_text_new ((const char *[]) { address, s_rejected, reason, s_advice, NULL });
+    text_t *warning = *link = s_text_new ((const char *[]) { address, s_rejection_text, reason, s_advice, NULL });
     if (warning && self->owner && napi_call_threadsafe_function (self->listener, NULL, napi_tsfn_nonblocking) == napi_ok) {
         warning->owner = self->owner;
         warning->write_at = addon_now () + self->delay;
@@ -86,7 +86,7 @@ monitor_warn (monitor_t *self, const char *address, const char *reason)
 void
 monitor_forget_rejection (monitor_t *self, const char *address)
 {
-    monitor_forget_text (s_rejection (self, address));
+    monitor_remove_text (s_find_rejection (self, address));
 }
 
 text_t **

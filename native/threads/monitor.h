@@ -13,9 +13,9 @@
 
 enum { ZMQ_EVENTS = 15, ZMQ_LINGER = 17 };
 //  The time that libzmq may need to act on an event, and the maximum delay of a close.
-enum { SETTLING_TIME = 100, MAX_CLOSE_DELAY = 400 };
+enum { SETTLING_TIME_MS = 100, MAX_CLOSE_DELAY_MS = 400 };
 //  How long a close is delayed if JavaScript reads the events itself and has not seen a handshake finish.
-enum { UNSEEN_HANDSHAKE_TIME = 250 };
+enum { UNSEEN_HANDSHAKE_DELAY_MS = 250 };
 
 typedef enum { NO_ROLE, CLIENT, CONNECTING_SERVER } role_t;
 typedef enum { NO_OUTCOME, HAS_SUCCEEDED, HAS_FAILED } outcome_t;
@@ -61,7 +61,7 @@ void
     monitors_notify (void);
 
 int
-    monitor_option (const functions_t *zmq, void *socket, int option);
+    monitor_read_option (const functions_t *zmq, void *socket, int option);
 void
     monitor_read (monitor_t *self);
 void
@@ -85,6 +85,6 @@ text_t **
 
 //  Removes and frees an entry of a list, if there is one.
 void
-    monitor_forget_text (text_t **link);
+    monitor_remove_text (text_t **link);
 
 #endif

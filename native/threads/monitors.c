@@ -10,14 +10,14 @@
 #include <stdlib.h>
 
 //  The maximum intervals between reads of a PAIR. Reading can back off because its queue is unbounded.
-enum { MAX_PAUSE = 500, MAX_CLOSING_PAUSE = 50 };
+enum { MAX_PAUSE_MS = 500, MAX_CLOSING_PAUSE_MS = 50 };
 
 uv_mutex_t monitors_mutex;
 static uv_cond_t s_changed;
 static monitor_t *s_monitors;
 static bool s_is_running;
 
-static const char s_server_lost [] =
+static const char s_loss_warning [] =
     "czmq: queued messages were lost, because a closed server socket could not authenticate its peer. "
     "Keep the socket and its authenticator open until the peer is connected.\n";
 
@@ -27,7 +27,7 @@ static void
 s_prepare_close (monitor_t *self)
 {
     int none = 0;
-    monitor_option (&self->zmq, self->socket, ZMQ_EVENTS);
+    monitor_read_option (&self->zmq, self->socket, ZMQ_EVENTS);
     if (self->has_one_peer && self->rejected_by)
         self->zmq.setsockopt (self->socket, ZMQ_LINGER, &none, sizeof (none));
 }
@@ -43,7 +43,7 @@ s_serve (monitor_t *self, int64_t now)
         self->close_by = 0;
         self->pause = 0;
     }
-    int longest = self->socket && !self->close_by? MAX_PAUSE: MAX_CLOSING_PAUSE;
+    int longest = self->socket && !self->close_by? MAX_PAUSE_MS: MAX_CLOSING_PAUSE_MS;
     self->pause = self->pause * 2 + 1 < longest? self->pause * 2 + 1: longest;
     self->read_at = now + self->pause;
 }
@@ -54,9 +54,9 @@ s_remove (monitor_t **link)
     monitor_t *self = *link;
     *link = self->next;
     if (self->outcome == HAS_FAILED)
-        system_write_stderr (s_server_lost, sizeof (s_server_lost) - 1);
+        system_write_stderr (s_loss_warning, sizeof (s_loss_warning) - 1);
     while (self->rejected_by)
-        monitor_forget_text (&self->rejected_by);
+        monitor_remove_text (&self->rejected_by);
     free (self);
 }
 
@@ -142,7 +142,7 @@ monitors_take (const functions_t *zmq, void *pair, void *socket)
     self->zmq = *zmq;
     self->pair = pair;
     self->socket = socket;
-    self->settled_at = addon_now () + (pair? SETTLING_TIME: UNSEEN_HANDSHAKE_TIME);
+    self->settled_at = addon_now () + (pair? SETTLING_TIME_MS: UNSEEN_HANDSHAKE_DELAY_MS);
     s_wake (self);
     return self;
 }
@@ -168,7 +168,7 @@ monitors_is_watched (void *socket)
 bool
 monitors_close (void *socket, bool may_take, bool has_one_peer)
 {
-    int64_t close_by = addon_now () + MAX_CLOSE_DELAY;
+    int64_t close_by = addon_now () + MAX_CLOSE_DELAY_MS;
     bool is_taken = false;
     uv_mutex_lock (&monitors_mutex);
     monitor_t *self = s_find (socket);
@@ -207,7 +207,7 @@ monitors_await (void *context, int64_t milliseconds)
     int64_t now = addon_now (), until = now + milliseconds;
     uv_mutex_lock (&monitors_mutex);
     for (; s_is_lingering (context) && now < until; now = addon_now ()) {
-        uv_cond_timedwait (&s_changed, &monitors_mutex, (uint64_t) MAX_CLOSING_PAUSE * 1000000);
+        uv_cond_timedwait (&s_changed, &monitors_mutex, (uint64_t) MAX_CLOSING_PAUSE_MS * 1000000);
         if (!s_is_running)
             s_serve_all (INT64_MAX);
     }
@@ -239,7 +239,7 @@ monitors_at_exit (void)
 }
 
 bool
-monitors_begin (void)
+monitors_init (void)
 {
     return uv_mutex_init (&monitors_mutex) == 0 && uv_cond_init (&s_changed) == 0;
 }

@@ -11,21 +11,21 @@
 
 enum { OWNER_BUCKETS = 1024 };
 
-typedef struct owned_s owned_t;
-struct owned_s {
+typedef struct ownership_s ownership_t;
+struct ownership_s {
     void *address;
     instance_t *owner;
-    owned_t *next;
+    ownership_t *next;
 };
 
 static uv_mutex_t s_mutex;              //  Protects the table
-static owned_t *s_owned [OWNER_BUCKETS];
+static ownership_t *s_owners [OWNER_BUCKETS];
 
 //  Returns the list pointer to the entry for an address, or to the position for inserting it.
-static owned_t **
-s_place (void *address)
+static ownership_t **
+s_find_link (void *address)
 {
-    owned_t **link = &s_owned [((uintptr_t) address >> 4) % OWNER_BUCKETS];
+    ownership_t **link = &s_owners [((uintptr_t) address >> 4) % OWNER_BUCKETS];
     while (*link && (*link)->address != address)
         link = &(*link)->next;
     return link;
@@ -37,12 +37,12 @@ s_own (napi_env env, napi_callback_info info)
     instance_t *instance;
     void *address;
     int32_t none;
-    CHECK (addon_address_and_linger (env, info, &instance, &address, &none));
+    CHECK (addon_read_address_and_linger (env, info, &instance, &address, &none));
     uv_mutex_lock (&s_mutex);
-    owned_t **link = s_place (address);
+    ownership_t **link = s_find_link (address);
     if (!*link)
-        *link = (owned_t *) calloc (1, sizeof (owned_t));
-    owned_t *self = *link;
+        *link = (ownership_t *) calloc (1, sizeof (ownership_t));
+    ownership_t *self = *link;
     if (self) {
         self->address = address;
         self->owner = instance;
@@ -57,9 +57,9 @@ s_disown (napi_env env, napi_callback_info info)
     instance_t *instance;
     void *address;
     int32_t none;
-    CHECK (addon_address_and_linger (env, info, &instance, &address, &none));
+    CHECK (addon_read_address_and_linger (env, info, &instance, &address, &none));
     uv_mutex_lock (&s_mutex);
-    owned_t **link = s_place (address), *found = *link;
+    ownership_t **link = s_find_link (address), *found = *link;
     if (found && found->owner == instance)
         *link = found->next;
     else
@@ -75,14 +75,14 @@ s_is_elsewhere (napi_env env, napi_callback_info info)
     instance_t *instance;
     void *address;
     int32_t none;
-    napi_value answer;
-    CHECK (addon_address_and_linger (env, info, &instance, &address, &none));
+    napi_value js_result;
+    CHECK (addon_read_address_and_linger (env, info, &instance, &address, &none));
     uv_mutex_lock (&s_mutex);
-    owned_t *found = *s_place (address);
+    ownership_t *found = *s_find_link (address);
     bool elsewhere = found && found->owner != instance;
     uv_mutex_unlock (&s_mutex);
-    CHECK (napi_get_boolean (env, elsewhere, &answer));
-    return answer;
+    CHECK (napi_get_boolean (env, elsewhere, &js_result));
+    return js_result;
 }
 
 void
@@ -90,8 +90,8 @@ socket_owners_end_all (instance_t *instance)
 {
     uv_mutex_lock (&s_mutex);
     for (size_t index = 0; index < OWNER_BUCKETS; index++)
-        for (owned_t **link = &s_owned [index]; *link;) {
-            owned_t *each = *link;
+        for (ownership_t **link = &s_owners [index]; *link;) {
+            ownership_t *each = *link;
             if (each->owner != instance) {
                 link = &each->next;
                 continue;
@@ -103,7 +103,7 @@ socket_owners_end_all (instance_t *instance)
 }
 
 bool
-socket_owners_begin (void)
+socket_owners_init (void)
 {
     return uv_mutex_init (&s_mutex) == 0;
 }

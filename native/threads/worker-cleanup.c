@@ -18,7 +18,7 @@ typedef struct {
     functions_t zmq;
     tracked_t *sockets;
     context_end_t *contexts;
-} remains_t;
+} open_resources_t;
 
 void
 worker_cleanup_close (functions_t *zmq, tracked_t *self)
@@ -36,7 +36,7 @@ worker_cleanup_close (functions_t *zmq, tracked_t *self)
 }
 
 static void *
-s_socket_of (functions_t *zmq, tracked_t *self)
+s_resolve_socket (functions_t *zmq, tracked_t *self)
 {
     return self->kind == ZSOCK? zmq->zsock_resolve (self->address): self->address;
 }
@@ -51,19 +51,19 @@ s_end_socket (functions_t *zmq, tracked_t *self)
     //  The monitored socket may already be closed and still be sending events
     if (self->kind == MONITOR)
         monitors_discard (zmq, self->address);
-    else if (!monitors_close (s_socket_of (zmq, self), self->kind == PLAIN, false))
+    else if (!monitors_close (s_resolve_socket (zmq, self), self->kind == PLAIN, false))
         worker_cleanup_close (zmq, self);
 }
 
 //  Closes the sockets, then terminates the contexts.
 static void *
-s_settle (void *argument)
+s_close_resources (void *argument)
 {
-    remains_t *self = (remains_t *) argument;
+    open_resources_t *self = (open_resources_t *) argument;
     //  Stop all monitors first: libzmq sends events with blocking calls, even to a closed socket
     for (tracked_t *each = self->sockets; each; each = each->next)
-        if (each->kind != LENT && !monitors_is_watched (s_socket_of (&self->zmq, each)))
-            self->zmq.socket_monitor (s_socket_of (&self->zmq, each), NULL, 0);
+        if (each->kind != LENT && !monitors_is_watched (s_resolve_socket (&self->zmq, each)))
+            self->zmq.socket_monitor (s_resolve_socket (&self->zmq, each), NULL, 0);
     while (self->sockets) {
         tracked_t *each = self->sockets;
         self->sockets = each->next;
@@ -81,18 +81,18 @@ s_settle (void *argument)
 
 //  Returns the list pointer to the entry for an address, or to the position for inserting it.
 tracked_t **
-worker_cleanup_place (instance_t *instance, void *address)
+worker_cleanup_find_link (instance_t *instance, void *address)
 {
-    tracked_t **link = &instance->tracked [((uintptr_t) address >> 6) % BUCKETS];
+    tracked_t **link = &instance->tracked [((uintptr_t) address >> 6) % BUCKET_COUNT];
     while (*link && (*link)->address != address)
         link = &(*link)->next;
     return link;
 }
 
 tracked_t *
-worker_cleanup_keep (instance_t *instance, void *address, kind_t kind, int32_t linger)
+worker_cleanup_track (instance_t *instance, void *address, kind_t kind, int32_t linger)
 {
-    tracked_t **link = worker_cleanup_place (instance, address);
+    tracked_t **link = worker_cleanup_find_link (instance, address);
     if (!*link) {
         *link = (tracked_t *) calloc (1, sizeof (tracked_t));
         if (!*link)
@@ -108,7 +108,7 @@ worker_cleanup_keep (instance_t *instance, void *address, kind_t kind, int32_t l
 tracked_t *
 worker_cleanup_unlink (instance_t *instance, void *address)
 {
-    tracked_t **link = worker_cleanup_place (instance, address), *found = *link;
+    tracked_t **link = worker_cleanup_find_link (instance, address), *found = *link;
     if (found)
         *link = found->next;
     return found;
@@ -121,13 +121,13 @@ worker_cleanup_forget (instance_t *instance, void *address)
 }
 
 bool
-worker_cleanup_begin (void)
+worker_cleanup_init (void)
 {
     return uv_mutex_init (&s_mutex) == 0;
 }
 
 void
-worker_cleanup_configured (instance_t *instance)
+worker_cleanup_configure (instance_t *instance)
 {
     uv_mutex_lock (&s_mutex);
     s_functions = instance->zmq;
@@ -137,7 +137,7 @@ worker_cleanup_configured (instance_t *instance)
 //  Tracks the shared context that a nested worker may have left open. That worker called configure, so
 //  s_functions is set.
 static void
-s_keep_shared_context (instance_t *instance)
+s_track_shared_context (instance_t *instance)
 {
     if (!instance->shared || *instance->shared == 0)
         return;
@@ -146,39 +146,39 @@ s_keep_shared_context (instance_t *instance)
         instance->zmq = s_functions;
         uv_mutex_unlock (&s_mutex);
     }
-    worker_cleanup_keep (instance, (void *) (uintptr_t) *instance->shared, WHOLE_CONTEXT, OWN_LINGER);
+    worker_cleanup_track (instance, (void *) (uintptr_t) *instance->shared, WHOLE_CONTEXT, OWN_LINGER);
 }
 
 void
 worker_cleanup_end_all (instance_t *instance)
 {
-    s_keep_shared_context (instance);
+    s_track_shared_context (instance);
     if (instance->shared_reference)
         napi_delete_reference (instance->env, instance->shared_reference);
     instance->shared_reference = NULL;
-    remains_t *remains = NULL;
-    for (size_t index = 0; index < BUCKETS; index++)
+    open_resources_t *resources = NULL;
+    for (size_t index = 0; index < BUCKET_COUNT; index++)
         while (instance->tracked [index]) {
             tracked_t *each = instance->tracked [index];
-            if (!remains) {
-                remains = (remains_t *) calloc (1, sizeof (remains_t));
-                if (!remains)
+            if (!resources) {
+                resources = (open_resources_t *) calloc (1, sizeof (open_resources_t));
+                if (!resources)
                     return;
-                remains->zmq = instance->zmq;
+                resources->zmq = instance->zmq;
             }
             instance->tracked [index] = each->next;
             if (each->kind != WHOLE_CONTEXT) {
-                each->next = remains->sockets;
-                remains->sockets = each;
+                each->next = resources->sockets;
+                resources->sockets = each;
                 continue;
             }
             context_end_t *ending = context_end_new (&instance->zmq, each->address, each->linger, false);
             if (ending) {
-                ending->sibling = remains->contexts;
-                remains->contexts = ending;
+                ending->sibling = resources->contexts;
+                resources->contexts = ending;
             }
             free (each);
         }
-    if (remains && !system_start_thread (s_settle, remains))
-        s_settle (remains);
+    if (resources && !system_start_thread (s_close_resources, resources))
+        s_close_resources (resources);
 }

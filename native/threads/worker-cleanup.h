@@ -24,9 +24,9 @@ struct tracked_s {
 };
 
 tracked_t **
-    worker_cleanup_place (instance_t *instance, void *address);
+    worker_cleanup_find_link (instance_t *instance, void *address);
 tracked_t *
-    worker_cleanup_keep (instance_t *instance, void *address, kind_t kind, int32_t linger);
+    worker_cleanup_track (instance_t *instance, void *address, kind_t kind, int32_t linger);
 tracked_t *
     worker_cleanup_unlink (instance_t *instance, void *address);
 void

@@ -25,7 +25,7 @@
 #include <stdlib.h>
 
 static void *
-s_socket (functions_t *zmq, kind_t kind, void *context, int type)
+s_create_socket (functions_t *zmq, kind_t kind, void *context, int type)
 {
     if (kind == COUNTED)
         return zmq->zsys_socket (type, NULL, 0);
@@ -36,7 +36,7 @@ static napi_value
 s_open_socket (napi_env env, napi_callback_info info)
 {
     size_t count = 4;
-    napi_value arguments [4], answer;
+    napi_value arguments [4], js_result;
     napi_valuetype linger_type;
     instance_t *instance;
     uint64_t context;
@@ -51,15 +51,15 @@ s_open_socket (napi_env env, napi_callback_info info)
         CHECK (napi_get_value_int32 (env, arguments [3], &linger));
     if (!instance->configured || kind < PLAIN || kind > MONITOR)
         return addon_throw (env, "openSocket was called with other arguments");
-    void *socket = s_socket (&instance->zmq, (kind_t) kind, (void *) (uintptr_t) context, type);
+    void *socket = s_create_socket (&instance->zmq, (kind_t) kind, (void *) (uintptr_t) context, type);
     if (!socket) {
-        CHECK (napi_create_int32 (env, -instance->zmq.error_number (), &answer));
-        return answer;
+        CHECK (napi_create_int32 (env, -instance->zmq.error_number (), &js_result));
+        return js_result;
     }
-    if (!worker_cleanup_keep (instance, socket, (kind_t) kind, linger))
+    if (!worker_cleanup_track (instance, socket, (kind_t) kind, linger))
         return addon_throw (env, "out of memory");
-    CHECK (napi_create_bigint_uint64 (env, (uint64_t) (uintptr_t) socket, &answer));
-    return answer;
+    CHECK (napi_create_bigint_uint64 (env, (uint64_t) (uintptr_t) socket, &js_result));
+    return js_result;
 }
 
 static napi_value
@@ -68,14 +68,14 @@ s_close_socket (napi_env env, napi_callback_info info)
     instance_t *instance;
     void *socket;
     int32_t none;
-    napi_value answer;
-    CHECK (addon_address_and_linger (env, info, &instance, &socket, &none));
-    tracked_t *kept = worker_cleanup_unlink (instance, socket);
-    if (kept)
-        worker_cleanup_close (&instance->zmq, kept);
-    CHECK (napi_get_boolean (env, kept != NULL, &answer));
-    free (kept);
-    return answer;
+    napi_value js_result;
+    CHECK (addon_read_address_and_linger (env, info, &instance, &socket, &none));
+    tracked_t *tracked = worker_cleanup_unlink (instance, socket);
+    if (tracked)
+        worker_cleanup_close (&instance->zmq, tracked);
+    CHECK (napi_get_boolean (env, tracked != NULL, &js_result));
+    free (tracked);
+    return js_result;
 }
 
 static napi_value
@@ -94,10 +94,10 @@ s_keep_socket (napi_env env, napi_callback_info info)
         CHECK (napi_get_value_bigint_uint64 (env, arguments [1], &poller, &lossless));
     if (!instance->configured || socket == 0 || (poller && !instance->zmq.poller_destroy))
         return addon_throw (env, "keepSocket was called with other arguments");
-    tracked_t *kept = worker_cleanup_keep (instance, (void *) (uintptr_t) socket, PLAIN, OWN_LINGER);
-    if (!kept)
+    tracked_t *tracked = worker_cleanup_track (instance, (void *) (uintptr_t) socket, PLAIN, OWN_LINGER);
+    if (!tracked)
         return addon_throw (env, "out of memory");
-    kept->poller = (void *) (uintptr_t) poller;
+    tracked->poller = (void *) (uintptr_t) poller;
     return NULL;
 }
 
@@ -112,7 +112,7 @@ s_keep_lent (napi_env env, napi_callback_info info)
     CHECK (napi_get_cb_info (env, info, &count, arguments, NULL, (void **) &instance));
     CHECK (napi_get_value_bigint_uint64 (env, arguments [0], &socket, &lossless));
     CHECK (napi_get_value_bigint_uint64 (env, arguments [1], &list, &lossless));
-    if (!worker_cleanup_keep (instance, (void *) (uintptr_t) list, LENT, OWN_LINGER))
+    if (!worker_cleanup_track (instance, (void *) (uintptr_t) list, LENT, OWN_LINGER))
         return addon_throw (env, "out of memory");
     worker_cleanup_forget (instance, (void *) (uintptr_t) socket);
     return NULL;
@@ -137,7 +137,7 @@ s_open_context (napi_env env, napi_callback_info info)
         CHECK (napi_create_int32 (env, -instance->zmq.error_number (), &result));
         return result;
     }
-    if (!worker_cleanup_keep (instance, context, WHOLE_CONTEXT, linger))
+    if (!worker_cleanup_track (instance, context, WHOLE_CONTEXT, linger))
         return addon_throw (env, "out of memory");
     CHECK (napi_create_bigint_uint64 (env, (uint64_t) (uintptr_t) context, &result));
     return result;
@@ -167,10 +167,10 @@ s_set_linger (napi_env env, napi_callback_info info)
     instance_t *instance;
     void *address;
     int32_t linger;
-    CHECK (addon_address_and_linger (env, info, &instance, &address, &linger));
-    tracked_t *kept = *worker_cleanup_place (instance, address);
-    if (kept)
-        kept->linger = linger;
+    CHECK (addon_read_address_and_linger (env, info, &instance, &address, &linger));
+    tracked_t *tracked = *worker_cleanup_find_link (instance, address);
+    if (tracked)
+        tracked->linger = linger;
     return NULL;
 }
 
@@ -180,15 +180,15 @@ s_end_context (napi_env env, napi_callback_info info)
     instance_t *instance;
     void *context;
     int32_t linger;
-    napi_value answer;
-    CHECK (addon_address_and_linger (env, info, &instance, &context, &linger));
+    napi_value js_result;
+    CHECK (addon_read_address_and_linger (env, info, &instance, &context, &linger));
     context_end_t *ending = context_end_new (&instance->zmq, context, linger, false);
     uint32_t id = ending? ending->id: 0;
     free (worker_cleanup_unlink (instance, context));
     if (ending && !context_end_start (ending))
         id = 0;
-    CHECK (napi_create_uint32 (env, id, &answer));
-    return answer;
+    CHECK (napi_create_uint32 (env, id, &js_result));
+    return js_result;
 }
 
 static napi_value
@@ -197,7 +197,7 @@ s_forget (napi_env env, napi_callback_info info)
     instance_t *instance;
     void *address;
     int32_t none;
-    CHECK (addon_address_and_linger (env, info, &instance, &address, &none));
+    CHECK (addon_read_address_and_linger (env, info, &instance, &address, &none));
     free (worker_cleanup_unlink (instance, address));
     actor_forget (instance, address);
     return NULL;

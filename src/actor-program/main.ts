@@ -25,7 +25,7 @@ import {
   setFlag,
 } from '../raw/threads/actor-link.ts'
 import { writeOutputDirectly } from './output.ts'
-import { adviceFor, loadTask } from './task.ts'
+import { loadTask, suggestFix } from './task.ts'
 
 const { task, args, starter, api, endpoint, context, flags, unthrownFailures, port } = workerData as ActorData
 let pipe: Zsock | Zsocket | undefined
@@ -79,7 +79,7 @@ function connectForkPipe(address: string, settings: ContextSettings): Zsocket {
 /** Reports an error and exits. `ETERM` is not a failure, because a context uses it to stop its threads. */
 function fail(error: unknown): never {
   if (error instanceof CzmqError && error.code === 'ETERM') process.exit(0)
-  report(inspect(error) + adviceFor(task, error))
+  report(inspect(error) + suggestFix(task, error))
   process.exit(1)
 }
 

@@ -44,7 +44,7 @@ function compileTask(source: string): Task {
 /**
  * Returns a line of advice if an error may be due to passing a function as source; otherwise an empty string.
  */
-export function adviceFor(task: ActorData['task'], error: unknown): string {
+export function suggestFix(task: ActorData['task'], error: unknown): string {
   if ('url' in task) return ''
   if (
     error instanceof ReferenceError ||

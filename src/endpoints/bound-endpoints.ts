@@ -1,4 +1,4 @@
-import { refuseDisconnectInside } from '../guards/inproc.ts'
+import { refuseInprocDisconnect } from '../guards/inproc.ts'
 import { type AnyHandle, isOwned, onDestroy } from '../handles/handle.ts'
 import { C } from '../raw/index.ts'
 import { readLastEndpoint } from '../raw/io/socket-option-access.ts'
@@ -67,7 +67,7 @@ export function checkedUnbind(
     ({ requested, resolved }) => requested.includes(address) || resolved === address,
   )
   const endpoint = endpoints[index]?.resolved ?? address
-  if (index < 0) refuseDisconnectInside(socket, address)
+  if (index < 0) refuseInprocDisconnect(socket, address)
   forgetAddress(handle, endpoint)
   unbind(endpoint)
   if (index >= 0) {

@@ -14,8 +14,8 @@ import { failure } from './failure.ts'
  */
 
 /** The length of the prefix of an IPv4-mapped IPv6 address. */
-const MAPPED_BITS = 96
-const MAPPED = /^\[::ffff:([\da-f]+):([\da-f]+)\]$/
+const MAPPED_PREFIX_BITS = 96
+const MAPPED_ADDRESS = /^\[::ffff:([\da-f]+):([\da-f]+)\]$/
 
 interface Range {
   readonly address: string
@@ -28,30 +28,30 @@ interface Range {
  * @throws {@link CzmqError} `EINVAL`
  */
 export function addAcceptFilter(socket: Pointer, name: string, value: Uint8Array): void {
-  const range = rangeFrom(name, Buffer.from(value).toString().replace(/\0$/, ''))
+  const range = parseRange(name, Buffer.from(value).toString().replace(/\0$/, ''))
   const ipv6 = readInteger(socket, IPV6) ?? 0
   try {
-    const [inIpv4, inIpv6] = isIPv4(range.address) ? [range, mapped(range)] : [unmapped(range), range]
-    if (inIpv4) add(socket, 0, inIpv4)
-    add(socket, 1, inIpv6)
+    const [inIpv4, inIpv6] = isIPv4(range.address) ? [range, toIpv6Range(range)] : [toIpv4Range(range), range]
+    if (inIpv4) writeFilter(socket, 0, inIpv4)
+    writeFilter(socket, 1, inIpv6)
   } finally {
     writeInteger(socket, IPV6, ipv6)
   }
 }
 
-function add(socket: Pointer, ipv6: number, { address, bits }: Range): void {
+function writeFilter(socket: Pointer, ipv6: number, { address, bits }: Range): void {
   const filter = Buffer.from(`${address}/${bits}`)
   writeInteger(socket, IPV6, ipv6)
   if (writeBytes(socket, TCP_ACCEPT_FILTER, filter, filter.length) === -1) throw failure('zmq_setsockopt')
 }
 
-function rangeFrom(name: string, value: string): Range {
+function parseRange(name: string, value: string): Range {
   const [, host = '', suffix] = /^([^/]*)(?:\/(\d{1,3}))?$/.exec(value) ?? []
   // libzmq accepts brackets, and ignores the zone
   const address = host.replace(/^\[(.*)\]$/, '$1').replace(/%.*$/, '')
-  const most = isIPv4(address) ? 32 : isIPv6(address) ? 128 : -1
-  const bits = suffix === undefined ? most : Number(suffix)
-  if (most > 0 && bits <= most) return { address, bits }
+  const maxBits = isIPv4(address) ? 32 : isIPv6(address) ? 128 : -1
+  const bits = suffix === undefined ? maxBits : Number(suffix)
+  if (maxBits > 0 && bits <= maxBits) return { address, bits }
   throw new CzmqError(
     'EINVAL',
     `EINVAL: ${name} must be an IP address or a range, such as '192.0.2.1', '192.0.2.0/24' or '2001:db8::/32'`,
@@ -59,17 +59,21 @@ function rangeFrom(name: string, value: string): Range {
   )
 }
 
-function mapped({ address, bits }: Range): Range {
-  return { address: `::ffff:${address}`, bits: MAPPED_BITS + bits }
+function toIpv6Range({ address, bits }: Range): Range {
+  return { address: `::ffff:${address}`, bits: MAPPED_PREFIX_BITS + bits }
 }
 
 /** Returns the IPv4 addresses that an IPv6 range contains, or `null` if there are none. */
-function unmapped({ address, bits }: Range): Range | null {
-  if (bits < MAPPED_BITS) return containsIpv4({ address, bits }) ? { address: '0.0.0.0', bits: 0 } : null
-  const found = MAPPED.exec(new URL(`http://[${address}]`).hostname)
+function toIpv4Range({ address, bits }: Range): Range | null {
+  if (bits < MAPPED_PREFIX_BITS)
+    return containsIpv4({ address, bits }) ? { address: '0.0.0.0', bits: 0 } : null
+  const found = MAPPED_ADDRESS.exec(new URL(`http://[${address}]`).hostname)
   if (!found) return null
   const parts = found.slice(1).map((each) => Number.parseInt(each, 16))
-  return { address: parts.flatMap((each) => [each >> 8, each & 255]).join('.'), bits: bits - MAPPED_BITS }
+  return {
+    address: parts.flatMap((each) => [each >> 8, each & 255]).join('.'),
+    bits: bits - MAPPED_PREFIX_BITS,
+  }
 }
 
 function containsIpv4({ address, bits }: Range): boolean {

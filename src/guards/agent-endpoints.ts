@@ -12,7 +12,7 @@ export interface Attachment {
  * Validates an endpoint for an agent's socket. The ZAP endpoint is rejected, because libzmq aborts if any
  * socket but an authenticator uses it (`ctx.cpp:809`).
  */
-export function agentEndpoint(name: string, value: unknown): string {
+export function checkAgentEndpoint(name: string, value: unknown): string {
   const checked = endpoint(name, value)
   if (checked === ZAP_ENDPOINT) throw invalidValue(name, 'is reserved for authentication')
   if (/^(udp|wss?|vmci|tipc):/i.test(checked)) throw invalidValue(name, 'must be tcp://, ipc:// or inproc://')
@@ -20,11 +20,11 @@ export function agentEndpoint(name: string, value: unknown): string {
 }
 
 /** Parses a comma-separated list of endpoints. The prefix `>` means connect; `@` or no prefix means bind. */
-export function agentEndpoints(name: string, value: unknown): Attachment[] {
+export function parseAgentEndpoints(name: string, value: unknown): Attachment[] {
   return text(name, value)
     .split(',')
     .map((each) => ({
       action: each.startsWith('>') ? 'connect' : 'bind',
-      address: agentEndpoint(name, each.replace(/^[@>]/, '')),
+      address: checkAgentEndpoint(name, each.replace(/^[@>]/, '')),
     }))
 }

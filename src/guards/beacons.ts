@@ -15,7 +15,7 @@ export interface BeaconNetwork {
 }
 
 /** Values that libczmq does not treat as an interface name. */
-const NO_NAME = /^(?:\*|\d|)$/
+const NON_INTERFACE_NAME = /^(?:\*|\d|)$/
 
 /**
  * Rejects invalid IPv6 addresses, and a link-local address on an interface that does not exist.
@@ -23,25 +23,26 @@ const NO_NAME = /^(?:\*|\d|)$/
  * @throws TypeError `ERR_INVALID_ARG_VALUE`
  * @throws {@link CzmqError} `ENODEV`
  */
-export function refuseNetwork({ interface: name, ipv6Address, ipv6McastAddress }: BeaconNetwork): void {
-  if (ipv6Address !== '') refuseAddress('ipv6Address', ipv6Address)
-  refuseAddress('ipv6McastAddress', ipv6McastAddress)
-  if (isLinkLocal(ipv6Address) && !ipv6Address.includes('%') && !NO_NAME.test(name)) refuseMissing(name)
+export function checkBeaconNetwork({ interface: name, ipv6Address, ipv6McastAddress }: BeaconNetwork): void {
+  if (ipv6Address !== '') checkIpv6Address('ipv6Address', ipv6Address)
+  checkIpv6Address('ipv6McastAddress', ipv6McastAddress)
+  if (isLinkLocal(ipv6Address) && !ipv6Address.includes('%') && !NON_INTERFACE_NAME.test(name))
+    requireInterface(name)
 }
 
-function refuseAddress(name: string, value: string): void {
+function checkIpv6Address(name: string, value: string): void {
   if (!isIPv6(value)) throw invalidValue(name, 'must be an IPv6 address')
   const zone = value.split('%')[1]
   if (zone === undefined) return
   if (!isLinkLocal(value)) throw invalidValue(name, 'must have no zone, because it is not link-local')
-  refuseMissing(zone)
+  requireInterface(zone)
 }
 
 function isLinkLocal(address: string): boolean {
   return /^(?:fe[89ab]|ff.2)/i.test(address)
 }
 
-function refuseMissing(name: string): void {
+function requireInterface(name: string): void {
   if (!Object.hasOwn(os.networkInterfaces(), name))
     throw new CzmqError('ENODEV', `ENODEV: there is no network interface '${name}'`)
 }

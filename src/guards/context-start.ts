@@ -7,7 +7,7 @@ import * as zmq from '../raw/generated/constants.ts'
  */
 
 /** The options that must be set before the context starts, with their names for error messages. */
-const BEFORE_START: ReadonlyMap<number, string> = new Map([
+const STARTUP_OPTIONS: ReadonlyMap<number, string> = new Map([
   [zmq.IO_THREADS, 'ioThreads'],
   [zmq.MAX_SOCKETS, 'maxSockets'],
   [zmq.THREAD_PRIORITY, 'threadPriority'],
@@ -18,16 +18,16 @@ const BEFORE_START: ReadonlyMap<number, string> = new Map([
 ])
 
 /** The handles of contexts whose threads have started. */
-const started = new WeakSet<object>()
+const startedContexts = new WeakSet<object>()
 
 /** Records that a socket was created in a context. */
 export function noteStarted(context: object): void {
-  started.add(context)
+  startedContexts.add(context)
 }
 
 /** Whether this thread has created a socket in the context. */
 export function hasStarted(context: object): boolean {
-  return started.has(context)
+  return startedContexts.has(context)
 }
 
 /**
@@ -36,7 +36,7 @@ export function hasStarted(context: object): boolean {
  * @throws {@link CzmqError} `EBUSY`
  */
 export function refuseLateSetting(context: object, option: number): void {
-  const name = BEFORE_START.get(option)
+  const name = STARTUP_OPTIONS.get(option)
   if (name === undefined || !hasStarted(context)) return
   throw new CzmqError(
     'EBUSY',

@@ -19,15 +19,15 @@ export function failure(syscall: string, details: ErrorDetails = {}): CzmqError 
 /** Like {@link failure}, for an errno value that was saved earlier. */
 export function failureOf(errno: number, syscall: string, details: ErrorDetails = {}): CzmqError {
   const { address } = details
-  return explained(
+  return createError(
     errno,
     syscall,
     details,
-    limitReason(errno) || (address === undefined ? '' : addressReason(errno, syscall, address)),
+    explainLimitError(errno) || (address === undefined ? '' : explainAddressError(errno, syscall, address)),
   )
 }
 
-function explained(errno: number, syscall: string, details: ErrorDetails, reason: string): CzmqError {
+function createError(errno: number, syscall: string, details: ErrorDetails, reason: string): CzmqError {
   const code = errnoName(errno)
   const where = details.address === undefined ? '' : ` '${details.address}'`
   const why = reason && `: ${reason}`
@@ -42,14 +42,14 @@ function explained(errno: number, syscall: string, details: ErrorDetails, reason
 const MIN_SOCKETS_FOR_ADVICE = 50
 
 /** Returns advice for `EMFILE`; otherwise an empty string. */
-function limitReason(errno: number): string {
+function explainLimitError(errno: number): string {
   const count = errnoName(errno) === 'EMFILE' ? liveHandles('zsocket') + liveHandles('zsock') : 0
   if (count < MIN_SOCKETS_FOR_ADVICE) return ''
   return `this thread has ${count} open sockets. Destroy those that you no longer need, because sockets are not garbage-collected while the program blocks`
 }
 
 /** Explains why libzmq rejected an address. Returns an empty string if the cause is unknown. */
-function addressReason(errno: number, syscall: string, address: string): string {
+function explainAddressError(errno: number, syscall: string, address: string): string {
   const code = errnoName(errno)
   if (platform.isWindows && code === 'EPROTONOSUPPORT' && address.startsWith('ipc:'))
     return 'ipc:// does not work on Windows; use tcp://127.0.0.1'
@@ -75,11 +75,11 @@ export function transferFailure(syscall: string, socket: Pointer): CzmqError {
 
 /** Like {@link transferFailure}, for an errno value that was saved earlier. */
 export function transferFailureOf(errno: number, syscall: string, socket: Pointer): CzmqError {
-  return explained(errno, syscall, {}, transferReason(errno, syscall, socket))
+  return createError(errno, syscall, {}, explainTransferError(errno, syscall, socket))
 }
 
 /** Advice for `EFSM`, by socket type and attempted operation. */
-const TURNS: Readonly<Record<string, string>> = {
+const TURN_ADVICE: Readonly<Record<string, string>> = {
   'REQ send': 'receive the reply first',
   'REQ receive': 'send a request first',
   'REP send': 'receive a request first',
@@ -87,13 +87,13 @@ const TURNS: Readonly<Record<string, string>> = {
 }
 
 /** Explains why a socket cannot send or receive. Returns an empty string if the cause is unknown. */
-function transferReason(errno: number, syscall: string, socket: Pointer): string {
+function explainTransferError(errno: number, syscall: string, socket: Pointer): string {
   const code = errnoName(errno)
   if (code !== 'ENOTSUP' && code !== 'EFSM') return ''
   const type = C.zsocket_type_str(socket)
   const action = /recv|wait/.test(syscall) ? 'receive' : 'send'
   if (code === 'ENOTSUP') return `a ${type} socket cannot ${action}`
-  const turn = TURNS[`${type} ${action}`]
+  const turn = TURN_ADVICE[`${type} ${action}`]
   return turn === undefined ? '' : `this socket must alternate between sending and receiving; ${turn}`
 }
 

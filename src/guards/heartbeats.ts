@@ -4,11 +4,11 @@ import { readInteger } from '../raw/io/socket-option-access.ts'
 import type { Pointer } from '../raw/types.ts'
 
 /** The types whose receive queue can fill up. A REQ has at most one reply. */
-const RECEIVERS: readonly number[] = [
+const RECEIVING_TYPES: readonly number[] = [
   ...[zmq.PAIR, zmq.SUB, zmq.XSUB, zmq.REP, zmq.DEALER, zmq.ROUTER, zmq.PULL],
   ...[zmq.SERVER, zmq.CLIENT, zmq.DISH, zmq.GATHER, zmq.PEER, zmq.CHANNEL],
 ]
-const WITHOUT_HEARTBEATS = /^(inproc|udp|e?pgm|norm):/
+const TRANSPORTS_WITHOUT_HEARTBEATS = /^(inproc|udp|e?pgm|norm):/
 
 let hasWarned = false
 
@@ -20,7 +20,7 @@ let hasWarned = false
  * backlog, and may abort. libzmq does not report a full queue, so the warning has to be given in advance.
  */
 export function takeHeartbeatWarning(socket: Pointer, address: string): Error | null {
-  if (hasWarned || WITHOUT_HEARTBEATS.test(address) || !canMissHeartbeats(socket)) return null
+  if (hasWarned || TRANSPORTS_WITHOUT_HEARTBEATS.test(address) || !canMissHeartbeats(socket)) return null
   hasWarned = true
   const message =
     `${address}: with heartbeats, this libzmq loses messages and can abort the process if the receive queue fills up. ` +
@@ -31,5 +31,5 @@ export function takeHeartbeatWarning(socket: Pointer, address: string): Error | 
 function canMissHeartbeats(socket: Pointer): boolean {
   const isSet = (option: number): boolean => (readInteger(socket, option) ?? 0) > 0
   if (!isSet(zmq.HEARTBEAT_IVL) || !isSet(zmq.RCVHWM) || isSet(zmq.CONFLATE) || isPatched()) return false
-  return RECEIVERS.includes(readInteger(socket, zmq.TYPE) ?? -1)
+  return RECEIVING_TYPES.includes(readInteger(socket, zmq.TYPE) ?? -1)
 }

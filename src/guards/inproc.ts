@@ -9,9 +9,9 @@ import type { Pointer } from '../raw/types.ts'
  * `written (pipe.cpp:87)`. There is no way to find out whether a connection is still pending.
  */
 
-const INSIDE = 'inproc://'
+const INPROC_PREFIX = 'inproc://'
 
-function knowsPeersById(socket: Pointer): boolean {
+function usesRoutingIds(socket: Pointer): boolean {
   const type = readInteger(socket, TYPE)
   return type === ROUTER || type === REP
 }
@@ -21,8 +21,8 @@ function knowsPeersById(socket: Pointer): boolean {
  *
  * @throws {@link CzmqError} `ENOTSUP`
  */
-export function refuseDisconnectInside(socket: Pointer, address: string): void {
-  if (!address.startsWith(INSIDE) || !knowsPeersById(socket)) return
+export function refuseInprocDisconnect(socket: Pointer, address: string): void {
+  if (!address.startsWith(INPROC_PREFIX) || !usesRoutingIds(socket)) return
   throw new CzmqError(
     'ENOTSUP',
     'ROUTER and REP sockets cannot disconnect from inproc:// endpoints, because libzmq may abort the process; close the socket instead',

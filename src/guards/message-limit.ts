@@ -33,14 +33,14 @@ import type { Pointer } from '../raw/types.ts'
  * and a 16-byte authenticator. GSSAPI adds 13 bytes, plus at most 72 for the Kerberos encryption types in
  * use.
  */
-const ADDED: Readonly<Record<number, number>> = { [CURVE]: 33, [GSSAPI]: 85 }
+const FRAME_OVERHEAD_BYTES: Readonly<Record<number, number>> = { [CURVE]: 33, [GSSAPI]: 85 }
 
 /**
  * The minimum size of the properties in a peer's handshake, by this socket's type. `Socket-Type` takes 16
  * bytes plus the type's name, and a REQ also sends an empty `Identity` of 13 bytes. So a REQ can have a lower
  * limit than a REP.
  */
-const PROPERTIES: Readonly<Record<number, number>> = {
+const PROPERTY_BYTES: Readonly<Record<number, number>> = {
   [REQ]: 19,
   [DEALER]: 19,
   [REP]: 32,
@@ -51,16 +51,16 @@ const PROPERTIES: Readonly<Record<number, number>> = {
   [XSUB]: 19,
 }
 /** The minimum size for all other socket types, whose peers have type names of at least 4 letters. */
-const OTHER_PROPERTIES = 20
+const DEFAULT_PROPERTY_BYTES = 20
 
 /** The size of the largest handshake command that each side receives, excluding the peer's properties. */
-const HANDSHAKES: Readonly<Record<number, { server: number; client: number }>> = {
+const HANDSHAKE_BYTES: Readonly<Record<number, { server: number; client: number }>> = {
   [NULL]: { server: 6, client: 6 },
   [PLAIN]: { server: 9, client: 6 },
   [CURVE]: { server: 257, client: 30 },
 }
 /** The size of CURVE's WELCOME command, which has no properties. */
-const CURVE_WELCOME = 168
+const CURVE_WELCOME_BYTES = 168
 
 /**
  * Rejects a limit that is too small for the handshake, because no peer could ever connect.
@@ -70,23 +70,27 @@ const CURVE_WELCOME = 168
 export function refuseShortLimit(socket: Pointer, address: string): void {
   const limit = Number(readInt64(socket, MAXMSGSIZE) ?? -1)
   if (limit < 0 || address.startsWith('inproc://')) return
-  const least = handshakeSize(socket) - added(socket)
-  if (limit < least)
-    throw outOfRange('maxMessageSize', `at least ${least}, which the handshake of this socket needs`, limit)
+  const minLimit = getHandshakeSize(socket) - getFrameOverhead(socket)
+  if (limit < minLimit)
+    throw outOfRange(
+      'maxMessageSize',
+      `at least ${minLimit}, which the handshake of this socket needs`,
+      limit,
+    )
 }
 
-function handshakeSize(socket: Pointer): number {
+function getHandshakeSize(socket: Pointer): number {
   const mechanism = readInteger(socket, MECHANISM) ?? NULL
   const type = readInteger(socket, TYPE) ?? 0
-  const sizes = HANDSHAKES[mechanism]
+  const sizes = HANDSHAKE_BYTES[mechanism]
   if (!sizes || type === STREAM) return 0
-  const properties = PROPERTIES[type] ?? OTHER_PROPERTIES
+  const properties = PROPERTY_BYTES[type] ?? DEFAULT_PROPERTY_BYTES
   if (isServer(socket)) return sizes.server + properties
-  return Math.max(sizes.client + properties, mechanism === CURVE ? CURVE_WELCOME : 0)
+  return Math.max(sizes.client + properties, mechanism === CURVE ? CURVE_WELCOME_BYTES : 0)
 }
 
-function added(socket: Pointer): number {
-  return ADDED[readInteger(socket, MECHANISM) ?? NULL] ?? 0
+function getFrameOverhead(socket: Pointer): number {
+  return FRAME_OVERHEAD_BYTES[readInteger(socket, MECHANISM) ?? NULL] ?? 0
 }
 
 /**
@@ -95,9 +99,9 @@ function added(socket: Pointer): number {
  */
 export function withWireLimit<Result>(socket: Pointer, attach: () => Result): Result {
   const limit = readInt64(socket, MAXMSGSIZE) ?? -1n
-  const more = limit < 0n ? 0 : added(socket)
-  if (more === 0) return attach()
-  writeInt64(socket, MAXMSGSIZE, limit + BigInt(more))
+  const overhead = limit < 0n ? 0 : getFrameOverhead(socket)
+  if (overhead === 0) return attach()
+  writeInt64(socket, MAXMSGSIZE, limit + BigInt(overhead))
   try {
     return attach()
   } finally {

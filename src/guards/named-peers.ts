@@ -9,16 +9,17 @@ import type { Pointer } from '../raw/types.ts'
  * a ROUTER has already chosen the same id, libzmq aborts with `!has_out_pipe (routing_id) (router.cpp:463)`.
  */
 
-const INSIDE = 'inproc://'
+const INPROC_PREFIX = 'inproc://'
 /** The routing id that libzmq will assign to each socket's next connection. */
-const expected = new Map<Pointer, Uint8Array>()
+const pendingIds = new Map<Pointer, Uint8Array>()
 
 /** ROUTER sockets that may have peers in other processes. */
-const outside = new Set<Pointer>()
+const routersWithRemotePeers = new Set<Pointer>()
 
 /** Records that a ROUTER may have peers in other processes, unless the address is inproc. */
 export function notePeersOf(socket: Pointer, address: string): void {
-  if (!address.startsWith(INSIDE) && readInteger(socket, TYPE) === ROUTER) outside.add(socket)
+  if (!address.startsWith(INPROC_PREFIX) && readInteger(socket, TYPE) === ROUTER)
+    routersWithRemotePeers.add(socket)
 }
 
 /**
@@ -28,27 +29,28 @@ export function notePeersOf(socket: Pointer, address: string): void {
  */
 export function refuseTakenId(socket: Pointer, id: Uint8Array): void {
   if (readInteger(socket, TYPE) !== ROUTER) return
-  const isInside = !outside.has(socket) && readLastEndpoint(socket).startsWith(INSIDE)
-  if (!hasPeer(socket, id, isInside)) return
+  const isInprocOnly =
+    !routersWithRemotePeers.has(socket) && readLastEndpoint(socket).startsWith(INPROC_PREFIX)
+  if (!hasPeer(socket, id, isInprocOnly)) return
   throw new CzmqError('EADDRINUSE', 'Another peer of this socket has that routing id. Choose another one.')
 }
 
 /** Records the routing id that was set for the next connection. */
 export function expectPeer(socket: Pointer, id: Uint8Array): void {
-  expected.set(socket, id)
+  pendingIds.set(socket, id)
 }
 
 /** Clears the state for a socket address, because a new socket may reuse the address of a closed one. */
 export function forgetPeersOf(socket: Pointer): void {
-  expected.delete(socket)
-  outside.delete(socket)
+  pendingIds.delete(socket)
+  routersWithRemotePeers.delete(socket)
 }
 
 /**
  * Repeats {@link refuseTakenId} before connecting, because a peer may have connected since the id was set.
  */
-export function refuseTakenExpectedId(socket: Pointer): void {
-  const id = expected.get(socket)
+export function recheckPendingId(socket: Pointer): void {
+  const id = pendingIds.get(socket)
   if (id) refuseTakenId(socket, id)
 }
 
@@ -57,5 +59,5 @@ export function refuseTakenExpectedId(socket: Pointer): void {
  * id, and keeps it.
  */
 export function noteConnected(socket: Pointer): void {
-  if (readInteger(socket, IMMEDIATE) !== 1) expected.delete(socket)
+  if (readInteger(socket, IMMEDIATE) !== 1) pendingIds.delete(socket)
 }

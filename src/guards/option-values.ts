@@ -13,36 +13,37 @@ const Z85_KEY = /^[0-9A-Za-z.\-:+=^!/*?&<>()[\]{}@%$#]{40}$/
  * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`, RangeError `ERR_OUT_OF_RANGE`.
  */
 export function encode(name: string, value: unknown, option: SocketOption): Uint8Array {
-  return ENCODERS[option.type](argumentName(name), value, option)
+  return ENCODERS[option.type](toArgumentName(name), value, option)
 }
 
 type Encoder = (name: string, value: unknown, option: SocketOption) => Uint8Array
 
 const ENCODERS: Record<OptionType, Encoder> = {
-  int: (name, value, option) => encodeInt(numberFor(name, value, option)),
+  int: (name, value, option) => encodeInt(checkInt(name, value, option)),
   descriptor: (name, value) => encodeInt(integer(name, value)),
   flag: (name, value) => encodeInt(flag(name, value)),
-  int64: (name, value, { least }) => encodeInt64(BigInt(wholeNumber(name, value, least ?? 0))),
-  uint64: (name, value) => encodeInt64(unsigned(name, value)),
-  text: (name, value, option) => withinSize(name, Buffer.from(text(name, value)), option),
-  bytes: (name, value, option) => withinSize(name, copyOf(bytesOrText(name, value)), option),
+  int64: (name, value, { min }) => encodeInt64(BigInt(checkSafeInteger(name, value, min ?? 0))),
+  uint64: (name, value) => encodeInt64(checkUint64(name, value)),
+  text: (name, value, option) => checkSize(name, Buffer.from(text(name, value)), option),
+  bytes: (name, value, option) => checkSize(name, copyOf(bytesOrText(name, value)), option),
   frame: (name, value) => copyOf(bytes(name, value)),
   key: encodeKey,
 }
 
-function numberFor(name: string, value: unknown, option: SocketOption): number {
-  if (typeof value === 'number' && !isWithin(value, option)) throw outOfRange(name, rangeOf(option), value)
+function checkInt(name: string, value: unknown, option: SocketOption): number {
+  if (typeof value === 'number' && !isInRange(value, option))
+    throw outOfRange(name, describeRange(option), value)
   return integer(name, value)
 }
 
 /** Whether a number is valid for an `int` option. */
-export function isWithin(value: number, { special, least = INT_MIN, most = INT_MAX }: SocketOption): boolean {
-  return value === special || (Number.isInteger(value) && value >= least && value <= most)
+export function isInRange(value: number, { special, min = INT_MIN, max = INT_MAX }: SocketOption): boolean {
+  return value === special || (Number.isInteger(value) && value >= min && value <= max)
 }
 
 /** Describes the valid values of an `int` option, for errors and documentation. */
-export function rangeOf({ special, least = INT_MIN, most = INT_MAX }: SocketOption): string {
-  const range = `an integer from ${least} to ${most}`
+export function describeRange({ special, min = INT_MIN, max = INT_MAX }: SocketOption): string {
+  const range = `an integer from ${min} to ${max}`
   return special === undefined ? range : `${special} or ${range}`
 }
 
@@ -59,26 +60,22 @@ function encodeKey(name: string, value: unknown): Uint8Array {
   return Buffer.from(text(name, value))
 }
 
-function wholeNumber(name: string, value: unknown, least: number): number {
+function checkSafeInteger(name: string, value: unknown, min: number): number {
   if (typeof value !== 'number') throw invalidType(name, 'a number', value)
-  if (!Number.isSafeInteger(value) || value < least)
-    throw outOfRange(name, `an integer from ${least} to 2^53 - 1`, value)
+  if (!Number.isSafeInteger(value) || value < min)
+    throw outOfRange(name, `an integer from ${min} to 2^53 - 1`, value)
   return value
 }
 
-function unsigned(name: string, value: unknown): bigint {
-  if (typeof value !== 'bigint') return BigInt(wholeNumber(name, value, 0))
+function checkUint64(name: string, value: unknown): bigint {
+  if (typeof value !== 'bigint') return BigInt(checkSafeInteger(name, value, 0))
   if (value < 0n || value >= 2n ** 64n) throw outOfRange(name, 'from 0 to 2^64 - 1', value)
   return value
 }
 
-function withinSize(
-  name: string,
-  value: Uint8Array,
-  { least = 0, most = Infinity }: SocketOption,
-): Uint8Array {
-  if (value.length >= least && value.length <= most) return value
-  throw invalidValue(name, `must have ${least} to ${most} bytes; it has ${value.length}`)
+function checkSize(name: string, value: Uint8Array, { min = 0, max = Infinity }: SocketOption): Uint8Array {
+  if (value.length >= min && value.length <= max) return value
+  throw invalidValue(name, `must have ${min} to ${max} bytes; it has ${value.length}`)
 }
 
 /** Copies bytes for C to read, so that neither the caller nor another thread can resize them. */
@@ -89,6 +86,6 @@ export function copyOf(value: Uint8Array): Uint8Array {
 }
 
 /** Converts an option's C name to camelCase. */
-export function argumentName(name: string): string {
+export function toArgumentName(name: string): string {
   return name.replace(/_(\w)/g, (_, letter: string) => letter.toUpperCase())
 }

@@ -16,7 +16,7 @@ import {
 } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
 import { readInteger, writeBytes } from '../raw/io/socket-option-access.ts'
-import { packetPriorityErrno } from '../raw/system/privileges.ts'
+import { probePacketPriority } from '../raw/system/privileges.ts'
 import { noteLinger } from '../raw/threads/exit-wait.ts'
 import type { Pointer } from '../raw/types.ts'
 import { addAcceptFilter } from './accept-filter.ts'
@@ -42,9 +42,9 @@ const PLAIN_CREDENTIALS = [PLAIN_USERNAME, PLAIN_PASSWORD]
 export function writeOption(socket: Pointer, option: number, name: string, value: Uint8Array | null): number {
   refuseLateOption(socket, option)
   if (value && (option === SUBSCRIBE || option === UNSUBSCRIBE)) refuseLongSubscription(name, value)
-  if (option === ROUTING_ID) refuseRoutersOwnId(name, value)
+  if (option === ROUTING_ID) refuseReservedId(name, value)
   if (option === PRIORITY && value?.length === 4) refusePacketPriority(socket, name, value)
-  if (isOffAlready(socket, option, value)) return 0
+  if (isAlreadyDisabled(socket, option, value)) return 0
   if (!value?.length) return C.zmq_setsockopt(socket, option, value, 0)
   if (option === LINGER) return writeLinger(socket, value)
   if (option !== TCP_ACCEPT_FILTER) return writeBytes(socket, option, value, value.length)
@@ -63,7 +63,7 @@ function writeLinger(socket: Pointer, value: Uint8Array): number {
  * libzmq would also disable the active mechanism and accept every client, and `ZMQ_GSSAPI_SERVER` would
  * enable GSSAPI.
  */
-function isOffAlready(socket: Pointer, option: number, value: Uint8Array | null): boolean {
+function isAlreadyDisabled(socket: Pointer, option: number, value: Uint8Array | null): boolean {
   if (SERVER_OPTIONS.includes(option)) return isZero(value) && readInteger(socket, option) === 0
   return PLAIN_CREDENTIALS.includes(option) && !value?.length && !isPlainClient(socket)
 }
@@ -81,7 +81,7 @@ function isPlainClient(socket: Pointer): boolean {
  * Rejects a routing id that starts with a zero byte. A ROUTER generates such ids for anonymous peers, and
  * aborts if a peer has already taken the next one: `ok (socket_base.cpp:2125)`.
  */
-function refuseRoutersOwnId(name: string, value: Uint8Array | null): void {
+function refuseReservedId(name: string, value: Uint8Array | null): void {
   if (value?.[0] === 0)
     throw invalidValue(name, 'must not begin with a zero byte; only a Router gives such ids to its peers')
 }
@@ -92,6 +92,6 @@ function refuseRoutersOwnId(name: string, value: Uint8Array | null): void {
  */
 function refusePacketPriority(socket: Pointer, name: string, value: Uint8Array): void {
   if (readInteger(socket, PRIORITY) === null) return
-  const errno = packetPriorityErrno(new Int32Array(copyOf(value).buffer)[0] ?? 0)
+  const errno = probePacketPriority(new Int32Array(copyOf(value).buffer)[0] ?? 0)
   if (errno !== 0) throw failureOf(errno, `setsockopt of ${name}`)
 }

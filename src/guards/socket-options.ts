@@ -20,7 +20,7 @@ import { lastErrno } from '../raw/library/errno.ts'
 import type { Pointer } from '../raw/types.ts'
 import { failure, failureOf } from './failure.ts'
 import { expectPeer, refuseTakenId } from './named-peers.ts'
-import { argumentName, copyOf, encode } from './option-values.ts'
+import { copyOf, encode, toArgumentName } from './option-values.ts'
 import { writeOption } from './option-writing.ts'
 
 /**
@@ -30,32 +30,32 @@ import { writeOption } from './option-writing.ts'
  */
 
 /** Reads an option that is an `int` in C, or a 64-bit integer of at most 2^53 - 1. */
-export function numberOption(
+export function readNumberOption(
   socket: Pointer,
   name: OptionsOf<'int' | 'flag' | 'descriptor' | 'int64', 'r'>,
 ): number {
   const { replacedBy, type }: SocketOption = socketOptions[name]
-  if (replacedBy) return numberOption(socket, replacedBy[0])
-  const option = numberOf(name)
+  if (replacedBy) return readNumberOption(socket, replacedBy[0])
+  const option = getOptionNumber(name)
   const isWide = type === 'int64' || (type === 'descriptor' && platform.isWindows)
   const value = isWide ? readInt64(socket, option) : readInteger(socket, option)
-  if (value === null) throw refused('zmq_getsockopt', name)
+  if (value === null) throw createOptionError('zmq_getsockopt', name)
   return Number(value)
 }
 
 /** Reads an option that is a `uint64_t` in C. */
-export function bigintOption(socket: Pointer, name: OptionsOf<'uint64', 'r'>): bigint {
-  const value = readInt64(socket, numberOf(name))
-  if (value === null) throw refused('zmq_getsockopt', name)
+export function readBigintOption(socket: Pointer, name: OptionsOf<'uint64', 'r'>): bigint {
+  const value = readInt64(socket, getOptionNumber(name))
+  if (value === null) throw createOptionError('zmq_getsockopt', name)
   return BigInt.asUintN(64, value)
 }
 
 /** Reads a text or binary option as a string. Throws `EILSEQ` if the value is not valid text. */
-export function textOption(socket: Pointer, name: OptionsOf<'text' | 'bytes' | 'key', 'r'>): string {
+export function readTextOption(socket: Pointer, name: OptionsOf<'text' | 'bytes' | 'key', 'r'>): string {
   const { type, unreadable }: SocketOption = socketOptions[name]
   if (unreadable) throw new CzmqError('ENOTSUP', `libzmq does not allow reading the option ${name}`)
-  const value = readBytes(socket, numberOf(name), type === 'key' ? [KEY_TEXT_SIZE] : undefined)
-  if (value === null) throw refused('zmq_getsockopt', name)
+  const value = readBytes(socket, getOptionNumber(name), type === 'key' ? [KEY_TEXT_SIZE] : undefined)
+  if (value === null) throw createOptionError('zmq_getsockopt', name)
   return decode(name, type !== 'bytes' && value.at(-1) === 0 ? value.subarray(0, -1) : value)
 }
 
@@ -71,15 +71,15 @@ export function setOption(socket: Pointer, name: OptionName, value: unknown): vo
   const option: SocketOption = socketOptions[name]
   const encoded = encode(name, value, option)
   requireType(socket, name, option)
-  for (const each of option.replacedBy ?? [name]) write(socket, each, encoded)
+  for (const each of option.replacedBy ?? [name]) writeOrThrow(socket, each, encoded)
 }
 
 /** Sets a CURVE key from its 32 bytes. */
 export function setKeyBin(socket: Pointer, name: OptionsOf<'key', 'w'>, value: unknown): void {
-  const key = copyOf(bytes(argumentName(name), value))
+  const key = copyOf(bytes(toArgumentName(name), value))
   if (key.length !== KEY_SIZE)
-    throw invalidValue(argumentName(name), `must have ${KEY_SIZE} bytes; it has ${key.length}`)
-  write(socket, name, key)
+    throw invalidValue(toArgumentName(name), `must have ${KEY_SIZE} bytes; it has ${key.length}`)
+  writeOrThrow(socket, name, key)
 }
 
 const routingIds = new WeakMap<object, Set<string>>()
@@ -110,12 +110,12 @@ export function setRoutingIdBin(handle: object, socket: Pointer, value: unknown)
   setRoutingId(handle, socket, bytes('connectRid', value))
 }
 
-function write(socket: Pointer, name: OptionName, value: Uint8Array): void {
-  if (writeOption(socket, numberOf(name), argumentName(name), value) === -1)
-    throw refused('zmq_setsockopt', name)
+function writeOrThrow(socket: Pointer, name: OptionName, value: Uint8Array): void {
+  if (writeOption(socket, getOptionNumber(name), toArgumentName(name), value) === -1)
+    throw createOptionError('zmq_setsockopt', name)
 }
 
-function numberOf(name: OptionName): number {
+function getOptionNumber(name: OptionName): number {
   const { number } = socketOptions[name]
   if (number === null) throw removedOptionError(name)
   return number
@@ -132,7 +132,7 @@ function requireType(socket: Pointer, name: OptionName, { sockets }: SocketOptio
 }
 
 /** Creates the error for an option call that has just failed. */
-function refused(syscall: string, name: OptionName): CzmqError {
+function createOptionError(syscall: string, name: OptionName): CzmqError {
   const { code, message, errno = 0 } = failure(syscall)
   const { optional }: SocketOption = socketOptions[name]
   const isUnmanaged = code === 'EINVAL' && (name === 'subscribe' || name === 'unsubscribe')
@@ -162,7 +162,7 @@ export function refuseUnusableFd(socket: Pointer): void {
   }
   if (listens.every((each) => each === 0))
     throw new CzmqError('EINVAL', `The useFd ${fd} is not a listening socket`)
-  if (handedOver.has(fstatSync(fd).ino))
+  if (handedOverInodes.has(fstatSync(fd).ino))
     throw new CzmqError(
       'EBUSY',
       `The useFd ${fd} was given to a socket before; libzmq would abort the process`,
@@ -170,13 +170,13 @@ export function refuseUnusableFd(socket: Pointer): void {
 }
 
 /** The inodes of the listening sockets that libzmq owns. */
-const handedOver = new Set<number>()
+const handedOverInodes = new Set<number>()
 
 /** Records after a bind that libzmq now owns the descriptor, which must not be passed to it again. */
 export function handOverFd(socket: Pointer): void {
   const option = socketOptions.use_fd.number
   const fd = readInteger(socket, option) ?? -1
   if (fd === -1) return
-  handedOver.add(fstatSync(fd).ino)
+  handedOverInodes.add(fstatSync(fd).ino)
   writeInteger(socket, option, -1)
 }

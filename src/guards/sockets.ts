@@ -27,9 +27,9 @@ import { hasSpareDescriptors } from '../raw/system/headroom.ts'
 import { ZAP_ENDPOINT } from '../raw/threads/zap-address.ts'
 import type { Pointer } from '../raw/types.ts'
 import { failure } from './failure.ts'
-import { refuseDisconnectInside } from './inproc.ts'
+import { refuseInprocDisconnect } from './inproc.ts'
 import { refuseShortLimit } from './message-limit.ts'
-import { notePeersOf, refuseTakenExpectedId } from './named-peers.ts'
+import { notePeersOf, recheckPendingId } from './named-peers.ts'
 import { refuseServerWithoutDomain } from './server-authentication.ts'
 
 /**
@@ -38,46 +38,46 @@ import { refuseServerWithoutDomain } from './server-authentication.ts'
  */
 
 const ZAP_TYPES = ['REP', 'ROUTER', 'SERVER']
-const USE_PACKAGE = 'use the library in the native package of czmq'
-const WEBSOCKET = /^wss?:/
-const LONGEST_SUBSCRIPTION = 65_535
+const NATIVE_PACKAGE_ADVICE = 'use the library in the native package of czmq'
+const WEBSOCKET_SCHEME = /^wss?:/
+const MAX_SUBSCRIPTION_BYTES = 65_535
 /** The maximum length in bytes of a RADIO or DISH group name. */
-export const LARGEST_GROUP = 255
+export const MAX_GROUP_BYTES = 255
 /** The sizes of topics for which libzmq 4.3.4 sends a wrong frame size. */
-const GARBLED_TOPICS = { least: 246, most: 255 }
+const GARBLED_TOPIC_SIZES = { min: 246, max: 255 }
 /**
  * Longer addresses do not fit into a SOCKS request (`socks.cpp`) or a WebSocket request (`ws_engine.cpp`).
  */
-const LONGEST_PROXIED = 255
-const LONGEST_WEBSOCKET = 4096
+const MAX_SOCKS_ADDRESS_BYTES = 255
+const MAX_WEBSOCKET_ADDRESS_BYTES = 4096
 
 /** Throws if the socket cannot be bound to the address safely. */
 export function refuseBind(socket: Pointer, address: string): void {
-  refuseAttaching(socket, address)
+  checkBindOrConnect(socket, address)
   refuseZapEndpoint(socket, address)
   warnOfOpenWebSocket(socket, address)
-  refuseStreamInside(socket, address)
+  refuseInprocStream(socket, address)
   refuseUdpGroups(socket, address)
-  refuseThreadSafeInside(socket, address)
+  refuseInprocThreadSafe(socket, address)
   requireDescriptors('zmq_bind', address)
 }
 
 /** Throws if the socket cannot be connected to the address safely. */
 export function refuseConnect(socket: Pointer, address: string): void {
-  refuseAttaching(socket, address)
-  refuseTakenExpectedId(socket)
+  checkBindOrConnect(socket, address)
+  recheckPendingId(socket)
   refuseSocksProxy(socket, address)
-  if (WEBSOCKET.test(address)) refuseLongAddress(address, LONGEST_WEBSOCKET)
+  if (WEBSOCKET_SCHEME.test(address)) refuseLongAddress(address, MAX_WEBSOCKET_ADDRESS_BYTES)
   refuseUdpGroups(socket, address)
-  refuseThreadSafeInside(socket, address)
-  refuseStreamInside(socket, address)
+  refuseInprocThreadSafe(socket, address)
+  refuseInprocStream(socket, address)
   refuseConflatingPublisher(socket, address)
   // libzmq resolves a source address in the same way as a bind address
   if (address.includes(';')) requireDescriptors('zmq_connect', address)
 }
 
 /** Runs the checks that binding and connecting share. */
-function refuseAttaching(socket: Pointer, address: string): void {
+function checkBindOrConnect(socket: Pointer, address: string): void {
   refuseServerWithoutDomain(socket)
   refuseShortLimit(socket, address)
   notePeersOf(socket, address)
@@ -100,7 +100,7 @@ export function requireDescriptors(syscall: string, address: string): void {
  * @throws {@link CzmqError} `EBUSY`
  */
 export function refuseDisconnect(socket: Pointer, address: string): void {
-  refuseDisconnectInside(socket, address)
+  refuseInprocDisconnect(socket, address)
   if (readInteger(socket, RCVMORE) !== 1) return
   throw new CzmqError(
     'EBUSY',
@@ -122,12 +122,16 @@ export function refuseLateOption(socket: Pointer, option: number): void {
   if (option !== SNDHWM && option !== RCVHWM && option !== IMMEDIATE) return
   if ((option !== IMMEDIATE && isPatched()) || readLastEndpoint(socket) === '') return
   if (option !== IMMEDIATE)
-    throw late('With this libzmq, high-water marks can only be set before the socket is bound or connected')
+    throw createBusyError(
+      'With this libzmq, high-water marks can only be set before the socket is bound or connected',
+    )
   if (readInteger(socket, IMMEDIATE) !== 1 || [SUB, XSUB].includes(readInteger(socket, TYPE) ?? -1)) return
-  throw late('immediate is set, and cannot be changed any more once the socket is bound or connected')
+  throw createBusyError(
+    'immediate is set, and cannot be changed any more once the socket is bound or connected',
+  )
 }
 
-function late(message: string): CzmqError {
+function createBusyError(message: string): CzmqError {
   return new CzmqError('EBUSY', message)
 }
 
@@ -147,8 +151,8 @@ export function refuseParts(socket: Pointer): void {
  * recursively, so 200 kB overflow the stack.
  */
 export function refuseLongSubscription(name: string, prefix: Uint8Array): void {
-  if (prefix.length > LONGEST_SUBSCRIPTION) {
-    throw invalidValue(name, `must have at most ${LONGEST_SUBSCRIPTION} bytes; it has ${prefix.length}`)
+  if (prefix.length > MAX_SUBSCRIPTION_BYTES) {
+    throw invalidValue(name, `must have at most ${MAX_SUBSCRIPTION_BYTES} bytes; it has ${prefix.length}`)
   }
   refuseGarbledTopic(prefix.length)
 }
@@ -160,16 +164,16 @@ export function refuseLongSubscription(name: string, prefix: Uint8Array): void {
  * @throws {@link CzmqError} `ENOTSUP`
  */
 export function refuseGarbledTopic(size: number): void {
-  const { least, most } = GARBLED_TOPICS
-  if (size < least || size > most || !hasLongTopicBug()) return
+  const { min, max } = GARBLED_TOPIC_SIZES
+  if (size < min || size > max || !hasLongTopicBug()) return
   throw new CzmqError(
     'ENOTSUP',
-    `This libzmq loses subscriptions of ${least} to ${most} bytes; choose another length, or ${USE_PACKAGE}`,
+    `This libzmq loses subscriptions of ${min} to ${max} bytes; choose another length, or ${NATIVE_PACKAGE_ADVICE}`,
   )
 }
 
 /** Rejects inproc for a STREAM socket, which supports only TCP peers (`stream.cpp:201`). */
-function refuseStreamInside(socket: Pointer, address: string): void {
+function refuseInprocStream(socket: Pointer, address: string): void {
   if (address.startsWith('inproc://') && readInteger(socket, TYPE) === STREAM) {
     throw invalidValue('address', 'must be tcp:// for a STREAM socket')
   }
@@ -216,7 +220,7 @@ function refuseUdpGroups(socket: Pointer, address: string): void {
  *
  * @throws {@link CzmqError} `ENOTSUP`
  */
-function refuseThreadSafeInside(socket: Pointer, address: string): void {
+function refuseInprocThreadSafe(socket: Pointer, address: string): void {
   if (!address.startsWith('inproc://') || (readInteger(socket, TYPE) ?? 0) <= STREAM) return
   throw new CzmqError('ENOTSUP', 'libzmq can hang when draft sockets connect over inproc://; use ipc://', {
     address,
@@ -224,7 +228,7 @@ function refuseThreadSafeInside(socket: Pointer, address: string): void {
 }
 
 /** The highest socket type that libzmq knows: CHANNEL. */
-const LAST_TYPE = 20
+const MAX_SOCKET_TYPE = 20
 
 /**
  * Validates a socket type, and checks that the loaded library supports it.
@@ -234,7 +238,7 @@ const LAST_TYPE = 20
  */
 export function socketType(name: string, value: unknown): number {
   if (typeof value !== 'number') throw invalidType(name, 'a socket type like zmq.PUSH', value)
-  const type = integer(name, value, 0, LAST_TYPE)
+  const type = integer(name, value, 0, MAX_SOCKET_TYPE)
   refuseMissingDraft(type)
   refuseDatagrams(type)
   return type
@@ -275,20 +279,20 @@ function refuseMissingDraft(type: number): void {
 function refuseSocksProxy(socket: Pointer, address: string): void {
   if (!address.startsWith('tcp://') || (readBytes(socket, SOCKS_PROXY)?.length ?? 0) <= 1) return
   if (isPatched()) {
-    refuseLongAddress(address, LONGEST_PROXIED)
+    refuseLongAddress(address, MAX_SOCKS_ADDRESS_BYTES)
     return
   }
   throw new CzmqError(
     'ENOTSUP',
-    `This libzmq aborts the process when a SOCKS proxy refuses; ${USE_PACKAGE}`,
+    `This libzmq aborts the process when a SOCKS proxy refuses; ${NATIVE_PACKAGE_ADVICE}`,
     {
       address,
     },
   )
 }
 
-function refuseLongAddress(address: string, most: number): void {
-  if (Buffer.byteLength(address) > most) throw invalidValue('address', `must have at most ${most} bytes`)
+function refuseLongAddress(address: string, max: number): void {
+  if (Buffer.byteLength(address) > max) throw invalidValue('address', `must have at most ${max} bytes`)
 }
 
 /**
@@ -297,11 +301,11 @@ function refuseLongAddress(address: string, most: number): void {
  * `pull_and_encode`). Peers that use libzmq never choose that protocol.
  */
 function warnOfOpenWebSocket(socket: Pointer, address: string): void {
-  if (!WEBSOCKET.test(address) || isPatched() || readInteger(socket, MECHANISM) !== NULL) return
+  if (!WEBSOCKET_SCHEME.test(address) || isPatched() || readInteger(socket, MECHANISM) !== NULL) return
   const hasDomain = (readBytes(socket, ZAP_DOMAIN)?.length ?? 0) > 1
   if (!hasDomain && (readInteger(socket, HEARTBEAT_IVL) ?? 0) <= 0) return
   const fault = hasDomain
     ? 'lets web pages bypass authentication'
     : 'aborts when it sends a heartbeat to a web page'
-  process.emitWarning(`At ${address}, this libzmq ${fault}. Use PLAIN or CURVE, or ${USE_PACKAGE}`)
+  process.emitWarning(`At ${address}, this libzmq ${fault}. Use PLAIN or CURVE, or ${NATIVE_PACKAGE_ADVICE}`)
 }

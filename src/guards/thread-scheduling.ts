@@ -5,7 +5,7 @@ import {
   THREAD_PRIORITY,
   THREAD_SCHED_POLICY,
 } from '../raw/generated/constants.ts'
-import { affinityErrno, isSchedulingPolicy, schedulingErrno } from '../raw/system/privileges.ts'
+import { isSchedulingPolicy, probeAffinity, probeScheduling } from '../raw/system/privileges.ts'
 import { hasStarted } from './context-start.ts'
 
 /**
@@ -19,7 +19,7 @@ interface Scheduling {
   readonly processors: Set<number>
 }
 
-const settings = new WeakMap<object, Scheduling>()
+const schedulingByContext = new WeakMap<object, Scheduling>()
 
 /**
  * Records a scheduling option of a context, and ignores other options.
@@ -29,13 +29,13 @@ const settings = new WeakMap<object, Scheduling>()
 export function noteScheduling(context: object, option: number, value: number): void {
   if (option === THREAD_SCHED_POLICY && !isSchedulingPolicy(value))
     throw invalidValue('threadSchedulingPolicy', `must be a policy that the system knows. Received ${value}`)
-  const known = settings.get(context) ?? { processors: new Set() }
+  const known = schedulingByContext.get(context) ?? { processors: new Set() }
   if (option === THREAD_SCHED_POLICY) known.policy = value
   else if (option === THREAD_PRIORITY) known.priority = value
   else if (option === THREAD_AFFINITY_CPU_ADD) known.processors.add(value)
   else if (option === THREAD_AFFINITY_CPU_REMOVE) known.processors.delete(value)
   else return
-  settings.set(context, known)
+  schedulingByContext.set(context, known)
 }
 
 /**
@@ -44,15 +44,15 @@ export function noteScheduling(context: object, option: number, value: number): 
  * @throws {@link CzmqError} `EPERM`, `EINVAL`
  */
 export function refuseScheduling(context: object): void {
-  const known = settings.get(context)
+  const known = schedulingByContext.get(context)
   if (!known || hasStarted(context)) return
-  const errno = schedulingErrno(known.policy, known.priority)
-  if (errno !== 0) throw refused(errno, 'threadPriority and threadSchedulingPolicy')
-  const unusable = known.processors.size > 0 ? affinityErrno(known.processors) : 0
-  if (unusable !== 0) throw refused(unusable, 'the processors')
+  const errno = probeScheduling(known.policy, known.priority)
+  if (errno !== 0) throw createSchedulingError(errno, 'threadPriority and threadSchedulingPolicy')
+  const unusable = known.processors.size > 0 ? probeAffinity(known.processors) : 0
+  if (unusable !== 0) throw createSchedulingError(unusable, 'the processors')
 }
 
-function refused(errno: number, what: string): CzmqError {
+function createSchedulingError(errno: number, what: string): CzmqError {
   const code = errnoName(errno)
   const advice = code === 'EPERM' ? 'They need the capability CAP_SYS_NICE' : 'The values are incompatible'
   return new CzmqError(code, `${code}: the system refuses ${what} of this context. ${advice}.`, { errno })

@@ -4,7 +4,7 @@
  */
 
 import { watchExitCauses } from '../raw/threads/exit-cause.ts'
-import { beginExit, finishExit, waitForServers, waitsForServers } from '../raw/threads/exit-wait.ts'
+import { beginExit, finishExit, mustWaitForServers, waitForServers } from '../raw/threads/exit-wait.ts'
 import type { Pointer } from '../raw/types.ts'
 import { afterExitListeners } from './exit-listener.ts'
 
@@ -51,19 +51,19 @@ function runHooks(code: unknown): void {
   const failures: unknown[] = []
   runCollectingErrors(() => beginExit(code), failures)
   if (firstStep) runCollectingErrors(firstStep, failures)
-  if (waitsForServers()) {
-    endAll(
+  if (mustWaitForServers()) {
+    runAndRemove(
       [...hooks].filter((each) => each.socket),
       failures,
     )
     runCollectingErrors(waitForServers, failures)
   }
-  endAll([...hooks], failures)
+  runAndRemove([...hooks], failures)
   runCollectingErrors(finishExit, failures)
   if (failures.length > 0) throw failures[0]
 }
 
-function endAll(chosen: ExitHook[], failures: unknown[]): void {
+function runAndRemove(chosen: ExitHook[], failures: unknown[]): void {
   for (const each of chosen.reverse()) {
     if (hooks.delete(each)) runCollectingErrors(() => each.end(), failures)
   }

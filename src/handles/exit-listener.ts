@@ -10,13 +10,13 @@ import { queueMicrotask } from '../common/timers.ts'
 type Emit = (this: unknown, name: string | symbol, ...args: unknown[]) => boolean
 
 /** `process`, with the undocumented function that `process.exit` calls last. */
-const target = process as unknown as { emit: Emit; reallyExit: (code?: unknown) => never }
+const processInternals = process as unknown as { emit: Emit; reallyExit: (code?: unknown) => never }
 
 /**
  * Marks the listener of each copy of this package. Otherwise two copies would keep moving their listeners
  * past each other.
  */
-const MARK = Symbol.for('czmq.exitListener')
+const LISTENER_MARK = Symbol.for('czmq.exitListener')
 
 /** Calls `finish` once, after the other `exit` listeners. */
 export function afterExitListeners(finish: (code: unknown) => void): void {
@@ -36,32 +36,32 @@ export function afterExitListeners(finish: (code: unknown) => void): void {
   }
 
   function emitExit(emit: () => boolean, code: unknown): boolean {
-    const { reallyExit } = target
+    const { reallyExit } = processInternals
     moveLast()
-    Reflect.set(target, 'reallyExit', (last: unknown) => {
+    Reflect.set(processInternals, 'reallyExit', (last: unknown) => {
       listener(last)
       return reallyExit.call(process, last)
     })
     try {
       return emit()
     } finally {
-      Reflect.set(target, 'reallyExit', reallyExit)
+      Reflect.set(processInternals, 'reallyExit', reallyExit)
       listener(code)
     }
   }
 
   function wrapEmit(): void {
-    const { emit } = target
+    const { emit } = processInternals
     wrapper = function (name, ...args) {
       if (name !== 'exit') return emit.call(this, name, ...args)
       return emitExit(() => emit.call(this, name, ...args), args[0])
     }
-    Reflect.set(target, 'emit', wrapper)
+    Reflect.set(processInternals, 'emit', wrapper)
   }
 
-  process.on('exit', Object.assign(listener, { [MARK]: true }))
+  process.on('exit', Object.assign(listener, { [LISTENER_MARK]: true }))
   process.on('newListener' as 'warning', (name: unknown, added: object = {}) => {
-    if (name !== 'exit' || MARK in added) return
+    if (name !== 'exit' || LISTENER_MARK in added) return
     // Do not rely on the wrapper alone: packages such as signal-exit may remove it
     queueMicrotask(moveLast)
     if (!wrapper) wrapEmit()

@@ -1,16 +1,16 @@
 import { CzmqError, illegalConstructor, invalidType } from '../common/errors.ts'
 import { isOwnedByOtherThread } from '../raw/threads/socket-owners.ts'
 import type { Pointer } from '../raw/types.ts'
-import { creationStack, isDebugging } from './leak-reports.ts'
+import { captureCreationStack, isDebugging } from './leak-reports.ts'
 import {
-  borrowedError,
+  createBorrowedError,
   destroyChildren,
   destroyObject,
   detach,
   type Kind,
   keepWhileBlocking,
-  livePointer,
   type ObjectState,
+  requireLivePointer,
   setContentBytes,
   track,
 } from './object-state.ts'
@@ -67,7 +67,7 @@ export class Handle<Name extends string = string> {
    *   taken.
    */
   get pointer(): Pointer {
-    const pointer = livePointer(this.#state)
+    const pointer = requireLivePointer(this.#state)
     this.#state.isPointerShared = true
     this.#state.onUse?.()
     keepWhileBlocking(this.#state)
@@ -88,7 +88,7 @@ export class Handle<Name extends string = string> {
    */
   destroy(): void {
     const state = this.#state
-    if (state.ownership === 'borrowed' && state.owner) throw borrowedError(state)
+    if (state.ownership === 'borrowed' && state.owner) throw createBorrowedError(state)
     destroyObject(state, 'asked')
   }
 
@@ -161,7 +161,7 @@ function createHandle<Name extends string>(
     destroyListeners: null,
     onUse: null,
     isPointerShared: false,
-    place: isDebugging() ? creationStack() : '',
+    place: isDebugging() ? captureCreationStack() : '',
     end: destroyAtExit,
   }
   if (ownerState) {
@@ -198,7 +198,7 @@ export function holdsCObject(value: object): boolean {
 }
 
 /** Returns advice for an error message if the value is an asynchronous socket or a similar wrapper. */
-function wrapperHint(value: unknown): string {
+function getWrapperHint(value: unknown): string {
   const hasHandle = typeof value === 'object' && value !== null && handleWrappers.has(value)
   return hasHandle ? '; pass the handle property of this object' : ''
 }
@@ -216,8 +216,8 @@ export function pointerOf<Name extends string>(
 ): Pointer {
   const state = stateOf(value)
   if (state === undefined || state.kind !== kind)
-    throw invalidType(name, `a ${kind.name}${wrapperHint(value)}`, value)
-  if (state.pointer === null) return livePointer(state)
+    throw invalidType(name, `a ${kind.name}${getWrapperHint(value)}`, value)
+  if (state.pointer === null) return requireLivePointer(state)
   state.onUse?.()
   return state.pointer
 }
@@ -235,8 +235,8 @@ export function socketOf(value: unknown, name: string): Pointer {
     return state.socket
   }
   if (state?.kind.socket === undefined)
-    throw invalidType(name, `a socket: a zsocket, a zsock or a zactor${wrapperHint(value)}`, value)
-  return livePointer(state)
+    throw invalidType(name, `a socket: a zsocket, a zsock or a zactor${getWrapperHint(value)}`, value)
+  return requireLivePointer(state)
 }
 
 /**
@@ -251,7 +251,7 @@ export function ownedPointerOf<Name extends string>(
 ): Pointer {
   const pointer = pointerOf(kind, value, name)
   const state = stateOf(value) as ObjectState
-  if (state.ownership === 'borrowed') throw borrowedError(state)
+  if (state.ownership === 'borrowed') throw createBorrowedError(state)
   return pointer
 }
 

@@ -49,7 +49,7 @@ export function isDebugging(): boolean {
 }
 
 /** Returns the current stack trace, without the lines of this package and of Node. */
-export function creationStack(): string {
+export function captureCreationStack(): string {
   const lines = captureStack().split('\n').slice(1)
   const own = new URL(ownUrl.endsWith('/raw/library/own-file.ts') ? '../..' : '.', ownUrl)
   const skipped = [own.href, fileURLToPath(own), 'node:internal', '(<anonymous>)']
@@ -114,7 +114,7 @@ function writeToStderr(text: string): void {
 }
 
 /** Returns the open handles and the leaked ones. */
-export function handleReports(): Pick<Diagnostics, 'debugging' | 'open' | 'leaked'> {
+export function collectHandleReports(): Pick<Diagnostics, 'debugging' | 'open' | 'leaked'> {
   const found = new Map<string, HandleReport>()
   for (const { kind, place } of openHandles.keys()) countHandle(found, kind.name, place)
   return { debugging: isEnabled, open: sortByCount(found), leaked: sortByCount(leaks) }

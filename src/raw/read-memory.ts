@@ -22,7 +22,7 @@ export function readBytes(pointer: Pointer | null, size: number | bigint): Buffe
   const length = Number(size)
   if (!Number.isInteger(length) || length < 0 || length > constants.MAX_LENGTH)
     throw outOfRange('size', `an integer from 0 to ${constants.MAX_LENGTH}`, size)
-  return pointer === null && length === 0 ? Buffer.alloc(0) : copyBytes(checked(pointer), length)
+  return pointer === null && length === 0 ? Buffer.alloc(0) : copyBytes(checkPointer(pointer), length)
 }
 
 /**
@@ -34,7 +34,7 @@ export function readString(pointer: Pointer): string
 /** Returns null for NULL. */
 export function readString(pointer: Pointer | null): string | null
 export function readString(pointer: Pointer | null): string | null {
-  return pointer === null ? null : copyString(checked(pointer))
+  return pointer === null ? null : copyString(checkPointer(pointer))
 }
 
 /**
@@ -44,10 +44,10 @@ export function readString(pointer: Pointer | null): string | null {
  * @throws TypeError `ERR_INVALID_ARG_TYPE`.
  */
 export function readPointer<Name extends string = 'void'>(pointer: Pointer): Pointer<Name> | null {
-  return koffi.decode(checked(pointer), 'void *') as Pointer<Name> | null
+  return koffi.decode(checkPointer(pointer), 'void *') as Pointer<Name> | null
 }
 
-function checked(pointer: Pointer | null): Pointer {
+function checkPointer(pointer: Pointer | null): Pointer {
   if (!isPointer(pointer)) throw invalidType('pointer', 'a pointer of C, which is a bigint', pointer)
   return pointer as Pointer
 }

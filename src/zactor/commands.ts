@@ -11,15 +11,15 @@ import * as zproxy from '../zproxy/index.ts'
  */
 type Command<Actor> = (self: Actor, args: readonly string[]) => readonly string[] | null
 
-interface Entry<Actor> {
+interface CommandEntry<Actor> {
   /** The minimum and maximum number of arguments. */
-  readonly least: number
-  readonly most: number
+  readonly min: number
+  readonly max: number
   readonly run: Command<Actor>
 }
 
 /** The socket types, by their names in CZMQ. */
-const TYPES: Readonly<Record<string, number>> = {
+const SOCKET_TYPES: Readonly<Record<string, number>> = {
   PAIR: zmq.PAIR,
   PUB: zmq.PUB,
   SUB: zmq.SUB,
@@ -33,26 +33,26 @@ const TYPES: Readonly<Record<string, number>> = {
   XSUB: zmq.XSUB,
 }
 
-function typeOf(name: string): number {
-  const type = Object.hasOwn(TYPES, name) ? TYPES[name] : undefined
+function parseSocketType(name: string): number {
+  const type = Object.hasOwn(SOCKET_TYPES, name) ? SOCKET_TYPES[name] : undefined
   if (type === undefined) throw invalidValue('args[0]', "must be the name of a type, like 'PULL'")
   return type
 }
 
-function sideOf(name: string): zproxy.Side {
+function parseSide(name: string): zproxy.Side {
   if (name === 'FRONTEND') return 'frontend'
   if (name === 'BACKEND') return 'backend'
   throw invalidValue('args[0]', "must be 'FRONTEND' or 'BACKEND'")
 }
 
-function entry<Actor>(
-  least: number,
-  most: number,
+function defineCommand<Actor>(
+  min: number,
+  max: number,
   run: (self: Actor, ...args: string[]) => unknown,
-): Entry<Actor> {
+): CommandEntry<Actor> {
   return {
-    least,
-    most,
+    min,
+    max,
     run: (self, args) => {
       run(self, ...args)
       return null
@@ -60,69 +60,69 @@ function entry<Actor>(
   }
 }
 
-function asking<Actor>(name: string, ask: (self: Actor) => number): Entry<Actor> {
-  return { least: 0, most: 0, run: (self) => [name, String(ask(self))] }
+function defineQuery<Actor>(name: string, ask: (self: Actor) => number): CommandEntry<Actor> {
+  return { min: 0, max: 0, run: (self) => [name, String(ask(self))] }
 }
 
-type Table<Actor> = Readonly<Record<string, Entry<Actor>>>
-const MANY = Number.POSITIVE_INFINITY
+type CommandTable<Actor> = Readonly<Record<string, CommandEntry<Actor>>>
+const UNLIMITED = Number.POSITIVE_INFINITY
 
-const PROXY: Table<zproxy.Zproxy> = {
-  VERBOSE: entry(0, 0, zproxy.verbose),
-  FRONTEND: entry(2, MANY, (self, type = '', endpoints = '', ...topics) =>
-    zproxy.frontend(self, typeOf(type), endpoints, ...topics),
+const PROXY_COMMANDS: CommandTable<zproxy.Zproxy> = {
+  VERBOSE: defineCommand(0, 0, zproxy.verbose),
+  FRONTEND: defineCommand(2, UNLIMITED, (self, type = '', endpoints = '', ...topics) =>
+    zproxy.frontend(self, parseSocketType(type), endpoints, ...topics),
   ),
-  BACKEND: entry(2, MANY, (self, type = '', endpoints = '', ...topics) =>
-    zproxy.backend(self, typeOf(type), endpoints, ...topics),
+  BACKEND: defineCommand(2, UNLIMITED, (self, type = '', endpoints = '', ...topics) =>
+    zproxy.backend(self, parseSocketType(type), endpoints, ...topics),
   ),
-  CAPTURE: entry(1, 1, zproxy.capture),
-  PAUSE: entry(0, 0, zproxy.pause),
-  RESUME: entry(0, 0, zproxy.resume),
-  DOMAIN: entry(2, 2, (self, side = '', name = '') => zproxy.domain(self, sideOf(side), name)),
-  PLAIN: entry(1, 1, (self, side = '') => zproxy.plain(self, sideOf(side))),
-  CURVE: entry(3, 3, (self, side = '', publicKey = '', secretKey = '') =>
-    zproxy.curve(self, sideOf(side), publicKey, secretKey),
+  CAPTURE: defineCommand(1, 1, zproxy.capture),
+  PAUSE: defineCommand(0, 0, zproxy.pause),
+  RESUME: defineCommand(0, 0, zproxy.resume),
+  DOMAIN: defineCommand(2, 2, (self, side = '', name = '') => zproxy.domain(self, parseSide(side), name)),
+  PLAIN: defineCommand(1, 1, (self, side = '') => zproxy.plain(self, parseSide(side))),
+  CURVE: defineCommand(3, 3, (self, side = '', publicKey = '', secretKey = '') =>
+    zproxy.curve(self, parseSide(side), publicKey, secretKey),
   ),
 }
 
-const GOSSIP: Table<Zgossip> = {
-  VERBOSE: entry(0, 0, zgossip.verbose),
-  BIND: entry(1, 1, zgossip.bind),
-  CONNECT: entry(1, 2, zgossip.connect),
-  PUBLISH: entry(2, 2, zgossip.publish),
-  STATUS: asking('STATUS', zgossip.status),
-  PORT: asking('PORT', zgossip.port),
-  'SET PUBLICKEY': entry(1, 1, zgossip.setPublickey),
-  'SET SECRETKEY': entry(1, 1, zgossip.setSecretkey),
-  'ZAP DOMAIN': entry(1, 1, zgossip.zapDomain),
+const GOSSIP_COMMANDS: CommandTable<Zgossip> = {
+  VERBOSE: defineCommand(0, 0, zgossip.verbose),
+  BIND: defineCommand(1, 1, zgossip.bind),
+  CONNECT: defineCommand(1, 2, zgossip.connect),
+  PUBLISH: defineCommand(2, 2, zgossip.publish),
+  STATUS: defineQuery('STATUS', zgossip.status),
+  PORT: defineQuery('PORT', zgossip.port),
+  'SET PUBLICKEY': defineCommand(1, 1, zgossip.setPublickey),
+  'SET SECRETKEY': defineCommand(1, 1, zgossip.setSecretkey),
+  'ZAP DOMAIN': defineCommand(1, 1, zgossip.zapDomain),
 }
 
-const MONITOR: Table<Zmonitor> = {
-  VERBOSE: entry(0, 0, zmonitor.verbose),
-  LISTEN: entry(1, MANY, (self, ...events) =>
+const MONITOR_COMMANDS: CommandTable<Zmonitor> = {
+  VERBOSE: defineCommand(0, 0, zmonitor.verbose),
+  LISTEN: defineCommand(1, UNLIMITED, (self, ...events) =>
     zmonitor.listen(self, ...(events as zmonitor.ZmonitorEventName[])),
   ),
-  START: entry(0, 0, zmonitor.start),
+  START: defineCommand(0, 0, zmonitor.start),
 }
 
 /** The commands of each actor class. */
-export const COMMANDS = { zproxy: PROXY, zgossip: GOSSIP, zmonitor: MONITOR }
+export const COMMANDS = { zproxy: PROXY_COMMANDS, zgossip: GOSSIP_COMMANDS, zmonitor: MONITOR_COMMANDS }
 
 /** Runs a command. Throws if it is unknown or has the wrong number of arguments. */
-export function carryOut<Actor>(
-  table: Table<Actor>,
+export function runCommand<Actor>(
+  table: CommandTable<Actor>,
   self: Actor,
   command: string,
   args: readonly string[],
 ): readonly string[] | null {
   const found = Object.hasOwn(table, command) ? table[command] : undefined
   if (!found) throw invalidValue('command', `must be one of ${Object.keys(table).join(', ')}`)
-  if (args.length < found.least || args.length > found.most)
-    throw invalidValue('args', `must be ${range(found)} for ${command}; there are ${args.length}`)
+  if (args.length < found.min || args.length > found.max)
+    throw invalidValue('args', `must be ${describeRange(found)} for ${command}; there are ${args.length}`)
   return found.run(self, args)
 }
 
-function range({ least, most }: { least: number; most: number }): string {
-  if (least === most) return String(least)
-  return most === MANY ? `${least} or more` : `${least} to ${most}`
+function describeRange({ min, max }: { min: number; max: number }): string {
+  if (min === max) return String(min)
+  return max === UNLIMITED ? `${min} or more` : `${min} to ${max}`
 }

@@ -22,7 +22,7 @@ import { integer } from '../common/arguments.ts'
 import { checkSize } from '../common/c-arguments.ts'
 import { CzmqError } from '../common/errors.ts'
 import { platform } from '../common/platform.ts'
-import { refuseNetwork } from '../guards/beacons.ts'
+import { checkBeaconNetwork } from '../guards/beacons.ts'
 import { failureOf, nothingReceived } from '../guards/failure.ts'
 import { adopt, borrow, destroyHandle, isHandle, pointerOf } from '../handles/handle.ts'
 import { type Zsocket, zsocketKind } from '../handles/socket-kinds.ts'
@@ -87,7 +87,7 @@ function createAlone(port: number): Zbeacon {
 }
 
 function start(context: Pointer<'zctx_t'>, port: number): Pointer<'zbeacon_t'> {
-  refuseNetwork({
+  checkBeaconNetwork({
     interface: C.zsys_interface(),
     ipv6Address: C.zsys_ipv6_address(),
     ipv6McastAddress: C.zsys_ipv6_mcast_address(),

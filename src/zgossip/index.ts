@@ -21,8 +21,8 @@
 
 import { boundedText, text } from '../common/arguments.ts'
 import { CzmqError, invalidValue } from '../common/errors.ts'
-import { agentEndpoint } from '../guards/agent-endpoints.ts'
-import { checkedKey } from '../guards/agent-security.ts'
+import { checkAgentEndpoint } from '../guards/agent-endpoints.ts'
+import { checkCurveKey } from '../guards/agent-security.ts'
 import { nothingReceived } from '../guards/failure.ts'
 import { type AnyHandle, adopt, destroyHandle, pointerOf, socketOf } from '../handles/handle.ts'
 import { globalContext, type Zgossip } from '../handles/socket-kinds.ts'
@@ -87,7 +87,7 @@ export function destroy(self: Zgossip | null): void {
 export function bind(self: Zgossip, endpoint: string): number {
   const control = pointer(self)
   const { publicKey, secretKey, zapDomain } = securityOf(self)
-  const checked = agentEndpoint('endpoint', endpoint)
+  const checked = checkAgentEndpoint('endpoint', endpoint)
   const keys = secretKey === undefined ? {} : { ...bothKeys(publicKey, secretKey), curveServer: true }
   return request(control, 'bind', checked, { ...keys, ...(zapDomain && { zapDomain }) }) as number
 }
@@ -105,12 +105,12 @@ export function bind(self: Zgossip, endpoint: string): number {
 export function connect(self: Zgossip, endpoint: string, serverKey?: string): void {
   const control = pointer(self)
   const { publicKey, secretKey } = securityOf(self)
-  const checked = agentEndpoint('endpoint', endpoint)
+  const checked = checkAgentEndpoint('endpoint', endpoint)
   if (serverKey === undefined) {
     request(control, 'connect', checked, {})
     return
   }
-  const keys = { serverKey: checkedKey('serverKey', serverKey), ...bothKeys(publicKey, secretKey) }
+  const keys = { serverKey: checkCurveKey('serverKey', serverKey), ...bothKeys(publicKey, secretKey) }
   request(control, 'connect', checked, keys)
 }
 
@@ -199,7 +199,7 @@ function receive(self: Zgossip, flags: number): ZgossipTuple | null {
  */
 export function setPublickey(self: Zgossip, key: string): void {
   pointer(self)
-  securityOf(self).publicKey = withCurve(checkedKey('key', key))
+  securityOf(self).publicKey = withCurve(checkCurveKey('key', key))
 }
 
 /**
@@ -212,7 +212,7 @@ export function setPublickey(self: Zgossip, key: string): void {
  */
 export function setSecretkey(self: Zgossip, key: string): void {
   pointer(self)
-  securityOf(self).secretKey = withCurve(checkedKey('key', key))
+  securityOf(self).secretKey = withCurve(checkCurveKey('key', key))
 }
 
 /**

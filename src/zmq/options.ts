@@ -2,7 +2,7 @@ import { bytes, integer } from '../common/arguments.ts'
 import { checkOutputs, checkSize } from '../common/c-arguments.ts'
 import { CzmqError, invalidValue } from '../common/errors.ts'
 import { failure, failureOf } from '../guards/failure.ts'
-import { copyOf, isWithin, rangeOf } from '../guards/option-values.ts'
+import { copyOf, describeRange, isInRange } from '../guards/option-values.ts'
 import { writeOption } from '../guards/option-writing.ts'
 import { refuseLongSubscription } from '../guards/sockets.ts'
 import { socketOf } from '../handles/handle.ts'
@@ -94,8 +94,11 @@ function refuseUselessNumber(option: number, value: Uint8Array): void {
   const known = optionOf(option)
   if (known?.type !== 'int' || value.length !== 4) return
   const number = new Int32Array(value.buffer)[0] ?? 0
-  if (isWithin(number, known)) return
-  throw new CzmqError('EINVAL', `EINVAL: the option ${option} must be ${rangeOf(known)}. Received ${number}`)
+  if (isInRange(number, known)) return
+  throw new CzmqError(
+    'EINVAL',
+    `EINVAL: the option ${option} must be ${describeRange(known)}. Received ${number}`,
+  )
 }
 
 /**

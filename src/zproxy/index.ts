@@ -19,8 +19,8 @@
 import { text } from '../common/arguments.ts'
 import { checkAbsent, isIteration } from '../common/c-arguments.ts'
 import { CzmqError, invalidValue } from '../common/errors.ts'
-import { agentEndpoint, agentEndpoints } from '../guards/agent-endpoints.ts'
-import { checkedKey } from '../guards/agent-security.ts'
+import { checkAgentEndpoint, parseAgentEndpoints } from '../guards/agent-endpoints.ts'
+import { checkCurveKey } from '../guards/agent-security.ts'
 import { adopt, destroyHandle, pointerOf } from '../handles/handle.ts'
 import { globalContext } from '../handles/socket-kinds.ts'
 import * as zmq from '../raw/generated/constants.ts'
@@ -118,7 +118,7 @@ function configure(
   const control = pointerOf(zproxyKind, self, 'self')
   const configuration = {
     type: checkedType(type),
-    endpoints: agentEndpoints('endpoints', endpoints),
+    endpoints: parseAgentEndpoints('endpoints', endpoints),
     topics: checkedTopics(type, topics),
     options: settingsOf(self, side),
   }
@@ -145,7 +145,7 @@ const LONGEST_TOPIC = 65_535
  * @throws {@link CzmqError} `EPROTONOSUPPORT`, `EINVAL`, … if connecting fails.
  */
 export function capture(self: Zproxy, endpoint: string): void {
-  request(pointerOf(zproxyKind, self, 'self'), 'capture', zmq.PUSH, agentEndpoint('endpoint', endpoint))
+  request(pointerOf(zproxyKind, self, 'self'), 'capture', zmq.PUSH, checkAgentEndpoint('endpoint', endpoint))
 }
 
 /**
@@ -207,8 +207,8 @@ export function curve(self: Zproxy, side: Side, publicKey: string, secretKey: st
   pointerOf(zproxyKind, self, 'self')
   const settings = settingsOf(self, checkedSide(side))
   const keys = {
-    publicKey: checkedKey('publicKey', publicKey),
-    secretKey: checkedKey('secretKey', secretKey),
+    publicKey: checkCurveKey('publicKey', publicKey),
+    secretKey: checkCurveKey('secretKey', secretKey),
   }
   if (C.zmq_has('curve') !== 1) throw new CzmqError('ENOTSUP', 'This libzmq was built without CURVE')
   delete settings.plainServer

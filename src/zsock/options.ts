@@ -3,13 +3,13 @@
  * The options of a zsock, each as libzmq has it.
  */
 import {
-  bigintOption,
-  numberOption,
+  readBigintOption,
+  readNumberOption,
+  readTextOption,
   setKeyBin,
   setOption,
   setRoutingId,
   setRoutingIdBin,
-  textOption,
 } from '../guards/socket-options.ts'
 import { pointerOf, socketOf } from '../handles/handle.ts'
 import { type Zsock, zsockKind } from '../handles/socket-kinds.ts'
@@ -27,7 +27,7 @@ function pointer(self: Zsock): Pointer {
  * C: `zsock_affinity`
  */
 export function affinity(self: Zsock): bigint {
-  return bigintOption(pointer(self), 'affinity')
+  return readBigintOption(pointer(self), 'affinity')
 }
 
 /**
@@ -46,7 +46,7 @@ export function setAffinity(self: Zsock, affinity: bigint | number): void {
  * C: `zsock_backlog`
  */
 export function backlog(self: Zsock): number {
-  return numberOption(pointer(self), 'backlog')
+  return readNumberOption(pointer(self), 'backlog')
 }
 
 /**
@@ -67,7 +67,7 @@ export function setBacklog(self: Zsock, backlog: number): void {
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function bindtodevice(self: Zsock): string {
-  return textOption(pointer(self), 'bindtodevice')
+  return readTextOption(pointer(self), 'bindtodevice')
 }
 
 /**
@@ -121,7 +121,7 @@ export function setConnectRidBin(self: Zsock, connectRid: Uint8Array): void {
  * C: `zsock_connect_timeout`
  */
 export function connectTimeout(self: Zsock): number {
-  return numberOption(pointer(self), 'connect_timeout')
+  return readNumberOption(pointer(self), 'connect_timeout')
 }
 
 /**
@@ -140,7 +140,7 @@ export function setConnectTimeout(self: Zsock, connectTimeout: number): void {
  * C: `zsock_curve_publickey`
  */
 export function curvePublickey(self: Zsock): string {
-  return textOption(pointer(self), 'curve_publickey')
+  return readTextOption(pointer(self), 'curve_publickey')
 }
 
 /**
@@ -167,7 +167,7 @@ export function setCurvePublickeyBin(self: Zsock, curvePublickey: Uint8Array): v
  * C: `zsock_curve_secretkey`
  */
 export function curveSecretkey(self: Zsock): string {
-  return textOption(pointer(self), 'curve_secretkey')
+  return readTextOption(pointer(self), 'curve_secretkey')
 }
 
 /**
@@ -195,7 +195,7 @@ export function setCurveSecretkeyBin(self: Zsock, curveSecretkey: Uint8Array): v
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function curveServer(self: Zsock): number {
-  return numberOption(pointer(self), 'curve_server')
+  return readNumberOption(pointer(self), 'curve_server')
 }
 
 /**
@@ -214,7 +214,7 @@ export function setCurveServer(self: Zsock, curveServer: boolean | 0 | 1): void 
  * C: `zsock_curve_serverkey`
  */
 export function curveServerkey(self: Zsock): string {
-  return textOption(pointer(self), 'curve_serverkey')
+  return readTextOption(pointer(self), 'curve_serverkey')
 }
 
 /**
@@ -260,7 +260,7 @@ export function setDisconnectMsg(self: Zsock, disconnectMsg: Uint8Array): void {
  * C: `zsock_events`
  */
 export function events(self: Zsock): number {
-  return numberOption(pointer(self), 'events')
+  return readNumberOption(pointer(self), 'events')
 }
 
 /**
@@ -270,7 +270,7 @@ export function events(self: Zsock): number {
  * C: `zsock_fd`
  */
 export function fd(self: Zsock): number {
-  return numberOption(pointer(self), 'fd')
+  return readNumberOption(pointer(self), 'fd')
 }
 
 /**
@@ -280,7 +280,7 @@ export function fd(self: Zsock): number {
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function gssapiPlaintext(self: Zsock): number {
-  return numberOption(pointer(self), 'gssapi_plaintext')
+  return readNumberOption(pointer(self), 'gssapi_plaintext')
 }
 
 /**
@@ -300,7 +300,7 @@ export function setGssapiPlaintext(self: Zsock, gssapiPlaintext: boolean | 0 | 1
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function gssapiPrincipal(self: Zsock): string {
-  return textOption(pointer(self), 'gssapi_principal')
+  return readTextOption(pointer(self), 'gssapi_principal')
 }
 
 /**
@@ -321,7 +321,7 @@ export function setGssapiPrincipal(self: Zsock, gssapiPrincipal: string): void {
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function gssapiPrincipalNametype(self: Zsock): number {
-  return numberOption(pointer(self), 'gssapi_principal_nametype')
+  return readNumberOption(pointer(self), 'gssapi_principal_nametype')
 }
 
 /**
@@ -342,7 +342,7 @@ export function setGssapiPrincipalNametype(self: Zsock, gssapiPrincipalNametype:
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function gssapiServer(self: Zsock): number {
-  return numberOption(pointer(self), 'gssapi_server')
+  return readNumberOption(pointer(self), 'gssapi_server')
 }
 
 /**
@@ -362,7 +362,7 @@ export function setGssapiServer(self: Zsock, gssapiServer: boolean | 0 | 1): voi
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function gssapiServicePrincipal(self: Zsock): string {
-  return textOption(pointer(self), 'gssapi_service_principal')
+  return readTextOption(pointer(self), 'gssapi_service_principal')
 }
 
 /**
@@ -384,7 +384,7 @@ export function setGssapiServicePrincipal(self: Zsock, gssapiServicePrincipal: s
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function gssapiServicePrincipalNametype(self: Zsock): number {
-  return numberOption(pointer(self), 'gssapi_service_principal_nametype')
+  return readNumberOption(pointer(self), 'gssapi_service_principal_nametype')
 }
 
 /**
@@ -405,7 +405,7 @@ export function setGssapiServicePrincipalNametype(self: Zsock, gssapiServicePrin
  * C: `zsock_handshake_ivl`
  */
 export function handshakeIvl(self: Zsock): number {
-  return numberOption(pointer(self), 'handshake_ivl')
+  return readNumberOption(pointer(self), 'handshake_ivl')
 }
 
 /**
@@ -424,7 +424,7 @@ export function setHandshakeIvl(self: Zsock, handshakeIvl: number): void {
  * C: `zsock_heartbeat_ivl`
  */
 export function heartbeatIvl(self: Zsock): number {
-  return numberOption(pointer(self), 'heartbeat_ivl')
+  return readNumberOption(pointer(self), 'heartbeat_ivl')
 }
 
 /**
@@ -444,7 +444,7 @@ export function setHeartbeatIvl(self: Zsock, heartbeatIvl: number): void {
  * C: `zsock_heartbeat_timeout`
  */
 export function heartbeatTimeout(self: Zsock): number {
-  return numberOption(pointer(self), 'heartbeat_timeout')
+  return readNumberOption(pointer(self), 'heartbeat_timeout')
 }
 
 /**
@@ -465,7 +465,7 @@ export function setHeartbeatTimeout(self: Zsock, heartbeatTimeout: number): void
  * C: `zsock_heartbeat_ttl`
  */
 export function heartbeatTtl(self: Zsock): number {
-  return numberOption(pointer(self), 'heartbeat_ttl')
+  return readNumberOption(pointer(self), 'heartbeat_ttl')
 }
 
 /**
@@ -495,7 +495,7 @@ export function setHelloMsg(self: Zsock, helloMsg: Uint8Array): void {
  * C: `zsock_hwm`
  */
 export function hwm(self: Zsock): number {
-  return numberOption(pointer(self), 'hwm')
+  return readNumberOption(pointer(self), 'hwm')
 }
 
 /**
@@ -517,7 +517,7 @@ export function setHwm(self: Zsock, hwm: number): void {
  * @throws {@link CzmqError} `EILSEQ` when it is binary: the bytes are in the `frames` of the error.
  */
 export function identity(self: Zsock): string {
-  return textOption(pointer(self), 'identity')
+  return readTextOption(pointer(self), 'identity')
 }
 
 /**
@@ -538,7 +538,7 @@ export function setIdentity(self: Zsock, identity: string | Uint8Array): void {
  * C: `zsock_immediate`
  */
 export function immediate(self: Zsock): number {
-  return numberOption(pointer(self), 'immediate')
+  return readNumberOption(pointer(self), 'immediate')
 }
 
 /**
@@ -557,7 +557,7 @@ export function setImmediate(self: Zsock, immediate: boolean | 0 | 1): void {
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function inBatchSize(self: Zsock): number {
-  return numberOption(pointer(self), 'in_batch_size')
+  return readNumberOption(pointer(self), 'in_batch_size')
 }
 
 /**
@@ -578,7 +578,7 @@ export function setInBatchSize(self: Zsock, inBatchSize: number): void {
  * C: `zsock_invert_matching`
  */
 export function invertMatching(self: Zsock): number {
-  return numberOption(pointer(self), 'invert_matching')
+  return readNumberOption(pointer(self), 'invert_matching')
 }
 
 /**
@@ -598,7 +598,7 @@ export function setInvertMatching(self: Zsock, invertMatching: boolean | 0 | 1):
  * C: `zsock_ipv4only`
  */
 export function ipv4only(self: Zsock): number {
-  return numberOption(pointer(self), 'ipv4only')
+  return readNumberOption(pointer(self), 'ipv4only')
 }
 
 /**
@@ -616,7 +616,7 @@ export function setIpv4only(self: Zsock, ipv4only: boolean | 0 | 1): void {
  * C: `zsock_ipv6`
  */
 export function ipv6(self: Zsock): number {
-  return numberOption(pointer(self), 'ipv6')
+  return readNumberOption(pointer(self), 'ipv6')
 }
 
 /**
@@ -634,7 +634,7 @@ export function setIpv6(self: Zsock, ipv6: boolean | 0 | 1): void {
  * C: `zsock_last_endpoint`
  */
 export function lastEndpoint(self: Zsock): string {
-  return textOption(pointer(self), 'last_endpoint')
+  return readTextOption(pointer(self), 'last_endpoint')
 }
 
 /**
@@ -643,7 +643,7 @@ export function lastEndpoint(self: Zsock): string {
  * C: `zsock_linger`
  */
 export function linger(self: Zsock): number {
-  return numberOption(pointer(self), 'linger')
+  return readNumberOption(pointer(self), 'linger')
 }
 
 /**
@@ -663,7 +663,7 @@ export function setLinger(self: Zsock, linger: number): void {
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function loopbackFastpath(self: Zsock): number {
-  return numberOption(pointer(self), 'loopback_fastpath')
+  return readNumberOption(pointer(self), 'loopback_fastpath')
 }
 
 /**
@@ -683,7 +683,7 @@ export function setLoopbackFastpath(self: Zsock, loopbackFastpath: boolean | 0 |
  * C: `zsock_maxmsgsize`
  */
 export function maxmsgsize(self: Zsock): number {
-  return numberOption(pointer(self), 'maxmsgsize')
+  return readNumberOption(pointer(self), 'maxmsgsize')
 }
 
 /**
@@ -704,7 +704,7 @@ export function setMaxmsgsize(self: Zsock, maxmsgsize: number): void {
  * @throws {@link CzmqError} `ENOTSUP`, always: use multicast_loop.
  */
 export function mcastLoop(self: Zsock): number {
-  return numberOption(pointer(self), 'mcast_loop')
+  return readNumberOption(pointer(self), 'mcast_loop')
 }
 
 /**
@@ -723,7 +723,7 @@ export function setMcastLoop(self: Zsock, mcastLoop: number): void {
  * C: `zsock_mechanism`
  */
 export function mechanism(self: Zsock): number {
-  return numberOption(pointer(self), 'mechanism')
+  return readNumberOption(pointer(self), 'mechanism')
 }
 
 /**
@@ -733,7 +733,7 @@ export function mechanism(self: Zsock): number {
  * @throws {@link CzmqError} `ENOTSUP`, always: libzmq does not tell it.
  */
 export function metadata(self: Zsock): string {
-  return textOption(pointer(self), 'metadata')
+  return readTextOption(pointer(self), 'metadata')
 }
 
 /**
@@ -752,7 +752,7 @@ export function setMetadata(self: Zsock, metadata: string): void {
  * C: `zsock_multicast_hops`
  */
 export function multicastHops(self: Zsock): number {
-  return numberOption(pointer(self), 'multicast_hops')
+  return readNumberOption(pointer(self), 'multicast_hops')
 }
 
 /**
@@ -772,7 +772,7 @@ export function setMulticastHops(self: Zsock, multicastHops: number): void {
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function multicastLoop(self: Zsock): number {
-  return numberOption(pointer(self), 'multicast_loop')
+  return readNumberOption(pointer(self), 'multicast_loop')
 }
 
 /**
@@ -791,7 +791,7 @@ export function setMulticastLoop(self: Zsock, multicastLoop: boolean | 0 | 1): v
  * C: `zsock_multicast_maxtpdu`
  */
 export function multicastMaxtpdu(self: Zsock): number {
-  return numberOption(pointer(self), 'multicast_maxtpdu')
+  return readNumberOption(pointer(self), 'multicast_maxtpdu')
 }
 
 /**
@@ -823,7 +823,7 @@ export function setOnlyFirstSubscribe(self: Zsock, onlyFirstSubscribe: boolean |
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function outBatchSize(self: Zsock): number {
-  return numberOption(pointer(self), 'out_batch_size')
+  return readNumberOption(pointer(self), 'out_batch_size')
 }
 
 /**
@@ -843,7 +843,7 @@ export function setOutBatchSize(self: Zsock, outBatchSize: number): void {
  * C: `zsock_plain_password`
  */
 export function plainPassword(self: Zsock): string {
-  return textOption(pointer(self), 'plain_password')
+  return readTextOption(pointer(self), 'plain_password')
 }
 
 /**
@@ -862,7 +862,7 @@ export function setPlainPassword(self: Zsock, plainPassword: string): void {
  * C: `zsock_plain_server`
  */
 export function plainServer(self: Zsock): number {
-  return numberOption(pointer(self), 'plain_server')
+  return readNumberOption(pointer(self), 'plain_server')
 }
 
 /**
@@ -880,7 +880,7 @@ export function setPlainServer(self: Zsock, plainServer: boolean | 0 | 1): void 
  * C: `zsock_plain_username`
  */
 export function plainUsername(self: Zsock): string {
-  return textOption(pointer(self), 'plain_username')
+  return readTextOption(pointer(self), 'plain_username')
 }
 
 /**
@@ -901,7 +901,7 @@ export function setPlainUsername(self: Zsock, plainUsername: string): void {
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function priority(self: Zsock): number {
-  return numberOption(pointer(self), 'priority')
+  return readNumberOption(pointer(self), 'priority')
 }
 
 /**
@@ -932,7 +932,7 @@ export function setProbeRouter(self: Zsock, probeRouter: boolean | 0 | 1): void 
  * C: `zsock_rate`
  */
 export function rate(self: Zsock): number {
-  return numberOption(pointer(self), 'rate')
+  return readNumberOption(pointer(self), 'rate')
 }
 
 /**
@@ -952,7 +952,7 @@ export function setRate(self: Zsock, rate: number): void {
  * C: `zsock_rcvbuf`
  */
 export function rcvbuf(self: Zsock): number {
-  return numberOption(pointer(self), 'rcvbuf')
+  return readNumberOption(pointer(self), 'rcvbuf')
 }
 
 /**
@@ -972,7 +972,7 @@ export function setRcvbuf(self: Zsock, rcvbuf: number): void {
  * C: `zsock_rcvhwm`
  */
 export function rcvhwm(self: Zsock): number {
-  return numberOption(pointer(self), 'rcvhwm')
+  return readNumberOption(pointer(self), 'rcvhwm')
 }
 
 /**
@@ -992,7 +992,7 @@ export function setRcvhwm(self: Zsock, rcvhwm: number): void {
  * C: `zsock_rcvmore`
  */
 export function rcvmore(self: Zsock): number {
-  return numberOption(pointer(self), 'rcvmore')
+  return readNumberOption(pointer(self), 'rcvmore')
 }
 
 /**
@@ -1001,7 +1001,7 @@ export function rcvmore(self: Zsock): number {
  * C: `zsock_rcvtimeo`
  */
 export function rcvtimeo(self: Zsock): number {
-  return numberOption(pointer(self), 'rcvtimeo')
+  return readNumberOption(pointer(self), 'rcvtimeo')
 }
 
 /**
@@ -1020,7 +1020,7 @@ export function setRcvtimeo(self: Zsock, rcvtimeo: number): void {
  * C: `zsock_reconnect_ivl`
  */
 export function reconnectIvl(self: Zsock): number {
-  return numberOption(pointer(self), 'reconnect_ivl')
+  return readNumberOption(pointer(self), 'reconnect_ivl')
 }
 
 /**
@@ -1039,7 +1039,7 @@ export function setReconnectIvl(self: Zsock, reconnectIvl: number): void {
  * C: `zsock_reconnect_ivl_max`
  */
 export function reconnectIvlMax(self: Zsock): number {
-  return numberOption(pointer(self), 'reconnect_ivl_max')
+  return readNumberOption(pointer(self), 'reconnect_ivl_max')
 }
 
 /**
@@ -1061,7 +1061,7 @@ export function setReconnectIvlMax(self: Zsock, reconnectIvlMax: number): void {
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function reconnectStop(self: Zsock): number {
-  return numberOption(pointer(self), 'reconnect_stop')
+  return readNumberOption(pointer(self), 'reconnect_stop')
 }
 
 /**
@@ -1082,7 +1082,7 @@ export function setReconnectStop(self: Zsock, reconnectStop: number): void {
  * C: `zsock_recovery_ivl`
  */
 export function recoveryIvl(self: Zsock): number {
-  return numberOption(pointer(self), 'recovery_ivl')
+  return readNumberOption(pointer(self), 'recovery_ivl')
 }
 
 /**
@@ -1102,7 +1102,7 @@ export function setRecoveryIvl(self: Zsock, recoveryIvl: number): void {
  * @throws {@link CzmqError} `ENOTSUP`, always: use recovery_ivl, which counts milliseconds.
  */
 export function recoveryIvlMsec(self: Zsock): number {
-  return numberOption(pointer(self), 'recovery_ivl_msec')
+  return readNumberOption(pointer(self), 'recovery_ivl_msec')
 }
 
 /**
@@ -1163,7 +1163,7 @@ export function setRouterMandatory(self: Zsock, routerMandatory: boolean | 0 | 1
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function routerNotify(self: Zsock): number {
-  return numberOption(pointer(self), 'router_notify')
+  return readNumberOption(pointer(self), 'router_notify')
 }
 
 /**
@@ -1195,7 +1195,7 @@ export function setRouterRaw(self: Zsock, routerRaw: boolean | 0 | 1): void {
  * C: `zsock_sndbuf`
  */
 export function sndbuf(self: Zsock): number {
-  return numberOption(pointer(self), 'sndbuf')
+  return readNumberOption(pointer(self), 'sndbuf')
 }
 
 /**
@@ -1215,7 +1215,7 @@ export function setSndbuf(self: Zsock, sndbuf: number): void {
  * C: `zsock_sndhwm`
  */
 export function sndhwm(self: Zsock): number {
-  return numberOption(pointer(self), 'sndhwm')
+  return readNumberOption(pointer(self), 'sndhwm')
 }
 
 /**
@@ -1234,7 +1234,7 @@ export function setSndhwm(self: Zsock, sndhwm: number): void {
  * C: `zsock_sndtimeo`
  */
 export function sndtimeo(self: Zsock): number {
-  return numberOption(pointer(self), 'sndtimeo')
+  return readNumberOption(pointer(self), 'sndtimeo')
 }
 
 /**
@@ -1254,7 +1254,7 @@ export function setSndtimeo(self: Zsock, sndtimeo: number): void {
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function socksPassword(self: Zsock): string {
-  return textOption(pointer(self), 'socks_password')
+  return readTextOption(pointer(self), 'socks_password')
 }
 
 /**
@@ -1275,7 +1275,7 @@ export function setSocksPassword(self: Zsock, socksPassword: string): void {
  * C: `zsock_socks_proxy`
  */
 export function socksProxy(self: Zsock): string {
-  return textOption(pointer(self), 'socks_proxy')
+  return readTextOption(pointer(self), 'socks_proxy')
 }
 
 /**
@@ -1296,7 +1296,7 @@ export function setSocksProxy(self: Zsock, socksProxy: string): void {
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function socksUsername(self: Zsock): string {
-  return textOption(pointer(self), 'socks_username')
+  return readTextOption(pointer(self), 'socks_username')
 }
 
 /**
@@ -1339,7 +1339,7 @@ export function setSubscribe(self: Zsock, subscribe: string | Uint8Array): void 
  * @throws {@link CzmqError} `ENOTSUP`, always: use sndhwm.
  */
 export function swap(self: Zsock): number {
-  return numberOption(pointer(self), 'swap')
+  return readNumberOption(pointer(self), 'swap')
 }
 
 /**
@@ -1360,7 +1360,7 @@ export function setSwap(self: Zsock, swap: number): void {
  * @throws {@link CzmqError} `ENOTSUP`, always: libzmq does not tell it.
  */
 export function tcpAcceptFilter(self: Zsock): string {
-  return textOption(pointer(self), 'tcp_accept_filter')
+  return readTextOption(pointer(self), 'tcp_accept_filter')
 }
 
 /**
@@ -1380,7 +1380,7 @@ export function setTcpAcceptFilter(self: Zsock, tcpAcceptFilter: string): void {
  * C: `zsock_tcp_keepalive`
  */
 export function tcpKeepalive(self: Zsock): number {
-  return numberOption(pointer(self), 'tcp_keepalive')
+  return readNumberOption(pointer(self), 'tcp_keepalive')
 }
 
 /**
@@ -1399,7 +1399,7 @@ export function setTcpKeepalive(self: Zsock, tcpKeepalive: number): void {
  * C: `zsock_tcp_keepalive_cnt`
  */
 export function tcpKeepaliveCnt(self: Zsock): number {
-  return numberOption(pointer(self), 'tcp_keepalive_cnt')
+  return readNumberOption(pointer(self), 'tcp_keepalive_cnt')
 }
 
 /**
@@ -1418,7 +1418,7 @@ export function setTcpKeepaliveCnt(self: Zsock, tcpKeepaliveCnt: number): void {
  * C: `zsock_tcp_keepalive_idle`
  */
 export function tcpKeepaliveIdle(self: Zsock): number {
-  return numberOption(pointer(self), 'tcp_keepalive_idle')
+  return readNumberOption(pointer(self), 'tcp_keepalive_idle')
 }
 
 /**
@@ -1438,7 +1438,7 @@ export function setTcpKeepaliveIdle(self: Zsock, tcpKeepaliveIdle: number): void
  * C: `zsock_tcp_keepalive_intvl`
  */
 export function tcpKeepaliveIntvl(self: Zsock): number {
-  return numberOption(pointer(self), 'tcp_keepalive_intvl')
+  return readNumberOption(pointer(self), 'tcp_keepalive_intvl')
 }
 
 /**
@@ -1457,7 +1457,7 @@ export function setTcpKeepaliveIntvl(self: Zsock, tcpKeepaliveIntvl: number): vo
  * C: `zsock_tcp_maxrt`
  */
 export function tcpMaxrt(self: Zsock): number {
-  return numberOption(pointer(self), 'tcp_maxrt')
+  return readNumberOption(pointer(self), 'tcp_maxrt')
 }
 
 /**
@@ -1477,7 +1477,7 @@ export function setTcpMaxrt(self: Zsock, tcpMaxrt: number): void {
  * C: `zsock_thread_safe`
  */
 export function threadSafe(self: Zsock): number {
-  return numberOption(pointer(self), 'thread_safe')
+  return readNumberOption(pointer(self), 'thread_safe')
 }
 
 /**
@@ -1486,7 +1486,7 @@ export function threadSafe(self: Zsock): number {
  * C: `zsock_tos`
  */
 export function tos(self: Zsock): number {
-  return numberOption(pointer(self), 'tos')
+  return readNumberOption(pointer(self), 'tos')
 }
 
 /**
@@ -1506,7 +1506,7 @@ export function setTos(self: Zsock, tos: number): void {
  * C: `zsock_type`
  */
 export function type(self: Zsock): number {
-  return numberOption(pointer(self), 'type')
+  return readNumberOption(pointer(self), 'type')
 }
 
 /**
@@ -1527,7 +1527,7 @@ export function setUnsubscribe(self: Zsock, unsubscribe: string | Uint8Array): v
  * C: `zsock_use_fd`
  */
 export function useFd(self: Zsock): number {
-  return numberOption(pointer(self), 'use_fd')
+  return readNumberOption(pointer(self), 'use_fd')
 }
 
 /**
@@ -1548,7 +1548,7 @@ export function setUseFd(self: Zsock, useFd: number): void {
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function vmciBufferMaxSize(self: Zsock): bigint {
-  return bigintOption(pointer(self), 'vmci_buffer_max_size')
+  return readBigintOption(pointer(self), 'vmci_buffer_max_size')
 }
 
 /**
@@ -1568,7 +1568,7 @@ export function setVmciBufferMaxSize(self: Zsock, vmciBufferMaxSize: bigint | nu
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function vmciBufferMinSize(self: Zsock): bigint {
-  return bigintOption(pointer(self), 'vmci_buffer_min_size')
+  return readBigintOption(pointer(self), 'vmci_buffer_min_size')
 }
 
 /**
@@ -1588,7 +1588,7 @@ export function setVmciBufferMinSize(self: Zsock, vmciBufferMinSize: bigint | nu
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function vmciBufferSize(self: Zsock): bigint {
-  return bigintOption(pointer(self), 'vmci_buffer_size')
+  return readBigintOption(pointer(self), 'vmci_buffer_size')
 }
 
 /**
@@ -1608,7 +1608,7 @@ export function setVmciBufferSize(self: Zsock, vmciBufferSize: bigint | number):
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function vmciConnectTimeout(self: Zsock): number {
-  return numberOption(pointer(self), 'vmci_connect_timeout')
+  return readNumberOption(pointer(self), 'vmci_connect_timeout')
 }
 
 /**
@@ -1742,7 +1742,7 @@ export function setXpubWelcomeMsg(self: Zsock, xpubWelcomeMsg: string | Uint8Arr
  * C: `zsock_zap_domain`
  */
 export function zapDomain(self: Zsock): string {
-  return textOption(pointer(self), 'zap_domain')
+  return readTextOption(pointer(self), 'zap_domain')
 }
 
 /**
@@ -1763,7 +1763,7 @@ export function setZapDomain(self: Zsock, zapDomain: string): void {
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function zapEnforceDomain(self: Zsock): number {
-  return numberOption(pointer(self), 'zap_enforce_domain')
+  return readNumberOption(pointer(self), 'zap_enforce_domain')
 }
 
 /**

@@ -3,13 +3,13 @@
  * The options of a zsocket, each as libzmq has it.
  */
 import {
-  bigintOption,
-  numberOption,
+  readBigintOption,
+  readNumberOption,
+  readTextOption,
   setKeyBin,
   setOption,
   setRoutingId,
   setRoutingIdBin,
-  textOption,
 } from '../guards/socket-options.ts'
 import { pointerOf } from '../handles/handle.ts'
 import { type Zsocket, zsocketKind } from '../handles/socket-kinds.ts'
@@ -25,7 +25,7 @@ function pointer(socket: Zsocket): Pointer {
  * C: `zsocket_affinity`
  */
 export function affinity(socket: Zsocket): bigint {
-  return bigintOption(pointer(socket), 'affinity')
+  return readBigintOption(pointer(socket), 'affinity')
 }
 
 /**
@@ -44,7 +44,7 @@ export function setAffinity(socket: Zsocket, affinity: bigint | number): void {
  * C: `zsocket_backlog`
  */
 export function backlog(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'backlog')
+  return readNumberOption(pointer(socket), 'backlog')
 }
 
 /**
@@ -65,7 +65,7 @@ export function setBacklog(socket: Zsocket, backlog: number): void {
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function bindtodevice(socket: Zsocket): string {
-  return textOption(pointer(socket), 'bindtodevice')
+  return readTextOption(pointer(socket), 'bindtodevice')
 }
 
 /**
@@ -119,7 +119,7 @@ export function setConnectRidBin(socket: Zsocket, connectRid: Uint8Array): void 
  * C: `zsocket_connect_timeout`
  */
 export function connectTimeout(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'connect_timeout')
+  return readNumberOption(pointer(socket), 'connect_timeout')
 }
 
 /**
@@ -138,7 +138,7 @@ export function setConnectTimeout(socket: Zsocket, connectTimeout: number): void
  * C: `zsocket_curve_publickey`
  */
 export function curvePublickey(socket: Zsocket): string {
-  return textOption(pointer(socket), 'curve_publickey')
+  return readTextOption(pointer(socket), 'curve_publickey')
 }
 
 /**
@@ -165,7 +165,7 @@ export function setCurvePublickeyBin(socket: Zsocket, curvePublickey: Uint8Array
  * C: `zsocket_curve_secretkey`
  */
 export function curveSecretkey(socket: Zsocket): string {
-  return textOption(pointer(socket), 'curve_secretkey')
+  return readTextOption(pointer(socket), 'curve_secretkey')
 }
 
 /**
@@ -193,7 +193,7 @@ export function setCurveSecretkeyBin(socket: Zsocket, curveSecretkey: Uint8Array
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function curveServer(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'curve_server')
+  return readNumberOption(pointer(socket), 'curve_server')
 }
 
 /**
@@ -212,7 +212,7 @@ export function setCurveServer(socket: Zsocket, curveServer: boolean | 0 | 1): v
  * C: `zsocket_curve_serverkey`
  */
 export function curveServerkey(socket: Zsocket): string {
-  return textOption(pointer(socket), 'curve_serverkey')
+  return readTextOption(pointer(socket), 'curve_serverkey')
 }
 
 /**
@@ -258,7 +258,7 @@ export function setDisconnectMsg(socket: Zsocket, disconnectMsg: Uint8Array): vo
  * C: `zsocket_events`
  */
 export function events(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'events')
+  return readNumberOption(pointer(socket), 'events')
 }
 
 /**
@@ -268,7 +268,7 @@ export function events(socket: Zsocket): number {
  * C: `zsocket_fd`
  */
 export function fd(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'fd')
+  return readNumberOption(pointer(socket), 'fd')
 }
 
 /**
@@ -278,7 +278,7 @@ export function fd(socket: Zsocket): number {
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function gssapiPlaintext(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'gssapi_plaintext')
+  return readNumberOption(pointer(socket), 'gssapi_plaintext')
 }
 
 /**
@@ -298,7 +298,7 @@ export function setGssapiPlaintext(socket: Zsocket, gssapiPlaintext: boolean | 0
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function gssapiPrincipal(socket: Zsocket): string {
-  return textOption(pointer(socket), 'gssapi_principal')
+  return readTextOption(pointer(socket), 'gssapi_principal')
 }
 
 /**
@@ -319,7 +319,7 @@ export function setGssapiPrincipal(socket: Zsocket, gssapiPrincipal: string): vo
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function gssapiPrincipalNametype(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'gssapi_principal_nametype')
+  return readNumberOption(pointer(socket), 'gssapi_principal_nametype')
 }
 
 /**
@@ -340,7 +340,7 @@ export function setGssapiPrincipalNametype(socket: Zsocket, gssapiPrincipalNamet
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function gssapiServer(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'gssapi_server')
+  return readNumberOption(pointer(socket), 'gssapi_server')
 }
 
 /**
@@ -360,7 +360,7 @@ export function setGssapiServer(socket: Zsocket, gssapiServer: boolean | 0 | 1):
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function gssapiServicePrincipal(socket: Zsocket): string {
-  return textOption(pointer(socket), 'gssapi_service_principal')
+  return readTextOption(pointer(socket), 'gssapi_service_principal')
 }
 
 /**
@@ -382,7 +382,7 @@ export function setGssapiServicePrincipal(socket: Zsocket, gssapiServicePrincipa
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function gssapiServicePrincipalNametype(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'gssapi_service_principal_nametype')
+  return readNumberOption(pointer(socket), 'gssapi_service_principal_nametype')
 }
 
 /**
@@ -406,7 +406,7 @@ export function setGssapiServicePrincipalNametype(
  * C: `zsocket_handshake_ivl`
  */
 export function handshakeIvl(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'handshake_ivl')
+  return readNumberOption(pointer(socket), 'handshake_ivl')
 }
 
 /**
@@ -425,7 +425,7 @@ export function setHandshakeIvl(socket: Zsocket, handshakeIvl: number): void {
  * C: `zsocket_heartbeat_ivl`
  */
 export function heartbeatIvl(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'heartbeat_ivl')
+  return readNumberOption(pointer(socket), 'heartbeat_ivl')
 }
 
 /**
@@ -445,7 +445,7 @@ export function setHeartbeatIvl(socket: Zsocket, heartbeatIvl: number): void {
  * C: `zsocket_heartbeat_timeout`
  */
 export function heartbeatTimeout(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'heartbeat_timeout')
+  return readNumberOption(pointer(socket), 'heartbeat_timeout')
 }
 
 /**
@@ -466,7 +466,7 @@ export function setHeartbeatTimeout(socket: Zsocket, heartbeatTimeout: number): 
  * C: `zsocket_heartbeat_ttl`
  */
 export function heartbeatTtl(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'heartbeat_ttl')
+  return readNumberOption(pointer(socket), 'heartbeat_ttl')
 }
 
 /**
@@ -496,7 +496,7 @@ export function setHelloMsg(socket: Zsocket, helloMsg: Uint8Array): void {
  * C: `zsocket_hwm`
  */
 export function hwm(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'hwm')
+  return readNumberOption(pointer(socket), 'hwm')
 }
 
 /**
@@ -518,7 +518,7 @@ export function setHwm(socket: Zsocket, hwm: number): void {
  * @throws {@link CzmqError} `EILSEQ` when it is binary: the bytes are in the `frames` of the error.
  */
 export function identity(socket: Zsocket): string {
-  return textOption(pointer(socket), 'identity')
+  return readTextOption(pointer(socket), 'identity')
 }
 
 /**
@@ -539,7 +539,7 @@ export function setIdentity(socket: Zsocket, identity: string | Uint8Array): voi
  * C: `zsocket_immediate`
  */
 export function immediate(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'immediate')
+  return readNumberOption(pointer(socket), 'immediate')
 }
 
 /**
@@ -558,7 +558,7 @@ export function setImmediate(socket: Zsocket, immediate: boolean | 0 | 1): void 
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function inBatchSize(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'in_batch_size')
+  return readNumberOption(pointer(socket), 'in_batch_size')
 }
 
 /**
@@ -579,7 +579,7 @@ export function setInBatchSize(socket: Zsocket, inBatchSize: number): void {
  * C: `zsocket_invert_matching`
  */
 export function invertMatching(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'invert_matching')
+  return readNumberOption(pointer(socket), 'invert_matching')
 }
 
 /**
@@ -599,7 +599,7 @@ export function setInvertMatching(socket: Zsocket, invertMatching: boolean | 0 |
  * C: `zsocket_ipv4only`
  */
 export function ipv4only(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'ipv4only')
+  return readNumberOption(pointer(socket), 'ipv4only')
 }
 
 /**
@@ -617,7 +617,7 @@ export function setIpv4only(socket: Zsocket, ipv4only: boolean | 0 | 1): void {
  * C: `zsocket_ipv6`
  */
 export function ipv6(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'ipv6')
+  return readNumberOption(pointer(socket), 'ipv6')
 }
 
 /**
@@ -635,7 +635,7 @@ export function setIpv6(socket: Zsocket, ipv6: boolean | 0 | 1): void {
  * C: `zsocket_last_endpoint`
  */
 export function lastEndpoint(socket: Zsocket): string {
-  return textOption(pointer(socket), 'last_endpoint')
+  return readTextOption(pointer(socket), 'last_endpoint')
 }
 
 /**
@@ -644,7 +644,7 @@ export function lastEndpoint(socket: Zsocket): string {
  * C: `zsocket_linger`
  */
 export function linger(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'linger')
+  return readNumberOption(pointer(socket), 'linger')
 }
 
 /**
@@ -665,7 +665,7 @@ export function setLinger(socket: Zsocket, linger: number): void {
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function loopbackFastpath(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'loopback_fastpath')
+  return readNumberOption(pointer(socket), 'loopback_fastpath')
 }
 
 /**
@@ -685,7 +685,7 @@ export function setLoopbackFastpath(socket: Zsocket, loopbackFastpath: boolean |
  * C: `zsocket_maxmsgsize`
  */
 export function maxmsgsize(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'maxmsgsize')
+  return readNumberOption(pointer(socket), 'maxmsgsize')
 }
 
 /**
@@ -706,7 +706,7 @@ export function setMaxmsgsize(socket: Zsocket, maxmsgsize: number): void {
  * @throws {@link CzmqError} `ENOTSUP`, always: use multicast_loop.
  */
 export function mcastLoop(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'mcast_loop')
+  return readNumberOption(pointer(socket), 'mcast_loop')
 }
 
 /**
@@ -725,7 +725,7 @@ export function setMcastLoop(socket: Zsocket, mcastLoop: number): void {
  * C: `zsocket_mechanism`
  */
 export function mechanism(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'mechanism')
+  return readNumberOption(pointer(socket), 'mechanism')
 }
 
 /**
@@ -735,7 +735,7 @@ export function mechanism(socket: Zsocket): number {
  * @throws {@link CzmqError} `ENOTSUP`, always: libzmq does not tell it.
  */
 export function metadata(socket: Zsocket): string {
-  return textOption(pointer(socket), 'metadata')
+  return readTextOption(pointer(socket), 'metadata')
 }
 
 /**
@@ -754,7 +754,7 @@ export function setMetadata(socket: Zsocket, metadata: string): void {
  * C: `zsocket_multicast_hops`
  */
 export function multicastHops(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'multicast_hops')
+  return readNumberOption(pointer(socket), 'multicast_hops')
 }
 
 /**
@@ -774,7 +774,7 @@ export function setMulticastHops(socket: Zsocket, multicastHops: number): void {
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function multicastLoop(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'multicast_loop')
+  return readNumberOption(pointer(socket), 'multicast_loop')
 }
 
 /**
@@ -793,7 +793,7 @@ export function setMulticastLoop(socket: Zsocket, multicastLoop: boolean | 0 | 1
  * C: `zsocket_multicast_maxtpdu`
  */
 export function multicastMaxtpdu(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'multicast_maxtpdu')
+  return readNumberOption(pointer(socket), 'multicast_maxtpdu')
 }
 
 /**
@@ -825,7 +825,7 @@ export function setOnlyFirstSubscribe(socket: Zsocket, onlyFirstSubscribe: boole
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function outBatchSize(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'out_batch_size')
+  return readNumberOption(pointer(socket), 'out_batch_size')
 }
 
 /**
@@ -845,7 +845,7 @@ export function setOutBatchSize(socket: Zsocket, outBatchSize: number): void {
  * C: `zsocket_plain_password`
  */
 export function plainPassword(socket: Zsocket): string {
-  return textOption(pointer(socket), 'plain_password')
+  return readTextOption(pointer(socket), 'plain_password')
 }
 
 /**
@@ -864,7 +864,7 @@ export function setPlainPassword(socket: Zsocket, plainPassword: string): void {
  * C: `zsocket_plain_server`
  */
 export function plainServer(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'plain_server')
+  return readNumberOption(pointer(socket), 'plain_server')
 }
 
 /**
@@ -882,7 +882,7 @@ export function setPlainServer(socket: Zsocket, plainServer: boolean | 0 | 1): v
  * C: `zsocket_plain_username`
  */
 export function plainUsername(socket: Zsocket): string {
-  return textOption(pointer(socket), 'plain_username')
+  return readTextOption(pointer(socket), 'plain_username')
 }
 
 /**
@@ -903,7 +903,7 @@ export function setPlainUsername(socket: Zsocket, plainUsername: string): void {
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function priority(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'priority')
+  return readNumberOption(pointer(socket), 'priority')
 }
 
 /**
@@ -934,7 +934,7 @@ export function setProbeRouter(socket: Zsocket, probeRouter: boolean | 0 | 1): v
  * C: `zsocket_rate`
  */
 export function rate(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'rate')
+  return readNumberOption(pointer(socket), 'rate')
 }
 
 /**
@@ -954,7 +954,7 @@ export function setRate(socket: Zsocket, rate: number): void {
  * C: `zsocket_rcvbuf`
  */
 export function rcvbuf(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'rcvbuf')
+  return readNumberOption(pointer(socket), 'rcvbuf')
 }
 
 /**
@@ -974,7 +974,7 @@ export function setRcvbuf(socket: Zsocket, rcvbuf: number): void {
  * C: `zsocket_rcvhwm`
  */
 export function rcvhwm(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'rcvhwm')
+  return readNumberOption(pointer(socket), 'rcvhwm')
 }
 
 /**
@@ -994,7 +994,7 @@ export function setRcvhwm(socket: Zsocket, rcvhwm: number): void {
  * C: `zsocket_rcvmore`
  */
 export function rcvmore(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'rcvmore')
+  return readNumberOption(pointer(socket), 'rcvmore')
 }
 
 /**
@@ -1003,7 +1003,7 @@ export function rcvmore(socket: Zsocket): number {
  * C: `zsocket_rcvtimeo`
  */
 export function rcvtimeo(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'rcvtimeo')
+  return readNumberOption(pointer(socket), 'rcvtimeo')
 }
 
 /**
@@ -1022,7 +1022,7 @@ export function setRcvtimeo(socket: Zsocket, rcvtimeo: number): void {
  * C: `zsocket_reconnect_ivl`
  */
 export function reconnectIvl(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'reconnect_ivl')
+  return readNumberOption(pointer(socket), 'reconnect_ivl')
 }
 
 /**
@@ -1041,7 +1041,7 @@ export function setReconnectIvl(socket: Zsocket, reconnectIvl: number): void {
  * C: `zsocket_reconnect_ivl_max`
  */
 export function reconnectIvlMax(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'reconnect_ivl_max')
+  return readNumberOption(pointer(socket), 'reconnect_ivl_max')
 }
 
 /**
@@ -1063,7 +1063,7 @@ export function setReconnectIvlMax(socket: Zsocket, reconnectIvlMax: number): vo
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function reconnectStop(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'reconnect_stop')
+  return readNumberOption(pointer(socket), 'reconnect_stop')
 }
 
 /**
@@ -1084,7 +1084,7 @@ export function setReconnectStop(socket: Zsocket, reconnectStop: number): void {
  * C: `zsocket_recovery_ivl`
  */
 export function recoveryIvl(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'recovery_ivl')
+  return readNumberOption(pointer(socket), 'recovery_ivl')
 }
 
 /**
@@ -1104,7 +1104,7 @@ export function setRecoveryIvl(socket: Zsocket, recoveryIvl: number): void {
  * @throws {@link CzmqError} `ENOTSUP`, always: use recovery_ivl, which counts milliseconds.
  */
 export function recoveryIvlMsec(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'recovery_ivl_msec')
+  return readNumberOption(pointer(socket), 'recovery_ivl_msec')
 }
 
 /**
@@ -1165,7 +1165,7 @@ export function setRouterMandatory(socket: Zsocket, routerMandatory: boolean | 0
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function routerNotify(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'router_notify')
+  return readNumberOption(pointer(socket), 'router_notify')
 }
 
 /**
@@ -1197,7 +1197,7 @@ export function setRouterRaw(socket: Zsocket, routerRaw: boolean | 0 | 1): void 
  * C: `zsocket_sndbuf`
  */
 export function sndbuf(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'sndbuf')
+  return readNumberOption(pointer(socket), 'sndbuf')
 }
 
 /**
@@ -1217,7 +1217,7 @@ export function setSndbuf(socket: Zsocket, sndbuf: number): void {
  * C: `zsocket_sndhwm`
  */
 export function sndhwm(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'sndhwm')
+  return readNumberOption(pointer(socket), 'sndhwm')
 }
 
 /**
@@ -1236,7 +1236,7 @@ export function setSndhwm(socket: Zsocket, sndhwm: number): void {
  * C: `zsocket_sndtimeo`
  */
 export function sndtimeo(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'sndtimeo')
+  return readNumberOption(pointer(socket), 'sndtimeo')
 }
 
 /**
@@ -1256,7 +1256,7 @@ export function setSndtimeo(socket: Zsocket, sndtimeo: number): void {
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function socksPassword(socket: Zsocket): string {
-  return textOption(pointer(socket), 'socks_password')
+  return readTextOption(pointer(socket), 'socks_password')
 }
 
 /**
@@ -1277,7 +1277,7 @@ export function setSocksPassword(socket: Zsocket, socksPassword: string): void {
  * C: `zsocket_socks_proxy`
  */
 export function socksProxy(socket: Zsocket): string {
-  return textOption(pointer(socket), 'socks_proxy')
+  return readTextOption(pointer(socket), 'socks_proxy')
 }
 
 /**
@@ -1298,7 +1298,7 @@ export function setSocksProxy(socket: Zsocket, socksProxy: string): void {
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function socksUsername(socket: Zsocket): string {
-  return textOption(pointer(socket), 'socks_username')
+  return readTextOption(pointer(socket), 'socks_username')
 }
 
 /**
@@ -1341,7 +1341,7 @@ export function setSubscribe(socket: Zsocket, subscribe: string | Uint8Array): v
  * @throws {@link CzmqError} `ENOTSUP`, always: use sndhwm.
  */
 export function swap(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'swap')
+  return readNumberOption(pointer(socket), 'swap')
 }
 
 /**
@@ -1362,7 +1362,7 @@ export function setSwap(socket: Zsocket, swap: number): void {
  * @throws {@link CzmqError} `ENOTSUP`, always: libzmq does not tell it.
  */
 export function tcpAcceptFilter(socket: Zsocket): string {
-  return textOption(pointer(socket), 'tcp_accept_filter')
+  return readTextOption(pointer(socket), 'tcp_accept_filter')
 }
 
 /**
@@ -1382,7 +1382,7 @@ export function setTcpAcceptFilter(socket: Zsocket, tcpAcceptFilter: string): vo
  * C: `zsocket_tcp_keepalive`
  */
 export function tcpKeepalive(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'tcp_keepalive')
+  return readNumberOption(pointer(socket), 'tcp_keepalive')
 }
 
 /**
@@ -1401,7 +1401,7 @@ export function setTcpKeepalive(socket: Zsocket, tcpKeepalive: number): void {
  * C: `zsocket_tcp_keepalive_cnt`
  */
 export function tcpKeepaliveCnt(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'tcp_keepalive_cnt')
+  return readNumberOption(pointer(socket), 'tcp_keepalive_cnt')
 }
 
 /**
@@ -1420,7 +1420,7 @@ export function setTcpKeepaliveCnt(socket: Zsocket, tcpKeepaliveCnt: number): vo
  * C: `zsocket_tcp_keepalive_idle`
  */
 export function tcpKeepaliveIdle(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'tcp_keepalive_idle')
+  return readNumberOption(pointer(socket), 'tcp_keepalive_idle')
 }
 
 /**
@@ -1440,7 +1440,7 @@ export function setTcpKeepaliveIdle(socket: Zsocket, tcpKeepaliveIdle: number): 
  * C: `zsocket_tcp_keepalive_intvl`
  */
 export function tcpKeepaliveIntvl(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'tcp_keepalive_intvl')
+  return readNumberOption(pointer(socket), 'tcp_keepalive_intvl')
 }
 
 /**
@@ -1459,7 +1459,7 @@ export function setTcpKeepaliveIntvl(socket: Zsocket, tcpKeepaliveIntvl: number)
  * C: `zsocket_tcp_maxrt`
  */
 export function tcpMaxrt(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'tcp_maxrt')
+  return readNumberOption(pointer(socket), 'tcp_maxrt')
 }
 
 /**
@@ -1479,7 +1479,7 @@ export function setTcpMaxrt(socket: Zsocket, tcpMaxrt: number): void {
  * C: `zsocket_thread_safe`
  */
 export function threadSafe(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'thread_safe')
+  return readNumberOption(pointer(socket), 'thread_safe')
 }
 
 /**
@@ -1488,7 +1488,7 @@ export function threadSafe(socket: Zsocket): number {
  * C: `zsocket_tos`
  */
 export function tos(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'tos')
+  return readNumberOption(pointer(socket), 'tos')
 }
 
 /**
@@ -1508,7 +1508,7 @@ export function setTos(socket: Zsocket, tos: number): void {
  * C: `zsocket_type`
  */
 export function type(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'type')
+  return readNumberOption(pointer(socket), 'type')
 }
 
 /**
@@ -1529,7 +1529,7 @@ export function setUnsubscribe(socket: Zsocket, unsubscribe: string | Uint8Array
  * C: `zsocket_use_fd`
  */
 export function useFd(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'use_fd')
+  return readNumberOption(pointer(socket), 'use_fd')
 }
 
 /**
@@ -1550,7 +1550,7 @@ export function setUseFd(socket: Zsocket, useFd: number): void {
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function vmciBufferMaxSize(socket: Zsocket): bigint {
-  return bigintOption(pointer(socket), 'vmci_buffer_max_size')
+  return readBigintOption(pointer(socket), 'vmci_buffer_max_size')
 }
 
 /**
@@ -1570,7 +1570,7 @@ export function setVmciBufferMaxSize(socket: Zsocket, vmciBufferMaxSize: bigint 
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function vmciBufferMinSize(socket: Zsocket): bigint {
-  return bigintOption(pointer(socket), 'vmci_buffer_min_size')
+  return readBigintOption(pointer(socket), 'vmci_buffer_min_size')
 }
 
 /**
@@ -1590,7 +1590,7 @@ export function setVmciBufferMinSize(socket: Zsocket, vmciBufferMinSize: bigint 
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function vmciBufferSize(socket: Zsocket): bigint {
-  return bigintOption(pointer(socket), 'vmci_buffer_size')
+  return readBigintOption(pointer(socket), 'vmci_buffer_size')
 }
 
 /**
@@ -1610,7 +1610,7 @@ export function setVmciBufferSize(socket: Zsocket, vmciBufferSize: bigint | numb
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function vmciConnectTimeout(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'vmci_connect_timeout')
+  return readNumberOption(pointer(socket), 'vmci_connect_timeout')
 }
 
 /**
@@ -1744,7 +1744,7 @@ export function setXpubWelcomeMsg(socket: Zsocket, xpubWelcomeMsg: string | Uint
  * C: `zsocket_zap_domain`
  */
 export function zapDomain(socket: Zsocket): string {
-  return textOption(pointer(socket), 'zap_domain')
+  return readTextOption(pointer(socket), 'zap_domain')
 }
 
 /**
@@ -1765,7 +1765,7 @@ export function setZapDomain(socket: Zsocket, zapDomain: string): void {
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
  */
 export function zapEnforceDomain(socket: Zsocket): number {
-  return numberOption(pointer(socket), 'zap_enforce_domain')
+  return readNumberOption(pointer(socket), 'zap_enforce_domain')
 }
 
 /**

@@ -1,5 +1,5 @@
 import { text } from '../common/arguments.ts'
-import { type BeaconNetwork, refuseNetwork } from '../guards/beacons.ts'
+import { type BeaconNetwork, checkBeaconNetwork } from '../guards/beacons.ts'
 import { C } from '../raw/index.ts'
 
 /** The network settings of `zbeacon`. */
@@ -24,7 +24,7 @@ export function setInterface(value: string): void {
  * rereads them.
  */
 function refuse(change: Partial<BeaconNetwork>): void {
-  refuseNetwork({
+  checkBeaconNetwork({
     interface: C.zsys_interface(),
     ipv6Address: C.zsys_ipv6_address(),
     ipv6McastAddress: C.zsys_ipv6_mcast_address(),

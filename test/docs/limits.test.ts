@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { MAX_METADATA_BYTES } from '../../src/certificates/metadata.ts'
-import { LARGEST_GROUP } from '../../src/guards/sockets.ts'
+import { MAX_GROUP_BYTES } from '../../src/guards/sockets.ts'
 import { Context, Dealer, Pull, Push, Subscriber, zconfig, zsys } from '../../src/index.ts'
 import { MAX_KEY_SIZE, MAX_VALUE_SIZE } from '../../src/raw/agent/gossip-codec.ts'
 import { MAX_DATAGRAM_SIZE } from '../../src/raw/io/labelled-frames.ts'
@@ -14,7 +14,7 @@ const limit = (what: string): number => limitIn(pageText('reliability.md'), what
 describe('the limits on the page about reliability', () => {
   it('are those of the source', () => {
     assert.equal(limit('a datagram'), MAX_DATAGRAM_SIZE)
-    assert.equal(limit('a group of `Radio` and `Dish`'), LARGEST_GROUP)
+    assert.equal(limit('a group of `Radio` and `Dish`'), MAX_GROUP_BYTES)
     assert.equal(limit('metadata of a certificate'), MAX_METADATA_BYTES)
     assert.equal(limit('items of a ZPL tree (`zconfig`), with comments'), MOST_ITEMS)
     assert.equal(limit('a line of ZPL, with its indentation'), LONGEST_LINE)

@@ -9,10 +9,10 @@ const INT_MAX = 2 ** 31 - 1
 /** The numeric options that a Push has, with the numbers at the ends of their range. */
 const extremes = Object.entries<OptionProperty>({ ...generalProperties, ...classProperties }).flatMap(
   ([name, { option, valueNames }]): [string, number][] => {
-    const { type, access, special, least, most = INT_MAX }: SocketOption = option
-    if (type !== 'int' || access === 'r' || least === undefined) return []
+    const { type, access, special, min, max = INT_MAX }: SocketOption = option
+    if (type !== 'int' || access === 'r' || min === undefined) return []
     if (valueNames || !(name in Push.prototype)) return []
-    return [...(special === undefined ? [] : [special]), least, most].map((value) => [name, value])
+    return [...(special === undefined ? [] : [special]), min, max].map((value) => [name, value])
   },
 )
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { Context, Push } from '../../src/index.ts'
-import { packetPriorityErrno } from '../../src/raw/system/privileges.ts'
+import { probePacketPriority } from '../../src/raw/system/privileges.ts'
 import { runCode } from '../helpers/child.ts'
 import { skipWithout } from '../helpers/skip.ts'
 
@@ -91,7 +91,7 @@ describe('the threads of a context', () => {
 describe('the priority of packets', () => {
   it('is tried before libzmq is told of it', async function () {
     if (!isLinux) skipWithout(this, 'Linux')
-    assert.equal(packetPriorityErrno(6), 0)
+    assert.equal(probePacketPriority(6), 0)
     assert.equal(await unprivileged('console.log(packetPriorityErrno(7), packetPriorityErrno(6))'), '1 0\nok')
   })
 })

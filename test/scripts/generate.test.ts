@@ -6,10 +6,10 @@ import { promisify } from 'node:util'
 import { toBaseline } from '../../scripts/generate/raw/baseline.ts'
 import { emit } from '../../scripts/generate/raw/emit.ts'
 import { type Headers, readHeaders } from '../../scripts/generate/raw/headers.ts'
-import { koffiPrototype } from '../../scripts/generate/raw/koffi-types.ts'
+import { toKoffiPrototype } from '../../scripts/generate/raw/koffi-types.ts'
 import { notes } from '../../scripts/generate/raw/notes.ts'
 import { reviewNotes } from '../../scripts/generate/raw/review.ts'
-import { method } from '../../scripts/generate/raw/typescript-types.ts'
+import { emitMethod } from '../../scripts/generate/raw/typescript-types.ts'
 import { temporaryFolder } from '../helpers/folder.ts'
 import { describeWithC } from '../helpers/tools.ts'
 
@@ -167,7 +167,7 @@ describeWithC('reading headers', () => {
 })
 
 describeWithC('the prototypes for koffi', () => {
-  const cases: [string, string, Parameters<typeof koffiPrototype>[1]][] = [
+  const cases: [string, string, Parameters<typeof toKoffiPrototype>[1]][] = [
     ['_Bool zthing_is (void *self);', 'bool zthing_is(void * self)', {}],
     ['byte *zthing_data (zthing_t *self);', 'void * zthing_data(void * self)', {}],
     ['char *zthing_text (zthing_t *self);', 'str! zthing_text(void * self)', { returns: 'fresh' }],
@@ -183,7 +183,7 @@ describeWithC('the prototypes for koffi', () => {
 
   for (const [declaration, expected, note] of cases) {
     it(`make ${expected}`, () => {
-      assert.equal(koffiPrototype(readOne(`CZMQ_EXPORT ${declaration}`), note), expected)
+      assert.equal(toKoffiPrototype(readOne(`CZMQ_EXPORT ${declaration}`), note), expected)
     })
   }
 })
@@ -200,7 +200,7 @@ describeWithC('the TypeScript declarations', () => {
       nullable: ['name'],
       blocks: true,
     } as const
-    const text = method(prototype, {
+    const text = emitMethod(prototype, {
       ...note,
       takes: [...note.takes],
       keeps: [...note.keeps],
@@ -215,7 +215,7 @@ describeWithC('the TypeScript declarations', () => {
 
   it('say that a function is a draft', () => {
     const draft = { ...readOne('CZMQ_EXPORT int zthing_one (void);'), draft: true }
-    assert.match(method(draft, {}), /; draft\. \*\/\n {2}zthing_one\(\): number/)
+    assert.match(emitMethod(draft, {}), /; draft\. \*\/\n {2}zthing_one\(\): number/)
   })
 })
 

@@ -87,37 +87,37 @@ for (const space of spaces) {
     }
 
     for (const name of names.filter((each) => option(each).type === 'int' && option(each).access !== 'r')) {
-      const { special, least, most = INT_MAX, optional, successor } = option(name)
-      if (least === undefined || successor) continue
-      it(`takes ${name} ${special === undefined ? '' : `of ${special} or `}from ${least} to ${most} and nothing else`, function () {
+      const { special, min, max = INT_MAX, optional, successor } = option(name)
+      if (min === undefined || successor) continue
+      it(`takes ${name} ${special === undefined ? '' : `of ${special} or `}from ${min} to ${max} and nothing else`, function () {
         if (name === 'priority' && C.zmq_has('draft') === 1 && process.getuid?.()) skipWithout(this, 'root')
         withSocket(samples[name][0], (socket) => {
-          for (const value of [special ?? least, least, most]) {
+          for (const value of [special ?? min, min, max]) {
             try {
               set(name, socket, value)
             } catch (error) {
               unlessMissing(name, error)
             }
           }
-          for (const value of [least - 1, most + 1, 0.5, Number.NaN, Number.POSITIVE_INFINITY]) {
+          for (const value of [min - 1, max + 1, 0.5, Number.NaN, Number.POSITIVE_INFINITY]) {
             assert.throws(() => set(name, socket, value), { name: 'RangeError', code: 'ERR_OUT_OF_RANGE' })
           }
-          if (!optional && name !== 'heartbeat_ttl') assert.equal(get(name, socket), most)
+          if (!optional && name !== 'heartbeat_ttl') assert.equal(get(name, socket), max)
         })
       })
     }
 
     for (const name of names.filter((each) => ['text', 'bytes'].includes(option(each).type))) {
-      const { least, most, access } = option(name)
-      if (access === 'r' || most === undefined || least === undefined) continue
-      it(`takes ${name} of ${least} to ${most} bytes and no other size`, () => {
+      const { min, max, access } = option(name)
+      if (access === 'r' || max === undefined || min === undefined) continue
+      it(`takes ${name} of ${min} to ${max} bytes and no other size`, () => {
         withSocket(samples[name][0], (socket) => {
-          const sizes = [most + 1, ...(least > 0 ? [least - 1] : [])]
+          const sizes = [max + 1, ...(min > 0 ? [min - 1] : [])]
           for (const size of sizes) {
             assert.throws(() => set(name, socket, 'x'.repeat(size)), { code: 'ERR_INVALID_ARG_VALUE' })
           }
           if (name === 'tcp_accept_filter' || name === 'metadata' || option(name).optional) return
-          for (const size of [least, most]) {
+          for (const size of [min, max]) {
             set(name, socket, 'x'.repeat(size))
             if (access === 'rw') assert.equal(get(name, socket), 'x'.repeat(size))
           }

@@ -11,7 +11,7 @@ export interface Description {
   readonly sample: readonly [socketType: string, value?: number | string]
 }
 
-const BEFORE = 'for connections made afterwards'
+const LATER_CONNECTIONS_NOTE = 'for connections made afterwards'
 
 export const descriptions: Readonly<Record<OptionName, Description>> = {
   priority: {
@@ -465,14 +465,14 @@ export const descriptions: Readonly<Record<OptionName, Description>> = {
   sndbuf: {
     text: [
       "the size of the system's send buffer",
-      `bytes; -1 (the default) leaves it to the system, ${BEFORE}`,
+      `bytes; -1 (the default) leaves it to the system, ${LATER_CONNECTIONS_NOTE}`,
     ],
     sample: ['SUB', 1],
   },
   rcvbuf: {
     text: [
       "the size of the system's receive buffer",
-      `bytes; -1 (the default) leaves it to the system, ${BEFORE}`,
+      `bytes; -1 (the default) leaves it to the system, ${LATER_CONNECTIONS_NOTE}`,
     ],
     sample: ['SUB', 1],
   },
@@ -495,7 +495,7 @@ export const descriptions: Readonly<Record<OptionName, Description>> = {
     sample: ['SUB', 1],
   },
   backlog: {
-    text: ['how many connections may wait to be accepted', `100 by default, ${BEFORE}`],
+    text: ['how many connections may wait to be accepted', `100 by default, ${LATER_CONNECTIONS_NOTE}`],
     sample: ['SUB', 1],
   },
   subscribe: {

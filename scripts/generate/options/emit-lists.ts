@@ -2,23 +2,23 @@
 
 import * as constants from '../../../src/raw/generated/constants.ts'
 import { descriptions } from './descriptions.ts'
-import { exportedNames } from './emit.ts'
+import { listExportedNames } from './emit.ts'
 
 /** Replaces the names that a namespace's index exports from its `options.ts`. */
-export function withOptionExports(index: string): string {
-  return withExports(index, './options.ts', exportedNames())
+export function replaceOptionExports(index: string): string {
+  return replaceExports(index, './options.ts', listExportedNames())
 }
 
 /**
  * Replaces the list of constants that `zmq` exports. Omits `MSG_T_SIZE`, which `zmq` exports from another
  * module.
  */
-export function withConstantExports(index: string): string {
+export function replaceConstantExports(index: string): string {
   const names = Object.keys(constants).filter((name) => name !== 'MSG_T_SIZE')
-  return withExports(index, '../raw/generated/constants.ts', names)
+  return replaceExports(index, '../raw/generated/constants.ts', names)
 }
 
-function withExports(index: string, from: string, names: readonly string[]): string {
+function replaceExports(index: string, from: string, names: readonly string[]): string {
   const end = index.indexOf(`} from '${from}'`)
   const start = index.lastIndexOf('export {', end)
   if (end < 0 || start < 0) throw new Error(`there is no list of exports from ${from}`)
@@ -26,7 +26,7 @@ function withExports(index: string, from: string, names: readonly string[]): str
 }
 
 /** Returns the source of `src/raw/io/socket-option-samples.ts`. */
-export function samplesModule(): string {
+export function emitSamplesModule(): string {
   const rows = Object.entries(descriptions).map(
     ([
       name,

@@ -5,7 +5,7 @@ interface Option {
   /** The interface or class that declares it. */
   readonly owner: string
   readonly name: string
-  readonly inC: string
+  readonly cName: string
   readonly meaning: string
 }
 
@@ -17,43 +17,43 @@ const SECTIONS: Readonly<Record<string, string>> = {
   ReadableOptions: 'Sockets that receive',
   WritableOptions: 'Sockets that send',
 }
-const SPECIFIC = 'Specific socket types'
+const SPECIFIC_TYPES_SECTION = 'Specific socket types'
 
-const DECLARATION = /^export (?:interface|class) (\w+)([^{]*)\{(?:\}|.*?^\})/gms
-const MEMBER =
+const DECLARATION_PATTERN = /^export (?:interface|class) (\w+)([^{]*)\{(?:\}|.*?^\})/gms
+const MEMBER_PATTERN =
   /\/\*\*((?:(?!\*\/).)*?)\* C: (`ZMQ_[^\n]*|none)(?:(?!\*\/).)*\*\/\s*(readonly |get )?(\w+)(:|\(\):)/gs
 
 /**
  * Replaces the rows of the page's tables. `sources` is the text of all files that declare options or socket
  * classes.
  */
-export function withOptionTables(page: string, sources: string): string {
-  const options = optionsIn(sources)
-  const rowsOf = (section: string): string[] =>
+export function replaceOptionTables(page: string, sources: string): string {
+  const options = parseOptions(sources)
+  const formatRows = (section: string): string[] =>
     options
-      .filter(({ owner }) => (SECTIONS[owner] ?? SPECIFIC) === section)
-      .map(({ owner, name, inC, meaning }) => {
-        const classes = section === SPECIFIC ? [classesWith(owner, sources)] : []
-        return `| ${[`\`${name}\``, ...classes, inC, meaning].join(' | ')} |\n`
+      .filter(({ owner }) => (SECTIONS[owner] ?? SPECIFIC_TYPES_SECTION) === section)
+      .map(({ owner, name, cName, meaning }) => {
+        const classes = section === SPECIFIC_TYPES_SECTION ? [listClasses(owner, sources)] : []
+        return `| ${[`\`${name}\``, ...classes, cName, meaning].join(' | ')} |\n`
       })
-  return [...Object.values(SECTIONS), SPECIFIC].reduce(
-    (text, each) => withRows(text, each, rowsOf(each)),
+  return [...Object.values(SECTIONS), SPECIFIC_TYPES_SECTION].reduce(
+    (text, each) => replaceRows(text, each, formatRows(each)),
     page,
   )
 }
 
-function optionsIn(sources: string): Option[] {
-  return [...sources.matchAll(DECLARATION)].flatMap(([body, owner = '']) =>
-    [...body.matchAll(MEMBER)]
+function parseOptions(sources: string): Option[] {
+  return [...sources.matchAll(DECLARATION_PATTERN)].flatMap(([body, owner = '']) =>
+    [...body.matchAll(MEMBER_PATTERN)]
       .filter(([, , , modifier, , end]) => end === ':' || modifier === 'get ')
-      .map(([, comment = '', inC = '', modifier, name = '']) => {
+      .map(([, comment = '', cName = '', modifier, name = '']) => {
         const isReadOnly = modifier === 'readonly ' || (modifier === 'get ' && !body.includes(`set ${name}(`))
-        return { owner, name, inC, meaning: `${isReadOnly ? 'Read only. ' : ''}${plain(comment)}` }
+        return { owner, name, cName, meaning: `${isReadOnly ? 'Read only. ' : ''}${toPlainText(comment)}` }
       }),
   )
 }
 
-function plain(comment: string): string {
+function toPlainText(comment: string): string {
   return comment
     .replace(/\s*\n\s*\*?/g, '')
     .replace(/\{@link\s+([\w.]+)\}/g, '`$1`')
@@ -61,14 +61,14 @@ function plain(comment: string): string {
 }
 
 /** Lists the classes that extend the interface `owner`, or `owner` itself if it is a class. */
-function classesWith(owner: string, sources: string): string {
-  const heirs = [...sources.matchAll(DECLARATION)]
+function listClasses(owner: string, sources: string): string {
+  const subclasses = [...sources.matchAll(DECLARATION_PATTERN)]
     .filter(([, , parents = '']) => parents.split(/\W+/).includes(owner))
     .map(([, name]) => name)
-  return (heirs.length > 0 ? heirs : [owner]).map((name) => `\`${name}\``).join(', ')
+  return (subclasses.length > 0 ? subclasses : [owner]).map((name) => `\`${name}\``).join(', ')
 }
 
-function withRows(page: string, section: string, rows: readonly string[]): string {
+function replaceRows(page: string, section: string, rows: readonly string[]): string {
   const table = new RegExp(`(^## ${section}\\n[^#]*?^\\|---.*\\n)(?:\\|.*\\n)*`, 'm')
   if (!table.test(page)) throw new Error(`options.md has no table in the section "${section}"`)
   return page.replace(table, (_, head: string) => head + rows.join(''))

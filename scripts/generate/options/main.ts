@@ -8,20 +8,20 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { type Namespace, optionsModule } from './emit.ts'
-import { samplesModule, withConstantExports, withOptionExports } from './emit-lists.ts'
-import { withOptionTables } from './emit-page.ts'
-import { rawInterface } from './emit-raw.ts'
+import { emitOptionsModule, type Namespace } from './emit.ts'
+import { emitSamplesModule, replaceConstantExports, replaceOptionExports } from './emit-lists.ts'
+import { replaceOptionTables } from './emit-page.ts'
+import { emitRawInterface } from './emit-raw.ts'
 
 const ROOT = join(import.meta.dirname, '../../..')
-const MECHANICS = `import {
-  bigintOption,
-  numberOption,
+const SHARED_IMPORTS = `import {
+  readBigintOption,
+  readNumberOption,
   setKeyBin,
   setOption,
   setRoutingId,
   setRoutingIdBin,
-  textOption,
+  readTextOption,
 } from '../guards/socket-options.ts'
 `
 
@@ -29,7 +29,7 @@ const zsocket: Namespace = {
   name: 'zsocket',
   type: 'Zsocket',
   parameter: 'socket',
-  imports: `${MECHANICS}import { pointerOf } from '../handles/handle.ts'
+  imports: `${SHARED_IMPORTS}import { pointerOf } from '../handles/handle.ts'
 import { type Zsocket, zsocketKind } from '../handles/socket-kinds.ts'
 import type { Pointer } from '../raw/types.ts'
 `,
@@ -44,7 +44,7 @@ const zsock: Namespace = {
   name: 'zsock',
   type: 'Zsock',
   parameter: 'self',
-  imports: `${MECHANICS}import { pointerOf, socketOf } from '../handles/handle.ts'
+  imports: `${SHARED_IMPORTS}import { pointerOf, socketOf } from '../handles/handle.ts'
 import { type Zsock, zsockKind } from '../handles/socket-kinds.ts'
 import type { Pointer } from '../raw/types.ts'
 `,
@@ -58,7 +58,7 @@ function pointer(self: Zsock): Pointer {
 }
 
 /** Formats source text with Biome. */
-function formatted(path: string, text: string): string {
+function formatSource(path: string, text: string): string {
   const biome = join(ROOT, 'node_modules/@biomejs/biome/bin/biome')
   const result = spawnSync(
     process.execPath,
@@ -74,28 +74,31 @@ function formatted(path: string, text: string): string {
 
 function main(): void {
   const modules = new Map([
-    ['src/raw/compat/zsocket-option-functions.ts', rawInterface()],
-    ['src/zsocket/options.ts', optionsModule(zsocket)],
-    ['src/zsock/options.ts', optionsModule(zsock)],
-    ['src/zsocket/index.ts', withOptionExports(read('src/zsocket/index.ts'))],
-    ['src/zsock/index.ts', withOptionExports(read('src/zsock/index.ts'))],
-    ['src/zmq/index.ts', withConstantExports(read('src/zmq/index.ts'))],
-    ['src/raw/io/socket-option-samples.ts', samplesModule()],
+    ['src/raw/compat/zsocket-option-functions.ts', emitRawInterface()],
+    ['src/zsocket/options.ts', emitOptionsModule(zsocket)],
+    ['src/zsock/options.ts', emitOptionsModule(zsock)],
+    ['src/zsocket/index.ts', replaceOptionExports(readSource('src/zsocket/index.ts'))],
+    ['src/zsock/index.ts', replaceOptionExports(readSource('src/zsock/index.ts'))],
+    ['src/zmq/index.ts', replaceConstantExports(readSource('src/zmq/index.ts'))],
+    ['src/raw/io/socket-option-samples.ts', emitSamplesModule()],
   ])
-  for (const [name, text] of modules) update(name, formatted(name, text))
+  for (const [name, text] of modules) updateFile(name, formatSource(name, text))
   const sources = ['src/sockets/options', 'src/sockets/classes'].flatMap((folder) =>
     readdirSync(join(ROOT, folder))
       .sort()
-      .map((name) => read(`${folder}/${name}`)),
+      .map((name) => readSource(`${folder}/${name}`)),
   )
-  update('docs/guide/options.md', withOptionTables(read('docs/guide/options.md'), sources.join('\n')))
+  updateFile(
+    'docs/guide/options.md',
+    replaceOptionTables(readSource('docs/guide/options.md'), sources.join('\n')),
+  )
 }
 
-function read(name: string): string {
+function readSource(name: string): string {
   return readFileSync(join(ROOT, name), 'utf8')
 }
 
-function update(name: string, text: string): void {
+function updateFile(name: string, text: string): void {
   const path = join(ROOT, name)
   if (existsSync(path) && readFileSync(path, 'utf8') === text) return
   if (!process.argv.includes('--check')) {

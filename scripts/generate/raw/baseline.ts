@@ -6,19 +6,19 @@ import type { Headers } from './headers.ts'
  */
 
 /** The functions and macros that 4.3.5 adds. All are drafts. */
-const ADDED = /^(zmq_ppoll|ZMQ_(BUSY_POLL|HICCUP_MSG|XSUB_VERBOSE_UNSUBSCRIBE|TOPICS_COUNT|NORM_\w+))$/
+const ADDED_NAMES = /^(zmq_ppoll|ZMQ_(BUSY_POLL|HICCUP_MSG|XSUB_VERBOSE_UNSUBSCRIBE|TOPICS_COUNT|NORM_\w+))$/
 /** The macros that 4.3.5 changes, with their values in 4.3.4. */
-const CHANGED = new Map([
+const CHANGED_MACROS = new Map([
   ['ZMQ_VERSION_PATCH', 4],
   ['ZMQ_RECONNECT_STOP_AFTER_DISCONNECT', 3],
 ])
 
 /** Returns the declarations as the header of libzmq 4.3.4 has them. */
 export function toBaseline({ prototypes, callbacks, constants }: Headers): Headers {
-  const kept = [...constants].filter(([name]) => !ADDED.test(name))
+  const kept = [...constants].filter(([name]) => !ADDED_NAMES.test(name))
   return {
-    prototypes: prototypes.filter(({ name }) => !ADDED.test(name)),
+    prototypes: prototypes.filter(({ name }) => !ADDED_NAMES.test(name)),
     callbacks,
-    constants: new Map(kept.map(([name, value]) => [name, CHANGED.get(name) ?? value])),
+    constants: new Map(kept.map(([name, value]) => [name, CHANGED_MACROS.get(name) ?? value])),
   }
 }

@@ -1,17 +1,17 @@
 import type { Headers, Parameter, Prototype } from './headers.ts'
-import { isCallback, koffiPrototype } from './koffi-types.ts'
+import { isCallback, toKoffiPrototype } from './koffi-types.ts'
 import type { Note } from './notes.ts'
-import { method, pascal } from './typescript-types.ts'
+import { emitMethod, toPascalCase } from './typescript-types.ts'
 
 /** Returns the contents of `src/raw/generated`, by file name. */
 export function emit(headers: Headers, notes: Record<string, Note>): Map<string, string> {
   const files = new Map<string, string>()
   const byClass = groupByClass(headers.prototypes)
   for (const [name, prototypes] of byClass)
-    files.set(`${fileName(name)}.ts`, classFile(name, prototypes, notes))
-  files.set('callbacks.ts', callbacksFile(headers))
-  files.set('constants.ts', constantsFile(headers))
-  files.set('index.ts', indexFile([...byClass.keys()]))
+    files.set(`${toFileName(name)}.ts`, emitClassFile(name, prototypes, notes))
+  files.set('callbacks.ts', emitCallbacksFile(headers))
+  files.set('constants.ts', emitConstantsFile(headers))
+  files.set('index.ts', emitIndexFile([...byClass.keys()]))
   return files
 }
 
@@ -24,30 +24,30 @@ function groupByClass(prototypes: Prototype[]): Map<string, Prototype[]> {
 const BANNER =
   '// Made by `npm run generate` from the C headers and scripts/generate/raw/notes.ts. Do not edit.\n'
 
-function fileName(name: string): string {
+function toFileName(name: string): string {
   return name.replaceAll('_', '-')
 }
 
-function classFile(name: string, prototypes: Prototype[], notes: Record<string, Note>): string {
+function emitClassFile(name: string, prototypes: Prototype[], notes: Record<string, Note>): string {
   const bound = prototypes.filter((each) => !notes[each.name]?.unbound)
-  const rows = bound.map((each) => `  ${each.name}: '${koffiPrototype(each, notes[each.name] ?? {})}',\n`)
+  const rows = bound.map((each) => `  ${each.name}: '${toKoffiPrototype(each, notes[each.name] ?? {})}',\n`)
   const variadic = bound.filter((each) => each.variadic)
   const kinds = variadic.map((each) => `  ${each.name}: '${notes[each.name]?.variadic}',\n`)
-  const methods = bound.map((each) => method(each, notes[each.name] ?? {}))
+  const methods = bound.map((each) => emitMethod(each, notes[each.name] ?? {}))
   const body = methods.join('')
   return [
     BANNER,
-    imports(body),
+    emitImports(body),
     `\n/** Prototypes of ${name} as koffi reads them. */\n`,
     `export const prototypes = {\n${rows.join('')}} as const\n`,
     kinds.length
       ? `\n/** How the variable arguments are read. */\nexport const variadics = {\n${kinds.join('')}} as const\n`
       : '',
-    `\n/** The C functions of ${name}. */\nexport interface ${pascal(name)}Functions {\n${body}}\n`,
+    `\n/** The C functions of ${name}. */\nexport interface ${toPascalCase(name)}Functions {\n${body}}\n`,
   ].join('')
 }
 
-function imports(body: string): string {
+function emitImports(body: string): string {
   const callbacks = [...new Set(body.match(/\b\w+(?:Fn|Fct|Loader|Destructor)\b/g) ?? [])].sort()
   const types = [
     'ConstMemory',
@@ -68,14 +68,14 @@ function imports(body: string): string {
 }
 
 /** Emits the indexes of each function's callback parameters, and the signature of each callback type. */
-function callbacksFile(headers: Headers): string {
+function emitCallbacksFile(headers: Headers): string {
   const rows = headers.prototypes.flatMap(({ name, parameters }) => {
     const indexes = parameters.flatMap((each, index) => (isCallback(each.type) ? [index] : []))
     return indexes.length > 0 ? [`  ${name}: [${indexes.join(', ')}],\n`] : []
   })
   const types = [...headers.callbacks.values()].map(({ name, returns, parameters }) => {
-    const list = parameters.map((each) => `${each.name}: ${callbackParameterType(each)}`).join(', ')
-    return `/** C: \`${returns} (${name})\`. */\nexport type ${pascal(name)} = (${list}) => ${callbackResultType(name, returns)}\n`
+    const list = parameters.map((each) => `${each.name}: ${toCallbackParameterType(each)}`).join(', ')
+    return `/** C: \`${returns} (${name})\`. */\nexport type ${toPascalCase(name)} = (${list}) => ${toCallbackResultType(name, returns)}\n`
   })
   return [
     BANNER,
@@ -87,7 +87,7 @@ function callbacksFile(headers: Headers): string {
   ].join('')
 }
 
-function callbackParameterType({ type, name }: Parameter): string {
+function toCallbackParameterType({ type, name }: Parameter): string {
   if (type === 'zmq_pollitem_t *') return 'PollItem'
   const [, pointee, isReference] = /^(?:const )?(\w+) \*(\*?)$/.exec(type) ?? []
   if (pointee === undefined) return 'number'
@@ -96,13 +96,13 @@ function callbackParameterType({ type, name }: Parameter): string {
   return /^(item[12]|key|item_str)$/.test(name) ? 'Pointer' : 'Pointer | null'
 }
 
-function callbackResultType(name: string, type: string): string {
+function toCallbackResultType(name: string, type: string): string {
   if (type === 'void') return 'void'
   if (type.endsWith('*')) return type === 'char *' ? 'Pointer | string | null' : 'Pointer | null'
   return /_(compar|hash)/.test(name.replace(/^zhashx?/, '')) ? 'number | bigint' : 'number | void'
 }
 
-function constantsFile(headers: Headers): string {
+function emitConstantsFile(headers: Headers): string {
   const rows = [...headers.constants].map(([name, value]) => {
     const own = name.replace(/^ZMQ_/, '')
     return `/** C: \`${name}\`. */\nexport const ${own} = ${value}\n`
@@ -110,11 +110,11 @@ function constantsFile(headers: Headers): string {
   return `${BANNER}\n${rows.join('')}`
 }
 
-function indexFile(classes: string[]): string {
+function emitIndexFile(classes: string[]): string {
   const sorted = [...classes].sort()
-  const lines = sorted.map((each) => `import * as ${each} from './${fileName(each)}.ts'\n`)
+  const lines = sorted.map((each) => `import * as ${each} from './${toFileName(each)}.ts'\n`)
   const types = sorted.map(
-    (each) => `import type { ${pascal(each)}Functions } from './${fileName(each)}.ts'\n`,
+    (each) => `import type { ${toPascalCase(each)}Functions } from './${toFileName(each)}.ts'\n`,
   )
   return [
     BANNER,
@@ -123,6 +123,6 @@ function indexFile(classes: string[]): string {
     '\n/** Every class that the headers declare. */\n',
     `export const classes = { ${sorted.join(', ')} }\n`,
     '\n/** Every C function of libczmq and libzmq. */\n',
-    `export interface NativeFunctions extends\n  ${sorted.map((each) => `${pascal(each)}Functions`).join(',\n  ')} {}\n`,
+    `export interface NativeFunctions extends\n  ${sorted.map((each) => `${toPascalCase(each)}Functions`).join(',\n  ')} {}\n`,
   ].join('')
 }

@@ -42,10 +42,10 @@ const DRAFT_ONLY_HEADERS = [
 ]
 const DRAFT_FLAGS = ['-DCZMQ_BUILD_DRAFT_API', '-DZMQ_BUILD_DRAFT_API']
 /** Matches libzmq's macros, except the build flags, and the errno values that libzmq defines. */
-const CONSTANT = /^((?!ZMQ_BUILD_)ZMQ_\w+|EFSM|ENOCOMPATPROTO|ETERM|EMTHREAD)$/
-const EXPORTED = /__attribute__ ?\(\(visibility ?\("default"\)\)\)/g
+const CONSTANT_NAME = /^((?!ZMQ_BUILD_)ZMQ_\w+|EFSM|ENOCOMPATPROTO|ETERM|EMTHREAD)$/
+const EXPORT_ATTRIBUTE = /__attribute__ ?\(\(visibility ?\("default"\)\)\)/g
 const ATTRIBUTE = /__attribute__ ?\(\((?:[^()]|\([^()]*\))*\)\)/g
-const NOT_FUNCTIONS = /\b(typedef|static|inline|__extension__)\b|[{}=]/
+const NON_FUNCTION_PATTERN = /\b(typedef|static|inline|__extension__)\b|[{}=]/
 
 /**
  * Reads the headers of CZMQ and libzmq with the C preprocessor. `include` is their directory; the default is
@@ -56,16 +56,16 @@ export function readHeaders(include?: string): Headers {
   try {
     for (const name of DRAFT_ONLY_HEADERS) writeFileSync(join(folder, `${name}.h`), '')
     const flags = include === undefined ? [] : [`-I${include}`]
-    const stable = declarations(preprocess(folder, flags))
-    const all = declarations(preprocess(folder, [...flags, ...DRAFT_FLAGS]))
+    const stable = splitDeclarations(preprocess(folder, flags))
+    const all = splitDeclarations(preprocess(folder, [...flags, ...DRAFT_FLAGS]))
     const stableNames = new Set(stable.flatMap((text) => parsePrototype(text, false)?.name ?? []))
     const prototypes = all.flatMap((text) => {
       const prototype = parsePrototype(text, true)
       return prototype ? [{ ...prototype, draft: !stableNames.has(prototype.name) }] : []
     })
     return {
-      prototypes: unique(prototypes),
-      callbacks: callbackTypes(all),
+      prototypes: removeDuplicates(prototypes),
+      callbacks: parseCallbackTypes(all),
       constants: readConstants(folder, flags),
     }
   } finally {
@@ -74,11 +74,11 @@ export function readHeaders(include?: string): Headers {
 }
 
 /** Removes duplicates, because some headers declare a function twice. */
-function unique(prototypes: Prototype[]): Prototype[] {
+function removeDuplicates(prototypes: Prototype[]): Prototype[] {
   return [...new Map(prototypes.map((each) => [each.name, each])).values()]
 }
 
-function cpp(folder: string, args: string[]): string {
+function runPreprocessor(folder: string, args: string[]): string {
   const source = join(folder, 'all.c')
   writeFileSync(source, '#include <czmq.h>\n')
   return execFileSync('cc', ['-E', ...args, `-I${folder}`, source], { encoding: 'utf8', maxBuffer: 64 << 20 })
@@ -90,15 +90,15 @@ function cpp(folder: string, args: string[]): string {
 function preprocess(folder: string, flags: string[]): string {
   let header = ''
   const kept: string[] = []
-  for (const line of cpp(folder, flags).split('\n')) {
+  for (const line of runPreprocessor(folder, flags).split('\n')) {
     const marker = /^# \d+ "(.*)"/.exec(line)
     if (marker) header = /^z\w*\.h$/.test(basename(marker[1] ?? '')) ? basename(marker[1] ?? '', '.h') : ''
-    else if (header) kept.push(line.replaceAll(EXPORTED, `@${header}@`).replaceAll(ATTRIBUTE, ''))
+    else if (header) kept.push(line.replaceAll(EXPORT_ATTRIBUTE, `@${header}@`).replaceAll(ATTRIBUTE, ''))
   }
   return kept.join(' ')
 }
 
-function declarations(text: string): string[] {
+function splitDeclarations(text: string): string[] {
   return text
     .replaceAll(/\s+/g, ' ')
     .split(';')
@@ -106,7 +106,7 @@ function declarations(text: string): string[] {
 }
 
 function parsePrototype(text: string, draft: boolean): Prototype | null {
-  if (NOT_FUNCTIONS.test(text)) return null
+  if (NON_FUNCTION_PATTERN.test(text)) return null
   const match = /^(?:extern )?@(\w+)@ (?:extern )?(.+?)(\w+) ?\((.*)\)$/.exec(text)
   if (!match?.[1] || !match[2] || !match[3] || match[4] === undefined) return null
   const parameters = match[4]
@@ -142,7 +142,7 @@ function parseParameter(text: string, index: number): Parameter {
 /**
  * Parses function typedefs such as `typedef int (zloop_fn) (zloop_t *loop, zmq_pollitem_t *item, void *arg)`.
  */
-function callbackTypes(texts: string[]): Headers['callbacks'] {
+function parseCallbackTypes(texts: string[]): Headers['callbacks'] {
   const found: Headers['callbacks'] = new Map()
   for (const text of texts) {
     const match = /typedef (.+?) ?\((\w+)\) ?\((.*)\)$/.exec(text)
@@ -156,13 +156,13 @@ function callbackTypes(texts: string[]): Headers['callbacks'] {
 /** Returns every numeric `ZMQ_…` macro, sorted by name. */
 function readConstants(folder: string, flags: string[]): Map<string, number> {
   const values = new Map<string, string>()
-  for (const line of cpp(folder, ['-dM', ...flags, ...DRAFT_FLAGS]).split('\n')) {
+  for (const line of runPreprocessor(folder, ['-dM', ...flags, ...DRAFT_FLAGS]).split('\n')) {
     const match = /^#define (\w+) (.+)$/.exec(line)
     if (match?.[1] && match[2]) values.set(match[1], match[2].trim())
   }
   const constants = new Map<string, number>()
-  for (const name of [...values.keys()].filter((each) => CONSTANT.test(each)).sort()) {
-    const value = evaluate(name, values)
+  for (const name of [...values.keys()].filter((each) => CONSTANT_NAME.test(each)).sort()) {
+    const value = evaluateMacro(name, values)
     if (value !== null) constants.set(name, value)
   }
   return constants
@@ -172,7 +172,7 @@ function readConstants(folder: string, flags: string[]): Map<string, number> {
  * Evaluates a macro that consists of numbers, other macros, `+`, `|` and parentheses. Returns null for any
  * other macro.
  */
-function evaluate(name: string, values: Map<string, string>, depth = 0): number | null {
+function evaluateMacro(name: string, values: Map<string, string>, depth = 0): number | null {
   const text = values.get(name)
   if (text === undefined || depth > 8) return null
   const terms = text.replaceAll(/[()]/g, ' ').split(/([+|])/)
@@ -185,7 +185,7 @@ function evaluate(name: string, values: Map<string, string>, depth = 0): number 
     }
     const value: number | null = /^(0x[\da-f]+|-?\d+)$/i.test(term)
       ? Number(term)
-      : evaluate(term, values, depth + 1)
+      : evaluateMacro(term, values, depth + 1)
     if (value === null) return null
     if (total === null) total = value
     else total = operator === '+' ? total + value : total | value

@@ -1,9 +1,9 @@
 import type { Parameter, Prototype } from './headers.ts'
 import type { Note } from './notes.ts'
-import { tsParameterType } from './typescript-types.ts'
+import { toTsParameterType } from './typescript-types.ts'
 
 /** Maps C types that koffi does not know to types with the same representation. */
-export const REPRESENTATION: Record<string, string> = {
+export const KOFFI_TYPE_ALIASES: Record<string, string> = {
   _Bool: 'bool',
   byte: 'uint8_t',
   uint: 'unsigned int',
@@ -21,38 +21,38 @@ export function isCallback(type: string): boolean {
 }
 
 /** Returns the declaration that koffi parses when the function is first used. */
-export function koffiPrototype(prototype: Prototype, note: Note): string {
-  const parameters = prototype.parameters.map((each) => koffiParameter(each, prototype, note))
+export function toKoffiPrototype(prototype: Prototype, note: Note): string {
+  const parameters = prototype.parameters.map((each) => toKoffiParameter(each, prototype, note))
   if (prototype.variadic) parameters.push('...')
-  return `${koffiReturn(prototype.returns, note)} ${prototype.name}(${parameters.join(', ')})`
+  return `${toKoffiReturnType(prototype.returns, note)} ${prototype.name}(${parameters.join(', ')})`
 }
 
-export function koffiReturn(type: string, note: Note): string {
+export function toKoffiReturnType(type: string, note: Note): string {
   if (type === 'const char *' || (type === 'char *' && note.returns === 'borrowed')) return 'const char *'
   if (type === 'char *') return 'str!'
   if (type.endsWith('*') || isCallback(type)) return 'void *'
-  return REPRESENTATION[type] ?? type
+  return KOFFI_TYPE_ALIASES[type] ?? type
 }
 
 /** koffi ignores parameter names, so prefixes on them carry metadata for `src/raw/binding/parameters.ts`. */
-function koffiParameter(parameter: Parameter, owner: Prototype, note: Note): string {
+function toKoffiParameter(parameter: Parameter, owner: Prototype, note: Note): string {
   const { type, name } = parameter
   const isNullable = note.nullable?.includes(name) ? 'null_' : ''
-  return `${koffiParameterType(type, owner)} ${isNullable}${memoryMark(parameter, owner, note)}${name}`
+  return `${toKoffiParameterType(type, owner)} ${isNullable}${chooseMemoryPrefix(parameter, owner, note)}${name}`
 }
 
-function memoryMark(parameter: Parameter, owner: Prototype, note: Note): string {
-  const type = tsParameterType(parameter, owner, note)
+function chooseMemoryPrefix(parameter: Parameter, owner: Prototype, note: Note): string {
+  const type = toTsParameterType(parameter, owner, note)
   if (type === 'ConstMemory') return note.literals?.includes(parameter.name) ? 'literal_' : 'text_'
   return /Memory/.test(type) ? 'memory_' : ''
 }
 
-function koffiParameterType(type: string, owner: Prototype): string {
+function toKoffiParameterType(type: string, owner: Prototype): string {
   if (type === 'const char *') return 'const char *'
   if (type === 'zmq_pollitem_t *') return '_Inout_ czmq_pollitem *'
   if (isCallback(type)) return 'void *'
   if (/^(int|size_t) \*$/.test(type)) return `_Inout_ ${type}`
   if (/\*\*+$/.test(type)) return owner.variadic ? 'void *' : '_Inout_ void **'
   if (type.endsWith('*')) return 'void *'
-  return REPRESENTATION[type] ?? type
+  return KOFFI_TYPE_ALIASES[type] ?? type
 }

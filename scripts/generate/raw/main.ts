@@ -17,18 +17,18 @@ import { readHeaders } from './headers.ts'
 import { notes } from './notes.ts'
 import { reviewNotes } from './review.ts'
 
-const FOLDER = join(import.meta.dirname, '../../../src/raw/generated')
+const OUTPUT_FOLDER = join(import.meta.dirname, '../../../src/raw/generated')
 
-function write(files: Map<string, string>): void {
-  mkdirSync(FOLDER, { recursive: true })
-  for (const name of readdirSync(FOLDER)) if (!files.has(name)) rmSync(join(FOLDER, name))
-  for (const [name, text] of files) writeFileSync(join(FOLDER, name), text)
+function writeFiles(files: Map<string, string>): void {
+  mkdirSync(OUTPUT_FOLDER, { recursive: true })
+  for (const name of readdirSync(OUTPUT_FOLDER)) if (!files.has(name)) rmSync(join(OUTPUT_FOLDER, name))
+  for (const [name, text] of files) writeFileSync(join(OUTPUT_FOLDER, name), text)
 }
 
-function differences(files: Map<string, string>): string[] {
-  const present = new Set(readdirSync(FOLDER))
+function findDifferences(files: Map<string, string>): string[] {
+  const present = new Set(readdirSync(OUTPUT_FOLDER))
   const changed = [...files].filter(
-    ([name, text]) => !present.has(name) || readFileSync(join(FOLDER, name), 'utf8') !== text,
+    ([name, text]) => !present.has(name) || readFileSync(join(OUTPUT_FOLDER, name), 'utf8') !== text,
   )
   const extra = [...present].filter((name) => !files.has(name))
   return [
@@ -41,8 +41,8 @@ function main(): void {
   const headers = toBaseline(readHeaders())
   const files = emit(headers, notes)
   const problems = reviewNotes(headers, notes)
-  if (process.argv.includes('--check')) problems.push(...differences(files))
-  else if (problems.length === 0) write(files)
+  if (process.argv.includes('--check')) problems.push(...findDifferences(files))
+  else if (problems.length === 0) writeFiles(files)
   for (const each of problems) process.stderr.write(`generate-raw: ${each}\n`)
   process.exitCode = problems.length === 0 ? 0 : 1
 }

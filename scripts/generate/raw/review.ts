@@ -8,12 +8,12 @@ type Notes = Readonly<Record<string, Note>>
 export function reviewNotes(headers: Headers, reviewed: Notes): string[] {
   const prototypes = new Map(headers.prototypes.map((each) => [each.name, each]))
   return [
-    ...Object.entries(reviewed).flatMap(([name, note]) => mistakes(name, note, prototypes.get(name))),
-    ...headers.prototypes.flatMap((each) => gaps(each, reviewed[each.name] ?? {})),
+    ...Object.entries(reviewed).flatMap(([name, note]) => findUnknownNames(name, note, prototypes.get(name))),
+    ...headers.prototypes.flatMap((each) => findMissingFacts(each, reviewed[each.name] ?? {})),
   ]
 }
 
-function mistakes(name: string, note: Note, prototype: Prototype | undefined): string[] {
+function findUnknownNames(name: string, note: Note, prototype: Prototype | undefined): string[] {
   if (!prototype) return name.startsWith('zdir_watch') ? [] : [`${name}: noted, but no header declares it`]
   const names = new Set(prototype.parameters.map((each) => each.name))
   const mentioned = [
@@ -25,21 +25,21 @@ function mistakes(name: string, note: Note, prototype: Prototype | undefined): s
   return mentioned.filter((each) => !names.has(each)).map((each) => `${name}: has no parameter ${each}`)
 }
 
-function gaps(prototype: Prototype, note: Note): string[] {
+function findMissingFacts(prototype: Prototype, note: Note): string[] {
   const { name, parameters, variadic, returns } = prototype
   const problems: string[] = []
   if (parameters.some((each) => isCallback(each.type)) && !note.callback) {
     problems.push(`${name}: say when its callback is called`)
   }
   if (variadic && !note.variadic) problems.push(`${name}: say how its variable arguments are read`)
-  if (isOwnershipOpen(prototype) && !note.returns && !note.unbound) {
+  if (needsOwnershipNote(prototype) && !note.returns && !note.unbound) {
     problems.push(`${name}: say whether ${returns} is fresh or borrowed`)
   }
   return problems
 }
 
 /** Whether a function returns a pointer whose ownership needs a note. A `const char *` is always borrowed. */
-function isOwnershipOpen({ name, returns }: Prototype): boolean {
+function needsOwnershipNote({ name, returns }: Prototype): boolean {
   return returns.endsWith('*') && !returns.startsWith('const char') && !isConstructor(name)
 }
 

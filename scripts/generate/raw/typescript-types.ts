@@ -3,7 +3,7 @@ import { isCallback } from './koffi-types.ts'
 import type { Note } from './notes.ts'
 
 /** Converts a C name to PascalCase: `zmsg_t` → `ZmsgT`. */
-export function pascal(name: string): string {
+export function toPascalCase(name: string): string {
   return name.replaceAll(/(?:^|_)(\w)/g, (_, letter: string) => letter.toUpperCase())
 }
 
@@ -12,19 +12,19 @@ export function pascal(name: string): string {
  * function, a second overload accepts functions of `C`, because TypeScript cannot infer parameters from a
  * union of function types.
  */
-export function method(prototype: Prototype, note: Note): string {
-  const parameters = prototype.parameters.map((each) => tsParameter(each, prototype, note))
-  if (prototype.variadic) parameters.push(`...variadic: ${variadicType(note)}`)
-  const signature = `  ${prototype.name}(${parameters.join(', ')}): ${tsReturn(prototype.returns, note)}\n`
+export function emitMethod(prototype: Prototype, note: Note): string {
+  const parameters = prototype.parameters.map((each) => toTsParameter(each, prototype, note))
+  if (prototype.variadic) parameters.push(`...variadic: ${toVariadicType(note)}`)
+  const signature = `  ${prototype.name}(${parameters.join(', ')}): ${toTsReturnType(prototype.returns, note)}\n`
   const loose = signature.replace(/: (\w+(?:Fn|Fct)) \| Pointer/, ': NativeFunction<ReturnType<$1>>')
   const overload =
     loose === signature
       ? ''
       : `  /** Accepts a function with other parameter types, as after a cast in C. */\n${loose}`
-  return comment(prototype, note) + signature + overload
+  return emitComment(prototype, note) + signature + overload
 }
 
-function comment(prototype: Prototype, note: Note): string {
+function emitComment(prototype: Prototype, note: Note): string {
   const facts = []
   if (prototype.draft) facts.push('draft')
   if (note.blocks) facts.push('can block')
@@ -37,10 +37,10 @@ function comment(prototype: Prototype, note: Note): string {
   if (note.callback)
     facts.push(`calls back ${note.callback === 'foreign thread' ? 'on another thread' : note.callback}`)
   if (note.unbound) facts.push(note.unbound)
-  return `  /** C: \`${declaration(prototype)}\`${facts.map((each) => `; ${each}`).join('')}. */\n`
+  return `  /** C: \`${formatDeclaration(prototype)}\`${facts.map((each) => `; ${each}`).join('')}. */\n`
 }
 
-function declaration(prototype: Prototype): string {
+function formatDeclaration(prototype: Prototype): string {
   const parameters = prototype.parameters.map((each) => `${each.type} ${each.name}`.replace('* ', '*'))
   if (prototype.variadic) parameters.push('...')
   return `${prototype.returns} ${prototype.name}(${parameters.join(', ') || 'void'})`.replace('* ', '*')
@@ -50,30 +50,30 @@ function isText(type: string): boolean {
   return type === 'char *' || type === 'const char *'
 }
 
-function variadicType(note: Note): string {
+function toVariadicType(note: Note): string {
   if (note.variadic === 'pointers') return '(Pointer | null)[]'
   if (note.variadic === 'strings') return '(CString | null)[]'
   if (note.variadic === 'string-refs' || note.variadic === 'matches') return '(Ref<string> | null)[]'
   return 'Variadic[]'
 }
 
-function tsParameter(parameter: Parameter, owner: Prototype, note: Note): string {
+function toTsParameter(parameter: Parameter, owner: Prototype, note: Note): string {
   const nullable = note.nullable?.includes(parameter.name) ? ' | null' : ''
-  return `${tsName(parameter.name)}: ${tsParameterType(parameter, owner, note)}${nullable}`
+  return `${toTsName(parameter.name)}: ${toTsParameterType(parameter, owner, note)}${nullable}`
 }
 
 /** The names that the headers use for `void *` parameters that are sockets or contexts. */
-const SOCKETS =
+const SOCKET_PARAMETER_NAMES =
   /^(self|dest|source|s|sock|socket|reader|frontend|backend|capture|control|context|ctx|handle|argument0)$/
 
 /** Appends an underscore to reserved words such as `new` and `function`. */
-function tsName(name: string): string {
+function toTsName(name: string): string {
   return ['function', 'new', 'delete', 'default', 'in'].includes(name) ? `${name}_` : name
 }
 
 /** Returns the TypeScript type of a parameter, without `| null`. */
-export function tsParameterType({ type, name }: Parameter, owner: Prototype, note: Note): string {
-  if (type === 'void *' && SOCKETS.test(name)) return 'RawSocket'
+export function toTsParameterType({ type, name }: Parameter, owner: Prototype, note: Note): string {
+  if (type === 'void *' && SOCKET_PARAMETER_NAMES.test(name)) return 'RawSocket'
   if (type === 'const char *') return isFormat(name, owner, note) ? 'string' : 'CString'
   if (isReadOnly({ type, name }, note)) return 'ConstMemory'
   if (type === 'va_list') return 'Variadic[]'
@@ -82,7 +82,7 @@ export function tsParameterType({ type, name }: Parameter, owner: Prototype, not
     return owner.name === 'zmq_poll'
       ? "(PollItem | Omit<PollItem, 'fd'>)[]"
       : "PollItem | Omit<PollItem, 'fd'>"
-  if (isCallback(type)) return callbackParameter(type, note)
+  if (isCallback(type)) return toCallbackType(type, note)
   if (/^(int|size_t) \*$/.test(type)) return 'Ref<number>'
   // A container's destructor can pass its argument straight to a `…_destroy` function
   const passed = owner.parameters.length === 1 && !owner.variadic ? " | Pointer<'void *'>" : ''
@@ -91,7 +91,7 @@ export function tsParameterType({ type, name }: Parameter, owner: Prototype, not
   if (reference)
     return (reference[1] === 'void' ? 'Ref<Pointer>' : `Ref<Pointer<'${reference[1]}'>>`) + passed
   const pointer = /^(?:const |struct )*(\w+) \*$/.exec(type)
-  if (!pointer) return scalar(type)
+  if (!pointer) return toScalarType(type)
   return /^(void|byte|char|uint8_t|uint32_t)$/.test(pointer[1] ?? '') ? 'Memory' : `Pointer<'${pointer[1]}'>`
 }
 
@@ -110,18 +110,18 @@ function isReadOnly({ type, name }: Parameter, note: Note): boolean {
  * Returns the type of a callback parameter. A callback that runs on another thread cannot be JavaScript: it
  * must be a function of `C`, such as `C.zproxy`, or an address.
  */
-function callbackParameter(type: string, note: Note): string {
-  const name = pascal(type.replace(' *', ''))
+function toCallbackType(type: string, note: Note): string {
+  const name = toPascalCase(type.replace(' *', ''))
   return note.callback === 'foreign thread' ? 'NativeFunction | Pointer' : `${name} | Pointer`
 }
 
-function scalar(type: string): string {
+function toScalarType(type: string): string {
   if (type === '_Bool') return 'boolean | 0 | 1'
   if (/^(u?int64_t|size_t|time_t|off_t|ssize_t|unsigned long|long)$/.test(type)) return 'number | bigint'
   return 'number'
 }
 
-function tsReturn(type: string, note: Note): string {
+function toTsReturnType(type: string, note: Note): string {
   const nullable = note.neverNull ? '' : ' | null'
   if (isText(type)) return `string${nullable}`
   const pointer = /^(?:const )?(\w+) \*(\*?)$/.exec(type)

@@ -54,9 +54,9 @@ function serve(): void {
 /** Runs a command and sends the reply. Returns false after `end`. */
 function handleCommand([id = '', command = '', args = '[]']: string[]): boolean {
   if (command === 'end') {
-    const farewell = JSON.stringify({ value: null })
+    const reply = JSON.stringify({ value: null })
     engine.command('end', [])
-    sendMultipart(control, [id, farewell])
+    sendMultipart(control, [id, reply])
     return false
   }
   sendMultipart(control, [id, JSON.stringify(runCommand(command, args))])
@@ -78,8 +78,8 @@ function runCommand(command: string, args: string): Reply {
  * false if the context was terminated.
  */
 function waitForWork(): boolean {
-  const { items, most } = engine.pollRequest()
+  const { items, timeout } = engine.pollRequest()
   const own = { socket: control, fd: 0, events: zmq.POLLIN, revents: 0 }
-  if (poll([own, ...items], Math.min(most, TIME_SLICE_MS)) !== -1) return true
+  if (poll([own, ...items], Math.min(timeout, TIME_SLICE_MS)) !== -1) return true
   return errnoName(lastErrno()) === 'EINTR'
 }

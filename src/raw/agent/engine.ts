@@ -7,5 +7,5 @@ export interface Engine {
   /** Does any work that is possible without waiting. Returns false if there was none. */
   work: () => boolean
   /** Returns the items to poll in addition to the control socket, and the poll timeout in milliseconds. */
-  pollRequest: () => { items: PollItem[]; most: number }
+  pollRequest: () => { items: PollItem[]; timeout: number }
 }

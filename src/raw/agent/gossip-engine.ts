@@ -16,9 +16,9 @@ import {
 import { type AgentSecurityOptions, bindTo, connectTo, setOptions } from './socket-set-up.ts'
 
 /** The interval between pings to a server, in milliseconds. A native server forgets silent clients. */
-const PING_INTERVAL = 500
+const PING_INTERVAL_MS = 500
 /** The maximum number of messages to receive from one socket before serving the next socket. */
-const MAX_BATCH = 256
+const MAX_BATCH_MESSAGES = 256
 /** The size of a PUBLISH with the longest key and the largest value. */
 const MAX_MESSAGE_SIZE = MAX_VALUE_SIZE + MAX_KEY_SIZE + 13
 
@@ -117,8 +117,8 @@ export class GossipEngine implements Engine {
       throw error
     }
     for (const option of [zmq.SNDHWM, zmq.RCVHWM]) C.zmq_setsockopt(socket, option, new Uint8Array(4), 4)
-    const most = new Uint8Array(BigInt64Array.of(BigInt(MAX_MESSAGE_SIZE)).buffer)
-    C.zmq_setsockopt(socket, zmq.MAXMSGSIZE, most, most.length)
+    const limit = new Uint8Array(BigInt64Array.of(BigInt(MAX_MESSAGE_SIZE)).buffer)
+    C.zmq_setsockopt(socket, zmq.MAXMSGSIZE, limit, limit.length)
     if (type === zmq.ROUTER)
       C.zmq_setsockopt(socket, zmq.ROUTER_MANDATORY, new Uint8Array(Int32Array.of(1).buffer), 4)
     return socket
@@ -177,7 +177,7 @@ export class GossipEngine implements Engine {
 
   #receiveBatch(socket: Pointer, use: (frames: Buffer[]) => void): boolean {
     if (!(eventsOf(socket) & zmq.POLLIN)) return false
-    for (let count = 0; count < MAX_BATCH; count++) {
+    for (let count = 0; count < MAX_BATCH_MESSAGES; count++) {
       const frames = receiveMultipart(socket)
       if (frames === null) return count > 0
       use(frames)
@@ -213,15 +213,15 @@ export class GossipEngine implements Engine {
   }
 
   #ping(): void {
-    if (performance.now() - this.#lastPingTime < PING_INTERVAL) return
+    if (performance.now() - this.#lastPingTime < PING_INTERVAL_MS) return
     this.#lastPingTime = performance.now()
     for (const remote of this.#remotes) sendMultipart(remote, [encodeGossip({ type: 'PING' })])
   }
 
-  pollRequest(): { items: PollItem[]; most: number } {
+  pollRequest(): { items: PollItem[]; timeout: number } {
     const sockets = [this.#updates, ...this.#remotes]
     if (this.#router) sockets.push(this.#router)
     const items = sockets.map((socket) => ({ socket, fd: 0, events: zmq.POLLIN, revents: 0 }))
-    return { items, most: PING_INTERVAL }
+    return { items, timeout: PING_INTERVAL_MS }
   }
 }

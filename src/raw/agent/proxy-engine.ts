@@ -156,19 +156,19 @@ export class ProxyEngine implements Engine {
    * In each direction, waits for the destination to become writable if a message is pending, and otherwise
    * for the source to become readable.
    */
-  pollRequest(): { items: PollItem[]; most: number } {
-    const most = Number.POSITIVE_INFINITY
+  pollRequest(): { items: PollItem[]; timeout: number } {
+    const timeout = Number.POSITIVE_INFINITY
     const front = this.#frontend
     const back = this.#backend
-    if (this.#paused || !front || !back) return { items: [], most }
+    if (this.#paused || !front || !back) return { items: [], timeout }
     if (this.#capture && !(eventsOf(this.#capture) & zmq.POLLOUT))
-      return { items: [newPollItem(this.#capture, zmq.POLLOUT)], most }
+      return { items: [newPollItem(this.#capture, zmq.POLLOUT)], timeout }
     return {
       items: [
         this.#pollItemFor(this.#toBackend, front, back),
         this.#pollItemFor(this.#toFrontend, back, front),
       ],
-      most,
+      timeout,
     }
   }
 

@@ -7,7 +7,7 @@ import { lastErrno } from '../library/errno.ts'
 import { cast, MSG_T_SIZE, type Pointer } from '../types.ts'
 
 /** The maximum number of messages to forward before the other direction and the commands are served. */
-const MAX_BATCH = 256
+const MAX_BATCH_MESSAGES = 256
 
 /** One direction of a proxy. Frames are forwarded inside libzmq: JavaScript neither sees nor copies them. */
 export class ProxyLane {
@@ -32,11 +32,12 @@ export class ProxyLane {
   }
 
   /**
-   * Forwards messages until either socket would block, at most {@link MAX_BATCH}. Returns whether it
+   * Forwards messages until either socket would block, at most {@link MAX_BATCH_MESSAGES}. Returns whether it
    * forwarded any.
    */
   forward(from: Pointer, to: Pointer, capture: Pointer | null): boolean {
-    for (let moved = 0; moved < MAX_BATCH; moved++) if (!this.#forwardOne(from, to, capture)) return moved > 0
+    for (let moved = 0; moved < MAX_BATCH_MESSAGES; moved++)
+      if (!this.#forwardOne(from, to, capture)) return moved > 0
     return true
   }
 

@@ -1,15 +1,15 @@
 import { invalidValue } from '../../common/errors.ts'
 import type { Callable, Declaration } from './declaration.ts'
 import { toLiteral } from './literals.ts'
-import { checkArgument, FLAG, type Parameter, parametersOf } from './parameters.ts'
+import { checkArgument, FLAG, type Parameter, parseParameters } from './parameters.ts'
 
 /** Wraps a function so that invalid arguments throw a TypeError or a RangeError with a code. */
 export function withArgumentChecks(declaration: Declaration, plain: Callable): Callable {
   const { name, variadic } = declaration
-  const parameters = parametersOf(declaration)
+  const parameters = parseParameters(declaration)
   const call = withConversions(parameters, plain)
   const count = parameters.length
-  if (variadic === undefined && count <= 4) return fixedArityWrapper(name, parameters, call)
+  if (variadic === undefined && count <= 4) return wrapFixedArity(name, parameters, call)
   return (...args: unknown[]) => {
     if (args.length > count && variadic === undefined) throwTooManyArguments(name, count)
     for (const [index, each] of parameters.entries()) checkArgument(each, args[index], args[index + 1])
@@ -37,7 +37,7 @@ function withConversions(parameters: readonly Parameter[], call: Callable): Call
  * Returns a wrapper for exactly this number of arguments, because creating an argument array would take
  * longer than the call.
  */
-function fixedArityWrapper(name: string, parameters: readonly Parameter[], call: Callable): Callable {
+function wrapFixedArity(name: string, parameters: readonly Parameter[], call: Callable): Callable {
   const [a, b, c, d] = parameters as readonly [Parameter, Parameter, Parameter, Parameter]
   switch (parameters.length) {
     case 0:
@@ -79,6 +79,6 @@ function fixedArityWrapper(name: string, parameters: readonly Parameter[], call:
 }
 
 /** Throws for too many arguments. A missing argument fails its own type check instead. */
-function throwTooManyArguments(name: string, most: number): never {
-  throw invalidValue(`arguments[${most}]`, `is one too many for ${name}`)
+function throwTooManyArguments(name: string, maxCount: number): never {
+  throw invalidValue(`arguments[${maxCount}]`, `is one too many for ${name}`)
 }

@@ -32,7 +32,7 @@ export function writeField(loop: Pointer, field: Field, value: number | bigint):
 let listSize: Callable | undefined
 
 /** Returns the number of a loop's timers, or of its zombies: timers that were ended but not yet removed. */
-export function countOf(loop: Pointer, list: 'timers' | 'zombies'): number {
+export function countTimers(loop: Pointer, list: 'timers' | 'zombies'): number {
   listSize ??= library().handle.func('size_t zlistx_size(uint64_t)') as Callable
   return Number(listSize(readField(loop, list)))
 }

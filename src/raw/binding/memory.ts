@@ -24,20 +24,20 @@ export function copyString(pointer: Pointer): string {
 
 /** Allocates memory that C may keep: its address stays valid until {@link free}. */
 export function allocate(size: number): Pointer {
-  return heap().allocate(size)
+  return getHeap().allocate(size)
 }
 
 /** Copies a string into newly allocated C memory, and appends a NUL. */
 export function duplicateString(text: string): Pointer {
   const bytes = Buffer.from(`${text}\0`)
   const pointer = allocate(bytes.length)
-  boundMemcpy()(pointer, bytes, bytes.length)
+  getMemcpy()(pointer, bytes, bytes.length)
   return pointer
 }
 
 /** Frees memory from {@link allocate} or from C's `malloc`. */
 export function free(pointer: Pointer): void {
-  heap().free(pointer)
+  getHeap().free(pointer)
 }
 
 interface Heap {
@@ -48,8 +48,8 @@ interface Heap {
 let cachedHeap: Heap | undefined
 
 /** Returns libczmq's heap. On Windows, koffi uses a different heap. */
-function heap(): Heap {
-  cachedHeap ??= platform.isWindows ? heapOfLibrary() : { allocate: allocateWithKoffi, free: koffi.free }
+function getHeap(): Heap {
+  cachedHeap ??= platform.isWindows ? bindLibraryHeap() : { allocate: allocateWithKoffi, free: koffi.free }
   return cachedHeap
 }
 
@@ -57,7 +57,7 @@ function allocateWithKoffi(size: number): Pointer {
   return koffi.alloc('uint8_t', size) as unknown as Pointer
 }
 
-function heapOfLibrary(): Heap {
+function bindLibraryHeap(): Heap {
   const { libc } = library()
   const allocate = libc.func('void *calloc(size_t, size_t)')
   return {
@@ -68,7 +68,7 @@ function heapOfLibrary(): Heap {
 
 let memcpy: Callable | undefined
 
-function boundMemcpy(): Callable {
+function getMemcpy(): Callable {
   memcpy ??= library().libc.func('void * memcpy(void * to, void * from, size_t size)') as Callable
   return memcpy
 }
@@ -82,7 +82,7 @@ export function copyBytes(pointer: Pointer, size: number): Buffer {
 
 /** Copies `size` bytes of C memory to the start of `target`. The caller has checked that they fit. */
 export function copyBytesInto(target: Uint8Array, pointer: Pointer, size: number): void {
-  boundMemcpy()(target, pointer, size)
+  getMemcpy()(target, pointer, size)
 }
 
 /** Writes ASCII characters without a NUL. */

@@ -77,7 +77,7 @@ const FIXED_BUFFER_SIZES: Record<string, number> = {
  * Parses a prototype. In a parameter's name, the prefix `null_` allows NULL, `memory_` allows memory of any
  * type, `text_` also a string, and `literal_` a string whose address C keeps.
  */
-export function parametersOf({ prototype, callbacks, variadic, isNative }: Declaration): Parameter[] {
+export function parseParameters({ prototype, callbacks, variadic, isNative }: Declaration): Parameter[] {
   const list = prototype.slice(prototype.indexOf('(') + 1, -1)
   if (list === '') return []
   const fixed = list.split(', ').filter((each) => each !== '...')
@@ -87,23 +87,23 @@ export function parametersOf({ prototype, callbacks, variadic, isNative }: Decla
     // The first output string is a named parameter; only the others are variadic
     const isOut = index === fixed.length - 1 && (variadic === 'string-refs' || variadic === 'matches')
     const special = callbacks.includes(index) ? FUNCTION : isOut ? LIST : null
-    const type = special ?? typeOf(declared, marks, isNative)
+    const type = special ?? classifyType(declared, marks, isNative)
     const bytes =
-      type === MEMORY || type === DATA ? requiredBytes(prototype, name, fixed[index + 1] ?? '') : 0
+      type === MEMORY || type === DATA ? getRequiredBytes(prototype, name, fixed[index + 1] ?? '') : 0
     const isKept = marks.endsWith('literal_')
     return { name, type: marks.startsWith('null_') ? type + NULLABLE : type, bytes, isKept }
   })
 }
 
 /** Returns the value of `bytes` for a {@link Parameter}. */
-function requiredBytes(prototype: string, name: string, next: string): number {
+function getRequiredBytes(prototype: string, name: string, next: string): number {
   if (/ zmq_msg_(copy|move)\(/.test(prototype)) return MSG_T_SIZE
   // A size can also be a reference, into which C writes the actual size
   const isSize = /^(size_t|_Inout_ (size_t|unsigned int) \*) \w*(size|len)/.test(next)
   return FIXED_BUFFER_SIZES[name] ?? (isSize ? SIZE_IN_NEXT_PARAMETER : 0)
 }
 
-function typeOf(declared: string, marks: string, isNative: boolean): number {
+function classifyType(declared: string, marks: string, isNative: boolean): number {
   if (declared === 'const void *' || /(text|literal)_$/.test(marks)) return DATA
   if (declared === 'void *') return marks.endsWith('memory_') ? MEMORY : POINTER
   if (declared === 'const char *') return isNative ? C_STRING : TEXT
@@ -209,14 +209,14 @@ function throwInvalidArgument({ name, type }: Pick<Parameter, 'name' | 'type'>, 
 /** Throws if C would read or write past the end of a buffer. */
 function checkSize({ name, bytes }: Parameter, value: unknown, next: unknown): void {
   if (typeof value !== 'string' && (typeof value !== 'object' || value === null)) return
-  const there = typeof value === 'string' ? Buffer.byteLength(value) + 1 : byteLengthOf(value)
+  const available = typeof value === 'string' ? Buffer.byteLength(value) + 1 : byteLengthOf(value)
   if (bytes !== SIZE_IN_NEXT_PARAMETER) {
-    if (there < bytes) throw outOfRange(name, `memory of ${bytes} bytes at least`, value)
+    if (available < bytes) throw outOfRange(name, `memory of ${bytes} bytes at least`, value)
     return
   }
   const size = isPlainArray(next) ? next[0] : next
-  if (isNumber(size) && (size as number) > there)
-    throw outOfRange('size', `at most ${there}, the size of the buffer`, size)
+  if (isNumber(size) && (size as number) > available)
+    throw outOfRange('size', `at most ${available}, the size of the buffer`, size)
 }
 
 /** Returns the size of a typed array or DataView in bytes. */
@@ -247,7 +247,7 @@ export function checkArgument(parameter: Parameter, value: unknown, next: unknow
 /** Checks variadic arguments, given as pairs of type and value. A string or a pointer may be NULL. */
 export function checkVariadicPairs(pairs: readonly unknown[]): void {
   for (let index = 0; index < pairs.length; index += 2) {
-    const plain = typeOf(String(pairs[index]), 'memory_', true)
+    const plain = classifyType(String(pairs[index]), 'memory_', true)
     const type = plain === NUMBER || plain === SIZE ? NUMBER : plain + NULLABLE
     const value = pairs[index + 1]
     if (!matchesType(type, value)) throwInvalidArgument({ name: `variadic[${index / 2}]`, type }, value)

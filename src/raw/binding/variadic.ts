@@ -193,12 +193,12 @@ const BSEND_PICTURE_TYPES: Record<string, string[]> = {
 }
 
 function picturePairs(picture: unknown, args: Variadic[], letters: Record<string, string[]>): TypeValuePairs {
-  const types = pictureLetters(picture, letters).flatMap((letter) => letters[letter] ?? [])
+  const types = parsePicture(picture, letters).flatMap((letter) => letters[letter] ?? [])
   if (types.length !== args.length) throw argumentCountError(picture, types.length, args.length)
   return types.flatMap((type, index) => [type, args[index]])
 }
 
-function pictureLetters(picture: unknown, letters: object): string[] {
+function parsePicture(picture: unknown, letters: object): string[] {
   if (typeof picture !== 'string') throw invalidType('picture', 'a string', picture)
   const unknown = [...picture].find((letter) => !Object.hasOwn(letters, letter))
   if (unknown !== undefined)
@@ -235,11 +235,11 @@ const uint64Slot: OutputSlot = {
 }
 const freshStringSlot: OutputSlot = {
   ...pointerSlot,
-  read: ([cell]) => [textOf(cell as BigUint64Array, copyAndFreeString)],
+  read: ([cell]) => [readCellString(cell as BigUint64Array, copyAndFreeString)],
 }
 const borrowedStringSlot: OutputSlot = {
   ...pointerSlot,
-  read: ([cell]) => [textOf(cell as BigUint64Array, readString)],
+  read: ([cell]) => [readCellString(cell as BigUint64Array, readString)],
 }
 const bytesSlot: OutputSlot = {
   argumentCount: 2,
@@ -282,7 +282,7 @@ const BRECV_PICTURE_SLOTS: Record<string, OutputSlot> = {
   p: pointerSlot,
 }
 
-function textOf(cell: BigUint64Array, read: (pointer: Pointer) => string | null): string | null {
+function readCellString(cell: BigUint64Array, read: (pointer: Pointer) => string | null): string | null {
   const from = readPointer(cell)
   return from === null ? null : read(from)
 }
@@ -301,7 +301,7 @@ function receivePicture(
   args: unknown[],
   letters: Record<string, OutputSlot>,
 ): number {
-  const slots = pictureLetters(picture, letters).map((letter) => letters[letter] as OutputSlot)
+  const slots = parsePicture(picture, letters).map((letter) => letters[letter] as OutputSlot)
   const wanted = slots.reduce((sum, slot) => sum + slot.argumentCount, 0)
   if (wanted !== args.length) throw argumentCountError(picture, wanted, args.length)
   for (const each of args) if (each !== null) checkReference(each)

@@ -1,7 +1,7 @@
 import type { Callable } from '../binding/declaration.ts'
 import type { Pointer } from '../types.ts'
 import { FreeFunctions } from './free-functions.ts'
-import { countUser } from './trampolines.ts'
+import { adjustUserCount } from './trampolines.ts'
 
 /** Records the callbacks and settings of each list and hash table. */
 
@@ -30,17 +30,17 @@ export function findContainer(self: unknown): Container | undefined {
 }
 
 /** Returns the state of a container, and creates it if necessary. */
-export function containerAt(self: Pointer): Container {
+export function getOrCreateContainer(self: Pointer): Container {
   let container = containers.get(self)
   if (!container) {
     container = { functions: {}, freeFunctions: new FreeFunctions(), isAutofree: false }
     containers.set(self, container)
-    countUser(1)
+    adjustUserCount(1)
   }
   return container
 }
 
 /** Drops the state of the container at this address, if any. */
 export function forgetContainer(self: unknown): void {
-  if (containers.size > 0 && containers.delete(self)) countUser(-1)
+  if (containers.size > 0 && containers.delete(self)) adjustUserCount(-1)
 }

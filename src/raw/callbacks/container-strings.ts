@@ -12,45 +12,49 @@ import { type Container, findContainer } from './container-state.ts'
  */
 
 /** Returns the address that the container has stored, given the arguments and the result of the function. */
-type Stored = (args: Pointer[], result: Pointer) => Pointer | null
+type StoredAddressReader = (args: Pointer[], result: Pointer) => Pointer | null
 
 interface Parameter {
   readonly index: number
   readonly isKey: boolean
   /** Absent if the container only compares the argument, and does not store it. */
-  readonly stored?: Stored
+  readonly stored?: StoredAddressReader
 }
 
-const item = (index: number, stored?: Stored): Parameter => ({
+const itemParameter = (index: number, stored?: StoredAddressReader): Parameter => ({
   index,
   isKey: false,
   ...(stored && { stored }),
 })
-const key = (index: number, stored?: Stored): Parameter => ({ index, isKey: true, ...(stored && { stored }) })
+const keyParameter = (index: number, stored?: StoredAddressReader): Parameter => ({
+  index,
+  isKey: true,
+  ...(stored && { stored }),
+})
 
-const inNode: Stored = (_, handle) => native.zlistx_handle_item(handle)
-const atCursor: Stored = ([self]) => native.zhashx_cursor(cast(self as Pointer))
+const readFromNode: StoredAddressReader = (_, handle) => native.zlistx_handle_item(handle)
+const readFromCursor: StoredAddressReader = ([self]) => native.zhashx_cursor(cast(self as Pointer))
 
 function parametersOf(name: string, lookUp: Callable): Parameter[] {
-  const inTable: Stored = ([self, name]) => lookUp(self, name) as Pointer | null
+  const readFromTable: StoredAddressReader = ([self, name]) => lookUp(self, name) as Pointer | null
   const parameters: Record<string, Parameter[]> = {
-    zlist_append: [item(1, ([self]) => native.zlist_tail(cast(self as Pointer)))],
-    zlist_push: [item(1, ([self]) => native.zlist_head(cast(self as Pointer)))],
-    zlist_exists: [item(1)],
-    zlist_remove: [item(1)],
-    zlist_freefn: [item(1)],
-    zlistx_add_start: [item(1, inNode)],
-    zlistx_add_end: [item(1, inNode)],
-    zlistx_insert: [item(1, inNode)],
-    zlistx_find: [item(1)],
-    zhash_insert: [item(2, inTable)],
-    zhash_update: [item(2, inTable)],
-    zhashx_insert: [key(1, atCursor), item(2, inTable)],
-    zhashx_update: [key(1, atCursor), item(2, inTable)],
-    zhashx_rename: [key(2, atCursor), key(1)],
-    zhashx_lookup: [key(1)],
-    zhashx_delete: [key(1)],
-    zhashx_freefn: [key(1)],
+    zlist_append: [itemParameter(1, ([self]) => native.zlist_tail(cast(self as Pointer)))],
+    zlist_push: [itemParameter(1, ([self]) => native.zlist_head(cast(self as Pointer)))],
+    zlist_exists: [itemParameter(1)],
+    zlist_remove: [itemParameter(1)],
+    zlist_freefn: [itemParameter(1)],
+    zlistx_add_start: [itemParameter(1, readFromNode)],
+    zlistx_add_end: [itemParameter(1, readFromNode)],
+    zlistx_insert: [itemParameter(1, readFromNode)],
+    zlistx_find: [itemParameter(1)],
+    zhash_insert: [itemParameter(2, readFromTable)],
+    zhash_update: [itemParameter(2, readFromTable)],
+    zhashx_insert: [keyParameter(1, readFromCursor), itemParameter(2, readFromTable)],
+    zhashx_update: [keyParameter(1, readFromCursor), itemParameter(2, readFromTable)],
+    zhashx_rename: [keyParameter(2, readFromCursor), keyParameter(1)],
+    zhashx_lookup: [keyParameter(1)],
+    zhashx_delete: [keyParameter(1)],
+    zhashx_freefn: [keyParameter(1)],
   }
   return parameters[name] ?? []
 }
@@ -61,16 +65,17 @@ function parametersOf(name: string, lookUp: Callable): Parameter[] {
  * @param lookUp - Returns the item of a table for a key. It must be able to call JavaScript callbacks.
  */
 export function withContainerStrings(name: string, call: Callable, lookUp: Callable): Callable {
-  return parametersOf(name, lookUp).reduceRight((inner, each) => converting(each, inner), call)
+  return parametersOf(name, lookUp).reduceRight((inner, each) => withStringArgument(each, inner), call)
 }
 
-function converting({ index, isKey, stored }: Parameter, call: Callable): Callable {
+function withStringArgument({ index, isKey, stored }: Parameter, call: Callable): Callable {
   return (...args) => {
     const value: unknown = args[index]
     if (typeof value === 'bigint') return call(...args)
     const container = findContainer(args[0])
     if (typeof value !== 'string') {
-      if (ArrayBuffer.isView(value) && copiesAsText(container, isKey)) args[index] = terminated(value)
+      if (ArrayBuffer.isView(value) && copiesAsText(container, isKey))
+        args[index] = ensureNulTerminated(value)
       return call(...args)
     }
     if (isKey && copiesAsText(container, isKey)) return call(...args)
@@ -108,7 +113,7 @@ function withOwnCopy(text: string, store: (pointer: Pointer) => [unknown, boolea
 }
 
 /** Appends a NUL unless the bytes contain one, so that C does not read past their end. */
-function terminated(view: ArrayBufferView): Uint8Array {
+function ensureNulTerminated(view: ArrayBufferView): Uint8Array {
   const bytes = new Uint8Array(view.buffer, view.byteOffset, view.byteLength)
   return bytes.includes(0) ? bytes : Buffer.concat([bytes], bytes.length + 1)
 }

@@ -5,8 +5,14 @@ import { koffi } from '../library/koffi.ts'
 import type { Pointer } from '../types.ts'
 import type { Container, Role } from './container-state.ts'
 import { callDestructor } from './references.ts'
-import { invalidResult, toHash, toOrder, toPointer, toStatus } from './results.ts'
-import { type AddressOf, defineTrampoline, hasFailed, ownCallback, rethrowing } from './trampolines.ts'
+import { createResultError, toHash, toOrder, toPointer, toStatus } from './results.ts'
+import {
+  defineTrampoline,
+  getDedicatedCallback,
+  hasFailed,
+  runAndRethrow,
+  type TrampolineGetter,
+} from './trampolines.ts'
 
 /**
  * The trampolines of lists and hash tables. A comparator or destructor has no argument that identifies it,
@@ -33,36 +39,36 @@ export interface Operation {
 let operation: Operation | null = null
 
 /** Runs a container function, and then rethrows the first exception that its callbacks threw, if any. */
-export function perform<Result>(next: Operation, run: () => Result): Result {
+export function runOperation<Result>(next: Operation, run: () => Result): Result {
   const outer = operation
   operation = next
   try {
-    return rethrowing(run)
+    return runAndRethrow(run)
   } finally {
     operation = outer
   }
 }
 
-function required(callback: unknown): Callable {
+function requireCallback(callback: unknown): Callable {
   if (typeof callback === 'function') return callback as Callable
   throw new Error('A container with JavaScript callbacks must be used through C, in the thread that set them')
 }
 
-function functionFor(role: Role): Callable {
-  return required(operation?.container?.functions[role] ?? ownCallback())
+function getCallback(role: Role): Callable {
+  return requireCallback(operation?.container?.functions[role] ?? getDedicatedCallback())
 }
 
-const destructor = (role: Role) =>
+const createDestructorTrampoline = (role: Role) =>
   defineTrampoline(['void', 'void *'], (reference: Pointer) => {
     const isSubstitute = operation?.hasUncopiedItem && koffi.decode(reference, 'void *') === null
-    if (!isSubstitute) callDestructor(functionFor(role), reference)
+    if (!isSubstitute) callDestructor(getCallback(role), reference)
   })
 
 /**
  * Creates a comparator trampoline. After an exception it returns -1, which neither matches nor swaps any
  * item.
  */
-const comparator = (find: () => Callable) =>
+const createComparatorTrampoline = (find: () => Callable) =>
   defineTrampoline(
     ['int', 'void *', 'void *'],
     (first, second) => (hasFailed() ? -1 : toOrder(find()(first, second))),
@@ -75,12 +81,12 @@ const comparator = (find: () => Callable) =>
  */
 const TABLE_INSERTIONS = /^zhashx_(insert|update|rename|dup|load|refresh)$/
 
-function duplicator(role: Role): AddressOf {
+function createDuplicatorTrampoline(role: Role): TrampolineGetter {
   const allowsNull = () => role === 'duplicator' && TABLE_INSERTIONS.test(operation?.name ?? '')
   const duplicate = (item: Pointer | null) => {
     if (hasFailed()) return substitute(item)
-    const copy = toPointer('duplicator', functionFor(role)(item))
-    if (copy === null && !allowsNull()) throw invalidResult('duplicator', 'a pointer of C', copy)
+    const copy = toPointer('duplicator', getCallback(role)(item))
+    if (copy === null && !allowsNull()) throw createResultError('duplicator', 'a pointer of C', copy)
     return copy
   }
   // Returns a placeholder after an exception. discardResult removes it from the container
@@ -99,47 +105,52 @@ function duplicator(role: Role): AddressOf {
 }
 
 /** The trampolines of the callbacks that a container stores. */
-export const TRAMPOLINES_BY_ROLE: Readonly<Record<Role, AddressOf>> = {
-  destructor: destructor('destructor'),
-  keyDestructor: destructor('keyDestructor'),
-  duplicator: duplicator('duplicator'),
-  keyDuplicator: duplicator('keyDuplicator'),
-  comparator: comparator(() => operation?.callback ?? functionFor('comparator')),
-  keyComparator: comparator(() => functionFor('keyComparator')),
+export const TRAMPOLINES_BY_ROLE: Readonly<Record<Role, TrampolineGetter>> = {
+  destructor: createDestructorTrampoline('destructor'),
+  keyDestructor: createDestructorTrampoline('keyDestructor'),
+  duplicator: createDuplicatorTrampoline('duplicator'),
+  keyDuplicator: createDuplicatorTrampoline('keyDuplicator'),
+  comparator: createComparatorTrampoline(() => operation?.callback ?? getCallback('comparator')),
+  keyComparator: createComparatorTrampoline(() => getCallback('keyComparator')),
   hasher: defineTrampoline(
     ['size_t', 'void *'],
-    (key) => toHash(functionFor('hasher')(key)),
+    (key) => toHash(getCallback('hasher')(key)),
     () => 0,
   ),
 }
 
 /** The trampoline of the functions that free single items. */
-export const freeTrampoline: AddressOf = defineTrampoline(['void', 'void *'], (item: Pointer | null) => {
-  const callback = required(operation?.container?.freeFunctions.take(item, operation.key) ?? ownCallback())
-  if (operation) operation.freedBy = callback
-  callback(item)
-})
+export const freeTrampoline: TrampolineGetter = defineTrampoline(
+  ['void', 'void *'],
+  (item: Pointer | null) => {
+    const callback = requireCallback(
+      operation?.container?.freeFunctions.take(item, operation.key) ?? getDedicatedCallback(),
+    )
+    if (operation) operation.freedBy = callback
+    callback(item)
+  },
+)
 
-function convert(item: Pointer | null): Pointer | null {
-  const result: unknown = required(operation?.callback)(item)
+function convertItem(item: Pointer | null): Pointer | null {
+  const result: unknown = requireCallback(operation?.callback)(item)
   if (operation?.name !== 'zhashx_pack_own') return toPointer('deserializer', result)
   if (typeof result === 'string') return duplicateString(result)
   if (isPointer(result)) return result as Pointer
-  throw invalidResult('serializer', 'a string or a pointer of C', result)
+  throw createResultError('serializer', 'a string or a pointer of C', result)
 }
 
 /** Returns a placeholder after an exception. Packing gets an empty string, because C cannot pack NULL. */
-const failedConversion = () => (operation?.name === 'zhashx_pack_own' ? duplicateString('') : null)
-const converter = defineTrampoline(['void *', 'void *'], convert, failedConversion)
+const getConversionFallback = () => (operation?.name === 'zhashx_pack_own' ? duplicateString('') : null)
+const converterTrampoline = defineTrampoline(['void *', 'void *'], convertItem, getConversionFallback)
 
 /** The trampolines of callbacks that are used only during one call, by the name of the called function. */
 export const TRANSIENT_TRAMPOLINES: Readonly<Record<string, () => Pointer>> = {
   zlist_sort: TRAMPOLINES_BY_ROLE.comparator,
-  zhashx_pack_own: converter,
-  zhashx_unpack_own: converter,
+  zhashx_pack_own: converterTrampoline,
+  zhashx_unpack_own: converterTrampoline,
   zconfig_execute: defineTrampoline(
     ['int', 'void *', 'void *', 'int'],
-    (self, argument, level) => toStatus(required(operation?.callback)(self, argument, level)),
+    (self, argument, level) => toStatus(requireCallback(operation?.callback)(self, argument, level)),
     () => -1,
   ),
 }

@@ -5,16 +5,16 @@ import { native } from '../binding/native.ts'
 import { koffi } from '../library/koffi.ts'
 import { library } from '../library/library.ts'
 import { cast, type Pointer } from '../types.ts'
-import { containerAt, findContainer, forgetContainer, type Role } from './container-state.ts'
+import { findContainer, forgetContainer, getOrCreateContainer, type Role } from './container-state.ts'
 import {
   freeTrampoline,
   type Operation,
-  perform,
+  runOperation,
   TRAMPOLINES_BY_ROLE,
   TRANSIENT_TRAMPOLINES,
 } from './container-trampolines.ts'
 import { needsTrampoline } from './references.ts'
-import { invalidResult, toPointer } from './results.ts'
+import { createResultError, toPointer } from './results.ts'
 import { hasFailed } from './trampolines.ts'
 
 /** Wraps the functions of `zlist`, `zlistx`, `zhash` and `zhashx`, so that they can call JavaScript. */
@@ -32,36 +32,36 @@ const ROLES_BY_SETTER: Readonly<Record<string, Role>> = {
   zhashx_set_key_hasher: 'hasher',
 }
 /** The functions whose result inherits the callbacks of the source container. */
-const COPYING = /^(zlistx?_dup|zhashx_(dup|keys|values))$/
+const COPY_FUNCTIONS = /^(zlistx?_dup|zhashx_(dup|keys|values))$/
 const LIST_INSERTIONS = /^zlistx_(add_start|add_end|insert)$/
-const CREATING = /_(new|unpack|unpack_own|dup|dup_v2|keys|values)$/
+const CREATE_FUNCTIONS = /_(new|unpack|unpack_own|dup|dup_v2|keys|values)$/
 
 /** Wraps a function of a container, or `zconfig_execute`. */
 export function withContainerCallbacks(name: string, call: Callable): Callable {
   const role = ROLES_BY_SETTER[name]
-  if (role) return setting(role, call)
-  if (name.endsWith('_autofree')) return settingAutofree(call)
-  if (LIST_INSERTIONS.test(name)) return operating(name, duplicatingFirst(call))
-  const performing = operating(name, name.endsWith('_freefn') ? settingFreeFunction(name, call) : call)
-  if (name.endsWith('_destroy')) return destroying(performing)
-  return CREATING.test(name) ? creating(name, performing) : performing
+  if (role) return wrapCallbackSetter(role, call)
+  if (name.endsWith('_autofree')) return wrapAutofree(call)
+  if (LIST_INSERTIONS.test(name)) return wrapOperation(name, wrapListInsertion(call))
+  const wrapped = wrapOperation(name, name.endsWith('_freefn') ? wrapFreeFunctionSetter(name, call) : call)
+  if (name.endsWith('_destroy')) return wrapDestroy(wrapped)
+  return CREATE_FUNCTIONS.test(name) ? wrapCreate(name, wrapped) : wrapped
 }
 
 function toAddress(role: Role, callback: unknown): unknown {
   return needsTrampoline(callback) ? TRAMPOLINES_BY_ROLE[role](callback) : callback
 }
 
-function setting(role: Role, call: Callable): Callable {
+function wrapCallbackSetter(role: Role, call: Callable): Callable {
   return (self, callback) => {
     call(self, toAddress(role, callback))
-    containerAt(self).functions[role] = callback ?? null
+    getOrCreateContainer(self).functions[role] = callback ?? null
   }
 }
 
-function settingAutofree(call: Callable): Callable {
+function wrapAutofree(call: Callable): Callable {
   return (self) => {
     call(self)
-    containerAt(self).isAutofree = true
+    getOrCreateContainer(self).isAutofree = true
   }
 }
 
@@ -69,12 +69,12 @@ function settingAutofree(call: Callable): Callable {
  * Calls a list's JavaScript duplicator before the C function runs. C aborts if the duplicator returns no
  * copy, which would happen if the worker were terminated during the callback.
  */
-function duplicatingFirst(call: Callable): Callable {
+function wrapListInsertion(call: Callable): Callable {
   return (self, item, ...rest) => {
     const duplicator = findContainer(self)?.functions.duplicator
     if (!needsTrampoline(duplicator)) return call(self, item, ...rest)
     const copy = toPointer('duplicator', duplicator(ArrayBuffer.isView(item) ? koffi.address(item) : item))
-    if (copy === null) throw invalidResult('duplicator', 'a pointer of C', copy)
+    if (copy === null) throw createResultError('duplicator', 'a pointer of C', copy)
     native.zlistx_set_duplicator(self, null)
     try {
       return call(self, copy, ...rest)
@@ -84,12 +84,13 @@ function duplicatingFirst(call: Callable): Callable {
   }
 }
 
-function settingFreeFunction(name: string, call: Callable): Callable {
+function wrapFreeFunctionSetter(name: string, call: Callable): Callable {
   return (self, key, callback, ...rest) => {
     const isScript = needsTrampoline(callback)
     if (name === 'zlist_freefn') forgetPoppedItems(self)
     const item = call(self, key, isScript ? freeTrampoline(callback) : callback, ...rest) as Pointer | null
-    if (isScript) containerAt(self).freeFunctions.set(item, name === 'zlist_freefn' ? null : key, callback)
+    if (isScript)
+      getOrCreateContainer(self).freeFunctions.set(item, name === 'zlist_freefn' ? null : key, callback)
     else if (callback && item && isLiteral(item)) {
       call(self, key, null, ...rest)
       throw invalidValue('item', 'is a string constant, which cannot be freed. Store the result of C.strdup')
@@ -116,7 +117,7 @@ function forgetPoppedItems(list: Pointer<'zlist_t'>): void {
   freeFunctions.retain(items)
 }
 
-function destroying(call: Callable): Callable {
+function wrapDestroy(call: Callable): Callable {
   return (ref) => {
     const self: unknown = ref[0]
     try {
@@ -127,22 +128,22 @@ function destroying(call: Callable): Callable {
   }
 }
 
-function creating(name: string, call: Callable): Callable {
-  const copies = COPYING.test(name)
+function wrapCreate(name: string, call: Callable): Callable {
+  const copies = COPY_FUNCTIONS.test(name)
   return (...args) => {
     const result = call(...args) as Pointer | null
     // C code may have destroyed an earlier container at this address
     forgetContainer(result)
     const source = copies ? findContainer(args[0]) : undefined
     if (result && source) {
-      Object.assign(containerAt(result).functions, source.functions)
-      containerAt(result).isAutofree = source.isAutofree
+      Object.assign(getOrCreateContainer(result).functions, source.functions)
+      getOrCreateContainer(result).isAutofree = source.isAutofree
     }
     return result
   }
 }
 
-function operating(name: string, call: Callable): Callable {
+function wrapOperation(name: string, call: Callable): Callable {
   const transient = TRANSIENT_TRAMPOLINES[name]
   const destroys = name.endsWith('_destroy')
   const updates = name.endsWith('_update')
@@ -162,7 +163,7 @@ function operating(name: string, call: Callable): Callable {
       hasUncopiedKey: false,
       hasUncopiedItem: false,
     }
-    return perform(operation, () => {
+    return runOperation(operation, () => {
       const result: unknown = call(...args)
       if (updates) keepFreeFunction(operation, args[0], args[1])
       if (hasFailed()) discardResult(operation, args, result as Pointer)
@@ -210,7 +211,7 @@ function deleteUncopied(operation: Operation, table: Pointer<'zhashx_t'>, key: P
   if (hasUncopiedKey) native.zhashx_set_key_destructor(table, null)
   // Start a new operation, because a failed one no longer calls comparators
   try {
-    perform({ ...operation }, () => native.zhashx_delete(table, key))
+    runOperation({ ...operation }, () => native.zhashx_delete(table, key))
   } finally {
     if (hasUncopiedKey)
       native.zhashx_set_key_destructor(table, toAddress('keyDestructor', keyDestructor) as Pointer)

@@ -1,21 +1,21 @@
 import type { Callable } from '../binding/declaration.ts'
-import { countOf, hasKnownLayout, readField } from '../binding/loop-fields.ts'
+import { countTimers, hasKnownLayout, readField } from '../binding/loop-fields.ts'
 import { pollItemType } from '../binding/structs.ts'
 import { koffi } from '../library/koffi.ts'
 import type { Pointer, PollItem, Ref } from '../types.ts'
 import { needsTrampoline } from './references.ts'
 import { toStatus } from './results.ts'
-import { countUser, defineTrampoline, hasFailed, rethrowing } from './trampolines.ts'
+import { adjustUserCount, defineTrampoline, hasFailed, runAndRethrow } from './trampolines.ts'
 
 /**
  * The handlers of `zloop` and `zmq_timers`. C receives a handler's number in place of the program's `arg`, so
  * one trampoline serves all handlers of a type. A handler is dropped once C can no longer call it.
  */
 
-type Kind = 'reader' | 'poller' | 'timer' | 'ticket'
+type HandlerKind = 'reader' | 'poller' | 'timer' | 'ticket'
 
 interface Handler {
-  readonly kind: Kind
+  readonly kind: HandlerKind
   readonly callback: Callable
   readonly argument: Pointer | null
   /** Keeps the memory of `argument` alive. */
@@ -56,7 +56,7 @@ function dispatch(loop: Pointer, subject: unknown, number: number): number {
   } finally {
     // CZMQ keeps a ticket whose handler stops the loop
     if (handler.kind === 'ticket' && status === -1) ticketStopCount++
-    else if (--handler.callsLeft === 0) forget(handler.owner, handler.key)
+    else if (--handler.callsLeft === 0) removeHandlers(handler.owner, handler.key)
   }
 }
 
@@ -67,23 +67,23 @@ const zmqTimerTrampoline = defineTrampoline(['void', 'int', 'uintptr_t'], (id: n
   callback?.(id, argument)
 })
 
-function ownerAt(self: Pointer): Owner {
+function getOrCreateOwner(self: Pointer): Owner {
   let owner = owners.get(self)
   if (!owner) {
     owner = { numbersByKey: new Map(), endedTimers: [] }
     owners.set(self, owner)
-    countUser(1)
+    adjustUserCount(1)
   }
   return owner
 }
 
-function forget(owner: Owner | undefined, key: string): void {
+function removeHandlers(owner: Owner | undefined, key: string): void {
   for (const number of owner?.numbersByKey.get(key) ?? []) handlers.delete(number)
   owner?.numbersByKey.delete(key)
 }
 
 /** Returns the key of a handler, given its socket, item, id or ticket. */
-function keyOf(kind: Kind, subject: unknown): string {
+function keyOf(kind: HandlerKind, subject: unknown): string {
   if (kind !== 'poller') return `${kind} ${subject}`
   const { socket, fd } = subject as PollItem
   return socket ? `socket ${socket}` : `descriptor ${fd}`
@@ -94,10 +94,10 @@ function toMemory(argument: unknown): ArrayBufferView | null {
   return ArrayBuffer.isView(argument) ? argument : null
 }
 
-type Wrap = (call: Callable) => Callable
+type Wrapper = (call: Callable) => Callable
 
 /** Wraps a function whose last two arguments are a handler and its `arg`. */
-function adding(kind: Kind, trampoline: () => Pointer, timesAt?: number): Wrap {
+function wrapAdd(kind: HandlerKind, trampoline: () => Pointer, timesAt?: number): Wrapper {
   return (call) =>
     (...args) => {
       const [callback, given] = args.splice(-2)
@@ -110,7 +110,7 @@ function adding(kind: Kind, trampoline: () => Pointer, timesAt?: number): Wrap {
       if (result === -1 || !(memory || needsTrampoline(callback))) return result
       const key = keyOf(kind, kind === 'reader' || kind === 'poller' ? args[1] : result)
       const times = timesAt === undefined ? Number(kind === 'ticket') : Number(args[timesAt])
-      const owner = ownerAt(args[0])
+      const owner = getOrCreateOwner(args[0])
       const callsLeft = times || Number.POSITIVE_INFINITY
       handlers.set(number, { kind, callback, argument, memory, owner, key, callsLeft })
       const numbers = owner.numbersByKey.get(key)
@@ -120,38 +120,39 @@ function adding(kind: Kind, trampoline: () => Pointer, timesAt?: number): Wrap {
     }
 }
 
-function ending(kind: Kind): Wrap {
+function wrapEnd(kind: HandlerKind): Wrapper {
   return (call) => (self, subject) => {
-    forget(owners.get(self), keyOf(kind, subject))
+    removeHandlers(owners.get(self), keyOf(kind, subject))
     return call(self, subject)
   }
 }
 
-const endingLoopTimer: Wrap = (call) => (loop, id) => {
+const wrapTimerEnd: Wrapper = (call) => (loop, id) => {
   const owner = owners.get(loop)
   if (!owner || !hasKnownLayout()) return call(loop, id)
-  if (countOf(loop, 'zombies') === 0) for (const key of owner.endedTimers.splice(0)) forget(owner, key)
+  if (countTimers(loop, 'zombies') === 0)
+    for (const key of owner.endedTimers.splice(0)) removeHandlers(owner, key)
   // A loop that has returned removes timers at once
-  if (readField(loop, 'terminated')) forget(owner, keyOf('timer', id))
+  if (readField(loop, 'terminated')) removeHandlers(owner, keyOf('timer', id))
   else owner.endedTimers.push(keyOf('timer', id))
   return call(loop, id)
 }
 
-const destroying: Wrap = (call) => (ref: Ref<Pointer>) => {
+const wrapDestroy: Wrapper = (call) => (ref: Ref<Pointer>) => {
   const owner = ref[0] && owners.get(ref[0])
   if (ref[0] && owner) {
-    for (const key of owner.numbersByKey.keys()) forget(owner, key)
+    for (const key of owner.numbersByKey.keys()) removeHandlers(owner, key)
     owners.delete(ref[0])
-    countUser(-1)
+    adjustUserCount(-1)
   }
   return call(ref)
 }
 
-const running: Wrap = (call) => (self) => rethrowing(() => call(self))
+const wrapRun: Wrapper = (call) => (self) => runAndRethrow(() => call(self))
 
 /** Fills in the missing fields of a poll item, because koffi needs all of them. */
-const withItem =
-  (wrap: Wrap): Wrap =>
+const withCompletePollItem =
+  (wrap: Wrapper): Wrapper =>
   (call) => {
     const wrapped = wrap(call)
     return (loop, item: PollItem | PollItem[], ...rest) => {
@@ -161,20 +162,20 @@ const withItem =
   }
 
 /** The wrappers of the functions that add, end or run handlers. */
-export const HANDLER_FUNCTIONS: Readonly<Record<string, Wrap>> = {
-  zloop_reader: adding('reader', socketTrampoline),
-  zloop_reader_end: ending('reader'),
-  zloop_poller: withItem(adding('poller', socketTrampoline)),
-  zloop_poller_end: withItem(ending('poller')),
-  zloop_poller_set_tolerant: withItem((call) => call),
-  zloop_timer: adding('timer', timerTrampoline, 2),
-  zloop_timer_end: endingLoopTimer,
-  zloop_ticket: adding('ticket', timerTrampoline),
-  zloop_ticket_delete: ending('ticket'),
-  zloop_start: running,
-  zloop_destroy: destroying,
-  zmq_timers_add: adding('timer', zmqTimerTrampoline),
-  zmq_timers_cancel: ending('timer'),
-  zmq_timers_execute: running,
-  zmq_timers_destroy: destroying,
+export const HANDLER_FUNCTIONS: Readonly<Record<string, Wrapper>> = {
+  zloop_reader: wrapAdd('reader', socketTrampoline),
+  zloop_reader_end: wrapEnd('reader'),
+  zloop_poller: withCompletePollItem(wrapAdd('poller', socketTrampoline)),
+  zloop_poller_end: withCompletePollItem(wrapEnd('poller')),
+  zloop_poller_set_tolerant: withCompletePollItem((call) => call),
+  zloop_timer: wrapAdd('timer', timerTrampoline, 2),
+  zloop_timer_end: wrapTimerEnd,
+  zloop_ticket: wrapAdd('ticket', timerTrampoline),
+  zloop_ticket_delete: wrapEnd('ticket'),
+  zloop_start: wrapRun,
+  zloop_destroy: wrapDestroy,
+  zmq_timers_add: wrapAdd('timer', zmqTimerTrampoline),
+  zmq_timers_cancel: wrapEnd('timer'),
+  zmq_timers_execute: wrapRun,
+  zmq_timers_destroy: wrapDestroy,
 }

@@ -46,18 +46,18 @@ export function toHash(result: unknown): bigint {
 function toNumeric(role: string, result: unknown): number | bigint {
   if (typeof result === 'bigint' || (typeof result === 'number' && Number.isFinite(result))) return result
   if (typeof result === 'boolean' || result === undefined || result === null) return Number(result ?? 0)
-  throw invalidResult(role, 'a finite number', result)
+  throw createResultError(role, 'a finite number', result)
 }
 
 /** Converts a result that is a pointer or NULL. */
 export function toPointer(role: string, result: unknown): Pointer | null {
   if (result === undefined || result === null) return null
   if (isPointer(result)) return result as Pointer
-  throw invalidResult(role, 'a pointer of C', result)
+  throw createResultError(role, 'a pointer of C', result)
 }
 
 /** Creates the error for a result that cannot be converted. */
-export function invalidResult(role: string, expected: string, result: unknown): TypeError {
+export function createResultError(role: string, expected: string, result: unknown): TypeError {
   const shown = typeof result === 'string' ? 'a string' : inspect(result, { depth: -1 })
   const error = new TypeError(`The ${role} must return ${expected}, but it returned ${shown}`)
   return Object.assign(error, { code: 'ERR_INVALID_RETURN_VALUE' })

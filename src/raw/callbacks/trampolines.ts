@@ -42,10 +42,10 @@ let spareCount = isMainThread ? 256 : 0
 let runningCallback: Callable | null | undefined
 
 /** Returns the address of a trampoline, preferably one that is dedicated to `callback`. */
-export type AddressOf = (callback?: Callable) => Pointer
+export type TrampolineGetter = (callback?: Callable) => Pointer
 
 /** Returns the callback that the running trampoline belongs to, if any. */
-export function ownCallback(): Callable | null {
+export function getDedicatedCallback(): Callable | null {
   return runningCallback ?? null
 }
 
@@ -59,8 +59,8 @@ export function defineTrampoline(
   [returns, ...parameters]: [string, ...string[]],
   target: Callable,
   onFailure: Callable = () => undefined,
-): AddressOf {
-  const relayFor =
+): TrampolineGetter {
+  const createRelay =
     (own: WeakRef<Callable> | null) =>
     (first: unknown, second: unknown, third: unknown): unknown => {
       const outer = runningCallback
@@ -74,14 +74,14 @@ export function defineTrampoline(
         runningCallback = outer
       }
     }
-  const trampoline: Trampoline = { returns, parameters, relay: relayFor(null), address: null }
+  const trampoline: Trampoline = { returns, parameters, relay: createRelay(null), address: null }
   trampolines.push(trampoline)
   const ownAddresses = new WeakMap<Callable, Pointer>()
   return (callback) => {
     if (trampoline.address === null) registerAll()
     if (callback && !ownAddresses.has(callback) && spareCount > 0 && runningCallback === undefined) {
       spareCount--
-      ownAddresses.set(callback, register(trampoline, relayFor(new WeakRef(callback))))
+      ownAddresses.set(callback, register(trampoline, createRelay(new WeakRef(callback))))
     }
     return (callback && ownAddresses.get(callback)) ?? (trampoline.address as Pointer)
   }
@@ -108,7 +108,7 @@ function unregisterUnused(): void {
 }
 
 /** Records that a C object has started (1) or stopped (-1) using trampolines. */
-export function countUser(change: 1 | -1): void {
+export function adjustUserCount(change: 1 | -1): void {
   userCount += change
 }
 
@@ -123,7 +123,7 @@ export function hasFailed(): boolean {
 }
 
 /** Runs a C call, and then rethrows the first exception that its callbacks threw, if any. */
-export function rethrowing<Result>(run: () => Result): Result {
+export function runAndRethrow<Result>(run: () => Result): Result {
   const outer = currentCall
   const call: Call = { failure: null }
   currentCall = call

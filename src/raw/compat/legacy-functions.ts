@@ -39,14 +39,14 @@ function forEachItem(self: Pointer<'zhash_t'>, callback: unknown, argument: Cons
   const memory = typeof argument === 'string' ? Buffer.from(`${argument}\0`) : argument
   const addressOf = () => (ArrayBuffer.isView(memory) ? koffi.address(memory) : memory) || null
   // The keys are read first, because the callback may delete its item
-  for (const key of keysOf(self)) {
+  for (const key of listKeys(self)) {
     const result = toStatus(callback(key, native.zhash_lookup(self, key), addressOf()))
     if (result !== 0) return result
   }
   return 0
 }
 
-function keysOf(self: Pointer<'zhash_t'>): string[] {
+function listKeys(self: Pointer<'zhash_t'>): string[] {
   return Array.from({ length: native.zhash_size(self) }, (_, index) => {
     if (index === 0) native.zhash_first(self)
     else native.zhash_next(self)

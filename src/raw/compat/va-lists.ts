@@ -15,7 +15,7 @@ export interface VaListFunctions {
 
 const boundFunctions = new Map<string, Callable>()
 
-function nativeFunction(name: string): Callable {
+function getNativeFunction(name: string): Callable {
   const found = boundFunctions.get(name) ?? bindDeclared(name)
   boundFunctions.set(name, found)
   return found
@@ -26,17 +26,17 @@ export const vaLists: Record<keyof VaListFunctions, CompatFunction> = {
     prototype: 'int zsock_vsend(void * self, const char * picture, va_list argptr)',
     alwaysCompose: true,
     compose: (self: Pointer, picture: string, args: Variadic[]) =>
-      nativeFunction('zsock_send')(self, picture, ...args),
+      getNativeFunction('zsock_send')(self, picture, ...args),
   },
   zsock_vrecv: {
     prototype: 'int zsock_vrecv(void * self, const char * picture, va_list argptr)',
     alwaysCompose: true,
     compose: (self: Pointer, picture: string, args: Variadic[]) =>
-      nativeFunction('zsock_recv')(self, picture, ...args),
+      getNativeFunction('zsock_recv')(self, picture, ...args),
   },
   zsys_vprintf: {
     prototype: 'str! zsys_vprintf(const char * format, va_list argptr)',
     alwaysCompose: true,
-    compose: (format: string, args: Variadic[]) => nativeFunction('zsys_sprintf')(format, ...args),
+    compose: (format: string, args: Variadic[]) => getNativeFunction('zsys_sprintf')(format, ...args),
   },
 }

@@ -106,14 +106,17 @@ function unregister(self: Pointer): Authentication {
  * Declares a function that never uses the library's version, which aborts the process if a context gets a
  * second authenticator.
  */
-function alwaysComposed(prototype: string): Pick<CompatFunction, 'prototype' | 'alwaysCompose'> {
+function declareAlwaysComposed(prototype: string): Pick<CompatFunction, 'prototype' | 'alwaysCompose'> {
   return { prototype, alwaysCompose: true }
 }
 
 export const zauth: Record<keyof ZauthCompatFunctions, CompatFunction> = {
-  zauth_new: { ...alwaysComposed('void * zauth_new(void * ctx)'), compose: (ctx: Pointer) => newZauth(ctx) },
+  zauth_new: {
+    ...declareAlwaysComposed('void * zauth_new(void * ctx)'),
+    compose: (ctx: Pointer) => newZauth(ctx),
+  },
   zauth_destroy: {
-    ...alwaysComposed('void zauth_destroy(_Inout_ void ** self_p)'),
+    ...declareAlwaysComposed('void zauth_destroy(_Inout_ void ** self_p)'),
     compose: (ref: Ref<Pointer<'zauth_t'>>) => {
       const self = ref[0]
       ref[0] = null
@@ -121,15 +124,15 @@ export const zauth: Record<keyof ZauthCompatFunctions, CompatFunction> = {
     },
   },
   zauth_allow: {
-    ...alwaysComposed('void zauth_allow(void * self, const char * address)'),
+    ...declareAlwaysComposed('void zauth_allow(void * self, const char * address)'),
     compose: (self: Pointer, address: string) => agentOf(self).execute({ do: 'allow', address }),
   },
   zauth_deny: {
-    ...alwaysComposed('void zauth_deny(void * self, const char * address)'),
+    ...declareAlwaysComposed('void zauth_deny(void * self, const char * address)'),
     compose: (self: Pointer, address: string) => agentOf(self).execute({ do: 'deny', address }),
   },
   zauth_configure_plain: {
-    ...alwaysComposed(
+    ...declareAlwaysComposed(
       'void zauth_configure_plain(void * self, const char * null_domain, const char * filename, ...)',
     ),
     variadic: 'format',
@@ -139,7 +142,7 @@ export const zauth: Record<keyof ZauthCompatFunctions, CompatFunction> = {
     },
   },
   zauth_configure_curve: {
-    ...alwaysComposed(
+    ...declareAlwaysComposed(
       'void zauth_configure_curve(void * self, const char * null_domain, const char * location, ...)',
     ),
     variadic: 'format',
@@ -150,7 +153,7 @@ export const zauth: Record<keyof ZauthCompatFunctions, CompatFunction> = {
     },
   },
   zauth_set_verbose: {
-    ...alwaysComposed('void zauth_set_verbose(void * self, bool verbose)'),
+    ...declareAlwaysComposed('void zauth_set_verbose(void * self, bool verbose)'),
     compose: (self: Pointer, verbose: boolean) => agentOf(self).execute({ do: 'verbose', verbose }),
   },
 }

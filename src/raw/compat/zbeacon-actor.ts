@@ -61,7 +61,7 @@ export function lastHeadroomErrno(): number {
  * Starts an actor on a UDP port; returns null if it cannot listen there. Call {@link hasRoomForActors} first.
  */
 export function startActor(port: number): { actor: Actor; hostname: string } | null {
-  const sockets = connectedSockets()
+  const sockets = openSockets()
   if (!sockets) return null
   const thread = startThread(sockets)
   if (thread === null) {
@@ -100,7 +100,7 @@ function receiveWithRetry<Result>(receive: () => Result | null): Result | null {
 type Sockets = Omit<Actor, 'thread'>
 
 /** Creates and connects the actor's sockets; returns null if too many sockets are open. */
-function connectedSockets(): Sockets | null {
+function openSockets(): Sockets | null {
   const context = newActorContext()
   const made = [zmq.DEALER, zmq.DEALER, zmq.PULL].map((type) => context.open(type))
   const [pipe, control, output] = made

@@ -18,13 +18,13 @@ export function startFailureErrno(port: number): number {
   const { ENOTSUP, ENODEV } = os.constants.errno
   if (platform.isWindows) return ENOTSUP
   if (lastHeadroomErrno() !== 0 || !hasRoomForActors()) return lastHeadroomErrno()
-  const addresses = interfaceAddresses(native.zsys_interface())
+  const addresses = listInterfaceAddresses(native.zsys_interface())
   if (addresses.length === 0) return ENODEV
-  return ['0.0.0.0', ...addresses].map((each) => bindErrno(each, port)).find((errno) => errno !== 0) ?? ENODEV
+  return ['0.0.0.0', ...addresses].map((each) => probeBind(each, port)).find((errno) => errno !== 0) ?? ENODEV
 }
 
 /** Returns the IPv4 addresses of the interface that CZMQ would use. */
-function interfaceAddresses(name: string): string[] {
+function listInterfaceAddresses(name: string): string[] {
   if (name === '*') return ['0.0.0.0']
   const found = Object.entries(os.networkInterfaces()).filter(([each]) => name === '' || each === name)
   return found
@@ -34,14 +34,14 @@ function interfaceAddresses(name: string): string[] {
 }
 
 /** Tries to bind a UDP socket with CZMQ's settings to an address; returns 0 or errno. */
-function bindErrno(address: string, port: number): number {
+function probeBind(address: string, port: number): number {
   const libc = koffi.load(null)
   boundFunctions ??= {
     bind: libc.func('int bind(int, void *, unsigned int)'),
     close: libc.func('int close(int)'),
   }
   const socket = native.zsys_udp_new(false)
-  const name = socketAddress(address, port)
+  const name = encodeSocketAddress(address, port)
   const errno = boundFunctions.bind(socket, name, name.length) === 0 ? 0 : lastErrno()
   boundFunctions.close(socket)
   return errno
@@ -50,7 +50,7 @@ function bindErrno(address: string, port: number): number {
 const AF_INET = 2
 
 /** Encodes a `struct sockaddr_in`. */
-function socketAddress(address: string, port: number): Buffer {
+function encodeSocketAddress(address: string, port: number): Buffer {
   const name = Buffer.alloc(16)
   if (platform.hasAddressSize) name.set([16, AF_INET])
   else name.writeUInt16LE(AF_INET)

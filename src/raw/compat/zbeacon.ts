@@ -52,7 +52,7 @@ interface Beacon {
   readonly cancelCleanup: () => void
 }
 
-const DEFAULT_INTERVAL = 1000
+const DEFAULT_INTERVAL_MS = 1000
 /** Indexed by the `zbeacon_t *`, which is the address of a small placeholder allocation. */
 const beacons = new Map<Pointer, Beacon>()
 
@@ -81,7 +81,7 @@ function create(ctx: Pointer, port: number): Pointer<'zbeacon_t'> | null {
     listener,
     publisher,
     hostname,
-    interval: DEFAULT_INTERVAL,
+    interval: DEFAULT_INTERVAL_MS,
     payload: null,
     cancelCleanup,
   })
@@ -118,7 +118,7 @@ function disableEcho(beacon: Beacon): void {
   publishPayload(beacon)
 }
 
-function copyOf(data: ConstMemory | null, size: number): Uint8Array {
+function copyData(data: ConstMemory | null, size: number): Uint8Array {
   if (typeof data === 'bigint') return copyBytes(data, Number(size))
   const bytes = typeof data === 'string' ? Buffer.from(`${data}\0`) : (data ?? new Uint8Array(0))
   return Uint8Array.from(bytes.subarray(0, Number(size)))
@@ -154,7 +154,7 @@ export const zbeacon: Record<keyof ZbeaconCompatFunctions, CompatFunction> = {
     prototype: 'void zbeacon_publish(void * self, void * text_transmit, size_t size)',
     compose: (self: Pointer, data: ConstMemory, size: number) => {
       const beacon = beaconOf(self)
-      beacon.payload = copyOf(data, size)
+      beacon.payload = copyData(data, size)
       publishPayload(beacon)
     },
   },
@@ -169,7 +169,7 @@ export const zbeacon: Record<keyof ZbeaconCompatFunctions, CompatFunction> = {
   zbeacon_subscribe: {
     prototype: 'void zbeacon_subscribe(void * self, void * null_text_filter, size_t size)',
     compose: (self: Pointer, filter: ConstMemory | null, size: number) =>
-      sendCommandOrThrow(beaconOf(self).listener, 'SUBSCRIBE', copyOf(filter, size)),
+      sendCommandOrThrow(beaconOf(self).listener, 'SUBSCRIBE', copyData(filter, size)),
   },
   zbeacon_unsubscribe: {
     prototype: 'void zbeacon_unsubscribe(void * self)',

@@ -251,17 +251,17 @@ export function endAtExit(self: Pointer<'zctx_t'>): boolean {
   return true
 }
 
-function contextAndSockets({ underlying, shadow, sockets }: Context): Pointer[] {
+function listTrackedAddresses({ underlying, shadow, sockets }: Context): Pointer[] {
   return underlying && !shadow ? [underlying, ...sockets] : [...sockets]
 }
 
-function setterFor(name: 'iothreads' | 'linger' | 'pipehwm' | 'sndhwm' | 'rcvhwm'): CompatFunction {
+function createSetter(name: 'iothreads' | 'linger' | 'pipehwm' | 'sndhwm' | 'rcvhwm'): CompatFunction {
   return {
     prototype: `void zctx_set_${name}(void * self, int ${name})`,
     compose: (self: Pointer, value: number) => {
       const context = contextOf(self)
       context[name] = value
-      if (name === 'linger') setTrackedLinger(contextAndSockets(context), value)
+      if (name === 'linger') setTrackedLinger(listTrackedAddresses(context), value)
     },
   }
 }
@@ -276,7 +276,7 @@ export const zctx: Record<keyof ZctxFunctions, CompatFunction> = {
       ref[0] = null
       // This thread waits for the messages itself, so worker cleanup must not wait for them
       const context = contexts.get(self)
-      if (context) setTrackedLinger(contextAndSockets(context), 0)
+      if (context) setTrackedLinger(listTrackedAddresses(context), 0)
       const rest = closeAndFree(self)
       if (rest) terminate(rest.underlying)
     },
@@ -293,11 +293,11 @@ export const zctx: Record<keyof ZctxFunctions, CompatFunction> = {
     prototype: 'void * zctx_shadow_zmq_ctx(void * zmqctx)',
     compose: (underlying: Pointer<'void'>) => register({ underlying, shadow: true }),
   },
-  zctx_set_iothreads: setterFor('iothreads'),
-  zctx_set_linger: setterFor('linger'),
-  zctx_set_pipehwm: setterFor('pipehwm'),
-  zctx_set_sndhwm: setterFor('sndhwm'),
-  zctx_set_rcvhwm: setterFor('rcvhwm'),
+  zctx_set_iothreads: createSetter('iothreads'),
+  zctx_set_linger: createSetter('linger'),
+  zctx_set_pipehwm: createSetter('pipehwm'),
+  zctx_set_sndhwm: createSetter('sndhwm'),
+  zctx_set_rcvhwm: createSetter('rcvhwm'),
   zctx_underlying: {
     prototype: 'void * zctx_underlying(void * self)',
     compose: (self: Pointer) => contextOf(self).underlying,

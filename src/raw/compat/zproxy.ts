@@ -59,7 +59,7 @@ function destroyProxy(control: Pointer): void {
   endAgent(control, 'asked')
 }
 
-function commandFunction(prototype: string, name: string): CompatFunction {
+function defineCommand(prototype: string, name: string): CompatFunction {
   return { prototype, compose: (self: Pointer) => void request(agentOf(self).control, name) }
 }
 
@@ -83,6 +83,6 @@ export const zproxy: Record<keyof ZproxyCompatFunctions, CompatFunction> = {
       request(agentOf(self).control, 'capture', zmq.PUSH, endpoint)
     },
   },
-  zproxy_pause: commandFunction('void zproxy_pause(void * self)', 'pause'),
-  zproxy_resume: commandFunction('void zproxy_resume(void * self)', 'resume'),
+  zproxy_pause: defineCommand('void zproxy_pause(void * self)', 'pause'),
+  zproxy_resume: defineCommand('void zproxy_resume(void * self)', 'resume'),
 }

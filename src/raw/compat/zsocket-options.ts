@@ -38,10 +38,10 @@ function isWindowsDescriptor(type: string): boolean {
 
 function readText(zocket: Pointer, option: number, type: string): string | null {
   const bytes = access.readBytes(zocket, option, type === 'key' ? [access.KEY_TEXT_SIZE] : undefined)
-  return bytes && untilNul(bytes.toString())
+  return bytes && truncateAtNul(bytes.toString())
 }
 
-function untilNul(value: string): string {
+function truncateAtNul(value: string): string {
   return value.split('\0', 1)[0] ?? ''
 }
 
@@ -64,7 +64,7 @@ function write(zocket: Pointer, option: number, type: string, value: unknown): n
 
 function writeText(zocket: Pointer, option: number, value: unknown): number {
   if (typeof value !== 'string') throw invalidType('value', 'a string', value)
-  const bytes = Buffer.from(untilNul(value))
+  const bytes = Buffer.from(truncateAtNul(value))
   return access.writeBytes(zocket, option, bytes, bytes.length)
 }
 
@@ -102,27 +102,27 @@ export function removedOptionError(name: OptionName): CzmqError {
   return new CzmqError('ENOTSUP', `libzmq has no ${name} since version 3; use ${successor}`)
 }
 
-function getter(name: OptionName, type: string): [string, CompatFunction] {
+function defineGetter(name: OptionName, type: string): [string, CompatFunction] {
   const prototype = `${STRING_TYPES.includes(type) ? 'str!' : 'int'} zsocket_${name}(void * zocket)`
   return [`zsocket_${name}`, { prototype, compose: (zocket: Pointer) => readOption(zocket, name) }]
 }
 
-function setter(name: OptionName, type: string): [string, CompatFunction] {
+function defineSetter(name: OptionName, type: string): [string, CompatFunction] {
   const parameter = type === 'frame' ? 'void *' : STRING_TYPES.includes(type) ? 'const char *' : 'int'
   const prototype = `void zsocket_set_${name}(void * zocket, ${parameter} ${name})`
   const compose = (zocket: Pointer, value: number | string) => writeOption(zocket, name, value)
   return [`zsocket_set_${name}`, { prototype, compose }]
 }
 
-function binarySetter(name: (typeof binaryOptions)[number]): [string, CompatFunction] {
+function defineBinarySetter(name: (typeof binaryOptions)[number]): [string, CompatFunction] {
   const prototype = `void zsocket_set_${name}_bin(void * zocket, void * memory_${name})`
   const compose = (zocket: Pointer, value: Memory) => writeBinary(zocket, name, value)
   return [`zsocket_set_${name}_bin`, { prototype, compose }]
 }
 
-function accessors(name: OptionName): [string, CompatFunction][] {
+function defineAccessors(name: OptionName): [string, CompatFunction][] {
   const { type, access }: SocketOption = socketOptions[name]
-  const both = [getter(name, type), setter(name, type)]
+  const both = [defineGetter(name, type), defineSetter(name, type)]
   return access === 'rw' ? both : both.slice(access === 'r' ? 0 : 1, access === 'r' ? 1 : 2)
 }
 
@@ -130,6 +130,6 @@ const optionNames = Object.keys(socketOptions) as OptionName[]
 
 /** The getters and setters, by name. Their interface is generated from the same table. */
 export const zsocketOptions = Object.fromEntries([
-  ...optionNames.flatMap(accessors),
-  ...binaryOptions.map(binarySetter),
+  ...optionNames.flatMap(defineAccessors),
+  ...binaryOptions.map(defineBinarySetter),
 ]) as Record<keyof ZsocketOptionFunctions, CompatFunction>

@@ -124,7 +124,7 @@ function isReadable(socket: Pointer, msecs: number): boolean {
   return poll([item], msecs) !== -1 && (item.revents & zmq.POLLIN) !== 0
 }
 
-function typeName(socket: Pointer): string {
+function getTypeName(socket: Pointer): string {
   const value = new Int32Array(1)
   if (native.zmq_getsockopt(socket, zmq.TYPE, new Uint8Array(value.buffer), [4]) !== 0) return 'UNKNOWN'
   return TYPE_NAMES[value[0] ?? -1] ?? 'UNKNOWN'
@@ -169,7 +169,7 @@ export const zsocket: Record<keyof ZsocketFunctions, CompatFunction> = {
       native.zmq_disconnect(socket, formatString(format, args)),
   },
   zsocket_poll: { prototype: 'bool zsocket_poll(void * socket, int msecs)', compose: isReadable },
-  zsocket_type_str: { prototype: 'const char * zsocket_type_str(void * socket)', compose: typeName },
+  zsocket_type_str: { prototype: 'const char * zsocket_type_str(void * socket)', compose: getTypeName },
   zsocket_sendmem: {
     prototype: 'int zsocket_sendmem(void * socket, void * null_text_data, size_t size, int flags)',
     compose: send,

@@ -33,7 +33,7 @@ function isTask(value: unknown): boolean {
   return value instanceof URL || (typeof value === 'function' && !isNativeFunction(value as Callable))
 }
 
-function taskStart(task: unknown, [args = null, ...surplus]: unknown[]): TaskStart {
+function createTaskStart(task: unknown, [args = null, ...surplus]: unknown[]): TaskStart {
   if (!isTask(task)) throw invalidType('task', 'a JavaScript function or a URL', task)
   if (surplus.length > 0)
     throw invalidValue('args', 'must be the last argument; pass several values as an array')
@@ -46,7 +46,7 @@ function callNative(name: 'zactor_new' | 'zactor_set_destructor', args: unknown[
 }
 
 function newActor(task: unknown, ...rest: unknown[]): unknown {
-  if (isTask(task)) return startActor(taskStart(task, rest))
+  if (isTask(task)) return startActor(createTaskStart(task, rest))
   return withNodeSignalsBlocked(() => callNative('zactor_new', [task, ...rest]))
 }
 
@@ -67,13 +67,13 @@ function destroy(ref: Ref<Pointer<'zactor_t'>>): void {
 }
 
 function newThread(task: unknown, ...rest: unknown[]): number {
-  startThread(taskStart(task, rest))
+  startThread(createTaskStart(task, rest))
   return 0
 }
 
 function fork(ctx: unknown, task: unknown, ...rest: unknown[]): Pointer | null {
   if (typeof ctx !== 'bigint') throw invalidType('ctx', 'a pointer of C, which is a bigint', ctx)
-  const start = taskStart(task, rest)
+  const start = createTaskStart(task, rest)
   const pipe = zsocket.zsocket_new.compose(ctx, PAIR) as Pointer | null
   try {
     if (pipe) forkThread(ctx as Pointer, pipe, start)
@@ -84,16 +84,19 @@ function fork(ctx: unknown, task: unknown, ...rest: unknown[]): Pointer | null {
   }
 }
 
-function takingTask(prototype: string, compose: Callable): CompatFunction {
+function defineTaskFunction(prototype: string, compose: Callable): CompatFunction {
   return { prototype, compose, alwaysCompose: true, checksArguments: true }
 }
 
 /** The `zthread` functions, and the `zactor` functions that must handle JavaScript tasks. */
 export const zthread: Record<string, CompatFunction> = {
-  zthread_new: takingTask('int zthread_new(void * thread_fn, void * null_args)', newThread),
-  zthread_fork: takingTask('void * zthread_fork(void * ctx, void * thread_fn, void * null_args)', fork),
-  zactor_new: takingTask('void * zactor_new(void * task, void * null_memory_args)', newActor),
-  zactor_set_destructor: takingTask(
+  zthread_new: defineTaskFunction('int zthread_new(void * thread_fn, void * null_args)', newThread),
+  zthread_fork: defineTaskFunction(
+    'void * zthread_fork(void * ctx, void * thread_fn, void * null_args)',
+    fork,
+  ),
+  zactor_new: defineTaskFunction('void * zactor_new(void * task, void * null_memory_args)', newActor),
+  zactor_set_destructor: defineTaskFunction(
     'void zactor_set_destructor(void * self, void * destructor)',
     setDestructor,
   ),

@@ -11,6 +11,6 @@ const NO_LIMIT = 2 ** 31 - 1
  * limit, but does not apply it.
  */
 export function inheritMessageLimit(context: Pointer, socket: Pointer): void {
-  const most = native.zmq_ctx_get(context, MAX_MSGSZ)
-  if (most >= 0 && most < NO_LIMIT) writeInt64(socket, MAXMSGSIZE, BigInt(most))
+  const limit = native.zmq_ctx_get(context, MAX_MSGSZ)
+  if (limit >= 0 && limit < NO_LIMIT) writeInt64(socket, MAXMSGSIZE, BigInt(limit))
 }

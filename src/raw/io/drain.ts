@@ -38,7 +38,7 @@ interface BoundFunctions {
 
 let boundFunctions: BoundFunctions | undefined
 
-function cFunctions(): BoundFunctions {
+function getFunctions(): BoundFunctions {
   if (boundFunctions) return boundFunctions
   const { handle, libc } = library()
   const message = Buffer.alloc(MSG_T_SIZE)
@@ -60,7 +60,7 @@ function cFunctions(): BoundFunctions {
 
 /** Binds the C functions of this module in advance. */
 export function bindDrain(): void {
-  cFunctions()
+  getFunctions()
 }
 
 /**
@@ -71,10 +71,10 @@ export function bindDrain(): void {
 export function drainFrames(
   socket: Pointer,
   into: FrameBuffers,
-  most: number,
+  maxMessages: number,
   properties: readonly string[] = [],
 ): number {
-  const { receive, more, property, length, copy, message } = cFunctions()
+  const { receive, more, property, length, copy, message } = getFunctions()
   const { slab, sizes } = into
   let frames = 0
   let messages = 0
@@ -92,7 +92,7 @@ export function drainFrames(
     if (isSmall) offset += (size + 7) & ~7
     else into.large.push(frame)
   }
-  while (messages < most && large < MAX_LARGE_BYTES_PER_DRAIN && fits()) {
+  while (messages < maxMessages && large < MAX_LARGE_BYTES_PER_DRAIN && fits()) {
     const size = receive(message, socket, DONTWAIT) as number
     if (size < 0) return frames || -lastErrno()
     const isLast = !more(message)
@@ -109,12 +109,12 @@ export function drainFrames(
 }
 
 function copySmallFrame(slab: Buffer, offset: number, size: number): void {
-  const { copy, data, message } = cFunctions()
+  const { copy, data, message } = getFunctions()
   if (size > 0) copy(slab.subarray(offset, offset + size), data(message), size)
 }
 
 function copyLargeFrame(into: FrameBuffers, size: number): number {
-  const { copy, data, message } = cFunctions()
+  const { copy, data, message } = getFunctions()
   const buffer = Buffer.allocUnsafeSlow(size)
   copy(buffer, data(message), size)
   into.large.push(buffer)
@@ -123,7 +123,7 @@ function copyLargeFrame(into: FrameBuffers, size: number): number {
 
 function freeIfLarge(size: number): void {
   if (size <= MAX_RETAINED_SIZE) return
-  const { close, initialise, message } = cFunctions()
+  const { close, initialise, message } = getFunctions()
   close(message)
   initialise(message)
 }
@@ -133,7 +133,7 @@ function freeIfLarge(size: number): void {
  * message; otherwise into a new buffer.
  */
 export function receiveInto(socket: Pointer, room: Uint8Array, more: Int32Array): number | Buffer {
-  const { receive, more: follows, copy, data, message } = cFunctions()
+  const { receive, more: follows, copy, data, message } = getFunctions()
   const size = receive(message, socket, DONTWAIT) as number
   if (size < 0) return -lastErrno()
   more[0] = follows(message) ? FRAME_MORE : 0

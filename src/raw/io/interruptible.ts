@@ -49,7 +49,7 @@ interface BoundFunctions {
 
 let boundFunctions: BoundFunctions | undefined
 
-function cFunctions(): BoundFunctions {
+function getFunctions(): BoundFunctions {
   const { handle } = library()
   boundFunctions ??= {
     get: retryOnEintr(
@@ -65,7 +65,7 @@ function cFunctions(): BoundFunctions {
  * worker is being terminated.
  */
 export function bindInterruptible(): void {
-  cFunctions()
+  getFunctions()
 }
 
 /**
@@ -84,8 +84,8 @@ export function interruptible(call: Callable, socketAt: number, option: number):
     if (!mayTry) return callInterruptibly(() => call(...args) as unknown, socket, option)
     const blocks = mayBlock()
     const result: unknown = blocks ? call(...args) : now(...args.slice(0, -1), flags | DONTWAIT)
-    const isToWait = blocks ? shouldRetry(result) : wouldBlock(result)
-    return isToWait ? callInSlices(() => call(...args), socket, option) : result
+    const mustWait = blocks ? shouldRetry(result) : wouldBlock(result)
+    return mustWait ? callInSlices(() => call(...args), socket, option) : result
   }
 }
 
@@ -145,21 +145,21 @@ export function callBriefly<Result>(
  *
  * @param milliseconds - The total timeout; -1 waits indefinitely.
  * @param wait - Waits for at most the given number of milliseconds.
- * @param isNothing - Whether a result means that the wait timed out.
+ * @param isTimeout - Whether a result means that the wait timed out.
  */
 export function waitInterruptibly<Result>(
   milliseconds: number,
   wait: (milliseconds: number) => Result,
-  isNothing: (result: Result) => boolean,
+  isTimeout: (result: Result) => boolean,
 ): Result {
-  const deadline = deadlineIn(milliseconds)
+  const deadline = toDeadline(milliseconds)
   for (;;) {
     const isComplete = mayBlock()
-    const slice = sliceUntil(deadline)
+    const slice = getSliceTimeout(deadline)
     // A wait that times out does not change errno
     setErrno(0)
     const result = wait(slice)
-    if (!shouldRetry(result) && (isComplete || !isNothing(result) || !mayWaitUntil(deadline))) return result
+    if (!shouldRetry(result) && (isComplete || !isTimeout(result) || !mayWaitUntil(deadline))) return result
   }
 }
 
@@ -171,13 +171,13 @@ export function mayWaitUntil(deadline: number): boolean {
   return false
 }
 
-function deadlineIn(milliseconds: number): number {
+function toDeadline(milliseconds: number): number {
   if (milliseconds === 0) return 0
   return milliseconds < 0 ? Number.POSITIVE_INFINITY : monotonicTime() + milliseconds
 }
 
 /** Returns the timeout of the next slice; -1 means no limit. */
-function sliceUntil(deadline: number): number {
+function getSliceTimeout(deadline: number): number {
   if (deadline === 0 || hasUnseenInterrupt()) return 0
   if (deadline === Number.POSITIVE_INFINITY) return isInterruptible ? -1 : TIME_SLICE_MS
   return Math.ceil(Math.max(0, Math.min(MAX_BLOCKING_MS, deadline - monotonicTime())))
@@ -198,14 +198,14 @@ export function shouldRetry(result: unknown): boolean {
 /** Repeats a blocking call with a short socket timeout, until the socket's original timeout has expired. */
 export function callInSlices<Result>(attempt: () => Result, socket: Pointer, option: number): Result {
   const timeout = timeoutOf(socket, option)
-  const deadline = deadlineIn(timeout)
+  const deadline = toDeadline(timeout)
   let result: Result
   do {
-    setTimeoutOf(socket, option, sliceUntil(deadline))
+    writeTimeout(socket, option, getSliceTimeout(deadline))
     result = attempt()
   } while (shouldRetry(result) || (wouldBlock(result) && mayWaitUntil(deadline)))
   const errno = lastErrno()
-  setTimeoutOf(socket, option, timeout)
+  writeTimeout(socket, option, timeout)
   setErrno(errno)
   return result
 }
@@ -216,10 +216,10 @@ const sizeCell = new BigUint64Array(1)
 /** Reads `RCVTIMEO` or `SNDTIMEO`; 0 if the socket cannot be used. */
 export function timeoutOf(socket: Pointer, option: number): number {
   sizeCell[0] = 4n
-  return cFunctions().get(socket, option, timeoutCell, sizeCell) === 0 ? (timeoutCell[0] ?? 0) : 0
+  return getFunctions().get(socket, option, timeoutCell, sizeCell) === 0 ? (timeoutCell[0] ?? 0) : 0
 }
 
-function setTimeoutOf(socket: Pointer, option: number, value: number): void {
+function writeTimeout(socket: Pointer, option: number, value: number): void {
   timeoutCell[0] = value
-  cFunctions().set(socket, option, timeoutCell, 4)
+  getFunctions().set(socket, option, timeoutCell, 4)
 }

@@ -40,13 +40,13 @@ const SKIPPED_FRAME: DiscardedFrame = { flags: 32 | 64, content: '' }
 /**
  * Whether a ROUTER has a peer with this routing id. Do not call it in the middle of a message.
  *
- * @param isInside - Whether all its peers are in this process.
+ * @param isInprocOnly - Whether all its peers are in this process.
  */
-export function hasPeer(router: Pointer, id: Uint8Array, isInside: boolean): boolean {
+export function hasPeer(router: Pointer, id: Uint8Array, isInprocOnly: boolean): boolean {
   // Makes libzmq register the peers that have connected meanwhile
   readInteger(router, EVENTS)
   if (native.zmq_has('draft') === 1) return native.zmq_socket_get_peer_state(router, id, id.length) !== -1
-  const last = isInside ? SKIPPED_FRAME : PONG
+  const last = isInprocOnly ? SKIPPED_FRAME : PONG
   const isMandatory = !canStartMessage(router, randomBytes(16), last)
   writeInteger(router, ROUTER_MANDATORY, 1)
   const found = canStartMessage(router, id, last)
@@ -68,17 +68,17 @@ function finishMessage(router: Pointer, { flags, content }: DiscardedFrame): voi
   const message = new Uint8Array(new ArrayBuffer(MESSAGE_SIZE))
   native.zmq_msg_init_size(message, content.length)
   if (content) writeText(native.zmq_msg_data(message), content)
-  const place = flagsOffset(message)
+  const place = findFlagsOffset(message)
   if (place !== -1) message[place] = flags
   while (native.zmq_msg_send(message, router, DONTWAIT) === -1 && lastErrno() === EINTR);
 }
 
 /** Returns the offset of the flags in a `zmq_msg_t`, by finding the byte that `zmq_msg_more` reads. */
-function flagsOffset(message: Uint8Array): number {
+function findFlagsOffset(message: Uint8Array): number {
   return message.findIndex((before, place) => {
     message[place] = before | 1
-    const isThere = before % 2 === 0 && native.zmq_msg_more(message) === 1
+    const isFlagsByte = before % 2 === 0 && native.zmq_msg_more(message) === 1
     message[place] = before
-    return isThere
+    return isFlagsByte
   })
 }

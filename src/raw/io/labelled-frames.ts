@@ -56,7 +56,7 @@ interface BoundFunctions {
 
 let boundFunctions: BoundFunctions | undefined
 
-function cFunctions(): BoundFunctions {
+function getFunctions(): BoundFunctions {
   if (boundFunctions) return boundFunctions
   const { handle, libc } = library()
   boundFunctions = {
@@ -79,19 +79,24 @@ function cFunctions(): BoundFunctions {
 }
 
 /** Like {@link drainFrames}, but each message becomes two frames: the content and the label. */
-export function drainLabelled(socket: Pointer, label: Label, into: FrameBuffers, most: number): number {
-  const { receive, initialise, close, message } = cFunctions()
+export function drainLabelled(
+  socket: Pointer,
+  label: Label,
+  into: FrameBuffers,
+  maxMessages: number,
+): number {
+  const { receive, initialise, close, message } = getFunctions()
   let frames = 0
   let bytes = 0
   initialise(message, 0)
-  while (frames < most * 2 && frames + 2 <= into.sizes.length && bytes < MAX_BYTES_PER_DRAIN) {
+  while (frames < maxMessages * 2 && frames + 2 <= into.sizes.length && bytes < MAX_BYTES_PER_DRAIN) {
     const size = receive(message, socket, DONTWAIT) as number
     if (size < 0) {
       const errno = lastErrno()
       close(message)
       return frames || -errno
     }
-    into.large.push(contentOf(message, size), labelOf(message, label))
+    into.large.push(copyContent(message, size), copyLabel(message, label))
     into.sizes[frames++] = FRAME_LARGE | FRAME_MORE
     into.sizes[frames++] = FRAME_LARGE
     bytes += size
@@ -100,12 +105,12 @@ export function drainLabelled(socket: Pointer, label: Label, into: FrameBuffers,
   return frames
 }
 
-function contentOf(message: Buffer, size: number): Buffer {
-  return size === 0 ? Buffer.alloc(0) : copyBytes(cFunctions().data(message), size)
+function copyContent(message: Buffer, size: number): Buffer {
+  return size === 0 ? Buffer.alloc(0) : copyBytes(getFunctions().data(message), size)
 }
 
-function labelOf(message: Buffer, label: Label): Buffer {
-  const { routingId, group, strlen } = cFunctions()
+function copyLabel(message: Buffer, label: Label): Buffer {
+  const { routingId, group, strlen } = getFunctions()
   if (label === 'group') {
     const name = group(message) as Pointer
     const size = Number(strlen(name))
@@ -146,17 +151,17 @@ function sendLabelled(
   value: Uint8Array,
   content: Uint8Array,
 ): number | undefined {
-  const { setRoutingId, setGroup } = cFunctions()
+  const { setRoutingId, setGroup } = getFunctions()
   if (label === 'routingId' && sizeOf(value) !== ROUTING_ID_SIZE) return EINVAL
-  const message = messageOf(content)
+  const message = createMessage(content)
   if (!message) return lastErrno()
   const result = (
-    label === 'group' ? setGroup(message, nulTerminated(value)) : setRoutingId(message, idOf(value))
+    label === 'group' ? setGroup(message, appendNul(value)) : setRoutingId(message, decodeRoutingId(value))
   ) as number
   return result === 0 ? sendMessage(socket, message, DONTWAIT) : closeAfterFailure(message)
 }
 
-function idOf(value: Uint8Array): number {
+function decodeRoutingId(value: Uint8Array): number {
   return Buffer.from(value).readUInt32LE()
 }
 
@@ -166,18 +171,18 @@ function idOf(value: Uint8Array): number {
  */
 function sendDatagram(socket: Pointer, address: Uint8Array, content: Uint8Array): number | undefined {
   if (sizeOf(content) > MAX_DATAGRAM_SIZE) return EMSGSIZE
-  const first = messageOf(address)
+  const first = createMessage(address)
   if (!first) return lastErrno()
-  const second = messageOf(content)
+  const second = createMessage(content)
   if (!second) return closeAfterFailure(first)
   const errno = sendMessage(socket, first, DONTWAIT | SNDMORE)
   if (errno === undefined) return sendMessage(socket, second, DONTWAIT)
-  cFunctions().close(second)
+  getFunctions().close(second)
   return errno
 }
 
-function messageOf(content: Uint8Array): Buffer | null {
-  const { initialise, copy, data } = cFunctions()
+function createMessage(content: Uint8Array): Buffer | null {
+  const { initialise, copy, data } = getFunctions()
   const message = Buffer.alloc(MSG_T_SIZE)
   const size = sizeOf(content)
   if (initialise(message, size) !== 0) return null
@@ -186,7 +191,7 @@ function messageOf(content: Uint8Array): Buffer | null {
 }
 
 function sendMessage(socket: Pointer, message: Buffer, flags: number): number | undefined {
-  return (cFunctions().send(message, socket, flags) as number) < 0 ? closeAfterFailure(message) : undefined
+  return (getFunctions().send(message, socket, flags) as number) < 0 ? closeAfterFailure(message) : undefined
 }
 
 /**
@@ -195,15 +200,15 @@ function sendMessage(socket: Pointer, message: Buffer, flags: number): number | 
  */
 function closeAfterFailure(message: Buffer): number {
   const errno = lastErrno()
-  return cFunctions().close(message) === 0 ? errno : ENOTCONN
+  return getFunctions().close(message) === 0 ? errno : ENOTCONN
 }
 
 /** Joins or leaves a group. Returns 0, or -1 on failure. */
 export function changeGroup(socket: Pointer, group: Uint8Array, action: 'join' | 'leave'): number {
-  return cFunctions()[action](socket, nulTerminated(group)) as number
+  return getFunctions()[action](socket, appendNul(group)) as number
 }
 
 /** Returns a NUL-terminated copy. */
-function nulTerminated(text: Uint8Array): Buffer {
+function appendNul(text: Uint8Array): Buffer {
   return Buffer.concat([text, Buffer.alloc(1)])
 }

@@ -41,7 +41,7 @@ let boundFunctions: BoundFunctions | undefined
 /** The "more" flag of the last frame, if that frame was already freed. */
 let savedMoreFlag: boolean | null = null
 
-function cFunctions(): BoundFunctions {
+function getFunctions(): BoundFunctions {
   if (boundFunctions) return boundFunctions
   const { handle } = library()
   boundFunctions = {
@@ -65,19 +65,19 @@ function cFunctions(): BoundFunctions {
 
 /** Binds the C functions of this module in advance. */
 export function bindMessages(): void {
-  cFunctions()
+  getFunctions()
 }
 
 /** Sends a string as one frame. Returns -1 on failure. `text` must not contain NUL. */
 export function sendText(socket: Pointer, text: string, flags: number): number {
-  const { sendText, sendString } = cFunctions()
+  const { sendText, sendString } = getFunctions()
   if (flags === 0 && sendString) return callInterruptibly(() => sendString(socket, text), socket, SNDTIMEO)
   return sendText(socket, text, Buffer.byteLength(text), flags)
 }
 
 /** Sends `size` bytes as one frame. Returns -1 on failure. */
 export function sendBytes(socket: Pointer, data: Uint8Array, size: number, flags: number): number {
-  return cFunctions().send(socket, data, size, flags)
+  return getFunctions().send(socket, data, size, flags)
 }
 
 /** Sends a string or bytes as one frame. Returns undefined on success, or errno. */
@@ -96,7 +96,7 @@ export function sendFrame(socket: Pointer, frame: Uint8Array | string, flags: nu
  *   it.
  */
 export function receiveText(socket: Pointer, flags: number): string | null {
-  const { receive, data } = cFunctions()
+  const { receive, data } = getFunctions()
   const size = receive(message, socket, flags) as number
   if (size < 0) return null
   savedMoreFlag = null
@@ -116,7 +116,7 @@ export function frameTooLongError(frame: Buffer): CzmqError {
 
 /** Receives one frame, and returns a copy of it, or null on failure. */
 export function receiveBytes(socket: Pointer, flags: number): Buffer | null {
-  const { receive, data } = cFunctions()
+  const { receive, data } = getFunctions()
   const size = receive(message, socket, flags) as number
   if (size < 0) return null
   savedMoreFlag = null
@@ -127,12 +127,12 @@ export function receiveBytes(socket: Pointer, flags: number): Buffer | null {
 
 /** Whether the last received frame is followed by more frames of the same message. */
 export function hasMoreFrames(): boolean {
-  return savedMoreFlag ?? cFunctions().more(message) !== 0
+  return savedMoreFlag ?? getFunctions().more(message) !== 0
 }
 
 /** Frees the last received frame, and keeps its "more" flag. */
 function freeLastFrame(): void {
-  const { close, initialise, more } = cFunctions()
+  const { close, initialise, more } = getFunctions()
   savedMoreFlag = more(message) !== 0
   close(message)
   initialise(message)

@@ -26,16 +26,16 @@ export function isSignalled(): boolean {
     return true
   }
   const found = signalAddon()
-  return found ? found.signalled(wantedSignals()) : interrupted.get?.() !== 0 || wantedSignals() !== 0
+  return found ? found.signalled(getWantedSignals()) : interrupted.get?.() !== 0 || getWantedSignals() !== 0
 }
 
 /** Whether a Ctrl-C listener is waiting to run on Windows, where Ctrl-C does not interrupt C calls. */
 export function isCtrlCPending(): boolean {
-  return platform.isWindows && (hasUnseenInterrupt() || signalAddon()?.signalled(wantedSignals()) === true)
+  return platform.isWindows && (hasUnseenInterrupt() || signalAddon()?.signalled(getWantedSignals()) === true)
 }
 
 /** Returns the signals for which the program has listeners; bit N stands for signal N. */
-function wantedSignals(): number {
+function getWantedSignals(): number {
   let wanted = 0
   for (const name of process.eventNames()) {
     const number = system.signals[name as NodeJS.Signals]

@@ -10,7 +10,7 @@ const valueBuffer = new Int32Array(2)
 const sizeBuffer = new BigUint64Array(1)
 let getsockopt: Callable | undefined
 
-function integerOption(socket: Pointer, option: number, bytes = 4n): number {
+function readIntegerOption(socket: Pointer, option: number, bytes = 4n): number {
   getsockopt ??= retryOnEintr(
     library().handle.func('int zmq_getsockopt(void *, int, void *, void *)') as Callable,
   )
@@ -23,7 +23,7 @@ function integerOption(socket: Pointer, option: number, bytes = 4n): number {
  * both `ZMQ_POLLIN` and `ZMQ_POLLOUT`, so that the next operation reports the error.
  */
 export function eventsOf(socket: Pointer): number {
-  const events = integerOption(socket, zmq.EVENTS)
+  const events = readIntegerOption(socket, zmq.EVENTS)
   return events < 0 ? zmq.POLLIN | zmq.POLLOUT : events
 }
 
@@ -32,12 +32,12 @@ export function eventsOf(socket: Pointer): number {
  * false if the context was terminated, after which libzmq processes no more commands.
  */
 export function processCommands(socket: Pointer): boolean {
-  return integerOption(socket, zmq.EVENTS) >= 0
+  return readIntegerOption(socket, zmq.EVENTS) >= 0
 }
 
 /** Reads `ZMQ_TYPE`; -1 if the context was terminated. */
 export function typeOf(socket: Pointer): number {
-  return integerOption(socket, zmq.TYPE)
+  return readIntegerOption(socket, zmq.TYPE)
 }
 
 /**
@@ -45,5 +45,5 @@ export function typeOf(socket: Pointer): number {
  * descriptor.
  */
 export function descriptorOf(socket: Pointer): number {
-  return integerOption(socket, zmq.FD, BigInt(platform.descriptorSize))
+  return readIntegerOption(socket, zmq.FD, BigInt(platform.descriptorSize))
 }

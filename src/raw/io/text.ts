@@ -44,7 +44,7 @@ interface LastUsed {
 const lastSender: LastUsed = { socket: undefined, functions: null }
 const lastReceiver: LastUsed = { socket: undefined, functions: null }
 
-function functionsFor(socket: Pointer, last: LastUsed): SocketFunctions | null {
+function getSocketFunctions(socket: Pointer, last: LastUsed): SocketFunctions | null {
   if (socket !== last.socket) {
     last.socket = socket
     last.functions = functionsBySocket.get(socket) ?? createFunctions(socket)
@@ -69,32 +69,33 @@ function createFunctions(socket: Pointer): SocketFunctions | null {
  * Returns `DONTWAIT` if this thread must wait in time slices (interruptible.ts), so that the addon does not
  * block.
  */
-function blockingFlags(): number {
+function getBlockingFlags(): number {
   return mayBlock() ? 0 : DONTWAIT
 }
 
 /** Sends a string as one frame. Returns -1 with errno set on failure. `text` must not contain NUL. */
 export function sendText(socket: Pointer, text: string, flags: number): number {
-  const line = functionsFor(socket, lastSender)
-  if (line === null) return sendByKoffi(socket, text, flags)
-  if (!prepareSend(socket, (flags & SNDMORE) !== 0) && flags === 0) return sendLastFrame(line, socket, text)
-  const how = flags | blockingFlags()
-  const errno = how === 0 ? line.sendWithoutFlags(text) : line.send(text, how)
+  const functions = getSocketFunctions(socket, lastSender)
+  if (functions === null) return sendByKoffi(socket, text, flags)
+  if (!prepareSend(socket, (flags & SNDMORE) !== 0) && flags === 0)
+    return sendLastFrame(functions, socket, text)
+  const usedFlags = flags | getBlockingFlags()
+  const errno = usedFlags === 0 ? functions.sendWithoutFlags(text) : functions.send(text, usedFlags)
   if (errno === undefined) return 0
-  if (shouldRetry(errno, flags, how)) return sendByKoffi(socket, text, flags)
+  if (shouldRetry(errno, flags, usedFlags)) return sendByKoffi(socket, text, flags)
   setErrno(errno)
   return -1
 }
 
 /** Sends one frame if the addon can do so without waiting. `text` must not contain NUL. */
 export function trySendText(socket: Pointer, text: string, flags: number): boolean {
-  const line = functionsFor(socket, lastSender)
-  return line !== null && line.send(text, flags | DONTWAIT) === undefined
+  const functions = getSocketFunctions(socket, lastSender)
+  return functions !== null && functions.send(text, flags | DONTWAIT) === undefined
 }
 
-function sendLastFrame(line: SocketFunctions, socket: Pointer, text: string): number {
+function sendLastFrame(functions: SocketFunctions, socket: Pointer, text: string): number {
   const send = () => {
-    const errno = line.sendWithoutFlags(text)
+    const errno = functions.sendWithoutFlags(text)
     if (errno === undefined) return 0
     setErrno(errno)
     return -1
@@ -109,12 +110,12 @@ function sendLastFrame(line: SocketFunctions, socket: Pointer, text: string): nu
  *   it.
  */
 export function receiveText(socket: Pointer, flags: number): string | null {
-  const how = flags | blockingFlags()
-  const result = functionsFor(socket, lastReceiver)?.receive(how)
+  const usedFlags = flags | getBlockingFlags()
+  const result = getSocketFunctions(socket, lastReceiver)?.receive(usedFlags)
   if (typeof result === 'string') return result
   if (result === undefined) return receiveByKoffi(socket, flags)
   if (typeof result !== 'number') return decodeFrame(result)
-  if (shouldRetry(-result, flags, how)) return receiveByKoffi(socket, flags)
+  if (shouldRetry(-result, flags, usedFlags)) return receiveByKoffi(socket, flags)
   setErrno(-result)
   return null
 }

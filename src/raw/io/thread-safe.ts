@@ -39,7 +39,7 @@ let boundFunctions: BoundFunctions | undefined
 /** Unused cells for poller pointers, kept for reuse. */
 const spareCells: Pointer[] = []
 
-function cFunctions(): BoundFunctions {
+function getFunctions(): BoundFunctions {
   const { handle } = library()
   boundFunctions ??= {
     create: handle.func('void *zmq_poller_new()'),
@@ -52,7 +52,7 @@ function cFunctions(): BoundFunctions {
 
 /** Creates the signal of a thread-safe socket. On failure, returns null and sets errno. */
 export function createCommandSignal(socket: Pointer): CommandSignal | null {
-  const { create, add, descriptor, destroy } = cFunctions()
+  const { create, add, descriptor, destroy } = getFunctions()
   // Bind it now: koffi aborts the process if it binds a function while a worker is being terminated
   const drain = descriptorDrainer()
   const pointer = create() as Pointer

@@ -23,7 +23,7 @@ export interface Addon {
     offset: number,
     sizes: Int32Array,
     large: Buffer[],
-    most: number,
+    maxMessages: number,
   ) => number
   /**
    * Frees large frames that were garbage-collected. Call it some time after a drain that returned large

@@ -6,7 +6,7 @@ import { pin } from './loader.ts'
 export type { AddonOrigin } from './addon-file.ts'
 
 /** The C functions that the addon calls, in the order of its `functions_t`. */
-const FUNCTIONS = [
+const ADDON_FUNCTIONS = [
   'zmq_msg_init',
   'zmq_msg_recv',
   'zmq_msg_data',
@@ -38,7 +38,7 @@ const FUNCTIONS = [
 ]
 
 let configuredAddon: Addon | null | undefined
-let pinned = false
+let isPinned = false
 
 /**
  * Returns this thread's addon, configured for the loaded library. Returns null if this platform has no
@@ -47,7 +47,7 @@ let pinned = false
 export function addon(): Addon | null {
   if (configuredAddon !== undefined) return configuredAddon
   configuredAddon = unconfiguredAddon()
-  configuredAddon?.configure(functionAddresses())
+  configuredAddon?.configure(getFunctionAddresses())
   return configuredAddon
 }
 
@@ -55,8 +55,8 @@ export function addon(): Addon | null {
 export function unconfiguredAddon(): Addon | null {
   const file = addonFile()
   // Node would unload the addon when the last worker that loaded it ends, even if its threads still run
-  if (file && !pinned) pin(file.path)
-  pinned = true
+  if (file && !isPinned) pin(file.path)
+  isPinned = true
   return file?.addon ?? null
 }
 
@@ -66,8 +66,8 @@ export function addonOrigin(): AddonOrigin | null {
   return file ? { path: file.path, origin: file.origin } : null
 }
 
-/** Returns the addresses of {@link FUNCTIONS}; 0 for a function that the library lacks. */
-function functionAddresses(): BigUint64Array {
+/** Returns the addresses of {@link ADDON_FUNCTIONS}; 0 for a function that the library lacks. */
+function getFunctionAddresses(): BigUint64Array {
   const { address } = library()
-  return BigUint64Array.from(FUNCTIONS, (name) => address(name) ?? 0n)
+  return BigUint64Array.from(ADDON_FUNCTIONS, (name) => address(name) ?? 0n)
 }

@@ -16,7 +16,7 @@ const ERRNO_SENTINEL = 0x636d71
  * Returns the C library of a loaded libczmq. On Windows, it writes a sentinel into each candidate's errno,
  * and checks whether `zmq_errno` returns it.
  */
-export function cLibraryOf(library: LibraryHandle): LibraryHandle {
+export function findCLibrary(library: LibraryHandle): LibraryHandle {
   if (!platform.isWindows) return koffi.load(null)
   const read = library.func('int zmq_errno()')
   const found = WINDOWS_RUNTIMES.map((name) => koffi.load(name)).find((runtime) => {

@@ -26,7 +26,7 @@ const ELF_ARCHITECTURES = new Map([
 ])
 
 /** Returns the reason why a loaded library cannot be used; null if it is compatible. */
-export function incompatibilityOf(has: (name: string) => boolean): string | null {
+export function findIncompatibility(has: (name: string) => boolean): string | null {
   if (!has('zsys_init')) {
     if (has('zctx_new')) return 'it is CZMQ 2, which is too old; CZMQ 4 is needed'
     return 'it is not CZMQ: it has no function zsys_init'
@@ -49,15 +49,17 @@ export function libraryNotFoundError(
       'EMFILE',
       'The CZMQ library could not be loaded: this process has reached its limit of open files (EMFILE)',
     )
-  const lines = failures.map(({ path, reason }) => `  ${path}: ${architectureMismatch(path) ?? reason}`)
+  const lines = failures.map(
+    ({ path, reason }) => `  ${path}: ${describeArchitectureMismatch(path) ?? reason}`,
+  )
   const only = chosen ? '\nCZMQ_LIBRARY is set, so nothing else was tried.' : ''
   return new CzmqError(
     'ERR_CZMQ_LIBRARY',
-    `The CZMQ library could not be loaded. Tried:\n${lines.join('\n')}${only}\nTo install it: ${installCommand()}, or set CZMQ_LIBRARY to its path.`,
+    `The CZMQ library could not be loaded. Tried:\n${lines.join('\n')}${only}\nTo install it: ${getInstallCommand()}, or set CZMQ_LIBRARY to its path.`,
   )
 }
 
-function installCommand(): string {
+function getInstallCommand(): string {
   if (isMusl) return 'apk add czmq   (Alpine Linux)'
   return INSTALL_COMMANDS[process.platform] ?? "install your system's package of CZMQ 4"
 }
@@ -66,7 +68,7 @@ function installCommand(): string {
  * Describes a library built for another architecture, because the system's error names neither architecture.
  * Returns null if there is no known mismatch.
  */
-function architectureMismatch(path: string): string | null {
+function describeArchitectureMismatch(path: string): string | null {
   const actual = path.includes('/') ? readElfArchitecture(path) : null
   if (actual === null || actual === process.arch) return null
   return `it is for ${actual}, and this Node is for ${process.arch}`

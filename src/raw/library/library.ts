@@ -2,9 +2,9 @@ import { isMainThread } from 'node:worker_threads'
 import { platform } from '../../common/platform.ts'
 import type { Pointer } from '../types.ts'
 import { shutDownAtExit } from './at-exit.ts'
-import { cLibraryOf } from './c-library.ts'
+import { findCLibrary } from './c-library.ts'
 import { koffi, type LibraryHandle } from './koffi.ts'
-import { incompatibilityOf, type LoadFailure, libraryNotFoundError } from './library-problems.ts'
+import { findIncompatibility, type LoadFailure, libraryNotFoundError } from './library-problems.ts'
 import { pin, symbolAddress } from './loader.ts'
 import { fileBuiltAtInstall, packageName, platformPackageFile } from './platform-package.ts'
 
@@ -49,7 +49,7 @@ const SYSTEM_NAMES: Partial<Record<NodeJS.Platform, string[]>> = {
 }
 const UNIX_NAMES = ['libczmq.so.4', 'libczmq.so.3', 'libczmq.so']
 
-let loaded: Library | undefined
+let loadedLibrary: Library | undefined
 
 /**
  * Returns the CZMQ library, and loads it on first use. If `CZMQ_LIBRARY` is set, only that file is tried.
@@ -60,8 +60,8 @@ let loaded: Library | undefined
  * tried.
  */
 export function library(): Library {
-  loaded ??= findAndLoad()
-  return loaded
+  loadedLibrary ??= findAndLoad()
+  return loadedLibrary
 }
 
 function findAndLoad(): Library {
@@ -69,7 +69,7 @@ function findAndLoad(): Library {
   const failures: LoadFailure[] = []
   for (const candidate of chosen
     ? [{ path: chosen, origin: 'CZMQ_LIBRARY' } as const]
-    : candidates(failures)) {
+    : listCandidates(failures)) {
     try {
       return load(candidate)
     } catch (error) {
@@ -84,9 +84,9 @@ function load({ path, origin }: Candidate): Library {
   const handle = koffi.load(path)
   const address = (name: string) => pinned && symbolAddress(pinned, name)
   const has = (name: string) => address(name) !== null
-  const problem = incompatibilityOf(has)
+  const problem = findIncompatibility(has)
   if (problem !== null) throw new Error(problem)
-  const found = { path, origin, handle, address, has, libc: cLibraryOf(handle) }
+  const found = { path, origin, handle, address, has, libc: findCLibrary(handle) }
   shutDownAtExit(address, initialiseCzmq(found))
   return found
 }
@@ -94,7 +94,7 @@ function load({ path, origin }: Candidate): Library {
 /**
  * Yields the files to try, in order. Adds an entry to `failures` if the platform's package is not installed.
  */
-function* candidates(failures: LoadFailure[]): Generator<Candidate> {
+function* listCandidates(failures: LoadFailure[]): Generator<Candidate> {
   const inPackage = platformPackageFile()
   if (inPackage === null) failures.push({ path: packageName, reason: 'not installed' })
   else yield { path: inPackage, origin: 'package' }
@@ -112,7 +112,7 @@ function initialiseCzmq({ handle, libc }: Library): Pointer | null {
   handle.func('void zsys_handler_set(void *)')(null)
   const start = handle.func('void *zsys_init()')
   if (process.env.ZSYS_LOGSTREAM !== undefined) return start() as Pointer | null
-  const set = environmentSetter(libc)
+  const set = createEnvironmentSetter(libc)
   set('ZSYS_LOGSTREAM', 'none')
   const context = start() as Pointer | null
   set('ZSYS_LOGSTREAM')
@@ -126,7 +126,7 @@ type SetVariable = (name: string, value?: string) => void
  * Returns a setter whose changes C can see. C does not see changes to `process.env` in a worker, which has a
  * copy, or in any thread on Windows.
  */
-function environmentSetter(c: LibraryHandle): SetVariable {
+function createEnvironmentSetter(c: LibraryHandle): SetVariable {
   if (platform.isWindows) {
     const put = c.func('int _putenv_s(const char *, const char *)')
     return (name, value = '') => put(name, value)

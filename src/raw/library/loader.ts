@@ -18,7 +18,7 @@ let loader: Loader | undefined
  * thread that loaded it ends, and libzmq's I/O threads would lose the code that they are running.
  */
 export function pin(path: string): Pointer | null {
-  loader ??= platform.isWindows ? windowsLoader() : posixLoader()
+  loader ??= platform.isWindows ? createWindowsLoader() : createPosixLoader()
   return loader.load(path)
 }
 
@@ -27,7 +27,7 @@ export function symbolAddress(file: Pointer, name: string): Pointer | null {
   return loader?.findSymbol(file, name) ?? null
 }
 
-function posixLoader(): Loader {
+function createPosixLoader(): Loader {
   const program = koffi.load(null)
   const dlopen = program.func('void *dlopen(const char *, int)')
   const RTLD_NOW = 2
@@ -38,7 +38,7 @@ function posixLoader(): Loader {
 }
 
 /** Windows counts the references to a DLL. This loader never releases one, so the DLL stays loaded. */
-function windowsLoader(): Loader {
+function createWindowsLoader(): Loader {
   const system = koffi.load('kernel32.dll')
   const load = system.func('void *LoadLibraryW(str16)')
   return {

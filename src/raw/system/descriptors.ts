@@ -40,13 +40,13 @@ export function descriptorDrainer(): (descriptor: number) => void {
 }
 
 function bindDrainer(): (descriptor: number) => void {
-  const bin = Buffer.alloc(256)
+  const discardBuffer = Buffer.alloc(256)
   if (platform.isWindows) {
     const receive = koffi.load('ws2_32.dll').func('int recv(uintptr_t, void *, int, int)')
-    return (descriptor) => receive(descriptor, bin, bin.length, 0)
+    return (descriptor) => receive(descriptor, discardBuffer, discardBuffer.length, 0)
   }
   const read = koffi.load(null).func('int64_t read(int, void *, size_t)')
-  return (descriptor) => read(descriptor, bin, bin.length)
+  return (descriptor) => read(descriptor, discardBuffer, discardBuffer.length)
 }
 
 /** Returns the system calls, and binds them on first use. */
@@ -75,12 +75,12 @@ function bind(): DescriptorCalls {
     drain: descriptorDrainer(),
     poll: (descriptors, milliseconds, done) => {
       const memory = newPollFds(descriptors)
-      poll.async(memory, descriptors.length, milliseconds, () => done(readableFlags(memory)))
+      poll.async(memory, descriptors.length, milliseconds, () => done(readPollResults(memory)))
     },
     pollNow: (descriptors) => {
       const memory = newPollFds(descriptors)
       ;(poll as Callable)(memory, descriptors.length, 0)
-      return readableFlags(memory)
+      return readPollResults(memory)
     },
     yieldCore: () => schedYield() === 0,
   }
@@ -99,7 +99,7 @@ function newPollFds(descriptors: readonly number[]): Buffer {
   return memory
 }
 
-function readableFlags(memory: Buffer): boolean[] {
+function readPollResults(memory: Buffer): boolean[] {
   const count = memory.length / POLLFD_SIZE
   return Array.from({ length: count }, (_, index) => memory.readInt16LE(index * POLLFD_SIZE + 6) !== 0)
 }

@@ -40,7 +40,7 @@ interface BoundFunctions {
 
 let boundFunctions: BoundFunctions | undefined
 
-function cFunctions(): BoundFunctions {
+function getFunctions(): BoundFunctions {
   if (boundFunctions) return boundFunctions
   const libc = koffi.load(null)
   boundFunctions = {
@@ -73,11 +73,11 @@ const MAX_PROBES = 256
 function hasRoom(descriptors: number, threads: number): boolean {
   if (platform.isWindows) return true
   const found = isMainThread || Math.max(descriptors, threads) > MAX_PROBES ? null : addon()
-  if (found) return succeeded(found.checkHeadroom(descriptors, threads))
+  if (found) return checkErrno(found.checkHeadroom(descriptors, threads))
   return canOpenDescriptors(descriptors) && (threads === 0 || canStartThreads(threads))
 }
 
-function succeeded(errno: number): boolean {
+function checkErrno(errno: number): boolean {
   if (errno !== 0) setErrno(errno)
   return errno === 0
 }
@@ -102,7 +102,7 @@ export function hasSpareDescriptors(): boolean {
 }
 
 function canOpenDescriptors(count: number): boolean {
-  const { pipe, close } = cFunctions()
+  const { pipe, close } = getFunctions()
   const opened: number[] = []
   const pair = new Int32Array(2)
   while (opened.length < count && pipe(pair) === 0) opened.push(...pair)
@@ -115,8 +115,8 @@ function canOpenDescriptors(count: number): boolean {
 /** Whether this many threads can exist at once. Each waits for a lock until all have started. */
 function canStartThreads(count: number): boolean {
   const found = count > MAX_PROBES ? null : addon()
-  if (found) return succeeded(found.checkHeadroom(0, count))
-  const { initialise, lock, unlock, destroy } = cFunctions()
+  if (found) return checkErrno(found.checkHeadroom(0, count))
+  const { initialise, lock, unlock, destroy } = getFunctions()
   const memory = allocate(RWLOCK_BYTES)
   initialise(memory, null)
   lock(memory)

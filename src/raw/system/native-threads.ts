@@ -2,7 +2,7 @@ import { platform } from '../../common/platform.ts'
 import type { Callable } from '../binding/declaration.ts'
 import { library } from '../library/library.ts'
 import type { Pointer } from '../types.ts'
-import { bindObservedCalls, type ObservedCall, observedCall } from './observed-call.ts'
+import { bindObservedCalls, createObservedCall, type ObservedCall } from './observed-call.ts'
 import { windowsThreads } from './windows-threads.ts'
 
 /**
@@ -25,7 +25,7 @@ const hasTimedJoin = platform.isLinux || platform.isWindows
 const observedCalls = new Map<bigint, ObservedCall>()
 let boundFunctions: BoundFunctions | undefined
 
-function cFunctions(): BoundFunctions {
+function getFunctions(): BoundFunctions {
   const { handle } = library()
   boundFunctions ??= {
     initialise: handle.func('int pthread_attr_init(void *)'),
@@ -51,7 +51,7 @@ export function runDetached(name: string, argument: Pointer): boolean {
 export function joinWithin(thread: bigint, milliseconds: number): boolean {
   if (platform.isWindows) return windowsThreads().join(thread, milliseconds)
   const call = observedCalls.get(thread)
-  if (!call) return timedJoin()(thread, milliseconds)
+  if (!call) return getTimedJoin()(thread, milliseconds)
   if (!call.returnsWithin(milliseconds)) return false
   join(thread)
   return true
@@ -60,8 +60,8 @@ export function joinWithin(thread: bigint, milliseconds: number): boolean {
 type TimedJoin = (thread: bigint, milliseconds: number) => boolean
 let cachedTimedJoin: TimedJoin | undefined
 
-function timedJoin(): TimedJoin {
-  cachedTimedJoin ??= monotonicJoin() ?? realtimeJoin()
+function getTimedJoin(): TimedJoin {
+  cachedTimedJoin ??= bindMonotonicJoin() ?? bindRealtimeJoin()
   return cachedTimedJoin
 }
 
@@ -71,15 +71,15 @@ function timedJoin(): TimedJoin {
  */
 export function bindThreads(): void {
   if (platform.isWindows) windowsThreads()
-  else cFunctions()
-  if (platform.isLinux) timedJoin()
+  else getFunctions()
+  if (platform.isLinux) getTimedJoin()
   if (!hasTimedJoin) bindObservedCalls()
 }
 
 const CLOCK_MONOTONIC = 1
 
 /** Binds a timed join that uses the monotonic clock; null with musl, or with glibc before 2.31. */
-function monotonicJoin(): TimedJoin | null {
+function bindMonotonicJoin(): TimedJoin | null {
   try {
     const { handle } = library()
     const call = handle.func('int pthread_clockjoin_np(size_t, void *, int, void *)')
@@ -90,7 +90,7 @@ function monotonicJoin(): TimedJoin | null {
       time(CLOCK_MONOTONIC, at)
       const [seconds = 0n, nanoseconds = 0n] = at
       const now = Number(seconds) * 1000 + Math.floor(Number(nanoseconds) / 1e6)
-      return call(thread, null, CLOCK_MONOTONIC, timespec(now + milliseconds)) === 0
+      return call(thread, null, CLOCK_MONOTONIC, toTimespec(now + milliseconds)) === 0
     }
   } catch {
     return null
@@ -101,13 +101,13 @@ function monotonicJoin(): TimedJoin | null {
  * Binds a timed join that uses the system time. If the time is set back during a wait, the wait takes that
  * much longer.
  */
-function realtimeJoin(): TimedJoin {
+function bindRealtimeJoin(): TimedJoin {
   const call = library().handle.func('int pthread_timedjoin_np(size_t, void *, void *)')
-  return (thread, milliseconds) => call(thread, null, timespec(Date.now() + milliseconds)) === 0
+  return (thread, milliseconds) => call(thread, null, toTimespec(Date.now() + milliseconds)) === 0
 }
 
 /** Converts milliseconds to a `struct timespec`. */
-function timespec(at: number): BigInt64Array {
+function toTimespec(at: number): BigInt64Array {
   return BigInt64Array.of(BigInt(Math.floor(at / 1000)), BigInt(at % 1000) * 1_000_000n)
 }
 
@@ -119,7 +119,7 @@ export function runJoinable(
     start(called, value, PTHREAD_CREATE_JOINABLE),
 ): bigint | null {
   if (hasTimedJoin) return startThread(name, argument)
-  const call = observedCall(name, argument)
+  const call = createObservedCall(name, argument)
   const thread = startThread(call.name, call.argument)
   if (thread === null) call.destroy()
   else observedCalls.set(thread, call)
@@ -129,14 +129,14 @@ export function runJoinable(
 /** Waits until the thread has ended. */
 export function join(thread: bigint): void {
   if (platform.isWindows) windowsThreads().join(thread)
-  else cFunctions().join(thread, null)
+  else getFunctions().join(thread, null)
   observedCalls.get(thread)?.destroy()
   observedCalls.delete(thread)
 }
 
 function start(name: string, argument: Pointer, detachState: number): bigint | null {
   if (platform.isWindows) return windowsThreads().start(library().address(name), argument)
-  const { initialise, setDetachState, destroy, create } = cFunctions()
+  const { initialise, setDetachState, destroy, create } = getFunctions()
   const attributes = Buffer.alloc(PTHREAD_BYTES)
   const thread = new BigUint64Array(PTHREAD_BYTES / 8)
   initialise(attributes)

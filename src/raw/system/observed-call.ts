@@ -45,7 +45,7 @@ export function bindObservedCalls(): BoundFunctions {
 }
 
 /** Prepares the call `name(argument)`. */
-export function observedCall(name: string, argument: Pointer): ObservedCall {
+export function createObservedCall(name: string, argument: Pointer): ObservedCall {
   const { newList, newCounter } = bindObservedCalls()
   const list = newList() as Pointer
   const counter = newCounter() as Pointer

@@ -24,7 +24,7 @@ interface BoundFunctions {
 
 let boundFunctions: BoundFunctions | undefined
 
-function cFunctions(): BoundFunctions {
+function getFunctions(): BoundFunctions {
   if (boundFunctions) return boundFunctions
   const libc = koffi.load(platform.isWindows ? 'ws2_32.dll' : null)
   boundFunctions = {
@@ -33,14 +33,14 @@ function cFunctions(): BoundFunctions {
     getsockname: libc.func('int getsockname(int, void *, void *)'),
     setsockopt: libc.func('int setsockopt(int, int, int, void *, unsigned int)'),
     close: libc.func(platform.isWindows ? 'int closesocket(int)' : 'int close(int)'),
-    errno: platform.isWindows ? errnoOfWinsock(libc) : lastErrno,
+    errno: platform.isWindows ? bindWinsockErrno(libc) : lastErrno,
     inetPton: libc.func('int inet_pton(int, const char *, void *)'),
   }
   return boundFunctions
 }
 
 /** Returns a function that converts Winsock's last error (`WSA…`) to the corresponding errno. */
-function errnoOfWinsock(library: LibraryHandle): () => number {
+function bindWinsockErrno(library: LibraryHandle): () => number {
   const last = library.func('int WSAGetLastError()')
   const numbers: Record<string, number> = constants.errno
   return () => {
@@ -64,7 +64,7 @@ export interface ProbeOptions {
  * @param address - A numeric address. An IPv6 address may include its interface (`fe80::1%eth0`).
  */
 export function tryPort(address: string, port: number, trial: ProbeOptions): number {
-  const name = address.includes(':') ? ipv6Address(address, port) : ipv4Address(address, port)
+  const name = address.includes(':') ? encodeIpv6Address(address, port) : encodeIpv4Address(address, port)
   return trySockaddr(name, trial)
 }
 
@@ -76,7 +76,7 @@ export function tryAbstractName(name: string): number {
 }
 
 function trySockaddr(name: Buffer, { type, reuseAddress }: ProbeOptions): number {
-  const { socket, bind, setsockopt, close, errno } = cFunctions()
+  const { socket, bind, setsockopt, close, errno } = getFunctions()
   const descriptor = socket(familyOf(name), SOCKET_TYPES[type], 0) as number
   if (descriptor < 0) return -errno()
   // On Windows, SO_REUSEADDR would take the address from a listening socket
@@ -93,13 +93,13 @@ function familyOf(name: Buffer): number {
 
 function portOf(descriptor: number, name: Buffer): number {
   if (familyOf(name) === AF_UNIX) return 0
-  return cFunctions().getsockname(descriptor, name, Uint32Array.of(name.length)) === 0
+  return getFunctions().getsockname(descriptor, name, Uint32Array.of(name.length)) === 0
     ? name.readUInt16BE(2)
-    : -cFunctions().errno()
+    : -getFunctions().errno()
 }
 
 /** Allocates a `struct sockaddr`, and fills in its family and port. */
-function sockaddrHeader(size: number, family: number, port: number): Buffer {
+function createSockaddr(size: number, family: number, port: number): Buffer {
   const name = Buffer.alloc(size)
   if (platform.hasAddressSize) name.set([size, family])
   else name.writeUInt16LE(family)
@@ -108,17 +108,17 @@ function sockaddrHeader(size: number, family: number, port: number): Buffer {
 }
 
 /** Encodes a `struct sockaddr_in`. */
-function ipv4Address(address: string, port: number): Buffer {
-  const name = sockaddrHeader(16, AF_INET, port)
+function encodeIpv4Address(address: string, port: number): Buffer {
+  const name = createSockaddr(16, AF_INET, port)
   name.set(address.split('.').map(Number), 4)
   return name
 }
 
 /** Encodes a `struct sockaddr_in6`. */
-function ipv6Address(address: string, port: number): Buffer {
-  const name = sockaddrHeader(28, AF_INET6, port)
+function encodeIpv6Address(address: string, port: number): Buffer {
+  const name = createSockaddr(28, AF_INET6, port)
   const [plain = '', zone] = address.split('%')
-  cFunctions().inetPton(AF_INET6, plain, name.subarray(8, 24))
+  getFunctions().inetPton(AF_INET6, plain, name.subarray(8, 24))
   const scope = zone && networkInterfaces()[zone]?.find(({ family }) => family === 'IPv6')?.scopeid
   name.writeUInt32LE(scope || 0, 24)
   return name

@@ -41,7 +41,7 @@ interface BoundFunctions {
 
 let boundFunctions: BoundFunctions | undefined
 
-function cFunctions(): BoundFunctions {
+function getFunctions(): BoundFunctions {
   if (boundFunctions) return boundFunctions
   const libc = koffi.load(null)
   boundFunctions = {
@@ -62,9 +62,9 @@ function cFunctions(): BoundFunctions {
 }
 
 /** Tries to set this packet priority on a socket; returns 0 or errno. */
-export function packetPriorityErrno(priority: number): number {
+export function probePacketPriority(priority: number): number {
   if (!platform.isLinux) return 0
-  const { socket, setsockopt, close } = cFunctions()
+  const { socket, setsockopt, close } = getFunctions()
   const descriptor = socket(AF_INET, SOCK_DGRAM, 0) as number
   if (descriptor < 0) return lastErrno()
   const errno = errnoOf(setsockopt(descriptor, SOL_SOCKET, SO_PRIORITY, Int32Array.of(priority), 4))
@@ -76,9 +76,9 @@ export function packetPriorityErrno(priority: number): number {
  * Checks whether a libzmq thread could use this policy and priority; returns 0 or errno. The check briefly
  * applies them to the calling thread.
  */
-export function schedulingErrno(policy: number | undefined, priority: number | undefined): number {
+export function probeScheduling(policy: number | undefined, priority: number | undefined): number {
   if (!platform.isLinux) return 0
-  const { currentThread, getScheduling, setScheduling } = cFunctions()
+  const { currentThread, getScheduling, setScheduling } = getFunctions()
   const before = { policy: new Int32Array(1), parameter: new Int32Array(1) }
   getScheduling(currentThread(), before.policy, before.parameter)
   const wanted = policy ?? before.policy[0]
@@ -92,11 +92,11 @@ export function schedulingErrno(policy: number | undefined, priority: number | u
     if (errno !== 0) return errno
     setScheduling(currentThread(), before.policy[0], before.parameter)
   }
-  return isRealTime || priority === undefined ? 0 : nicenessErrno()
+  return isRealTime || priority === undefined ? 0 : probeNiceness()
 }
 
-function nicenessErrno(): number {
-  const { getNiceness, setNiceness } = cFunctions()
+function probeNiceness(): number {
+  const { getNiceness, setNiceness } = getFunctions()
   const before = getNiceness(PRIO_PROCESS, 0) as number
   // libzmq treats the result -1 of nice(3) as a failure
   if (before + LOWEST_NICE_VALUE === -1) return EPERM
@@ -106,17 +106,17 @@ function nicenessErrno(): number {
 }
 
 /** Checks whether a thread can be restricted to these CPUs; returns 0 or errno. */
-export function affinityErrno(processors: Iterable<number>): number {
+export function probeAffinity(processors: Iterable<number>): number {
   if (!platform.isLinux) return 0
-  const { getAffinity, setAffinity } = cFunctions()
+  const { getAffinity, setAffinity } = getFunctions()
   const before = new Uint8Array(CPU_SET_BYTES)
   if (getAffinity(0, before.length, before) === -1) return lastErrno()
-  const errno = errnoOf(setAffinity(0, before.length, cpuSetOf(processors)))
+  const errno = errnoOf(setAffinity(0, before.length, toCpuSet(processors)))
   if (errno === 0) setAffinity(0, before.length, before)
   return errno
 }
 
-function cpuSetOf(processors: Iterable<number>): Uint8Array {
+function toCpuSet(processors: Iterable<number>): Uint8Array {
   const mask = new Uint8Array(CPU_SET_BYTES)
   for (const each of processors) mask[each >> 3] = (mask[each >> 3] ?? 0) | (1 << (each & 7))
   return mask
@@ -126,7 +126,7 @@ function cpuSetOf(processors: Iterable<number>): Uint8Array {
 export function isSchedulingPolicy(policy: number): boolean {
   if (!platform.isLinux) return true
   // SCHED_DEADLINE needs parameters that libzmq cannot pass
-  return policy !== SCHED_DEADLINE && cFunctions().maxPriority(policy & ~SCHED_RESET_ON_FORK) !== -1
+  return policy !== SCHED_DEADLINE && getFunctions().maxPriority(policy & ~SCHED_RESET_ON_FORK) !== -1
 }
 
 function errnoOf(result: number): number {

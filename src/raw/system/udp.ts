@@ -13,7 +13,7 @@ export function countUdpSockets(address: string, port: number): number | null {
   const [number = 0] = new Uint32Array(Uint8Array.from(address.split('.').map(Number)).buffer)
   if (platform.isWindows) return countOnWindows(number, port)
   if (!platform.isLinux) return null
-  const place = `: ${hexadecimal(number, 8)}:${hexadecimal(port, 4)} `
+  const place = `: ${toHex(number, 8)}:${toHex(port, 4)} `
   try {
     return readFileSync(UDP_TABLE_PATH, 'latin1').split(place).length - 1
   } catch {
@@ -38,6 +38,6 @@ function countOnWindows(address: number, port: number, size = 4096): number | nu
   return rows.filter((at) => table.readUInt32LE(at) === address && table.readUInt16BE(at + 4) === port).length
 }
 
-function hexadecimal(value: number, digits: number): string {
+function toHex(value: number, digits: number): string {
   return value.toString(16).toUpperCase().padStart(digits, '0')
 }

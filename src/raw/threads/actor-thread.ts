@@ -41,7 +41,7 @@ const unthrownFailures = ownData?.unthrownFailures ?? new Int32Array(new SharedA
 let isWatchingExit = false
 let exitDeadline: number | undefined
 
-interface Wait {
+interface WaitOptions {
   /** Completes the warning "waiting for an actor that …". */
   problem: string
   isDone: () => boolean
@@ -70,7 +70,7 @@ export class ActorThread {
     const shared = { flags: this.#flags, unthrownFailures, port }
     this.#port = port1
     this.#thread = launch({ ...call, ...shared, task: describeTask(task), isCzmqActor: true })
-    this.#thread.worker.on('error', (error) => this.#noteLostThread(inspect(error)))
+    this.#thread.worker.on('error', (error) => this.#recordThreadFailure(inspect(error)))
     watchExit()
     if (!this.#waitUntilLoaded() || (pipe && !this.#waitForSignal(pipe))) this.#abortStart()
     if (!setFlag(this.#flags, FLAG.settled)) printFailure(this.#readFailure())
@@ -95,7 +95,7 @@ export class ActorThread {
     })
     if (reason !== 'exit') return
     if (!this.#hasEnded()) warn('an actor has not returned after "$TERM", and is terminated')
-    failProcess()
+    setFailureExitCode()
   }
 
   /** Blocks until the actor has ended and closed its sockets. */
@@ -143,7 +143,13 @@ export class ActorThread {
    * Waits until `isDone` returns true. Returns false if the actor ends first, the deadline passes, or a
    * signal interrupts the wait.
    */
-  #wait({ problem, isDone, pipe, warningDelay = WARNING_DELAY_MS, deadline = Infinity }: Wait): boolean {
+  #wait({
+    problem,
+    isDone,
+    pipe,
+    warningDelay = WARNING_DELAY_MS,
+    deadline = Infinity,
+  }: WaitOptions): boolean {
     const items = pipe ? [{ socket: pipe, fd: 0, events: POLLIN, revents: 0 }] : []
     const warningTime = monotonicTime() + warningDelay
     let [isLate, isInterrupted] = [false, false]
@@ -166,12 +172,12 @@ export class ActorThread {
   #hasEnded(): boolean {
     const isGone = this.#thread.ended
     if (hasFlag(this.#flags, FLAG.ended)) return true
-    if (isGone) this.#noteLostThread('its thread has ended unexpectedly')
+    if (isGone) this.#recordThreadFailure('its thread has ended unexpectedly')
     return isGone
   }
 
   /** Records a failure that the thread could not report, for example because it ran out of memory. */
-  #noteLostThread(description: string): void {
+  #recordThreadFailure(description: string): void {
     if (!setFlag(this.#flags, FLAG.failed)) return
     this.#failure = description
     Atomics.add(unthrownFailures, 0, 1)
@@ -223,11 +229,11 @@ function warn(text: string): void {
 }
 
 function watchExit(): void {
-  if (!isWatchingExit) process.once('exit', failProcess)
+  if (!isWatchingExit) process.once('exit', setFailureExitCode)
   isWatchingExit = true
 }
 
 /** Sets the exit code to 1 if an actor has failed and its error was never thrown. */
-function failProcess(): void {
+function setFailureExitCode(): void {
   if (!ownData && !Number(process.exitCode) && Atomics.load(unthrownFailures, 0) > 0) process.exitCode = 1
 }

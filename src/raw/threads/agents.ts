@@ -66,7 +66,7 @@ export function agentOf(control: Pointer): Agent {
 export function startAgent(kind: AgentData['agent'], context: Pointer): Agent {
   // Bind them now: koffi aborts the process if it binds a function while a worker is being terminated
   bindMessages()
-  if (!hasRoomForWorker()) throw agentError(lastErrno(), 'an agent')
+  if (!hasRoomForWorker()) throw createAgentError(lastErrno(), 'an agent')
   const name = `inproc://czmq.agent.${randomUUID()}`
   const control = bindPair(context, name)
   let updates: Pointer<'void'> | null = null
@@ -89,14 +89,14 @@ export function startAgent(kind: AgentData['agent'], context: Pointer): Agent {
  */
 function bindPair(context: Pointer, endpoint: string): Pointer<'void'> {
   const socket = hasSpareDescriptors() ? newSocket(context) : null
-  if (!socket) throw agentError(lastErrno(), 'zmq_socket')
+  if (!socket) throw createAgentError(lastErrno(), 'zmq_socket')
   closeAtThreadEnd(socket)
   native.zmq_setsockopt(socket, LINGER, new Uint8Array(Int32Array.of(-1).buffer), 4)
   for (const option of [SNDHWM, RCVHWM]) native.zmq_setsockopt(socket, option, new Uint8Array(4), 4)
   if (native.zmq_bind(socket, endpoint) === -1) {
     const errno = lastErrno()
     close(socket)
-    throw agentError(errno, 'zmq_bind', endpoint)
+    throw createAgentError(errno, 'zmq_bind', endpoint)
   }
   return socket
 }
@@ -132,7 +132,8 @@ function launch(data: AgentData): ProgramThread {
  */
 export function request(control: Pointer, command: string, ...args: readonly unknown[]): unknown {
   const id = String(++lastId)
-  if (!sendMultipart(control, [id, command, JSON.stringify(args)])) throw sendError(lastErrno(), command)
+  if (!sendMultipart(control, [id, command, JSON.stringify(args)]))
+    throw createSendError(lastErrno(), command)
   return unwrapReply(waitForReply(id, agentOf(control), REPLY_TIMEOUT_MS))
 }
 
@@ -140,12 +141,12 @@ export function request(control: Pointer, command: string, ...args: readonly unk
  * Creates the error for a failed send. The control socket has no high-water mark, so `EAGAIN` means that the
  * agent's socket is closed.
  */
-function sendError(errno: number, command: string): CzmqError {
-  return errnoName(errno) === 'EAGAIN' ? endedError() : agentError(errno, command)
+function createSendError(errno: number, command: string): CzmqError {
+  return errnoName(errno) === 'EAGAIN' ? createThreadEndedError() : createAgentError(errno, command)
 }
 
-function endedError(): CzmqError {
-  return agentError(constants.errno.EPIPE, "the agent's thread has ended")
+function createThreadEndedError(): CzmqError {
+  return createAgentError(constants.errno.EPIPE, "the agent's thread has ended")
 }
 
 /**
@@ -158,13 +159,13 @@ function waitForReply(id: string, { control, thread }: Omit<Agent, 'updates'>, m
     const [tag, text] = receiveMultipart(control) ?? []
     if (tag !== undefined && tag.toString() === id) return JSON.parse(String(text)) as Reply
     if (tag !== undefined) continue
-    if (ended) throw endedError()
+    if (ended) throw createThreadEndedError()
     const start = monotonicTime()
     // Even if the thread has ended, check once more for its last reply
     ended = !pollForReply(control) && thread.ended
     waited += Math.min(monotonicTime() - start, TIME_SLICE_MS)
   }
-  throw agentError(constants.errno.ETIMEDOUT, 'an agent')
+  throw createAgentError(constants.errno.ETIMEDOUT, 'an agent')
 }
 
 /** Waits for one time slice; returns whether a message may have arrived. */
@@ -172,17 +173,17 @@ function pollForReply(control: Pointer): boolean {
   const count = poll([{ socket: control, fd: 0, events: POLLIN, revents: 0 }], TIME_SLICE_MS)
   if (count !== -1) return count > 0
   const errno = lastErrno()
-  if (errnoName(errno) !== 'EINTR') throw agentError(errno, 'zmq_poll')
+  if (errnoName(errno) !== 'EINTR') throw createAgentError(errno, 'zmq_poll')
   return true
 }
 
 function unwrapReply(reply: Reply): unknown {
   if ('value' in reply) return reply.value
   const { errno, syscall, address } = reply.failed
-  throw agentError(errno, syscall, address)
+  throw createAgentError(errno, syscall, address)
 }
 
-function agentError(errno: number, syscall: string, address?: string): CzmqError {
+function createAgentError(errno: number, syscall: string, address?: string): CzmqError {
   const code = errnoName(errno)
   const where = address === undefined ? '' : ` '${address}'`
   return new CzmqError(code, `${code}: ${native.zmq_strerror(errno)}, ${syscall}${where}`, {

@@ -25,7 +25,7 @@ export interface Attachment {
 const TYPES_WITHOUT_DELIVERY: readonly number[] = [PULL, SUB, DISH, STREAM]
 
 const attachments = new Map<Pointer, Attachment>()
-let cachedInfersLinger: boolean | undefined
+let cachedMustInferLinger: boolean | undefined
 
 /** Returns a socket's record. The socket must be closed by the functions of `worker-cleanup.ts`. */
 export function attachmentOf(socket: Pointer): Attachment {
@@ -53,16 +53,17 @@ export function noteEndpoint(socket: Pointer, action: 'bind' | 'connect', endpoi
     return
   }
   attachment.hasConnected ||= action === 'connect'
-  if (!infersLinger()) return
+  if (!mustInferLinger()) return
   const [, path, port] = /^ipc:\/\/(.+)$|^(?:tcp|wss?):\/\/[^/]*:(\d+)(?:\/|$)/s.exec(endpoint) ?? []
   if (path !== undefined) attachment.endpoints.add(path)
   if (port !== undefined) attachment.endpoints.add(`${action === 'connect' ? '>' : '<'}${Number(port)}`)
 }
 
 /** Whether the addon has to infer the linger of a connection, because libzmq does not pass it. */
-function infersLinger(): boolean {
-  cachedInfersLinger ??= !platform.isWindows && addon() !== null && !library().has('zmq_set_linger_handler')
-  return cachedInfersLinger
+function mustInferLinger(): boolean {
+  cachedMustInferLinger ??=
+    !platform.isWindows && addon() !== null && !library().has('zmq_set_linger_handler')
+  return cachedMustInferLinger
 }
 
 /**

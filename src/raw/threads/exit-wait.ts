@@ -33,7 +33,7 @@ const DISCARDED_MESSAGE =
 /** The open sockets of this thread for which the program has chosen to wait indefinitely. */
 const infiniteLingerSockets = new Set<Pointer>()
 /** The longest linger that this thread has set; 0 unless it exceeds `ABNORMAL_EXIT_TIMEOUT_MS`. */
-let longestLinger = 0
+let maxLingerMs = 0
 let exitStart = 0
 let hasWarned = false
 let hasWatches = false
@@ -46,7 +46,7 @@ export function noteLinger(socket: Pointer): void {
   const linger = readInteger(socket, LINGER) ?? 0
   if (linger < 0) infiniteLingerSockets.add(socket)
   else if (linger <= ABNORMAL_EXIT_TIMEOUT_MS) return
-  longestLinger = Math.max(longestLinger, linger < 0 ? Number.POSITIVE_INFINITY : linger)
+  maxLingerMs = Math.max(maxLingerMs, linger < 0 ? Number.POSITIVE_INFINITY : linger)
   addon()?.noteLinger(linger)
 }
 
@@ -56,7 +56,7 @@ export function noteLinger(socket: Pointer): void {
  * this socket itself.
  */
 export function beforeClose(socket: Pointer): void {
-  if (infiniteLingerSockets.delete(socket) || longestLinger === 0 || !isAbnormalExit()) return
+  if (infiniteLingerSockets.delete(socket) || maxLingerMs === 0 || !isAbnormalExit()) return
   if (readInteger(socket, LINGER) === -1) writeInteger(socket, LINGER, ABNORMAL_EXIT_TIMEOUT_MS)
 }
 
@@ -88,7 +88,7 @@ export function noteConnectingServer(): void {
 }
 
 /** Whether exit must close the sockets and call {@link waitForServers} before it destroys anything else. */
-export function waitsForServers(): boolean {
+export function mustWaitForServers(): boolean {
   return hasConnectingServers && addon() !== null
 }
 
@@ -129,7 +129,7 @@ export function waitAtExit(context: Pointer, linger: number | null): void {
 }
 
 function waitUntil(hasEnded: (milliseconds: number) => boolean, linger: number | null): void {
-  const deadline = deadlineOf(linger)
+  const deadline = computeDeadline(linger)
   if (hasEnded(WARNING_DELAY_MS)) return
   printFatalError()
   restoreDefaultSignals()
@@ -142,11 +142,11 @@ function waitUntil(hasEnded: (milliseconds: number) => boolean, linger: number |
   if (linger === null) writeSync(2, DISCARDED_MESSAGE)
 }
 
-function deadlineOf(linger: number | null): number {
+function computeDeadline(linger: number | null): number {
   if (linger !== null)
     return linger < 0 ? Number.POSITIVE_INFINITY : monotonicTime() + linger + GRACE_PERIOD_MS
   return isAbnormalExit()
-    ? exitStart + Math.max(ABNORMAL_EXIT_TIMEOUT_MS, longestLinger + GRACE_PERIOD_MS)
+    ? exitStart + Math.max(ABNORMAL_EXIT_TIMEOUT_MS, maxLingerMs + GRACE_PERIOD_MS)
     : Number.POSITIVE_INFINITY
 }
 

@@ -6,7 +6,7 @@ import { ownRequire, ownUrl } from '../library/own-file.ts'
 /** The folder for bundled programs. It is inside the repository, so that they can find koffi. */
 const OUTPUT_FOLDER = '../../../build/thread-programs/'
 
-const compiled = new Map<string, URL>()
+const bundledPrograms = new Map<string, URL>()
 
 /**
  * Bundles a thread's program from the sources into one JavaScript file. Node 20 cannot read TypeScript, and
@@ -14,7 +14,7 @@ const compiled = new Map<string, URL>()
  * contains built programs.
  */
 export function bundleFromSources(entry: URL): URL {
-  const known = compiled.get(entry.href)
+  const known = bundledPrograms.get(entry.href)
   if (known) return known
   const { buildSync } = ownRequire('esbuild') as typeof import('esbuild')
   const { outputFiles } = buildSync({
@@ -35,7 +35,7 @@ export function bundleFromSources(entry: URL): URL {
     ownUrl,
   )
   if (!existsSync(file)) writeAtomically(file, text)
-  compiled.set(entry.href, file)
+  bundledPrograms.set(entry.href, file)
   return file
 }
 

@@ -43,7 +43,7 @@ function inheritOrCreateMemory(): Int32Array {
   return new Int32Array(memory)
 }
 
-function cFunctions(): BoundFunctions {
+function getFunctions(): BoundFunctions {
   const { handle } = library()
   boundFunctions ??= {
     newTable: handle.func('void *zhash_new()'),
@@ -64,7 +64,7 @@ function cFunctions(): BoundFunctions {
  * Returns the process's key plus 1; 0 if no key is left. If two threads create a key at once, both use the
  * first.
  */
-function sharedKey(): number {
+function getSharedKey(): number {
   if (Atomics.load(sharedKeyMemory, 0) === 0) {
     const made = threadKeys.create(library().address('zhash_destroy'))
     if (made === null) return 0
@@ -75,11 +75,11 @@ function sharedKey(): number {
 }
 
 /** Returns this thread's cleanup table, and registers it on first use; null if that fails. */
-function cleanupTable(): Pointer | null {
+function getCleanupTable(): Pointer | null {
   if (cachedTable) return cachedTable
-  const key = sharedKey()
+  const key = getSharedKey()
   if (key === 0) return null
-  const made = cFunctions().newTable() as Pointer
+  const made = getFunctions().newTable() as Pointer
   const cell = allocate(8)
   koffi.encode(cell, 'void *', made)
   if (!threadKeys.set(key - 1, cell)) return null
@@ -92,16 +92,16 @@ function cleanupTable(): Pointer | null {
  * binds a function aborts the process.
  */
 export function bindThreadEnd(): void {
-  if (!isMainThread) cleanupTable()
+  if (!isMainThread) getCleanupTable()
 }
 
 /** In a worker, arranges for the C function `name` to be called with `value` when the thread ends. */
-function atThreadEnd(name: string, value: Pointer): void {
+function callAtThreadEnd(name: string, value: Pointer): void {
   if (isMainThread) return
-  const own = cleanupTable()
+  const own = getCleanupTable()
   if (!own) return
-  cFunctions().insert(own, tableKey(name, value), value)
-  cFunctions().setDestructor(own, tableKey(name, value), library().address(name))
+  getFunctions().insert(own, tableKey(name, value), value)
+  getFunctions().setDestructor(own, tableKey(name, value), library().address(name))
 }
 
 function tableKey(name: string, value: Pointer): string {
@@ -126,13 +126,13 @@ export function closeAtThreadEnd(socket: Pointer, poller?: Pointer): void {
     return
   }
   if (poller === undefined) {
-    atThreadEnd('zmq_close', socket)
+    callAtThreadEnd('zmq_close', socket)
     if (cachedTable) sockets.set(socket, { key: tableKey('zmq_close', socket), list: null })
     return
   }
   if (isMainThread) return
-  const list = cellOf(newCallList(['zmq_poller_destroy', poller], ['zmq_close', socket]))
-  atThreadEnd('zlist_destroy', list)
+  const list = storeInCell(newCallList(['zmq_poller_destroy', poller], ['zmq_close', socket]))
+  callAtThreadEnd('zlist_destroy', list)
   if (cachedTable) sockets.set(socket, { key: tableKey('zlist_destroy', list), list })
 }
 
@@ -141,7 +141,7 @@ export function closeAtThreadEnd(socket: Pointer, poller?: Pointer): void {
  * order.
  */
 function newCallList(...calls: [name: string, value: Pointer][]): Pointer {
-  const { newList, append, setItemDestructor } = cFunctions()
+  const { newList, append, setItemDestructor } = getFunctions()
   const list = newList() as Pointer
   for (const [name, value] of calls) {
     append(list, value)
@@ -151,7 +151,7 @@ function newCallList(...calls: [name: string, value: Pointer][]): Pointer {
 }
 
 /** Stores a list in a cell, and returns the cell as a `zlist_t **`. */
-function cellOf(list: Pointer): Pointer {
+function storeInCell(list: Pointer): Pointer {
   const cell = spareCells.pop() ?? allocate(8)
   koffi.encode(cell, 'void *', list)
   return cell
@@ -165,24 +165,24 @@ export function closeEarly(socket: Pointer): boolean {
   const found = sockets.get(socket)
   if (!cachedTable || !found) return false
   sockets.delete(socket)
-  cFunctions().remove(cachedTable, found.key)
+  getFunctions().remove(cachedTable, found.key)
   if (found.list) spareCells.push(found.list)
   return true
 }
 
 /** In a worker, arranges for the ZeroMQ context to be shut down when the thread ends. */
 export function shutDownAtThreadEnd(context: Pointer): void {
-  atThreadEnd('zmq_ctx_shutdown', context)
+  callAtThreadEnd('zmq_ctx_shutdown', context)
 }
 
 /** Shuts down a context that was passed to {@link shutDownAtThreadEnd}. It may then be terminated. */
 export function shutDownEarly(context: Pointer): void {
-  if (cachedTable) cFunctions().remove(cachedTable, tableKey('zmq_ctx_shutdown', context))
+  if (cachedTable) getFunctions().remove(cachedTable, tableKey('zmq_ctx_shutdown', context))
 }
 
 /** In a worker, arranges for the descriptor to be closed when the thread ends. */
 export function closeDescriptorAtThreadEnd(descriptor: number): void {
-  atThreadEnd('close', BigInt(descriptor) as unknown as Pointer)
+  callAtThreadEnd('close', BigInt(descriptor) as unknown as Pointer)
 }
 
 /**
@@ -205,21 +205,21 @@ export interface LentSocket {
  */
 export function lend(socket: Pointer): LentSocket {
   const list = newCallList(['zmq_close', socket])
-  const cell = cellOf(list)
+  const cell = storeInCell(list)
   const keeper = isMainThread ? null : addon()
   if (keeper) keeper.keepLent(socket, cell)
-  else atThreadEnd('zlist_destroy', cell)
+  else callAtThreadEnd('zlist_destroy', cell)
   return { socket, list, cell }
 }
 
 /** Whether a lent socket is still open. */
 export function isLentSocketOpen({ list }: LentSocket): boolean {
-  return Number(cFunctions().sizeOfList(list)) > 0
+  return Number(getFunctions().sizeOfList(list)) > 0
 }
 
 /** Closes a socket that was lent to this thread. Further calls do nothing. */
 export function closeLent({ list }: LentSocket): void {
-  cFunctions().purgeList(list)
+  getFunctions().purgeList(list)
 }
 
 /**
@@ -228,8 +228,8 @@ export function closeLent({ list }: LentSocket): void {
 export function reclaimAndClose({ cell }: LentSocket): void {
   const keeper = isMainThread ? null : addon()
   if (keeper) keeper.closeSocket(cell)
-  else if (cachedTable) cFunctions().remove(cachedTable, tableKey('zlist_destroy', cell))
-  else cFunctions().destroyList(cell)
+  else if (cachedTable) getFunctions().remove(cachedTable, tableKey('zlist_destroy', cell))
+  else getFunctions().destroyList(cell)
   spareCells.push(cell)
 }
 
@@ -237,5 +237,5 @@ export function reclaimAndClose({ cell }: LentSocket): void {
  * Binds in advance the C functions for closing, because a thread that is being terminated must not bind any.
  */
 export function bindClosing(): void {
-  cFunctions()
+  getFunctions()
 }

@@ -19,7 +19,7 @@ export const ZFRAME_DONTWAIT = 4
 const ZFRAME_MORE = 1
 
 /** Calls a function with the non-blocking flag added to its last argument. */
-function withFlag(call: Callable, args: unknown[], dontwait: number): unknown {
+function callWithFlag(call: Callable, args: unknown[], dontwait: number): unknown {
   const last = args.length - 1
   const flags = Number(args[last])
   args[last] = flags | dontwait
@@ -29,12 +29,12 @@ function withFlag(call: Callable, args: unknown[], dontwait: number): unknown {
   return mustWait || (result === -1 && shouldRetry(result)) ? MUST_WAIT : result
 }
 
-const receiveWithFlags: Attempt = (call, args) => withFlag(call, args, DONTWAIT)
+const receiveWithFlags: Attempt = (call, args) => callWithFlag(call, args, DONTWAIT)
 
 function sendWithFlags(socketAt: number, more: number, dontwait: number): Attempt {
   return (call, args) => {
     const hasMore = (Number(args[args.length - 1]) & more) !== 0
-    return noteFrame(args[socketAt] as Pointer, hasMore) ? withFlag(call, args, dontwait) : MUST_WAIT
+    return noteFrame(args[socketAt] as Pointer, hasMore) ? callWithFlag(call, args, dontwait) : MUST_WAIT
   }
 }
 
@@ -65,7 +65,7 @@ const receiveString: Attempt = (_, [source]) => {
 }
 
 /** Only records the "more" flag of the last frame, for a function that has no non-blocking form. */
-function noAttempt(socketAt: number, hasMore: boolean): Attempt {
+function recordFrameOnly(socketAt: number, hasMore: boolean): Attempt {
   return (_, args) => {
     noteFrame(args[socketAt] as Pointer, hasMore)
     return MUST_WAIT
@@ -81,10 +81,10 @@ const NAMES_BY_ATTEMPT: readonly [Attempt, string][] = [
   [sendWithFlags(1, ZFRAME_MORE, ZFRAME_DONTWAIT), 'zframe_send'],
   [sendString(0), 'zstr_send'],
   [sendString(SNDMORE), 'zstr_sendm'],
-  [noAttempt(0, true), 'zstr_sendfm zstr_sendm_compress'],
-  [noAttempt(1, true), 'zmsg_sendm'],
-  [noAttempt(0, false), 'zstr_sendf zstr_sendx zstr_send_compress zsock_send zsock_vsend zsock_bsend'],
-  [noAttempt(1, false), 'zmsg_send'],
+  [recordFrameOnly(0, true), 'zstr_sendfm zstr_sendm_compress'],
+  [recordFrameOnly(1, true), 'zmsg_sendm'],
+  [recordFrameOnly(0, false), 'zstr_sendf zstr_sendx zstr_send_compress zsock_send zsock_vsend zsock_bsend'],
+  [recordFrameOnly(1, false), 'zmsg_send'],
 ]
 
 /** Wraps the waiting form of a function so that it is called only if a non-blocking attempt is not enough. */

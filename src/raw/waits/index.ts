@@ -17,9 +17,9 @@ import { pollItems, sleep, withTimeout } from './timeouts.ts'
  * wait, and a waiting thread does not prevent process exit. io/interruptible.ts explains how Node differs.
  */
 
-type Wrap = (call: Callable) => Callable
+type Wrapper = (call: Callable) => Callable
 
-const blockingSignals: Wrap =
+const wrapWithSignalsBlocked: Wrapper =
   (call) =>
   (...args) =>
     withNodeSignalsBlocked(() => call(...args))
@@ -28,9 +28,9 @@ const blockingSignals: Wrap =
  * Wraps a proxy function. libzmq's proxy loses its state and the current message on any signal, and cannot
  * wait in time slices.
  */
-const proxy = (inSlices: Callable): Wrap => (isInterruptible ? blockingSignals : () => inSlices)
+const wrapProxy = (inSlices: Callable): Wrapper => (isInterruptible ? wrapWithSignalsBlocked : () => inSlices)
 
-const terminateContext: Wrap = (call) => (context: Pointer) => {
+const terminateContext: Wrapper = (call) => (context: Pointer) => {
   const isValid = native.zmq_ctx_get(context, IO_THREADS) !== -1
   const hasEnded = isValid && !isInterruptible ? startTerminating(context) : null
   if (hasEnded) {
@@ -45,11 +45,11 @@ const terminateContext: Wrap = (call) => (context: Pointer) => {
 
 let stopCatching: (() => void) | null = null
 
-const startCatching: Wrap = () => () => {
+const startCatching: Wrapper = () => () => {
   if (process.env.ZSYS_SIGHANDLER !== 'false') stopCatching ??= catchInterrupts()
 }
 
-const afterCatching: Wrap =
+const wrapHandlerChange: Wrapper =
   (call) =>
   (...args) => {
     stopCatching?.()
@@ -57,7 +57,7 @@ const afterCatching: Wrap =
     call(...args)
   }
 
-const OTHER_WAITS: Readonly<Record<string, Wrap>> = {
+const OTHER_WAITS: Readonly<Record<string, Wrapper>> = {
   zmq_poll: () => pollItems,
   zmq_poller_wait: (call) => withTimeout(call, wouldBlock),
   zmq_poller_wait_all: (call) => withTimeout(call, wouldBlock),
@@ -66,16 +66,16 @@ const OTHER_WAITS: Readonly<Record<string, Wrap>> = {
   zclock_sleep: () => sleep,
   zmq_sleep: () => (seconds: number) => sleep(Number(seconds) * 1000),
   zloop_start: (call) => (loop) => runLoop(loop, call),
-  zmq_proxy: proxy(proxyInSlices),
-  zmq_proxy_steerable: proxy(proxyInSlices),
-  zmq_device: proxy((_type, frontend, backend) => proxyInSlices(frontend, backend)),
-  zactor_destroy: blockingSignals,
+  zmq_proxy: wrapProxy(proxyInSlices),
+  zmq_proxy_steerable: wrapProxy(proxyInSlices),
+  zmq_device: wrapProxy((_type, frontend, backend) => proxyInSlices(frontend, backend)),
+  zactor_destroy: wrapWithSignalsBlocked,
   zmq_ctx_term: terminateContext,
   zmq_ctx_destroy: terminateContext,
   zmq_term: terminateContext,
   zsys_catch_interrupts: startCatching,
-  zsys_handler_set: afterCatching,
-  zsys_handler_reset: afterCatching,
+  zsys_handler_set: wrapHandlerChange,
+  zsys_handler_reset: wrapHandlerChange,
 }
 
 /** Wraps a function if it can wait, or if it changes which signals end a wait. */

@@ -1,6 +1,6 @@
 import { constants as system } from 'node:os'
 import type { Callable } from '../binding/declaration.ts'
-import { countOf, hasKnownLayout, readField, writeField } from '../binding/loop-fields.ts'
+import { countTimers, hasKnownLayout, readField, writeField } from '../binding/loop-fields.ts'
 import { native } from '../binding/native.ts'
 import { countTicketStops } from '../callbacks/handlers.ts'
 import { isInterruptible, mayWaitUntil, shouldRetry, TIME_SLICE_MS } from '../io/interruptible.ts'
@@ -66,10 +66,10 @@ function addSliceTimer(loop: Pointer<'zloop_t'>): void {
 
 /** Returns whether the timer had expired, and so was removed by the loop. */
 function removeSliceTimer(loop: Pointer<'zloop_t'>): boolean {
-  const count = countOf(loop, 'timers')
+  const count = countTimers(loop, 'timers')
   native.zloop_timer_end(loop, SLICE_TIMER_ID)
   changeTimerLimit(loop, -1)
-  return countOf(loop, 'timers') === count
+  return countTimers(loop, 'timers') === count
 }
 
 function changeTimerLimit(loop: Pointer<'zloop_t'>, change: number): void {

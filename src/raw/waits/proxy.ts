@@ -15,7 +15,7 @@ import { waitAsInC } from './timeouts.ts'
  */
 
 /** The maximum number of messages that are forwarded in one direction before the other gets its turn. */
-const BURST_SIZE = 1000
+const MAX_BURST_MESSAGES = 1000
 
 /** The frontend or the backend, with the counters that `STATISTICS` reports. */
 interface Side extends PollItem {
@@ -96,20 +96,20 @@ class SlicedProxy {
 
   #work(): boolean {
     const [front, back] = [this.#front, this.#back]
-    if (this.#control?.revents && !this.#obey(this.#control.socket as Pointer)) return false
+    if (this.#control?.revents && !this.#handleCommand(this.#control.socket as Pointer)) return false
     if (this.#state !== 'active') return true
     if (front.revents & zmq.POLLIN && !this.#forward(front, back)) return false
     return (back.revents & zmq.POLLIN) === 0 || this.#forward(back, front)
   }
 
   #forward(from: Side, to: Side): boolean {
-    for (let count = 0; count < BURST_SIZE; count++) {
+    for (let count = 0; count < MAX_BURST_MESSAGES; count++) {
       let bytes = 0
       for (let index = 0, hasMore = true; hasMore; index++) {
         const size = native.zmq_msg_recv(this.#frame, from.socket, zmq.DONTWAIT)
         if (size === -1) return index === 0 && wouldBlock(size)
         hasMore = native.zmq_msg_more(this.#frame) === 1
-        if (!this.#pass(to.socket, hasMore ? zmq.SNDMORE : 0, index)) return false
+        if (!this.#sendAndCapture(to.socket, hasMore ? zmq.SNDMORE : 0, index)) return false
         bytes += size
       }
       countMessage(from.received, bytes)
@@ -120,7 +120,7 @@ class SlicedProxy {
     return true
   }
 
-  #pass(to: Pointer, flags: number, index: number): boolean {
+  #sendAndCapture(to: Pointer, flags: number, index: number): boolean {
     if (this.#capture) {
       native.zmq_msg_copy(this.#copy, this.#frame)
       if (!sendFrame(this.#copy, this.#capture, flags, index)) return false
@@ -128,7 +128,7 @@ class SlicedProxy {
     return sendFrame(this.#frame, to, flags, index)
   }
 
-  #obey(control: Pointer): boolean {
+  #handleCommand(control: Pointer): boolean {
     const size = native.zmq_msg_recv(this.#frame, control, zmq.DONTWAIT)
     if (size === -1) return wouldBlock(size)
     const command = copyBytes(native.zmq_msg_data(this.#frame), size).toString()

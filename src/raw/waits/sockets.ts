@@ -22,10 +22,10 @@ import { waitAsInC } from './timeouts.ts'
  * only the first frame of a message blocks.
  */
 
-type Wrap = (call: Callable) => Callable
+type Wrapper = (call: Callable) => Callable
 
 /** The socket types for which a receive can fail immediately, whereas a poll would wait. */
-const FAILING_RECEIVERS: readonly number[] = [zmq.REQ, zmq.REP, zmq.PUB, zmq.PUSH, zmq.RADIO, zmq.SCATTER, -1]
+const UNPOLLABLE_TYPES: readonly number[] = [zmq.REQ, zmq.REP, zmq.PUB, zmq.PUSH, zmq.RADIO, zmq.SCATTER, -1]
 
 const THREAD_SAFE_TYPES: readonly number[] = [
   zmq.SERVER,
@@ -40,7 +40,7 @@ const THREAD_SAFE_TYPES: readonly number[] = [
 
 /** Polls until a message has arrived, and then calls `attempt` once. */
 function receiveAfterPoll(attempt: () => unknown, socket: Pointer, failure: unknown): unknown {
-  if (FAILING_RECEIVERS.includes(typeOf(socket))) return callInSlices(attempt, socket, zmq.RCVTIMEO)
+  if (UNPOLLABLE_TYPES.includes(typeOf(socket))) return callInSlices(attempt, socket, zmq.RCVTIMEO)
   const items = [{ socket, fd: 0, events: zmq.POLLIN, revents: 0 }]
   const wait = (slice: number) => poll(items, slice)
   const ready = waitAsInC(timeoutOf(socket, zmq.RCVTIMEO), wait, (count) => count === 0)
@@ -50,14 +50,14 @@ function receiveAfterPoll(attempt: () => unknown, socket: Pointer, failure: unkn
 }
 
 /** Retries a call as long as it is interrupted by signals without a listener. */
-function repeat(attempt: () => unknown): unknown {
+function retryWhileInterrupted(attempt: () => unknown): unknown {
   for (;;) {
     const result = attempt()
     if (!shouldRetry(result)) return result
   }
 }
 
-interface Options {
+interface WaitOptions {
   /** The index of the socket argument. */
   socketAt?: number
   /** The flag in the last argument that makes the call non-blocking. */
@@ -71,27 +71,27 @@ interface Options {
   parses?: boolean
 }
 
-function waiting(
+function createWaitWrapper(
   option: number,
-  { socketAt = 0, dontwait = 0, failure = -1, parses = false }: Options = {},
-): Wrap {
+  { socketAt = 0, dontwait = 0, failure = -1, parses = false }: WaitOptions = {},
+): Wrapper {
   const isBlocking = (args: unknown[]) => dontwait === 0 || (Number(args[args.length - 1]) & dontwait) === 0
   const wait = (call: Callable, args: unknown[]) => {
     const attempt = () => call(...args)
     const socket = isBlocking(args) && native.zsock_resolve(args[socketAt] as Pointer)
-    if (!socket) return repeat(attempt)
+    if (!socket) return retryWhileInterrupted(attempt)
     // Other threads would see the short timeouts of a thread-safe socket
     const isShared = THREAD_SAFE_TYPES.includes(typeOf(socket))
     if (option === zmq.RCVTIMEO && (parses || isShared)) return receiveAfterPoll(attempt, socket, failure)
-    return isShared ? repeat(attempt) : callInSlices(attempt, socket, option)
+    return isShared ? retryWhileInterrupted(attempt) : callInSlices(attempt, socket, option)
   }
-  const inOneCall: Wrap =
+  const inOneCall: Wrapper =
     (call) =>
     (...args) => {
       const result: unknown = call(...args)
       return (result === -1 || result === null) && shouldRetry(result) ? wait(call, args) : result
     }
-  const inSlices: Wrap =
+  const inSlices: Wrapper =
     (call) =>
     (...args) => {
       const result = isBlocking(args) ? callBriefly(() => call(...args), args[socketAt], option) : MUST_WAIT
@@ -99,35 +99,38 @@ function waiting(
     }
   if (!parses) return isInterruptible ? inOneCall : inSlices
   return (call) =>
-    isInterruptible ? inOneCall(withoutOldErrno(call)) : (...args) => wait(withoutOldErrno(call), args)
+    isInterruptible ? inOneCall(withClearedErrno(call)) : (...args) => wait(withClearedErrno(call), args)
 }
 
-function withoutOldErrno(call: Callable): Callable {
+function withClearedErrno(call: Callable): Callable {
   return (...args) => {
     setErrno(0)
     return call(...args)
   }
 }
 
-const receiver = (options?: Options) => waiting(zmq.RCVTIMEO, options)
-const sender = (options?: Options) => waiting(zmq.SNDTIMEO, options)
+const wrapReceive = (options?: WaitOptions) => createWaitWrapper(zmq.RCVTIMEO, options)
+const wrapSend = (options?: WaitOptions) => createWaitWrapper(zmq.SNDTIMEO, options)
 
-const NAMES_BY_WRAP: readonly [Wrap, string][] = [
-  [receiver({ failure: null }), 'zstr_recv zstr_recv_compress zframe_recv zmsg_recv zactor_recv'],
-  [receiver(), 'zsock_wait zsocket_wait'],
-  [receiver({ parses: true }), 'zstr_recvx zsock_recv zsock_vrecv zsock_brecv'],
-  [receiver({ dontwait: zmq.DONTWAIT }), 'zmq_recv zmq_recvmsg zmq_recviov'],
-  [receiver({ dontwait: zmq.DONTWAIT, socketAt: 1 }), 'zmq_msg_recv'],
-  [sender(), 'zstr_send zstr_sendm zstr_sendf zstr_sendfm zstr_sendx zstr_send_compress zstr_sendm_compress'],
-  [sender(), 'zsock_send zsock_vsend zsock_bsend zsock_signal zsocket_signal zactor_send'],
-  [sender({ socketAt: 1 }), 'zmsg_send zmsg_sendm'],
-  [sender({ dontwait: zmq.DONTWAIT }), 'zmq_send zmq_send_const zmq_sendmsg zmq_sendiov'],
-  [sender({ dontwait: zmq.DONTWAIT, socketAt: 1 }), 'zmq_msg_send'],
-  [sender({ dontwait: ZFRAME_DONTWAIT }), 'zsocket_sendmem'],
-  [sender({ dontwait: ZFRAME_DONTWAIT, socketAt: 1 }), 'zframe_send'],
+const NAMES_BY_WRAPPER: readonly [Wrapper, string][] = [
+  [wrapReceive({ failure: null }), 'zstr_recv zstr_recv_compress zframe_recv zmsg_recv zactor_recv'],
+  [wrapReceive(), 'zsock_wait zsocket_wait'],
+  [wrapReceive({ parses: true }), 'zstr_recvx zsock_recv zsock_vrecv zsock_brecv'],
+  [wrapReceive({ dontwait: zmq.DONTWAIT }), 'zmq_recv zmq_recvmsg zmq_recviov'],
+  [wrapReceive({ dontwait: zmq.DONTWAIT, socketAt: 1 }), 'zmq_msg_recv'],
+  [
+    wrapSend(),
+    'zstr_send zstr_sendm zstr_sendf zstr_sendfm zstr_sendx zstr_send_compress zstr_sendm_compress',
+  ],
+  [wrapSend(), 'zsock_send zsock_vsend zsock_bsend zsock_signal zsocket_signal zactor_send'],
+  [wrapSend({ socketAt: 1 }), 'zmsg_send zmsg_sendm'],
+  [wrapSend({ dontwait: zmq.DONTWAIT }), 'zmq_send zmq_send_const zmq_sendmsg zmq_sendiov'],
+  [wrapSend({ dontwait: zmq.DONTWAIT, socketAt: 1 }), 'zmq_msg_send'],
+  [wrapSend({ dontwait: ZFRAME_DONTWAIT }), 'zsocket_sendmem'],
+  [wrapSend({ dontwait: ZFRAME_DONTWAIT, socketAt: 1 }), 'zframe_send'],
 ]
 
 /** The wrappers, by function name. */
-export const SOCKET_WAITS: Readonly<Record<string, Wrap>> = Object.fromEntries(
-  NAMES_BY_WRAP.flatMap(([wrap, names]) => names.split(' ').map((name) => [name, wrap])),
+export const SOCKET_WAITS: Readonly<Record<string, Wrapper>> = Object.fromEntries(
+  NAMES_BY_WRAPPER.flatMap(([wrap, names]) => names.split(' ').map((name) => [name, wrap])),
 )

@@ -6,7 +6,7 @@ import { checkedUnbind } from '../../endpoints/bound-endpoints.ts'
 import { hasHostName, lookUpHost, withNumericHost } from '../../endpoints/host-names.ts'
 import { waitUntilFreeAsync } from '../../endpoints/released-endpoints.ts'
 import { failure } from '../../guards/failure.ts'
-import { refuseDisconnectInside } from '../../guards/inproc.ts'
+import { refuseInprocDisconnect } from '../../guards/inproc.ts'
 import { isHandle, markAsHandleWrapper } from '../../handles/handle.ts'
 import { type Zsocket, zsocketKind } from '../../handles/socket-kinds.ts'
 import { POLLIN, POLLOUT } from '../../raw/generated/constants.ts'
@@ -312,7 +312,7 @@ export abstract class Socket {
   disconnect(address: string): void {
     const checked = endpoint('address', address)
     const { handle, pointer } = this.#requireOpen()
-    refuseDisconnectInside(pointer, checked)
+    refuseInprocDisconnect(pointer, checked)
     this.#internals.receiver.drainPartialMessage()
     forgetAddress(handle, checked)
     this.#checkResult('zmq_disconnect', C.zmq_disconnect(pointer, checked), checked)

@@ -2,7 +2,7 @@ import { bytesOrText, endpoint } from '../../common/arguments.ts'
 import { CzmqError, invalidType, invalidValue } from '../../common/errors.ts'
 import { failure } from '../../guards/failure.ts'
 import { copyOf } from '../../guards/option-values.ts'
-import { LARGEST_GROUP } from '../../guards/sockets.ts'
+import { MAX_GROUP_BYTES } from '../../guards/sockets.ts'
 import { isHandle } from '../../handles/handle.ts'
 import { zsocketKind } from '../../handles/socket-kinds.ts'
 import { changeGroup } from '../../raw/io/labelled-frames.ts'
@@ -33,8 +33,8 @@ export interface DishGroupOptions {
 
 function groupOf(name: string, value: unknown): Uint8Array {
   const group = copyOf(bytesOrText(name, value))
-  if (group.length === 0 || group.length > LARGEST_GROUP || group.includes(0))
-    throw invalidValue(name, `must have 1 to ${LARGEST_GROUP} bytes, none of them zero`)
+  if (group.length === 0 || group.length > MAX_GROUP_BYTES || group.includes(0))
+    throw invalidValue(name, `must have 1 to ${MAX_GROUP_BYTES} bytes, none of them zero`)
   return group
 }
 
@@ -45,7 +45,7 @@ function write(options: RadioGroupOptions | undefined): Uint8Array {
 }
 
 /** The largest command that a Dish sends: `LEAVE` and a group. */
-const LARGEST_COMMAND = 6 + LARGEST_GROUP
+const LARGEST_COMMAND = 6 + MAX_GROUP_BYTES
 
 /**
  * Sends each message to the {@link Dish} sockets that have joined its group; slow peers miss messages, unless {@link noDrop}

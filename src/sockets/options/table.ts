@@ -25,7 +25,7 @@ const mechanisms = [null, 'plain', 'curve', 'gssapi']
 
 /** Options of libzmq 4.3.5 that CZMQ 4.2 does not know. */
 const newerOptions = {
-  busyPoll: { number: 113, type: 'int', access: 'rw', least: 0, optional: true },
+  busyPoll: { number: 113, type: 'int', access: 'rw', min: 0, optional: true },
   hiccupMessage: { number: 114, type: 'frame', access: 'w', optional: true },
   verboseUnsubscribe: { number: 115, type: 'flag', access: 'w', optional: true },
   topicsCount: { number: 116, type: 'int', access: 'r', optional: true },

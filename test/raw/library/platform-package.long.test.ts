@@ -91,7 +91,7 @@ describeWithC('the package for the platform', () => {
   })
 
   it('has no addon for sources of another version', async () => {
-    install('other', (source) => source.replace(/INTERFACE = \d+ /, 'INTERFACE = 999 '))
+    install('other', (source) => source.replace(/INTERFACE_VERSION = \d+ /, 'INTERFACE_VERSION = 999 '))
     const text = await print(REPORT, { NODE_PATH: join(folder, 'other') })
     assert.ok(text.startsWith(`arrived package ${libraryFile()} `), text)
     assert.doesNotMatch(text, / package .* package /)

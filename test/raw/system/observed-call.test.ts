@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict'
 import { C, zmq } from '../../../src/index.ts'
 import { join, runJoinable } from '../../../src/raw/system/native-threads.ts'
-import { observedCall } from '../../../src/raw/system/observed-call.ts'
+import { createObservedCall } from '../../../src/raw/system/observed-call.ts'
 
 describe('an observed call', () => {
   it('times out while the function runs, and reports when it has returned', () => {
     const context = C.zmq_ctx_new() ?? assert.fail()
     const socket = C.zmq_socket(context, zmq.PUSH) ?? assert.fail()
-    const call = observedCall('zmq_ctx_term', context)
+    const call = createObservedCall('zmq_ctx_term', context)
     const thread = runJoinable(call.name, call.argument) ?? assert.fail()
     assert.equal(call.returnsWithin(20), false)
     C.zmq_close(socket)
@@ -18,7 +18,7 @@ describe('an observed call', () => {
 
   it('is not made if it is destroyed without a thread', () => {
     const counter = C.zmq_atomic_counter_new() ?? assert.fail()
-    observedCall('zmq_atomic_counter_inc', counter).destroy()
+    createObservedCall('zmq_atomic_counter_inc', counter).destroy()
     assert.equal(C.zmq_atomic_counter_value(counter), 0)
     C.zmq_atomic_counter_destroy([counter])
   })

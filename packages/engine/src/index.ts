@@ -1,5 +1,5 @@
 /**
- * Parallel work on interpreters, in JavaScript and Python.
+ * Runs JavaScript and Python functions in parallel, in a pool of interpreter processes.
  *
  * @packageDocumentation
  */

@@ -1,5 +1,5 @@
 /**
- * Work on engines that outlives its program: tasks and results are kept by NATS JetStream.
+ * A durable task queue for engines. NATS JetStream stores the tasks and results, so they outlive the program.
  *
  * @packageDocumentation
  */

@@ -1,13 +1,13 @@
-// A CSV file in parts, and a sample for those who have none.
+// Reads a CSV file in parts, and generates a sample file.
 
 import { createReadStream } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 
-/** Bytes that are read at once. */
+/** The number of bytes read at a time. */
 export const PART = 4_000_000
 const [QUOTE, NEWLINE] = [34, 10]
 
-/** Yields the header, and then parts that consist of whole rows. A line end between quotes belongs to its row. */
+/** Yields the header, then parts that contain only whole rows. A quoted line break does not end a row. */
 export async function* partsOf(file: string): AsyncGenerator<Buffer, void> {
   let rest = Buffer.alloc(0)
   let hasHeader = false
@@ -39,14 +39,14 @@ function lastRowEnd(data: Buffer): number {
   return end + 1
 }
 
-/** Whether the data ends between quotes. */
+/** Returns whether the data ends inside a quoted field. */
 function isQuoted(data: Buffer): boolean {
   let count = 0
   for (let at = data.indexOf(QUOTE); at !== -1; at = data.indexOf(QUOTE, at + 1)) count++
   return count % 2 === 1
 }
 
-/** Writes five million invented sales. */
+/** Writes five million made-up sales records. */
 export async function writeSample(file: string): Promise<void> {
   const cities = ['Oslo', 'Rome', 'Lisbon', 'Vienna', 'Riga', 'Porto']
   const row = (_: unknown, n: number) =>

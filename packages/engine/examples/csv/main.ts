@@ -1,7 +1,8 @@
 /**
- * Sums a column of a large CSV file by groups, with pandas on all cores. Without arguments, it makes a file of five million rows.
+ * Sums a column of a large CSV file by group, with pandas on all cores. Without arguments, it generates a
+ * file of five million rows.
  *
- *   npm run example:pandas [-- FILE GROUP VALUE]
+ * Usage: npm run example:pandas [-- FILE GROUP VALUE]
  */
 import { mkdtemp, rm, stat } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -18,7 +19,7 @@ interface Summary {
 const { summarise, combine } = module<Summary>(new URL('./summary.py', import.meta.url))
 const [WIDTH, SHOWN] = [32, 20]
 
-/** Draws a bar on a terminal; elsewhere nothing, so that logs stay readable. */
+/** Draws a progress bar, but only on a terminal, so that logs stay readable. */
 function showProgress(share: number): void {
   const bar = '█'.repeat(Math.round(share * WIDTH)).padEnd(WIDTH, '░')
   if (process.stderr.isTTY)

@@ -1,8 +1,8 @@
 /**
- * Which files of a folder say something new, and which repeat themselves? All processors pack each file as tightly as they can; what is
- * left is its information.
+ * Finds the most and the least repetitive files in a folder. All cores compress the files as far as possible,
+ * and the compressed size serves as a measure of information.
  *
- *   npm run example:engine [-- FOLDER]
+ * Usage: npm run example:engine [-- FOLDER]
  */
 import { readdir } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
@@ -11,7 +11,7 @@ import { escapeControls } from 'czmq/text'
 import type { Measured } from './measure.ts'
 import { reportOf, showProgress } from './report.ts'
 
-/** Folders of packages and build output, whose files are written by programs. */
+/** Hidden files, and folders that contain dependencies or build output. */
 const LEFT_OUT = /^(?:\..*|node_modules|dist|build|target|__pycache__)$/
 
 async function filesOf(folder: string): Promise<string[]> {

@@ -1,4 +1,4 @@
-// What engines do with a file.
+// The task that the engines run for each file.
 
 import { readFile } from 'node:fs/promises'
 import { brotliCompressSync, constants } from 'node:zlib'
@@ -6,11 +6,11 @@ import { brotliCompressSync, constants } from 'node:zlib'
 export interface Measured {
   name: string
   bytes: number
-  /** Bytes that are left when everything that repeats is said once. */
+  /** The compressed size in bytes. */
   information: number
 }
 
-/** Larger files are packed with less effort, so that none takes minutes. */
+/** Files above this size are compressed at a lower quality, so that no file takes minutes. */
 const LARGE = 1_000_000
 
 export async function measure(name: string): Promise<Measured> {

@@ -1,4 +1,4 @@
-// What a person sees: a bar while it runs, and two lists at the end.
+// The example's output: a progress bar, and two rankings at the end.
 
 import type { Progress } from '@czmq/engine'
 import { escapeControls } from 'czmq/text'
@@ -6,10 +6,10 @@ import type { Measured } from './measure.ts'
 
 const WIDTH = 32
 const SHOWN = 8
-/** Small files have nothing to repeat. */
+/** Files below this size are too small to compress well, so they are not ranked. */
 const SMALL = 2000
 
-/** On a terminal a bar that grows; elsewhere nothing, so that logs stay readable. */
+/** Draws a progress bar, but only on a terminal, so that logs stay readable. */
 export function showProgress({ done, failed, total = 0, perSecond }: Progress): void {
   if (!process.stderr.isTTY) return
   const share = (done + failed) / Math.max(1, total)

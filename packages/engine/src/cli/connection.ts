@@ -1,26 +1,29 @@
-// The flags that say how a command reaches nameservers and hosts.
+// The flags that configure a command's connections to nameservers and hosts.
 
 import type { Identity } from 'czmq'
 
-/** The variable that `czmq-remote` and `czmq-device` read, too. It has commas between several addresses. */
+/** A comma-separated list of addresses. `czmq-remote` and `czmq-device` read the same variable. */
 export const VARIABLE = 'CZMQ_REMOTE_NAMESERVER'
 /** Where clients look for hosts by default. */
 export const DEFAULT_NAMESERVER = 'tcp://127.0.0.1:2012'
 
-/** What all commands are told about their connections. */
+/** The connection flags that all commands share. */
 export interface ConnectionFlags {
   nameserver?: string[]
   certificate?: string
   allowExposed?: true
 }
 
-/** The nameservers of the flags, or else of the environment; undefined if neither has any. */
+/** Returns the nameservers from the flags, or else from the environment, or undefined if there are none. */
 export function nameserversOf({ nameserver }: ConnectionFlags): string[] | undefined {
   const addresses = nameserver ?? process.env[VARIABLE]?.split(',').filter((each) => each !== '')
   return addresses?.length ? addresses : undefined
 }
 
-/** With `--allow-exposed`, the certificate is loaded here, because hosts and contexts refuse the path of an exposed key. */
+/**
+ * Returns the certificate's path, or with `--allow-exposed` the loaded certificate: hosts and contexts refuse
+ * to load an exposed key themselves.
+ */
 export async function certificateOf({
   certificate,
   allowExposed,

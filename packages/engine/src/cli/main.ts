@@ -2,7 +2,7 @@
 import { CommanderError } from 'commander'
 import { program } from './program.ts'
 
-/** The command `czmq-engine`; nothing imports this file. */
+/** The entry point of the `czmq-engine` command. */
 const [FAILURE, USAGE] = [1, 2]
 
 function codeOf(error: unknown): number {

@@ -15,7 +15,7 @@ Examples:
 
 Exit codes: 0, 1 after a failure, 2 for wrong usage. After SIGTERM or SIGINT, the host shuts down properly and exits with 0.`
 
-/** The whole command line. What it does is loaded when it is needed. */
+/** Defines the commands and options. Each command imports its implementation only when it runs. */
 export function program(): Command {
   const all = new Command('czmq-engine')
     .description(

@@ -1,7 +1,7 @@
 import { EngineService, type ServiceOptions } from '../host/service.ts'
 import { type ConnectionFlags, certificateOf, nameserversOf, VARIABLE } from './connection.ts'
 
-/** What the command line says of a host. */
+/** The command-line flags of a host. */
 export interface HostFlags
   extends ConnectionFlags,
     Partial<Omit<ServiceOptions, 'tags' | 'log' | keyof ConnectionFlags>> {
@@ -13,7 +13,7 @@ export interface HostFlags
 const NOT_REGISTERED = `the host registers at no nameserver, so programs need its address; set --nameserver or ${VARIABLE}`
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
-/** Offers engines until a signal comes. */
+/** Runs a host until the process receives a termination signal. */
 export async function serve({ tag, verbose, address = [], ...options }: HostFlags): Promise<void> {
   const signalled = signal()
   const log = verbose ? (line: string) => void process.stderr.write(`${line}\n`) : undefined
@@ -29,7 +29,7 @@ export async function serve({ tag, verbose, address = [], ...options }: HostFlag
     ...{ certificate, clients, insecure, count, tags: tag, log },
   })
   try {
-    // Without a nameserver there is nothing to wait for
+    // Without a nameserver, there is no registration to wait for
     await Promise.race([nameserver ? host.registered : undefined, signalled])
     process.stdout.write(`engines are at ${host.addresses.join(', ')}\n`)
     if (!nameserver) process.stderr.write(`czmq-engine: ${NOT_REGISTERED}\n`)
@@ -39,7 +39,7 @@ export async function serve({ tag, verbose, address = [], ...options }: HostFlag
   }
 }
 
-/** Resolves with the first signal. A second one ends the process at once. */
+/** Resolves on the first termination signal. A second signal kills the process. */
 function signal(): Promise<void> {
   return new Promise((resolve) => {
     const caught = () => {

@@ -3,12 +3,12 @@ import { alignColumns, escapeControls } from 'czmq/text'
 import { ENGINES, type EnginesApi, type HostStatus } from '../host/service-api.ts'
 import { type ConnectionFlags, certificateOf, DEFAULT_NAMESERVER, nameserversOf } from './connection.ts'
 
-/** Which hosts are meant. */
+/** The flags that select the hosts to contact. */
 export interface ClientFlags extends ConnectionFlags {
   at?: string
 }
 
-/** Does something with each host. Those that do not answer are reported, and the command fails in the end. */
+/** Runs an action on each host. If it fails on some hosts, throws one error that lists them all. */
 async function eachHost(
   { at, ...flags }: ClientFlags,
   action: (host: Remote<EnginesApi>) => Promise<void>,
@@ -33,7 +33,7 @@ async function eachHost(
   }
 }
 
-/** `status`: hosts with their engines. */
+/** Implements `status`: prints each host and its engines. */
 export async function printStatus({ json, ...flags }: ClientFlags & { json?: true }): Promise<void> {
   await eachHost(flags, async (host) => {
     const status = await host.status()
@@ -70,7 +70,7 @@ function tableOf(engines: HostStatus['engines']): string[] {
   return alignColumns([headings, ...rows]).map((line) => `  ${line}`)
 }
 
-/** `end`: ends the engines of a session, on all hosts. */
+/** Implements `end`: stops a session's engines on all hosts. */
 export async function endSession(session: string, flags: ClientFlags): Promise<void> {
   let ended = 0
   await eachHost(flags, async (host) => {

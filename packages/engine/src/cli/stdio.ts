@@ -1,4 +1,4 @@
-// Serves the program that has started this process over ssh: messages come on stdin, and go to stdout.
+// Serves the program that started this process over ssh. Requests arrive on stdin, and replies go to stdout.
 
 import { Socket } from 'node:net'
 import { availableParallelism } from 'node:os'
@@ -6,11 +6,11 @@ import { HostSession } from '../host/session.ts'
 import { ownVersion } from '../host/version.ts'
 import { greeting } from '../message/greeting.ts'
 
-/** Resolves when stdin has ended, and all engines with it. */
+/** Resolves when stdin has ended and all engines have exited. */
 export async function serveStdio(): Promise<void> {
-  // process.stdout would block while the network is slow, and interrupts would have to wait
+  // process.stdout would block on a slow network, which would delay interrupts
   const output = new Socket({ fd: 1, readable: false, writable: true })
-  // Nobody reads any more; stdin ends, too
+  // The client has disconnected, so stop reading as well
   output.on('error', () => process.stdin.destroy())
   output.write(greeting({ version: ownVersion(), processors: availableParallelism() }))
   const session = new HostSession((pieces) => {

@@ -1,6 +1,6 @@
-// Checks what callers pass to engines, so a mistake is an error at its call and not one in another process.
+// Argument checks. They report a mistake at the call site, and not later in another process.
 
-/** How errors name a value that is not what it should be. */
+/** Describes an invalid value for an error message. */
 export function shown(value: unknown): string {
   if (typeof value === 'string') return JSON.stringify(value.length > 40 ? `${value.slice(0, 40)}…` : value)
   if (value === null || typeof value !== 'object')
@@ -8,13 +8,13 @@ export function shown(value: unknown): string {
   return Array.isArray(value) ? 'an array' : 'an object'
 }
 
-/** @throws TypeError if it is not a string with something in it */
+/** @throws TypeError if the value is not a string, or is blank */
 export function checkText(name: string, value: unknown): void {
   if (typeof value !== 'string') throw new TypeError(`${name} must be a string, not ${shown(value)}`)
   if (value.trim() === '') throw new TypeError(`${name} must not be empty`)
 }
 
-/** @throws TypeError if it is not an array of strings */
+/** @throws TypeError if the value is not an array of non-blank strings */
 export function checkTexts(name: string, value: unknown): void {
   if (!Array.isArray(value)) throw new TypeError(`${name} must be an array of strings, not ${shown(value)}`)
   value.forEach((each, index) => {
@@ -22,7 +22,7 @@ export function checkTexts(name: string, value: unknown): void {
   })
 }
 
-/** @throws TypeError if it is not an object with a value for each name */
+/** @throws TypeError if `values` is not a plain object */
 export function checkValues(values: unknown): void {
   if (!isRecord(values))
     throw new TypeError(
@@ -30,12 +30,12 @@ export function checkValues(values: unknown): void {
     )
 }
 
-/** @throws TypeError if these are not options */
+/** @throws TypeError if the value is not a plain object */
 export function checkRecord(name: string, value: unknown): void {
   if (!isRecord(value)) throw new TypeError(`${name} must be an object, not ${shown(value)}`)
 }
 
-/** Whether it is a plain object, of whichever realm. */
+/** Returns whether the value is a plain object from any realm. */
 function isRecord(value: unknown): value is Record<string, unknown> {
   if (typeof value !== 'object' || value === null) return false
   const prototype = Object.getPrototypeOf(value)

@@ -6,7 +6,8 @@ interface Listener {
 const listeners = new WeakMap<AbortSignal, Listener>()
 
 /**
- * Calls a function when a signal is aborted. However many tasks share a signal, it has one listener: Node.js warns of more than ten.
+ * Calls a function when a signal is aborted. All callbacks for a signal share one listener, because Node.js
+ * warns about more than ten.
  *
  * @returns a function that removes the callback
  */

@@ -1,10 +1,10 @@
-/** All names of options. The compiler reports one that is missing here, or too many. */
+/** The set of an options type's keys. The compiler reports missing and extra names. */
 export type OptionNames<Options> = Readonly<Record<keyof Options, true>>
 
 /**
- * An option with a misspelt name would have no effect, and programs in JavaScript have no compiler that finds it.
+ * Rejects unknown options, because a misspelt option would otherwise be ignored in plain JavaScript.
  *
- * @throws TypeError if these are not options, or one of them does not exist
+ * @throws TypeError if `options` is not an object, or has an unknown key
  */
 export function checkNames(options: object, names: Readonly<Record<string, true>>): void {
   if (typeof options !== 'object' || options === null || Symbol.iterator in options)

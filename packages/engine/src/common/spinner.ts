@@ -1,28 +1,33 @@
-// The option `spin` in Node.js, for engines and their program. A pending immediate makes the event loop poll its descriptors
-// without sleeping, so no other event is delayed. czmq_engine/spinning.py has the same rules.
+// Implements the `spin` option for Node.js engines and for the program. A pending immediate makes the event
+// loop poll without sleeping, so other events are not delayed. czmq_engine/spinning.py follows the same
+// rules.
 //
-// It does not yield the core. Node.js can do that only through `node:wasi`, which gains nothing on idle cores, and makes calls
-// up to eight times as slow on busy ones: each yield gives another process a whole time slice.
+// The spinner does not yield the CPU. Node.js can only yield through `node:wasi`, which gains nothing on idle
+// cores. On busy cores it makes calls up to eight times slower, because each yield gives another process a
+// whole time slice.
 
 import { availableParallelism } from 'node:os'
 import { performance } from 'node:perf_hooks'
 
-/** After so many long waits in a row, spinning stops. */
+/** Spinning stops after this many consecutive waits that outlast the spin time. */
 const MOST_MISSES = 4
-/** It is then tried on one of so many waits. The others do not count: on busy cores, spinning is what makes waits long. */
+/**
+ * Once stopped, spinning is retried on every nth wait. The waits in between are not measured, because on busy
+ * cores it is the spinning itself that makes waits long.
+ */
 const RETRY = 32
 
-/** Null if spinning is off, or if this process has one core: the sender of the message needs that core. */
+/** Returns null if spinning is off, or if there is only one core, which the sender of the message needs. */
 export function spinnerFor(microseconds = 0): Spinner | null {
   return microseconds > 0 && availableParallelism() > 1 ? new Spinner(microseconds) : null
 }
 
-/** Keeps the event loop awake at the beginning of each wait for a message. */
+/** Keeps the event loop from sleeping at the start of each wait for a message. */
 export class Spinner {
   readonly #milliseconds: number
   readonly #clock: { now(): number }
   #isWaiting = false
-  /** When this wait becomes a long one; 0 if it does not spin. */
+  /** The time at which the current wait stops spinning; 0 if it does not spin. */
   #deadline = 0
   #misses = 0
   #skipped = 0
@@ -33,7 +38,7 @@ export class Spinner {
     this.#milliseconds = microseconds / 1000
   }
 
-  /** Begins a wait, unless one has begun. */
+  /** Starts a wait, unless one is already in progress. */
   begin(): void {
     if (this.#isWaiting) return
     this.#isWaiting = true
@@ -43,7 +48,7 @@ export class Spinner {
     this.#schedule()
   }
 
-  /** The message has arrived. */
+  /** Ends the wait because a message has arrived. */
   end(): void {
     if (this.#deadline !== 0) this.#misses = this.#clock.now() > this.#deadline ? this.#misses + 1 : 0
     this.#isWaiting = false

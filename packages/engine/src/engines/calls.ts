@@ -8,34 +8,34 @@ export type Yielded<F extends AnyFunction> =
   Result<F> extends AsyncIterable<infer Item> | Iterable<infer Item> ? Awaited<Item> : unknown
 
 /**
- * An object with the values of variables. The caller may specify its type, even as an interface, which `unknown` would not
- * allow.
+ * An object that maps variable names to values. The values are `any`, so that callers can pass an interface
+ * as the type, which `unknown` would not allow.
  */
 // biome-ignore lint/suspicious/noExplicitAny: as above
 export type Variables = Record<string, any>
 
 /** The latency and CPU speed of an engine. */
 export interface Speed {
-  /** The round trip in milliseconds. */
+  /** The round-trip time in milliseconds. */
   network: number
   /** Milliseconds of CPU time for a fixed piece of work. */
   processor: number
 }
 
-/** The methods of one engine, or of each of several. */
+/** The methods of a single engine. {@link Each} offers the same methods for several engines. */
 export interface Calls {
   /** Creates or updates variables in the engine. */
   set(values: Readonly<Record<string, unknown>>): Promise<void>
-  /** The value of a variable. */
+  /** Returns the value of a variable. */
   get<T = unknown>(name: string): Promise<T>
-  /** An object with the values of several variables. */
+  /** Returns an object with the values of several variables. */
   get<T extends Variables = Record<string, unknown>>(names: readonly NoInfer<keyof T & string>[]): Promise<T>
-  /** The names of the engine's variables, sorted. */
+  /** Returns the sorted names of the engine's variables. */
   names(): Promise<string[]>
   /** Removes the engine's variables. */
   clear(): Promise<void>
   /**
-   * The value of an expression in the engine's language. `values` become variables first, and stay.
+   * Evaluates an expression in the engine's language. `values` are set as variables first, and remain set.
    *
    * @example
    * ```ts
@@ -43,32 +43,32 @@ export interface Calls {
    * ```
    */
   evaluate<T = unknown>(code: string, values?: Readonly<Record<string, unknown>>): Promise<T>
-  /** Runs statements in the engine's language. `values` become variables first, and stay. */
+  /** Runs statements in the engine's language. `values` are set as variables first, and remain set. */
   execute(code: string, values?: Readonly<Record<string, unknown>>): Promise<void>
-  /** Runs statements, and returns the values of some variables. Afterwards all variables are as before. */
+  /** Runs statements and returns the values of the named variables. Then restores all variables. */
   volatile<T extends Variables = Record<string, unknown>>(
     code: string,
     names: readonly NoInfer<keyof T & string>[],
     values?: Readonly<Record<string, unknown>>,
   ): Promise<T>
-  /** Makes a module a variable, by its own name if no other is given. */
+  /** Imports a module into a variable, which by default is named after the module. */
   import(module: string, name?: string): Promise<void>
   /**
-   * Sends source files, which can then be imported: `./fft.js` in JavaScript, `fft` in Python. They are removed when the
-   * engine ends.
+   * Sends source files to the engine, which can then import them: as `./fft.js` in JavaScript, or as `fft` in
+   * Python. The files are removed when the engine exits.
    */
   install(...files: (string | URL)[]): Promise<void>
-  /** Runs a function there. */
+  /** Runs a function in the engine. */
   run<F extends AnyFunction>(task: F, ...args: Parameters<F>): Promise<Result<F>>
-  /** The round trip to the engine in milliseconds, including the wait for its queued tasks. */
+  /** Returns the round-trip time to the engine in milliseconds, including the wait for its queued tasks. */
   ping(): Promise<number>
   /** Measures the engine's latency and CPU speed. */
   benchmark(): Promise<Speed>
   /**
-   * Interrupts the running task, and keeps the variables. If the task cannot be interrupted, the engine is killed after a
-   * second.
+   * Interrupts the running task, and keeps the variables. If the task cannot be interrupted, the engine is
+   * killed after a second.
    */
   interrupt(): Promise<void>
-  /** Replaces the engine by a new one without variables. What runs there is lost. */
+  /** Replaces the engine's process with a new one. Variables and running tasks are lost. */
   restart(): Promise<void>
 }

@@ -1,4 +1,4 @@
-// The messages of single tasks.
+// Builds the messages for single tasks.
 
 import { encode } from '../message/encode.ts'
 import { KIND } from '../message/message.ts'
@@ -9,7 +9,7 @@ import type { TaskParts } from '../schedule/task.ts'
 import { type AnyFunction, bound, checkNamedLast, type KnownFunction } from '../tasks/known.ts'
 import { knownFunction } from '../tasks/source.ts'
 
-/** How errors name the arguments of calls that have values of the user. */
+/** The argument names to use in error messages, for the calls that carry user values. */
 const PLACES: Readonly<Record<string, readonly string[]>> = {
   set: ['values'],
   evaluate: ['code', 'values'],
@@ -18,10 +18,10 @@ const PLACES: Readonly<Record<string, readonly string[]>> = {
 }
 
 /**
- * The call of a function.
+ * Builds a task that calls a function.
  *
- * @param caller the method that the program has called
- * @throws TypeError if the function or an argument cannot travel
+ * @param caller the public method that was called; stack traces start at its caller
+ * @throws TypeError if the function or an argument cannot be sent
  */
 export function taskOf(
   task: AnyFunction,
@@ -33,7 +33,7 @@ export function taskOf(
   const origin = originOfCall(uses, caller)
   const frames: Uint8Array[] = []
   const body = `[${uses.id},${JSON.stringify(encodeArguments(args, frames))}]`
-  // A task may wait, or run again: the program can change its arrays meanwhile
+  // Copy the arrays, because the program may modify them while the task is queued or before a retry
   return { kind: KIND.RUN, name: uses.name, body, frames: copied(frames), uses, origin, options }
 }
 
@@ -44,7 +44,7 @@ function encodeArguments(args: readonly unknown[], frames: Uint8Array[]): unknow
 
 const generators = new WeakMap<KnownFunction, KnownFunction>()
 
-/** The call of a generator function, for the key under which its engine is to keep the generator. */
+/** Returns a builder for the task that opens a stream. The engine stores the generator under `key`. */
 export function streamOf(
   task: AnyFunction,
   args: readonly unknown[],
@@ -61,7 +61,7 @@ export function streamOf(
   }
 }
 
-/** Something else that is asked of an engine. */
+/** Builds a task for one of the engine's built-in calls, such as `set` or `evaluate`. */
 export function callOf(
   name: string,
   args: readonly unknown[],

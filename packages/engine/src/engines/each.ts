@@ -1,4 +1,4 @@
-// The same call on each of several engines, with one result for each.
+// Makes the same call on several engines, and collects one outcome per engine.
 
 import type { TaskOptions } from '../schedule/options.ts'
 import type { AnyFunction } from '../tasks/known.ts'
@@ -10,7 +10,9 @@ type Method = (...args: never[]) => Promise<unknown>
 type All<T> = Promise<Settled<T>[]>
 type Values = Readonly<Record<string, unknown>>
 
-/** The methods of an engine, applied to several. Each returns a list of outcomes, in the order of the engines. */
+/**
+ * The methods of an engine, applied to several. Each returns a list of outcomes, in the order of the engines.
+ */
 export interface Each {
   /** {@link Engine.set} on each engine. */
   set(values: Values): All<void>
@@ -54,8 +56,10 @@ const NAMES: readonly (keyof Calls & keyof Each)[] = [
 ]
 
 /**
- * @param options for all tasks
- * @param isParallel whether the engines work at the same time, or one after the other
+ * Creates the object behind `engines.each` and `engines.inTurn`.
+ *
+ * @param options the options for every task
+ * @param isParallel whether the engines run concurrently, rather than in sequence
  */
 export function eachOf(engines: readonly Engine[], options: TaskOptions, isParallel: boolean): Each {
   const call =

@@ -16,23 +16,23 @@ import { readSources } from './sources.ts'
 
 /** The counters and state of an engine. */
 export interface EngineStatistics {
-  /** Tasks, or items of a map, with a result. */
+  /** The number of tasks and map items that succeeded. */
   done: number
-  /** Those that have thrown, or died with their engine. */
+  /** The number of tasks and map items that threw, or whose engine died. */
   failed: number
-  /** How often its process has died. Its end by `restart` or `close` does not count. */
+  /** The number of times its process has died, not counting `restart` and `close`. */
   died: number
-  /** Tasks that were sent to this engine, or are queued for it specifically. */
+  /** The number of unfinished tasks that were sent to this engine, or are queued for this engine only. */
   waiting: number
-  /** Milliseconds of work. */
+  /** The time spent running tasks, in milliseconds. */
   busyTime: number
-  /** Bytes of memory of its process. */
+  /** The resident memory of its process, in bytes. */
   memory: number
 }
 
 type Values = Readonly<Record<string, unknown>>
 
-/** What belongs to an engine, however many objects there are for it: `with` makes more. */
+/** The state that an `Engine` shares with the copies that `with` returns. */
 interface Own {
   readonly engineQueue: EngineQueue
   readonly queue: TaskQueue
@@ -47,7 +47,7 @@ function ownOf(engineQueue: EngineQueue): Own {
   if (known !== undefined) return known
   const pool = new Pool()
   pool.add(engineQueue)
-  // Its order is fixed, so there is nothing to be gained by waiting
+  // These tasks cannot go to another engine, so they are all sent immediately
   const own: Own = {
     engineQueue,
     queue: new TaskQueue(pool, Number.POSITIVE_INFINITY),
@@ -58,13 +58,13 @@ function ownOf(engineQueue: EngineQueue): Own {
   return own
 }
 
-/** The queue of the tasks for this engine alone. */
+/** Returns the queue for tasks that must run on this engine. */
 export function ownQueueOf(engineQueue: EngineQueue): TaskQueue {
   return ownOf(engineQueue).queue
 }
 
 /**
- * An interpreter in a process of its own. It runs one task after the other, and keeps variables.
+ * An interpreter in its own process. It runs tasks in sequence, and keeps its variables between them.
  *
  * @example
  * ```ts
@@ -96,34 +96,35 @@ export class Engine implements Calls, AsyncDisposable {
     return engine.#own.engineQueue
   }
 
-  /** Its name in this program, such as `python-2`. */
+  /** The engine's name in this program, such as `python-2`. */
   get name(): string {
     return this.#own.engineQueue.name
   }
 
-  /** The group that it was started with; empty by default. */
+  /** The `group` option that the engine was started with; empty by default. */
   get group(): string {
     return this.#own.group
   }
 
-  /** What the engine reported when it started. */
+  /** The information that the engine reported when it started. */
   get info(): Readonly<EngineInfo> {
     return this.#own.engineQueue.info
   }
 
-  /** Whether it has anything to do. */
+  /** Whether the engine has running or queued tasks. */
   get busy(): boolean {
     return this.#own.engineQueue.pending > 0 || this.#own.queue.length > 0
   }
 
-  /** A copy of its counters and state. */
+  /** A snapshot of the engine's counters and state. */
   get statistics(): EngineStatistics {
     const { engineQueue, queue } = this.#own
     return { ...engineQueue.statistics, waiting: engineQueue.pending + queue.length }
   }
 
   /**
-   * The engine's variables, live: what is called runs there, and what is awaited is fetched.
+   * A proxy for the engine's variables. Calling a member runs it in the engine, and awaiting a member fetches
+   * its value.
    *
    * @example
    * ```ts
@@ -131,7 +132,7 @@ export class Engine implements Calls, AsyncDisposable {
    * console.log(await engine.ns.math.sqrt(9), await engine.ns.math.pi)
    * ```
    */
-  // biome-ignore lint/suspicious/noExplicitAny: nobody can know the types of variables in another process
+  // biome-ignore lint/suspicious/noExplicitAny: the types of variables in another process are unknown
   get ns(): any {
     return namespaceOf(
       (path) => this.#call('look', path),
@@ -197,7 +198,7 @@ export class Engine implements Calls, AsyncDisposable {
     }
   }
 
-  /** The items of a generator that runs in this engine. See {@link Engines.stream}. */
+  /** Runs a generator in this engine and yields its items. See {@link Engines.stream}. */
   stream<F extends AnyFunction>(task: F, ...args: Parameters<F>): AsyncIterableIterator<Yielded<F>> {
     this.#checkAlive()
     const opening = streamOf(task, args, this.#options, originOf(this.stream))
@@ -227,18 +228,18 @@ export class Engine implements Calls, AsyncDisposable {
     await this.#own.engineQueue.restart()
   }
 
-  /** Resolves when the engine has nothing to do. */
+  /** Resolves when the engine has finished all its tasks. */
   async idle({ signal }: { signal?: AbortSignal } = {}): Promise<void> {
     await this.#own.engineQueue.idle(signal)
   }
 
-  /** The same engine, with other options for its tasks. */
+  /** Returns a view of the same engine that applies these options to its tasks. */
   with(options: TaskOptions): Engine {
     checkTaskOptions(options)
     return new Engine(this.#own, combined(this.#options, options))
   }
 
-  /** Ends the engine: its tasks are interrupted, and its process has 5 seconds to exit normally. */
+  /** Stops the engine. Its tasks are interrupted, and its process has 5 seconds to exit normally. */
   async close(): Promise<void> {
     await this.#own.engineQueue.close()
   }
@@ -248,13 +249,13 @@ export class Engine implements Calls, AsyncDisposable {
     await this.close()
   }
 
-  /** What `console.log` shows. */
+  /** Formats the engine for `console.log`. */
   [inspect.custom](_depth: number, options: InspectOptions): string {
     const { name, group, info, busy } = this
     return `Engine ${inspect({ name, ...(group && { group }), ...info, busy }, options)}`
   }
 
-  /** Code, whose last argument are values for it. */
+  /** Sends a call that runs code. The last argument holds the variables to set first. */
   #run<T>(name: string, code: string, ...rest: [...unknown[], Values | undefined]): Promise<T> {
     checkText('code', code)
     const values = rest.pop()

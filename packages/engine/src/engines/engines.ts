@@ -31,23 +31,26 @@ import { checkStart, type StartOptions, startLocal } from './start.ts'
 
 /** Criteria for selecting engines. All of them must match. */
 export interface EngineSearch {
+  /** The engine's name, such as `python-2`. */
   name?: string
+  /** The `group` option that the engine was started with. */
   group?: string
-  /** The machine's name. */
+  /** The name of the engine's machine. */
   host?: string
+  /** `'node'` or `'python'`. */
   language?: string
 }
 
 const SEARCH: OptionNames<EngineSearch> = { name: true, group: true, host: true, language: true }
 
-/** What containers have in common that `with` has made. */
+/** The state that an `Engines` object shares with the copies that `with` returns. */
 interface Own {
   readonly engines: Engine[]
   readonly pool: Pool
   readonly queue: TaskQueue
-  /** Whoever has started engines ends them. */
+  /** The engines that this container started, and therefore closes. */
   readonly started: Engine[]
-  /** Where engines of other machines come from. */
+  /** The search for remote hosts, if the container was created by `find`. */
   search: { close(): Promise<void> } | null
 }
 
@@ -57,7 +60,7 @@ function newOwn(): Own {
 }
 
 /**
- * Engines that share work: processes with interpreters of JavaScript or Python.
+ * A pool of engines that share work. Each engine is a process that runs JavaScript or Python.
  *
  * @example
  * ```ts
@@ -70,8 +73,8 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
   #options: TaskOptions = {}
 
   /**
-   * @param engines of other containers, which still own them
-   * @throws TypeError if these are not engines
+   * @param engines running engines; the containers that started them still own them
+   * @throws TypeError if the argument is not an iterable of engines
    */
   constructor(engines: Iterable<Engine> = []) {
     if (!(Symbol.iterator in Object(engines)))
@@ -82,9 +85,11 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
   }
 
   /**
-   * Starts engines on this machine. They end with `close`, with `await using`, and with the program.
+   * Starts engines on this machine. They stop on `close`, at the end of an `await using` block, or when the
+   * program exits.
    *
-   * @throws Error if the interpreter is missing, or with what an engine has written if it ends at once; the error of `setup`
+   * @throws Error if the interpreter is missing, if `setup` fails, or if an engine exits during startup (the
+   *   message then includes its output)
    */
   static async start(options: StartOptions = {}): Promise<Engines> {
     checkStart(options)
@@ -95,10 +100,12 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
   }
 
   /**
-   * Starts engines on other machines by `ssh` and its configuration, so hosts are whatever `ssh` accepts: `'n1'`, `'ada@n1'`. They end with
-   * `close`, with `await using`, and with the program. `count` is for each host.
+   * Starts engines on other machines over `ssh`, using your ssh configuration. A host is anything that `ssh`
+   * accepts, such as `'n1'` or `'ada@n1'`, and `count` applies per host. The engines stop on `close`, at the
+   * end of an `await using` block, or when the program exits.
    *
-   * @throws Error with what `ssh` says if a host cannot be reached, and with what to install if it has neither `czmq-engine` nor Python
+   * @throws Error if a host cannot be reached (the message quotes `ssh`), or has neither `czmq-engine` nor
+   *   Python
    * @example
    * ```ts
    * await using engines = await Engines.ssh(['n1', 'n2'], { language: 'python' })
@@ -113,11 +120,11 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
   }
 
   /**
-   * Uses engines on other machines, whose hosts (`czmq-engine`) are registered at a nameserver. Engines join and leave with
-   * their hosts, even during a `map`. They end with `close`, unless they belong to a `session`. Until `close`, they keep the
-   * program alive.
+   * Finds engines on other machines, whose hosts (`czmq-engine`) are registered with a nameserver. Engines
+   * join and leave with their hosts, even during a `map`. They stop on `close`, unless they belong to a
+   * `session`. Until `close`, they keep the program alive.
    *
-   * @throws Error if no host has accepted this program within `connectTimeout`, with what was tried
+   * @throws Error if no host has accepted this program within `connectTimeout`; the message lists the reasons
    * @example
    * ```ts
    * await using engines = await Engines.find({ nameserver: 'tcp://n0:2012#<key>', certificate: 'ada', tags: ['gpu'] })
@@ -130,7 +137,7 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
     return engines
   }
 
-  /** Without those that were closed elsewhere, or have died and could not be replaced. */
+  /** The engines, except those that were closed elsewhere, or died and could not be replaced. */
   get #present(): Engine[] {
     return this.#own.engines.filter((engine) => !Engine.queueOf(engine).isGone)
   }
@@ -140,17 +147,17 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
     return this.#present.length
   }
 
-  /** The engine at an index; from the end if it is negative. */
+  /** Returns the engine at an index. A negative index counts from the end. */
   at(index: number): Engine | undefined {
     return this.#present.at(index)
   }
 
-  /** Some of the engines. They end with the container that has started them. */
+  /** Returns a range of the engines. The container that started them still owns them. */
   slice(start?: number, end?: number): Engines {
     return new Engines(this.#present.slice(start, end))
   }
 
-  /** The engines that match all criteria. */
+  /** Returns the engines that match all criteria. */
   where(search: EngineSearch): Engines {
     checkNames(search, SEARCH)
     const { name, group, host, language } = search
@@ -166,13 +173,13 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
     )
   }
 
-  /** @internal Adds engines that end with this container. */
+  /** @internal Adds engines and takes ownership of them, so that `close` stops them. */
   adopt(engines: readonly Engine[]): void {
     this.#own.started.push(...engines)
     this.add(engines)
   }
 
-  /** @internal A queue of tasks for these engines that gives them no work in advance, and the options of `with`. */
+  /** @internal Returns a new task queue that sends no work in advance, and the options set by `with`. */
   newQueue(): { queue: TaskQueue; options: TaskOptions } {
     return { queue: new TaskQueue(this.#own.pool, 0), options: this.#options }
   }
@@ -186,7 +193,7 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
     }
   }
 
-  /** Removes engines. They finish what they have, and get no more. */
+  /** Removes engines. They finish the tasks that they were sent, and receive no new ones. */
   remove(engines: Iterable<Engine>): void {
     for (const engine of [...engines]) {
       const engineQueue = Engine.queueOf(engine)
@@ -203,9 +210,9 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
   }
 
   /**
-   * Runs a function on the engine that is free first.
+   * Runs a function on the first available engine.
    *
-   * @returns what it returns; rejects with a {@link TaskError} if it throws
+   * @returns the function's result; rejects with a {@link TaskError} if the function throws
    */
   async run<F extends AnyFunction>(task: F, ...args: Parameters<F>): Promise<Result<F>> {
     const parts = taskOf(task, args, this.#options, this.run)
@@ -217,7 +224,8 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
   }
 
   /**
-   * Runs a function for each item, on all engines. Items are taken as results are read, so there may be any number of them.
+   * Runs a function for each item, across all engines. Items are consumed only as fast as results are read,
+   * so the input can be of any size.
    *
    * @throws TypeError if the function cannot be sent, or no engine has its language
    * @example
@@ -265,8 +273,8 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
   }
 
   /**
-   * The items of a generator that runs on the engine that is free first. It begins when they are first asked for, and is at most
-   * 64 items ahead of the reader. Leaving the loop closes the generator.
+   * Runs a generator on the first available engine and yields its items. The generator starts on the first
+   * read, and stays at most 64 items ahead of the reader. Leaving the loop closes it.
    *
    * @throws TypeError if the function or an argument cannot be sent
    * @example
@@ -284,7 +292,7 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
     >
   }
 
-  /** The same engines, with options for all tasks. */
+  /** Returns a view of the same engines that applies these options to every task. */
   with(options: TaskOptions): Engines {
     checkTaskOptions(options)
     const same = new Engines()
@@ -293,18 +301,18 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
     return same
   }
 
-  /** The same call on each engine, at the same time. */
+  /** Makes the same call on all engines concurrently. */
   get each(): Each {
     return eachOf([...this], this.#options, true)
   }
 
-  /** The same call on one engine after the other. */
+  /** Makes the same call on each engine in sequence. */
   get inTurn(): Each {
     return eachOf([...this], this.#options, false)
   }
 
   /**
-   * The engines in the order of their speed, the fastest first. Those that do not respond are left out.
+   * Returns the engines sorted by speed, fastest first. Engines that do not respond are omitted.
    *
    * @param by `'processor'` by default, or `'network'` for latency
    */
@@ -317,7 +325,10 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
     return new Engines(speeds.sort((one, other) => one.time - other.time).map(({ engine }) => engine))
   }
 
-  /** Ends the engines that were started with this container: their tasks are interrupted, and each has 5 seconds to exit normally. */
+  /**
+   * Stops the engines that this container started. Their tasks are interrupted, and each process has 5
+   * seconds to exit normally.
+   */
   async close(): Promise<void> {
     const started = this.#own.started.splice(0)
     await Promise.all([this.#own.search?.close(), ...started.map((engine) => engine.close())])
@@ -329,7 +340,7 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
     await this.close()
   }
 
-  /** What `console.log` shows. */
+  /** Formats the engines for `console.log`. */
   [inspect.custom](_depth: number, options: InspectOptions): string {
     return `Engines ${inspect([...this], options)}`
   }

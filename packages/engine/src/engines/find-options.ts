@@ -2,21 +2,27 @@ import type { Identity } from 'czmq'
 import type { OptionNames } from '../common/option-names.ts'
 import { checkStart, START_OPTIONS, type StartOptions } from './start.ts'
 
-/** Which engines are found. `command`, `env` and `cwd` are those of the hosts. */
+/** The options of {@link Engines.find}. `command`, `env` and `cwd` apply on the hosts. */
 export interface FindOptions extends StartOptions {
-  /** How many in total; by default all that the hosts offer. */
+  /** The total number of engines; by default all that the hosts offer. */
   count?: number | undefined
-  /** The addresses of nameservers that know the hosts, with their public keys: `tcp://n0:2012#<key>`. */
+  /** The addresses of the nameservers where hosts register, with their public keys: `tcp://n0:2012#<key>`. */
   nameserver: string | readonly string[]
-  /** The certificate of this program, with its secret key; or the path of its files. */
+  /** This program's certificate, including its secret key, or the path to it. */
   certificate?: Identity | undefined
-  /** Only hosts that have all these tags. */
+  /** Uses only hosts that have all these tags. */
   tags?: readonly string[] | undefined
-  /** The name of engines that several programs share. They keep their variables when no program uses them. */
+  /**
+   * A name under which several programs share engines. These engines keep running, with their variables, when
+   * no program uses them.
+   */
   session?: string | undefined
   /** How long to wait for the first host to accept this program, in milliseconds; 5000 by default. */
   connectTimeout?: number | undefined
-  /** The reconnect grace period in milliseconds. After it, the engines of a disconnected host count as dead; 1000 by default. */
+  /**
+   * The reconnect grace period in milliseconds. After it, the engines of a disconnected host count as dead;
+   * 1000 by default.
+   */
   patience?: number | undefined
 }
 
@@ -25,10 +31,10 @@ const FIND_OPTIONS: OptionNames<FindOptions> = {
   ...START_OPTIONS,
 }
 
-/** What a timer of Node.js can wait. */
+/** The longest delay that a Node.js timer supports. */
 const LONGEST = 2 ** 31 - 1
 
-/** @throws TypeError or RangeError that names the option */
+/** @throws TypeError or RangeError if an option is invalid */
 export function checkFind(options: FindOptions): void {
   checkStart(options, FIND_OPTIONS)
   const { nameserver, tags = [], session, connectTimeout = 0, patience = 0 } = options

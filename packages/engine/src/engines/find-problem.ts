@@ -1,7 +1,7 @@
 import type { FindOptions } from './find-options.ts'
 import type { KnownHost } from './known-host.ts'
 
-/** Why a host or a nameserver could not be used. */
+/** Describes why a host or a nameserver could not be used. */
 export function problemOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error)
   if (error.name !== 'AccessDenied') return error.message
@@ -9,9 +9,9 @@ export function problemOf(error: unknown): string {
 }
 
 /**
- * The error for a search without a result.
+ * Creates the error for a search that found no engines.
  *
- * @param nameserver why none could be asked, or null
+ * @param nameserver the reason why no nameserver could be queried, or null if one responded
  */
 export function nothingFound(
   hosts: readonly KnownHost[],

@@ -1,4 +1,4 @@
-// Engines of hosts that nameservers know. They join as their hosts appear, and leave with them.
+// Finds hosts through nameservers. Their engines join the container when a host appears, and leave with it.
 
 import { randomUUID } from 'node:crypto'
 import type { Context, NameChange } from '@czmq/remote'
@@ -19,7 +19,9 @@ interface Container {
 
 const CONNECT_TIMEOUT = 5000
 const PATIENCE = 1000
-/** Milliseconds in which a host must report that its engines have exited. It kills them after 5 seconds. */
+/**
+ * How long to wait for a host to report that its engines have exited. The host kills them after 5 seconds.
+ */
 const LONGEST_EXIT = 6000
 
 export class HostSearch {
@@ -29,12 +31,15 @@ export class HostSearch {
   readonly #context: Context
   readonly #connectTimeout: number
   readonly #known = new Map<string, KnownHost>()
-  /** Those that are used, with their engines. */
+  /** The hosts in use, with their engines. */
   readonly #hosts = new Map<RemoteHost, readonly Engine[]>()
   readonly #ended = new AbortController()
-  /** Why no nameserver could be asked; undefined until that is known. */
+  /**
+   * The reason why no nameserver could be queried; null if one responded, undefined while the query is
+   * pending.
+   */
   #problem: string | null | undefined
-  /** Told when the first engines have joined, or why none have in time. */
+  /** Settles `start`: resolves when the first engines join, and rejects if none join in time. */
   #first: { resolve(): void; reject(reason: Error): void } | null = null
   #isLate = false
 
@@ -47,19 +52,18 @@ export class HostSearch {
   }
 
   /**
-   * Looks for hosts until it is closed.
+   * Starts a search that continues until `close`. Resolves when the first engines have joined.
    *
-   * @param engines the container that their engines join
-   * @returns when the first ones have joined
+   * @param engines the container to add engines to
    */
   static async start(options: FindOptions, engines: Container): Promise<HostSearch> {
     const start = startOf(options)
-    // Only programs that use other machines need the C library of ZeroMQ
+    // Imported lazily, so that programs with only local engines do not need the ZeroMQ C library
     const { Context } = await import('@czmq/remote')
     const { nameserver, certificate, connectTimeout = CONNECT_TIMEOUT, patience = PATIENCE } = options
     const context = new Context({
       ...{ nameserver, certificate, patience, linger: patience },
-      // Why a host was not reached must be known in time
+      // Connections must fail before the search times out, so that its error can give their reasons
       connectTimeout: connectTimeout / 2,
     })
     const search = new HostSearch(options, start, engines, context)
@@ -87,7 +91,7 @@ export class HostSearch {
     }
   }
 
-  /** What is followed does not say why nothing comes. */
+  /** Queries the nameservers once, because `watch` does not report that they are unreachable. */
   async #findProblem(): Promise<void> {
     try {
       await this.#context.list({ interface: ENGINES })
@@ -98,7 +102,7 @@ export class HostSearch {
     this.#giveUp()
   }
 
-  /** Uses no host any more. */
+  /** Stops searching, closes the engines and disconnects from all hosts. */
   async close(): Promise<void> {
     this.#ended.abort()
     for (const host of this.#known.values()) host.forget()
@@ -118,7 +122,7 @@ export class HostSearch {
     host.record = record
     host.isGone = type === 'gone'
     this.#known.set(record.service, host)
-    // One that is used goes on: perhaps only the nameserver has forgotten it
+    // Keep a host that is in use, because it may still be running even though its record is gone
     if (host.isGone && host.used === 0) this.#forget(host)
     else this.#fill()
   }
@@ -128,7 +132,7 @@ export class HostSearch {
     this.#known.delete(host.service)
   }
 
-  /** Has hosts start engines as long as some are missing. */
+  /** Asks hosts to start engines until `count` is reached. */
   #fill(): void {
     const { count: wanted = Number.POSITIVE_INFINITY } = this.#options
     const hosts = [...this.#known.values()]
@@ -139,7 +143,7 @@ export class HostSearch {
     }
   }
 
-  /** Uses engines of a host until it is gone, and tries again later. */
+  /** Uses a host's engines until the connection ends, then schedules a retry. */
   async #use(known: KnownHost, count: number): Promise<void> {
     const id = known.lost.pop() ?? randomUUID()
     known.used += count
@@ -155,7 +159,7 @@ export class HostSearch {
     if (known.isGone && known.used === 0) this.#forget(known)
     else known.rest(() => this.#fill())
     this.#giveUp()
-    // Others may have more
+    // Other hosts may have spare engines
     this.#fill()
   }
 
@@ -194,7 +198,7 @@ export class HostSearch {
     }
   }
 
-  /** Says why there are no engines, if the time is over and nothing is under way. */
+  /** Rejects `start` if the timeout has passed and no attempt is still in progress. */
   #giveUp(): void {
     const hosts = [...this.#known.values()]
     if (!this.#isLate || this.#problem === undefined || hosts.some(({ used }) => used > 0)) return

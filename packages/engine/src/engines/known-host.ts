@@ -4,16 +4,16 @@ import type { FindOptions } from './find-options.ts'
 
 const [FIRST_PAUSE, LONGEST_PAUSE] = [200, 5000]
 
-/** A host of which a nameserver has told. */
+/** A host that a nameserver has reported. */
 export class KnownHost {
   record: NameRecord
-  /** So many of its engines are used, or start. */
+  /** The number of its engines that are in use or starting. */
   used = 0
-  /** Uses that are over. The host ends what is left of one when it begins again. */
+  /** The ids of ended attachments. Reusing an id makes the host stop any engines left over from it. */
   readonly lost: string[] = []
-  /** Why it could not be used the last time. */
+  /** The reason why the last attempt to use the host failed. */
   problem: string | null = null
-  /** Whether nameservers know it no more. */
+  /** Whether the host's record has been removed from the nameservers. */
   isGone = false
   #pause = FIRST_PAUSE
   #timer: NodeJS.Timeout | null = null
@@ -26,15 +26,15 @@ export class KnownHost {
     return this.record.service
   }
 
-  /** So many more engines can be used now. */
+  /** Returns the number of additional engines that the host can provide now. */
   offers(options: FindOptions): number {
     if (this.#timer !== null || this.unfit(options) !== null) return 0
-    // Engines of a session have one use, or else it would get the same ones again
+    // Attach to a session only once, because a second attachment would get the same engines
     if (options.session !== undefined && this.used > 0) return 0
     return (this.#data?.count ?? 0) - this.used
   }
 
-  /** Why its engines are not wanted. */
+  /** Returns the reason why the host does not match the options, or null if it matches. */
   unfit({ language = 'node', tags = [] }: FindOptions): string | null {
     if (this.#data === null) return 'it does not say which engines it has'
     if (this.#data.languages[language] === undefined) return `it has no engines for ${language}`
@@ -42,14 +42,14 @@ export class KnownHost {
     return missing.length > 0 ? `it does not have the tag ${missing.join(', ')}` : null
   }
 
-  /** Null for a service that only claims to have engines. */
+  /** The host's advertised data; null if the record does not describe a valid host. */
   get #data(): HostData | null {
     const data = this.record.data as Partial<HostData> | undefined
     const isHost = typeof data?.languages === 'object' && data.languages !== null && Number(data.count) > 0
     return isHost ? (data as HostData) : null
   }
 
-  /** Leaves it alone for a while, each time for longer. */
+  /** Suspends use of the host, with exponential backoff, and then calls the callback. */
   rest(then: () => void): void {
     if (this.#timer !== null) return
     if (this.problem === null) this.#pause = FIRST_PAUSE

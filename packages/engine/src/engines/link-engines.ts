@@ -1,4 +1,4 @@
-// The engines of one link: each gets what is for it, from its start to its end.
+// Routes the messages that arrive on a link to the engines that they belong to.
 
 import type { Link } from '../links/link.ts'
 import { ANSWERS, type DeathBody, type Incoming, KIND, type ReadyBody, SINCE } from '../message/message.ts'
@@ -10,14 +10,14 @@ interface Member {
   readonly name: string
   readonly link: Link
   readonly settings: QueueSettings
-  /** Null until it is ready. */
+  /** Null until the engine is ready. */
   engineQueue: EngineQueue | null
   printing: Printing | null
   ready(engineQueue: Promise<EngineQueue>): void
   failed(death: DeathBody): void
 }
 
-/** Engines of this process have different names. */
+/** The last number used for each name prefix, which keeps engine names unique in this process. */
 const numbers: Record<string, number> = {}
 
 export class LinkEngines {
@@ -29,10 +29,10 @@ export class LinkEngines {
   }
 
   /**
-   * Awaits an engine that was started.
+   * Waits for a started engine to become ready. Rejects if its setup fails, or if it exits first (the error
+   * then includes its stderr).
    *
-   * @param number by which the link knows it
-   * @returns rejects with what it has written to stderr if it ends before it is ready, and with the error of its setup
+   * @param number the link's number for the engine
    */
   join(link: Link, number: number, language: string, settings: QueueSettings): Promise<EngineQueue> {
     const kind = link.host === undefined ? language : `${link.host}-${language}`
@@ -47,7 +47,7 @@ export class LinkEngines {
     })
   }
 
-  /** Gives the engine with the first number the messages of the process with the second one, too. */
+  /** Routes the messages of a successor process to the engine that it belongs to. */
   addSuccessor(number: number, successor: number): void {
     const member = this.#members.get(number)
     if (member !== undefined) this.#members.set(successor, member)

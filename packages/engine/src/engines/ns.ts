@@ -1,10 +1,11 @@
 type Path = readonly string[]
 
 /**
- * The variables of an engine as an object: `ns.math.sqrt(9)` is a call there, `await ns.math.pi` a look at a value.
+ * Creates a proxy for an engine's variables: `ns.math.sqrt(9)` calls a function in the engine, and `await
+ * ns.math.pi` fetches a value.
  *
  * @param look fetches the value at a path
- * @param apply calls what is at a path
+ * @param apply calls the function at a path
  */
 export function namespaceOf(
   look: (path: Path) => Promise<unknown>,
@@ -14,9 +15,9 @@ export function namespaceOf(
     new Proxy(() => {}, {
       get: (_, key) => {
         if (key === Symbol.toPrimitive) return () => refuseToConvert(path)
-        // JSON.stringify would call it there, and nobody would await that
+        // JSON.stringify would call toJSON in the engine, and never await the result
         if (typeof key === 'symbol' || key === 'toJSON') return undefined
-        // Whatever is awaited has a `then`; the namespace itself is no value
+        // Members are thenable, so that they can be awaited. The namespace itself is not
         if (key === 'then') return path.length === 0 ? undefined : thenOf(() => look(path))
         return member([...path, key])
       },

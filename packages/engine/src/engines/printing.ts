@@ -8,11 +8,11 @@ export type Output = 'inherit' | 'ignore' | ((line: OutputLine) => void)
 
 type Streams = Record<OutputLine['stream'], Lines>
 
-/** Makes lines of what one engine prints. Tasks that run at the same time do not mix theirs. */
+/** Splits an engine's output into lines. The output of concurrent tasks is buffered separately. */
 export class Printing {
   readonly #engineQueue: EngineQueue
   readonly #output: Output
-  /** What has been printed by tasks that run; 0 is for what belongs to no task. */
+  /** The line buffers by task number. Key 0 holds output that belongs to no task. */
   readonly #tasks = new Map<number, Streams>()
 
   #isPaused = false
@@ -22,7 +22,7 @@ export class Printing {
     this.#output = output
   }
 
-  /** @param task number of the task that has printed it, or 0 */
+  /** @param task the number of the task that printed the text, or 0 */
   add(task: number, stream: OutputLine['stream'], text: string): void {
     if (this.#output === 'ignore') return
     const streams = this.#tasks.get(task) ?? this.#streamsOf(this.#engineQueue.nameOf(task))
@@ -30,14 +30,14 @@ export class Printing {
     streams[stream].add(text)
   }
 
-  /** A task has its answer, so its last line is complete. */
+  /** Flushes the last line of a task that has finished. */
   ended(task: number): void {
     if (task === 0 || this.#tasks.size === 0) return
     this.#end(this.#tasks.get(task))
     this.#tasks.delete(task)
   }
 
-  /** The process has ended. */
+  /** Flushes all lines after the process has exited. */
   end(): void {
     for (const streams of this.#tasks.values()) this.#end(streams)
     this.#tasks.clear()

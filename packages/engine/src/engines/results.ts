@@ -2,49 +2,53 @@ import { inspect } from 'node:util'
 import type { Outcome } from '../schedule/results.ts'
 import { Engine } from './engine.ts'
 
-/** The outcome of a task, and the engine that ran it. */
+/**
+ * The outcome of a task, as in `Promise.allSettled`. `engine` is the engine that ran it. `index` is the
+ * position of the item in a map, or of the engine in `each` and `inTurn`.
+ */
 export type Settled<T> =
   | { status: 'fulfilled'; engine: Engine; index: number; value: T }
   | { status: 'rejected'; engine: Engine; index: number; reason: unknown }
 
-/** What the results are of: a map on engines, or tasks of a queue. */
+/** A source of results: a map on engines, or a batch in a JetStream queue. */
 export interface ResultRun {
-  /** @param isSettling whether it goes on when an item has failed */
+  /** @param isSettling whether to continue after an item fails */
   begin(isSettling: boolean): void
-  /** The next result, undefined if it is not there yet, null after the last one. */
+  /** Returns the next result, undefined if it is not ready yet, or null after the last one. */
   take(): ItemOutcome | undefined | null
-  /** The next result, once it is there. */
+  /** Waits for the next result. */
   wait(): Promise<ItemOutcome | null>
-  /** Stops what runs, and takes no more items. */
+  /** Cancels the running tasks and stops consuming items. */
   cancel(reason?: unknown): Promise<void>
 }
 
 type ItemOutcome = Pick<Outcome, 'index' | 'value' | 'failed'>
 
 /**
- * The results of a map, which begins when they are first asked for. They can be read once, by `for await`, `toArray` or `settled`.
+ * The results of a map. The map starts on the first read, and its results can be read only once: with `for
+ * await`, `toArray` or `settled`.
  *
- * `for await` and `toArray` fail with the error of the first item that failed, and the rest is cancelled. Leaving the loop
- * also cancels the rest.
+ * If an item fails, `for await` and `toArray` throw its error and cancel the remaining items. Leaving the
+ * loop also cancels them.
  */
 export class Results<T, S = Settled<T>> implements AsyncIterable<T> {
   readonly #run: ResultRun
   readonly #settledOf: (outcome: never) => S
   #isRead = false
 
-  /** @internal @param toSettled what `settled` gives for an outcome of the run */
+  /** @internal @param toSettled converts an outcome to the value that `settled` yields */
   constructor(run: ResultRun, toSettled: (outcome: never) => unknown = settledOf<T>) {
     this.#run = run
     this.#settledOf = toSettled as (outcome: never) => S
   }
 
-  /** Begins the map, and yields its results. */
+  /** Starts the map and yields its results. */
   [Symbol.asyncIterator](): AsyncIterableIterator<T> {
     this.#begin(false)
     return new Reader(this.#run, resultOf<T>)
   }
 
-  /** All results, in the order of their items unless `ordered` is false. */
+  /** Resolves to all results, in input order unless `ordered` is false. */
   async toArray(): Promise<T[]> {
     this.#begin(false)
     const values: T[] = []
@@ -61,13 +65,13 @@ export class Results<T, S = Settled<T>> implements AsyncIterable<T> {
     }
   }
 
-  /** One outcome for each item, whether it succeeded or failed. */
+  /** Yields one outcome for each item, whether it succeeded or failed. */
   settled(): AsyncIterableIterator<S> {
     this.#begin(true)
     return new Reader(this.#run, this.#settledOf)
   }
 
-  /** What `console.log` shows. */
+  /** Formats the object for `console.log`. */
   [inspect.custom](): string {
     return 'Results { read them by for await, toArray() or settled() }'
   }

@@ -3,10 +3,10 @@ import { basename } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 /**
- * Reads source files that engines are to have.
+ * Reads the source files for `install`.
  *
  * @param files paths or URLs
- * @returns names and texts
+ * @returns the base name and content of each file
  */
 export function readSources(files: readonly (string | URL)[]): Promise<[name: string, text: string][]> {
   return Promise.all(

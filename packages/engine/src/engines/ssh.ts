@@ -7,15 +7,17 @@ import type { EngineQueue } from '../schedule/engine-queue.ts'
 import { TaskError } from '../schedule/errors.ts'
 import { checkStart, START_OPTIONS, type Start, type StartOptions, startEngines, startOf } from './start.ts'
 
-/** How engines are started on other machines. `count` is for each of them; `command` and `cwd` are paths there. */
+/**
+ * The options of {@link Engines.ssh}. `count` applies per host; `command` and `cwd` are paths on the host.
+ */
 export interface SshOptions extends StartOptions {
-  /** How `ssh` itself is called. */
+  /** The settings for the `ssh` command. */
   ssh?: SshSettings | undefined
 }
 
 const SSH_OPTIONS: OptionNames<SshOptions> = { ssh: true, ...START_OPTIONS }
 
-/** @throws TypeError or RangeError that names what is wrong */
+/** @throws TypeError or RangeError if a host or an option is invalid */
 export function checkSsh(hosts: readonly string[], options: SshOptions): void {
   if (!Array.isArray(hosts) || hosts.length === 0)
     throw new TypeError("hosts must be a list of at least one name: Engines.ssh(['n1', 'ada@n2'])")
@@ -27,7 +29,7 @@ export function checkSsh(hosts: readonly string[], options: SshOptions): void {
     throw new RangeError(`ssh.timeout must be a number of milliseconds above 0, not ${timeout}`)
 }
 
-/** Starts engines on all hosts. If one of these cannot, the others end theirs. */
+/** Starts engines on all hosts. If any host fails, the engines on the other hosts are closed. */
 export async function startBySsh(hosts: readonly string[], options: SshOptions): Promise<EngineQueue[]> {
   const [start, logins] = [startOf(options), new Logins()]
   const starts = await Promise.allSettled(
@@ -37,7 +39,7 @@ export async function startBySsh(hosts: readonly string[], options: SshOptions):
   const errors = starts.flatMap((each) => (each.status === 'rejected' ? [each.reason as Error] : []))
   if (errors.length === 0) return engineQueues
   await Promise.all(engineQueues.map((engineQueue) => engineQueue.close()))
-  // The same setup fails on all hosts
+  // A failing setup throws the same error on every host, so report it once
   if (errors.length === 1 || errors.every((error) => error instanceof TaskError)) throw errors[0]
   throw new AggregateError(errors, errors.map(({ message }) => message).join('\n'))
 }

@@ -13,48 +13,59 @@ import { knownFunction } from '../tasks/source.ts'
 import { LinkEngines } from './link-engines.ts'
 import type { Output } from './printing.ts'
 
-/** How engines are started. */
+/** The options for starting engines. */
 export interface StartOptions {
   /** The number of engines; by default one for each CPU core. */
   count?: number | undefined
-  /** What they run: `'node'` by default. */
+  /** The language of the engines; `'node'` by default. */
   language?: 'node' | 'python' | undefined
-  /** The interpreter, that of a virtual environment for instance. By default the Node.js of this process, or `python3`. */
+  /**
+   * The interpreter, for example from a virtual environment. By default this process's Node.js, or `python3`.
+   */
   command?: string | undefined
-  /** Arguments for the interpreter. For Node.js by default those of this process, so a loader for TypeScript is inherited. */
+  /**
+   * Arguments for the interpreter. By default, Node.js engines inherit this process's flags, such as a
+   * TypeScript loader.
+   */
   args?: readonly string[] | undefined
-  /** Variables of the environment, besides those of this process. */
+  /** Environment variables to add to those of this process. */
   env?: Readonly<Record<string, string>> | undefined
-  /** The working folder, where modules are looked for. By default that of this process. */
+  /** The working directory, from which modules are resolved. By default this process's working directory. */
   cwd?: string | undefined
-  /** A name by which the engines can be found with `where`. */
+  /** A label for selecting these engines with `where`. */
   group?: string | undefined
-  /** How many tasks of an engine may overlap while they wait for something; 1 by default. They share its variables. */
+  /**
+   * The number of asynchronous tasks that an engine may run concurrently; 1 by default. They share its
+   * variables.
+   */
   concurrency?: number | undefined
   /**
-   * The destination of their output. `'inherit'`, the default, prints each line in this process, prefixed with the engine's
-   * name.
+   * The destination of their output. `'inherit'`, the default, prints each line in this process, prefixed
+   * with the engine's name.
    */
   output?: Output | undefined
   /**
-   * A task that runs in each engine before its first task, also in replacements; or a list of that task and its arguments. It has no
-   * timeout.
+   * A task to run before any other in each new engine process, including replacements; or an array of the
+   * task and its arguments. It has no timeout.
    */
   setup?: AnyFunction | readonly [AnyFunction, ...unknown[]] | undefined
   /** The number of tasks after which an engine is replaced by a new one. Each item of a map counts. */
   maxTasks?: number | undefined
-  /** Bytes of resident memory above which an engine is replaced after a task. Engines then get no work in advance. */
+  /**
+   * The resident memory in bytes above which an engine is replaced after a task. With this option, engines
+   * are not sent work in advance.
+   */
   maxMemory?: number | undefined
   /**
-   * Microseconds that an engine polls for its next task, and this program for a result, before they sleep: a whole number
-   * from 0 (off, the default) to 10000. It shortens calls that follow each other, and costs CPU time.
+   * How long an engine polls for its next task, and this program for a result, before sleeping. An integer
+   * from 0 (off, the default) to 10000 microseconds. It speeds up consecutive calls at the cost of CPU time.
    */
   spin?: number | undefined
 }
 
-/** More are refused: each is a process. */
+/** The limit for `count` and `concurrency`. Each engine is a process. */
 const MOST_ENGINES = 1024
-/** Microseconds, as for the sockets of czmq. */
+/** The same limit as for czmq's sockets. */
 const LONGEST_SPIN = 10_000
 
 export const START_OPTIONS: OptionNames<StartOptions> = {
@@ -63,8 +74,8 @@ export const START_OPTIONS: OptionNames<StartOptions> = {
 }
 
 /**
- * @param names of all options that the caller has
- * @throws TypeError or RangeError that names the option
+ * @param names the option names that the calling method accepts
+ * @throws TypeError or RangeError if an option is invalid
  */
 export function checkStart(
   options: StartOptions,
@@ -100,10 +111,10 @@ function checkLimits({ maxTasks = 1, maxMemory = 1 }: StartOptions): void {
     throw new RangeError(`maxMemory must be a number of bytes, not ${maxMemory}`)
 }
 
-/** The options of a start, with what is made of them once for all hosts. */
+/** Start options with `setup` already encoded, so that it is encoded only once for all hosts. */
 export interface Start extends Omit<StartOptions, 'setup'> {
   setup?: Setup | undefined
-  /** For the numeric libraries of each engine. */
+  /** The thread limit for each engine's numeric libraries. */
   threads?: number | undefined
 }
 
@@ -131,15 +142,15 @@ function checkCommand({ command, args, env, cwd, group }: StartOptions): void {
     if (typeof value !== 'string') throw new TypeError(`env.${name} must be a string, not ${value}`)
 }
 
-/** Whoever starts engines: the host in this process, or the way to another one. */
+/** A link that can start engines: the in-process host, or a connection to a remote host. */
 export interface Starter extends Link {
   start(options: EngineOptions): number
 }
 
 /**
- * Starts engines. If one cannot start, the others are ended.
+ * Starts engines. If any engine fails to start, the others are stopped.
  *
- * @param connect makes the link, which gives what the engines say to the function
+ * @param connect creates the link, which passes the engines' messages to `receive`
  */
 export async function startEngines(
   options: Start,
@@ -149,7 +160,7 @@ export async function startEngines(
   const { language = 'node', command, args, env, cwd, concurrency = 1, output = 'inherit', threads } = options
   const { setup, maxTasks, maxMemory } = options
   const watchesMemory = maxMemory === undefined ? undefined : true
-  // Programs share the engines of a session only if their options are equal, so 0 is left out
+  // Omit 0, because programs share a session's engines only if their options are equal
   const spin = options.spin || undefined
   const own: EngineOptions = { language, command, args, env, cwd, concurrency, threads, watchesMemory, spin }
   const linkEngines = new LinkEngines(output)
@@ -170,7 +181,7 @@ export async function startEngines(
   }
 }
 
-/** Starts engines of this machine. */
+/** Starts engines on this machine. */
 export function startLocal(options: StartOptions, count: number): Promise<EngineQueue[]> {
   const threads = threadsFor(availableParallelism(), count)
   return startEngines({ ...startOf(options), threads }, count, (receive) => new Host(receive))

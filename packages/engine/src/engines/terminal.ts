@@ -1,17 +1,17 @@
-// The program's own stdout and stderr, as the destination of what engines print.
+// Writes the engines' output to the program's stdout and stderr.
 
 import type { OutputLine } from '../host/output.ts'
 
 type Stream = OutputLine['stream']
 
-/** Unwritten bytes above which an engine that prints must wait. */
+/** The number of buffered bytes above which a printing engine is paused. */
 const MOST_UNWRITTEN = 1_000_000
 
-/** The engine whose progress is on the last line of the terminal, which has no end yet. */
+/** The engine whose progress is shown on the terminal's last, unterminated line. */
 let drawn: { engine: string; stream: Stream } | null = null
 const waiting: Record<Stream, Set<() => void>> = { stdout: new Set(), stderr: new Set() }
 
-/** Writes a line after the name of its engine. In a terminal, progress is redrawn in place. */
+/** Writes a line, prefixed with its engine's name. On a terminal, progress lines are redrawn in place. */
 export function writeLine({ engine, stream, text, progress }: OutputLine): void {
   const target = process[stream]
   if (!target.isTTY || (drawn === null && !progress)) {
@@ -22,7 +22,7 @@ export function writeLine({ engine, stream, text, progress }: OutputLine): void 
   drawn = progress ? { engine, stream } : null
 }
 
-/** Leaves the engine's progress on the screen. */
+/** Terminates the engine's progress line, so that it stays on the screen. */
 export function keepLine(engine: string): void {
   if (drawn?.engine !== engine) return
   process[drawn.stream].write('\n')
@@ -33,7 +33,7 @@ export function isBlocked(stream: Stream): boolean {
   return process[stream].writableLength > MOST_UNWRITTEN
 }
 
-/** Calls the function once, when all is written or the stream is closed. */
+/** Calls `resume` once, when the stream drains or closes. */
 export function whenDrained(stream: Stream, resume: () => void): void {
   const all = waiting[stream]
   const drained = () => {

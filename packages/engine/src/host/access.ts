@@ -2,26 +2,28 @@ import { ConfigurationError } from '@czmq/remote'
 import type { CurveClients, Identity } from 'czmq'
 import { isWindows } from './platform.ts'
 
-/** Who may use engines, and so do whatever the user of their host may do. */
+/** The access control options. A program that may use engines can do anything that the host's user can. */
 export interface Access {
   /** The host's certificate, or the path of its files. */
   certificate?: Identity | undefined
-  /** Certificates of programs that may use engines, or the folder with them. */
+  /** The certificates of the allowed programs, or a folder that contains them. */
   clients?: CurveClients | undefined
-  /** Lets everybody use engines who can connect. */
+  /** Allows any program that can connect to use engines. */
   insecure?: boolean | undefined
 }
 
 /**
- * IPC sockets are files that only their user can open. Abstract ones (`ipc://@name`) are open to all users of the machine, so they need a
- * certificate, as TCP does. So do all IPC sockets on Windows, where `umask` does not protect them.
+ * Addresses that need no certificate. An IPC socket is a file that only its owner can open. The exceptions
+ * are abstract sockets (`ipc://@name`), which all local users can reach, and IPC on Windows, where `umask`
+ * has no effect.
  */
 const PRIVATE = isWindows ? /^inproc:/ : /^(?:ipc:\/\/(?!@)|inproc:)/
 
 /**
- * Checks that only known programs can run code here. Other users of the machine could connect to 127.0.0.1, too.
+ * Checks that only known programs can run code on this host. 127.0.0.1 is not exempt, because other local
+ * users can connect to it.
  *
- * @throws ConfigurationError that says what is missing
+ * @throws ConfigurationError if `certificate` or `clients` is missing
  */
 export function checkAccess(addresses: readonly string[], { certificate, clients, insecure }: Access): void {
   const open = addresses.find((address) => !PRIVATE.test(address))
@@ -38,7 +40,7 @@ export function checkAccess(addresses: readonly string[], { certificate, clients
     )
 }
 
-/** Does something that makes sockets to which no other user of this machine can connect. */
+/** Runs a function with a umask that keeps other users from connecting to the sockets that it creates. */
 export async function privately<T>(make: () => Promise<T>): Promise<T> {
   const before = process.umask(0o077)
   try {

@@ -1,23 +1,24 @@
-// A program that ends without `close()` still waits for its idle engines to exit: whatever runs after it finds their files complete.
-// Nothing asynchronous runs in an 'exit' listener, so this reads the descriptors itself.
+// Makes a program that exits without `close()` wait for its idle engines, so that their files are complete
+// when the next command runs. An 'exit' listener cannot run asynchronous code, so the pipes are read
+// synchronously.
 
 import { readSync } from 'node:fs'
 import type { Readable, Writable } from 'node:stream'
 
-/** A process that exits when its input has ended. */
+/** A child process that exits when its input is closed. */
 export interface Exiting {
   input: Writable
-  /** What it writes, and what receives that. The end of the first one is that of the process. */
+  /** The output pipes and their handlers. End of file on the first pipe means that the process has exited. */
   outputs: readonly (readonly [Readable, (piece: Buffer) => void])[]
   isIdle(): boolean
 }
 
-/** Milliseconds in which an engine must have exited. */
+/** The time that an engine is given to exit. */
 export const LONGEST_EXIT = 5000
 
 const all = new Set<Exiting>()
 
-/** @returns forgets it */
+/** Registers a process to wait for on exit, and returns a function that unregisters it. */
 export function atExit(exiting: Exiting): () => void {
   if (all.size === 0) process.on('exit', waitForAll)
   all.add(exiting)
@@ -38,7 +39,10 @@ function waitForAll(): void {
   }
 }
 
-/** @returns whether more may follow. Pipes have no descriptor on Windows, so nothing waits there */
+/**
+ * Reads all available data, and returns whether more may follow. Pipes have no descriptor on Windows, so
+ * there it returns false immediately.
+ */
 function readAll(pipe: Readable, receive: (piece: Buffer) => void, end: number): boolean {
   const descriptor = (pipe as { _handle?: { fd?: number } })._handle?.fd ?? -1
   try {

@@ -1,4 +1,4 @@
-// An engine as its host sees it: messages to it and from it, its output, and how a task is stopped that is no longer wanted.
+// The host's side of one engine process: exchanges messages, captures output and stops cancelled tasks.
 
 import { ANSWERS, type DeathBody, type Incoming, KIND, type Outgoing, TASKS } from '../message/message.ts'
 import { MessageReader } from '../message/reader.ts'
@@ -12,25 +12,25 @@ import { LastLines } from './output.ts'
 import { PatientTimer } from './patient-timer.ts'
 import { Stopping } from './stopping.ts'
 
-/** How a process has ended. */
+/** Describes how a process ended. */
 export type Death = Omit<DeathBody, 'final'>
 
 export interface ChildListener {
   message(message: Incoming): void
-  /** Text that came without a message: of native code, or of a program that a task has started. */
+  /** Receives raw output, which comes from native code or from a subprocess of a task. */
   text(stream: 'stdout' | 'stderr', text: string): void
-  /** It has ended, and all that it had written was read. */
+  /** Called when the process has exited and all its output has been read. */
   died(death: Death): void
 }
 
-/** Messages of one turn of the event loop are written together up to this size. */
+/** Pending messages are joined into one write up to this size. */
 const TOGETHER = 1_000_000
 const MOST_TOGETHER = 64
-/** Milliseconds after which an interpreter that does not begin is taken for something else. */
+/** The time after which an interpreter that has not sent READY is killed. */
 const UNTIL_READY = 60_000
 
 export class Child {
-  /** Resolves when the process has ended and its listener knows. */
+  /** Resolves when the process has exited and the listener has been notified. */
   readonly ended: Promise<void>
   readonly #process: EngineProcess
   readonly #name: string
@@ -41,22 +41,24 @@ export class Child {
 
   readonly #stopping: Stopping
   readonly #start: PatientTimer
-  /** Tasks without an answer, in the order in which they were sent. */
+  /** The tasks without a reply, in the order in which they were sent. */
   readonly #unanswered = new Set<number>()
-  /** Those of Node engines that are no longer wanted. */
+  /** The cancelled tasks that need a PROCEED message. Only used for Node.js engines. */
   readonly #cancelled = new Set<number>()
-  /** Tasks that had begun when it was told to end. Their answers may be incomplete, so they are discarded. */
+  /**
+   * The tasks that had started when shutdown began. Their replies may be incomplete, so they are discarded.
+   */
   readonly #cutShort = new Set<number>()
-  /** Kills it, if it was told to end. */
+  /** Kills the process if its shutdown takes too long. Null until shutdown begins. */
   #deadline: PatientTimer | null = null
   #isReady = false
   #hasEnded = false
   #unwritten: Buffer[] = []
-  /** Why it was killed, unless a user wanted that. */
+  /** The reason why the host killed the process, if it malfunctioned. */
   #problem: string | undefined
   #resolveEnded: () => void = () => {}
 
-  /** @param name the folder for its source files has it */
+  /** @param name the name of the process's folder for installed source files */
   constructor(name: string, options: EngineOptions, listener: ChildListener) {
     this.#name = name
     this.#options = options
@@ -80,7 +82,7 @@ export class Child {
     this.#start = new PatientTimer(UNTIL_READY, () =>
       this.#break(`${command.program} did not become ready in ${UNTIL_READY / 1000} s`),
     )
-    // Until it is ready its program waits for it
+    // Keep the program alive until the engine is ready
     this.#process.hold(true)
   }
 
@@ -99,11 +101,14 @@ export class Child {
     }
     if (this.#unwritten.length === 0) queueMicrotask(() => this.#write())
     this.#unwritten.push(...pack(message))
-    // A program that makes thousands of tasks in one go keeps no engine waiting
+    // Flush early, so that the engine can start while the program is still queueing thousands of tasks
     if (this.#unwritten.length >= MOST_TOGETHER) this.#write()
   }
 
-  /** Stops a task: if it has not begun it never will; else its signal is aborted, it is interrupted, and at last the process is killed. */
+  /**
+   * Cancels a task. A queued task is dropped. For a running task, the steps are to abort its signal, to
+   * interrupt it, and finally to kill the process.
+   */
   cancel(task: number): void {
     if (!this.#unanswered.has(task)) return
     this.pause(false)
@@ -112,17 +117,17 @@ export class Child {
     this.#stopping.stop(task)
   }
 
-  /** Interrupts what runs. */
+  /** Interrupts the running tasks. */
   interrupt(): void {
     for (const task of this.#running()) this.#stopping.interrupt(task)
   }
 
-  /** Stops reading from it, or goes on. It then blocks when it prints. */
+  /** Pauses or resumes reading from the process. While paused, the engine blocks when it prints. */
   pause(isPaused: boolean): void {
     this.#process.pause(isPaused && !this.isEnding)
   }
 
-  /** Stops its tasks, and then lets the process exit as programs do. */
+  /** Cancels all tasks, and then lets the process exit normally. */
   end(): void {
     if (this.isEnding || this.#hasEnded) return
     this.#deadline = new PatientTimer(LONGEST_EXIT, () => {
@@ -154,7 +159,10 @@ export class Child {
     return [...take(this.#unanswered, this.#options.concurrency)]
   }
 
-  /** SIGINT ends JavaScript that does not return. Where a task waits for a promise, the message does, which comes after it. */
+  /**
+   * Interrupts a task. In Node.js, SIGINT stops synchronous code, and the INTERRUPT message that follows
+   * stops a task that awaits a promise.
+   */
   #interrupt(task: number): void {
     this.pause(false)
     if (this.#options.language === 'node') this.#process.interrupt()
@@ -214,7 +222,7 @@ export class Child {
   #answered(task: number): void {
     this.#unanswered.delete(task)
     this.#stopping.ended(task)
-    // The engine waits for this before it goes on: an interrupt that was on its way would have hit the next task
+    // The engine waits for PROCEED, so that an interrupt still in flight cannot hit the next task
     if (this.#cancelled.delete(task)) this.#control(KIND.PROCEED, task)
     if (this.#unanswered.size > 0) return
     if (this.isEnding) this.#endMessages()
@@ -226,7 +234,7 @@ export class Child {
     if (stream === 'stderr') this.#errors.write(text)
   }
 
-  /** It cannot go on. */
+  /** Kills a process that has malfunctioned, and records the reason. */
   #break(problem: string): void {
     this.#problem = problem
     this.kill()

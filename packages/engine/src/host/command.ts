@@ -1,4 +1,4 @@
-// The command that starts an engine.
+// Builds the command line that starts an engine.
 
 import { existsSync } from 'node:fs'
 import { homedir } from 'node:os'
@@ -12,7 +12,7 @@ export interface Command {
   args: string[]
 }
 
-/** @param files folder for source files that the program sends */
+/** @param files the folder for source files that the program installs */
 export function commandFor(options: EngineOptions, files: string): Command {
   const { language, command, args, cwd, concurrency, watchesMemory, spin } = options
   const own = [
@@ -32,13 +32,13 @@ export function commandFor(options: EngineOptions, files: string): Command {
 }
 
 /**
- * The path of a program that engines run.
+ * Returns the path of a file in the engine runtime.
  *
- * @throws Error in a program that was bundled together with this package
+ * @throws Error if the file is missing because this package was bundled into the program
  */
 export function runtime(name: string): string {
   const here: string | undefined = import.meta.url
-  // Bundles in the form of CommonJS do not know where they are. Of `new URL(…)`, bundlers would make a copy of some file
+  // CommonJS bundles have no import.meta.url. Avoid `new URL(…)`, which bundlers treat as an asset to copy
   const path = here?.startsWith('file:') ? join(dirname(fileURLToPath(here)), '..', 'runtime', name) : name
   if (path !== name && existsSync(path)) return path
   throw new Error(
@@ -47,19 +47,22 @@ export function runtime(name: string): string {
   )
 }
 
-/** One file, which the build makes. In the repository the sources run, by whatever loads TypeScript for this process. */
+/**
+ * Returns the path of the Node.js runtime: the built bundle, or the TypeScript source when this package runs
+ * from source. The engine then inherits this process's loader.
+ */
 function nodeRuntime(): string {
   return runtime(import.meta.url?.endsWith('.ts') ? 'node.ts' : 'node.cjs')
 }
 
-/** The options with `~` in their paths replaced by the home folder, as a shell would. */
+/** Expands a leading `~` in `command` and `cwd` to the home directory, as a shell would. */
 export function withHome(options: EngineOptions): EngineOptions {
   const expanded = (path: string | undefined) =>
     path !== undefined && /^~(?:\/|$)/.test(path) ? join(homedir(), path.slice(1)) : path
   return { ...options, command: expanded(options.command), cwd: expanded(options.cwd) }
 }
 
-/** Why an interpreter did not start, and what helps. */
+/** Creates an error that explains why an interpreter failed to start, and how to fix it. */
 export function startProblem(
   error: NodeJS.ErrnoException,
   { program }: Command,

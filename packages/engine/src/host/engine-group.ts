@@ -1,4 +1,5 @@
-// Engines of this machine for programs elsewhere: those of one program, which end with it, or those that several programs share.
+// A group of local engines that serves remote programs. It either belongs to one program and stops with it,
+// or is shared by several.
 
 import { availableParallelism } from 'node:os'
 import { type DeathBody, type Incoming, KIND, type Outgoing } from '../message/message.ts'
@@ -9,23 +10,23 @@ import { type EngineStatus, type EngineUser, SharedEngine } from './shared-engin
 import { TaskMetrics } from './task-metrics.ts'
 
 export interface GroupOptions {
-  /** Whether several programs use them, and they stay when none does. */
+  /** Whether several programs may use the engines, which then keep running when none does. */
   isShared: boolean
-  /** So many engines each program can have. */
+  /** The maximum number of engines per program. */
   most: number
-  /** Counts their tasks. */
+  /** The counters for the engines' tasks. */
   metrics?: TaskMetrics
 }
 
 export class EngineGroup {
-  /** So many engines each program can have. */
+  /** The maximum number of engines per program. */
   readonly most: number
   readonly #isShared: boolean
   readonly #metrics: TaskMetrics
   readonly #host = new Host((message) => this.#receive(message))
-  /** By the host's numbers. */
+  /** The engines, keyed by the host's engine number. */
   readonly #engines = new Map<number, SharedEngine>()
-  /** Numbers of functions that engines know. */
+  /** The function ids that are in use in this group. */
   readonly #functions = new Set<number>()
 
   constructor({ isShared, most, metrics = new TaskMetrics() }: GroupOptions) {
@@ -34,12 +35,12 @@ export class EngineGroup {
     this.most = most
   }
 
-  /** What the engines do. */
+  /** The status of each engine that is ready. */
   get status(): EngineStatus[] {
     return [...this.#engines.values()].flatMap(({ status }) => status ?? [])
   }
 
-  /** An engine that the program does not use yet: one that is there, or else a new one. */
+  /** Returns an engine with these options that the program does not use yet. Starts one if necessary. */
   engineFor(program: EngineUser, options: EngineOptions): SharedEngine {
     const wanted = JSON.stringify(options)
     for (const engine of this.#engines.values())
@@ -50,20 +51,23 @@ export class EngineGroup {
     return engine
   }
 
-  /** @returns the number by which engines know a function of a program: its own one, if no other program has used that */
+  /** Allocates a group-wide id for a program's function. The program's own id is kept if it is free. */
   functionFor(own: number): number {
-    // Those of programs are positive
+    // Programs use positive ids, so a negative id cannot collide
     const number = this.#functions.has(own) ? -this.#functions.size : own
     this.#functions.add(number)
     return number
   }
 
   send(message: Outgoing): void {
-    // A program that is slow, or disappears, must not stop the engines of others
+    // A slow or disconnected program must not pause engines that other programs use
     if (message.kind !== KIND.PAUSE || !this.#isShared) this.#host.send(message)
   }
 
-  /** A program has closed an engine. If nobody else can use it, the engine ends, which its program is told. */
+  /**
+   * Handles STOP from a program. A private engine exits, and the program receives DIED; a shared engine keeps
+   * running.
+   */
   stop(program: EngineUser, engine: SharedEngine): void {
     if (this.#isShared) this.leave(program, engine)
     else this.#end(engine)
@@ -74,14 +78,14 @@ export class EngineGroup {
     void this.#host.stop(engine.number)
   }
 
-  /** A program no longer uses an engine. What has begun goes on if the engine stays. */
+  /** Detaches a program from an engine. On a shared engine, the program's running tasks continue. */
   leave(program: EngineUser, engine: SharedEngine): void {
     for (const task of engine.leave(program))
       this.#host.send({ kind: KIND.CANCEL, task, body: 'null', engine: engine.number })
     if (!this.#isShared) this.#end(engine)
   }
 
-  /** Ends all engines. */
+  /** Stops all engines. */
   async close(): Promise<void> {
     for (const engine of this.#engines.values()) engine.ending()
     await this.#host.close()

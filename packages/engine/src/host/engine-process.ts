@@ -1,4 +1,4 @@
-// The process of an engine: its pipes, its signals and its end.
+// Manages an engine's child process: its pipes, signals and exit.
 
 import { type ChildProcess, spawn } from 'node:child_process'
 import type { Socket } from 'node:net'
@@ -11,26 +11,29 @@ import type { EngineOptions } from './options.ts'
 import { PatientTimer } from './patient-timer.ts'
 import { APART, isWindows, NO_PYTHON } from './platform.ts'
 
-/** How a process has ended. */
+/** The exit status of a process. */
 export interface End {
   exitCode: number | null
   signal: string | null
 }
 
 export interface ProcessListener {
-  /** Bytes of the engine's answers. */
+  /** Receives a chunk of the engine's replies. */
   answers(piece: Buffer): void
-  /** Text that did not come as a message: of native code, or of a program that a task has started. */
+  /** Receives raw output, which comes from native code or from a subprocess of a task. */
   text(stream: 'stdout' | 'stderr', text: string): void
-  /** The system could not start it. */
+  /** Called if the process could not be spawned. */
   failed(error: NodeJS.ErrnoException): void
-  /** It has ended, and all that it had written was read. */
+  /** Called when the process has exited and all its output has been read. */
   ended(end: End): void
 }
 
 type Pipe = Socket & { ref(): void; unref(): void }
 
-/** A program that has left the engine's process group may hold its descriptors; it is not waited for. */
+/**
+ * How long to wait for the pipes to close after exit. A subprocess that has left the engine's process group
+ * may keep them open indefinitely.
+ */
 const LONGEST_END = 500
 
 const STDOUT = 1
@@ -44,7 +47,7 @@ export class EngineProcess {
   #wasKilled = false
   #isBusy = false
   #isPaused = false
-  /** Whether it keeps the program running, as every process does at first. */
+  /** Whether the process keeps the event loop alive, as a new child process does. */
   #isHeld = true
   #isReleasing = false
 
@@ -66,7 +69,7 @@ export class EngineProcess {
     if (pieces.length > 1) pipe?.uncork()
   }
 
-  /** The engine exits when it has read all messages. */
+  /** Closes the message pipe. The engine exits after reading the remaining messages. */
   endMessages(): void {
     const pipe = this.#pipe(MESSAGES)
     pipe?.write('', () => pipe.destroy())
@@ -79,18 +82,18 @@ export class EngineProcess {
       this.#pipe(descriptor)?.[isPaused ? 'pause' : 'resume']()
   }
 
-  /** Writes to the second pipe, which Python reads while a task runs. */
+  /** Writes to the control pipe, which a Python engine reads even while a task runs. */
   control(record: Uint8Array): void {
     this.#pipe(CONTROL)?.write(record)
   }
 
-  /** Does nothing on Windows, where every signal kills. */
+  /** Sends SIGINT. Does nothing on Windows, where every signal kills the process. */
   interrupt(): void {
     const pid = this.#alive()
     if (pid !== undefined && !isWindows) process.kill(pid, 'SIGINT')
   }
 
-  /** Ends it at once, and the programs that its tasks have started. */
+  /** Kills the process and any subprocesses that its tasks have started. */
   kill(): void {
     const pid = this.#alive()
     if (pid === undefined) return
@@ -100,13 +103,13 @@ export class EngineProcess {
     else killGroup(pid)
   }
 
-  /** Only an engine that has something to do keeps the program running, or one whose end is awaited. */
+  /** Refs or unrefs the process. Only an engine that is busy or being killed keeps the program alive. */
   hold(isBusy: boolean): void {
     this.#isBusy = isBusy
     if (isBusy || this.#wasKilled) this.#setHeld(true)
     else if (this.#isHeld && !this.#isReleasing) {
       this.#isReleasing = true
-      // The program often has the next task as soon as it knows the last result
+      // Defer the unref, because the program often sends the next task right after a result
       setImmediate(() => {
         this.#isReleasing = false
         if (!this.#isBusy && !this.#wasKilled) this.#setHeld(false)
@@ -122,14 +125,14 @@ export class EngineProcess {
     this.#pipe(ANSWERS)?.[method]()
   }
 
-  /** Its number, which can belong to another process once this one has ended. */
+  /** Returns the pid, or undefined after exit, when another process may have reused it. */
   #alive(): number | undefined {
     const child = this.#process
     return child?.exitCode === null && child.signalCode === null ? child.pid : undefined
   }
 
   #pipe(descriptor: number): Pipe | undefined {
-    // There are none if this process has no descriptors left
+    // stdio is undefined if spawn ran out of file descriptors
     const pipes = this.#process?.stdio as readonly unknown[] | undefined
     return pipes?.[descriptor] as Pipe | undefined
   }
@@ -147,7 +150,7 @@ export class EngineProcess {
     ] as const
     for (const [pipe, receive] of outputs) pipe.on('data', receive)
     const forget = atExit({ input: this.#pipe(MESSAGES) as Pipe, outputs, isIdle: () => !this.#isBusy })
-    // An error after the start is that of a signal, which nobody needs to know
+    // After the spawn, errors only report a failure to send a signal, which can be ignored
     child.on('error', () => {})
     child.on('exit', () => {
       release(pid)
@@ -165,13 +168,16 @@ export class EngineProcess {
   }
 }
 
-/** @returns null if Node.js refuses to start it, which the listener learns later, as it does of what the system refuses */
+/**
+ * Spawns the process. If `spawn` throws, returns null and reports the error asynchronously, like any other
+ * spawn failure.
+ */
 function start(command: Command, options: EngineOptions, listener: ProcessListener): ChildProcess | null {
   try {
     if (options.language === 'python' && NO_PYTHON !== null) throw new Error(NO_PYTHON)
     return spawn(command.program, command.args, {
       stdio: ['ignore', 'pipe', 'pipe', 'pipe', 'pipe', 'pipe'],
-      // Ctrl-C in a terminal is for the program, which decides what becomes of its engines
+      // Ctrl-C in a terminal must reach only the program, which decides what happens to its engines
       ...APART,
       env: environmentOf(options),
       cwd: options.cwd,
@@ -186,6 +192,6 @@ function killGroup(pid: number): void {
   try {
     process.kill(-pid, 'SIGKILL')
   } catch {
-    // Nobody is left
+    // The process group no longer exists
   }
 }

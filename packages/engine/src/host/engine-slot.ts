@@ -1,15 +1,18 @@
-// An engine as its users see it: one process after the other.
+// An engine with a stable number. The slot starts a new process whenever the previous one exits.
 
 import { type DeathBody, type Incoming, KIND, type Outgoing } from '../message/message.ts'
 import { Child, type Death } from './child.ts'
 import type { EngineOptions } from './options.ts'
 
-/** Milliseconds before each new try. One that is never ready again, or never does anything, is given up then. */
+/**
+ * The delay before each restart. The engine is given up if this many replacements in a row die without doing
+ * any work.
+ */
 const PAUSES = [0, 200, 1000]
-/** Milliseconds after which an engine has shown that it can live. */
+/** The uptime after which a process counts as healthy, even if it has run no tasks. */
 const PROVEN = 10_000
 
-/** Names the folders for source files. */
+/** Makes the names of the folders for source files unique. */
 let launched = 0
 
 export class EngineSlot {
@@ -17,7 +20,7 @@ export class EngineSlot {
   readonly #options: EngineOptions
   readonly #receive: (message: Incoming) => void
   #child: Child | null = null
-  /** When its process became ready. */
+  /** The time at which the current process became ready. */
   #ready: number | null = null
   #wasReady = false
   #hasWorked = false
@@ -32,7 +35,7 @@ export class EngineSlot {
     this.#launch()
   }
 
-  /** Passes a message on, or does what it asks of the host. */
+  /** Handles a control message, or forwards any other message to the process. */
   send(message: Outgoing): void {
     const child = this.#child
     if (message.kind === KIND.CANCEL) child?.cancel(message.task)
@@ -42,7 +45,7 @@ export class EngineSlot {
     else child?.send(message)
   }
 
-  /** Resolves when its process is gone. */
+  /** Stops the engine. Resolves when its process has exited. */
   async stop(): Promise<void> {
     this.#isStopped = true
     const child = this.#child
@@ -85,7 +88,7 @@ export class EngineSlot {
     else this.#pause = setTimeout(() => this.#launch(), pause)
   }
 
-  /** Whether the process could work, so that its end says nothing about the next one. */
+  /** Returns whether the process worked properly, so that its death does not count as a failed start. */
   #wasOfUse({ begun }: Death): boolean {
     if (this.#ready === null) return false
     return this.#hasWorked || (begun ?? []).length > 0 || performance.now() - this.#ready > PROVEN

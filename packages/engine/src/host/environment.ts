@@ -9,7 +9,7 @@ const THREADS = [
   ...['VECLIB_MAXIMUM_THREADS', 'POLARS_MAX_THREADS'],
 ]
 
-/** The number of threads for each of so many engines; undefined if one has all cores. */
+/** Returns the thread limit for each of `count` engines, or undefined if there should be no limit. */
 export function threadsFor(processors: number, count: number): number | undefined {
   return count > 1 && Number.isFinite(count) ? Math.max(1, Math.floor(processors / count)) : undefined
 }

@@ -1,4 +1,4 @@
-// The engines of one machine: starts them, passes messages on, and ends them.
+// Starts and stops the engines on this machine, and routes messages to them.
 
 import { type DeathBody, type Incoming, KIND, type Outgoing } from '../message/message.ts'
 import { withHome } from './command.ts'
@@ -10,15 +10,13 @@ export class Host {
   readonly #slots = new Map<number, EngineSlot>()
   #started = 0
 
-  /** @param receive gets what engines say, with the number of the engine; also when one is ready, or has died */
+  /** @param receive called with each message from an engine, including READY and DIED */
   constructor(receive: (message: Incoming) => void) {
     this.#receive = receive
   }
 
   /**
-   * Starts an engine. Whether that worked is told by a message: READY, or DIED with `final`.
-   *
-   * @returns its number
+   * Starts an engine and returns its number. The outcome arrives as a message: READY, or DIED with `final`.
    */
   start(options: EngineOptions): number {
     const number = ++this.#started
@@ -26,17 +24,17 @@ export class Host {
     return number
   }
 
-  /** Passes a message to the engine that it names, or does what it asks of the host. */
+  /** Routes a message to the engine that it is addressed to. */
   send(message: Outgoing): void {
     this.#slots.get(message.engine ?? 0)?.send(message)
   }
 
-  /** Ends one engine. Resolves when its process is gone. */
+  /** Stops one engine. Resolves when its process has exited. */
   async stop(number: number): Promise<void> {
     await this.#slots.get(number)?.stop()
   }
 
-  /** Ends all engines. */
+  /** Stops all engines. */
   async close(): Promise<void> {
     await Promise.all([...this.#slots.values()].map((slot) => slot.stop()))
   }

@@ -1,6 +1,8 @@
-// Ends what a killed program leaves behind. Engines end by themselves when their program has ended, but not while they compute; so a
-// shell holds a list of them. When its standard input ends, it interrupts those that are left, and kills them after a second.
-// Windows needs no shell: see platform.ts.
+// Cleans up after a program that was killed. Idle engines exit when their program does, but busy engines do
+// not notice. So a watchdog shell keeps a list of their pids. When its stdin closes, it interrupts the
+// remaining engines, and kills them a second later.
+//
+// Windows needs no watchdog: see platform.ts.
 
 import { type ChildProcess, spawn } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -9,8 +11,9 @@ import { join } from 'node:path'
 import { isWindows } from './platform.ts'
 
 /**
- * Lines are `+ PID` or `- PID`: a process that has ended must leave the list, because its number can be given to another one. What is
- * killed is its process group, with programs that tasks have started.
+ * The watchdog script. It reads lines of the form `+ PID` and `- PID`. An exited process must be removed from
+ * the list, because its pid can be reused. The script kills whole process groups, which include the
+ * subprocesses of tasks.
  */
 const SCRIPT = `while read -r sign pid; do
   if [ "$sign" = + ]; then all="$all -$pid"; continue; fi
@@ -46,7 +49,7 @@ function start(): Keeper {
 function startShell(folder: string): ChildProcess {
   const shell = spawn('/bin/sh', ['-c', SCRIPT, 'czmq-engine-keeper', folder], {
     stdio: ['pipe', 'ignore', 'ignore'],
-    // Ctrl-C in a terminal is not for it
+    // Ctrl-C in a terminal must not reach the watchdog
     detached: true,
   })
   shell.on('error', () => {})
@@ -56,17 +59,17 @@ function startShell(folder: string): ChildProcess {
   return shell
 }
 
-/** The process is killed when this one has ended. */
+/** Registers a process to be killed when this process exits. */
 export function keep(pid: number): void {
   ready().shell?.stdin?.write(`+ ${pid}\n`)
 }
 
-/** The process has ended. */
+/** Unregisters a process that has exited. */
 export function release(pid: number): void {
   keeper?.shell?.stdin?.write(`- ${pid}\n`)
 }
 
-/** Where an engine may write source files; removed when this process has ended. */
+/** Returns an engine's folder for source files. It is removed when this process exits. */
 export function folderFor(engine: string): string {
   return join(ready().folder, engine)
 }
@@ -79,6 +82,6 @@ function remove(folder: string): void {
   try {
     rmSync(folder, { recursive: true, force: true })
   } catch {
-    // Windows refuses while another program, such as a virus scanner, has a file open
+    // On Windows, this fails while another program, such as a virus scanner, has a file open
   }
 }

@@ -1,4 +1,4 @@
-// What this machine has to offer.
+// Detects the interpreters on this machine.
 
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
@@ -6,7 +6,7 @@ import { NO_PYTHON } from './platform.ts'
 
 const run = promisify(execFile)
 
-/** Languages of engines, with the versions of their interpreters. */
+/** The available languages, with the versions of their interpreters. */
 export interface Languages {
   node: string
   /** Absent if there is no `python3`. */

@@ -1,10 +1,13 @@
-// The flags of this Node.js that engines inherit, such as a loader for TypeScript or the size of the heap.
+// Selects the Node.js flags that engines inherit, such as a TypeScript loader or the heap size.
 
 import { createRequire } from 'node:module'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 
-/** Flags that choose what runs, or that name a port or file which only one process can have. */
+/**
+ * Flags that engines must not inherit: they select the code to run, or name a port or file that only one
+ * process can use.
+ */
 const OWN = new RegExp(
   '^(?:-(?:[epci]|pe)$|--(?:(?:eval|print|check|interactive|run|input-type|entry-url|title|redirect-warnings|localstorage-file|tls-keylog)$' +
     '|inspect|debug-port|watch|test|prof|cpu-prof|heap-prof|trace-event|build-snapshot|snapshot-blob|env-file' +
@@ -15,15 +18,18 @@ const IMPORTS = /^--(?:import|loader|experimental-loader)$/
 const PATHS =
   /^--(?:icu-data-dir|openssl-config|diagnostic-dir|report-dir|report-directory|experimental-policy)$/
 
-/** Where relative names in the flags begin, unless the program changed its folder before it loaded this package. */
+/**
+ * The base for relative paths in flags. It is wrong only if the program changed directory before loading this
+ * package.
+ */
 const START = process.cwd()
 
-/** @param cwd the working folder of the engines */
+/** @param cwd the engines' working directory */
 export function inheritedFlags(flags: readonly string[], cwd: string | undefined): string[] {
   const isElsewhere = resolve(cwd ?? '') !== START
   let name = ''
   return flags.flatMap((word) => {
-    // A word without a dash is the value of the flag before it
+    // A word without a leading dash is the value of the preceding flag
     const [, flag, value] = word.startsWith('-')
       ? (/^([^=]*)(?:=(.*))?$/s.exec(word) ?? [])
       : [word, undefined, word]
@@ -34,7 +40,7 @@ export function inheritedFlags(flags: readonly string[], cwd: string | undefined
   })
 }
 
-/** The same for NODE_OPTIONS. */
+/** Filters the flags in a NODE_OPTIONS string in the same way. */
 export function inheritedOptions(options: string, cwd: string | undefined): string {
   const words = (options.match(/(?:"(?:\\.|[^"\\])*"|[^\s"])+/g) ?? []).map((word) =>
     word.replace(/"((?:\\.|[^"\\])*)"/g, (_, quoted: string) => quoted.replace(/\\(.)/g, '$1')),
@@ -50,7 +56,7 @@ function absolute(flag: string, value: string): string {
     const file = createRequire(join(START, 'flags.js')).resolve(value)
     return IMPORTS.test(flag) && file !== value ? pathToFileURL(file).href : file
   } catch {
-    // A URL, or a package that only `import` finds
+    // The value is a URL, or a package that only `import` can resolve
     return value
   }
 }

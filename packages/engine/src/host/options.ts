@@ -1,4 +1,4 @@
-/** How engines are started. */
+/** The options for one engine process. They are also the body of START. */
 export interface EngineOptions {
   language: 'node' | 'python'
   /** The interpreter. */
@@ -6,19 +6,19 @@ export interface EngineOptions {
   /** Arguments for the interpreter. */
   args?: readonly string[] | undefined
   env?: Readonly<Record<string, string>> | undefined
-  /** The working folder, where modules are looked for. */
+  /** The working directory, from which modules are resolved. */
   cwd?: string | undefined
-  /** So many tasks may overlap. */
+  /** The maximum number of concurrent tasks. */
   concurrency: number
-  /** For its numeric libraries. */
+  /** The thread limit for numeric libraries. */
   threads?: number | undefined
-  /** Whether it reports its memory before each answer. */
+  /** Whether the engine reports its memory use before each reply. */
   watchesMemory?: true | undefined
-  /** Microseconds that it polls for a message before it sleeps. Older hosts ignore it. */
+  /** How many microseconds the engine polls for a message before it sleeps. Hosts of 0.1.0 ignore it. */
   spin?: number | undefined
-  /** Whether it takes over from a process of the same engine that still has streams. */
+  /** Whether this process takes over from a process of the same engine that still has open streams. */
   isSuccessor?: true | undefined
 }
 
-/** The maximum number of processes of an engine that have a successor, and only finish their streams. */
+/** The maximum number of retired processes per engine. A retired process only finishes its open streams. */
 export const MOST_RETIRED = 8

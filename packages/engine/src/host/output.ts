@@ -1,38 +1,45 @@
-// What engines print, line by line.
+// Splits the engines' output into lines.
 
 /** A line that an engine has printed. */
 export interface OutputLine {
   /** The engine's name. */
   engine: string
-  /** What printed it: `resize of item 17`. Absent for lines of native code, and of programs that tasks start. */
+  /**
+   * The task that printed the line, such as `resize of item 17`. Absent for output from native code and from
+   * subprocesses.
+   */
   task?: string
+  /** The stream that the line was written to. */
   stream: 'stdout' | 'stderr'
-  /** Without its line end. */
+  /** The text of the line, without the line break. */
   text: string
-  /** True if the line ends with a carriage return, or follows one and has no end yet: the engine will redraw it. */
+  /**
+   * True if the engine will redraw the line: it ends with a carriage return, or follows one and is still
+   * unterminated.
+   */
   progress?: true
 }
 
-/** Characters after which a line without an end is passed on in pieces. */
+/** An unterminated line is emitted once it exceeds this length. */
 const LONGEST_LINE = 1_000_000
-/** What is known of stderr when an engine dies. */
+/** The length of the stderr tail that is kept for reporting an engine's death. */
 const LAST_CHARACTERS = 4000
 
-/** Milliseconds after which a line that is being redrawn is passed on as far as it is. */
+/** The delay after which an unterminated progress line is emitted. */
 const REDRAW = 100
 
-/** Cuts a stream of text into lines. Each state of a line that is redrawn with `\r` is one. */
+/** Splits a text stream into lines. Each state of a line that is redrawn with `\r` is emitted separately. */
 export class Lines {
   #rest = ''
   /** Whether the current line follows a carriage return. */
   #isRedrawn = false
-  /** Whether a part of the current line was passed on. */
+  /** Whether part of the current line has been emitted. */
   #isShown = false
   #timer: NodeJS.Timeout | undefined
   readonly #line: (text: string, isProgress: boolean) => void
   readonly #keep: () => void
 
-  /** @param keep is called when the last state of a redrawn line is final */
+  /** @param keep called when a redrawn line is terminated, which makes its last state final */
   constructor(line: (text: string, isProgress: boolean) => void, keep: () => void = () => {}) {
     this.#line = line
     this.#keep = keep
@@ -53,7 +60,7 @@ export class Lines {
       this.#timer ??= setTimeout(() => this.#redraw(), REDRAW).unref()
   }
 
-  /** What has no line end is a line, too. */
+  /** Ends the current line, and emits any buffered text. */
   end(): void {
     if (this.#rest !== '') this.#pass(false)
     else if (this.#isShown) this.#keep()
@@ -77,7 +84,7 @@ export class Lines {
   }
 }
 
-/** Remembers the end of a text. */
+/** Keeps the tail of a text stream. */
 export class LastLines {
   #text = ''
 

@@ -1,9 +1,10 @@
-/** Milliseconds by which a timer may be late without this process having computed. */
+/** A timer that fires later than this indicates that the event loop was blocked. */
 const PUNCTUAL = 20
 
 /**
- * A timer that judges other processes. While this one computes it cannot hear what they say, so that time does not count; and what they
- * have said by then is read first.
+ * A timer for the deadlines of other processes. While this process's event loop is blocked, it cannot read
+ * their replies. So the deadline is extended by the time spent blocked, and pending input is read before the
+ * callback runs.
  */
 export class PatientTimer {
   readonly #run: () => void
@@ -25,7 +26,9 @@ export class PatientTimer {
     clearImmediate(this.#check)
   }
 
-  /** Descriptors are looked at between timers and immediates. */
+  /**
+   * Defers the callback to an immediate, because the event loop polls for I/O between timers and immediates.
+   */
   #readFirst(): void {
     this.#check = setImmediate(this.#run)
   }

@@ -6,9 +6,9 @@ import { ConfigurationError } from '@czmq/remote'
 const TCP = /^tcp:\/\/([^[\]:]+):([^:]+)$/
 
 /**
- * The address to listen at, for one that has the name of this machine: sockets take only numbers and interfaces.
+ * Resolves the host name in a bind address, because sockets accept only IP addresses and interface names.
  *
- * @throws ConfigurationError (rejects with) for a name that is not known, or that is this machine only for itself
+ * @throws ConfigurationError if the name is unknown, or resolves to a loopback address and is not `localhost`
  */
 export async function listeningAt(address: string): Promise<string> {
   const [, name = '', port] = TCP.exec(address) ?? []

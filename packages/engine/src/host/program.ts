@@ -1,4 +1,4 @@
-// A program elsewhere that uses engines of this machine, by a stream of bytes in each direction.
+// The host's side of a connection to a remote program, with one byte stream in each direction.
 
 import { type DeathBody, type Incoming, KIND, type Outgoing, TASKS, TIMED_OUT } from '../message/message.ts'
 import { MessageReader } from '../message/reader.ts'
@@ -13,11 +13,14 @@ export class Program {
   readonly #write: (pieces: Buffer[]) => void
   readonly #reader = new MessageReader()
   readonly #names = new TaskNames()
-  /** By the program's numbers. */
+  /** The engines in use, keyed by the program's engine number. */
   readonly #engines = new Map<number, SharedEngine>()
-  /** Numbers of functions: those of the program, and those that engines know. */
+  /** Maps the program's function ids to the group-wide ids. */
   readonly #functions = new Map<number, number>()
-  /** Engines whose death the program may not know yet. What it has sent meanwhile was for the one that has died. */
+  /**
+   * The engines whose death the program has not acknowledged with SEEN. Until then, its messages were meant
+   * for the dead process and are discarded.
+   */
   readonly #unseen = new Set<number>()
   #unwritten: Buffer[] = []
   #isGone = false
@@ -28,26 +31,26 @@ export class Program {
     this.#write = write
   }
 
-  /** Bytes have come from the program. */
+  /** Handles a chunk of bytes from the program. */
   read(piece: Buffer): void {
     for (const message of this.#reader.read(piece)) this.#do(message)
   }
 
-  /** All messages of one turn of the event loop are written together. */
+  /** Sends a message to the program. Messages sent in the same tick are written together. */
   say(message: Outgoing): void {
     if (this.#isGone) return
     if (this.#unwritten.length === 0) queueMicrotask(() => this.#write(this.#unwritten.splice(0)))
     this.#unwritten.push(...pack(message))
   }
 
-  /** An engine has ended. */
+  /** Notifies the program that an engine has exited. */
   died(engine: number, death: DeathBody): void {
     if (death.final) this.#engines.delete(engine)
     else this.#unseen.add(engine)
     this.say({ kind: KIND.DIED, task: 0, body: JSON.stringify(death), engine })
   }
 
-  /** It is gone, and uses no engine any more. */
+  /** Detaches the program from all its engines after it has disconnected. */
   leave(): void {
     this.#isGone = true
     for (const engine of this.#engines.values()) this.#group.leave(this, engine)
@@ -103,7 +106,7 @@ export class Program {
     return known
   }
 
-  /** The body of a call begins with the number of the function. */
+  /** Replaces the function id at the start of a RUN or LIST body with the group-wide id. */
   #withFunction(body: Buffer): Buffer {
     const end = body.indexOf(',')
     const own = Number(body.toString('latin1', 1, end))

@@ -1,51 +1,54 @@
-// What hosts and programs on different machines ask of each other by @czmq/remote.
+// The @czmq/remote interface between programs and hosts on other machines.
 
 import type { Languages } from './machine.ts'
 import type { EngineStatus } from './shared-engine.ts'
 import type { TaskCounts } from './task-metrics.ts'
 import type { Usage } from './usage.ts'
 
-/** The interface by which programs use the engines of a host. */
+/** The name of the interface that hosts provide. */
 export const ENGINES = 'org.czmq.engines'
 
-/** How a program uses a host. */
+/** The options of a program's attachment to a host. */
 export interface AttachOptions {
-  /** Tells this use from others. One that was lost has the same id when it begins anew, and the engines of the lost one end. */
+  /**
+   * Identifies the attachment. A program reuses the id after a lost connection, which makes the host stop the
+   * engines of the lost attachment.
+   */
   id: string
-  /** The name of engines that programs share, and that outlive them. */
+  /** The name of a set of shared engines that outlive their programs. */
   session?: string
 }
 
-/** An engine of a host. */
+/** The status of one engine on a host. */
 export interface HostedEngine extends EngineStatus, Usage {
   /** Empty for engines of a single program. */
   session: string
 }
 
-/** What a host tells nameservers. */
+/** The data that a host registers with nameservers. */
 export interface HostData {
   languages: Languages
-  /** So many engines each program can have. */
+  /** The maximum number of engines per program. */
   count: number
   processors: number
-  /** Bytes. */
+  /** The machine's total memory in bytes. */
   memory: number
 }
 
-/** What a host is, and does. */
+/** The description and current activity of a host. */
 export interface HostStatus extends HostData {
   service: string
   tags: string[]
   engines: HostedEngine[]
-  /** Since the host started. */
+  /** The task counts since the host started. */
   tasks: TaskCounts
 }
 
-/** What a host does for programs. */
+/** The methods that a host provides. */
 export interface EnginesApi {
-  /** Messages to engines, and those of engines, as streams of bytes. */
+  /** Takes a byte stream of messages to the engines, and returns a byte stream of their replies. */
   attach(options: AttachOptions, messages: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array>
   status(): HostStatus
-  /** Ends the engines of a session; false if there is none of that name. */
+  /** Stops a session's engines. Returns false if the session does not exist. */
   end(session: string): boolean
 }

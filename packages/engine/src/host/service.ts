@@ -1,4 +1,4 @@
-// Engines of this machine for programs on others: a daemon of @czmq/remote that provides org.czmq.engines.
+// Offers this machine's engines to remote programs, as a @czmq/remote daemon that provides org.czmq.engines.
 
 import { availableParallelism, hostname, totalmem } from 'node:os'
 import { current, Daemon, type DaemonOptions, TABLES } from '@czmq/remote'
@@ -21,11 +21,11 @@ export interface ServiceOptions
     Pick<DaemonOptions, 'address' | 'advertise' | 'nameserver' | 'linger' | 'grace' | 'service'> {
   count?: number | undefined
   tags?: readonly string[] | undefined
-  /** Is told when programs come and go. */
+  /** Called when a program connects or disconnects. */
   log?: ((line: string) => void) | undefined
 }
 
-/** A program that uses engines. */
+/** A connected program. */
 interface Use {
   readonly program: Program
   end(): void
@@ -38,7 +38,7 @@ export class EngineService implements AsyncDisposable {
   readonly #metrics: TaskMetrics
   readonly #usage = new UsageMeter()
   readonly #uses = new Map<string, Use>()
-  /** Engines with the names of their sessions; those of single programs have none. */
+  /** Maps each engine group to its session name, which is empty if the group belongs to one program. */
   readonly #groups = new Map<EngineGroup, string>()
 
   private constructor(daemon: Daemon, about: About, log: (line: string) => void) {
@@ -48,7 +48,7 @@ export class EngineService implements AsyncDisposable {
     this.#metrics = new TaskMetrics((name) => daemon.workMetrics(ENGINES, `task ${name}`))
   }
 
-  /** @throws ConfigurationError (rejects with) if anybody could use engines */
+  /** @throws ConfigurationError if unauthenticated programs could use the engines */
   static async start({
     count,
     tags = [],
@@ -86,7 +86,7 @@ export class EngineService implements AsyncDisposable {
     return this.#daemon.addresses
   }
 
-  /** Resolves when nameservers know the host. */
+  /** Resolves when the host is registered with the nameservers. */
   get registered(): Promise<void> {
     return this.#daemon.registered
   }
@@ -134,7 +134,7 @@ export class EngineService implements AsyncDisposable {
     return [...this.#groups].find(([, name]) => name === session)?.[0]
   }
 
-  /** What its engines do. */
+  /** Returns the status of the host and its engines. */
   async status(): Promise<HostStatus> {
     const all = [...this.#groups].flatMap(([group, session]) =>
       group.status.map((engine) => ({ ...engine, session })),
@@ -145,7 +145,7 @@ export class EngineService implements AsyncDisposable {
     return { ...this.#about, engines, tasks: { done, failed } }
   }
 
-  /** Ends the engines of a session; false if there is none of that name. */
+  /** Stops a session's engines. Resolves to false if the session does not exist. */
   async endSession(session: string): Promise<boolean> {
     const group = session === '' ? undefined : this.#named(session)
     if (group === undefined) return false
@@ -154,7 +154,10 @@ export class EngineService implements AsyncDisposable {
     return true
   }
 
-  /** Ends in good order: there are no new programs, and those that are there finish what runs, as long as `grace` lasts. */
+  /**
+   * Shuts down gracefully. New programs are refused, and connected programs have `grace` to finish their
+   * running tasks.
+   */
   async close(): Promise<void> {
     for (const { program } of this.#uses.values())
       program.say({ kind: KIND.ENDING, task: 0, body: 'null', engine: 0 })
@@ -167,12 +170,12 @@ export class EngineService implements AsyncDisposable {
   }
 }
 
-/** Resolves when the program has ended its stream, or is gone. */
+/** Feeds a program's messages to the host. Resolves when the stream ends or fails. */
 async function read(messages: AsyncIterable<Uint8Array>, program: Program): Promise<void> {
   try {
     for await (const { buffer, byteOffset, length } of messages)
       program.read(Buffer.from(buffer, byteOffset, length))
   } catch {
-    // The program is gone, or sends what are no messages
+    // The program has disconnected, or has sent malformed data
   }
 }

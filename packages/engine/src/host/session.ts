@@ -1,4 +1,4 @@
-// Serves engines of this machine to one program elsewhere, by a stream of bytes in each direction.
+// Serves this machine's engines to a single remote program, with one byte stream in each direction.
 
 import { EngineGroup } from './engine-group.ts'
 import { Program } from './program.ts'
@@ -12,12 +12,12 @@ export class HostSession {
     this.#program = new Program(this.#engines, write)
   }
 
-  /** Bytes have come from the program. */
+  /** Handles a chunk of bytes from the program. */
   read(piece: Buffer): void {
     this.#program.read(piece)
   }
 
-  /** Ends all engines: the program is gone. */
+  /** Stops all engines after the program has disconnected. */
   async close(): Promise<void> {
     await this.#engines.close()
   }

@@ -1,36 +1,37 @@
-// One engine of a host, as the programs see it that use it. Each has numbers of its own for engines, tasks and functions.
+// Multiplexes one engine between the programs that use it. Each program numbers its engines, tasks and
+// functions independently.
 
 import { ANSWERS, type DeathBody, type Incoming, KIND, type Outgoing } from '../message/message.ts'
 import type { EngineOptions } from './options.ts'
 import type { TaskCounts, TaskMetrics } from './task-metrics.ts'
 
-/** What an engine needs of a program that uses it. */
+/** The callbacks through which an engine reaches a program. */
 export interface EngineUser {
   say(message: Outgoing): void
   died(engine: number, death: DeathBody): void
 }
 
-/** A task without an answer. */
+/** A task that has no reply yet. */
 interface Asked {
   readonly program: EngineUser
-  /** Its number there. */
+  /** The program's number for the task. */
   readonly task: number
-  /** That of its function. */
+  /** The name of the task's function. */
   readonly name: string
-  /** When it began, by `performance.now()`; null while it waits. */
+  /** The start time from `performance.now()`; null while the task is queued. */
   begin: number | null
-  /** Why it is being stopped. */
+  /** The reason why the task is being stopped, if it is. */
   stopped: 'timeout' | 'unwanted' | null
 }
 
-/** What is known of an engine. */
+/** The status of an engine. */
 export interface EngineStatus extends TaskCounts {
   language: string
   version: string
   pid: number
-  /** Tasks that it has. */
+  /** The number of queued and running tasks. */
   waiting: number
-  /** The functions that run now, the oldest first. */
+  /** The running functions, oldest first. */
   running: { name: string; seconds: number }[]
 }
 
@@ -39,19 +40,19 @@ const TIMEOUT = { type: 'TimeoutError' }
 export class SharedEngine {
   readonly number: number
   readonly options: EngineOptions
-  /** Its programs, with their numbers for it. */
+  /** Maps each program to its number for this engine. */
   readonly #programs = new Map<EngineUser, number>()
-  /** In the order in which they were sent. */
+  /** The tasks without a reply, in the order in which they were sent. */
   readonly #asked = new Map<number, Asked>()
-  /** The body of READY, while it is that. */
+  /** The body of the last READY message; null while the engine is not ready. */
   #info: Buffer | null = null
   readonly #metrics: TaskMetrics
   readonly #counts: TaskCounts = { done: 0, failed: 0 }
-  /** The number of tasks that have begun, which are the first ones. */
+  /** The number of running tasks. They are always the oldest pending tasks. */
   #running = 0
   #lastTask = 0
 
-  /** @param number by which the host knows it */
+  /** @param number the host's number for the engine */
   constructor(number: number, options: EngineOptions, metrics: TaskMetrics) {
     this.#metrics = metrics
     this.number = number
@@ -71,16 +72,16 @@ export class SharedEngine {
     return this.#programs.has(program)
   }
 
-  /** @param own the program's number for it */
+  /** @param own the program's number for the engine */
   join(program: EngineUser, own: number): void {
     this.#programs.set(program, own)
     if (this.#info !== null) program.say({ kind: KIND.READY, task: 0, body: this.#info, engine: own })
   }
 
   /**
-   * For the program the engine has ended.
+   * Detaches a program, and reports the engine to it as closed.
    *
-   * @returns its tasks that have not begun
+   * @returns the host's numbers for the program's tasks that have not started
    */
   leave(program: EngineUser): number[] {
     const isOwn = ([, asked]: [number, Asked]) => asked.program === program
@@ -98,13 +99,13 @@ export class SharedEngine {
     return others.map(([task]) => task)
   }
 
-  /** Whether it works for another program, which an interrupt must not hit. */
+  /** Returns whether the engine is running another program's task, which an interrupt must not hit. */
   worksForOthers(program: EngineUser): boolean {
     const running = [...this.#asked.values()].slice(0, this.options.concurrency)
     return running.some((asked) => asked.program !== program && this.#programs.has(asked.program))
   }
 
-  /** @returns the number of a task for the host */
+  /** Records a program's task, and returns the host's number for it. */
   ask(program: EngineUser, task: number, name: string): number {
     this.#asked.set(++this.#lastTask, { program, task, name, begin: null, stopped: null })
     this.#beginNext()
@@ -122,7 +123,7 @@ export class SharedEngine {
     }
   }
 
-  /** Notes that a task no longer runs, and returns the milliseconds that it ran. */
+  /** Marks a task as no longer running, and returns its run time in milliseconds. */
   #finish({ name, begin }: Asked): number {
     if (begin === null) return 0
     this.#running--
@@ -130,25 +131,27 @@ export class SharedEngine {
     return performance.now() - begin
   }
 
-  /** @param task the host's number */
+  /** @param task the host's number for the task */
   cancelled(task: number, reason: 'timeout' | 'unwanted'): void {
     const asked = this.#asked.get(task)
     if (asked !== undefined) asked.stopped ??= reason
   }
 
-  /** Its process is ended on purpose, so its tasks are no failures. */
+  /** Marks all tasks as cancelled before a deliberate stop, so that they are not counted as failures. */
   ending(): void {
     for (const asked of this.#asked.values()) asked.stopped ??= 'unwanted'
   }
 
-  /** @returns the number that the host knows a task by; undefined if it was answered */
+  /** Returns the host's number for a program's task, or undefined if the task already has its reply. */
   asked(program: EngineUser, task: number): number | undefined {
     for (const [number, asked] of this.#asked)
       if (asked.program === program && asked.task === task) return number
     return undefined
   }
 
-  /** Tells its programs what it has said, or the one whose task it is about. */
+  /**
+   * Forwards a message from the engine: to the owner of the task that it concerns, or else to all programs.
+   */
   say(message: Incoming): void {
     if (message.kind === KIND.DIED) this.#died(message)
     else if (message.task === 0) this.#sayAll(message)

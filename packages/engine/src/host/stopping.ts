@@ -1,27 +1,27 @@
-// Tasks that are no longer wanted: each has a moment to end by itself, then it is interrupted, and at last its process is killed.
+// Stops cancelled tasks in stages: a short grace period, then an interrupt, and finally killing the process.
 
 import { PatientTimer } from './patient-timer.ts'
 
 export interface StoppingListener {
-  /** Whether the engine works on it, as far as is known here. */
+  /** Returns whether the task is running, as far as the host knows. */
   isRunning(task: number): boolean
   interrupt(task: number): void
   kill(): void
 }
 
-/** Milliseconds in which a task may notice that its signal was aborted. */
+/** The time that a task has to react to its aborted signal. */
 const UNTIL_INTERRUPT = 100
-/** Milliseconds in which an interrupted task must have ended. */
+/** The time that an interrupted task has to finish. */
 const UNTIL_KILL = 1000
-/** Milliseconds for which an import may delay an interrupt. */
+/** The longest time by which an import may delay an interrupt. */
 const LONGEST_IMPORT = 30_000
 
 export class Stopping {
   readonly #listener: StoppingListener
-  /** Unwanted tasks, with the timer of those that run. */
+  /** The cancelled tasks. Each has a timer once it is running. */
   readonly #tasks = new Map<number, PatientTimer | null>()
 
-  /** When tasks were interrupted. */
+  /** The time at which each task was interrupted. */
   readonly #interrupted = new Map<number, number>()
 
   constructor(listener: StoppingListener) {
@@ -34,14 +34,17 @@ export class Stopping {
     this.#watch()
   }
 
-  /** Without the moment before. */
+  /** Interrupts the task at once, without the grace period. */
   interrupt(task: number): void {
     this.#interrupted.set(task, performance.now())
     this.#listener.interrupt(task)
     this.#killLater(task)
   }
 
-  /** The engine interrupts the task when its import has ended. If it were killed, its replacement would begin the same import. */
+  /**
+   * Postpones the kill while the engine finishes an import, after which it interrupts the task itself. A
+   * replacement would only start the same import again.
+   */
   importing(task: number): void {
     const since = this.#interrupted.get(task)
     if (since !== undefined && performance.now() - since < LONGEST_IMPORT) this.#killLater(task)
@@ -52,7 +55,7 @@ export class Stopping {
     this.#tasks.set(task, new PatientTimer(UNTIL_KILL, () => this.#listener.kill()))
   }
 
-  /** A task has its answer, so another one may run now. */
+  /** Forgets a task that has finished, and starts the timer of the next cancelled task if it now runs. */
   ended(task: number): void {
     if (this.#tasks.size === 0) return
     this.#tasks.get(task)?.clear()
@@ -66,7 +69,10 @@ export class Stopping {
     this.#tasks.clear()
   }
 
-  /** The time of a task that waits behind others begins when it runs: they must not be hit in its place. */
+  /**
+   * Starts the grace period of cancelled tasks that are now running. Starting it earlier would interrupt the
+   * tasks ahead of them.
+   */
   #watch(): void {
     for (const [task, timer] of this.#tasks) {
       if (timer === null && this.#listener.isRunning(task))

@@ -1,4 +1,4 @@
-// A host and its engines, as the dashboard of @czmq/remote shows them.
+// Builds the tables that the @czmq/remote dashboard shows for a host and its engines.
 
 import type { Table } from '@czmq/remote'
 import type { HostedEngine, HostStatus } from './service-api.ts'
@@ -14,7 +14,7 @@ export function tablesOf({ languages, processors, memory, engines, tasks }: Host
     'open tasks': sum(({ waiting }) => waiting),
     'tasks done': tasks.done,
     'tasks failed': tasks.failed,
-    // 0 stands for a size that is not known
+    // 0 means that the size is unknown
     'memory of engines': sum((each) => each.memory) || null,
     'memory of host': memory,
   }

@@ -1,13 +1,13 @@
-// Counts the tasks of a host, by the names of their functions.
+// Counts a host's tasks by function name.
 
 import type { WorkMetrics } from '@czmq/remote'
 import { type ErrorBody, type Incoming, KIND } from '../message/message.ts'
 
-/** Numbers of tasks. Each item of a list is one. */
+/** Task counters. Each item of a batch counts as one task. */
 export interface TaskCounts {
-  /** Tasks with a result. */
+  /** The number of tasks that succeeded. */
   done: number
-  /** Tasks that have thrown, timed out, or died with their engine. */
+  /** The number of tasks that threw or timed out, or whose engine died. */
   failed: number
 }
 
@@ -25,7 +25,7 @@ export class TaskMetrics implements TaskCounts {
     this.#open(name)?.addInFlight(change)
   }
 
-  /** Counts VALUE, VALUES or ERROR, also in `counts`. */
+  /** Counts a VALUE, VALUES or ERROR reply, both in the totals and in `counts`. */
   countAnswer(name: string, { kind, time, frames: [body] }: Incoming, counts: TaskCounts): void {
     if (kind === KIND.ERROR) {
       this.countFailure(name, time, JSON.parse(String(body)), counts)
@@ -43,7 +43,7 @@ export class TaskMetrics implements TaskCounts {
     for (const error of failures) this.countFailure(name, each, error, counts)
   }
 
-  /** @param time milliseconds that the task ran */
+  /** @param time the task's run time in milliseconds */
   countFailure(
     name: string,
     time: number,

@@ -1,19 +1,20 @@
-// The names of a program's tasks, for the metrics and tables of a host. Only the beginning of each message is read.
+// Extracts the names of a program's tasks, for the host's metrics and tables. Only the start of each message
+// is parsed.
 
 import { KIND } from '../message/message.ts'
 
-/** Bytes at the beginning of a body that contain what is looked for. */
+/** The number of bytes to search at the start of a body. */
 const HEAD = 400
 const LONGEST_NAME = 80
-/** Streams whose names are remembered. */
+/** The maximum number of stream names to remember. */
 const MOST_STREAMS = 1000
-/** Older programs do not send the names of functions. */
+/** Programs of 0.1.0 do not send function names. */
 const UNNAMED = '(unnamed)'
 
 export class TaskNames {
-  /** By the program's numbers. */
+  /** The functions, keyed by the program's function id. */
   readonly #functions = new Map<number, { name: string; isStream: boolean }>()
-  /** By their keys. */
+  /** The function name of each stream, keyed by the stream's key. */
   readonly #streams = new Map<string, string>()
 
   define(id: number, body: Buffer): void {
@@ -27,7 +28,7 @@ export class TaskNames {
       })
   }
 
-  /** The name of a RUN, LIST or CALL. */
+  /** Returns the task name for a RUN, LIST or CALL message. */
   nameOf(kind: number, body: Buffer): string {
     if (kind === KIND.CALL) {
       const [, call = UNNAMED, key = ''] =

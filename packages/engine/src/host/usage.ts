@@ -1,4 +1,4 @@
-// The memory and CPU use of the processes of engines.
+// Measures the memory and CPU use of engine processes.
 
 import { execFile } from 'node:child_process'
 import { readFile } from 'node:fs/promises'
@@ -8,13 +8,13 @@ import { isWindows } from './platform.ts'
 const run = promisify(execFile)
 
 export interface Usage {
-  /** Bytes of memory; 0 if that is not known. */
+  /** The resident memory in bytes; 0 if unknown. */
   memory: number
-  /** Its recent CPU use, where 1 is a whole core; null if that is not known. */
+  /** The recent CPU use, where 1 is a whole core; null if unknown. */
   cpu: number | null
 }
 
-/** The CPU time of a process at a moment, both in seconds since it started. */
+/** A process's CPU time and age, both in seconds. */
 interface Sample {
   readonly used: number
   readonly age: number
@@ -23,11 +23,11 @@ interface Sample {
 const UNKNOWN: Usage = { memory: 0, cpu: null }
 /** Linux reports times in hundredths of a second on all platforms that Node.js supports. */
 const TICKS = 100
-/** Seconds that CPU use is averaged over, at least. */
+/** The shortest period over which CPU use is averaged. */
 const SHORTEST_PERIOD = 1
 
 export class UsageMeter {
-  /** The two latest samples of each process that are far enough apart. */
+  /** The two latest samples of each process, at least one averaging period apart. */
   readonly #samples = new Map<number, [earlier: Sample, later: Sample]>()
 
   /** Measures these processes, and forgets all others. */
@@ -50,7 +50,7 @@ export class UsageMeter {
     const [status = '', stat = '', uptime = ''] = await Promise.all(
       files.map((file) => readFile(file, 'utf8')),
     )
-    // The fields after the name of the process, numbered as in proc(5)
+    // The fields that follow the process name. `seconds` takes the field numbers of proc(5)
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
     const seconds = (field: number): number => Number(fields[field - 3]) / TICKS
     const sample = { used: seconds(14) + seconds(15), age: Number.parseFloat(uptime) - seconds(22) }

@@ -1,6 +1,7 @@
-// One program's part in a batch: it submits items as results are read. Results arrive as ordinary messages, which can be lost with the
-// connection. So after each reconnection, and every 30 seconds, the program looks for results that it lacks, and submits tasks that no
-// longer exist.
+// Runs a batch from the submitting side: submits items as results are read.
+//
+// Results arrive as plain NATS messages, which are lost if the connection drops. So after each reconnect, and
+// every 30 seconds, the run fetches missing results and resubmits tasks that no longer exist.
 
 import { setTimeout as delay } from 'node:timers/promises'
 import type { ResultRun } from '../engines/results.ts'
@@ -15,33 +16,33 @@ import { type ItemOutcome, Reading } from './reading.ts'
 import type { Store } from './store.ts'
 import { SUBMIT_AGAIN } from './submit.ts'
 
-/** Milliseconds between two looks for results whose notification was lost, or whose task somebody has removed. */
+/** The interval between checks for lost result notifications and deleted tasks. */
 const LOOK_AGAIN = 30_000
-/** Items, or results, that may be in memory. */
+/** The memory limit for buffered items and results. */
 const MOST_BYTES = 64_000_000
 const FEW = 16
 
 export interface BatchParts {
   store: Store
-  /** The token of its id. */
+  /** The subject token for the batch's id. */
   batch: string
   items: Items
   options: FetchOptions
-  /** Called before anything else. */
+  /** Called before the run starts. */
   prepare(signal: AbortSignal): Promise<void>
-  /** The message for an item; absent if results are only fetched. */
+  /** Encodes the task message for an item. Absent if the run only fetches results. */
   pack?(index: number, item: unknown): Uint8Array
-  /** Whether the batch is older than `keep`, so that some of its results may be, too. */
+  /** Returns whether the batch is older than `keep`, so that some of its results may have expired. */
   mayHaveExpired?(): boolean
   origin: Origin
 }
 
-/** An item without a result. */
+/** An item that has no result yet. */
 interface Pending {
   payload: Uint8Array | null
-  /** The number of its task's message; 0 until it is known. */
+  /** The sequence number of the task's message; 0 until it is known. */
   task: number
-  /** The task has failed before its number was known. */
+  /** A failure that arrived before the task's sequence number was known. */
   failed: TaskRecord | null
 }
 
@@ -53,17 +54,17 @@ export class BatchRun implements ResultRun {
   readonly #reading: Reading
   readonly #pending = new Map<number, Pending>()
   readonly #end = new AbortController()
-  /** Bytes of the largest message so far. */
+  /** The size of the largest message so far, in bytes. */
   #largest = 1
   #taken = 0
   #read = 0
   #isSettling = false
   #isReady = false
-  /** All items were submitted, and their number is stored. */
+  /** Whether all items have been submitted and their count is stored. */
   #isConcluded = false
   #isConcluding = false
   #failure: { error: unknown } | null = null
-  /** Whether items may have results, or tasks, that this run has not seen. */
+  /** Whether the server may have results or tasks for this batch that this run has not seen. */
   #mayExist = false
 
   constructor(parts: BatchParts) {
@@ -111,7 +112,7 @@ export class BatchRun implements ResultRun {
     const outcome = this.#reading.shift()
     if (outcome === undefined) return this.#isComplete() ? this.#complete() : undefined
     this.#read++
-    // Not one by one
+    // Refill in chunks, not after every result
     if (this.#room() >= (this.#taken - this.#read) / 4) queueMicrotask(() => this.#fill())
     return outcome
   }
@@ -140,7 +141,7 @@ export class BatchRun implements ResultRun {
     return null
   }
 
-  /** Ends the run with an error that is not that of an item. */
+  /** Ends the run with an error that does not belong to a single item. */
   #fail(error: unknown): void {
     if (this.#failure !== null || this.#end.signal.aborted) return
     this.#failure = { error }
@@ -157,7 +158,10 @@ export class BatchRun implements ResultRun {
     return most - (this.#taken - this.#read)
   }
 
-  /** Takes as many items as there is room for, a few at a time because their size is not known. */
+  /**
+   * Submits items until the window is full. Takes a few at a time, because their sizes are not known in
+   * advance.
+   */
   #fill(): void {
     if (!this.#isReady || this.#end.signal.aborted) return
     for (let room = this.#room(); room > 0; room = this.#room()) {
@@ -189,7 +193,7 @@ export class BatchRun implements ResultRun {
     }
   }
 
-  /** Sees to it that an item has a result, or a task. It does no harm to call this again. */
+  /** Ensures that an item has either a result or a task. It is idempotent. */
   async #ask(index: number, pending: Pending): Promise<void> {
     const { store, batch } = this.#parts
     const { signal } = this.#end
@@ -220,7 +224,7 @@ export class BatchRun implements ResultRun {
 
   #arrived(index: number, data: Uint8Array): void {
     this.#largest = Math.max(this.#largest, data.byteLength)
-    // Another program works on the same batch, or an earlier run has left tasks
+    // A result for an item that is not pending comes from another program, or from a task of an earlier run
     if (this.#pending.has(index)) this.#resolve(index, unpackRecord(data))
     else this.#mayExist = true
   }
@@ -237,7 +241,7 @@ export class BatchRun implements ResultRun {
       }
       return
     }
-    // Items that failed in an earlier run have a new task
+    // Ignore a failure from an earlier run, because the item has been submitted again
     if (pending.payload !== null && record.task !== pending.task) pending.failed = record
     else this.#settle({ index, value: errorOf(record.failure, this.#parts.origin, index), failed: true })
   }
@@ -249,7 +253,9 @@ export class BatchRun implements ResultRun {
     this.#reading.add(outcome)
   }
 
-  /** The error of this item will end the run, once the results before it are read. So those after it are withdrawn. */
+  /**
+   * Withdraws the items after a failed item. Its error ends the run once the earlier results have been read.
+   */
   #endAfter(failed: number): void {
     this.#source.close().catch(() => {})
     this.#isConcluding = true
@@ -262,7 +268,10 @@ export class BatchRun implements ResultRun {
     return [...this.#pending].flatMap(([index, { task }]) => (task > 0 && isUnwanted(index) ? [task] : []))
   }
 
-  /** Without a server there is nothing to wait for: the tasks run, and their results are kept. */
+  /**
+   * Withdraws tasks on a best-effort basis. If the server is unreachable, they still run, and their results
+   * are stored.
+   */
   async #withdraw(tasks: readonly number[]): Promise<void> {
     if (this.#parts.pack === undefined || tasks.length === 0) return
     await this.#parts.store.withdraw(tasks, AbortSignal.timeout(DEFAULTS.timeout)).catch(() => {})
@@ -274,7 +283,7 @@ export class BatchRun implements ResultRun {
   }
 }
 
-/** A result that JavaScript cannot have is the error of its item alone. */
+/** Decodes a result. If JavaScript cannot represent it, only this item fails. */
 function outcomeOf(index: number, decode: () => unknown): ItemOutcome {
   try {
     return { index, value: decode(), failed: false }

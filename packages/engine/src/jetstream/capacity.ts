@@ -3,10 +3,13 @@ import type { Engines } from '../engines/engines.ts'
 
 /** The maximum number of tasks that an engine is given in advance. */
 const MOST_AHEAD = 16
-/** The share of its time that an engine may be idle before it gets tasks in advance. */
+/** The fraction of its time that an engine may be idle before it is given tasks in advance. */
 const IDLE = 0.05
 
-/** How many tasks a worker has at once: one for each engine, and more while they take less time than the way to the server and back. */
+/**
+ * Decides how many tasks a worker holds at once: one per engine, and more if tasks are short compared with
+ * the round trip to the server.
+ */
 export class Capacity {
   readonly #engines: Engines
   #ahead = 0
@@ -23,27 +26,27 @@ export class Capacity {
   }
 
   /**
-   * For how many more tasks there is room.
+   * Returns the number of additional tasks to request.
    *
-   * @param reserved the number of tasks that are here or asked for
+   * @param reserved the number of tasks that are already held or requested
    */
   roomBeside(reserved: number): number {
     const { size } = this
     const room = Math.max(0, size - reserved)
-    // Short tasks are asked for several at a time
+    // Request short tasks several at a time
     return this.#ahead > 0 && room < size / 4 ? 0 : room
   }
 
-  /** A task has waited long, so the others are not as short as they were. */
+  /** Stops prefetching. Called when a task has waited too long, which shows that tasks have become slower. */
   reset(): void {
     this.#ahead = 0
   }
 
   /**
-   * Takes note of a task.
+   * Adjusts the prefetch depth after a task.
    *
-   * @param running milliseconds that such a task usually runs
-   * @param around milliseconds for its messages
+   * @param running the usual run time of such a task, in milliseconds
+   * @param around the time spent on its messages, in milliseconds
    */
   learn(running: number, around: number): void {
     const wanted = Math.ceil(around / Math.max(running, 0.01) - IDLE)

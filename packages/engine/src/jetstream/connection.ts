@@ -1,4 +1,4 @@
-// The connection to NATS, and requests that are repeated while a server is away.
+// The connection to NATS. Requests are retried while the server is unavailable.
 
 import { setMaxListeners } from 'node:events'
 import { readFile } from 'node:fs/promises'
@@ -7,19 +7,19 @@ import type { JetStreamClient, JetStreamManager } from '@nats-io/jetstream'
 import type { NatsConnection, NodeConnectionOptions } from '@nats-io/transport-node'
 import { DEFAULTS, type QueueOptions } from './options.ts'
 
-/** Milliseconds before a request is repeated. */
+/** The delay before a request is retried. */
 const PAUSE = 250
-/** Milliseconds for what is still to be sent when the connection is closed. */
+/** How long `close` waits for unsent messages. */
 const LAST_FLUSH = 1000
 
-/** Errors that are over when the server is back, or when a cluster has a leader again. */
+/** The errors that go away once the server is back, or the cluster has elected a leader. */
 const TEMPORARY = new Set(['TimeoutError', 'NoResponders', 'JetStreamNotEnabled', 'Reconnected'])
 
 export class Connection {
   readonly nats: NatsConnection
   readonly client: JetStreamClient
   readonly manager: JetStreamManager
-  /** Ends requests whose responses were lost with the old connection. */
+  /** Callbacks that reject the pending requests after a reconnect, because their responses are lost. */
   readonly #unanswered = new Set<() => void>()
   readonly #listeners = new Set<() => void>()
 
@@ -30,7 +30,7 @@ export class Connection {
     void this.#watch()
   }
 
-  /** @throws Error if packages are missing, no server responds, or it has no JetStream */
+  /** @throws Error if the NATS packages are missing, no server responds, or JetStream is not enabled */
   static async open(options: QueueOptions): Promise<Connection> {
     const { transport, jetstream } = await loadPackages()
     const { name, creds, replicas: _, ackWait: __, maxBytes: ___, ...rest } = options
@@ -53,21 +53,21 @@ export class Connection {
     }
   }
 
-  /** The maximum size of a message, less what its headers need. */
+  /** The maximum payload size in bytes, leaving room for headers. */
   get largest(): number {
     return (this.nats.info?.max_payload ?? 1_048_576) - 512
   }
 
-  /** Calls the listener whenever the connection was lost and is back. */
+  /** Calls the listener after each reconnect. Returns a function that removes it. */
   onReconnect(listener: () => void): () => void {
     this.#listeners.add(listener)
     return () => this.#listeners.delete(listener)
   }
 
   /**
-   * Makes a request, and repeats it until a server responds. So it must do no harm if it is made twice.
+   * Makes a request, and retries until a server responds. The request must be idempotent.
    *
-   * @throws the reason of the signal, or an Error if the connection was closed
+   * @throws the signal's reason, or an Error if the connection was closed
    */
   async persist<T>(request: () => Promise<T>, signal?: AbortSignal): Promise<T> {
     for (;;) {
@@ -91,7 +91,7 @@ export class Connection {
         signal?.removeEventListener('abort', abort)
       }
       this.#unanswered.add(again)
-      // Signals of this package alone come here, and many requests at once
+      // The signal belongs to this package, and many concurrent requests share it
       if (signal !== undefined) setMaxListeners(0, signal)
       signal?.addEventListener('abort', abort, { once: true })
       request().then(resolve, reject).finally(forget)
@@ -107,7 +107,7 @@ export class Connection {
   }
 
   async close(): Promise<void> {
-    // Without a server this would wait for one
+    // flush() would wait indefinitely if the server is unreachable
     const flushed = this.nats.flush().catch(() => {})
     await Promise.race([flushed, delay(LAST_FLUSH, undefined, { ref: false })])
     await this.nats.close()
@@ -138,7 +138,10 @@ async function loadPackages() {
   }
 }
 
-/** The first connection has a deadline; later on a server may be away for any time. */
+/**
+ * Adds advice to the error of a failed first connection. Only the first connection has a timeout; reconnects
+ * continue indefinitely.
+ */
 async function connected(
   connecting: Promise<NatsConnection>,
   { servers = '127.0.0.1:4222' }: NodeConnectionOptions,

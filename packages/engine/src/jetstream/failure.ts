@@ -1,4 +1,4 @@
-// Errors of tasks, as they are stored.
+// Converts task errors to and from their stored form.
 
 import { hostname } from 'node:os'
 import { SerializationError } from '../message/encode.ts'
@@ -6,14 +6,14 @@ import type { ErrorBody } from '../message/message.ts'
 import { EngineDied, type Origin, TaskError } from '../schedule/errors.ts'
 import { type Failure, lackedFeature, type TaskBody } from './payload.ts'
 
-/** What is known of a task when it fails. */
+/** The details of a failed attempt. */
 interface Attempt {
   readonly name: string
   readonly attempts: number
   readonly place: string
 }
 
-/** @returns null if it is no fault of the task */
+/** Converts an error to its stored form. Returns null if the task did not cause the error. */
 export function failureOf(error: unknown, task: TaskBody): Failure | null {
   if (error instanceof TaskError) return thrown(error, task)
   if (error instanceof SerializationError) return { kind: 'travel', message: error.message }
@@ -35,7 +35,7 @@ function isMissing({ type, code }: ErrorBody): boolean {
   return code === 'ERR_MODULE_NOT_FOUND' || type === 'ModuleNotFoundError' || type === 'FileNotFoundError'
 }
 
-/** The engine has died, and the worker has seen it; null if it is another error. */
+/** Converts an EngineDied error to its stored form. Returns null for any other error. */
 export function deathOf(error: unknown, { name, attempts }: Attempt): Failure | null {
   if (!(error instanceof EngineDied)) return null
   const { engine, signal, exitCode, output } = error
@@ -50,7 +50,7 @@ export function deathOf(error: unknown, { name, attempts }: Attempt): Failure | 
   }
 }
 
-/** All workers that have begun the task are gone, with their engines. */
+/** Creates the failure for a task that has used up its attempts, and whose last worker disappeared. */
 export function lossOf({ name, attempts, place }: Attempt): Failure {
   const problem = `It disappeared with its program ${count(attempts)}`
   return { kind: 'died', engine: place, name, death: { signal: null, exitCode: null, output: '', problem } }
@@ -61,8 +61,10 @@ function count(attempts: number): string {
 }
 
 /**
- * @param origin where the program asked for the result
- * @param item its index
+ * Converts a stored failure back to an error.
+ *
+ * @param origin the call site that requested the result
+ * @param item the item's index
  */
 export function errorOf(failure: Failure, origin: Origin, item: number): Error {
   const feature = failure.kind === 'thrown' && lackedFeature(failure.error)

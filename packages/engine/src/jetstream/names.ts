@@ -1,4 +1,5 @@
-// What a queue is called in NATS. Subjects are made of tokens with dots between them, and * and > are wildcards.
+// The NATS stream names and subjects of a queue. A subject consists of dot-separated tokens; * and > are
+// wildcards.
 
 const QUEUE_NAME = /^[\w-]{1,100}$/
 /** NATS recommends short subjects, and file systems limit names to 255 bytes. */
@@ -12,7 +13,7 @@ export class Names {
   readonly consumer = 'engines'
   readonly #prefix: string
 
-  /** @throws TypeError if NATS cannot have such a name */
+  /** @throws TypeError if the name is not valid in NATS */
   constructor(queue: string) {
     if (typeof queue !== 'string' || !QUEUE_NAME.test(queue))
       throw new TypeError(
@@ -32,7 +33,7 @@ export class Names {
     return [`${this.#prefix}.result.*.*`, `${this.#prefix}.batch.*`]
   }
 
-  /** @param index of an item, or * for all */
+  /** @param index the item's index, or * for all items */
   task(batch: string, index: number | '*'): string {
     return `${this.#prefix}.task.${batch}.${index}`
   }
@@ -51,9 +52,9 @@ export class Names {
 }
 
 /**
- * The token for the id of a batch, which may have any characters.
+ * Encodes a batch id, which may contain any characters, as a subject token.
  *
- * @throws TypeError if it is empty, too long, or not a string
+ * @throws TypeError if the id is empty, too long, or not a string
  */
 export function tokenOf(id: unknown): string {
   if (typeof id !== 'string' || id === '')
@@ -75,7 +76,7 @@ function encoded(id: string): string {
   }
 }
 
-/** Batch and item of a subject. */
+/** Returns the batch token and item index of a subject. */
 export function placeOf(subject: string): { batch: string; index: number } {
   const [batch = '', index] = subject.split('.').slice(-2)
   return { batch, index: Number(index) }

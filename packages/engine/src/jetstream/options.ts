@@ -2,48 +2,67 @@ import type { NodeConnectionOptions } from '@nats-io/transport-node'
 import { checkNames, type OptionNames } from '../common/option-names.ts'
 import type { MapOptions } from '../schedule/options.ts'
 
-/** Where a queue is kept. All options of the NATS client can be given too, such as `user`, `pass`, `token` and `tls`. */
+/**
+ * The options for opening a queue. All options of the NATS client are also accepted, such as `user`, `pass`,
+ * `token` and `tls`.
+ */
 export interface QueueOptions extends Omit<NodeConnectionOptions, 'name'> {
   /** The name of the queue: letters, digits, `-` and `_`. */
   name: string
-  /** Path of a file with credentials (`.creds`). */
+  /** The path of a credentials file (`.creds`). */
   creds?: string | undefined
-  /** The number of servers that store the queue, for a cluster: 1 (the default), 3 or 5. It applies when the queue is created. */
+  /**
+   * The number of cluster servers that store the queue: 1 (the default), 3 or 5. It applies only when the
+   * queue is created.
+   */
   replicas?: number | undefined
   /**
-   * Milliseconds after which the tasks of a silent worker run elsewhere; 30 000 by default. Workers report three times as often, however
-   * long a task runs. It applies when the queue is created.
+   * The time in milliseconds after which an unresponsive worker's tasks are redelivered; 30,000 by default.
+   * Workers send three heartbeats per period, so tasks can run longer than this. It applies only when the
+   * queue is created.
    */
   ackWait?: number | undefined
-  /** The maximum bytes of the stream of tasks, and of that of results; by default no limit. It applies when the queue is created. */
+  /**
+   * The size limit in bytes for each of the task and result streams; unlimited by default. It applies only
+   * when the queue is created.
+   */
   maxBytes?: number | undefined
 }
 
-/** How the results of a batch are read. */
+/** The options for reading a batch's results. */
 export interface FetchOptions extends Pick<MapOptions, 'ordered' | 'signal' | 'progress'> {
-  /** The maximum number of items that are submitted and whose results are not yet read; 1000 by default. */
+  /** The maximum number of submitted items whose results have not been read; 1000 by default. */
   window?: number | undefined
 }
 
-/** How a batch of tasks is run. */
+/** The options for running a batch of tasks. */
 export interface BatchOptions extends FetchOptions {
-  /** The name of the batch. A program that runs again with the same one continues where it was. */
+  /** The name of the batch. A program that runs again with the same id resumes the batch. */
   id: string
-  /** Milliseconds that results are kept at least; 7 days by default. The longest time that any batch of the queue asked for applies to all. */
+  /**
+   * The minimum time to keep results, in milliseconds; 7 days by default. The longest time that any batch has
+   * requested applies to the whole queue.
+   */
   keep?: number | undefined
-  /** How often a task may begin again when its engine or its worker died; 3 by default. */
+  /** How many times a task is retried if its engine or worker dies; 3 by default. */
   retries?: number | undefined
-  /** Further arguments for each call, after the item. They are stored with each task, and count towards its size. */
+  /**
+   * Extra arguments for each call, after the item. They are stored with each task, and count towards its
+   * size.
+   */
   args?: readonly unknown[] | undefined
-  /** Milliseconds that a task may run. */
+  /** The maximum run time of a task in milliseconds; unlimited by default. */
   timeout?: number | undefined
 }
 
-/** How a worker serves a queue. */
+/** The options for serving a queue. */
 export interface ServeOptions {
   /** Stops the worker. */
   signal?: AbortSignal | undefined
-  /** Milliseconds that running tasks have to finish when the worker stops; 5000 by default. Then they go back to the queue. */
+  /**
+   * How long running tasks may continue after the worker is stopped, in milliseconds; 5000 by default.
+   * Unfinished tasks then return to the queue.
+   */
   grace?: number | undefined
 }
 
@@ -54,11 +73,11 @@ export const DEFAULTS = {
   window: 1000,
   grace: 5000,
   replicas: 1,
-  /** Milliseconds for the first connection. */
+  /** The timeout for the first connection, in milliseconds. */
   timeout: 5000,
 } as const
 
-/** The smallest values. NATS has no shorter times. */
+/** The minimum of each numeric option. NATS does not support times below 100 ms. */
 const LEAST: Readonly<Record<string, number>> = {
   ackWait: 100,
   keep: 100,
@@ -95,7 +114,7 @@ export const BATCH_OPTIONS: OptionNames<BatchOptions> = {
 }
 export const SERVE_OPTIONS: OptionNames<ServeOptions> = { signal: true, grace: true }
 
-/** @throws TypeError or RangeError that names the option */
+/** @throws TypeError or RangeError if a numeric option is invalid */
 function checkNumbers(options: object): void {
   for (const [name, value] of Object.entries(options)) {
     const least = LEAST[name]
@@ -106,7 +125,7 @@ function checkNumbers(options: object): void {
   }
 }
 
-/** @throws TypeError or RangeError that names the option */
+/** @throws TypeError or RangeError if an option is invalid */
 export function checkOptions(options: object, names: Readonly<Record<string, true>>): void {
   if (typeof options !== 'object' || options === null) throw new TypeError('The options must be an object')
   checkNames(options, names)

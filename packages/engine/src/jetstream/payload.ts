@@ -1,4 +1,5 @@
-// What the messages of a queue contain: the same frames that engines get, in one piece.
+// Encodes and decodes a queue's messages. Each holds the same frames that engines use, joined into one
+// buffer.
 
 import { createHash } from 'node:crypto'
 import { decodeBody } from '../message/decode.ts'
@@ -16,66 +17,67 @@ export type Failure =
   | { kind: 'travel' | 'range' | 'timeout'; message: string }
 
 export interface WorkerName {
-  /** Different for each worker. */
+  /** Unique for each worker. */
   id: string
-  /** How errors name its engines. */
+  /** The worker's location, for error messages. */
   place: string
 }
 
-/** A function and one item for it. */
+/** A function and the item to call it with. */
 export interface TaskBody {
   name: string
   language: KnownFunction['language']
   definition: Definition
   retries: number
   timeout: number | null
-  /** In JSON. */
+  /** The item as JSON. */
   item: string
   /** The bytes of the item's arrays. */
   frames: readonly Uint8Array[]
-  /** How the function is called, if not with the item alone. */
+  /** How the function is called, if it takes more than the item as its only argument. */
   use?: 'map' | 'starmap' | undefined
   args: EncodedArgs
 }
 
 /**
- * The body of a task's message. Older workers would end, or compute something else, if they read what they do not know. For them,
- * such a task has a `definition` that fails with the name of what they lack, and no `item`.
+ * The stored body of a task. Workers of 0.1.0 would crash or compute a wrong result if they read a feature
+ * that they lack. A task that uses such a feature therefore has no `item`, and a decoy `definition` that
+ * fails with the feature's name.
  */
 interface StoredTask
   extends Pick<TaskBody, 'name' | 'language' | 'definition' | 'retries' | 'timeout' | 'use'> {
-  /** The real definition, if the task needs only tables. */
+  /** The real definition, if tables are the only newer feature that the task uses. */
   actual?: Definition
-  /** The real definition, if it needs more. */
+  /** The real definition, if the task uses other newer features. */
   newer?: Definition
   item: unknown
-  /** The real item, in JSON. */
+  /** The real item as JSON. */
   text?: string
   args?: string
-  /** How many of the frames, at their end, belong to `args`. */
+  /** The number of trailing frames that belong to `args`. */
   argFrames?: number
 }
 
 /**
- * What is stored about a task in the place of its result. There is one record for each task:
- * BEGUN is replaced by the result, and a result is replaced only by that of a later task with the same name.
+ * The record stored under a task's result subject. Each task has one record: `begun` is replaced by the
+ * result, and a result is replaced only by a later task for the same item.
  */
 export type TaskRecord =
-  /** A worker has begun the task. */
+  /** A worker has started the task. */
   | { state: 'begun'; task: number; begun: Begun }
-  /** `item` is the fingerprint of its item, or 0 if an older worker has stored it. */
+  /** `item` is the item's fingerprint, or 0 if the worker's version does not store fingerprints. */
   | { state: 'value'; task: number; item: number; value: () => unknown }
   | { state: 'failed'; task: number; failure: Failure }
 
 export interface Begun {
-  /** How often the task has begun. */
+  /** The number of times the task has started. */
   attempts: number
-  /** The number of the delivery that it began with; 0 if it was given back. */
+  /** The delivery count at the last start; 0 if the task was returned to the queue. */
   delivery: number
   worker: WorkerName
 }
 
-/** @throws SerializationError if the item cannot travel */
+/** @throws SerializationError if the item cannot be sent */
 export function packTask(
   uses: KnownFunction,
   index: number,
@@ -89,7 +91,7 @@ export function packTask(
   const text = JSON.stringify(encoded)
   const message = { kind: KIND.RUN, task: 0, frames: [...frames, ...(binding?.frames ?? [])] }
   const feature = binding?.feature ?? newerFeature(text, uses)
-  // What follows `item` is part of the fingerprint
+  // The fingerprint covers everything from `item` onwards
   if (feature !== undefined)
     return join(message, {
       ...{ ...head, definition: lacking(feature), newer: definition, use: binding?.use, item: null },
@@ -109,7 +111,7 @@ function lacking(feature: string): Definition {
   return { kind: 'module', module, path: [] }
 }
 
-/** The feature that an older worker lacks, if its error is about such a definition. */
+/** Returns the feature that a worker lacks, if the error was caused by a decoy definition. */
 export function lackedFeature({ message }: ErrorBody): string | undefined {
   return /\(this worker has an older version of czmq-engine, which lacks ((?:\(\)|[^()])+)\)/.exec(
     message,
@@ -137,7 +139,7 @@ export function unpackTask(data: Uint8Array): TaskBody {
   }
 }
 
-/** A number that tells the item of a task from others, whatever its function. */
+/** Returns a hash that identifies a task's item, regardless of its function. */
 export function fingerprintOf(task: Uint8Array): number {
   return hashOf(read(task).frames)
 }
@@ -148,14 +150,14 @@ function hashOf([body = Buffer.alloc(0), ...frames]: readonly Buffer[]): number 
   return hash.digest().readUIntBE(0, 6) + 1
 }
 
-/** The fingerprint that the item has if an older program submitted it, whose tables have no types. */
+/** Returns the item's fingerprint as submitted by earlier versions, whose tables have no column types. */
 function olderFingerprintOf(task: Uint8Array): number {
   const [body, ...frames] = read(task).frames
   const older = String(body).replace(/(?<=\]\]\]),\\"types\\":\[[\w\\",]*\](?=\})/g, '')
   return hashOf([Buffer.from(older), ...frames])
 }
 
-/** @throws Error if a stored result is that of another item */
+/** @throws Error if the stored result belongs to a different item */
 export function checkSameItem(index: number, task: Uint8Array, stored: number): void {
   if (stored !== 0 && stored !== fingerprintOf(task) && stored !== olderFingerprintOf(task))
     throw new Error(
@@ -165,15 +167,15 @@ export function checkSameItem(index: number, task: Uint8Array, stored: number): 
 
 /**
  * @param task the sequence number of the task's message
- * @param item the fingerprint of its item. It is in the field `time`, which older programs ignore
- * @param result the frames of the engine's answer
+ * @param item the item's fingerprint. It is stored in the `time` field, which earlier versions ignore
+ * @param result the frames of the engine's reply
  */
 export function packValue(task: number, item: number, result: readonly Buffer[]): Buffer {
   const [body = 'null', ...frames] = result
   return Buffer.concat(pack({ kind: KIND.VALUE, task, time: item, body, frames }))
 }
 
-/** @param largest bytes of a message. A failure that is larger is shortened */
+/** @param largest the maximum message size in bytes. A larger failure is truncated */
 export function packFailure(task: number, failure: Failure, largest: number): Buffer {
   let data = join({ kind: KIND.ERROR, task }, failure)
   for (let longest = Math.floor(largest / 4); data.length > largest && longest > 0; longest >>= 1)
@@ -181,7 +183,7 @@ export function packFailure(task: number, failure: Failure, largest: number): Bu
   return data
 }
 
-/** Without inner errors and fields, and with the middle of long strings left out. */
+/** Drops a failure's inner errors and fields, and cuts the middle out of long strings. */
 function shortened(failure: Failure, longest: number): unknown {
   const half = Math.ceil(longest / 2)
   const cut = (key: string, value: unknown) => {
@@ -218,8 +220,8 @@ function read(data: Uint8Array): Incoming {
 }
 
 /**
- * @param what the name of the value in the error
- * @throws RangeError if a message cannot have so many bytes
+ * @param what the name of the value, for the error message
+ * @throws RangeError if the data exceeds the maximum message size
  */
 export function checkSize(what: string, { byteLength }: Uint8Array, largest: number): void {
   if (byteLength <= largest) return

@@ -28,7 +28,7 @@ import { Worker } from './worker.ts'
 
 type ItemTask<Item> = (item: Item, ...rest: never[]) => unknown
 
-/** What `map` and `submit` have in common. */
+/** The parts of a batch that `map` and `submit` share. */
 interface Batch {
   batch: string
   prepare(signal: AbortSignal): Promise<void>
@@ -36,9 +36,10 @@ interface Batch {
 }
 
 /**
- * Tasks and results that NATS JetStream keeps, so that they outlive the programs that submit and run them.
+ * A task queue in NATS JetStream. Tasks and results outlive the programs that submit and run them.
  *
- * A task runs at least once, and again if its worker died or lost its connection. So tasks should be idempotent.
+ * Delivery is at least once: a task runs again if its worker dies or loses its connection. Tasks should
+ * therefore be idempotent.
  *
  * @example
  * ```ts
@@ -56,10 +57,11 @@ export class JetStreamQueue implements AsyncDisposable {
   }
 
   /**
-   * Connects to a queue, which is created if it does not exist.
+   * Connects to a queue, and creates it if it does not exist.
    *
    * @throws TypeError if the name is invalid
-   * @throws Error if the packages of NATS are missing, or no server with JetStream responds within `timeout` (5 seconds by default)
+   * @throws Error if the NATS packages are missing, or no server with JetStream responds within `timeout` (5
+   *   seconds by default)
    */
   static async open(options: QueueOptions): Promise<JetStreamQueue> {
     const names = new Names(options?.name)
@@ -76,11 +78,14 @@ export class JetStreamQueue implements AsyncDisposable {
   }
 
   /**
-   * Runs a function for each item on the engines that serve the queue. Items are taken as results are read.
+   * Runs a function for each item on the engines that serve the queue. Items are consumed as results are
+   * read.
    *
-   * If a batch with this id exists, the map continues it: it gives the results that there are, and runs what is missing or has failed.
-   * The function may have changed, but the map fails if an item differs from the one that has a result.
-   * If the loop is left, or an item fails, the tasks that no worker has begun are withdrawn.
+   * If a batch with this id exists, the map resumes it: it yields the stored results, and runs the missing
+   * and failed items. The function may have changed, but the map fails if an item differs from the one whose
+   * result is stored.
+   *
+   * If you leave the loop, or an item fails, the tasks that no worker has started are withdrawn.
    *
    * @throws TypeError if the function cannot be sent, or an option is invalid
    */
@@ -104,9 +109,9 @@ export class JetStreamQueue implements AsyncDisposable {
   }
 
   /**
-   * Submits a task for each item without waiting for results, which `results` gives later.
+   * Submits a task for each item without waiting for the results. Read them later with `results`.
    *
-   * @returns the number of items, when the server has stored all of them
+   * @returns the number of items, once the server has stored all of them
    */
   async submit<Item, F extends ItemTask<Item>>(
     task: F,
@@ -120,9 +125,10 @@ export class JetStreamQueue implements AsyncDisposable {
   }
 
   /**
-   * The results of a batch whose items were all submitted, in this program or another one. Waits for those that are missing.
+   * Reads the results of a batch that this or another program has submitted completely. Waits for results
+   * that are not ready yet.
    *
-   * @param id of the batch
+   * @param id the id of the batch
    */
   results<T = unknown>(id: string, options: FetchOptions = {}): Results<T, SettledItem<T>> {
     checkOptions(options, FETCH_OPTIONS)
@@ -138,7 +144,7 @@ export class JetStreamQueue implements AsyncDisposable {
           `The queue has no batch ${JSON.stringify(id)}: it was not submitted, or its results were older than keep`,
         )
     }
-    // The number of items is known when the first one is taken
+    // The generator is lazy, so `prepare` has set `count` before the first item is taken
     const items = (function* () {
       for (let index = 0; index < (count ?? 0); index++) yield index
     })()
@@ -153,10 +159,10 @@ export class JetStreamQueue implements AsyncDisposable {
   }
 
   /**
-   * Runs tasks of the queue on engines, until the signal is aborted. Then running tasks have `grace` to finish, and the others go back
-   * to the queue at once.
+   * Runs the queue's tasks on engines until the signal is aborted. Running tasks then have `grace` to finish,
+   * and all other tasks return to the queue immediately.
    *
-   * @returns rejects if the engines are closed, or cannot run the language of a task
+   * @returns a promise that rejects if the engines are closed, or cannot run a task's language
    */
   async serve(engines: Engines, options: ServeOptions = {}): Promise<void> {
     if (!(engines instanceof Engines)) throw new TypeError('serve takes engines: await Engines.start()')
@@ -195,12 +201,12 @@ export class JetStreamQueue implements AsyncDisposable {
     return new Results(new BatchRun({ ...parts, store: this.#store, options }), settledOf)
   }
 
-  /** Aborted by the caller, or when the queue is closed. */
+  /** Combines the caller's signal with the signal that aborts when the queue is closed. */
   #until(signal: AbortSignal | undefined): AbortSignal {
     return signal === undefined ? this.#closing.signal : anySignal(this.#closing.signal, signal)
   }
 
-  /** Stops workers of this object and reading, and disconnects. Tasks and results stay in the queue. */
+  /** Stops this object's workers and readers, and disconnects. Tasks and results stay in the queue. */
   async close(): Promise<void> {
     this.#closing.abort(new Error('The queue was closed'))
     await Promise.allSettled(this.#workers)

@@ -1,8 +1,8 @@
-// Results on their way to the program that reads them.
+// Buffers a batch's results until the program reads them.
 
 import { WaitingReaders } from '../schedule/waiting-readers.ts'
 
-/** The outcome of an item. */
+/** The outcome of an item, as in `Promise.allSettled`. `index` is the item's position in the batch. */
 export type SettledItem<T> =
   | { status: 'fulfilled'; index: number; value: T }
   | { status: 'rejected'; index: number; reason: unknown }
@@ -24,7 +24,7 @@ export class Reading {
   readonly #readers: WaitingReaders<ItemOutcome>
   #next = 0
 
-  /** @param take what readers call who do not wait: it decides when there are no more results */
+  /** @param take returns the next result without waiting, and decides when the results have ended */
   constructor(isOrdered: boolean, take: () => ItemOutcome | undefined | null) {
     this.#isOrdered = isOrdered
     this.#readers = new WaitingReaders(take)
@@ -39,7 +39,7 @@ export class Reading {
     this.wake()
   }
 
-  /** The next result, or undefined if it is not there yet. */
+  /** Removes and returns the next result, or undefined if it has not arrived yet. */
   shift(): ItemOutcome | undefined {
     const [first] = this.#isOrdered ? [this.#outcomes.get(this.#next)] : this.#outcomes.values()
     if (first === undefined) return undefined
@@ -54,7 +54,7 @@ export class Reading {
     return next
   }
 
-  /** Gives results to those who wait for them. */
+  /** Delivers results to the waiting readers. */
   wake(): void {
     this.#readers.wake()
   }

@@ -1,17 +1,17 @@
-// A worker's standing requests for tasks.
+// A worker's open pull requests for tasks.
 
 import type { Consumer, ConsumerMessages } from '@nats-io/jetstream'
 import type { Subscription } from '@nats-io/transport-node'
 
-/** Milliseconds that a request stands. */
+/** The time after which a pull request expires. */
 const EXPIRES = 10_000
-/** Milliseconds that the server has to confirm the end of a request. */
+/** How long to wait for the server to confirm that a request is drained. */
 const LONGEST_DRAIN = 2000
 
 export class Requests {
   readonly #open = new Set<ConsumerMessages>()
 
-  /** Asks for at most `count` tasks. */
+  /** Requests up to `count` tasks. */
   async add(consumer: Consumer, count: number): Promise<ConsumerMessages> {
     const request = await consumer.fetch({ max_messages: count, expires: EXPIRES })
     this.#open.add(request)
@@ -19,11 +19,14 @@ export class Requests {
     return request
   }
 
-  /** Ends the requests once the tasks that the server has already sent have arrived. These would otherwise wait for `ackWait`. */
+  /**
+   * Ends the requests after receiving the tasks that the server has already sent. Otherwise those tasks would
+   * be redelivered only after `ackWait`.
+   */
   drain(): void {
     for (const request of this.#open) {
-      // The client ends a request whose subscription is drained, but has no method for that. `sub` is not public, so
-      // package.json requires an exact version of the client. With another one, the request may have to end at once
+      // The client has no method to drain a request, but ends one whose subscription is drained. `sub` is not
+      // public, so package.json pins the client's version. If `sub` is missing, close the request immediately
       const { sub } = request as ConsumerMessages & { sub?: Subscription }
       if (sub?.isDraining()) continue
       const close = () => void request.close()
@@ -34,7 +37,7 @@ export class Requests {
     }
   }
 
-  /** Ends the requests at once. */
+  /** Ends the requests immediately. */
   close(): void {
     for (const request of this.#open) void request.close()
   }

@@ -1,5 +1,5 @@
-// Runs the tasks of a queue on engines. Items and results stay encoded: decoding them would lose what JavaScript does not have,
-// such as named arguments, tuples and whole floats.
+// Runs a queue's tasks on engines. Items and results stay encoded, because decoding would lose the values
+// that JavaScript lacks, such as named arguments, tuples and whole floats.
 
 import { anySignal } from '../common/any-signal.ts'
 import { Engine } from '../engines/engine.ts'
@@ -12,20 +12,22 @@ import { Task } from '../schedule/task.ts'
 import { boundTo, type EncodedArgs, type KnownFunction, register } from '../tasks/known.ts'
 import type { TaskBody } from './payload.ts'
 
-/** Milliseconds that a task waits here for an engine. Then another worker may have an idle one. */
+/**
+ * How long a task waits for a local engine before it returns to the queue, where another worker can take it.
+ */
 const LONGEST_WAIT = 1000
 
-/** No engine has become free for a task. */
+/** The error for a task that found no free engine in time. */
 export class NoEngineFree extends Error {}
 
 export interface Ran {
   /** The body of the result, then the bytes of its arrays. */
   readonly frames: readonly Buffer[]
-  /** Milliseconds that such a task usually runs. */
+  /** The usual run time of such a task, in milliseconds. */
   readonly usual: number
 }
 
-/** A function with the `args` of a batch, which engines keep between its tasks. */
+/** A function bound to a batch's `args`. Engines keep it between the batch's tasks. */
 interface Bound {
   readonly base: KnownFunction
   readonly uses: KnownFunction
@@ -40,7 +42,9 @@ class EncodedTask extends Task {
 
 export class Runner {
   readonly #engines: Engines
-  /** Tasks wait here, and not in an engine, behind a task that may be endless. */
+  /**
+   * Tasks wait in this queue and not in an engine, where they could be stuck after a task that never ends.
+   */
   readonly #queue: TaskQueue
   readonly #options: TaskOptions
   readonly #bound = new Set<Bound>()
@@ -52,14 +56,14 @@ export class Runner {
     this.#options = options
   }
 
-  /** @throws TypeError if no engine has the language of the task */
+  /** @throws TypeError if no engine runs the task's language */
   checkLanguage(body: TaskBody): void {
     const known = knownOf(body)
     const engineQueues = [...this.#engines].map(Engine.queueOf)
     if (!engineQueues.some((engineQueue) => speaks(known, engineQueue))) throw noEngine(known, engineQueues)
   }
 
-  /** @throws NoEngineFree, or the error of the task */
+  /** @throws NoEngineFree, or the task's error */
   async run(body: TaskBody, signal: AbortSignal): Promise<Ran> {
     const known = knownOf(body)
     const bound = body.use && this.#bind(known, body.use, body.args)
@@ -101,7 +105,7 @@ export class Runner {
   }
 }
 
-/** Functions of the same definition are the same one for engines. */
+/** Registers a task's function. Tasks with the same definition share one registration. */
 function knownOf({ name, language, definition }: TaskBody): KnownFunction {
   return register({}, { name, language, source: JSON.stringify(definition), define: () => definition })
 }

@@ -1,10 +1,13 @@
-// The numbers of items of batches, in a stream of their own. The record of a batch in the stream of results expires `keep` after its
-// submission, but its tasks may wait for any time, and their results are kept for `keep` after that.
+// Stores the item count of each batch in a separate stream. A batch's record in the result stream expires
+// `keep` after submission. But its tasks may wait indefinitely, and their results are kept for `keep` after
+// they finish.
 
 import type { Connection } from './connection.ts'
 import type { Names } from './names.ts'
 
-/** The oldest are forgotten beyond this: about 10,000 batches. */
+/**
+ * The size limit of the stream, enough for about 10,000 batches. Beyond it, the oldest counts are dropped.
+ */
 const MOST_BYTES = 1_000_000
 
 export class Sizes {
@@ -19,7 +22,7 @@ export class Sizes {
     this.#replicas = replicas
   }
 
-  /** @param count null while its items are being submitted */
+  /** @param count the number of items, or null while they are being submitted */
   async set(batch: string, count: number | null, signal: AbortSignal): Promise<void> {
     this.#exists ??= this.#create()
     if (!(await this.#exists)) return
@@ -30,7 +33,10 @@ export class Sizes {
     )
   }
 
-  /** An account that may not have a third stream still has a queue, whose batches are then known for `keep` after their submission. */
+  /**
+   * Creates the stream, and resolves to false if the account does not allow a third one. The queue then still
+   * works, but finds a batch only for `keep` after its submission.
+   */
   async #create(): Promise<boolean> {
     const { streams } = this.#connection.manager
     const name = this.#names.sizes

@@ -1,4 +1,4 @@
-// The streams of a queue: tasks that wait or run, and what has become of them.
+// Accesses a queue's two main streams: unfinished tasks, and their results.
 
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Consumer, StreamConfig } from '@nats-io/jetstream'
@@ -14,7 +14,7 @@ const CODES = {
   maxBytesRequired: 10113,
 }
 
-/** Milliseconds between two looks whether all items of a batch are submitted. */
+/** The interval for polling whether all items of a batch have been submitted. */
 const COUNT_AGAIN = 500
 
 /** A stored message. */
@@ -26,7 +26,7 @@ export interface Stored {
 export class Store {
   readonly connection: Connection
   readonly names: Names
-  /** What both of the main streams are created with. */
+  /** The settings that the task and result streams share. */
   readonly #limits: Partial<StreamConfig>
   readonly #sizes: Sizes
 
@@ -42,7 +42,7 @@ export class Store {
     this.#sizes = new Sizes(connection, names, replicas)
   }
 
-  /** Creates what is missing. Existing streams and consumers stay as they are, whoever has configured them. */
+  /** Creates the task stream and its consumer if they are missing. Existing ones keep their configuration. */
   async prepare({ ackWait = DEFAULTS.ackWait }: QueueOptions): Promise<void> {
     const { streams, consumers } = this.connection.manager
     const { tasks, taskSubjects, consumer } = this.names
@@ -63,7 +63,7 @@ export class Store {
           durable_name: consumer,
           ack_policy: 'explicit',
           ack_wait: nanoseconds(ackWait),
-          // Workers count attempts, because a delivery need not be one
+          // Workers count attempts themselves, because not every delivery is an attempt
           max_deliver: -1,
           max_ack_pending: -1,
           max_waiting: 8192,
@@ -71,7 +71,7 @@ export class Store {
     )
   }
 
-  /** Makes room for results that are kept for so many milliseconds. */
+  /** Ensures that the result stream exists, and keeps results for at least `keep` milliseconds. */
   async prepareResults(keep: number): Promise<void> {
     const { streams } = this.connection.manager
     const { results, resultSubjects } = this.names
@@ -95,10 +95,12 @@ export class Store {
   }
 
   /**
-   * Adds a task, unless there is one with the same name. NATS recognises duplicates by `Nats-Msg-Id` for two minutes only, and would
-   * drop a task that is submitted again on purpose; the subject is there as long as the task is.
+   * Adds a task, unless its subject already has one. `Nats-Msg-Id` is unsuitable: NATS remembers it for only
+   * two minutes, and in that time would drop a deliberate resubmission. The subject exists exactly as long as
+   * the task.
    *
-   * @returns the sequence number of the task's message, or null if a worker has the task with another function or item
+   * @returns the sequence number of the task's message, or null if a worker holds a task with the same
+   *   subject but a different function or item
    */
   async submit(
     batch: string,
@@ -118,9 +120,9 @@ export class Store {
   }
 
   /**
-   * Removes tasks that no worker has got yet.
+   * Removes the tasks that have not been delivered to a worker yet.
    *
-   * @returns how many were removed
+   * @returns the number of tasks removed
    */
   async withdraw(tasks: readonly number[], signal: AbortSignal): Promise<number> {
     const { manager } = this.connection
@@ -131,12 +133,12 @@ export class Store {
     const waiting = tasks.filter((seq) => seq > delivered.stream_seq)
     const remove = (seq: number) =>
       this.connection.persist(() => manager.streams.deleteMessage(this.names.tasks, seq, false), signal)
-    // A worker may have finished some of them just now
+    // Ignore failures, because a worker may have just finished some of these tasks
     await Promise.allSettled(waiting.map(remove))
     return waiting.length
   }
 
-  /** What is stored about a task. */
+  /** Returns the stored record of a task. */
   record(batch: string, index: number, signal: AbortSignal): Promise<Stored | null> {
     return this.lastResult(this.names.result(batch, index), signal)
   }
@@ -145,15 +147,15 @@ export class Store {
     return this.#last(this.names.results, subject, signal)
   }
 
-  /** Whether there is a record of any task of a batch. */
+  /** Returns whether any task of a batch has a record. */
   hasRecords(batch: string, signal: AbortSignal): Promise<boolean> {
     return this.#has(this.names.results, this.names.result(batch, '*'), signal)
   }
 
-  /** Whether an item, or with `*` any item, still has a task or a record. */
+  /** Returns whether an item still has a task or a record. `*` matches any item. */
   async isKnown(batch: string, index: number | '*', signal: AbortSignal): Promise<boolean> {
     const { tasks, results } = this.names
-    // In this order, because a task is removed after its result is stored
+    // Check tasks first, because a task is removed only after its result is stored
     return (
       (await this.#has(tasks, this.names.task(batch, index), signal)) ||
       this.#has(results, this.names.result(batch, index), signal)
@@ -166,20 +168,23 @@ export class Store {
     return (await this.connection.persist(() => streams.getMessage(stream, query), signal)) !== null
   }
 
-  /** The number of items of a batch whose record has expired, if any of its tasks or results is left. */
+  /** Returns the item count of a batch whose record has expired, if any of its tasks or results remain. */
   async lateCount(batch: string, signal: AbortSignal): Promise<number | undefined> {
     const stored = await this.#last(this.names.sizes, this.names.size(batch), signal)
     if (stored === null || !(await this.isKnown(batch, '*', signal))) return undefined
     return (JSON.parse(String(Buffer.from(stored.data))) as number | null) ?? undefined
   }
 
-  /** The number of items of a batch: null while they are being submitted, and undefined if there is no such batch. */
+  /**
+   * Returns the item count of a batch: null while items are being submitted, and undefined if the batch does
+   * not exist.
+   */
   async count(batch: string, signal: AbortSignal): Promise<number | null | undefined> {
     const stored = await this.#last(this.names.results, this.names.batch(batch), signal)
     return stored === null ? undefined : (JSON.parse(String(Buffer.from(stored.data))) as number | null)
   }
 
-  /** The same, once all items are submitted. */
+  /** Like `count`, but waits until all items have been submitted. */
   async awaitCount(batch: string, signal: AbortSignal): Promise<number | undefined> {
     for (;;) {
       const count = await this.count(batch, signal)
@@ -188,7 +193,7 @@ export class Store {
     }
   }
 
-  /** Makes a batch known whose items are about to be submitted. */
+  /** Registers a batch before its items are submitted. */
   async announce(batch: string, signal: AbortSignal): Promise<void> {
     const isNew = (await this.put(this.names.batch(batch), Buffer.from('null'), 0, signal)) !== null
     if (isNew) await this.#sizes.set(batch, null, signal)
@@ -202,8 +207,9 @@ export class Store {
   /**
    * Stores a message.
    *
-   * @param expected the number of the message that it replaces, 0 if there must be none, null for any
-   * @returns its number, or null if there is another message than expected
+   * @param expected the sequence number of the message to replace; 0 if there must be none, null to skip the
+   *   check
+   * @returns the new sequence number, or null if the subject's last message is not the expected one
    */
   async put(
     subject: string,
@@ -221,7 +227,10 @@ export class Store {
     }
   }
 
-  /** Calls the listener with each record of a batch that is stored from now on, as long as the connection holds. */
+  /**
+   * Calls the listener for each new record of a batch. Records stored while the connection is down are
+   * missed.
+   */
   async watch(batch: string, listener: (index: number, data: Uint8Array) => void): Promise<() => void> {
     const { nats } = this.connection
     const subscription = nats.subscribe(this.names.result(batch, '*'), {
@@ -254,7 +263,7 @@ async function findOrCreate<T>(find: () => Promise<T>, create: () => Promise<T>)
     const code = codeOf(error)
     if (code !== CODES.streamNotFound && code !== CODES.consumerNotFound) throw error
   }
-  // Another program may create it at the same time, with other options
+  // Another program may be creating it concurrently, with different options
   return create().catch((error) =>
     find().catch(() => {
       if (codeOf(error) !== CODES.maxBytesRequired) throw error

@@ -3,14 +3,14 @@ import type { Items } from '../schedule/source.ts'
 import { checkSameItem, unpackRecord } from './payload.ts'
 import type { Store } from './store.ts'
 
-/** Milliseconds between two looks whether a task has ended that was submitted with another function. */
+/** The delay before retrying a submission while a worker holds an earlier task for the same item. */
 export const SUBMIT_AGAIN = 250
-/** Tasks on their way to the server. */
+/** The maximum number of submissions in flight. */
 const MOST = 256
 
 export interface Submission {
   store: Store
-  /** The token of the batch's id. */
+  /** The subject token for the batch's id. */
   batch: string
   items: Items
   pack(index: number, item: unknown): Uint8Array

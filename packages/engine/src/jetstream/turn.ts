@@ -1,6 +1,8 @@
-// One delivery of a task to a worker: whether it is to run here, and what is stored about it. A worker records that a task begins, in the
-// place of its result. So attempts are counted exactly: a delivery is not always one, because a worker that stops gives its tasks back. The
-// record also shows when a message is delivered twice, as nats-server 2.9 does after a worker was killed.
+// One delivery of a task to a worker. Decides whether the task runs here, and stores its records.
+//
+// Before running a task, a worker writes a `begun` record to the task's result subject. This gives an exact
+// count of attempts, which the delivery count does not, because a stopping worker returns tasks unstarted.
+// The record also reveals duplicate deliveries, which nats-server 2.9 makes after a worker was killed.
 
 import type { JsMsg } from '@nats-io/jetstream'
 import { placeOf } from './names.ts'
@@ -19,8 +21,8 @@ import {
 import type { Store } from './store.ts'
 
 /**
- * What is to be done with a delivery: `run` the task; nothing, because it is `done`, or because another worker has it (`taken`);
- * or give up, because all attempts are `spent`.
+ * The action for a delivery: `run` the task; skip it because it is `done` or `taken` by another worker; or
+ * fail it because its attempts are `spent`.
  */
 export type Decision = 'run' | 'done' | 'taken' | 'spent'
 
@@ -35,23 +37,26 @@ const UNREADABLE: TaskBody = {
   args: { args: '[]', frames: [] },
 }
 
-/** A task runs alone after so many attempts. Not after one, or each crash of a machine would make other workers run its tasks one by one. */
+/**
+ * After this many attempts, a task runs alone. With a limit of 1, every machine crash would make the other
+ * workers run its tasks one at a time.
+ */
 const SUSPECT_ATTEMPTS = 2
 
 export class Turn {
   readonly task: TaskBody
-  /** Why its message could not be read, or null. */
+  /** The reason why the task's message could not be decoded, or null. */
   readonly unreadable: string | null = null
   readonly index: number
-  /** How often the task has begun, this time included. */
+  /** The number of times the task has started, including this attempt. */
   attempts = 0
-  /** Where it began last. */
+  /** The location of the worker that last started the task. */
   place = ''
   readonly #store: Store
   readonly #message: JsMsg
   readonly #worker: WorkerName
   readonly #subject: string
-  /** The number of the record that the next one replaces. */
+  /** The sequence number of the current record, which the next write replaces. */
   #record = 0
 
   constructor(store: Store, message: JsMsg, worker: WorkerName) {
@@ -69,14 +74,14 @@ export class Turn {
     this.index = index
   }
 
-  /** The name of the task in errors. */
+  /** The task's name, for error messages. */
   get name(): string {
     return `${this.task.name} of item ${this.index}`
   }
 
   /**
-   * Whether the task has lost its worker too often, so that it must run alone. Either it kills workers, or it has run beside a task
-   * that does.
+   * Returns whether the task has lost its worker so often that it must run alone. Either it crashes workers,
+   * or it ran alongside a task that does.
    */
   async isSuspect(signal: AbortSignal): Promise<boolean> {
     const { seq, info } = this.#message
@@ -90,7 +95,7 @@ export class Turn {
     return wasLost && attempts >= Math.min(SUSPECT_ATTEMPTS, retries) && attempts <= retries
   }
 
-  /** Records that the task begins here. Nearly always there is no other record. */
+  /** Records that the task starts here. Writes optimistically, because there is usually no earlier record. */
   async begin(signal: AbortSignal): Promise<Decision> {
     while (!(await this.#note(this.attempts + 1, signal))) {
       const decision = this.#judge(await this.#read(signal))
@@ -100,7 +105,7 @@ export class Turn {
     return 'run'
   }
 
-  /** @returns null if the task may begin */
+  /** Decides what to do with an existing record. Returns null if a new attempt may start. */
   #judge(record: TaskRecord | null): Decision | null {
     this.attempts = 0
     if (record?.state === 'value') return 'done'
@@ -110,9 +115,9 @@ export class Turn {
     const { deliveryCount } = this.#message.info
     this.attempts = attempts
     this.place = worker.place
-    // The response to this worker's own record was lost
+    // This worker wrote the record, but the server's response was lost
     if (worker.id === this.#worker.id && delivery === deliveryCount) return 'run'
-    // Servers deliver a message twice at times, also when they have been killed
+    // Servers occasionally deliver a message twice, for example after they were killed
     if (delivery >= deliveryCount) return 'taken'
     return attempts > this.task.retries ? 'spent' : null
   }
@@ -135,7 +140,7 @@ export class Turn {
   }
 
   /**
-   * Stores the result, unless another worker was faster. Only then the task is done.
+   * Stores the result, unless another worker has already done so, and then acknowledges the task.
    *
    * @param check throws if the message is too large
    */
@@ -159,15 +164,15 @@ export class Turn {
     this.drop()
   }
 
-  /** It has a result, so it leaves the queue. */
+  /** Acknowledges a task that has a result, which removes it from the queue. */
   drop(): void {
     this.#message.ack()
   }
 
-  /** Returns the task to the queue at once, without this attempt unless it counts. */
+  /** Returns the task to the queue immediately. This attempt is counted only if `counts` is true. */
   async giveBack(counts: boolean, signal: AbortSignal): Promise<void> {
     const attempts = counts ? this.attempts : Math.max(0, this.attempts - 1)
-    // Delivery 0: nobody has it
+    // Delivery 0 means that no worker holds the task
     if (this.attempts > 0) await this.#note(attempts, signal, 0).catch(() => false)
     this.#message.nak()
   }

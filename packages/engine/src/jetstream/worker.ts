@@ -1,4 +1,4 @@
-// Takes tasks from a queue for the engines of this program.
+// Pulls tasks from a queue and runs them on this program's engines.
 
 import { randomUUID } from 'node:crypto'
 import { setMaxListeners } from 'node:events'
@@ -17,11 +17,11 @@ import { NoEngineFree, Runner } from './runner.ts'
 import type { Store } from './store.ts'
 import { Turn } from './turn.ts'
 
-/** Milliseconds that a task which must run alone waits for the running ones. They may be endless. */
+/** How long a task that must run alone waits for the running tasks, which might never finish. */
 const UNTIL_ALONE = 10_000
-/** Milliseconds before the next request after one that has failed. */
+/** The delay before retrying a failed pull request. */
 const PAUSE = 250
-/** Milliseconds for giving a task back. Without it, the server waits for its time to acknowledge. */
+/** The timeout for returning a task to the queue. If that fails, the server redelivers it after `ackWait`. */
 const GIVE_BACK = 2000
 
 export class Worker {
@@ -31,17 +31,17 @@ export class Worker {
   readonly #grace: number
   readonly #capacity: Capacity
   readonly #requests = new Requests()
-  /** Resolve when the tasks that have begun here have ended. */
+  /** One promise for each running task, which resolves when the task ends. */
   readonly #running = new Set<Promise<void>>()
-  /** The task beside which no other one may begin. */
+  /** The task that must run alone. No other task starts while it is set. */
   #alone: Turn | null = null
-  /** Tasks that are here, by the numbers of their messages. */
+  /** The tasks that this worker holds, keyed by sequence number. */
   readonly #held = new Map<number, JsMsg>()
-  /** No more tasks are wanted. */
+  /** Aborted when the worker stops accepting tasks. */
   readonly #stop = new AbortController()
-  /** Running tasks must end, too. */
+  /** Aborted when the running tasks must stop as well. */
   readonly #halt = new AbortController()
-  /** Tasks that are here or asked for. */
+  /** The number of tasks that are held or requested. */
   #reserved = 0
   #failure: { error: unknown } | null = null
   #ended: () => void = () => {}
@@ -51,11 +51,11 @@ export class Worker {
     this.#runner = new Runner(engines)
     this.#grace = grace
     this.#capacity = new Capacity(engines)
-    // Each task listens
+    // Each running task adds a listener
     setMaxListeners(0, this.#halt.signal)
   }
 
-  /** Resolves when the signal was aborted and no task is left here. */
+  /** Resolves when the signal has been aborted and the worker holds no more tasks. */
   async serve(signal: AbortSignal): Promise<void> {
     if (signal.aborted) return
     const stop = () => this.#end()
@@ -66,7 +66,7 @@ export class Worker {
     const timer = setInterval(report, (config.ack_wait ?? 30e9) / 3e6)
     const forget = this.#store.connection.onReconnect(() => {
       report()
-      // The server may not know them any more, and the client would find out late
+      // The server may have lost the pull requests, and the client would be slow to notice
       this.#requests.close()
     })
     await new Promise<void>((resolve) => {
@@ -94,14 +94,14 @@ export class Worker {
     this.#end()
   }
 
-  /** Tells the server that the tasks are still worked on. */
+  /** Sends the server a heartbeat for each held task. */
   #report(consumer: Consumer): void {
     for (const message of this.#held.values()) message.working()
-    // There may be new engines
+    // Engines may have been added in the meantime
     this.#refill(consumer)
   }
 
-  /** Asks for as many tasks as there is room for. */
+  /** Requests as many tasks as the worker has capacity for. */
   #refill(consumer: Consumer): void {
     if (this.#stop.signal.aborted) {
       if (this.#reserved === 0) this.#ended()
@@ -113,7 +113,7 @@ export class Worker {
     else if (this.#capacity.size === 0) this.#fail(noEngine(null, []))
   }
 
-  /** Takes so many tasks, or fewer if the queue has no more for a while. */
+  /** Pulls `count` tasks, or fewer if the request expires first. */
   async #take(consumer: Consumer, count: number): Promise<void> {
     let unused = count
     const release = (places: number) => {
@@ -136,7 +136,7 @@ export class Worker {
   }
 
   async #run(message: JsMsg): Promise<void> {
-    // Servers deliver a message twice at times
+    // Servers occasionally deliver a message twice
     if (this.#held.has(message.seq)) return
     this.#held.set(message.seq, message)
     const turn = new Turn(this.#store, message, this.#name)
@@ -144,7 +144,7 @@ export class Worker {
       if (this.#stop.signal.aborted) await turn.giveBack(false, AbortSignal.timeout(GIVE_BACK))
       else await this.#admit(turn)
     } catch (error) {
-      // First no more tasks, or this one would return at once
+      // Stop pulling first, or the returned task would be delivered here again
       if (!this.#halt.signal.aborted) this.#fail(error)
       await turn.giveBack(false, AbortSignal.timeout(GIVE_BACK))
     } finally {
@@ -177,7 +177,7 @@ export class Worker {
     if (decision === 'done') return turn.drop()
     if (decision === 'spent') return turn.fail(lossOf(turn), signal)
     if (turn.unreadable !== null) return turn.fail({ kind: 'travel', message: turn.unreadable }, signal)
-    // A worker without the language stops, before it keeps the tasks from others
+    // A worker without the task's language stops, so that it does not keep such tasks from other workers
     this.#runner.checkLanguage(turn.task)
     const begun = performance.now()
     try {
@@ -188,7 +188,7 @@ export class Worker {
         (data) => checkSize('The result', data, this.#store.connection.largest),
         signal,
       )
-      // The next task has to be asked for, too
+      // The factor 1.5 accounts for the request for the next task
       this.#capacity.learn(usual, 1.5 * (performance.now() - start - ran))
     } catch (error) {
       await this.#failed(turn, error)

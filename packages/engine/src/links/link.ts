@@ -1,14 +1,14 @@
 import type { Incoming, Outgoing } from '../message/message.ts'
 
-/** The way to a host and its engines, whether it is in this process or elsewhere. */
+/** A connection to a host and its engines. The host may be in this process or on another machine. */
 export interface Link {
-  /** The name of the other machine, with which the names of its engines begin. */
+  /** The name of the remote machine, used as the prefix of its engines' names. */
   readonly host?: string
-  /** Passes a message to the engine that it names. */
+  /** Sends a message to the engine that it is addressed to. */
   send(message: Outgoing): void
-  /** Ends an engine. Resolves when it is gone. */
+  /** Stops an engine. Resolves when it has exited. */
   stop(engine: number): Promise<void>
 }
 
-/** Gets what the engines of a link say. */
+/** Receives the messages from a link's engines. */
 export type Receiver = (message: Incoming) => void

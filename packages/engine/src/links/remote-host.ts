@@ -1,4 +1,4 @@
-// The way to a host that runs czmq-engine: a stream of bytes in each direction, by @czmq/remote.
+// A connection to a czmq-engine host over @czmq/remote, with one byte stream in each direction.
 
 import type { Context } from '@czmq/remote'
 import { type AttachOptions, ENGINES, type EnginesApi } from '../host/service-api.ts'
@@ -7,9 +7,9 @@ import type { Receiver } from './link.ts'
 import { StreamLink } from './stream-link.ts'
 
 export class RemoteHost {
-  /** Resolves when the host can no longer be used, or is about to end and waits for what runs. */
+  /** Resolves when the host starts shutting down, or the connection ends. */
   readonly ending: Promise<void>
-  /** Resolves when it can no longer be used. */
+  /** Resolves when the connection has ended. */
   readonly ended: Promise<void>
   readonly #service: string
   readonly #messages: ByteStream
@@ -31,10 +31,10 @@ export class RemoteHost {
   }
 
   /**
-   * Asks a host to let this program use engines.
+   * Attaches this program to a host.
    *
-   * @param service its name
-   * @throws RemoteError (rejects with) if it does not, or is not reached
+   * @param service the host's service name
+   * @throws RemoteError if the host refuses or cannot be reached
    */
   static async attach(context: Context, service: string, options: AttachOptions): Promise<RemoteHost> {
     const host = await context.locate<EnginesApi>(ENGINES, { service })
@@ -42,7 +42,7 @@ export class RemoteHost {
     return new RemoteHost(service, messages, await host.attach(options, messages))
   }
 
-  /** Begins to read what engines say. */
+  /** Starts reading the engines' messages, and returns the link. */
   connect(receive: Receiver): StreamLink {
     const write = (pieces: Buffer[]) => this.#messages.write(pieces)
     const link = new StreamLink(write, receive, this.#tellEnding)
@@ -68,7 +68,7 @@ export class RemoteHost {
     this.#tellEnded()
   }
 
-  /** Uses the host no more. Its engines end, unless they belong to a session. */
+  /** Detaches from the host. Its engines stop, unless they belong to a session. */
   async leave(): Promise<void> {
     this.#link?.lost('It was closed')
     this.#messages.end()

@@ -1,38 +1,38 @@
-// The command line of ssh, and what runs on the other machine.
+// Builds the ssh command line, including the script that runs on the remote machine.
 
-/** How `ssh` is called. */
+/** The settings for the `ssh` command. */
 export interface SshSettings {
-  /** The program: `'ssh'` by default. */
+  /** The executable; `'ssh'` by default. */
   command?: string | undefined
   /**
-   * Its arguments before the host: `['-F', 'my_config']`, or `['-o', 'ServerAliveInterval=60']`. They take precedence over
-   * those of this package.
+   * Arguments to put before the host, such as `['-F', 'my_config']` or `['-o', 'ServerAliveInterval=60']`.
+   * They take precedence over this package's options.
    */
   args?: readonly string[] | undefined
-  /** Milliseconds in which a host must have responded; 30 000 by default. */
+  /** How long to wait for a host to respond, in milliseconds; 30,000 by default. */
   timeout?: number | undefined
 }
 
-/** Nothing asks for a password in the middle of a program, and a dead connection is noticed after 15 seconds. */
+/** These options prevent password prompts, and detect a dead connection after 15 seconds. */
 const OPTIONS = [
   'BatchMode=yes',
   'ConnectTimeout=10',
   'ServerAliveInterval=5',
   'ServerAliveCountMax=3',
-  // Settings for people, which would disturb: banners, ports, commands, and a connection that stays when this program has ended
+  // Override interactive settings: banners, port forwarding, remote commands and persistent connections
   'LogLevel=ERROR',
   'ClearAllForwardings=yes',
   'RemoteCommand=none',
   'ControlMaster=no',
 ]
 
-/** The exit code if nothing is installed there. */
+/** The script's exit code if the remote machine has neither czmq-engine nor a usable Python. */
 export const NOTHING_THERE = 127
 
 /**
- * Programs that only the profile of a login shell makes known are found, too: those of nvm or Homebrew. Every login shell must
- * understand it between single quotes, csh and fish as well: so there are no backslashes, exclamation marks and line ends. Values of
- * users come on stdin.
+ * Shell functions that also find programs which only a login profile adds to PATH, as nvm and Homebrew do.
+ * The script must survive single quoting in every login shell, including csh and fish, so it contains no
+ * backslashes, exclamation marks or line breaks. User-supplied values are passed on stdin.
  */
 const FIND = `has() { command -v "$1" > /dev/null; };
   ask() { more=$("$SHELL" -lic env < /dev/null 2> /dev/null | sed -n s/^PATH=//p); PATH=$PATH\${more:+:$more}; };`
@@ -46,7 +46,7 @@ const SCRIPTS = {
   python: `${FIND} read -r python; case $python in "~/"*) python=$HOME/\${python#??};; esac; has czmq-engine || has python3 || has "$python" || ask; ${HOST} ${PYTHON} exit ${NOTHING_THERE}`,
 }
 
-/** Arguments for ssh. */
+/** Returns the arguments for ssh. */
 export function sshArguments(host: string, language: 'node' | 'python', own: readonly string[]): string[] {
   const script = SCRIPTS[language].replace(/\n\s*/g, ' ')
   return [
@@ -57,21 +57,21 @@ export function sshArguments(host: string, language: 'node' | 'python', own: rea
   ]
 }
 
-/** `n1` of `ada@n1` and `ssh://ada@n1:2222`. */
+/** Extracts the host name: `n1` from `ada@n1` or `ssh://ada@n1:2222`. */
 export function nameOfHost(host: string): string {
   const name = host.slice(host.lastIndexOf('@') + 1)
   return host.startsWith('ssh://') ? name.replace(/^ssh:\/\//, '').replace(/:\d+\/?$|\/$/, '') : name
 }
 
-/** @throws TypeError unless it can be the name of a host */
+/** @throws TypeError if the value is not a valid host */
 export function checkHost(host: unknown): void {
   if (typeof host !== 'string' || host === '')
     throw new TypeError(`A host must be a name such as 'n1' or 'ada@n1', not ${JSON.stringify(host)}`)
-  // ssh would take it for an option, and some of these run programs
+  // ssh would parse it as an option, and some options run programs
   if (host.startsWith('-') || nameOfHost(host).startsWith('-'))
     throw new TypeError(
       `${JSON.stringify(host)} is an option, not a host. Options of ssh belong to { ssh: { args } }`,
     )
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: these are meant
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: they are intended
   if (/[\s\0-\x1f\x7f]/.test(host)) throw new TypeError(`The host ${JSON.stringify(host)} contains a space`)
 }

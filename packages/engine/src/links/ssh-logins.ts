@@ -1,19 +1,19 @@
-// Logins to many hosts. By default, sshd drops connections while ten others are logging in (MaxStartups), and all hosts may be behind
-// one jump host.
+// Limits concurrent ssh logins. By default, sshd drops connections while ten others are logging in
+// (MaxStartups), and all hosts may share one jump host.
 
 import { setTimeout as delay } from 'node:timers/promises'
 import { connect, type SshConnection, type SshTarget } from './ssh.ts'
 import { DROPPED } from './ssh-problem.ts'
 
 const AT_ONCE = 8
-/** Milliseconds before each new try, on average. Other users may be logging in, too. */
+/** The average delay before each retry. Retries are needed because other users may also be logging in. */
 const PAUSES = [300, 1000, 3000]
 
 export class Logins {
   #active = 0
   readonly #waiting: (() => void)[] = []
 
-  /** @throws Error with what ssh says, and what helps */
+  /** @throws Error that quotes ssh's output and suggests a fix */
   async connect(target: SshTarget): Promise<SshConnection> {
     if (this.#active === AT_ONCE) await new Promise<void>((resolve) => this.#waiting.push(resolve))
     else this.#active++

@@ -1,4 +1,4 @@
-// Why there is no connection to a host, in ssh's own words, and what helps.
+// Creates the errors for failed ssh connections. Each quotes ssh's output and suggests a fix.
 
 import { NOTHING_THERE, type SshSettings } from './ssh-command.ts'
 import type { SshEnd } from './ssh-process.ts'
@@ -10,16 +10,16 @@ interface Target {
 }
 
 interface Failure extends SshEnd {
-  /** What came on stdout in the place of a greeting. */
+  /** The text that arrived on stdout instead of a greeting. */
   stray: string
-  /** Milliseconds after which it was ended, if that is why. */
+  /** The timeout in milliseconds, if ssh was killed for exceeding it. */
   lateAfter: number | null
 }
 
-/** ssh's exit code for its own errors; all others are those of the command on the other machine. */
+/** The exit code for ssh's own errors. Any other code comes from the remote command. */
 const OWN_ERROR = 255
 
-/** What ssh says if a server closes the connection before the login. */
+/** Matches ssh's message for a server that closes the connection before login. */
 export const DROPPED = /(?:kex|ssh)_exchange_identification|Connection (?:closed|reset) by \S+ port/
 
 const ADVICE: readonly (readonly [RegExp, string])[] = [
@@ -45,7 +45,7 @@ const INSTALL = 'Node.js and czmq-engine there (npm install --global @czmq/engin
 export function connectProblem({ host, language, settings }: Target, failure: Failure): Error {
   const { exitCode, error, lateAfter } = failure
   const isNothingThere = exitCode === NOTHING_THERE
-  // What a profile prints is of interest only if nothing came after it
+  // Omit the login profile's output if the script itself ran and found nothing
   const stray = isNothingThere ? '' : failure.stray
   const words = [failure.words, stray].filter((text) => text !== '').join('\n')
   const quoted = words && `: ${words}`

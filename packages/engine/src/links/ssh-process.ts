@@ -1,4 +1,4 @@
-// The process of ssh: bytes to the other machine and from it.
+// Manages an ssh child process, and the bytes that it carries in both directions.
 
 import { type ChildProcessByStdio, spawn } from 'node:child_process'
 import type { Socket } from 'node:net'
@@ -8,22 +8,24 @@ import { keep, release } from '../host/keeper.ts'
 import { LastLines } from '../host/output.ts'
 import { APART } from '../host/platform.ts'
 
-/** How ssh has ended. */
+/** The exit status of ssh. */
 export interface SshEnd {
   exitCode: number | null
-  /** What it has written to stderr. */
+  /** The last lines of its stderr. */
   words: string
-  /** The system could not start it. */
+  /** Set if ssh could not be spawned. */
   error?: NodeJS.ErrnoException
 }
 
-/** Milliseconds in which the other machine must have ended what runs there. */
+/** How long the remote side has to shut down before ssh is killed. */
 const LONGEST_GOODBYE = 6000
-/** Programs that ssh has started may hold its pipes; they are not waited for. */
+/**
+ * How long to wait for the pipes to close after exit. Subprocesses of ssh may keep them open indefinitely.
+ */
 const LONGEST_END = 500
 
 export class SshProcess {
-  /** Gets what comes from the other machine. */
+  /** Receives the data from the remote machine. */
   receive: (piece: Buffer) => void = () => {}
   readonly ended: Promise<SshEnd>
   readonly #process: ChildProcessByStdio<Writable, Readable, Readable>
@@ -31,7 +33,7 @@ export class SshProcess {
   #isBusy = true
 
   constructor(command: string, args: readonly string[]) {
-    // Ctrl-C in a terminal is for the program, which decides what becomes of its engines
+    // Ctrl-C in a terminal must reach only the program, which decides what happens to its engines
     this.#process = spawn(command, args, { stdio: ['pipe', 'pipe', 'pipe'], ...APART })
     this.ended = new Promise((resolve) => this.#listen(resolve))
   }
@@ -43,7 +45,7 @@ export class SshProcess {
     stdin.uncork()
   }
 
-  /** Whether the program waits for something from there. Otherwise the connection does not keep it running. */
+  /** Refs or unrefs the process. The connection keeps the program alive only while a reply is expected. */
   hold(isBusy: boolean): void {
     const { stdin, stdout, stderr } = this.#process
     this.#isBusy = isBusy
@@ -52,7 +54,7 @@ export class SshProcess {
     for (const pipe of [stdin, stdout, stderr]) (pipe as unknown as Socket)[change]()
   }
 
-  /** Ends what runs there, and with it the connection. */
+  /** Stops the remote host, which also ends the connection. */
   async end(): Promise<void> {
     this.hold(true)
     this.#process.stdin.end()

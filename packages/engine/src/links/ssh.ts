@@ -1,5 +1,6 @@
-// The way to the engines of another machine by the system's ssh. Where this package is installed, `czmq-engine --stdio` serves them; where
-// only Python is, the source of runtime/host.py does, which is sent there first. Both speak alike.
+// A link to engines on another machine, over the system's ssh. If this package is installed there,
+// `czmq-engine --stdio` acts as the host. If only Python is installed, runtime/host.py is sent over and run
+// instead. Both use the same protocol.
 
 import { readdirSync, readFileSync } from 'node:fs'
 import { runtime } from '../host/command.ts'
@@ -21,7 +22,7 @@ import { connectProblem, versionProblem } from './ssh-problem.ts'
 import { SshProcess } from './ssh-process.ts'
 import { StreamLink } from './stream-link.ts'
 
-/** What must be known of engines before they are started. */
+/** The machine to connect to, and the kind of engines to run on it. */
 export interface SshTarget {
   host: string
   language: 'node' | 'python'
@@ -30,11 +31,11 @@ export interface SshTarget {
   settings: SshSettings
 }
 
-/** A host that waits for its program. */
+/** A connection to a host that is ready to start engines. */
 export interface SshConnection {
-  /** The name of the other machine, as the program knows it. */
+  /** The remote machine's name, as the program specified it. */
   host: string
-  /** How many it has. */
+  /** The number of CPU cores on the remote machine. */
   processors: number
   process: SshProcess
 }
@@ -42,7 +43,7 @@ export interface SshConnection {
 const LONGEST_START = 30_000
 const PYTHON = 'python'
 
-/** @throws Error with what ssh says, and what helps */
+/** @throws Error that quotes ssh's output and suggests a fix */
 export async function connect(target: SshTarget): Promise<SshConnection> {
   const { host, language, settings } = target
   const process = new SshProcess(settings.command ?? 'ssh', sshArguments(host, language, settings.args ?? []))
@@ -76,7 +77,10 @@ async function greetingOf(process: SshProcess, target: SshTarget): Promise<Greet
   return Promise.race([greeted, ended]).finally(() => clearTimeout(deadline))
 }
 
-/** The host after its size, then the files of the engine as `read_files` of host.py reads them. */
+/**
+ * Returns the Python sources to send: the size and content of host.py, then the engine's files in the format
+ * that `read_files` in host.py expects.
+ */
 function pythonSources(): (string | Buffer)[] {
   const host = readFileSync(runtime('host.py'))
   const modules = readdirSync(runtime('czmq_engine')).filter((name) => name.endsWith('.py'))
@@ -87,7 +91,7 @@ function pythonSources(): (string | Buffer)[] {
   return [`${host.length}\n`, host, ...files, '\n']
 }
 
-/** Versions that differ in their last number speak alike. */
+/** Versions that differ only in their patch number use the same protocol. */
 function isCompatible(version: string): boolean {
   const minor = (full: string) => full.split('.', 2).join('.')
   return minor(version) === minor(ownVersion())
@@ -99,10 +103,13 @@ export class SshLink implements Link {
   readonly #stream: StreamLink
   readonly #receive: Receiver
   readonly #engines = new Set<number>()
-  /** What is to come, with its engine: answers, by the number of their task, and news of an engine, by its number below 0. */
+  /**
+   * Maps each expected message to its engine. The key is the task number for a reply, or the negated engine
+   * number for READY or DIED.
+   */
   readonly #awaited = new Map<number, number>()
 
-  /** @param receive gets what the engines say */
+  /** @param receive called with each message from the engines */
   constructor({ host, process }: SshConnection, receive: Receiver) {
     this.host = host
     this.#process = process
@@ -128,7 +135,7 @@ export class SshLink implements Link {
     this.#stream.send(message)
   }
 
-  /** The connection ends with the last engine. */
+  /** Stops an engine, and closes the connection after the last one. */
   async stop(engine: number): Promise<void> {
     this.#await(-engine, engine)
     await this.#stream.stop(engine)
@@ -155,7 +162,7 @@ export class SshLink implements Link {
     this.#receive(message)
   }
 
-  /** Engines are found by the name that the program has for their host. */
+  /** Replaces `host` in READY with the name that the program uses, so that `where({ host })` matches it. */
   #ready(message: Incoming): void {
     this.#settle(-message.engine)
     const info = JSON.parse(String(message.frames[0])) as EngineInfo

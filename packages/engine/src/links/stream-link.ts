@@ -1,4 +1,4 @@
-// The way to the engines of another machine: a stream of bytes to its host, and one from it.
+// A link to engines on another machine, with one byte stream in each direction.
 
 import type { EngineOptions } from '../host/options.ts'
 import { type DeathBody, type Incoming, KIND, type Outgoing } from '../message/message.ts'
@@ -11,15 +11,15 @@ export class StreamLink implements Link {
   readonly #receive: Receiver
   readonly #ending: () => void
   readonly #reader = new MessageReader()
-  /** Engines that were started, with those who wait for their end. */
+  /** The started engines, each with the callbacks that wait for its exit. */
   readonly #engines = new Map<number, (() => void)[]>()
   #started = 0
   #unwritten: Buffer[] = []
 
   /**
    * @param write sends bytes to the host, in order
-   * @param receive gets what the engines say
-   * @param ending is called when the host is about to end, and waits for what its engines do
+   * @param receive called with each message from the engines
+   * @param ending called when the host starts shutting down and waits for its running tasks
    */
   constructor(write: (pieces: Buffer[]) => void, receive: Receiver, ending: () => void = () => {}) {
     this.#write = write
@@ -27,12 +27,12 @@ export class StreamLink implements Link {
     this.#ending = ending
   }
 
-  /** Bytes have come from the host. */
+  /** Handles a chunk of bytes from the host. */
   read(piece: Buffer): void {
     for (const message of this.#reader.read(piece)) this.#arrived(message)
   }
 
-  /** Has the host start an engine. READY or DIED tells whether it could. */
+  /** Asks the host to start an engine. The outcome arrives as READY or DIED. */
   start(options: EngineOptions): number {
     const engine = ++this.#started
     this.#engines.set(engine, [])
@@ -40,7 +40,7 @@ export class StreamLink implements Link {
     return engine
   }
 
-  /** All messages of one turn of the event loop are written together. */
+  /** Sends a message. Messages sent in the same tick are written together. */
   send(message: Outgoing): void {
     if (this.#unwritten.length === 0) queueMicrotask(() => this.#write(this.#unwritten.splice(0)))
     this.#unwritten.push(...pack(message))
@@ -54,9 +54,9 @@ export class StreamLink implements Link {
   }
 
   /**
-   * The host cannot be reached any more, so all of its engines are lost.
+   * Reports all engines as dead because the connection to the host is lost.
    *
-   * @param problem what errors say about it
+   * @param problem the reason, for error messages
    */
   lost(problem: string): void {
     const body: DeathBody = { signal: null, exitCode: null, output: '', begun: null, final: true, problem }
@@ -74,7 +74,7 @@ export class StreamLink implements Link {
     if (message.kind !== KIND.DIED) return
     const { final } = JSON.parse(String(message.frames[0])) as DeathBody
     if (!final) {
-      // What was sent before this was for the engine that has died, so the host passes it over
+      // The host discards all messages before SEEN, because they were meant for the dead process
       this.send({ kind: KIND.SEEN, task: 0, body: 'null', engine: message.engine })
       return
     }

@@ -1,6 +1,7 @@
-// Bytes that one side writes whenever it has some, and that a stream of @czmq/remote takes when there is room.
+// An async iterator of bytes. The writer pushes at any time, and a @czmq/remote stream pulls when it has
+// room.
 
-/** Pieces from this size on travel as they are; smaller ones are put together. */
+/** Chunks of at least this size are passed on as they are. Smaller chunks are joined. */
 const LARGE = 65_536
 
 const END: IteratorResult<Uint8Array> = { value: undefined, done: true }
@@ -11,7 +12,7 @@ export class ByteStream implements AsyncIterableIterator<Uint8Array> {
   #hasEnded = false
   readonly #left: () => void
 
-  /** @param left is called when its reader is gone */
+  /** @param left called when the reader stops iterating */
   constructor(left: () => void = () => {}) {
     this.#left = left
   }
@@ -22,7 +23,7 @@ export class ByteStream implements AsyncIterableIterator<Uint8Array> {
     this.#wake()
   }
 
-  /** There is nothing to come after what was written. */
+  /** Ends the stream after the data already written. */
   end(): void {
     this.#hasEnded = true
     this.#wake()
@@ -32,7 +33,7 @@ export class ByteStream implements AsyncIterableIterator<Uint8Array> {
     return this
   }
 
-  /** Everything that was written since the last time, up to the next large piece. */
+  /** Returns all buffered data up to the next large chunk. */
   next(): Promise<IteratorResult<Uint8Array>> {
     const value = this.#take()
     if (value !== undefined) return Promise.resolve({ value, done: false })

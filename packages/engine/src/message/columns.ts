@@ -1,15 +1,21 @@
-// The columns of tables.
+// Helpers for table columns.
 
 import { types } from 'node:util'
 import type { TypedArray } from './nd-array.ts'
 
-/** The values of a column: a typed array if all of them are numbers, otherwise an array, with `null` for missing values. */
+/**
+ * The values of a column: a typed array if all of them are numbers, otherwise an array, with `null` for
+ * missing values.
+ */
 export type Column = TypedArray | readonly unknown[]
 
-/** The key of a column's type in pandas. It is registered, because an engine has two copies of this file. */
+/**
+ * The key under which a column stores its pandas dtype. The symbol is registered, because an engine loads two
+ * copies of this module.
+ */
 const TYPE = Symbol.for('czmq.engine.type')
 
-/** Makes a column remember its type, which its values do not show if they are missing or whole. */
+/** Tags a column with its pandas dtype, which cannot be inferred from missing values or whole numbers. */
 export function withType<T extends Column>(column: T, type: string): T {
   return Object.defineProperty(column, TYPE, { value: type, configurable: true })
 }
@@ -18,7 +24,7 @@ export function typeOf(column: Column): string | undefined {
   return (column as { [TYPE]?: string })[TYPE]
 }
 
-/** Whether all values are integers that a number holds exactly, or NaN. */
+/** Returns whether every value is a safe integer or NaN. */
 export function areIntegers(values: Float64Array): boolean {
   for (let index = 0; index < values.length; index++) {
     const value = values[index]
@@ -31,7 +37,10 @@ export function isMissing(value: unknown): boolean {
   return value === null || value === undefined || Number.isNaN(value)
 }
 
-/** Returns a typed array if the values allow it. Otherwise the array itself, whose missing values become null. */
+/**
+ * Returns a typed array if all values are numbers. Otherwise returns the same array, with missing values
+ * replaced by null.
+ */
 export function compacted(values: unknown[]): Column {
   let areNumbers = values.length > 0
   for (let index = 0; index < values.length; index++) {
@@ -43,13 +52,18 @@ export function compacted(values: unknown[]): Column {
   return areIntegers(numbers) ? withType(numbers, 'int64') : numbers
 }
 
-/** A value as a row has it. */
+/**
+ * Converts a column value for use in a row: a safe bigint becomes a number, and a missing value becomes null.
+ */
 export function cellOf(value: unknown): unknown {
   if (typeof value === 'bigint' && Number.isSafeInteger(Number(value))) return Number(value)
   return isMissing(value) ? null : value
 }
 
-/** A cell for `JSON.stringify`, which refuses bigints, writes typed arrays as objects, and leaves sets and maps empty. */
+/**
+ * Converts a cell for `JSON.stringify`, which rejects bigints, writes typed arrays as objects, and writes
+ * sets and maps as `{}`.
+ */
 export function jsonOf(value: unknown): unknown {
   if (typeof value === 'bigint') return Number.isSafeInteger(Number(value)) ? Number(value) : String(value)
   if (typeof value !== 'object' || value === null || 'toJSON' in value) return value
@@ -60,7 +74,10 @@ export function jsonOf(value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, jsonOf(each)]))
 }
 
-/** An object, as for a dict with strings as keys. If the keys cannot be its names, a list of `[key, value]`. */
+/**
+ * Converts a map to an object, or to an array of `[key, value]` if its keys cannot be distinct property
+ * names.
+ */
 function mapJson(map: ReadonlyMap<unknown, unknown>): unknown {
   const entries = [...map].map(([key, value]) => [jsonOf(key), jsonOf(value)] as const)
   const arePrimitive = entries.every(([key]) => Object(key) !== key)

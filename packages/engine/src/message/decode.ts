@@ -14,16 +14,19 @@ const ARRAYS: Readonly<Record<string, ArrayClass>> = {
 }
 
 /**
- * The value in a message.
+ * Decodes the value in a message.
  *
- * @param frames its body, then the bytes of arrays
+ * @param frames the body, followed by the bytes of arrays
  */
 export function decodeBody(frames: readonly Buffer[]): unknown {
   const [value, isSpecial] = parseBody(frames)
   return isSpecial ? decode(value, frames) : value
 }
 
-/** @returns the JSON of a message, and whether it needs `decode`: only values that JSON does not have need a walk through all others */
+/**
+ * Parses a message's JSON, and reports whether it needs `decode`. Plain JSON does not, which saves a
+ * traversal.
+ */
 export function parseBody([body]: readonly Buffer[]): [value: unknown, isSpecial: boolean] {
   if (body !== undefined && body.length > constants.MAX_STRING_LENGTH)
     throw new SerializationError(`A value ${TOO_LONG}`)
@@ -31,7 +34,7 @@ export function parseBody([body]: readonly Buffer[]): [value: unknown, isSpecial
   return [JSON.parse(text), text.includes('"$"') || text.includes('"__proto__"')]
 }
 
-/** Replaces what stands for other values in a parsed body. */
+/** Replaces the tagged objects (`{ $: … }`) in a parsed body with the values that they represent. */
 export function decode(value: unknown, frames: readonly Buffer[]): unknown {
   if (typeof value !== 'object' || value === null) return value
   if (Array.isArray(value)) {
@@ -85,14 +88,17 @@ function special(record: Record<string, unknown>, frames: readonly Buffer[]): un
     case 'object':
       return decodeFields(content as Record<string, unknown>, frames)
     case 'kwargs':
-      // JavaScript has an object for these
+      // JavaScript functions receive named arguments as an object
       return decodeFields(content as Record<string, unknown>, frames)
     default:
       throw new TypeError(`An engine sent a value of an unknown kind: ${JSON.stringify(name)}`)
   }
 }
 
-/** Keys that differ in Python may be equal here, such as members of two enums. */
+/**
+ * Builds a Map, and rejects keys that differ in Python but are equal in JavaScript, such as members of two
+ * enums.
+ */
 function mapOf(entries: readonly [unknown, unknown][]): Map<unknown, unknown> {
   const map = new Map<unknown, unknown>()
   for (const [key, value] of entries) {
@@ -111,7 +117,10 @@ function frameOf(frames: readonly Buffer[], index: unknown): Buffer {
   return frame
 }
 
-/** Small frames are views of a piece of the stream: it would be kept as long as the value, and arrays need aligned memory. */
+/**
+ * Copies a frame that is a view into a larger chunk. The view would keep the whole chunk alive, and may not
+ * be aligned for a typed array.
+ */
 function ownBytes(frame: Buffer): Buffer {
   if (frame.length === frame.buffer.byteLength) return frame
   const own = Buffer.allocUnsafeSlow(frame.length)

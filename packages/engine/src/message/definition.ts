@@ -1,26 +1,26 @@
-/** Where an engine finds a function. */
+/** Specifies how an engine obtains a function. */
 export type Definition =
-  /** An expression in JavaScript that gives the function. */
+  /** A JavaScript expression that evaluates to the function. */
   | { kind: 'source'; code: string }
-  /** An expression in Python that gives it, or statements of which the last one defines it. */
+  /** A Python expression that evaluates to the function, or statements that define it last. */
   | { kind: 'python'; code: string }
-  /** A function of a module: its name or URL, and where in it the function is. */
+  /** A function in a module: the module's name or URL, and the property path to the function. */
   | { kind: 'module'; module: string; path: readonly string[] }
 
 /**
- * How a function is called, if not with the arguments of its task alone:
+ * A special way to call a function:
  *
- * - `map`: with these, followed by `args`
- * - `starmap`: with the elements of its only argument, followed by `args`
+ * - `map`: with the task's arguments, followed by `args`
+ * - `starmap`: with the elements of the task's only argument, followed by `args`
  * - `setup`: with `args`. The result is discarded
- * - `stream`: without the first argument, which is the key under which the engine keeps the resulting generator
+ * - `stream`: without the first argument, which is the key under which the engine stores the generator
  */
 export type Use = 'map' | 'starmap' | 'setup' | 'stream'
 
 /** The body of DEFINE. */
 export type DefineBody = Definition & {
   use?: Use
-  /** For the metrics of a host. */
+  /** The function's name, for the host's metrics. */
   name?: string
   args?: unknown[]
   /** Whether the engine sends LOADED when it has loaded the function. */

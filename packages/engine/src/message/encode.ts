@@ -1,4 +1,5 @@
-// Values as JSON, with the bytes of arrays beside it. What JSON does not have is an object with the one key "$".
+// Encodes values as JSON, with the bytes of arrays in separate frames. A value that JSON cannot represent
+// becomes a tagged object with the key "$".
 
 import { constants } from 'node:buffer'
 import { types } from 'node:util'
@@ -8,12 +9,12 @@ import { alternative, describe, inside } from './places.ts'
 import { Table } from './table.ts'
 import { sentColumn } from './table-codec.ts'
 
-/** So deep may values be nested. It also ends the walk through circular ones. */
+/** The maximum nesting depth. It also stops the traversal of circular values. */
 export const DEEPEST = 500
 
 const LARGEST = Number.MAX_SAFE_INTEGER
 
-/** Named arguments for a function in Python: the last argument of a call. */
+/** Named arguments for a Python function. They must be the last argument of a call. */
 export class NamedArguments {
   readonly values: Readonly<Record<string, unknown>>
 
@@ -22,22 +23,21 @@ export class NamedArguments {
   }
 }
 
-/** A value that cannot travel to an engine, or from it. */
+/** The error for a value that cannot be sent to or from an engine. */
 export class SerializationError extends TypeError {}
 
 /**
- * What `JSON.stringify` makes the text of a value of.
+ * Converts a value to a form that `JSON.stringify` can serialise.
  *
- * @param value whatever can travel
- * @param frames gets the bytes of arrays; they are borrowed, not copied
- * @param place how an error names the value
- * @throws SerializationError that names the place of what cannot travel
+ * @param frames receives the bytes of arrays, which are borrowed and not copied
+ * @param place the value's name, for error messages
+ * @throws SerializationError with the path to the part that cannot be sent
  */
 export function encode(value: unknown, frames: Uint8Array[], place = 'value'): unknown {
   return isPlain(value) ? value : new Encoder(frames).encode(value, place, 0)
 }
 
-/** The same as text. */
+/** Like `encode`, but returns the JSON string. */
 export function encodeText(value: unknown, frames: Uint8Array[], place: string): string {
   const encoded = encode(value, frames, place)
   try {
@@ -49,7 +49,10 @@ export function encodeText(value: unknown, frames: Uint8Array[], place: string):
 
 export const TOO_LONG: string = `is too long as JSON: a string of Node.js has at most ${constants.MAX_STRING_LENGTH} characters. Send it as a Buffer, or in pieces`
 
-/** Whether JSON has it as it is. Larger numbers would be integers in Python, and come back as bigint. */
+/**
+ * Returns whether a value needs no encoding. Numbers outside the safe range do: Python would read them as
+ * integers, and send them back as bigints.
+ */
 export function isPlain(value: unknown): boolean {
   const type = typeof value
   if (type === 'number')
@@ -86,7 +89,7 @@ class Encoder {
     return this.#special(value, place, depth)
   }
 
-  /** The list itself if all of it is plain. */
+  /** Encodes an array. Returns the same array if no element needs encoding. */
   #list(list: readonly unknown[], place: string, depth: number): unknown {
     let changed: unknown[] | null = null
     for (let index = 0; index < list.length; index++) {
@@ -148,7 +151,10 @@ const ARRAYS = new Set([
   ...['Uint32Array', 'BigInt64Array', 'BigUint64Array', 'Float32Array', 'Float64Array'],
 ])
 
-/** Whether its prototype is null or `Object.prototype`, of whichever realm: jest and `node:vm` have several. */
+/**
+ * Returns whether the prototype is null or the `Object.prototype` of any realm. Jest and `node:vm` create
+ * additional realms.
+ */
 export function isPlainObject(value: object): boolean {
   const prototype = Object.getPrototypeOf(value)
   return prototype === Object.prototype || prototype === null || Object.getPrototypeOf(prototype) === null

@@ -1,4 +1,5 @@
-// Finds values in JSON that older peers do not know. A string cannot be mistaken for one, because its quotes are escaped.
+// Detects encoded values that earlier versions do not support. A string cannot match by accident, because its
+// quotes are escaped.
 
 const PATTERNS = {
   tables: /\{"\$":\["table",/,

@@ -1,31 +1,33 @@
-// The line with which a host begins to speak on its stdout. What the profile of a login shell prints there comes before it.
+// The first line that a host writes to stdout. A login shell's profile may print other text before it.
 
-/** What a host says of itself. */
+/** The information in a host's greeting. */
 export interface Greeting {
-  /** That of this package; `'python'` if the other machine has only Python, and waits for the source of a host. */
+  /**
+   * The host's package version, or `'python'` if the machine has only Python and waits for the host's source.
+   */
   version: string
-  /** How many it may use. */
+  /** The number of CPU cores that the host may use. */
   processors: number
 }
 
 const START = Buffer.from('\nczmq-engine: ')
-/** A greeting is far shorter. */
+/** The number of bytes to keep while searching, far more than a greeting needs. */
 const LONGEST = 4000
 
 export function greeting({ version, processors }: Greeting): string {
   return `${START}${version} ${processors}\n`
 }
 
-/** Finds the greeting in a stream of bytes. The host says nothing else before it is asked. */
+/** Finds the greeting in a byte stream. The host sends nothing after it until it receives a request. */
 export class GreetingReader {
   #before: Buffer = Buffer.alloc(0)
 
-  /** What was printed before, or in its place. */
+  /** The text that was printed before the greeting, or instead of it. */
   get stray(): string {
     return String(this.#before).trim()
   }
 
-  /** @returns null until it is complete */
+  /** Returns the greeting, or null until it is complete. */
   read(piece: Buffer): Greeting | null {
     const all = Buffer.concat([this.#before, piece])
     this.#before = all.subarray(-LONGEST)

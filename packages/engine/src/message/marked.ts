@@ -1,10 +1,12 @@
-// Values that Python tells apart and JavaScript does not. The symbols are registered, because an engine has two copies of this file.
+// Marks values that Python distinguishes but JavaScript does not. The symbols are registered, because an
+// engine loads two copies of this module.
 
 const FLOAT = Symbol.for('czmq.engine.float')
 const TUPLE = Symbol.for('czmq.engine.tuple')
 
 /**
- * A number that Python gets as a `float`, even if it is whole. Without this, `1.0` arrives as the `int` 1.
+ * Marks a number so that Python receives a `float`, even if it is whole. Without this, `1.0` arrives as the
+ * `int` 1.
  *
  * @returns a `Number` object for a whole number, so compare it with `==` or convert it with `Number()`
  * @throws TypeError if the value is not a number
@@ -22,7 +24,7 @@ export function float(value: number): number {
 }
 
 /**
- * A copy of an array that Python gets as a `tuple`. Node.js engines get an array.
+ * Returns a copy of an array that Python receives as a `tuple`. Node.js engines receive an array.
  *
  * @throws TypeError if the value is not an array
  * @example

@@ -1,6 +1,7 @@
-// What programs, hosts and engines say to each other. docs/internals/engine.md has the table of all kinds with their bodies.
+// The messages between programs, hosts and engines. docs/internals/engine.md lists all kinds with their
+// bodies.
 
-/** Numbers of the kinds of messages. */
+/** The message kinds. */
 export const KIND = {
   // to an engine
   DEFINE: 1,
@@ -34,34 +35,36 @@ export const KIND = {
   ENDING: 25,
 } as const
 
-/** The kinds that have exactly one answer, and the kinds of these answers. */
+/** The kinds that get exactly one reply. The next set contains the kinds of those replies. */
 export const TASKS: ReadonlySet<number> = new Set([KIND.RUN, KIND.LIST, KIND.CALL])
 export const ANSWERS: ReadonlySet<number> = new Set([KIND.VALUE, KIND.VALUES, KIND.ERROR, KIND.DROPPED])
 
-/** The version of these messages, which READY reports. An engine that reports none has version 1, and so has its host. */
+/** The protocol version, which READY reports. If READY has none, the engine and its host use version 1. */
 export const PROTOCOL = 3
 /** The first version that has each feature. `uses` stands for `Use`, PAUSE, LOADED and tables. */
 export const SINCE = { uses: 2, tuples: 3, successors: 3 } as const
 
-/** The body of CANCEL for a task that has failed by its timeout. Other cancelled tasks are no failures in the metrics of a host. */
+/**
+ * The body of CANCEL for a task that timed out. A host's metrics count only these cancellations as failures.
+ */
 export const TIMED_OUT = '"timeout"'
 
-/** A message to be written. */
+/** A message to send. */
 export interface Outgoing {
   kind: number
-  /** The task that it is about; for DEFINE the number of the function. */
+  /** The task number; for DEFINE, the function id. */
   task: number
-  /** JSON, as text or in UTF-8. */
+  /** JSON, as a string or as UTF-8 bytes. */
   body: string | Uint8Array
-  /** Bytes of arrays, to which the body refers by their number, from 1. */
+  /** The bytes of arrays. The body refers to them by index, starting at 1. */
   frames?: readonly Uint8Array[]
-  /** Milliseconds that the task ran. */
+  /** The task's run time in milliseconds. */
   time?: number
-  /** Which engine of a host is meant. */
+  /** The host's number for the engine. */
   engine?: number
 }
 
-/** A message that was read. */
+/** A received message. */
 export interface Incoming {
   kind: number
   task: number
@@ -75,10 +78,13 @@ export interface Incoming {
 export interface EngineInfo {
   /** `'node'` or `'python'`. */
   language: string
+  /** The interpreter's version, such as `'3.11.2'`. */
   version: string
+  /** The name of the engine's machine. */
   host: string
-  /** Operating system and processor: `'linux x64'`. */
+  /** The operating system and CPU architecture, such as `'linux x64'`. */
   system: string
+  /** The process id on that machine. */
   pid: number
 }
 
@@ -87,36 +93,42 @@ export interface ReadyBody extends EngineInfo {
   protocol?: number
 }
 
-/** What a host says of an engine that has ended. */
+/** The body of DIED, which a host sends when an engine's process has exited. */
 export interface DeathBody {
   signal: string | null
   exitCode: number | null
   /** The last lines of stderr. */
   output: string
-  /** The tasks that may have begun. No other one has. Null if nobody knows, because its host is gone. */
+  /**
+   * The tasks that may have started; all others certainly have not. Null if this is unknown because the host
+   * is lost.
+   */
   begun: number[] | null
-  /** It is not replaced: it was stopped, or it ended before it was ready, which was tried again unless it was the first one. */
+  /**
+   * True if the engine will not be replaced: it was stopped, its first process failed to start, or too many
+   * replacements failed.
+   */
   final: boolean
-  /** Why the system could not start it. */
+  /** The reason, if the process did not simply exit: for example, a failed spawn or a lost connection. */
   problem?: string
 }
 
-/** How an error travels. */
+/** The serialised form of an error. */
 export interface ErrorBody {
   type: string
   message: string
   stack?: string
   code?: string | number
-  /** It was ended by an interrupt. */
+  /** True if the task was interrupted. */
   interrupted?: boolean
-  /** Its result could not travel. */
+  /** True if the task's result could not be serialised. */
   travel?: boolean
-  /** Its other properties, shortened to plain JSON. */
+  /** The error's other properties, as plain JSON of limited size. */
   fields?: Record<string, unknown>
   cause?: ErrorBody
-  /** Those of an AggregateError or an ExceptionGroup. */
+  /** The inner errors of an AggregateError or an ExceptionGroup. */
   errors?: ErrorBody[]
 }
 
-/** Doubles before the sizes of the frames: their number, kind, task, time, engine. */
+/** The number of doubles before the frame sizes: frame count, kind, task, time and engine. */
 export const HEAD = 5

@@ -12,11 +12,14 @@ export type TypedArray =
   | Float32Array
   | Float64Array
 
-/** What arrays bear whose class is another copy: an engine has its own, beside that of the package, which modules import there. */
+/**
+ * Identifies instances from another copy of this class. An engine has its own copy, in addition to the one
+ * that modules import.
+ */
 const MARK = Symbol.for('czmq.engine.NdArray')
 
 /**
- * An array of any number of dimensions, in the order of C: the last index varies fastest. In Python it is a numpy array.
+ * An n-dimensional array in C order: the last index varies fastest. In Python it is a numpy array.
  *
  * @example
  * ```ts
@@ -24,13 +27,15 @@ const MARK = Symbol.for('czmq.engine.NdArray')
  * ```
  */
 export class NdArray<T extends ArrayBufferView = TypedArray> {
+  /** All values, in C order. The array is not copied. */
   readonly data: T
+  /** The length of each dimension. */
   readonly shape: readonly number[]
 
   /**
-   * @param data typed array with all values
-   * @param shape length of each dimension
-   * @throws RangeError if the shape has another number of values
+   * @param data a typed array with all values
+   * @param shape the length of each dimension
+   * @throws RangeError if the shape does not match the number of values
    */
   constructor(data: T, shape: readonly number[]) {
     const length = (data as unknown as { length?: number }).length
@@ -51,7 +56,7 @@ export class NdArray<T extends ArrayBufferView = TypedArray> {
 
   /** @internal */
   static [Symbol.hasInstance](value: unknown): value is NdArray {
-    // biome-ignore lint/complexity/noThisInStatic: classes that extend this one know their own arrays alone
+    // biome-ignore lint/complexity/noThisInStatic: a subclass must match only its own instances
     const { prototype } = this
     if (typeof value !== 'object' || value === null) return false
     return prototype === NdArray.prototype

@@ -1,11 +1,11 @@
-// Where in a value something is that cannot travel, and what. Called only when there is such a thing.
+// Describes a value that cannot be sent, and its position, for error messages.
 
 import { types } from 'node:util'
 
 const IDENTIFIER = /^[\p{ID_Start}$_][\p{ID_Continue}$]*$/u
 const LONGEST_KEY = 40
 
-/** The path to an element or a property: `rows[3].name`. */
+/** Appends an index or a property to a path, as in `rows[3].name`. */
 export function inside(place: string, key: string | number): string {
   if (typeof key === 'number') return `${place}[${key}]`
   if (IDENTIFIER.test(key)) return `${place}.${key}`
@@ -13,10 +13,10 @@ export function inside(place: string, key: string | number): string {
   return `${place}[${JSON.stringify(shown)}]`
 }
 
-/** What a value is, in words that its owner knows: `a function`, `an object of the class Point`. */
+/** Describes a value in the user's terms, such as `a function` or `an object of the class Point`. */
 export function describe(value: unknown): string {
   if (typeof value === 'symbol') return 'a symbol'
-  // Whatever is asked of these may be a call of something
+  // Reading any property of a proxy could run its traps
   if (types.isProxy(value)) return typeof value === 'function' ? 'a function' : 'a proxy'
   if (typeof value === 'function') return value.name ? `the function ${value.name}` : 'a function'
   if (isArrowTable(value)) return 'a table of apache-arrow'
@@ -34,7 +34,7 @@ const ADVICE: Readonly<Record<string, string>> = {
   Error: 'Send its message and its stack instead',
 }
 
-/** What can travel in its place. */
+/** Suggests what to send instead of a value. */
 export function alternative(value: unknown): string {
   if (isArrowTable(value)) return 'Convert it with Table.from(table.toArray().map((row) => row.toJSON()))'
   return (
@@ -47,7 +47,7 @@ function isArrowTable(value: unknown): boolean {
   return !types.isProxy(value) && ['schema', 'numRows', 'getChild'].every((name) => name in Object(value))
 }
 
-/** `Promise` for instance, of whichever realm. */
+/** Returns the `toStringTag` of a value, such as `Promise`. It works across realms. */
 function tagOf(value: unknown): string {
   return types.isProxy(value) ? '' : Object.prototype.toString.call(value).slice(8, -1)
 }

@@ -1,7 +1,7 @@
 import { constants } from 'node:buffer'
 import { HEAD, type Incoming } from './message.ts'
 
-/** Messages from this size on get memory of their own, into which the pieces of the stream are copied once. */
+/** Messages of at least this size get their own buffers, so that each chunk is copied only once. */
 const LARGE = 65_536
 const MOST_FRAMES = 1_000_000
 
@@ -12,14 +12,14 @@ interface Unfinished {
   filled: number
 }
 
-/** Makes messages of the pieces in which a stream arrives. */
+/** Reassembles messages from the chunks of a byte stream. */
 export class MessageReader {
   #rest: Buffer = Buffer.alloc(0)
   #unfinished: Unfinished | null = null
 
   /**
-   * @returns the messages that are complete now
-   * @throws Error if the bytes are not messages
+   * @returns the messages that this chunk completes
+   * @throws Error if the stream is malformed
    */
   read(piece: Buffer): Incoming[] {
     const found: Incoming[] = []
@@ -52,11 +52,11 @@ export class MessageReader {
       this.#unfinished = { message, frame: 0, filled: 0 }
       at = this.#fill(data, body, found)
     }
-    // A copy, so that a few bytes do not keep a whole piece of the stream
+    // Copy the remainder, so that a few bytes do not keep a whole chunk alive
     return at < data.length ? Buffer.from(data.subarray(at)) : Buffer.alloc(0)
   }
 
-  /** Copies what belongs to the unfinished message, and returns where the next one begins. */
+  /** Copies data into the unfinished message, and returns the offset of the next message. */
   #fill(data: Buffer, start: number, found: Incoming[]): number {
     let at = start
     while (this.#unfinished !== null) {

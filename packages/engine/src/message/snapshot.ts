@@ -1,4 +1,4 @@
-// Copies of values that are sent later, and that their owner may change before.
+// Copies values that are sent later, because their owner may modify them in the meantime.
 
 import { types } from 'node:util'
 import { type Column, typeOf, withType } from './columns.ts'
@@ -7,7 +7,10 @@ import { isTuple, tuple } from './marked.ts'
 import { NdArray } from './nd-array.ts'
 import { Table } from './table.ts'
 
-/** A deep copy. What cannot be sent stays as it is, so encoding reports it with its place. */
+/**
+ * Returns a deep copy. Values that cannot be sent are left as they are, so that encoding reports them with
+ * their path.
+ */
 export function snapshot(value: unknown): unknown {
   try {
     return copyOf(value, 0)

@@ -1,4 +1,4 @@
-// The columns of a table in messages. Each is `[name, kind, data]`:
+// Encodes and decodes the columns of a table. Each column is `[name, kind, data]`:
 //
 //   array     any typed array, as it is. NaN is a missing value
 //   integer   a Float64Array of integers. NaN is a missing value
@@ -6,9 +6,9 @@
 //   boolean   a Uint8Array of 0 and 1. 2 is a missing value
 //   values    a list of anything, in JSON
 //
-// The kind says how the values are sent, which may depend on them. The type says what the column is in pandas, and does not: it is
-// the name of a dtype such as `uint64`, `Int32`, `boolean`, `str` or `object`, or `datetime`. Types are in a list beside the table,
-// which older peers ignore. Null stands for the type that the kind implies.
+// The kind is the wire format, and may depend on the values. The type is independent of the values: it is a
+// pandas dtype such as `uint64`, `Int32`, `boolean`, `str` or `object`, or `datetime`. Types are sent in a
+// separate list, which earlier versions ignore. Null stands for the type that the kind implies.
 
 import { types } from 'node:util'
 import { areIntegers, type Column, compacted, isMissing, typeOf, withType } from './columns.ts'
@@ -22,7 +22,10 @@ type Sent = [kind: Kind, data: Column, type: string | null]
 const MISSING = 2
 const NUMERIC_TYPE = /^(u?int|float)(\d+)$/i
 
-/** A column keeps the type that it arrived with, unless the program has stored values in it that do not fit. */
+/**
+ * Encodes a column. It keeps the type that it arrived with, unless the program has stored values that do not
+ * fit.
+ */
 export function sentColumn(column: Column): Sent {
   const type = typeOf(column)
   return (type === undefined ? null : sentAs(type, column)) ?? inferred(column)
@@ -40,7 +43,7 @@ function sentAs(type: string, column: Column): Sent | null {
 }
 
 function inferred(column: Column): Sent {
-  // Python would get it as one value of bytes, which pandas repeats in each row
+  // Python would receive a Buffer as a single bytes value, which pandas repeats in each row
   if (Buffer.isBuffer(column))
     return ['array', new Uint8Array(column.buffer, column.byteOffset, column.length), null]
   if (ArrayBuffer.isView(column)) return ['array', column, null]
@@ -56,14 +59,14 @@ function isNumber(value: unknown): boolean {
   return typeof value === 'number' || isFloat(value)
 }
 
-/** Returns null unless all values that are not missing pass the test. */
+/** Packs a column into a Float64Array. Returns null if a value is neither missing nor accepted by `fits`. */
 function packed(
   column: Column,
   fits: (value: unknown) => boolean,
   missing = Number.NaN,
 ): Float64Array | null {
   const data = new Float64Array(column.length)
-  // A loop, because Array.from with a function takes many times as long
+  // A plain loop is many times faster than Array.from with a callback
   for (let index = 0; index < data.length; index++) {
     const value = column[index]
     if (isMissing(value)) data[index] = missing
@@ -95,7 +98,10 @@ function floats(column: Column, type: string): Sent | null {
   return data && ['array', type.endsWith('64') ? data : new Float32Array(data), wanted]
 }
 
-/** Bigints, perhaps beside whole numbers, as the rows of a table have them. */
+/**
+ * Encodes a column of bigints. It may also contain whole numbers, because rows convert small bigints to
+ * numbers.
+ */
 function bigints(column: readonly unknown[]): Sent | null {
   const [signed, unsigned] = column.findIndex(isMissing) === -1 ? ['int64', 'uint64'] : ['Int64', 'UInt64']
   const sent = integers(column, signed, 64) ?? integers(column, unsigned, 64)
@@ -103,7 +109,7 @@ function bigints(column: readonly unknown[]): Sent | null {
   return areInt64 ? ['array', new BigInt64Array(column as bigint[]), null] : sent
 }
 
-/** @param type with a capital letter if values may be missing */
+/** @param type the dtype; a capital letter means that values may be missing */
 function integers(column: Column, type: string, bits: number): Sent | null {
   const isNullable = type !== type.toLowerCase()
   if (ArrayBuffer.isView(column) && !types.isFloat64Array(column))

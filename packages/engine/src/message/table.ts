@@ -2,7 +2,10 @@ import { type InspectOptions, inspect } from 'node:util'
 import { type Column, cellOf, compacted, jsonOf } from './columns.ts'
 import type { TypedArray } from './nd-array.ts'
 
-/** Identifies tables of another copy of this class: an engine has its own, beside that of the package. */
+/**
+ * Identifies instances from another copy of this class. An engine has its own copy, in addition to the one
+ * that modules import.
+ */
 const MARK = Symbol.for('czmq.engine.Table')
 
 /** The columns of a table whose rows have this type. */
@@ -17,7 +20,8 @@ export type Columns<Row> = {
 }
 
 /**
- * Named columns of the same length. In Python it is a pandas `DataFrame`. Iterating and `JSON.stringify` give its rows.
+ * A set of named columns of equal length. In Python it is a pandas `DataFrame`. Iteration and
+ * `JSON.stringify` produce its rows.
  *
  * @example
  * ```ts
@@ -34,7 +38,7 @@ export class Table<Row extends object = Record<string, unknown>> implements Iter
   readonly length: number
 
   /**
-   * @param columns by name. Unlike an object, a `Map` keeps the order of names such as `'2024'`
+   * @param columns the columns by name. Unlike an object, a `Map` keeps the order of names such as `'2024'`
    * @param length the number of rows, for a table without columns
    */
   constructor(columns: ReadonlyMap<string, Column>, length?: number)
@@ -52,7 +56,8 @@ export class Table<Row extends object = Record<string, unknown>> implements Iter
   }
 
   /**
-   * Makes a table of rows. It has a column for each name that any row has; a row without the name has `null` there.
+   * Creates a table from rows. It has a column for every key that occurs in any row, and missing cells are
+   * `null`.
    *
    * @throws TypeError if a row is not an object
    */
@@ -68,7 +73,7 @@ export class Table<Row extends object = Record<string, unknown>> implements Iter
     return new Table<Row>(new Map(filled), length)
   }
 
-  /** The rows, as new objects. */
+  /** Yields each row as a new object. */
   *[Symbol.iterator](): IterableIterator<Row> {
     const columns = Object.entries(this.columns) as [string, Column][]
     for (let index = 0; index < this.length; index++) {
@@ -78,14 +83,17 @@ export class Table<Row extends object = Record<string, unknown>> implements Iter
     }
   }
 
-  /** The rows, for `JSON.stringify`. Integers that are too large for a number become strings, typed arrays and sets lists, and maps objects. */
+  /**
+   * Returns the rows for `JSON.stringify`. Integers that are too large for a number become strings, typed
+   * arrays and sets become arrays, and maps become objects.
+   */
   toJSON(): Record<string, unknown>[] {
     const rows = [...this] as Record<string, unknown>[]
     for (const row of rows) for (const name of this.names) row[name] = jsonOf(row[name])
     return rows
   }
 
-  /** What `console.log` shows. */
+  /** Formats the table for `console.log`. */
   [inspect.custom](_depth: number, options: InspectOptions): string {
     return `Table(${this.length}) ${inspect(this.columns, { ...options, maxArrayLength: 10 })}`
   }
@@ -97,7 +105,7 @@ export class Table<Row extends object = Record<string, unknown>> implements Iter
 
   /** @internal */
   static [Symbol.hasInstance](value: unknown): value is Table {
-    // biome-ignore lint/complexity/noThisInStatic: classes that extend this one know their own tables alone
+    // biome-ignore lint/complexity/noThisInStatic: a subclass must match only its own instances
     const { prototype } = this
     if (typeof value !== 'object' || value === null) return false
     return prototype === Table.prototype

@@ -1,12 +1,12 @@
 import { HEAD, type Outgoing } from './message.ts'
 
-/** Frames from this size on are written as they are, smaller ones are copied together. */
+/** Frames of at least this size are written as they are. Smaller frames are copied into one buffer. */
 const LARGE = 16_384
 
 /**
- * The bytes of a message, in one piece if it is small.
+ * Serialises a message. A small message becomes a single buffer.
  *
- * @returns pieces to be written one after the other; large frames are not copied
+ * @returns the buffers to write in order; large frames are not copied
  */
 export function pack({ kind, task, body, frames = [], time = 0, engine = 0 }: Outgoing): Buffer[] {
   const bodySize = typeof body === 'string' ? Buffer.byteLength(body) : body.byteLength

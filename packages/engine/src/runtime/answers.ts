@@ -1,20 +1,21 @@
-// Writes to the host. The descriptor blocks, so what is written is there even if this process is killed right after.
+// Writes messages to the host. The descriptor is blocking, so a written message survives even if this process
+// is killed right afterwards.
 
 import { writeSync } from 'node:fs'
 import type { Outgoing } from '../message/message.ts'
 import { pack } from '../message/writer.ts'
 
 const DESCRIPTOR = 4
-/** The system takes so many bytes of a write whole or not at all, even if a signal comes. */
+/** Writes of up to this size are atomic, even if a signal arrives. */
 export const ATOMIC = 8192
 
-/** Whether a script runs that SIGINT ends at any place: between the two halves of a message, too. */
+/** Whether a script is running that SIGINT can stop at any point, even in the middle of a message. */
 let interruptible = false
 let deferred: Buffer[] = []
-/** Whether nothing reads the answers any more. */
+/** Whether the host has stopped reading replies. */
 export let isAbandoned = false
 
-/** Runs code that SIGINT may end. Large messages that it sends are written after it. */
+/** Runs code that SIGINT may stop. Large messages that it sends are deferred until it has finished. */
 export function whileInterruptible<T>(run: () => T): T {
   interruptible = true
   try {
@@ -28,7 +29,7 @@ export function say(message: Outgoing): void {
   const pieces = pack(message)
   const [first] = pieces
   if (interruptible && (pieces.length > 1 || (first?.length ?? 0) > ATOMIC || deferred.length > 0)) {
-    // The task may fill its arrays again
+    // Copy the data, because the task may overwrite its arrays
     deferred.push(...pieces.map((piece) => Buffer.from(piece)))
     return
   }
@@ -49,7 +50,7 @@ function writeAll(pieces: readonly Buffer[]): void {
       for (let at = 0; at < piece.length; ) at += writeSync(DESCRIPTOR, piece, at)
     }
   } catch (error) {
-    // The program has ended. This process follows when it reads the end of its messages
+    // EPIPE means that the program has exited. This process exits when it reaches the end of its input
     if ((error as NodeJS.ErrnoException).code !== 'EPIPE') throw error
     isAbandoned = true
   }

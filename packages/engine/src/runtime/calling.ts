@@ -1,4 +1,5 @@
-// Calls a function once, or with each item of a list. What has usually been short is called as it is; the rest so that SIGINT ends it.
+// Calls a function once, or for each item of a batch. Functions that are usually short are called directly.
+// All others run in a script that SIGINT can stop.
 
 import { encodeText, isPlain } from '../message/encode.ts'
 import type { ErrorBody } from '../message/message.ts'
@@ -15,22 +16,25 @@ export function callOnce(known: EngineFunction, work: AnyFunction, args: readonl
   return value
 }
 
-/** Results of a list of items, and what those have thrown that failed, by their index. */
+/** The results of a batch, and the errors of its failed items by index. */
 export class ListResults {
-  /** Plain values, and the JSON of the others in a list of one. */
+  /**
+   * Plain values are stored as they are. Any other value is stored as a one-element array that holds its
+   * JSON.
+   */
   readonly values: unknown[] = []
   readonly errors: Record<number, ErrorBody> = {}
   readonly frames: Uint8Array[] = []
   #arePlain = true
 
-  /** What the answer to a list says. */
+  /** The body of the VALUES reply. */
   get body(): string {
     if (this.#arePlain) return JSON.stringify([this.values, this.errors])
     const texts = this.values.map((value) => (Array.isArray(value) ? value[0] : JSON.stringify(value)))
     return `[[${texts.join()}],${JSON.stringify(this.errors)}]`
   }
 
-  /** Encodes a result at once and copies its arrays, because the next call may fill the same object again. */
+  /** Encodes a result immediately and copies its arrays, because the next call may reuse the same object. */
   add(value: unknown): void {
     if (isPlain(value)) {
       this.values.push(value)
@@ -54,8 +58,10 @@ export class ListResults {
 }
 
 /**
- * @param task the calls end with it: an interrupt is for the whole list
- * @returns a promise if a call returned one: the items after it wait for it
+ * Calls a function for each item, in sequence.
+ *
+ * @param task the task for the whole batch; aborting it skips the remaining items
+ * @returns the results, or a promise for them if any call returned a promise
  */
 export function callEach(
   task: RunningTask,

@@ -1,14 +1,14 @@
-// What a program can ask of an engine besides running functions.
+// The engine's built-in calls, such as `set` and `evaluate`.
 
 import { install } from './installed.ts'
 import * as namespace from './namespace.ts'
 
 type Call = (...args: never[]) => unknown
 
-/** Passes of the loop by which processors are compared: some 20 ms. */
+/** The number of iterations in the CPU benchmark, which takes about 20 ms. */
 const PASSES = 1_000_000
 
-/** @param folder for source files that the program sends */
+/** @param folder the folder for source files that the program installs */
 export function callsOf(folder: string): Readonly<Record<string, Call>> {
   return {
     set: namespace.set,
@@ -27,7 +27,7 @@ export function callsOf(folder: string): Readonly<Record<string, Call>> {
   }
 }
 
-/** @returns milliseconds that a fixed piece of work takes here */
+/** Returns the time in milliseconds that a fixed workload takes on this machine. */
 function benchmark(): number {
   const start = performance.now()
   let sum = 0

@@ -1,17 +1,20 @@
-// Runs code given as text: as global code, which finds packages from the working folder.
+// Runs source text as global code that resolves packages from the working directory.
 
 import { sep } from 'node:path'
 import vm from 'node:vm'
 import { whileInterruptible } from './answers.ts'
 
 const HOOK = Symbol.for('czmq.engine.work')
-/** Relative imports in code begin here. */
+/** The base for relative imports in evaluated code. */
 export const CODE_FILE: string = `${process.cwd()}${sep}engine-code.js`
 
 type AsyncFunction = new (code: string) => () => Promise<unknown>
 const AsyncFunction = (async () => {}).constructor as AsyncFunction
 
-/** Code that an indirect `eval` runs can import like a file of the working folder: `import()` looks at the script that called `eval`. */
+/**
+ * Makes `import()` in evaluated code resolve from the working directory. It uses the options of the script
+ * that called the indirect `eval`.
+ */
 const options = {
   filename: CODE_FILE,
   displayErrors: false,
@@ -19,21 +22,21 @@ const options = {
 } as vm.RunningScriptOptions
 const inWorkingFolder = <T>(code: string): T => vm.runInThisContext(code, options)
 const run = inWorkingFolder<(code: string) => unknown>('(code) => (0, eval)(code)')
-/** Imports a module as code in the working folder does. */
+/** Imports a module as a file in the working directory would. */
 export const importThere: (specifier: string) => Promise<Record<string, unknown>> = inWorkingFolder(
   '(specifier) => import(specifier)',
 )
 
 const script = new vm.Script(`globalThis[Symbol.for('czmq.engine.work')]()`)
 
-/** The function, method or class that an expression gives. */
+/** Evaluates an expression to a function, method or class. */
 export function compile(expression: string): unknown {
   return run(`(${expression}\n)`)
 }
 
-/** The value of an expression; that of one with `await` is a promise. */
+/** Evaluates an expression. Returns a promise if it contains a top-level `await`. */
 export function evaluate(code: string): unknown {
-  // An object would be a block at the start of a statement
+  // Without parentheses, an object literal would be parsed as a block
   const expression = /^\s*\{/.test(code) ? `(${code}\n)` : code
   try {
     return run(expression)
@@ -43,7 +46,10 @@ export function evaluate(code: string): unknown {
   }
 }
 
-/** Statements. Those with `await` are the body of an async function, whose variables end with it. */
+/**
+ * Runs statements. With a top-level `await`, they run inside an async function, so their declarations are
+ * local.
+ */
 export function execute(code: string): unknown {
   try {
     run(code)
@@ -54,9 +60,10 @@ export function execute(code: string): unknown {
   }
 }
 
-/** Whether the code was refused for an `await` at its top. */
+/** Returns whether the code failed to parse because of a top-level `await`. */
 function isAwaiting(error: unknown, code: string): boolean {
-  // A SyntaxError of JSON.parse, say, comes from code that was run, which must not run again
+  // Parse the code to be sure: a SyntaxError from JSON.parse, for example, means that it has run and must not
+  // run again
   return (
     error instanceof SyntaxError &&
     /\bawait\b/.test(code) &&
@@ -75,8 +82,8 @@ function parses(parse: () => unknown): boolean {
 }
 
 /**
- * Runs work so that SIGINT ends it, which costs 0.1 ms. The debugger cannot do that: interrupting through the inspector, from a worker thread, aborts
- * the process.
+ * Runs a function so that SIGINT can stop it, which costs 0.1 ms. The inspector is no alternative:
+ * interrupting through it from a worker thread aborts the process.
  */
 export function interruptibly<T>(work: () => T): T {
   let value: T | undefined
@@ -90,11 +97,12 @@ export function interruptibly<T>(work: () => T): T {
   return value as T
 }
 
-/** Milliseconds in which the thread of Node.js that reports SIGINT gets its turn, on a busy machine too. */
+/** How long to wait for Node's SIGINT watchdog thread to be scheduled, even on a busy machine. */
 const LATE = 100
 
 /**
- * Takes a SIGINT that came just when its script had ended. Node.js keeps it in mind, and it would end the next script, whenever that runs.
+ * Consumes a SIGINT that arrived just after its script finished. Node.js remembers such a signal, and would
+ * stop the next script with it.
  */
 export function takeLateInterrupt(): void {
   const nothing = new Int32Array(new SharedArrayBuffer(4))
@@ -104,11 +112,11 @@ export function takeLateInterrupt(): void {
       while (performance.now() < end) Atomics.wait(nothing, 0, 0, 1)
     })
   } catch {
-    // That was it
+    // The pending SIGINT has been consumed
   }
 }
 
-/** Node says of the option above that it is experimental, which users of engines cannot do anything about. */
+/** Suppresses Node's warning that the loader option above is experimental, because users cannot act on it. */
 export function silenceLoaderWarning(): void {
   const emit = process.emitWarning
   process.emitWarning = ((warning: string | Error, ...rest: unknown[]) => {

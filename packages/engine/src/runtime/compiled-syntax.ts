@@ -1,4 +1,5 @@
-// What TypeScript and esbuild call in the place of syntax that their target lacks: `using`, async generators and private members.
+// The helpers that TypeScript and esbuild emit for syntax that their target lacks: `using`, async generators
+// and private members.
 
 type Members = WeakMap<object, unknown> | WeakSet<object>
 type Callable = (...args: unknown[]) => unknown
@@ -9,7 +10,7 @@ interface Resource {
   readonly isAsync: boolean
 }
 
-/** The resources of a block, and the error that has ended it. */
+/** The resources of a block, and the error that ended it. */
 interface Block {
   readonly stack: Resource[]
   error: unknown
@@ -25,7 +26,9 @@ function addResource(stack: Resource[], value: unknown, isAsync = false): unknow
   return value
 }
 
-/** Returns a promise from the first resource of `await using` on. */
+/**
+ * Disposes a block's resources in reverse order. Returns a promise once it reaches an `await using` resource.
+ */
 function disposeBlock(block: Block): Promise<void> | undefined {
   for (let resource = block.stack.pop(); resource !== undefined; resource = block.stack.pop()) {
     try {
@@ -53,7 +56,7 @@ function suppressedError(error: unknown, suppressed: unknown): Error {
   return Object.assign(new Error(message), { name: 'SuppressedError', error, suppressed })
 }
 
-/** What a compiled async generator yields for `await`, and for `yield*`. */
+/** The marker that a compiled async generator yields for `await` and `yield*`. */
 class Request {
   readonly kind: 'await' | 'delegate'
   readonly value: unknown
@@ -73,7 +76,7 @@ function* delegate(source: unknown): Generator<Request, unknown> {
   return yield new Request('delegate', source)
 }
 
-/** Runs an async generator that is written as a generator. */
+/** Runs an async generator that was compiled to a synchronous generator. */
 async function* drive(
   steps: Generator,
   resume: () => IteratorResult<unknown>,
@@ -115,7 +118,7 @@ function checkMember(owner: object, members: Members | Callable): void {
   if (!hasMember(members, owner)) throw new TypeError('The object does not have this private member')
 }
 
-/** @param kind of the member: a field, a method or an accessor */
+/** @param kind the kind of member: a field, a method or an accessor */
 function getMember(
   owner: object,
   members: Members,
@@ -143,7 +146,7 @@ function setMember(
   return value
 }
 
-/** By the names that both compilers use. */
+/** The helpers, under the names that the compilers use. */
 export const SYNTAX_FUNCTIONS: Readonly<Record<string, unknown>> = {
   __await: awaitRequest,
   __asyncGenerator: asyncGenerator,

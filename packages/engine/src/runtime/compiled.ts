@@ -1,5 +1,5 @@
-// What compilers leave outside of functions, so functions that travel by their source would miss it: helpers of esbuild, tsx, Babel and vitest, and those of
-// TypeScript for older targets and CommonJS.
+// Provides the helpers that compilers emit at module level, which a function would lose when it is sent as
+// source. It covers esbuild, tsx, Babel and vitest, and TypeScript's output for older targets and CommonJS.
 
 import { existsSync } from 'node:fs'
 import { createRequire } from 'node:module'
@@ -11,7 +11,7 @@ type Values = Record<PropertyKey, unknown>
 
 const named = (value: unknown): unknown => value
 
-/** An async function, written as a generator. */
+/** Runs an async function that was compiled to a generator. */
 function awaiter(owner: unknown, args: unknown, _: unknown, body: () => Generator): Promise<unknown> {
   const steps = Reflect.apply(body, owner, (args as []) ?? []) as Generator
   return new Promise((resolve, reject) => {
@@ -32,7 +32,7 @@ function awaiter(owner: unknown, args: unknown, _: unknown, body: () => Generato
   })
 }
 
-/** `const { a, ...rest } = values` */
+/** Implements `const { a, ...rest } = values`. */
 function rest(values: Values, without: readonly PropertyKey[]): Values {
   const others = { ...values }
   for (const name of without) delete others[name]
@@ -44,13 +44,16 @@ const importDefault = (value: unknown): unknown => (isModule(value) ? value : { 
 const importStar = (value: unknown): unknown =>
   isModule(value) ? value : { ...(value as Values), default: value }
 
-/** `import()` in vitest, which makes `/src/work.js` of a file in the project, and `/@fs/home/…` of others. */
+/**
+ * Implements vitest's `import()`. Vitest rewrites project files to `/src/work.js`, and other files to
+ * `/@fs/home/…`.
+ */
 function viteImport(specifier: string): Promise<unknown> {
   const name = specifier.replace(/^\/@fs(?=\/)|^\/@id\//, '').replace(/\?v=\w+$/, '')
   return importModule(name.startsWith('/') && !existsSync(name) ? `.${name}` : name)
 }
 
-/** For TypeScript's option `rewriteRelativeImportExtensions`. */
+/** Implements TypeScript's `rewriteRelativeImportExtensions` option. */
 function withJsExtension(specifier: unknown): unknown {
   const isRelative = typeof specifier === 'string' && /^\.\.?\//.test(specifier)
   return isRelative ? specifier.replace(/(?<!\.d)\.([cm]?)tsx?$/, '.$1js') : specifier
@@ -71,16 +74,16 @@ const COMPILERS: readonly (readonly [compiler: string, helpers: RegExp])[] = [
   ],
 ]
 
-/** The compiler that adds a helper function of this name to a file, if any. */
+/** Returns the compiler that emits a helper with this name, if any. */
 export function compilerOf(name: string): string | undefined {
   return COMPILERS.find(([, helpers]) => helpers.test(name))?.[0]
 }
 
 /**
- * Makes these globals, and what functions may import of this package.
+ * Defines the helpers as globals, along with the exports of this package that functions may use.
  *
- * @param file from whose folder `require` finds packages
- * @param own exports of this package
+ * @param file the file from which `require` resolves packages
+ * @param own the exports of this package
  */
 export function provideGlobals(file: string, own: Readonly<Record<string, unknown>>): void {
   const globals = {
@@ -89,7 +92,7 @@ export function provideGlobals(file: string, own: Readonly<Record<string, unknow
     ...{ _interopRequireDefault: importDefault, _interopRequireWildcard: importStar },
     ...{ __vite_ssr_dynamic_import__: viteImport, __rewriteRelativeImportExtension: withJsExtension },
     ...SYNTAX_FUNCTIONS,
-    // So TypeScript, esbuild and Babel name the import of '@czmq/engine' in CommonJS modules
+    // The names that TypeScript, esbuild and Babel give the import of '@czmq/engine' in CommonJS output
     ...{ engine_1: own, import_engine: own, _engine: own },
   }
   for (const [name, value] of Object.entries(globals))

@@ -1,5 +1,5 @@
-// Runs tasks one after the other, each answered before the next begins. So when this process dies, only the first task without an answer
-// can have begun; with `concurrency` n, the first n.
+// The task loop of a Node.js engine. Each task's reply is written before the next task starts. So if this
+// process dies, only the first task without a reply can have started, or the first n with `concurrency` n.
 
 import { type Spinner, spinnerFor } from '../common/spinner.ts'
 import { decodeBody } from '../message/decode.ts'
@@ -17,9 +17,9 @@ import { CurrentTask, RunningTask } from './task.ts'
 
 type Calls = Readonly<Record<string, (...args: never[]) => unknown>>
 
-/** Milliseconds of tasks, one after the other, after which the event loop has its turn. */
+/** How long tasks may run back to back before the engine yields to the event loop. */
 const LONGEST_TURN = 1
-/** What runs code of the user, so that an interrupt must reach it. */
+/** The built-in calls that run user code, and must therefore be interruptible. */
 const CODE = new Set(['evaluate', 'execute', 'volatile', 'apply'])
 
 export class Engine {
@@ -28,17 +28,20 @@ export class Engine {
   readonly #current: CurrentTask
   readonly #functions = new Map<number, EngineFunction>()
   readonly #running = new Map<number, RunningTask>()
-  /** Unwanted tasks that have ended, though the host may not know it yet: its interrupt would hit the next one. */
+  /**
+   * The cancelled tasks for which PROCEED has not arrived. Until it does, the host may still send an
+   * interrupt, which would hit the next task.
+   */
   readonly #unsafe = new Set<number>()
   readonly #streams = new Streams()
   readonly #spinner: Spinner | null
   #waiting: (Incoming | undefined)[] = []
   #next = 0
-  /** The last task that SIGINT has ended. */
+  /** The number of the last task that SIGINT stopped. */
   #interrupted = 0
   #paused = false
 
-  /** @param spin microseconds */
+  /** @param spin the spin time in microseconds */
   constructor(calls: Calls, concurrency: number, spin: number) {
     const streams = this.#streams
     this.#calls = {
@@ -51,7 +54,7 @@ export class Engine {
     this.#spinner = spinnerFor(spin)
   }
 
-  /** The number of the task that runs, or 0. */
+  /** The number of the running task, or 0. */
   get current(): number {
     return this.#current.get()?.number ?? 0
   }
@@ -83,19 +86,22 @@ export class Engine {
     this.#running.get(task)?.abort()
   }
 
-  /** @returns whether the task had not begun; now it never will */
+  /** Removes a task from the queue. Returns false if it has already started. */
   #forget(task: number): boolean {
     const waiting = this.#waiting.findIndex((message, index) => index >= this.#next && message?.task === task)
     if (waiting !== -1) this.#waiting.splice(waiting, 1)
     return waiting !== -1
   }
 
-  /** Ends a task that waits for a promise; SIGINT has ended the others. What the function does later has no effect on others. */
+  /**
+   * Fails a task that awaits a promise; SIGINT has already stopped synchronous tasks. The function's eventual
+   * result is ignored.
+   */
   #interrupt(number: number): void {
     const task = this.#running.get(number)
     if (task === undefined) {
       if (number !== this.#interrupted) takeLateInterrupt()
-      // The host took it for running, but it came together with its interrupt
+      // The host assumed that the task was running, but the task and its interrupt arrived together
       if (this.#forget(number))
         say({ kind: KIND.ERROR, task: number, body: JSON.stringify(errorBody(interruption())) })
       return
@@ -113,12 +119,12 @@ export class Engine {
         this.#spinner?.begin()
         break
       }
-      // The event loop may have read meanwhile that the next one is no longer wanted
+      // Yield to the event loop, because a CANCEL for the next task may be waiting
       if (performance.now() - start > LONGEST_TURN) {
         this.#workLater()
         return
       }
-      // Its arrays may be large
+      // Release the message, whose arrays may be large
       this.#waiting[this.#next++] = undefined
       this.#begin(message)
     }
@@ -135,7 +141,7 @@ export class Engine {
   #workLater(): void {
     if (this.#paused) return
     this.#paused = true
-    // Twice, because the first one comes before the event loop looks at descriptors again
+    // Two immediates are needed, because the first runs before the event loop polls for I/O again
     setImmediate(() =>
       setImmediate(() => {
         this.#paused = false
@@ -144,7 +150,7 @@ export class Engine {
     )
   }
 
-  /** Tasks that give a value at once are answered here; the others stay among those that run. */
+  /** Starts a task. A synchronous task gets its reply here; an asynchronous task stays in `#running`. */
   #begin(message: Incoming): void {
     const task = this.#streamOf(message)?.resume(message.task) ?? new RunningTask(message.task, report)
     this.#running.set(task.number, task)
@@ -163,7 +169,7 @@ export class Engine {
     }
   }
 
-  /** The task of the stream that a message asks for. */
+  /** Returns the stream's task if the message is a `pull` or `close` call. */
   #streamOf({ kind, frames: [body] }: Incoming): RunningTask | undefined {
     if (kind !== KIND.CALL || body === undefined || body.length > 100) return undefined
     const [name, key] = JSON.parse(String(body)) as [string, string]
@@ -171,7 +177,7 @@ export class Engine {
   }
 
   #resume(task: number, answer: () => void): void {
-    // One that was interrupted has its answer
+    // An interrupted task already has its reply
     if (!this.#running.has(task)) return
     answer()
     this.#work()
@@ -191,7 +197,7 @@ export class Engine {
     if (typeof made === 'function') return run(made)
     return made.then((work) => {
       if (known.definition.announce) say({ kind: KIND.LOADED, task: task.number, body: 'null' })
-      // It was stopped while its module loaded
+      // The task was cancelled while its module was loading
       if (task.isAborted) throw interruption()
       return run(work)
     })
@@ -209,7 +215,7 @@ export class Engine {
   #call(name: string, args: unknown[]): unknown {
     const call = Object.hasOwn(this.#calls, name) ? this.#calls[name] : undefined
     if (call === undefined) throw new Error(`This version of the engine has no ${name}`)
-    // Installed files may take the place of others
+    // Newly installed files may replace modules that are already loaded
     if (name === 'install') for (const known of this.#functions.values()) known.reload()
     const run = () => Reflect.apply(call, undefined, args)
     return CODE.has(name) ? interruptibly(run) : run()

@@ -1,4 +1,5 @@
-// The properties of an error as plain JSON of a limited size. They may be anything, such as a socket with all that it refers to.
+// Converts an error's properties to plain JSON of limited size. A property can hold anything, such as a
+// socket with its whole object graph.
 
 import { types } from 'node:util'
 
@@ -6,10 +7,10 @@ const DEEPEST = 4
 const MOST_ENTRIES = 100
 const MOST_VALUES = 2000
 const LONGEST = 65_536
-/** What the body of an error has in other places. */
+/** The properties to skip, because the error body carries them separately or they are unsafe. */
 const ELSEWHERE: ReadonlySet<string> = new Set(['message', 'stack', 'cause', '__proto__'])
 
-/** @returns undefined if there are none, or if a getter throws */
+/** Returns the error's properties, or undefined if it has none or a getter throws. */
 export function fieldsOf(error: object): Record<string, unknown> | undefined {
   try {
     const { cause } = error as Error
@@ -21,7 +22,7 @@ export function fieldsOf(error: object): Record<string, unknown> | undefined {
   }
 }
 
-/** Whether it is an error of whichever realm. */
+/** Returns whether the value is an error from any realm. */
 export function isError(value: unknown): value is Error {
   return value instanceof Error || types.isNativeError(value)
 }
@@ -29,7 +30,7 @@ export function isError(value: unknown): value is Error {
 class Summary {
   #left = MOST_VALUES
 
-  /** Scalars are kept however large their neighbours are. */
+  /** Summarises a value. Scalars are kept even after the size budget is used up. */
   of(value: unknown, depth: number): unknown {
     this.#left--
     if (typeof value === 'number' || typeof value === 'boolean' || value === null || value === undefined)

@@ -8,16 +8,16 @@ const RUNTIME_FRAME =
 
 const INTERRUPTED = 'ERR_SCRIPT_EXECUTION_INTERRUPTED'
 
-/** The error for a task that was interrupted while it waited. */
+/** Creates the error for a task that was interrupted while awaiting a promise. */
 export function interruption(): Error {
   return Object.assign(new Error('The task was interrupted'), { code: INTERRUPTED })
 }
 
 const MOST_CAUSES = 5
-/** How many errors within an error are sent. */
+/** The limits on the depth and number of nested errors that are sent. */
 const [DEEPEST_INNER, MOST_INNER] = [3, 20]
 
-/** How an error is sent, whatever was thrown. */
+/** Serialises any thrown value. */
 export function errorBody(error: unknown): ErrorBody {
   if (isInterrupt(error))
     return { type: 'Interrupted', message: 'The task was interrupted', interrupted: true }
@@ -41,7 +41,7 @@ function bodyOf(error: unknown, depth: number): ErrorBody {
   return body
 }
 
-/** The message for an object that was thrown, and is not an error. */
+/** Returns a message for a thrown object that is not an error. */
 function messageOf(thrown: { message?: unknown }): string {
   if (typeof thrown.message === 'string') return thrown.message
   const text = textOf(thrown)
@@ -50,7 +50,7 @@ function messageOf(thrown: { message?: unknown }): string {
     : text
 }
 
-/** What `vm` throws when SIGINT has ended a script. */
+/** Returns whether this is the error that `vm` throws when SIGINT stops a script. */
 export function isInterrupt(error: unknown): boolean {
   return (error as { code?: unknown } | null)?.code === INTERRUPTED
 }
@@ -60,7 +60,7 @@ function nameOf(error: Error): string {
   return textOf(error.name === 'Error' && own ? own : error.name)
 }
 
-/** Never throws, though the value's own methods may. */
+/** Converts a value to a string. Never throws, even if the value's own methods do. */
 function textOf(value: unknown): string {
   try {
     return String(value)
@@ -69,7 +69,10 @@ function textOf(value: unknown): string {
   }
 }
 
-/** The stack without the functions of this runtime, with those of its causes: they say why a fetch has failed, for instance. */
+/**
+ * Returns the stack without this runtime's frames. The stacks of causes are appended, because they often hold
+ * the real reason, as for a failed fetch.
+ */
 function stackOf(error: Error, depth = 0): string {
   const stack = textOf(error.stack)
     .split('\n')

@@ -1,8 +1,11 @@
-// How a Node engine ends: as a program does, when its event loop has nothing left to do.
+// Lets a Node.js engine exit like any program, once its event loop is empty.
 
-/** Milliseconds after which timers, servers and connections no longer keep it running. */
+/** The time after which timers, servers and connections no longer keep the engine alive. */
 const GRACE = 1000
-/** Work that ends by itself: reading and writing files, and writing to sockets. The host limits the wait for it. */
+/**
+ * Matches pending operations that finish by themselves: file I/O and socket writes. The host limits how long
+ * they may take.
+ */
 const REQUEST = /Req|^(?:Simple)?(?:Write|Shutdown)Wrap/
 
 export function exitWhenDone(): void {

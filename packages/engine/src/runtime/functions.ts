@@ -1,4 +1,5 @@
-// The functions that an engine was told of. They are made when they are first called, so what is wrong with one is the error of that call.
+// The functions that an engine has received. Each is compiled or loaded on its first call, so any problem
+// with it becomes that call's error.
 
 import type { DefineBody } from '../message/definition.ts'
 import { compile } from './code.ts'
@@ -7,14 +8,14 @@ import { importModule, reworded, withAdvice } from './modules.ts'
 
 export type AnyFunction = (...args: unknown[]) => unknown
 
-/** Functions that take less are not worth a script that can be interrupted, which costs 0.1 ms. */
+/** Functions faster than this are called directly, because an interruptible script costs 0.1 ms. */
 const SHORT = 2
 
 type Exports = Record<string, unknown>
 
 export class EngineFunction {
   readonly definition: DefineBody
-  /** Milliseconds that a call takes; what is not known yet counts as long. */
+  /** The moving average of the call duration in milliseconds. A new function counts as slow. */
   #usual = 2 * SHORT
   ready: AnyFunction | null = null
 
@@ -26,19 +27,21 @@ export class EngineFunction {
     return this.#usual < SHORT
   }
 
-  /** The next call looks for its module again. */
+  /** Makes the next call resolve the function's module again. */
   reload(): void {
     if (this.definition.kind === 'module') this.ready = null
   }
 
-  /** Takes note of how long a call took. */
+  /** Records the duration of a call. */
   took(milliseconds: number): void {
     this.#usual += (milliseconds - this.#usual) / 8
   }
 
   /**
-   * @returns a promise where a module must be loaded first
-   * @throws whatever is wrong with the source
+   * Compiles or loads the function.
+   *
+   * @returns the function, or a promise for it if a module must be loaded first
+   * @throws any error from evaluating the source
    */
   make(): AnyFunction | Promise<AnyFunction> {
     const { definition } = this
@@ -53,7 +56,7 @@ export class EngineFunction {
   }
 }
 
-/** Returns a function that makes the call that its `Use` describes. The engine deals with the result. */
+/** Wraps a function so that it is called as its `Use` specifies. The engine handles the result. */
 function adapted(work: AnyFunction, { use, args = [] }: DefineBody): AnyFunction {
   if (use === undefined) return work
   if (use === 'stream') return (_key, ...own) => work(...own)
@@ -75,18 +78,21 @@ function sourced(code: string): AnyFunction {
   }
 }
 
-/** Classes are called like functions, as in Python. */
+/** Wraps a class so that it can be called without `new`, as in Python. */
 function callable(found: AnyFunction): AnyFunction {
   const isClass = /^class\b/.test(Function.prototype.toString.call(found))
   return isClass ? (...args) => Reflect.construct(found, args) : found
 }
 
-/** A missing variable of an async function is explained, too. */
+/** Applies `explain` to the rejection of an async function. */
 function explained(value: unknown): unknown {
   return value instanceof Promise ? value.catch((error: unknown) => Promise.reject(explain(error))) : value
 }
 
-/** Functions that travel by their source leave behind what they refer to, which surprises everybody once. */
+/**
+ * Adds advice to an error about a missing variable or module. A function that is sent as source loses its
+ * closure, which is a common surprise.
+ */
 export function explain(error: unknown): unknown {
   const name = error instanceof ReferenceError && /^(\S+) is not defined$/.exec(error.message)?.[1]
   if (!name || !(error instanceof ReferenceError)) return withAdvice(error)
@@ -104,17 +110,21 @@ export function explain(error: unknown): unknown {
   )
 }
 
-/** Compilers make `work_js_1` or `import_work` of an import. */
+/**
+ * Suggests a fix for a missing name. Compilers rename imports to names such as `work_js_1` or `import_work`.
+ */
 function remedy(name: string): string {
   if (/_\d+(?:__)?$|^import_/.test(name)) return 'It is an import of the file around it: '
   return `Pass ${name} as an argument, set it before by set({ ${name} }), `
 }
 
-/** A function deep in a module: `['linalg', 'norm']`. Methods keep their object. */
+/**
+ * Finds a function in a module by its path, such as `['linalg', 'norm']`. Methods stay bound to their object.
+ */
 function member(exported: Exports, specifier: string, path: readonly string[]): AnyFunction {
   let owner: unknown
   let found: unknown = exported
-  // The module itself is what it exports by default
+  // An empty path means the default export
   for (const name of path.length === 0 ? ['default'] : path) {
     owner = found
     found = owner === exported ? exportOf(exported, name) : (found as Exports | null | undefined)?.[name]
@@ -124,7 +134,10 @@ function member(exported: Exports, specifier: string, path: readonly string[]): 
   return owner === exported ? call : (...args) => Reflect.apply(call, owner, args)
 }
 
-/** Of CommonJS modules, not all exports have names of their own; the default one is among the others if a compiler has made it. */
+/**
+ * Looks up an export, and falls back to `module.exports`, because Node.js does not detect all CommonJS
+ * exports. In a module compiled from ESM, the default export is `module.exports.default`.
+ */
 function exportOf(exported: Exports, name: string): unknown {
   const own = exported[name]
   const whole = exported.default as Exports | null | undefined

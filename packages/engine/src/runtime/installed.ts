@@ -1,4 +1,5 @@
-// Source files that the program has sent: `import('./fft.js')` finds them, as if they were in the working folder.
+// Stores the source files that the program installs. `import('./fft.js')` finds them as if they were in the
+// working directory.
 
 import { existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import module from 'node:module'
@@ -11,25 +12,29 @@ type Next = (specifier: string, context: Context) => unknown
 type Resolve = (specifier: string, context: Context, next: Next) => unknown
 
 const ES_MODULE = /^\s*(import|export)\b/m
-/** Tells the hooks of older versions of Node.js, which run in a thread of their own, where the files are. */
+/**
+ * The file that names the current folder, for the hooks of older Node.js versions, which run in their own
+ * thread.
+ */
 const CURRENT = 'current'
 
-/** Texts by name. */
+/** The content of each installed file, by name. */
 const sources = new Map<string, string>()
 let folder = ''
 let folders = 0
 
-/** The URL of a file that was sent, by how code imports it. */
+/** Returns the URL of the installed file that an import specifier refers to, if any. */
 export function installedFile(specifier: string): string | undefined {
   const name = specifier.startsWith('./') ? specifier.slice(2) : ''
   return sources.has(name) ? pathToFileURL(join(folder, name)).href : undefined
 }
 
 /**
- * Writes source files. Those that take the place of others are written to a new folder with all the rest, because Node.js loads a file once.
+ * Writes source files. If one replaces an earlier file, all files are written to a new folder, because
+ * Node.js loads each path only once.
  *
- * @param parent is made if it is not there; the parent of this process removes it
- * @param added names and texts
+ * @param parent the base folder; it is created if necessary, and the parent process removes it
+ * @param added the name and content of each file
  */
 export function install(parent: string, added: readonly (readonly [string, string])[]): void {
   if (folders === 0) prepare(parent)
@@ -39,13 +44,17 @@ export function install(parent: string, added: readonly (readonly [string, strin
   }
   for (const [path, text] of added) sources.set(basename(path), text)
   for (const [name, text] of sources) writeFileSync(join(folder, name), text)
-  // Where there are both kinds, Node.js finds out by itself how to read a file that ends in .js
+  // If ES modules and CommonJS are mixed, leave the type unset, so that Node.js detects each .js file's
+  // format
   const isModule = [...sources].every(([name, text]) => !name.endsWith('.js') || ES_MODULE.test(text))
   writeFileSync(join(folder, 'package.json'), isModule ? '{ "type": "module" }\n' : '{}\n')
   writeFileSync(join(parent, CURRENT), String(folders))
 }
 
-/** These files find packages as those of the working folder do, and code finds these files. */
+/**
+ * Sets up resolution: installed files can import the working directory's packages, and evaluated code can
+ * import installed files.
+ */
 function prepare(parent: string): void {
   mkdirSync(parent, { recursive: true })
   const packages = packagesOf(process.cwd())
@@ -71,7 +80,7 @@ function packagesOf(folder: string): string | null {
   return dirname(folder) === folder ? null : packagesOf(dirname(folder))
 }
 
-/** For Node.js before 22.15, whose hooks run in a thread of their own. */
+/** Registers the resolve hook on Node.js before 22.15, where hooks run in their own thread. */
 function registerLoader(importer: string, folder: string): void {
   const source = `import { existsSync, readFileSync } from 'node:fs'
 const parent = ${JSON.stringify(folder)}

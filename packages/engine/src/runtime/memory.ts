@@ -1,15 +1,15 @@
 import { KIND } from '../message/message.ts'
 import { say } from './answers.ts'
 
-/** Milliseconds between two messages. */
+/** The minimum interval between memory reports. */
 const PAUSE = 1000
 const isWatched = process.argv.includes('--watch-memory')
 let last = Number.NEGATIVE_INFINITY
 
 /**
- * Tells the program how much memory this process has, unless it was told lately.
+ * Reports this process's memory use to the program, unless it was reported recently.
  *
- * @param now as `performance.now()` gives it
+ * @param now the current time from `performance.now()`
  */
 export function tellMemory(now: number): void {
   if (now - last < PAUSE) return
@@ -17,7 +17,7 @@ export function tellMemory(now: number): void {
   tell()
 }
 
-/** Tells it before each answer, if the program has set `maxMemory`. */
+/** Reports the memory use if the program has set `maxMemory`. Called before each reply. */
 export function tellWatchedMemory(): void {
   if (isWatched) tell()
 }

@@ -1,4 +1,5 @@
-// Modules that tasks use: of packages, looked for from the working folder; of files; and of source files that the program has sent.
+// Imports the modules that tasks use: packages resolved from the working directory, files, and installed
+// source files.
 
 import { existsSync } from 'node:fs'
 import { hostname } from 'node:os'
@@ -9,8 +10,8 @@ import { installedFile } from './installed.ts'
 type Exports = Record<string, unknown>
 
 /**
- * @returns what it exports
- * @throws Error that says how to install a package that is missing
+ * @returns the module's exports
+ * @throws Error with installation advice if a package is missing
  */
 export async function importModule(specifier: string): Promise<Exports> {
   try {
@@ -20,7 +21,10 @@ export async function importModule(specifier: string): Promise<Exports> {
   }
 }
 
-/** A program names `work.js` or `work.ts`, but which of them exists depends on whether it was compiled. */
+/**
+ * Switches between `work.js` and `work.ts` if the named file is missing, because which one exists depends on
+ * whether the program was compiled.
+ */
 function existingFile(specifier: string): string {
   if (!specifier.startsWith('file:') || existsSync(new URL(specifier))) return specifier
   const other = specifier.replace(
@@ -31,7 +35,8 @@ function existingFile(specifier: string): string {
 }
 
 /**
- * A module as a variable: what `require` gives of CommonJS modules, which is their default export. Some of it has names of its own besides.
+ * Returns the value to store in a variable for a module. For a CommonJS module, whose named exports only
+ * mirror its default export, this is the object that `require` would return.
  */
 export function asVariable(exported: Exports): unknown {
   const whole = exported.default as Exports | null | undefined
@@ -43,9 +48,9 @@ export function asVariable(exported: Exports): unknown {
 }
 
 /**
- * Makes the error for a module that code cannot import say what helps.
+ * Adds advice to the error for a module that cannot be found.
  *
- * @param specifier how the code names the module, if that is known
+ * @param specifier the specifier as written in the code, if known
  */
 export function withAdvice(error: unknown, specifier?: string): unknown {
   if ((error as { code?: unknown } | null)?.code !== 'ERR_MODULE_NOT_FOUND') return error
@@ -64,7 +69,7 @@ function relativeAdvice(specifier: string): string {
   return `. Relative names begin in the working folder of the engine. For a file beside yours, use new URL('${specifier}', import.meta.url)`
 }
 
-/** The same error with another message, which its stack begins with. One that is frozen stays as it is. */
+/** Replaces an error's message, including the copy in its stack. A frozen error is left unchanged. */
 export function reworded<T extends Error>(error: T, message: string): T {
   const stack = String(error.stack).replace(error.message, () => message)
   Reflect.set(error, 'stack', stack)
@@ -73,7 +78,8 @@ export function reworded<T extends Error>(error: T, message: string): T {
 }
 
 /**
- * The name of a variable for a module: of `node:fs/promises` it is `promises`, of `./my-work.js` `myWork`.
+ * Derives a variable name from a module specifier: `promises` from `node:fs/promises`, and `myWork` from
+ * `./my-work.js`.
  */
 export function variableFor(specifier: string): string {
   const name = basename(specifier.replace(/^node:/, '')).replace(/\.[cm]?[jt]s$/, '')

@@ -1,6 +1,9 @@
-// The variables of an engine: those of the global object that the user has made. Code is run by an indirect `eval`. A context of `vm` made
-// loops over its variables 30 to 80 times slower, its arrays are not `instanceof Array`, and it has no `fetch`. `with` and a Proxy were 47
-// times slower. A script by `runInThisContext` cannot declare the same `const` twice.
+// An engine's variables are the globals that the user has created, and code runs through an indirect `eval`.
+// The alternatives are worse:
+//
+// - A `vm` context makes loops over variables 30 to 80 times slower, has its own `Array`, and lacks `fetch`.
+// - `with` and a Proxy are 47 times slower.
+// - `runInThisContext` cannot declare the same `const` twice.
 
 import { evaluate, execute } from './code.ts'
 import { asVariable, importModule, reworded, variableFor } from './modules.ts'
@@ -13,7 +16,7 @@ let builtIn = new Set(Reflect.ownKeys(globalThis))
 /** Built-in globals that `set` has replaced. */
 const replaced = new Map<string, PropertyDescriptor>()
 
-/** What is global now is none of the user's variables. */
+/** Marks all current globals as built-in, so that they do not count as the user's variables. */
 export function reserveGlobals(): void {
   builtIn = new Set(Reflect.ownKeys(globalThis))
 }
@@ -38,7 +41,7 @@ function variable(name: string): unknown {
   return holder[name]
 }
 
-/** The names of the user's variables, sorted. */
+/** Returns the sorted names of the user's variables. */
 export function names(): string[] {
   const own = Object.keys(globalThis).filter((name) => !builtIn.has(name))
   return [...own, ...replaced.keys()].sort()
@@ -54,9 +57,9 @@ export function clear(): void {
 }
 
 /**
- * Runs code with variables that are there for it alone.
+ * Runs code with temporary variables, and then restores all variables.
  *
- * @returns what the variables with these names have at its end; everything else is as before
+ * @returns the final values of the `wanted` variables
  */
 export async function volatile(
   code: string,
@@ -104,17 +107,17 @@ export function executeWith(code: string, values: Values | null): unknown {
   }
 }
 
-/** Makes a module a variable. */
+/** Imports a module into a variable. */
 export async function importAs(module: string, name: string | null): Promise<void> {
   set({ [name ?? variableFor(module)]: asVariable(await importModule(module)) })
 }
 
-/** The value at a path of names: `['math', 'pi']`. */
+/** Returns the value at a path, such as `['math', 'pi']`. */
 export function look(path: readonly string[]): unknown {
   return reach(path).value
 }
 
-/** Calls what is at a path. */
+/** Calls the function at a path. */
 export function apply(path: readonly string[], args: readonly unknown[]): unknown {
   const { value, owner } = reach(path)
   if (typeof value !== 'function') throw new TypeError(`${path.join('.')} is not a function in the engine`)

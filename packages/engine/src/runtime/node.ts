@@ -1,6 +1,7 @@
-// The program of a Node engine. It reads messages from descriptor 3, and writes answers to 4.
+// The entry point of a Node.js engine. It reads messages from descriptor 3, and writes replies to descriptor
+// 4.
 //
-//   node node.js --concurrency 1 --files FOLDER
+// Usage: node node.cjs --concurrency 1 --files FOLDER
 
 import { Socket } from 'node:net'
 import { arch, hostname, platform } from 'node:os'
@@ -37,10 +38,10 @@ silenceLoaderWarning()
 provideGlobals(CODE_FILE, { task, NdArray, Table })
 reserveGlobals()
 redirectPrints(() => engine.current)
-// An interrupt that comes when its task has just ended is for nobody
+// Ignore an interrupt that arrives just after its task has finished
 process.on('SIGINT', () => {})
 host.on('data', (piece) => engine.receive(messages.read(piece)))
-// Without its program an engine has nothing to do
+// Exit when the host closes the message pipe
 host.on('close', exitWhenDone)
 host.on('error', () => {})
 

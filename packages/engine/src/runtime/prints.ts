@@ -1,4 +1,5 @@
-// What tasks print goes to the host as messages: so it arrives in order with the answers, and with the number of its task.
+// Sends the output of tasks to the host as messages, so that it stays in order with the replies and carries
+// its task's number.
 
 import { Writable } from 'node:stream'
 import { StringDecoder } from 'node:string_decoder'
@@ -6,10 +7,13 @@ import { KIND } from '../message/message.ts'
 import { ATOMIC, say } from './answers.ts'
 
 const NAMES = { stdout: 1, stderr: 2 } as const
-/** Characters in a message, each of which takes 6 bytes of JSON at most, and some room for what is around them. */
+/**
+ * The number of characters that fit into one atomic write. Each takes up to 6 bytes in JSON, and 256 bytes
+ * are reserved for the rest of the message.
+ */
 const LONGEST = Math.floor((ATOMIC - 256) / 6)
 
-/** @param current number of the task that runs, or 0 */
+/** @param current returns the number of the running task, or 0 */
 export function redirectPrints(current: () => number): void {
   for (const name of ['stdout', 'stderr'] as const) {
     let stream: Writable | undefined
@@ -25,7 +29,7 @@ export function redirectPrints(current: () => number): void {
 }
 
 function printer(name: keyof typeof NAMES, current: () => number): Writable {
-  // What a program writes there may be cut within a character
+  // A write may end in the middle of a multi-byte character
   const decoder = new StringDecoder()
   const stream = new Writable({
     write(chunk: Buffer, _encoding, done) {

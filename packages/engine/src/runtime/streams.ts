@@ -1,4 +1,5 @@
-// Generators whose items a program reads. They run only when it asks for more, so other tasks run in between.
+// The generators behind `stream()`. A generator runs only when the program requests more items, so other
+// tasks can run in between.
 
 import { encodeText } from '../message/encode.ts'
 import { KIND } from '../message/message.ts'
@@ -11,18 +12,23 @@ import type { RunningTask } from './task.ts'
 
 type Steps = Iterator<unknown> | AsyncIterator<unknown>
 
-/** Limits of one request: items, bytes and milliseconds. */
+/** The limits for one `pull` request. */
 const [MOST_ITEMS, MOST_BYTES, LONGEST] = [32, 1_000_000, 5]
 
-/** After so many steps of less than so many milliseconds, a step is not worth a script that can be interrupted, which costs 0.1 ms. */
+/**
+ * After this many consecutive short steps, a generator is called directly, because an interruptible script
+ * costs 0.1 ms.
+ */
 const [ENOUGH_STEPS, SHORT] = [100, 2]
 
 interface OpenStream {
   readonly steps: Steps
   readonly task: RunningTask
-  /** A generator that was interrupted cannot go on, not even to its `finally`. */
+  /**
+   * Stays true if a step was interrupted. Such a generator cannot be resumed, not even to run its `finally`.
+   */
   isRunning: boolean
-  /** How many of its last steps in a row were short. */
+  /** The number of consecutive short steps. */
   short: number
 }
 
@@ -42,7 +48,7 @@ export class Streams {
     this.#open.set(key, { steps, task, isRunning: false, short: 0 })
   }
 
-  /** The task that a generator is throughout, though each request has another number. */
+  /** Returns a stream's task. The generator keeps one task object, although each request has a new number. */
   taskOf(key: string): RunningTask | undefined {
     return this.#open.get(key)?.task
   }
@@ -71,7 +77,7 @@ export class Streams {
     this.#open.delete(key)
     stream.task.abort()
     if (!stream.isRunning) await interruptibly(() => stream.steps.return?.())
-    // An asynchronous one returns when what it waits for has happened
+    // An async generator returns only after its pending `await` settles, so do not wait for it
     else
       Promise.resolve()
         .then(() => stream.steps.return?.())
@@ -92,7 +98,10 @@ async function nextOf(stream: OpenStream): Promise<IteratorResult<unknown>> {
   }
 }
 
-/** The time of the script around a step does not count: on a busy machine, it alone would make each step long. */
+/**
+ * Runs and times one step. The surrounding script is not timed, because on a busy machine it alone would make
+ * every step look long.
+ */
 function timedStep(stream: OpenStream): ReturnType<Steps['next']> {
   const start = performance.now()
   const next = stream.steps.next()

@@ -1,20 +1,24 @@
-// What a task can know of itself.
+// The `task()` API, through which a running task accesses its own context.
 
 import { AsyncLocalStorage } from 'node:async_hooks'
 
-/** Where the runtime of an engine leaves it for the package, of which there may be another copy. */
+/** The global through which the engine's runtime exposes the current task to any copy of this package. */
 const CURRENT = Symbol.for('czmq.engine.task')
 
 /** The running task: its abort signal, and a way to report progress. */
 export interface Task {
-  /** Aborted when the caller no longer wants the result: by its `signal` or `timeout`, or because it stopped reading. */
+  /**
+   * Aborted when the caller no longer wants the result: by its `signal` or `timeout`, or because it stopped
+   * reading.
+   */
   readonly signal: AbortSignal
-  /** Sends a value to the function `report` in the caller's options. */
+  /** Sends a value to the caller's `report` callback. */
   report(value: unknown): void
 }
 
 /**
- * The task that this code runs in. In a function that is sent as source, it needs no import.
+ * Returns the task that the calling code runs in. A function that is sent as source can use it without an
+ * import.
  *
  * @throws Error outside of a task
  * @example
@@ -32,12 +36,12 @@ export function task(): Task {
   return current
 }
 
-/** A task in its engine. */
+/** The engine's implementation of `Task`. */
 export class RunningTask implements Task {
   number: number
   start: number = performance.now()
   readonly #report: (task: number, value: unknown) => void
-  // Made when it is asked for: most tasks never do
+  // Created lazily, because most tasks never read `signal`
   #controller: AbortController | null = null
   #aborted = false
 
@@ -46,7 +50,7 @@ export class RunningTask implements Task {
     this.#report = report
   }
 
-  /** It goes on under another number. */
+  /** Continues the task under a new number, for the next request of a stream. */
   resume(number: number): this {
     this.number = number
     this.start = performance.now()
@@ -73,12 +77,12 @@ export class RunningTask implements Task {
   }
 }
 
-/** Knows which task runs; with several at once, which of them the code belongs to that asks. */
+/** Tracks the running task. With concurrent tasks, it uses AsyncLocalStorage to find the caller's task. */
 export class CurrentTask {
   readonly #storage: AsyncLocalStorage<RunningTask> | null
   #only: RunningTask | undefined
 
-  /** @param concurrency so many run at once */
+  /** @param concurrency the maximum number of concurrent tasks */
   constructor(concurrency: number) {
     this.#storage = concurrency > 1 ? new AsyncLocalStorage() : null
     Object.defineProperty(globalThis, CURRENT, { value: () => this.get() })

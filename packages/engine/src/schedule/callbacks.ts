@@ -1,6 +1,6 @@
 /**
- * Calls a function of the user, which may throw. Its error is uncaught, as in a listener of an event emitter, but it does not end what is
- * under way here.
+ * Calls a user's callback. If it throws, the error is rethrown in a microtask as an uncaught exception, so
+ * that it cannot disrupt the scheduler.
  */
 export function tell<T>(callback: ((value: T) => void) | undefined, value: T): void {
   try {

@@ -1,4 +1,4 @@
-// What one engine does: which jobs it has, when it gets the next, and what becomes of them.
+// The scheduler for one engine: tracks its jobs, decides when to send more, and handles their outcomes.
 
 import { type Spinner, spinnerFor } from '../common/spinner.ts'
 import type { Link } from '../links/link.ts'
@@ -31,13 +31,13 @@ export type Work = AnyWork<EngineQueue>
 export interface QueueSettings extends Limits {
   concurrency: number
   setup?: Setup | undefined
-  /** Microseconds that the program polls for an answer before it sleeps. */
+  /** How many microseconds the program polls for a reply before it sleeps. */
   spin?: number | undefined
-  /** Starts another process for the engine with this number, and returns the link's number for it. */
+  /** Starts a successor process for the engine with this number, and returns the link's number for it. */
   startSuccessor(number: number): number
 }
 
-/** Jobs that an engine has at once, however short they are. */
+/** The maximum number of jobs in flight per engine, however short they are. */
 const MOST = 512
 
 export class EngineQueue {
@@ -59,7 +59,9 @@ export class EngineQueue {
   })
   readonly #introductions = new Introductions()
   readonly #spinner: Spinner | null
-  /** While its process is replaced, there may be jobs that wait for the new one. */
+  /**
+   * The engine is not idle while its process is being replaced, because jobs may be waiting for the new one.
+   */
   readonly #idle = new IdleWaiters(() => this.pending === 0 && (this.#process.isReady || this.isGone))
 
   constructor(
@@ -87,24 +89,24 @@ export class EngineQueue {
     })
   }
 
-  /** The jobs of the process that takes tasks. */
+  /** The jobs that were sent to the current process. */
   get #sent(): ReadonlyMap<number, Sent<EngineQueue>> {
     return this.#processes.current.jobs.all
   }
 
-  /** Prepares its first process. Rejects with the error of `setup`. */
+  /** Prepares the first process. Rejects if `setup` fails. */
   start(): Promise<void> {
     const ready = this.#process.whenReady()
     this.#prepare()
     return ready
   }
 
-  /** The link's number of the process that takes tasks. */
+  /** The link's number for the current process. */
   get number(): number {
     return this.#processes.current.number
   }
 
-  /** The process that a stream belongs to if it opens now. */
+  /** The current process, which owns any stream that is opened now. */
   get home(): Home {
     return this.#processes.current
   }
@@ -121,12 +123,12 @@ export class EngineQueue {
     return this.#process.replacement
   }
 
-  /** Milliseconds that its jobs will probably take. */
+  /** The estimated run time of the engine's jobs, in milliseconds. */
   get load(): number {
     return this.#processes.current.jobs.load
   }
 
-  /** Its jobs, and the streams that will ask for more. */
+  /** The number of jobs, plus the open streams that will send more requests. */
   get commitments(): number {
     return this.#sent.size + this.home.streams
   }
@@ -135,7 +137,7 @@ export class EngineQueue {
     return this.#processes.pending
   }
 
-  /** From now on the engine takes jobs of this work, in turn with those of others. */
+  /** Adds a source of jobs. The engine takes jobs from its sources in turn. */
   join(work: Work): void {
     this.#works.all.add(work)
   }
@@ -144,7 +146,7 @@ export class EngineQueue {
     this.#works.all.delete(work)
   }
 
-  /** Asks for jobs as long as there is room. Called when there may be new ones. */
+  /** Pulls jobs while the engine has capacity. Called whenever new jobs may be available. */
   offer(): void {
     if (this.#processes.retired.size > 0) this.#serveRetired()
     if (!this.#process.isReady || this.#process.isClosing || this.#sent.size >= MOST) return
@@ -153,12 +155,17 @@ export class EngineQueue {
     else this.#renew(`because of ${exceeded}`)
   }
 
-  /** The streams of retired processes wait neither for the successor's setup, nor for its tasks. */
+  /**
+   * Sends the stream requests for retired processes, which need not wait for the successor's setup or tasks.
+   */
   #serveRetired(): void {
     this.#works.sendRequests((home) => home !== this.home && home.death === null)
   }
 
-  /** The limit because of which it gets no more jobs. Streams postpone it if the process cannot be retired. */
+  /**
+   * The limit that the process has reached, or null. Open streams postpone it if the process cannot be
+   * retired.
+   */
   get #exceeded(): keyof Limits | null {
     const { exceeded } = this.lifetime
     if (exceeded === null || this.home.streams === 0) return exceeded
@@ -167,10 +174,10 @@ export class EngineQueue {
     return null
   }
 
-  /** Replaces or retires the process, once it has no jobs except requests of streams. */
+  /** Replaces or retires the process, once its only jobs are stream requests. */
   #renew(reason: string): void {
     const home = this.#processes.current
-    // Its streams go on meanwhile: a task may be endless, or wait for their reader
+    // Keep serving its streams, because a task may never end, or may wait for their reader
     if (home.jobs.hasTasks) this.#works.sendRequests((each) => each === home)
     else if (home.streams === 0) this.#replace(reason)
     else this.#retire(reason)
@@ -184,7 +191,7 @@ export class EngineQueue {
     this.#serveRetired()
   }
 
-  /** A stream of this process has ended. */
+  /** Releases a process from one of its streams, which has ended. */
   release(home: Home): void {
     if (home.death !== null) return
     this.#processes.release(home)
@@ -213,38 +220,39 @@ export class EngineQueue {
     for (const message of this.#introductions.forget(id)) this.#link.send({ ...message, engine: this.number })
   }
 
-  /** Has its host stop reading what it prints, or go on. */
+  /** Asks the host to pause or resume reading the engine's output. */
   pause(isPaused: boolean): void {
     if (this.protocol < SINCE.uses || this.#process.isGone) return
     for (const { number } of this.#processes.all)
       this.#link.send({ kind: KIND.PAUSE, task: 0, body: String(isPaused), engine: number })
   }
 
-  /** Stops a job that is no longer wanted. It is told when it has ended. */
+  /** Cancels a job. The job is notified once it has stopped. */
   stop(job: Job, error: unknown): void {
     this.#processes.cancel(job, error)
   }
 
-  /** Interrupts what runs, whoever wants it. */
+  /** Interrupts the running tasks, regardless of which caller started them. */
   interrupt(): void {
     for (const process of this.#processes.all)
       if (process !== this.home || this.#process.isReady) this.#processes.interrupt(process)
   }
 
-  /** Resolves when it has nothing to do. */
+  /** Resolves when the engine has finished all its jobs. */
   idle(signal?: AbortSignal): Promise<void> {
     return this.#idle.wait(signal)
   }
 
-  /** How errors and lines name what a task does. */
+  /** Returns a task's name, for errors and output lines. */
   nameOf(task: number): string | undefined {
     return this.#processes.jobOf(task)?.name
   }
 
-  /** Resolves when the new process is ready. */
+  /** Restarts the engine. Resolves when the new process is ready. */
   restart(): Promise<void> {
     this.#processes.stopRetired()
-    // A host gives up an engine whose first process ends before it is ready
+    // Do not restart a successor that is still starting: the host gives up on an engine whose first process
+    // exits before READY
     if (!this.#processes.isStarting) this.#replace('by restart()')
     return this.#process.whenReady()
   }
@@ -311,10 +319,10 @@ export class EngineQueue {
     this.#idle.check()
   }
 
-  /** A process that is not prepared gets no tasks. */
+  /** Replaces or closes a process whose setup failed, so that it never receives tasks. */
   #setupFailed(error: Error): void {
     if (this.#process.isEnding) return
-    // Not at once, because its host may be reporting a death
+    // Close asynchronously, because the host may be in the middle of reporting a death
     if (!this.#process.setupFailed(error)) queueMicrotask(() => void this.close())
     else if (!(error instanceof EngineDied)) this.#replace('after its setup failed')
   }

@@ -1,8 +1,11 @@
 import type { DeathBody, ErrorBody } from '../message/message.ts'
 
-/** An error that a task threw in its engine. It also has that error's own properties, such as `status` or `stderr`, and its `cause`. */
+/**
+ * An error that a task threw in its engine. It also has that error's own properties, such as `status` or
+ * `stderr`, and its `cause`.
+ */
 export class TaskError extends Error {
-  /** The class of the error there: `'ValueError'`. */
+  /** The class name of the original error, such as `'ValueError'`. */
   readonly type: string
   /** The name of the engine. */
   readonly engine: string
@@ -24,13 +27,16 @@ export class TaskError extends Error {
     if (code !== undefined) this.code = code
     if (errors !== undefined) this.errors = errors.map(inner)
     for (const [name, value] of Object.entries(fields)) if (!(name in this)) Reflect.set(this, name, value)
-    // Both sides: where it was thrown, and where the program called the task
+    // Show both stacks: where the error was thrown, and where the program called the task
     const thrown = stack?.trimEnd() ?? `${type}: ${message}`
     const where = item === undefined ? engine : `${engine} for item ${item}`
     this.stack = `${thrown}\n    in the engine ${where}, called${callersOf(origin)}`
   }
 
-  /** All own properties of the error there, also those named like one of this class. Large values are shortened. */
+  /**
+   * All own properties of the original error, including those whose names clash with this class. Large values
+   * are shortened.
+   */
   get fields(): Readonly<Record<string, unknown>> {
     // The copy that `withCause` makes has no private fields
     return (#body in this && this.#body.fields) || {}
@@ -41,7 +47,7 @@ export class TaskError extends Error {
     return error.#body
   }
 
-  /** Names the class of the error there, too: `TaskError: KeyError: 'x'`. */
+  /** Includes the original error's class: `TaskError: KeyError: 'x'`. */
   override toString(): string {
     const isPlain = this.type === 'Error' || this.type === this.message
     return `${this.name}: ${isPlain ? '' : `${this.type}: `}${this.message}`
@@ -56,18 +62,25 @@ export class TaskError extends Error {
   }
 }
 
-/** Where the program has called a task. The text of the stack is made when it is read. */
+/** The call site of a task. V8 formats the stack only when it is read. */
 export interface Origin {
   stack?: string
 }
 
-/** Stacks are taken for so many tasks at once: one costs half as much as all else that is done for a short task. */
+/**
+ * The maximum number of pending tasks that capture a stack. Capturing adds about 50% to the cost of a short
+ * task.
+ */
 const MOST_STACKS = 100
 const UNKNOWN: Origin = {}
 const NO_CALLERS = ' by the program'
 let open = 0
 
-/** @param above the function whose callers are meant */
+/**
+ * Captures the call site of a task.
+ *
+ * @param above the function whose caller is the top frame
+ */
 export function originOf(above: (...args: never[]) => unknown): Origin {
   if (open >= MOST_STACKS) return UNKNOWN
   const origin: Origin = {}
@@ -75,11 +88,11 @@ export function originOf(above: (...args: never[]) => unknown): Origin {
   return origin
 }
 
-/** Milliseconds below which a function is so short that taking a stack would be a large part of its call. */
+/** For functions faster than this, capturing a stack would be a large part of the call's cost. */
 const SHORT = 0.1
 const calls = new WeakMap<object, number>()
 
-/** The same for a call of a function. Of a short one, only the first calls have their stack taken in advance. */
+/** Captures the call site of a function call. For a short function, only the first calls capture one. */
 export function originOfCall(uses: { usual: number | null }, above: (...args: never[]) => unknown): Origin {
   if (uses.usual === null || uses.usual > SHORT) return originOf(above)
   const count = calls.get(uses) ?? 0
@@ -88,7 +101,10 @@ export function originOfCall(uses: { usual: number | null }, above: (...args: ne
   return originOf(above)
 }
 
-/** Gives the error of a task without an origin the functions that await it, which V8 knows without any cost in advance. */
+/**
+ * Adds the async stack to the error of a task that has no captured call site. V8 provides it at no upfront
+ * cost.
+ */
 export function withAwaiters(error: unknown): unknown {
   if (!(error instanceof TaskError) || !error.stack?.endsWith(NO_CALLERS)) return error
   const { stack = '' } = new Error()
@@ -97,12 +113,12 @@ export function withAwaiters(error: unknown): unknown {
   return error
 }
 
-/** Counts the tasks without a result. */
+/** Updates the number of pending tasks. */
 export function countOpen(change: 1 | -1): void {
   open += change
 }
 
-/** A function of this package, of which its users need not know. */
+/** Matches this package's stack frames, which are hidden from users. */
 const OWN_FRAME = /[/\\](?:packages[/\\]engine[/\\]src|@czmq[/\\]engine[/\\]dist)[/\\]/
 
 function callersOf({ stack = '' }: Origin): string {
@@ -110,13 +126,16 @@ function callersOf({ stack = '' }: Origin): string {
   return lines.length > 0 ? `\n${lines.join('\n')}` : NO_CALLERS
 }
 
-/** An error whose stack shows where the program has called the task, instead of functions of this package. */
+/** Replaces an error's stack, which shows this package's internals, with the task's call site. */
 export function calledFrom<E extends Error>(error: E, origin: Origin): E {
   if (origin.stack !== undefined) error.stack = `${error}${callersOf(origin)}`
   return error
 }
 
-/** What stderr says of the end. Behind an error that nobody has caught, Node.js writes its version, or the stack of its own functions. */
+/**
+ * Returns the stderr line that best explains an exit. After a fatal error, Node.js prints its version or a
+ * native stack, which is skipped.
+ */
 function lastWords(output: string): string | undefined {
   const lines = output.split('\n')
   const last = lines.at(-1)
@@ -124,14 +143,15 @@ function lastWords(output: string): string | undefined {
   return lines.findLast((line) => /^(?:FATAL ERROR|\w*Error\b.*): /.test(line)) ?? last
 }
 
-/** An engine's process has ended while it may have been at work on the task. */
+/** The error for a task whose engine's process exited while the task may have been running. */
 export class EngineDied extends Error {
   /** The name of the engine. */
   readonly engine: string
-  /** The signal that ended the process: `'SIGKILL'` if the system had no memory left. */
+  /** The signal that killed the process, or null. It is `'SIGKILL'` if the system ran out of memory. */
   readonly signal: string | null
+  /** The process's exit code; null if it was killed by a signal or its connection was lost. */
   readonly exitCode: number | null
-  /** The last lines that it wrote to stderr. */
+  /** The last lines that the process wrote to stderr. */
   readonly output: string
 
   /** @internal */

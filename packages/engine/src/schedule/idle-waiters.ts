@@ -1,4 +1,4 @@
-// Callers that wait until an engine has nothing to do.
+// Tracks the callers that wait for an engine to become idle.
 
 import { onAbort } from '../common/on-abort.ts'
 import { abortReason } from './stop-reasons.ts'

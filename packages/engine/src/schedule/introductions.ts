@@ -1,20 +1,26 @@
 import { KIND, type Outgoing } from '../message/message.ts'
 import type { KnownFunction } from '../tasks/known.ts'
 
-/** Functions that an engine keeps. It has far fewer tasks at once, so none of these misses its function. */
+/**
+ * The maximum number of functions that an engine keeps. It has far fewer jobs in flight, so a function in use
+ * is never evicted.
+ */
 const MOST = 10_000
 const LONGEST_NAME = 60
 const NONE: readonly Outgoing[] = []
 
-/** Which functions an engine was told of. A program may make new ones without end, such as `python(`lambda x: x * ${factor}`)`. */
+/**
+ * Tracks the functions that an engine has received. Old ones are evicted, because a program can create any
+ * number of them, for example by calling `python()` with a template string.
+ */
 export class Introductions {
-  /** Their numbers; the one that was used last is at the end. */
+  /** The function ids, least recently used first. */
   readonly #known = new Set<number>()
-  /** Those that it has not loaded yet. */
+  /** The ids of the functions that the engine has not finished loading. */
   readonly loading = new Set<number>()
   #latest = 0
 
-  /** What the engine must be told before it gets a task that uses the function. */
+  /** Returns the messages to send before a task that uses this function. */
   messagesFor(uses: KnownFunction): readonly Outgoing[] {
     const { id } = uses
     if (id === this.#latest) return NONE
@@ -27,14 +33,14 @@ export class Introductions {
     return [definitionOf(uses), ...(this.#known.size > MOST ? this.forget(oldest) : NONE)]
   }
 
-  /** What the engine must be told so that it releases a function and its arguments. */
+  /** Returns the messages that make the engine release a function and its arguments. */
   forget(id: number): readonly Outgoing[] {
     if (id === this.#latest) this.#latest = 0
     this.loading.delete(id)
     return this.#known.delete(id) ? [{ kind: KIND.DEFINE, task: id, body: 'null' }] : NONE
   }
 
-  /** The engine's new process knows none. */
+  /** Forgets all functions, because the engine has a new process. */
   clear(): void {
     this.#known.clear()
     this.loading.clear()
@@ -43,7 +49,8 @@ export class Introductions {
 }
 
 function definitionOf({ id, name, definition, binding }: KnownFunction): Outgoing {
-  // A host reads the first two for its metrics. Of the URL of a module, the file says enough
+  // `use` and `name` come first, because the host reads them for its metrics. A module's URL is shortened to
+  // its file name
   const shortName = name.slice(name.lastIndexOf('/') + 1).slice(-LONGEST_NAME)
   const body = JSON.stringify({ use: binding?.use, name: shortName, ...definition, announce: true })
   if (binding === undefined) return { kind: KIND.DEFINE, task: id, body }

@@ -1,4 +1,5 @@
-// Items of a map that an engine gets in one message: one, or several if the function takes little time.
+// A batch of map items that an engine receives in one message. It has several items only if the function is
+// short.
 
 import { decode, decodeBody, parseBody } from '../message/decode.ts'
 import { encode } from '../message/encode.ts'
@@ -7,21 +8,21 @@ import type { KnownFunction } from '../tasks/known.ts'
 import type { EngineQueue, Job } from './engine-queue.ts'
 import { learn } from './task.ts'
 
-/** What a map does with what becomes of its items. */
+/** The callbacks through which a batch reports its items' outcomes to its map. */
 export interface ItemListener {
   readonly timeout: number | undefined
-  /** So many results have so many bytes. */
+  /** Records the total size of `count` results. */
   weigh(count: number, bytes: number): void
   succeeded(index: number, value: unknown, engineQueue: EngineQueue): void
   failed(index: number, reason: unknown, engineQueue: EngineQueue): void
-  /** The error of an item, as an engine has described it. */
+  /** Reports an item's error in the serialised form that the engine sent. */
   threw(index: number, error: ErrorBody, engineQueue: EngineQueue): void
   report(value: unknown): void
-  /** The engine has died while these may have begun. */
+  /** Called if the engine died after the batch may have started. */
   died(items: ItemList, death: Omit<DeathBody, 'begun'>, engineQueue: EngineQueue): void
-  /** They had not begun. */
+  /** Called if the engine died before the batch started. */
   returned(items: ItemList): void
-  /** There is nothing more to expect of these. */
+  /** Called when all items of the batch have been reported. */
   ended(items: ItemList): void
 }
 
@@ -31,13 +32,13 @@ export class ItemList implements Job {
   readonly items: readonly unknown[]
   readonly body: string
   readonly frames: readonly Uint8Array[]
-  /** So many engines have died with these. */
+  /** The number of engines that have died while running these items. */
   readonly deaths: number
   readonly #map: ItemListener
 
   /**
-   * @param first index of the first item
-   * @throws SerializationError if one of them cannot travel
+   * @param first the index of the first item
+   * @throws SerializationError if an item cannot be sent
    */
   constructor(map: ItemListener, uses: KnownFunction, first: number, items: readonly unknown[], deaths = 0) {
     this.#map = map
@@ -52,7 +53,7 @@ export class ItemList implements Job {
     this.frames = frames
   }
 
-  /** The same items as two lists, of which the first has so many. */
+  /** Splits the batch in two. The first part has `count` items. */
   split(count: number): [ItemList, ItemList] {
     const part = (start: number, end?: number) =>
       new ItemList(this.#map, this.uses, this.first + start, this.items.slice(start, end), this.deaths)
@@ -107,7 +108,7 @@ export class ItemList implements Job {
     this.#parsed(parsed, message, engineQueue)
   }
 
-  /** The engine could not even begin with the list. */
+  /** Fails all items with an error that concerns the whole batch. */
   #allThrew(error: ErrorBody, time: number, engineQueue: EngineQueue): void {
     engineQueue.statistics.count(0, this.items.length, time)
     this.items.forEach((_, offset) => {
@@ -135,7 +136,7 @@ export class ItemList implements Job {
     }
   }
 
-  /** A result that JavaScript does not have here is the error of its item alone. */
+  /** Decodes one result. If JavaScript cannot represent it, only this item fails. */
   #decodeItem(index: number, read: () => unknown, engineQueue: EngineQueue): void {
     let value: unknown
     try {

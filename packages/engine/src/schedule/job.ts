@@ -1,55 +1,55 @@
-// What engines are given to do.
+// The interfaces between engines and their sources of work.
 
 import type { DeathBody, Incoming } from '../message/message.ts'
 import type { KnownFunction } from '../tasks/known.ts'
 
-/** A process of an engine, as its streams know it. */
+/** An engine process, as seen by the streams that it owns. */
 export interface Home {
-  /** By which its link knows it. */
+  /** The link's number for the process. */
   readonly number: number
   /** The number of its open streams. */
   streams: number
-  /** Null while it runs. */
+  /** Null while the process is running. */
   death: DeathBody | null
 }
 
-/** What is sent to an engine as one message, and has one answer: a task, or a list of items. */
+/** A unit of work with one request and one reply: a task, or a batch of items. */
 export interface Job<Engine> {
   readonly kind: number
-  /** How errors name it. */
+  /** The job's name, for error messages. */
   readonly name: string
   readonly body: string
   readonly frames: readonly Uint8Array[]
-  /** The function that it calls. */
+  /** The function that the job calls; null for a built-in call. */
   readonly uses: KnownFunction | null
-  /** How many calls of the function it makes. */
+  /** The number of times the job calls the function. */
   readonly calls: number
-  /** Milliseconds that it will probably take; Infinity if that is unknown. */
+  /** The estimated run time in milliseconds; Infinity if unknown. */
   readonly expected: number
-  /** Milliseconds that it may run. */
+  /** The maximum run time in milliseconds. */
   readonly timeout: number | undefined
-  /** The process that has its generator, if it is a request of an open stream. */
+  /** For a request of an open stream, the process that holds the generator. */
   readonly home?: Home | null
-  /** An answer: VALUE, VALUES or ERROR. */
+  /** Handles the reply: VALUE, VALUES or ERROR. */
   answered(message: Incoming, engine: Engine): void
-  /** REPORT or ITEM. */
+  /** Handles a REPORT or ITEM message. */
   report(message: Incoming): void
-  /** It was stopped, as was wanted. */
+  /** Called when the job has stopped after being cancelled. */
   stopped(reason: unknown, engine: Engine): void
-  /** Its engine has died, and it may have begun. */
+  /** Called if the engine died after the job may have started. */
   died(death: Omit<DeathBody, 'begun'>, engine: Engine): void
-  /** Its engine has died before it began, so another one can have it. */
+  /** Called if the engine died before the job started, so that another engine can take it. */
   returned(): void
 }
 
-/** Something that has jobs for engines. */
+/** A source of jobs: a map or a task queue. */
 export interface Work<Engine> {
-  /** Milliseconds of work that an engine is given in advance. */
+  /** How many milliseconds of work an engine is sent in advance. */
   readonly ahead: number
-  /** The next job for an engine, or null if there is none at present. */
+  /** Returns the next job for an engine, or null if none is available now. */
   next(engine: Engine): Job<Engine> | null
-  /** The next request of a stream whose process passes the test. */
+  /** Returns the next stream request whose process satisfies the predicate. */
   nextRequest?(engine: Engine, isWanted: (home: Home) => boolean): Job<Engine> | null
-  /** An engine takes no more jobs. What none of the others can do has failed. */
+  /** Called when an engine stops taking jobs. Fails the jobs that no remaining engine can run. */
   left(): void
 }

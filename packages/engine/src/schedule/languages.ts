@@ -4,12 +4,12 @@ import { olderHost } from './task-error.ts'
 
 const NAMES = { node: 'JavaScript', python: 'Python' } as const
 
-/** Whether an engine has the language of a function. */
+/** Returns whether an engine runs the function's language. */
 export function speaks(uses: KnownFunction | null, { language }: EngineQueue): boolean {
   return uses?.language === undefined || uses.language === language
 }
 
-/** Whether an engine is there, has the language of a function, and can call it in this way. */
+/** Returns whether an engine is alive, runs the function's language, and supports its binding. */
 export function canRun(uses: KnownFunction | null, engineQueue: EngineQueue): boolean {
   return (
     !engineQueue.isGone &&
@@ -19,9 +19,9 @@ export function canRun(uses: KnownFunction | null, engineQueue: EngineQueue): bo
 }
 
 /**
- * Why nobody can run a function.
+ * Creates the error that explains why no engine can run a function.
  *
- * @param engineQueues the engines that share the work, with those that are gone
+ * @param engineQueues the engines in the pool, including those that have exited
  */
 export function noEngine(uses: KnownFunction | null, engineQueues: Iterable<EngineQueue>): Error {
   const all = [...engineQueues]

@@ -1,15 +1,18 @@
-/** When the process of an engine is replaced. */
+/** The limits at which an engine's process is replaced. */
 export interface Limits {
   maxTasks?: number | undefined
   maxMemory?: number | undefined
 }
 
-/** The values of `maxMemory` that a warning has been about. */
+/** The values of `maxMemory` that have already caused a warning. */
 const warned = new Set<number>()
 
 let hasWarnedOfHost = false
 
-/** Warns once that open streams postpone a replacement, because the host cannot run a successor beside the process. */
+/**
+ * Warns once that open streams postpone a replacement, because the host cannot run a successor beside the
+ * process.
+ */
 export function warnOfOlderHost(engine: string, limit: keyof Limits): void {
   if (hasWarnedOfHost) return
   hasWarnedOfHost = true
@@ -31,17 +34,17 @@ export class Lifetime {
     this.#maxMemory = maxMemory === Number.POSITIVE_INFINITY ? undefined : maxMemory
   }
 
-  /** Whether its memory is checked between any two tasks, so it gets none in advance. */
+  /** Whether memory is checked between tasks. If so, the engine is not sent tasks in advance. */
   get watchesMemory(): boolean {
     return this.#maxMemory !== undefined
   }
 
-  /** The maximum number of items in its next list. */
+  /** The maximum number of items in the next batch. */
   get longestList(): number {
     return this.watchesMemory ? 1 : Math.max(1, this.#maxTasks - this.#calls)
   }
 
-  /** The option because of which it gets no more tasks, or null. */
+  /** The limit that the process has reached, or null. */
   get exceeded(): keyof Limits | null {
     if (this.#calls >= this.#maxTasks) return 'maxTasks'
     return this.#isTooLarge ? 'maxMemory' : null
@@ -51,15 +54,15 @@ export class Lifetime {
     this.#calls += calls
   }
 
-  /** @param bytes of its memory after a task */
+  /** @param bytes the process's memory use after a task */
   measure(bytes: number): void {
     if (this.#maxMemory !== undefined) this.#isTooLarge = bytes > this.#maxMemory
   }
 
   /**
-   * Warns if a process is too large before its first task.
+   * Warns if a process exceeds `maxMemory` before its first task.
    *
-   * @param isPreparing whether its setup still runs
+   * @param isPreparing whether its setup is still running
    */
   checkSize(bytes: number, isPreparing: boolean): void {
     const limit = this.#maxMemory
@@ -72,7 +75,7 @@ export class Lifetime {
     )
   }
 
-  /** It has a new process. */
+  /** Resets the counters for a new process. */
   reset(): void {
     this.#isNew = true
     this.#calls = 0

@@ -1,4 +1,4 @@
-// A function over many items: which engine gets which, and what the reader of the results gets.
+// Runs a map: distributes the items among the engines, and collects the results for the reader.
 
 import { onAbort } from '../common/on-abort.ts'
 import type { DeathBody, ErrorBody } from '../message/message.ts'
@@ -31,24 +31,24 @@ export class MapRun implements Work, ItemListener {
   readonly #window: Window
   readonly #results: ResultBuffer
   readonly #pace: Pace
-  /** Those that engines have. */
+  /** The batches in flight, with their engines. */
   readonly #running = new Map<ItemList, EngineQueue>()
-  /** The engines that keep its `args`. */
+  /** The engines that hold this map's `args`. */
   readonly #used = new Set<EngineQueue>()
-  /** Those that run again, or that an engine had not begun when it died. */
+  /** The batches to send again: retries, and batches that had not started when their engine died. */
   #returned: ItemList[] = []
   readonly #readers = new WaitingReaders<Outcome>(() => this.take())
-  /** Why there are no more results. */
+  /** The error that ended the map. */
   #failure: { error: unknown } | null = null
   #hasEnded = false
-  /** Takes its function from the signal. */
+  /** Removes the abort listener. */
   #forget: () => void = () => {}
   #isSettling = false
   #isOffering = false
-  /** No item after this one is wanted. */
+  /** The index of the last item that is still wanted. */
   #last = Number.POSITIVE_INFINITY
 
-  /** @param origin where the program called it */
+  /** @param origin the call site of the map */
   constructor(pool: Pool, uses: KnownFunction, items: Items, options: MapOptions, origin: Origin) {
     this.ahead = options.ahead ?? AHEAD
     this.timeout = options.timeout
@@ -62,7 +62,7 @@ export class MapRun implements Work, ItemListener {
     this.#pace = new Pace(options.progress, this.#source.total)
   }
 
-  /** @param isSettling whether it goes on when an item has failed */
+  /** @param isSettling whether to continue after an item fails */
   begin(isSettling: boolean): void {
     this.#isSettling = isSettling
     const { signal } = this.#options
@@ -76,9 +76,7 @@ export class MapRun implements Work, ItemListener {
   }
 
   /**
-   * The next result, without waiting.
-   *
-   * @returns undefined if it is not there yet, null after the last one
+   * Returns the next result without waiting: undefined if it is not ready yet, or null after the last one.
    */
   take(): Outcome | undefined | null {
     if (this.#failure !== null) throw this.#failure.error
@@ -93,16 +91,16 @@ export class MapRun implements Work, ItemListener {
     return this.#readers.add()
   }
 
-  /** Ends it with an error. */
+  /** Ends the map with an error. */
   fail(error: unknown): void {
     if (this.#failure !== null || this.#hasEnded) return
     this.#failure = { error }
-    // That of the source, which does not matter any more
+    // Ignore errors from closing the source, because the map has already failed
     this.cancel(error).catch(() => {})
     this.#readers.wake()
   }
 
-  /** Stops what runs, and takes no more items. Resolves when their source was closed. */
+  /** Cancels the running items and stops consuming the source. Resolves when the source is closed. */
   async cancel(
     reason: unknown = new DOMException('The results are no longer read', 'AbortError'),
   ): Promise<void> {
@@ -113,7 +111,9 @@ export class MapRun implements Work, ItemListener {
     await this.#source.close()
   }
 
-  /** The error of this item will end the map, once the results before it are read. So those after it are stopped. */
+  /**
+   * Cancels the items after a failed item. Its error ends the map once the earlier results have been read.
+   */
   #endAfter(index: number): void {
     this.#last = index
     this.#source.close().catch(() => {})
@@ -139,7 +139,7 @@ export class MapRun implements Work, ItemListener {
     return items
   }
 
-  /** @param engineQueue the engine that they are for */
+  /** Takes the next batch from the source, sized for this engine. */
   #takeItems(engineQueue: EngineQueue): ItemList | null {
     for (;;) {
       const room = this.#room()
@@ -154,7 +154,7 @@ export class MapRun implements Work, ItemListener {
         return null
       }
       if (items.length === 0) {
-        // The source may have turned out to be empty
+        // The source may have just ended
         if (this.#isComplete()) this.#readers.wake()
         return null
       }
@@ -167,7 +167,9 @@ export class MapRun implements Work, ItemListener {
     return this.#window.room(this.#pool.engineQueues.size)
   }
 
-  /** @returns null if none of the items can travel */
+  /**
+   * Builds a batch. If that fails, falls back to single items, and returns null if none of them can be sent.
+   */
   #listOf(first: number, items: readonly unknown[], engineQueue: EngineQueue): ItemList | null {
     try {
       const list = new ItemList(this, this.#uses, first, items)
@@ -180,12 +182,12 @@ export class MapRun implements Work, ItemListener {
     }
   }
 
-  /** These are the next ones, those that were returned before are behind them. */
+  /** Puts batches back at the front of the queue. */
   #return(lists: readonly ItemList[]): void {
     this.#returned = [...lists.filter(({ first }) => first <= this.#last), ...this.#returned]
   }
 
-  /** A list for each item. Those that cannot travel have failed. */
+  /** Builds one batch per item, and fails the items that cannot be sent. */
   #singles(start: number, items: readonly unknown[], deaths: number, engineQueue: EngineQueue): ItemList[] {
     return items.flatMap((item, offset) => {
       const index = start + offset
@@ -225,7 +227,7 @@ export class MapRun implements Work, ItemListener {
   died(items: ItemList, death: Omit<DeathBody, 'begun'>, engineQueue: EngineQueue): void {
     this.#running.delete(items)
     if (items.deaths < (this.#options.retries ?? 0)) {
-      // One by one, so that only the item fails in the end that kills its engines
+      // Retry the items one at a time, so that only the item that kills its engine fails
       this.#return(this.#singles(items.first, items.items, items.deaths + 1, engineQueue))
       this.#offer()
       return
@@ -255,7 +257,7 @@ export class MapRun implements Work, ItemListener {
     this.#offer()
   }
 
-  /** Fails if there are items that no engine can take. */
+  /** Fails the map if items remain that no engine can run. */
   #checkEngines(): void {
     if (this.#hasEnded || [...this.#pool.engineQueues].some((engineQueue) => canRun(this.#uses, engineQueue)))
       return
@@ -265,7 +267,10 @@ export class MapRun implements Work, ItemListener {
     else if (this.#isComplete()) this.#readers.wake()
   }
 
-  /** Engines are asked later, and once: one that has died gives back all of its items first, and a reader may take many results. */
+  /**
+   * Offers work to the engines in a microtask. This lets a dead engine return all its items first, and
+   * combines the offers for many reads.
+   */
   #offer(): void {
     if (this.#isOffering) return
     this.#isOffering = true

@@ -1,16 +1,19 @@
 import { anySignal } from '../common/any-signal.ts'
 import { checkNames, type OptionNames } from '../common/option-names.ts'
 
-/** How tasks are run. */
+/** The options for running tasks. */
 export interface TaskOptions {
-  /** Ends the task, and rejects its promise with an `AbortError`. */
+  /** Cancels the task, and rejects its promise with an `AbortError`. */
   signal?: AbortSignal | undefined
   /**
-   * The maximum run time in milliseconds, not counting the wait for an engine. After that, the task rejects with a
-   * `TimeoutError`.
+   * The maximum run time in milliseconds, not counting the wait for an engine. After that, the task rejects
+   * with a `TimeoutError`.
    */
   timeout?: number | undefined
-  /** How often the task is retried if its engine dies; 0 by default. Set it only for tasks that may run twice. */
+  /**
+   * How many times the task is retried if its engine dies; 0 by default. Set it only for tasks that can
+   * safely run twice.
+   */
   retries?: number | undefined
   /** Receives the values that the task passes to `task().report(value)`, such as its progress. */
   report?: ((value: unknown) => void) | undefined
@@ -18,33 +21,35 @@ export interface TaskOptions {
 
 /** The progress of a map. */
 export interface Progress {
-  /** Items with a result. */
+  /** The number of items that have succeeded. */
   done: number
-  /** Items that have failed. */
+  /** The number of items that have failed. */
   failed: number
-  /** How many there are, if `items` has a `length` or a `size`. */
+  /** The total number of items, if `items` has a `length` or a `size`. */
   total?: number
-  /** Items a second, lately. */
+  /** The recent throughput in items per second. */
   perSecond: number
 }
 
-/** How the items of a map are run. */
+/** The options for running a map. */
 export interface MapOptions extends TaskOptions {
   /**
-   * Whether results are yielded in the order of their items; true by default. With false, each is yielded as soon as it is
-   * ready.
+   * Whether results are yielded in the order of their items; true by default. With false, each is yielded as
+   * soon as it is ready.
    */
   ordered?: boolean | undefined
   /**
-   * The maximum number of items per engine whose results are not yet read. By default 64, and more for tasks that take less
-   * than 1 ms.
+   * The maximum number of items per engine whose results are not yet read. By default 64, and more for tasks
+   * that take less than 1 ms.
    */
   window?: number | undefined
-  /** Further arguments for each call, after the item. Each engine gets them once, so its calls share them. */
+  /**
+   * Extra arguments for each call, after the item. Each engine receives them once, so its calls share them.
+   */
   args?: readonly unknown[] | undefined
-  /** Milliseconds of work that an engine is given in advance; 10 by default. */
+  /** How many milliseconds of work an engine is sent in advance; 10 by default. */
   ahead?: number | undefined
-  /** Called ten times a second at most, and at the end. */
+  /** Called at most ten times a second, and at the end. */
   progress?: ((progress: Progress) => void) | undefined
 }
 
@@ -54,13 +59,13 @@ const MAP_OPTIONS: OptionNames<MapOptions> = {
   ...{ ordered: true, window: true, ahead: true, progress: true, args: true },
 }
 
-/** @throws TypeError or RangeError that names the option */
+/** @throws TypeError or RangeError if an option is invalid */
 export function checkTaskOptions(options: TaskOptions): void {
   checkNames(options, TASK_OPTIONS)
   checkValues(options)
 }
 
-/** @throws TypeError or RangeError that names the option */
+/** @throws TypeError or RangeError if an option is invalid */
 export function checkMapOptions(options: MapOptions): void {
   checkNames(options, MAP_OPTIONS)
   if (options.args !== undefined && !Array.isArray(options.args))
@@ -88,7 +93,7 @@ function checkNumber(name: 'timeout' | 'retries' | 'window' | 'ahead', value: un
     )
 }
 
-/** Options on top of others. Signals add up: each of them ends the tasks. */
+/** Merges two sets of options. `more` takes precedence, except that either signal cancels the tasks. */
 export function combined<Options extends TaskOptions>(options: TaskOptions, more: Options): Options {
   const signals = [options.signal, more.signal].filter((signal) => signal !== undefined)
   const both = { ...options, ...more }

@@ -1,4 +1,4 @@
-// Engines that share work. They may come and go while it is done.
+// A set of engines that share work. Engines can be added and removed while work is running.
 
 import type { EngineQueue, Work } from './engine-queue.ts'
 
@@ -35,7 +35,7 @@ export class Pool {
     for (const engineQueue of this.#engineQueues) engineQueue.leave(work)
   }
 
-  /** There may be new jobs. The engine with the least to do is asked first. */
+  /** Offers new jobs to the engines, starting with the least busy one. */
   offer(): void {
     const first = this.#leastBusy()
     first?.offer()

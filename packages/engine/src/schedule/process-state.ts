@@ -1,20 +1,20 @@
-// Whether the process of an engine can take tasks, and what has become of those before it.
+// Tracks whether an engine's process can take tasks, and why the previous process ended.
 
 import type { DeathBody } from '../message/message.ts'
 import { EngineDied } from './errors.ts'
 
-/** The end of one process of an engine. */
+/** Describes why an engine's process was replaced. */
 export interface Replacement {
-  /** Completes "The engine was replaced". */
+  /** Completes the sentence "The engine was replaced …". */
   readonly reason: string
-  /** Whether the program had used calls such as `set` there. */
+  /** Whether the program had made calls such as `set` on the engine. */
   readonly hadCalls: boolean
 }
 
-/** Why an engine has died that the program has ended. */
+/** The reason given for tasks that were lost because the program closed the engine. */
 const CLOSED = 'It was closed before the task finished: await results before close()'
 
-/** How often in a row `setup` may fail in a replacement before the engine is given up. */
+/** The number of consecutive `setup` failures in replacements after which the engine is given up. */
 const SETUP_TRIES = 3
 
 export class ProcessState {
@@ -22,22 +22,22 @@ export class ProcessState {
   isClosing = false
   isGone = false
   hadCalls = false
-  /** Why it is gone, unless it was closed. */
+  /** The reason why the engine was lost; null if it is alive or was closed. */
   loss: Error | null = null
-  /** The end of its last process; null while it has its first one. */
+  /** The most recent replacement; null while the first process is running. */
   replacement: Replacement | null = null
   readonly #name: string
-  /** Why the program has asked for a new process. */
+  /** The reason why the program requested a new process. */
   #restartReason: string | null = null
   #failedSetups = 0
   readonly #waiting: { resolve(): void; reject(reason: unknown): void }[] = []
 
-  /** @param name of the engine */
+  /** @param name the engine's name */
   constructor(name: string) {
     this.#name = name
   }
 
-  /** Whether the program has asked for the end of the process. */
+  /** Whether the program has asked the process to exit. */
   get isEnding(): boolean {
     return this.isClosing || this.#restartReason !== null
   }
@@ -60,26 +60,27 @@ export class ProcessState {
     this.#restartReason = reason
   }
 
-  /** A successor takes over from the process, which goes on running. */
+  /** Records that a successor takes over, while the old process keeps running. */
   retired(reason: string): void {
     this.isReady = false
     this.replacement = { reason, hadCalls: this.hadCalls }
   }
 
-  /** @returns whether another process is to be tried */
+  /** Records a failed setup, and returns whether to try another process. */
   setupFailed(error: Error): boolean {
     if (this.replacement !== null && ++this.#failedSetups < SETUP_TRIES) return true
     this.loss = new Error(`The setup of ${this.#name} failed: ${error.message}`, { cause: error })
-    // Other engines may take all tasks, and then no error reports the loss
+    // Warn, because the other engines may take all tasks, and then no error would report the loss
     if (this.replacement !== null) process.emitWarning(`${this.loss.message}. The engine is given up`)
     this.#reject(error)
     return false
   }
 
   /**
-   * The process has ended.
+   * Records that the process has exited.
    *
-   * @param settle deals with its jobs, while `isEnding` still says whether that was wanted
+   * @param settle settles the process's jobs. It is called while `isEnding` still shows whether the exit was
+   *   requested
    */
   died(cause: DeathBody, settle: (death: DeathBody) => void): void {
     const death = this.explained(cause)
@@ -98,7 +99,7 @@ export class ProcessState {
     if (death.final) this.#reject(new EngineDied('its restart', this.#name, death))
   }
 
-  /** Adds to the death of a process that the program has closed the engine, if it has. */
+  /** Adds "closed" as the reason for a death if the program is closing the engine. */
   explained(cause: DeathBody): DeathBody {
     return this.isClosing ? { problem: CLOSED, ...cause } : cause
   }

@@ -1,6 +1,6 @@
-// The processes of one engine. One takes its tasks. A process that reaches `maxTasks` or `maxMemory` while it has open streams is
-// retired: a successor takes the tasks, and the retired process ends with its last stream. Making new tasks wait instead would
-// block a program that reads two streams in step.
+// The processes of one engine. Only the current process takes tasks. A process that reaches `maxTasks` or
+// `maxMemory` with open streams is retired: a successor takes the tasks, and the retired process exits after
+// its last stream. Making new tasks wait instead would deadlock a program that reads two streams in lockstep.
 
 import { MOST_RETIRED } from '../host/options.ts'
 import type { Link } from '../links/link.ts'
@@ -14,24 +14,24 @@ export interface Process<Engine> extends Home {
 
 export interface ProcessSettings<Engine> {
   readonly concurrency: number
-  /** Whether the engine must load the job's function first, and reports when it has. */
+  /** Returns whether the engine must load the job's function first, and will send LOADED. */
   mustLoad(job: Job<Engine>): boolean
 }
 
-/** Tasks of all engines have different numbers. */
+/** Task numbers are unique across all engines. */
 let lastTask = 0
 
 export class Processes<Engine> {
   /** The process that takes tasks. */
   current: Process<Engine>
-  /** By the link's numbers. */
+  /** The retired processes, keyed by the link's number. */
   readonly retired = new Map<number, Process<Engine>>()
   /** Whether the current process is a successor that has not sent READY yet. */
   isStarting = false
   readonly #link: Link
   readonly #settings: ProcessSettings<Engine>
 
-  /** @param number by which the link knows the first process */
+  /** @param number the link's number for the first process */
   constructor(link: Link, number: number, settings: ProcessSettings<Engine>) {
     this.#link = link
     this.#settings = settings
@@ -42,7 +42,7 @@ export class Processes<Engine> {
     return [this.current, ...this.retired.values()]
   }
 
-  /** The number of jobs that they have. */
+  /** The number of unfinished jobs in all processes. */
   get pending(): number {
     let count = this.current.jobs.all.size
     if (this.retired.size > 0) for (const { jobs } of this.retired.values()) count += jobs.all.size
@@ -53,12 +53,15 @@ export class Processes<Engine> {
     return this.retired.size < MOST_RETIRED
   }
 
-  /** The retired process with this number, or else the current one. */
+  /** Returns the retired process with this number, or else the current process. */
   get(number: number): Process<Engine> {
     return this.retired.get(number) ?? this.current
   }
 
-  /** Sends a request of a stream to its process. Other jobs go to the current one, which also reports that a stream's process has ended. */
+  /**
+   * Sends a job to the current process, or a stream request to the process that owns the stream. If that
+   * process has died, the current process receives the request and rejects it.
+   */
   send(job: Job<Engine>): void {
     const task = ++lastTask
     const { number: engine, jobs } = job.home?.death === null ? this.get(job.home.number) : this.current
@@ -88,7 +91,7 @@ export class Processes<Engine> {
     this.#link.send({ kind: KIND.INTERRUPT, task: 0, body: 'null', engine: number })
   }
 
-  /** A stream has ended. A retired process ends with its last one. */
+  /** Records that a stream has ended. A retired process is stopped after its last stream. */
   release(home: Home): void {
     if (--home.streams === 0 && home !== this.current) void this.#link.stop(home.number)
   }
@@ -97,19 +100,23 @@ export class Processes<Engine> {
     for (const number of this.retired.keys()) void this.#link.stop(number)
   }
 
-  /** @param successor the link's number of the process that takes over */
+  /** @param successor the link's number for the process that takes over */
   retire(successor: number): void {
     this.retired.set(this.current.number, this.current)
     this.current = this.#newProcess(successor)
     this.isStarting = true
   }
 
-  /** A process has ended. Unless that is final, its host starts another one under the same number. */
+  /**
+   * Records that a process has exited. Unless the death is final, the host starts another under the same
+   * number.
+   */
   died(process: Process<Engine>, death: DeathBody): void {
     process.death ??= death
     if (process === this.current) this.current = this.#newProcess(process.number)
     else if (death.final) this.retired.delete(process.number)
-    // A retired process needs no replacement. Not at once, because the host is still reporting the death
+    // A retired process needs no replacement. Stop it asynchronously, because the host is still reporting the
+    // death
     else queueMicrotask(() => void this.#link.stop(process.number))
   }
 

@@ -1,12 +1,12 @@
 import { tell } from './callbacks.ts'
 import type { Progress } from './options.ts'
 
-/** Milliseconds between two reports. */
+/** The minimum interval between progress reports. */
 const PAUSE = 100
-/** Share of the latest speed in what is reported. */
+/** The weight of the latest sample in the moving average of the throughput. */
 const WEIGHT = 0.3
 
-/** Counts the items of a map, and tells its caller ten times a second how far it is. */
+/** Counts a map's finished items, and reports progress at most ten times a second. */
 export class Pace {
   readonly #report: ((progress: Progress) => void) | undefined
   readonly #total: number | undefined
@@ -26,7 +26,7 @@ export class Pace {
     if (this.#report !== undefined && performance.now() - this.#last.time >= PAUSE) this.#tell()
   }
 
-  /** The last report, which is right even if the map took no time. */
+  /** Sends the final report, even if the map finished before the first interval. */
   end(): void {
     if (this.#report !== undefined && this.#done + this.#failed !== this.#last.count) this.#tell()
   }

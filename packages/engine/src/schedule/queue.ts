@@ -1,4 +1,4 @@
-// Tasks that wait for an engine, the first one first.
+// A FIFO queue of tasks that wait for an engine.
 
 import { onAbort } from '../common/on-abort.ts'
 import type { EngineQueue, Job, Work } from './engine-queue.ts'
@@ -11,16 +11,16 @@ import type { Task } from './task.ts'
 export class TaskQueue implements Work {
   readonly ahead: number
   readonly #pool: Pool
-  /** Those before the next one were taken. */
+  /** The entries before `#next` have already been taken. */
   #waiting: (Task | undefined)[] = []
   #next = 0
   #isReturning = false
-  /** Whether it has had a request of a stream. Other queues are not searched for one. */
+  /** Whether the queue has ever held a stream request. If not, `nextRequest` skips the search. */
   #hasRequests = false
 
   /**
-   * @param pool the engines that take its tasks
-   * @param ahead milliseconds of work that they get in advance
+   * @param pool the engines that run the tasks
+   * @param ahead how many milliseconds of work each engine is sent in advance
    */
   constructor(pool: Pool, ahead: number) {
     this.#pool = pool
@@ -31,7 +31,7 @@ export class TaskQueue implements Work {
     return this.#waiting.length - this.#next
   }
 
-  /** @returns what the task gives, or an error */
+  /** Queues a task, and returns a promise for its result. */
   run(task: Task): Promise<unknown> {
     const { signal } = task.options
     if (signal?.aborted) {
@@ -46,14 +46,15 @@ export class TaskQueue implements Work {
     if (task.home !== null) this.#hasRequests = true
     if (signal) this.#heed(signal, task)
     this.#waiting.push(task)
-    // Engines know of a queue only while it has tasks: there may be many, one for each selection of engines
+    // A queue is registered with its engines only while it has tasks, because each selection of engines has
+    // its own queue
     if (this.length === 1) this.#pool.begin(this)
     else this.#pool.offer()
     return task.result
   }
 
   next(engineQueue: EngineQueue): Job | null {
-    // Nearly always the first one
+    // The first task nearly always matches
     for (let index = this.#next; index < this.#waiting.length; index++) {
       const task = this.#waiting[index]
       if (task === undefined || !canRun(task.uses, engineQueue)) continue
@@ -87,13 +88,13 @@ export class TaskQueue implements Work {
     return false
   }
 
-  /** A task whose engine has died can begin elsewhere. */
+  /** Puts a task whose engine has died back at the front of the queue. */
   takeBack(task: Task): void {
     task.engineQueue = null
     this.#waiting.splice(this.#next, 0, task)
     if (this.#isReturning) return
     this.#isReturning = true
-    // An engine that has died gives back all of its tasks first
+    // Wait until the dead engine has returned all its tasks
     queueMicrotask(() => {
       this.#isReturning = false
       this.left()
@@ -103,7 +104,7 @@ export class TaskQueue implements Work {
 
   #remove(index: number): void {
     if (index === this.#next) {
-      // Its arrays may be large
+      // Release the task, whose arrays may be large
       this.#waiting[index] = undefined
       this.#next++
     } else this.#waiting.splice(index, 1)

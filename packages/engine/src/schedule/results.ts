@@ -1,11 +1,11 @@
-// What becomes of the items of a map, in the order in which it is read.
+// Buffers a map's outcomes in the order in which they will be read.
 
 import type { EngineQueue } from './engine-queue.ts'
 
-/** What has become of one item. */
+/** The outcome of one item. */
 export interface Outcome {
   readonly index: number
-  /** Where; or the engine that it was for, if it could not be sent. */
+  /** The engine that ran the item, or that it was meant for if it could not be sent. */
   readonly engineQueue: EngineQueue
   /** The result, or the error. */
   readonly value: unknown
@@ -14,7 +14,7 @@ export interface Outcome {
 
 export class ResultBuffer {
   readonly #isOrdered: boolean
-  /** The first one is that of the next item. */
+  /** The entry at `#start` is the next outcome to be read. */
   #ordered: (Outcome | undefined)[] = []
   #start = 0
   #first = 0
@@ -28,7 +28,7 @@ export class ResultBuffer {
     else this.#ordered.push(outcome)
   }
 
-  /** The next result, or undefined if it is not there yet. */
+  /** Removes and returns the next outcome, or undefined if it is not ready yet. */
   take(): Outcome | undefined {
     const outcome = this.#ordered[this.#start]
     if (outcome === undefined) return undefined

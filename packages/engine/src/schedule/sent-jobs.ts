@@ -1,4 +1,4 @@
-// The jobs that an engine has, in their order, with the clocks of those that run.
+// The jobs that were sent to one process, in order, with the timeouts of the running ones.
 
 import { PatientTimer } from '../host/patient-timer.ts'
 import type { Job } from './job.ts'
@@ -7,29 +7,29 @@ import { loadTimeoutError, timeoutError } from './stop-reasons.ts'
 /** A job that was sent. */
 export interface Sent<Engine> {
   readonly job: Job<Engine>
-  /** Why it is no longer wanted. */
+  /** The reason why the job was cancelled, or null. */
   reason: { error: unknown } | null
   timer: PatientTimer | null
-  /** Whether its timer is that for loading its function. */
+  /** Whether the timer currently limits the loading of the function, rather than the run. */
   isLoading: boolean
-  /** An interrupt of whatever runs was requested when it had been sent already. */
+  /** Whether `interrupt()` was called after the job was sent, so that an interrupt is expected. */
   isExposed: boolean
 }
 
 export interface Clocks<Engine> {
-  /** Whether the engine must load the job's function first, and reports when it has. */
+  /** Returns whether the engine must load the job's function first, and will send LOADED. */
   mustLoad(job: Job<Engine>): boolean
   expired(task: number, sent: Sent<Engine>, error: unknown): void
 }
 
-/** What a timer of Node.js can wait. */
+/** The longest delay that a Node.js timer supports. */
 const LONGEST_TIMER = 2 ** 31 - 1
-/** Milliseconds that loading the function of a task with a shorter timeout may take. */
+/** The time allowed for loading a function, unless the task's own timeout is longer. */
 const LONGEST_LOAD = 30_000
 
 export class SentJobs<Engine> {
   readonly all = new Map<number, Sent<Engine>>()
-  /** Milliseconds that they will probably take. */
+  /** The estimated run time of all jobs, in milliseconds. */
   load = 0
   readonly #concurrency: number
   readonly #clocks: Clocks<Engine>
@@ -57,7 +57,7 @@ export class SentJobs<Engine> {
     this.all.delete(task)
     sent.timer?.clear()
     this.load = this.all.size === 0 ? 0 : this.load - sent.job.expected
-    // Infinity less Infinity
+    // Infinity minus Infinity is NaN, so recompute the sum
     if (Number.isNaN(this.load))
       this.load = [...this.all.values()].reduce((sum, { job }) => sum + job.expected, 0)
     return sent
@@ -69,7 +69,10 @@ export class SentJobs<Engine> {
     return taken
   }
 
-  /** Starts the clocks of jobs that run now: neither waiting nor loading their function counts. */
+  /**
+   * Starts the timers of the jobs that are now running. Time spent queued or loading the function does not
+   * count towards `timeout`.
+   */
   watch(): void {
     let running = this.#concurrency
     for (const [task, sent] of this.all) {

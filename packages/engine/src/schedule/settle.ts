@@ -1,11 +1,11 @@
-// Reports to a job how it has ended in its engine.
+// Notifies jobs of their outcomes.
 
 import { type DeathBody, type ErrorBody, type Incoming, KIND } from '../message/message.ts'
 import { EngineDied } from './errors.ts'
 import type { Sent } from './sent-jobs.ts'
 import { withCause } from './stop-reasons.ts'
 
-/** The engine has sent its answer. */
+/** Settles a job whose reply has arrived. */
 export function settleAnswered<Engine>(
   { job, reason, isExposed }: Sent<Engine>,
   answer: Incoming,
@@ -22,7 +22,10 @@ function isInterrupted({ kind, frames }: Incoming): boolean {
   return kind === KIND.ERROR && (JSON.parse(String(frames[0])) as ErrorBody).interrupted === true
 }
 
-/** The process that had these jobs has ended. The last one comes first, because each is put back at the front of its queue. */
+/**
+ * Settles the jobs of a process that has exited. They are handled in reverse, because each is put back at the
+ * front of its queue.
+ */
 export function settleLost<Engine extends { name: string }>(
   lost: readonly [task: number, Sent<Engine>][],
   death: DeathBody,

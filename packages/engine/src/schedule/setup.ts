@@ -7,7 +7,7 @@ import { type Answerer, errorFrom } from './task-error.ts'
 /** The function that prepares each process of an engine. */
 export interface Setup {
   readonly uses: KnownFunction
-  /** Where the program has started the engines. */
+  /** The call site that started the engines. */
   readonly origin: Origin
 }
 
@@ -24,7 +24,7 @@ export class SetupJob implements Job<Answerer> {
   readonly #origin: Origin
   readonly #ended: (error: Error | null) => void
 
-  /** @param ended is called with its error, or with null */
+  /** @param ended called with the setup's error, or with null on success */
   constructor({ uses, origin }: Setup, ended: (error: Error | null) => void) {
     this.uses = uses
     this.body = `[${uses.id},[]]`

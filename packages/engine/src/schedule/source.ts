@@ -1,4 +1,5 @@
-// The items of a map, from whatever can be iterated. An asynchronous source is read ahead by as many as engines can take.
+// Reads a map's items from any iterable. An async iterable is read ahead by as many items as the engines can
+// take.
 
 import { snapshot } from '../message/snapshot.ts'
 
@@ -7,13 +8,15 @@ export type Items = Iterable<unknown> | AsyncIterable<unknown>
 type Steps = Iterator<unknown> | AsyncIterator<unknown>
 
 export class Source {
-  /** How many there are, where that is known. */
+  /** The number of items, if known. */
   readonly total: number | undefined
-  /** All items were taken. */
+  /** Whether all items have been taken. */
   isEmpty = false
   readonly #steps: Steps
   readonly #isAsync: boolean
-  /** A generator may fill the same object again for its next item, so its items are copied. */
+  /**
+   * Copies an item unless the source is an array, because a generator may reuse the object for its next item.
+   */
   readonly #keep: (item: unknown) => unknown
   readonly #arrived: () => void
   #buffer: unknown[] = []
@@ -23,8 +26,8 @@ export class Source {
   #error: { error: unknown } | null = null
 
   /**
-   * @param arrived called when an asynchronous source has given something, or has ended
-   * @throws TypeError if nothing can be iterated
+   * @param arrived called when an async source has produced an item or has ended
+   * @throws TypeError if `items` is not iterable
    */
   constructor(items: Items, arrived: () => void) {
     const { length, size } = Object(items) as { length?: unknown; size?: unknown }
@@ -36,12 +39,12 @@ export class Source {
     this.#keep = Array.isArray(items) ? (item) => item : snapshot
   }
 
-  /** What the source has thrown, once the items before that were taken. */
+  /** The error that the source threw. It is reported only after the earlier items have been taken. */
   get error(): { error: unknown } | null {
     return this.#buffer.length === 0 ? this.#error : null
   }
 
-  /** Takes so many items, or fewer if there are no more at present. */
+  /** Takes up to `count` items without waiting. */
   take(count: number): unknown[] {
     if (this.#isAsync) this.#readAhead(count)
     else this.#read(count)
@@ -51,7 +54,7 @@ export class Source {
     return taken
   }
 
-  /** No more items are wanted. Resolves when the source was closed, unless it is just waiting for its next item, which may never come. */
+  /** Closes the source. Waits for its cleanup, unless a read is pending, which might never finish. */
   async close(): Promise<void> {
     if (this.#hasEnded) return
     this.#hasEnded = true

@@ -1,14 +1,14 @@
-/** What an engine has done since it was started. */
+/** An engine's counters since it started. */
 export class Statistics {
-  /** Tasks, or items of a map, with a result. */
+  /** The number of tasks and map items that succeeded. */
   done = 0
-  /** Those that have thrown. */
+  /** The number of tasks and map items that failed. */
   failed = 0
-  /** So often its process has died, though nobody wanted it to end. */
+  /** The number of times its process has exited unexpectedly. */
   died = 0
-  /** Milliseconds of work. */
+  /** The time spent running tasks, in milliseconds. */
   busyTime = 0
-  /** Bytes of memory of its process, as it said last. */
+  /** The last reported memory use of its process, in bytes. */
   memory = 0
 
   count(done: number, failed: number, time: number): void {

@@ -1,6 +1,6 @@
-// Why a task has no result though nothing went wrong in it.
+// The errors for tasks that were cancelled or timed out.
 
-/** As `AbortSignal.timeout` gives. */
+/** Creates a `TimeoutError`, the same kind of error that `AbortSignal.timeout` uses. */
 export function timeoutError(milliseconds: number): DOMException {
   return new DOMException(`The task ran longer than its timeout of ${milliseconds} ms`, 'TimeoutError')
 }
@@ -10,20 +10,20 @@ export function loadTimeoutError(task: string, milliseconds: number): DOMExcepti
   return new DOMException(`Loading ${task} took longer than ${milliseconds} ms. ${advice}`, 'TimeoutError')
 }
 
-/** What an aborted signal rejects with. */
+/** Returns the error to reject with when a signal is aborted. */
 export function abortReason(signal: AbortSignal): unknown {
   return signal.reason ?? new DOMException('The task was aborted', 'AbortError')
 }
 
 /**
- * The same reason, with what its caller should know besides: that the engine had to be killed, and its variables are gone. It is a copy,
- * because other tasks may be stopped for the same reason. What is not an error cannot have a cause.
+ * Returns a copy of an abort reason with a `cause`, which shows that the engine was killed and lost its
+ * variables. Other tasks may share the original. A reason that is not an error is returned unchanged.
  */
 export function withCause(reason: unknown, cause: Error): unknown {
   if (reason instanceof DOMException) return new DOMException(reason.message, { name: reason.name, cause })
   if (!(reason instanceof Error)) return reason
   const hidden = (value: unknown) => ({ value, writable: true, configurable: true })
-  // In newer versions of Node.js the stack is an accessor, which copies do not have
+  // In newer Node.js versions, `stack` is an accessor that does not work on a copy
   const own = { stack: hidden(reason.stack), cause: hidden(cause) }
   return Object.create(Object.getPrototypeOf(reason), { ...Object.getOwnPropertyDescriptors(reason), ...own })
 }

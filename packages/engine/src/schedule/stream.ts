@@ -1,4 +1,5 @@
-// The items of a generator in an engine. Each request for more is a short task, so the engine is free while the program reads.
+// Reads the items of a generator in an engine. Each request for more items is a short task, so the engine is
+// free while the program consumes them.
 
 import { randomUUID } from 'node:crypto'
 import { anySignal } from '../common/any-signal.ts'
@@ -11,24 +12,27 @@ import type { TaskQueue } from './queue.ts'
 import { abortReason, timeoutError } from './stop-reasons.ts'
 import { Task, type TaskParts } from './task.ts'
 
-/** Milliseconds that a generator has for its current item when its reader has left. Then it is stopped like any task. */
+/**
+ * How long a generator may take to finish its current item after the reader has left. It is then cancelled
+ * like any task.
+ */
 const GRACE = 1000
 
 export interface StreamParts {
-  /** The call that makes the generator, which its engine keeps under the key. */
+  /** Builds the task that creates the generator, which the engine stores under `key`. */
   opening(key: string): TaskParts
-  /** Where that call waits for an engine. */
+  /** The queue in which the opening task waits for an engine. */
   queue: TaskQueue
-  /** The queue of tasks for one engine. */
+  /** Returns the task queue of a single engine. */
   queueOf(engineQueue: EngineQueue): TaskQueue
 }
 
-/** A request of a stream, whose items arrive before its answer. */
+/** A stream request. Its items arrive before its reply. */
 class Request extends Task {
   item: (message: Incoming) => void = () => {}
-  /** Is called before the engine gets its next job. */
+  /** Called on success, before the engine is sent its next job. */
   succeeded: (engineQueue: EngineQueue) => void = () => {}
-  /** Milliseconds that it ran. */
+  /** The request's run time in milliseconds. */
   time = 0
 
   override get expected(): number {
@@ -54,10 +58,10 @@ export class Stream implements AsyncIterableIterator<unknown> {
   readonly #stop = new AbortController()
   readonly #signal: AbortSignal
   readonly #items: Incoming[] = []
-  /** The engine that has the generator, and the process in which it is. */
+  /** The engine and the process that hold the generator. */
   #home: { engineQueue: EngineQueue; process: Home } | null = null
   #request: Promise<void> | null = null
-  /** The number of items that the last request has sent. */
+  /** The number of items that the last request returned. */
   #batch = 0
   #time = 0
   #end: { error: unknown } | 'done' | null = null
@@ -108,7 +112,7 @@ export class Stream implements AsyncIterableIterator<unknown> {
     return { done: true, value: undefined }
   }
 
-  /** The generator works ahead while the reader is at the items of its last request. */
+  /** Requests more items, so that the generator runs ahead while the reader consumes the previous ones. */
   #requestMore(): void {
     if (this.#request !== null || this.#end !== null || this.#closing !== null) return
     if (this.#items.length > 0 && this.#items.length >= this.#batch) return
@@ -157,7 +161,7 @@ export class Stream implements AsyncIterableIterator<unknown> {
     }
   }
 
-  /** All requests together have the time of one task. */
+  /** Creates a request with the remaining time, because all requests of a stream share one timeout. */
   #requestOf(parts: TaskParts): Request {
     const { timeout } = parts.options
     if (timeout !== undefined && this.#time >= timeout) throw timeoutError(timeout)
@@ -181,7 +185,7 @@ export class Stream implements AsyncIterableIterator<unknown> {
     }
   }
 
-  /** @throws EngineDied if the process that had the generator has ended */
+  /** @throws EngineDied if the process that held the generator has exited */
   async #runAtHome(request: Request): Promise<unknown> {
     if (this.#home === null) return true
     const { engineQueue, process } = this.#home
@@ -210,7 +214,7 @@ export class Stream implements AsyncIterableIterator<unknown> {
     }
   }
 
-  /** Its process is no longer needed for it. */
+  /** Releases the process that held the generator. */
   #release(): void {
     const home = this.#home
     this.#home = null

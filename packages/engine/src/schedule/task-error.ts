@@ -1,36 +1,36 @@
-// The error that a program gets for one that an engine has described.
+// Converts an error that an engine has reported to the error that the program receives.
 
 import { SerializationError } from '../message/encode.ts'
 import { type ErrorBody, SINCE } from '../message/message.ts'
 import type { KnownFunction } from '../tasks/known.ts'
 import { calledFrom, type Origin, TaskError } from './errors.ts'
 
-/** What an error says about the engine that it comes from. */
+/** The details of an engine that error messages use. */
 export interface Answerer {
   readonly name: string
   readonly protocol: number
-  /** Why its last process ended; null if it has its first one. */
+  /** The reason why the previous process ended; null while the first process is running. */
   readonly replacement: { readonly reason: string; readonly hadCalls: boolean } | null
 }
 
-/** How older engines of Python and Node.js report a kind of value that they do not know. */
+/** The messages with which Python and Node.js engines of earlier versions reject an unknown kind of value. */
 const UNKNOWN_KINDS = [
   { feature: 'tables', since: SINCE.uses, message: /^'table'$|unknown kind: "table"$/ },
   { feature: 'tuple()', since: SINCE.tuples, message: /^'tuple'$|unknown kind: "tuple"$/ },
 ]
 
-/** The error for a feature that an engine does not have. */
+/** Creates the error for a feature that an engine's version lacks. */
 export function olderHost(engine: string, feature: string): Error {
   return new Error(
     `The host of the engine ${engine} has an older version of @czmq/engine, which lacks ${feature}. Update it there`,
   )
 }
 
-/** Which task has failed. */
+/** Identifies the task that failed. */
 interface Failed {
   origin: Origin
   uses: KnownFunction | null
-  /** Its index, if it is that of a map. */
+  /** The item's index, if the task is part of a map. */
   item?: number
 }
 
@@ -43,7 +43,7 @@ export function errorFrom(body: ErrorBody, engine: Answerer, { origin, uses, ite
   const unknown = UNKNOWN_KINDS.find(
     ({ since, message }) => engine.protocol < since && message.test(body.message),
   )
-  // A KeyError of the task itself would have its lines in the traceback
+  // A KeyError from the task itself would have source lines in its traceback
   if (unknown && !body.stack?.includes('File "'))
     return calledFrom(new SerializationError(olderHost(engine.name, unknown.feature).message), origin)
   return new TaskError(withReplacement(body, engine, uses), engine.name, origin, item)
@@ -55,14 +55,14 @@ function withReplacement(body: ErrorBody, { replacement }: Answerer, uses: Known
   return { ...body, message: `${body.message}. ${note}`, stack: `${body.stack ?? body.message}\n${note}` }
 }
 
-/** Whether an error is about a variable, or a module that `install` may have sent. */
+/** Returns whether an error concerns a missing variable, or a missing module that `install` may have sent. */
 function isAboutLoss(
   { type, code, message }: ErrorBody,
   uses: KnownFunction | null,
   hadCalls: boolean,
 ): boolean {
   if (type === 'ModuleNotFoundError' || code === 'ERR_MODULE_NOT_FOUND') return hadCalls
-  // For functions that are sent as source, the engine has decided that already
+  // For a function sent as source, the engine has already recognised the case and reworded the message
   if (uses?.definition.kind === 'source') return message.includes('is not defined in the engine')
   return type === 'NameError' || type === 'ReferenceError'
 }

@@ -1,4 +1,4 @@
-// One call of a function, or one request to an engine, whose caller waits for a promise.
+// A single function call or built-in call, with a promise for its result.
 
 import { decodeBody } from '../message/decode.ts'
 import { type DeathBody, type ErrorBody, type Incoming, KIND } from '../message/message.ts'
@@ -10,7 +10,7 @@ import type { Home } from './job.ts'
 import type { TaskOptions } from './options.ts'
 import { errorFrom } from './task-error.ts'
 
-/** What a task is made of. */
+/** The arguments for creating a task. */
 export interface TaskParts {
   kind: number
   name: string
@@ -21,7 +21,7 @@ export interface TaskParts {
   options: TaskOptions
 }
 
-/** One for all tasks, of which there may be many. */
+/** A shared placeholder, which avoids allocating closures for each task. */
 const nothing = (): void => {}
 
 export class Task implements Job {
@@ -36,11 +36,11 @@ export class Task implements Job {
   #died = 0
   #resolve: (value: unknown) => void = nothing
   #reject: (reason: unknown) => void = nothing
-  /** The engine that has it. */
+  /** The engine that the task was sent to. */
   engineQueue: EngineQueue | null = null
-  /** The process that has its generator, if it is a request of an open stream. */
+  /** For a request of an open stream, the process that holds the generator. */
   home: Home | null = null
-  /** Where it is put back if it can begin again. */
+  /** The queue to return to if the task can run again. */
   queue: { takeBack(task: Task): void } | null = null
 
   constructor({ kind, name, body, frames, uses, origin, options }: TaskParts) {
@@ -126,7 +126,7 @@ export class Task implements Job {
   }
 }
 
-/** Takes note of how long a call took, more of the latest ones. */
+/** Updates the moving average of a function's call duration. */
 export function learn(known: KnownFunction, time: number): void {
   known.usual = known.usual === null ? time : known.usual + (time - known.usual) / 8
 }

@@ -3,12 +3,12 @@ interface Reader<Outcome> {
   reject(reason: unknown): void
 }
 
-/** Those who have asked for the next result before it was there, the first one first. */
+/** A FIFO queue of readers that wait for the next result. */
 export class WaitingReaders<Outcome> {
   readonly #take: () => Outcome | undefined | null
   readonly #readers: Reader<Outcome>[] = []
 
-  /** @param take gives the next result, undefined if it is not there yet, null after the last one */
+  /** @param take returns the next result, undefined if it is not ready yet, or null after the last one */
   constructor(take: () => Outcome | undefined | null) {
     this.#take = take
   }
@@ -19,7 +19,7 @@ export class WaitingReaders<Outcome> {
     })
   }
 
-  /** There may be new results, or an error. */
+  /** Delivers any available results, or an error, to the waiting readers. */
   wake(): void {
     while (this.#readers.length > 0) {
       try {

@@ -1,19 +1,22 @@
-// How many items of a map are taken: in one message, and in all before their results are read.
+// Flow control for a map: limits the items per batch, and the items whose results have not been read.
 
 import type { KnownFunction } from '../tasks/known.ts'
 import type { MapOptions } from './options.ts'
 
-/** Milliseconds of work that an engine is given in advance. */
+/** The default amount of work that an engine is sent in advance. */
 export const AHEAD = 10
-/** Items for an engine whose results are not yet read. */
+/** The default number of unread items per engine. */
 const WINDOW = 64
-/** Lists for an engine, where items are so short that they travel in lists. */
+/** The number of unread batches per engine, if items are short enough to be batched. */
 const LISTS = 6
-/** Items in one message. */
+/** The maximum number of items in a batch. */
 const LONGEST_LIST = 512
-/** Bytes of a message with several items. */
+/** The maximum size of a batch with several items. */
 const LARGEST_LIST = 1_000_000
-/** Bytes of items and their results for an engine, unless the caller has set a window. There are two items at least, so it need not wait. */
+/**
+ * The maximum size of the unread items and results per engine, unless the caller sets `window`. Two items are
+ * always allowed, so that the engine need not wait.
+ */
 const LARGEST_WINDOW = 64_000_000
 
 export class Window {
@@ -21,7 +24,7 @@ export class Window {
   readonly #options: MapOptions
   #taken = 0
   #read = 0
-  /** Of an item, and of a result. */
+  /** The average sizes of an item and of a result, in bytes. */
   readonly #bytes = { item: new Average(), result: new Average() }
 
   constructor(uses: KnownFunction, options: MapOptions) {
@@ -29,12 +32,12 @@ export class Window {
     this.#options = options
   }
 
-  /** Index of the next item. */
+  /** The index of the next item. */
   get taken(): number {
     return this.#taken
   }
 
-  /** Items that were taken and whose results are not read. */
+  /** The number of items that have been taken, but whose results have not been read. */
   get open(): number {
     return this.#taken - this.#read
   }
@@ -47,7 +50,7 @@ export class Window {
     this.#read++
   }
 
-  /** Takes note of the size of a message with so many items or results. */
+  /** Records the size of a message that contains `count` items or results. */
   weigh(what: 'item' | 'result', count: number, bytes: number): void {
     this.#bytes[what].add(bytes / count)
   }
@@ -56,7 +59,10 @@ export class Window {
     return this.#bytes.item.value + this.#bytes.result.value
   }
 
-  /** Items that take half of the time that an engine is given in advance. A timeout is for one item alone. */
+  /**
+   * The number of items per batch, chosen to take half of the `ahead` time. With a timeout it is 1, because
+   * the timeout applies per item.
+   */
   get listLength(): number {
     const { usual } = this.#uses
     if (usual === null || this.#options.timeout !== undefined) return 1
@@ -66,14 +72,14 @@ export class Window {
   }
 
   /**
-   * So many items may be taken now.
+   * Returns the number of items that may be taken now.
    *
-   * @param engines among which the window is shared
+   * @param engines the number of engines that share the window
    */
   room(engines: number): number {
     const all = (this.#options.window ?? this.#usual) * Math.max(1, engines)
     const room = all - this.open
-    // A reader who takes one result after the other must not make lists of one item
+    // Wait for more room, or a reader that takes one result at a time would cause single-item batches
     return room < Math.min(this.listLength, all / 4) ? 0 : room
   }
 
@@ -83,7 +89,7 @@ export class Window {
   }
 }
 
-/** Follows a value that changes: the latest ones count most. */
+/** An exponential moving average. */
 class Average {
   value = 0
   #isEmpty = true

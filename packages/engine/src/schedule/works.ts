@@ -1,16 +1,16 @@
-// The maps and queues that an engine takes jobs from, in turn.
+// The maps and queues from which an engine takes jobs, in round-robin order.
 
 import type { Home, Job, Work } from './job.ts'
 
-/** What the jobs are sent to. */
+/** The recipient of the jobs. */
 export interface Taker<Engine> {
-  /** @param ahead milliseconds of work that the engine may have in advance */
+  /** @param ahead how many milliseconds of work the engine may be sent in advance */
   hasRoom(ahead: number): boolean
   send(job: Job<Engine>): void
 }
 
 export class Works<Engine> {
-  /** The one whose turn is next comes first. */
+  /** The sources, starting with the one whose turn is next. */
   readonly all = new Set<Work<Engine>>()
   readonly #engine: Engine
   readonly #taker: Taker<Engine>
@@ -20,7 +20,7 @@ export class Works<Engine> {
     this.#taker = taker
   }
 
-  /** Sends jobs as long as there is room. */
+  /** Sends jobs while the engine has capacity. */
   sendJobs(): void {
     let refused = 0
     while (refused < this.all.size) {
@@ -37,7 +37,10 @@ export class Works<Engine> {
     }
   }
 
-  /** Sends the requests of streams whose process passes the test, even if there is no room for other jobs. */
+  /**
+   * Sends the stream requests whose process satisfies the predicate, even if the engine has no capacity for
+   * other jobs.
+   */
   sendRequests(isWanted: (home: Home) => boolean): void {
     for (const work of [...this.all]) {
       const next = () => work.nextRequest?.(this.#engine, isWanted)

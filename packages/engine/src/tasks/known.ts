@@ -7,34 +7,36 @@ import { copied } from '../message/snapshot.ts'
 /** Any function, whatever its arguments. */
 export type AnyFunction = (...args: never[]) => unknown
 
-/** A function that engines can be told of. */
+/** A function that has been registered for sending to engines. */
 export interface KnownFunction {
-  /** By which tasks refer to it. */
+  /** The id by which tasks refer to the function. */
   readonly id: number
-  /** How errors name it. */
+  /** The function's name, for error messages. */
   readonly name: string
   readonly definition: Definition
-  /** The engines that can run it; absent if all can. */
+  /** The language that an engine needs for it; absent if any engine may be able to run it. */
   readonly language?: 'node' | 'python' | undefined
-  /** Milliseconds that a call has usually taken; null before the first one. */
+  /** The moving average of the call duration in milliseconds; null before the first call. */
   usual: number | null
-  /** How it is called, if not with the arguments of its task alone. */
+  /** A special way to call the function, if any. */
   readonly binding?: Binding
 }
 
-/** A use of a function, with arguments that each engine gets once. */
+/** A way to call a function, with arguments that each engine receives only once. */
 export interface Binding {
   readonly use: Use
-  /** How errors name the feature. */
+  /** The feature's name, for error messages. */
   readonly feature: string
-  /** The first version of the protocol that has it. */
+  /** The first protocol version that supports the feature. */
   readonly protocol: number
-  /** The arguments in JSON. */
+  /** The arguments as JSON. */
   readonly args: string
   readonly frames: readonly Uint8Array[]
 }
 
-/** Functions that are remembered, so that one made anew in each pass of a loop is the same one for engines. */
+/**
+ * The size of the cache by source. It lets a function that is recreated in each loop iteration keep its id.
+ */
 const MOST = 10_000
 
 const byTask = new WeakMap<object, KnownFunction>()
@@ -45,17 +47,17 @@ export function registered(task: object): KnownFunction | undefined {
   return byTask.get(task)
 }
 
-/** What a function is registered with. */
+/** The details for registering a function. */
 export interface Registration {
   name: string
   language?: 'node' | 'python' | undefined
-  /** Functions of the same source are the same one. */
+  /** The cache key: functions with the same source share one registration. */
   source: string
-  /** Called unless such a function is known. */
+  /** Called only if the function is not cached. */
   define(): Definition
 }
 
-/** Makes a function known under a number. */
+/** Registers a function and assigns it an id. */
 export function register(task: object, { name, language, source, define }: Registration): KnownFunction {
   const key = `${language} ${name} ${source}`
   const entry = bySource.get(key) ?? { id: ++last, name, language, definition: define(), usual: null }
@@ -74,7 +76,7 @@ const FEATURES: Readonly<Record<Use, string>> = {
 }
 
 /**
- * The same function under a new number, for one use.
+ * Binds a function to a use and its arguments, under a new id.
  *
  * @throws SerializationError if an argument cannot be sent
  */
@@ -82,7 +84,7 @@ export function bound(known: KnownFunction, use: Use, args: readonly unknown[] =
   return boundTo(known, use, encodeArgs(args))
 }
 
-/** Arguments as they are sent. */
+/** Arguments in their encoded form. */
 export type EncodedArgs = Pick<Binding, 'args' | 'frames'>
 
 /** @throws SerializationError if an argument cannot be sent */
@@ -90,7 +92,7 @@ export function encodeArgs(args: readonly unknown[]): EncodedArgs {
   checkNamedLast(args)
   const frames: Uint8Array[] = []
   const encoded = args.map((arg, index) => encode(arg, frames, `args[${index}]`))
-  // Lists and arrays may change before an engine gets them
+  // Copy the arrays, because the program may modify them before an engine receives them
   return { args: JSON.stringify(encoded), frames: copied(frames) }
 }
 

@@ -3,11 +3,12 @@ import { pathToFileURL } from 'node:url'
 import { type AnyFunction, register } from './known.ts'
 
 /**
- * The functions of a module, to be run by engines. They keep their types, their imports and the variables of their module, which each engine
- * loads once.
+ * Returns proxies for a module's functions, to be run by engines. Each engine loads the module once, so the
+ * functions keep their imports and module-level variables. They also keep their types.
  *
- * @param specifier name of a package or module in the engine's language, looked for from the engine's working folder; or the URL of a file
- * @throws TypeError if it is neither
+ * @param specifier the name of a package or module, resolved from the engine's working directory; or a file
+ *   URL
+ * @throws TypeError if the specifier is neither
  * @example
  * ```ts
  * const work = module<typeof import('./work.js')>(new URL('./work.js', import.meta.url))
@@ -32,7 +33,10 @@ function nameOf(specifier: string | URL): string {
   return isAbsolute(name) ? pathToFileURL(name).href : name
 }
 
-/** What is at a path in the module: a function, or something that has functions. */
+/**
+ * Creates the proxy for a path in the module. It can stand for a function, or for an object that contains
+ * functions.
+ */
 function member(module: string, path: readonly string[]): object {
   const found = new Map<string, object>()
   const name = [module, ...path].join('.')
@@ -41,7 +45,7 @@ function member(module: string, path: readonly string[]): object {
   }
   const functions = new Proxy(task, {
     get: (target, key) => {
-      // What JavaScript itself may ask for is no function of the module
+      // JavaScript itself looks up these keys, so they are not treated as module members
       if (typeof key === 'symbol' || key === 'then' || key === 'toJSON') return Reflect.get(target, key)
       const known = found.get(key) ?? member(module, [...path, key])
       found.set(key, known)
@@ -53,7 +57,7 @@ function member(module: string, path: readonly string[]): object {
   return functions
 }
 
-/** Packages of one name may exist in both languages, so nothing is known of these. */
+/** Infers the language from a module's name. A bare package name could belong to either language. */
 function languageOf(module: string): 'node' | 'python' | undefined {
   if (/\.py$/.test(module)) return 'python'
   return /^node:|\.[cm]?[jt]sx?$/.test(module) ? 'node' : undefined

@@ -3,9 +3,10 @@ import { NamedArguments } from '../message/encode.ts'
 import { type AnyFunction, register } from './known.ts'
 
 /**
- * A function in Python, for engines that run it.
+ * Defines a Python function for Python engines to run.
  *
- * @param source an expression that evaluates to a callable, or statements, whose last function or class is used
+ * @param source an expression that evaluates to a callable, or statements, whose last function or class is
+ *   used
  * @example
  * ```ts
  * const area = python<(radius: number) => number>('lambda radius: 3.14159 * radius ** 2')
@@ -25,7 +26,7 @@ export function python<F extends AnyFunction>(source: string): F {
   return task as F
 }
 
-/** The last def or class at the top of the source, which may be indented as a whole. */
+/** Returns the name of the last top-level def or class. The whole source may be indented. */
 function nameOf(source: string): string {
   const code = source.replace(/"""[\s\S]*?"""|'''[\s\S]*?'''|"[^"\n]*"|'[^'\n]*'|#.*/g, '')
   const [, top] = /^([ \t]*)\S/m.exec(code) ?? []
@@ -34,7 +35,7 @@ function nameOf(source: string): string {
 }
 
 /**
- * Named arguments for a function in Python, as the last argument of a call.
+ * Passes named arguments to a Python function. It must be the last argument of the call.
  *
  * @example
  * ```ts

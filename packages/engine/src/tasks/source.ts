@@ -1,12 +1,13 @@
-// Functions that travel as their text. What they refer to stays behind, and the engine says so where something is missing.
+// Registers functions that are sent as source text. Their closures are not sent, and the engine reports any
+// missing variable.
 
 import vm from 'node:vm'
 import { type AnyFunction, type KnownFunction, register, registered } from './known.ts'
 
 /**
- * How engines are told of a task.
+ * Returns the registration of a task's function, and creates it if necessary.
  *
- * @throws TypeError if it is no function, or one without a source
+ * @throws TypeError if the task is not a function, or has no source
  */
 export function knownFunction(task: AnyFunction): KnownFunction {
   if (typeof task !== 'function')
@@ -14,7 +15,10 @@ export function knownFunction(task: AnyFunction): KnownFunction {
   return registered(task) ?? registerSource(task)
 }
 
-/** The text of a getter or setter, unless it is that of an arrow function: `get => …`. */
+/**
+ * Matches the source of a getter or setter. It also matches the arrow function `get => …`, so test for
+ * expressions first.
+ */
 const ACCESSOR = /^[gs]et\s*[^\s(]/
 
 function registerSource(task: AnyFunction): KnownFunction {
@@ -23,12 +27,12 @@ function registerSource(task: AnyFunction): KnownFunction {
   return register(task, { name: task.name || 'the function', language: 'node', source, define })
 }
 
-/** A counter of istanbul, which measures coverage for jest, vitest and nyc. */
+/** Matches a coverage counter from istanbul, which jest, vitest and nyc use. */
 const COUNTER = /\bcov_\w+\(\)\.[sfb](?:\[\d+\])+\+\+/g
-/** What vitest makes of an import of this package. It does not keep the name of the module. */
+/** Matches vitest's rewritten import of this package, which no longer contains the module's name. */
 const OWN_IMPORT = /\b__vi(?:te_ssr)?_import_\d+__\.(?=(?:task|NdArray|Table)\b)/g
 
-/** Undoes what test tools have done to a function. */
+/** Removes the instrumentation that test tools have added to a function. */
 function withoutTestTools(text: string): string {
   return text
     .replace(COUNTER, 'void 0')
@@ -36,7 +40,10 @@ function withoutTestTools(text: string): string {
     .replaceAll('__vite_ssr_import_meta__', 'import.meta')
 }
 
-/** An expression that gives the function: methods have none of their own, so an object is put around them. */
+/**
+ * Returns an expression that evaluates to the function. A method's source is not an expression, so it is
+ * wrapped in an object literal.
+ */
 function expressionOf(task: AnyFunction, text: string): string {
   if (isExpression(text)) return text
   const method = `((owner) => owner[Reflect.ownKeys(owner)[0]])({${text}})`

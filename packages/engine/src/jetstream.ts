@@ -4,5 +4,5 @@
  * @packageDocumentation
  */
 export type { BatchOptions, FetchOptions, QueueOptions, ServeOptions } from './jetstream/options.ts'
+export type { SettledItem } from './jetstream/outcome-buffer.ts'
 export { JetStreamQueue } from './jetstream/queue.ts'
-export type { SettledItem } from './jetstream/reading.ts'

@@ -4,43 +4,43 @@ import { createReadStream } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 
 /** The number of bytes read at a time. */
-export const PART = 4_000_000
+export const PART_BYTES = 4_000_000
 const [QUOTE, NEWLINE] = [34, 10]
 
 /** Yields the header, then parts that contain only whole rows. A quoted line break does not end a row. */
-export async function* partsOf(file: string): AsyncGenerator<Buffer, void> {
+export async function* readParts(file: string): AsyncGenerator<Buffer, void> {
   let rest = Buffer.alloc(0)
   let hasHeader = false
-  for await (const piece of createReadStream(file, { highWaterMark: PART })) {
+  for await (const piece of createReadStream(file, { highWaterMark: PART_BYTES })) {
     rest = Buffer.concat([rest, piece as Buffer])
     if (!hasHeader) {
-      const end = firstRowEnd(rest)
+      const end = findFirstRowEnd(rest)
       if (end === 0) continue
       yield rest.subarray(0, end)
       rest = rest.subarray(end)
       hasHeader = true
     }
-    const end = lastRowEnd(rest)
+    const end = findLastRowEnd(rest)
     if (end > 0) yield rest.subarray(0, end)
     rest = rest.subarray(end)
   }
   if (rest.length > 0) yield rest
 }
 
-function firstRowEnd(data: Buffer): number {
+function findFirstRowEnd(data: Buffer): number {
   let end = data.indexOf(NEWLINE)
-  while (end !== -1 && isQuoted(data.subarray(0, end))) end = data.indexOf(NEWLINE, end + 1)
+  while (end !== -1 && endsInsideQuotes(data.subarray(0, end))) end = data.indexOf(NEWLINE, end + 1)
   return end + 1
 }
 
-function lastRowEnd(data: Buffer): number {
+function findLastRowEnd(data: Buffer): number {
   let end = data.lastIndexOf(NEWLINE)
-  while (end > 0 && isQuoted(data.subarray(0, end))) end = data.lastIndexOf(NEWLINE, end - 1)
+  while (end > 0 && endsInsideQuotes(data.subarray(0, end))) end = data.lastIndexOf(NEWLINE, end - 1)
   return end + 1
 }
 
 /** Returns whether the data ends inside a quoted field. */
-function isQuoted(data: Buffer): boolean {
+function endsInsideQuotes(data: Buffer): boolean {
   let count = 0
   for (let at = data.indexOf(QUOTE); at !== -1; at = data.indexOf(QUOTE, at + 1)) count++
   return count % 2 === 1

@@ -3,7 +3,7 @@
 import { readFile } from 'node:fs/promises'
 import { brotliCompressSync, constants } from 'node:zlib'
 
-export interface Measured {
+export interface Measurement {
   name: string
   bytes: number
   /** The compressed size in bytes. */
@@ -11,11 +11,11 @@ export interface Measured {
 }
 
 /** Files above this size are compressed at a lower quality, so that no file takes minutes. */
-const LARGE = 1_000_000
+const LARGE_FILE_BYTES = 1_000_000
 
-export async function measure(name: string): Promise<Measured> {
+export async function measure(name: string): Promise<Measurement> {
   const content = await readFile(name)
-  const quality = content.length > LARGE ? 5 : constants.BROTLI_MAX_QUALITY
+  const quality = content.length > LARGE_FILE_BYTES ? 5 : constants.BROTLI_MAX_QUALITY
   const packed = brotliCompressSync(content, { params: { [constants.BROTLI_PARAM_QUALITY]: quality } })
   return { name, bytes: content.length, information: Math.min(packed.length, content.length) }
 }

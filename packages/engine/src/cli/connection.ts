@@ -3,7 +3,7 @@
 import type { Identity } from 'czmq'
 
 /** A comma-separated list of addresses. `czmq-remote` and `czmq-device` read the same variable. */
-export const VARIABLE = 'CZMQ_REMOTE_NAMESERVER'
+export const NAMESERVER_VARIABLE = 'CZMQ_REMOTE_NAMESERVER'
 /** Where clients look for hosts by default. */
 export const DEFAULT_NAMESERVER = 'tcp://127.0.0.1:2012'
 
@@ -15,8 +15,8 @@ export interface ConnectionFlags {
 }
 
 /** Returns the nameservers from the flags, or else from the environment, or undefined if there are none. */
-export function nameserversOf({ nameserver }: ConnectionFlags): string[] | undefined {
-  const addresses = nameserver ?? process.env[VARIABLE]?.split(',').filter((each) => each !== '')
+export function resolveNameservers({ nameserver }: ConnectionFlags): string[] | undefined {
+  const addresses = nameserver ?? process.env[NAMESERVER_VARIABLE]?.split(',').filter((each) => each !== '')
   return addresses?.length ? addresses : undefined
 }
 
@@ -24,7 +24,7 @@ export function nameserversOf({ nameserver }: ConnectionFlags): string[] | undef
  * Returns the certificate's path, or with `--allow-exposed` the loaded certificate: hosts and contexts refuse
  * to load an exposed key themselves.
  */
-export async function certificateOf({
+export async function resolveCertificate({
   certificate,
   allowExposed,
 }: ConnectionFlags): Promise<Identity | undefined> {

@@ -1,11 +1,11 @@
 import { Command, InvalidArgumentError } from 'commander'
 import { parseDuration } from 'czmq/text'
-import { ownVersion } from '../host/version.ts'
-import { DEFAULT_NAMESERVER, VARIABLE } from './connection.ts'
+import { getPackageVersion } from '../host/version.ts'
+import { DEFAULT_NAMESERVER, NAMESERVER_VARIABLE } from './connection.ts'
 import type { HostFlags } from './serve.ts'
 import type { ClientFlags } from './status.ts'
 
-const AFTERWORD = `
+const HELP_FOOTER = `
 A program that may use engines may do whatever the user of this command may. So at addresses of TCP it needs a certificate, and those of
 the programs; "czmq-remote keygen NAME" makes them. At an address of ipc:// only programs of the same user can connect.
 
@@ -16,72 +16,72 @@ Examples:
 Exit codes: 0, 1 after a failure, 2 for wrong usage. After SIGTERM or SIGINT, the host shuts down properly and exits with 0.`
 
 /** Defines the commands and options. Each command imports its implementation only when it runs. */
-export function program(): Command {
-  const all = new Command('czmq-engine')
+export function createProgram(): Command {
+  const root = new Command('czmq-engine')
     .description(
       'Offers engines of this machine: interpreters of JavaScript and Python that run tasks of programs elsewhere',
     )
-    .version(ownVersion(), '-V, --version', 'print the version')
+    .version(getPackageVersion(), '-V, --version', 'print the version')
     .enablePositionalOptions()
     .helpCommand(true)
     .showHelpAfterError('(--help lists all options)')
-    .addHelpText('after', AFTERWORD)
-  withHostFlags(all)
-  all.addCommand(statusCommand().copyInheritedSettings(all))
-  all.addCommand(endCommand().copyInheritedSettings(all))
-  for (const each of [all, ...all.commands]) each.exitOverride().helpOption('-h, --help', 'print this help')
-  return all
+    .addHelpText('after', HELP_FOOTER)
+  addHostFlags(root)
+  root.addCommand(createStatusCommand().copyInheritedSettings(root))
+  root.addCommand(createEndCommand().copyInheritedSettings(root))
+  for (const each of [root, ...root.commands]) each.exitOverride().helpOption('-h, --help', 'print this help')
+  return root
 }
 
-function withHostFlags(all: Command): void {
-  withClientFlags(all, 'none')
+function addHostFlags(root: Command): void {
+  addClientFlags(root, 'none')
     .option(
       '-a, --address <address>',
       'where to listen: tcp://HOST:* or ipc://PATH (can be repeated)',
-      several,
+      collectValues,
     )
     .option(
       '--advertise <address>',
       'the address that programs connect to; * for the same port (can be repeated)',
-      several,
+      collectValues,
     )
     .option('--clients <folder>', 'a folder with the public certificates of programs that may use engines')
     .option('--insecure', 'allow everyone who can connect to use engines')
     .option('--service <name>', 'the name of the host (default: /engines/MACHINE/PROCESS)')
-    .option('--tag <tag>', 'a tag by which programs choose hosts (can be repeated)', several)
-    .option('--count <number>', 'engines for each program (default: one for each CPU core)', count)
+    .option('--tag <tag>', 'a tag by which programs choose hosts (can be repeated)', collectValues)
+    .option('--count <number>', 'engines for each program (default: one for each CPU core)', parseCount)
     .option(
       '--linger <time>',
       'how long engines wait for a program that has disappeared (default: 30s)',
-      time,
+      parseTime,
     )
     .option(
       '--grace <time>',
       'how long tasks may continue after SIGTERM: 2000, 500ms, 2s, 1m (default: 5s)',
-      time,
+      parseTime,
     )
     .option('-v, --verbose', 'print when programs connect and disconnect')
     .option('--stdio', 'serve one program on stdin and stdout; used by Engines.ssh')
     .action(async (flags: HostFlags & { stdio?: true }) => {
       if (flags.stdio) {
-        if (process.stdin.isTTY) all.error('error: --stdio is for programs, not for a terminal')
+        if (process.stdin.isTTY) root.error('error: --stdio is for programs, not for a terminal')
         const { serveStdio } = await import('./stdio.ts')
         await serveStdio()
         return
       }
       if (flags.address === undefined)
-        all.error('error: --address is missing: where to listen, such as tcp://HOST:* or ipc://PATH')
+        root.error('error: --address is missing: where to listen, such as tcp://HOST:* or ipc://PATH')
       const { serve } = await import('./serve.ts')
       await serve(flags)
     })
 }
 
-function withClientFlags(command: Command, nameserver: string): Command {
+function addClientFlags(command: Command, nameserver: string): Command {
   return command
     .option(
       '-n, --nameserver <address>',
-      `the address of a nameserver: tcp://n0:2012#<key>; the key can be the path of the public certificate (can be repeated; default: ${VARIABLE}, or else ${nameserver})`,
-      several,
+      `the address of a nameserver: tcp://n0:2012#<key>; the key can be the path of the public certificate (can be repeated; default: ${NAMESERVER_VARIABLE}, or else ${nameserver})`,
+      collectValues,
     )
     .option('--certificate <file>', 'the path of the certificate, with the file of the secret key beside it')
     .option(
@@ -90,15 +90,15 @@ function withClientFlags(command: Command, nameserver: string): Command {
     )
 }
 
-function withPlace(command: Command): Command {
-  return withClientFlags(command, DEFAULT_NAMESERVER).option(
+function addTargetFlags(command: Command): Command {
+  return addClientFlags(command, DEFAULT_NAMESERVER).option(
     '--at <address>',
     'the address of the host; no nameserver is asked then',
   )
 }
 
-function statusCommand(): Command {
-  return withPlace(new Command('status'))
+function createStatusCommand(): Command {
+  return addTargetFlags(new Command('status'))
     .description('Print hosts and what their engines do. Lists of short items count as one task.')
     .option('-j, --json', 'print a line of JSON for each host')
     .action(async (flags: ClientFlags & { json?: true }) => {
@@ -107,8 +107,8 @@ function statusCommand(): Command {
     })
 }
 
-function endCommand(): Command {
-  return withPlace(new Command('end'))
+function createEndCommand(): Command {
+  return addTargetFlags(new Command('end'))
     .description('End the engines of a session, which stay when their programs have ended.')
     .argument('<session>')
     .action(async (session: string, flags: ClientFlags) => {
@@ -117,18 +117,18 @@ function endCommand(): Command {
     })
 }
 
-function several(text: string, before: string[] | undefined): string[] {
+function collectValues(text: string, before: string[] | undefined): string[] {
   return [...(before ?? []), text]
 }
 
-function time(text: string): number {
+function parseTime(text: string): number {
   const value = parseDuration(text) ?? Number(text)
   if (text.trim() === '' || !(value >= 0))
     throw new InvalidArgumentError('Use a number of milliseconds, or a time such as 500ms, 2s or 1m.')
   return value
 }
 
-function count(text: string): number {
+function parseCount(text: string): number {
   const value = Number(text)
   if (!Number.isInteger(value) || value < 1 || value > 1024)
     throw new InvalidArgumentError('Use a whole number from 1 to 1024.')

@@ -1,5 +1,10 @@
 import { EngineService, type ServiceOptions } from '../host/service.ts'
-import { type ConnectionFlags, certificateOf, nameserversOf, VARIABLE } from './connection.ts'
+import {
+  type ConnectionFlags,
+  NAMESERVER_VARIABLE,
+  resolveCertificate,
+  resolveNameservers,
+} from './connection.ts'
 
 /** The command-line flags of a host. */
 export interface HostFlags
@@ -10,14 +15,14 @@ export interface HostFlags
   clients?: string
 }
 
-const NOT_REGISTERED = `the host registers at no nameserver, so programs need its address; set --nameserver or ${VARIABLE}`
-const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
+const NO_NAMESERVER_WARNING = `the host registers at no nameserver, so programs need its address; set --nameserver or ${NAMESERVER_VARIABLE}`
+const TERMINATION_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
 /** Runs a host until the process receives a termination signal. */
 export async function serve({ tag, verbose, address = [], ...options }: HostFlags): Promise<void> {
-  const signalled = signal()
+  const signalled = waitForSignal()
   const log = verbose ? (line: string) => void process.stderr.write(`${line}\n`) : undefined
-  const [nameserver, certificate] = [nameserversOf(options), await certificateOf(options)]
+  const [nameserver, certificate] = [resolveNameservers(options), await resolveCertificate(options)]
   const { advertise, clients, insecure, service, count, linger, grace } = options
   const host = await EngineService.start({
     address,
@@ -32,7 +37,7 @@ export async function serve({ tag, verbose, address = [], ...options }: HostFlag
     // Without a nameserver, there is no registration to wait for
     await Promise.race([nameserver ? host.registered : undefined, signalled])
     process.stdout.write(`engines are at ${host.addresses.join(', ')}\n`)
-    if (!nameserver) process.stderr.write(`czmq-engine: ${NOT_REGISTERED}\n`)
+    if (!nameserver) process.stderr.write(`czmq-engine: ${NO_NAMESERVER_WARNING}\n`)
     await signalled
   } finally {
     await host.close()
@@ -40,12 +45,12 @@ export async function serve({ tag, verbose, address = [], ...options }: HostFlag
 }
 
 /** Resolves on the first termination signal. A second signal kills the process. */
-function signal(): Promise<void> {
+function waitForSignal(): Promise<void> {
   return new Promise((resolve) => {
-    const caught = () => {
-      for (const each of SIGNALS) process.removeListener(each, caught)
+    const onSignal = () => {
+      for (const each of TERMINATION_SIGNALS) process.removeListener(each, onSignal)
       resolve()
     }
-    for (const each of SIGNALS) process.on(each, caught)
+    for (const each of TERMINATION_SIGNALS) process.on(each, onSignal)
   })
 }

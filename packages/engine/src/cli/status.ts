@@ -1,7 +1,12 @@
 import { Context, type Remote } from '@czmq/remote'
 import { alignColumns, escapeControls } from 'czmq/text'
 import { ENGINES, type EnginesApi, type HostStatus } from '../host/service-api.ts'
-import { type ConnectionFlags, certificateOf, DEFAULT_NAMESERVER, nameserversOf } from './connection.ts'
+import {
+  type ConnectionFlags,
+  DEFAULT_NAMESERVER,
+  resolveCertificate,
+  resolveNameservers,
+} from './connection.ts'
 
 /** The flags that select the hosts to contact. */
 export interface ClientFlags extends ConnectionFlags {
@@ -9,11 +14,14 @@ export interface ClientFlags extends ConnectionFlags {
 }
 
 /** Runs an action on each host. If it fails on some hosts, throws one error that lists them all. */
-async function eachHost(
+async function forEachHost(
   { at, ...flags }: ClientFlags,
   action: (host: Remote<EnginesApi>) => Promise<void>,
 ): Promise<void> {
-  const [nameserver = DEFAULT_NAMESERVER, certificate] = [nameserversOf(flags), await certificateOf(flags)]
+  const [nameserver = DEFAULT_NAMESERVER, certificate] = [
+    resolveNameservers(flags),
+    await resolveCertificate(flags),
+  ]
   const context = new Context({ certificate, ...(at === undefined && { nameserver }) })
   try {
     if (at !== undefined) {
@@ -35,17 +43,17 @@ async function eachHost(
 
 /** Implements `status`: prints each host and its engines. */
 export async function printStatus({ json, ...flags }: ClientFlags & { json?: true }): Promise<void> {
-  await eachHost(flags, async (host) => {
+  await forEachHost(flags, async (host) => {
     const status = await host.status()
-    process.stdout.write(`${json ? JSON.stringify(status) : textOf(status)}\n`)
+    process.stdout.write(`${json ? JSON.stringify(status) : formatStatus(status)}\n`)
   })
 }
 
-function textOf({ service, tags, languages, count, engines }: HostStatus): string {
+function formatStatus({ service, tags, languages, count, engines }: HostStatus): string {
   const offered = Object.entries(languages).map(([language, version]) => `${language} ${version}`)
-  const marks = tags.length > 0 ? ` [${tags.join(', ')}]` : ''
-  const head = `${service}${marks}: ${count} engines for each program, ${offered.join(' or ')}`
-  if (process.stdout.isTTY) return [escapeControls(head), ...tableOf(engines)].join('\n')
+  const tagList = tags.length > 0 ? ` [${tags.join(', ')}]` : ''
+  const head = `${service}${tagList}: ${count} engines for each program, ${offered.join(' or ')}`
+  if (process.stdout.isTTY) return [escapeControls(head), ...formatEngineTable(engines)].join('\n')
   const lines = engines.map(({ language, version, pid, done, failed, waiting, memory, session }) => {
     const name = `${language} ${version}`.padEnd(16)
     const work = `${String(done).padStart(9)} tasks done${failed ? `, ${failed} failed` : ''}  ${waiting > 0 ? 'busy' : 'idle'}`
@@ -55,7 +63,7 @@ function textOf({ service, tags, languages, count, engines }: HostStatus): strin
   return [head, ...lines].join('\n')
 }
 
-function tableOf(engines: HostStatus['engines']): string[] {
+function formatEngineTable(engines: HostStatus['engines']): string[] {
   if (engines.length === 0) return []
   const rows = engines.map(({ language, version, pid, done, failed, waiting, memory, session }) => [
     `${language} ${version}`,
@@ -73,7 +81,7 @@ function tableOf(engines: HostStatus['engines']): string[] {
 /** Implements `end`: stops a session's engines on all hosts. */
 export async function endSession(session: string, flags: ClientFlags): Promise<void> {
   let ended = 0
-  await eachHost(flags, async (host) => {
+  await forEachHost(flags, async (host) => {
     if (await host.end(session)) ended++
   })
   if (ended === 0) throw new Error(`No host has a session ${session}`)

@@ -3,8 +3,8 @@
 import { Socket } from 'node:net'
 import { availableParallelism } from 'node:os'
 import { HostSession } from '../host/session.ts'
-import { ownVersion } from '../host/version.ts'
-import { greeting } from '../message/greeting.ts'
+import { getPackageVersion } from '../host/version.ts'
+import { formatGreeting } from '../message/greeting.ts'
 
 /** Resolves when stdin has ended and all engines have exited. */
 export async function serveStdio(): Promise<void> {
@@ -12,7 +12,7 @@ export async function serveStdio(): Promise<void> {
   const output = new Socket({ fd: 1, readable: false, writable: true })
   // The client has disconnected, so stop reading as well
   output.on('error', () => process.stdin.destroy())
-  output.write(greeting({ version: ownVersion(), processors: availableParallelism() }))
+  output.write(formatGreeting({ version: getPackageVersion(), processors: availableParallelism() }))
   const session = new HostSession((pieces) => {
     for (const piece of pieces) output.write(piece)
   })

@@ -1,7 +1,7 @@
 // Argument checks. They report a mistake at the call site, and not later in another process.
 
 /** Describes an invalid value for an error message. */
-export function shown(value: unknown): string {
+export function formatValue(value: unknown): string {
   if (typeof value === 'string') return JSON.stringify(value.length > 40 ? `${value.slice(0, 40)}…` : value)
   if (value === null || typeof value !== 'object')
     return typeof value === 'function' ? 'a function' : String(value)
@@ -9,16 +9,17 @@ export function shown(value: unknown): string {
 }
 
 /** @throws TypeError if the value is not a string, or is blank */
-export function checkText(name: string, value: unknown): void {
-  if (typeof value !== 'string') throw new TypeError(`${name} must be a string, not ${shown(value)}`)
+export function checkString(name: string, value: unknown): void {
+  if (typeof value !== 'string') throw new TypeError(`${name} must be a string, not ${formatValue(value)}`)
   if (value.trim() === '') throw new TypeError(`${name} must not be empty`)
 }
 
 /** @throws TypeError if the value is not an array of non-blank strings */
-export function checkTexts(name: string, value: unknown): void {
-  if (!Array.isArray(value)) throw new TypeError(`${name} must be an array of strings, not ${shown(value)}`)
+export function checkStrings(name: string, value: unknown): void {
+  if (!Array.isArray(value))
+    throw new TypeError(`${name} must be an array of strings, not ${formatValue(value)}`)
   value.forEach((each, index) => {
-    checkText(`${name}[${index}]`, each)
+    checkString(`${name}[${index}]`, each)
   })
 }
 
@@ -26,13 +27,13 @@ export function checkTexts(name: string, value: unknown): void {
 export function checkValues(values: unknown): void {
   if (!isRecord(values))
     throw new TypeError(
-      `values must be an object with names and values, such as { a: 5 }, not ${shown(values)}`,
+      `values must be an object with names and values, such as { a: 5 }, not ${formatValue(values)}`,
     )
 }
 
 /** @throws TypeError if the value is not a plain object */
 export function checkRecord(name: string, value: unknown): void {
-  if (!isRecord(value)) throw new TypeError(`${name} must be an object, not ${shown(value)}`)
+  if (!isRecord(value)) throw new TypeError(`${name} must be an object, not ${formatValue(value)}`)
 }
 
 /** Returns whether the value is a plain object from any realm. */

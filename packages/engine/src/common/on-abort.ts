@@ -12,7 +12,7 @@ const listeners = new WeakMap<AbortSignal, Listener>()
  * @returns a function that removes the callback
  */
 export function onAbort(signal: AbortSignal, callback: () => void): () => void {
-  const { callbacks, run } = listeners.get(signal) ?? listenTo(signal)
+  const { callbacks, run } = listeners.get(signal) ?? addSharedListener(signal)
   callbacks.add(callback)
   return () => {
     if (!callbacks.delete(callback) || callbacks.size > 0) return
@@ -22,7 +22,7 @@ export function onAbort(signal: AbortSignal, callback: () => void): () => void {
   }
 }
 
-function listenTo(signal: AbortSignal): Listener {
+function addSharedListener(signal: AbortSignal): Listener {
   const callbacks = new Set<() => void>()
   const run = () => {
     for (const each of [...callbacks]) each()

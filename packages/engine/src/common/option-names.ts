@@ -6,10 +6,10 @@ export type OptionNames<Options> = Readonly<Record<keyof Options, true>>
  *
  * @throws TypeError if `options` is not an object, or has an unknown key
  */
-export function checkNames(options: object, names: Readonly<Record<string, true>>): void {
+export function checkOptionNames(options: object, names: Readonly<Record<string, true>>): void {
   if (typeof options !== 'object' || options === null || Symbol.iterator in options)
     throw new TypeError(`options must be an object, such as { ${Object.keys(names)[0]}: … }`)
-  const wrong = Object.keys(options).find((name) => !Object.hasOwn(names, name))
-  if (wrong !== undefined)
-    throw new TypeError(`There is no option ${wrong} here, only ${Object.keys(names).join(', ')}`)
+  const unknownName = Object.keys(options).find((name) => !Object.hasOwn(names, name))
+  if (unknownName !== undefined)
+    throw new TypeError(`There is no option ${unknownName} here, only ${Object.keys(names).join(', ')}`)
 }

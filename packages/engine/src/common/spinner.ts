@@ -10,41 +10,41 @@ import { availableParallelism } from 'node:os'
 import { performance } from 'node:perf_hooks'
 
 /** Spinning stops after this many consecutive waits that outlast the spin time. */
-const MOST_MISSES = 4
+const MAX_MISSES = 4
 /**
  * Once stopped, spinning is retried on every nth wait. The waits in between are not measured, because on busy
  * cores it is the spinning itself that makes waits long.
  */
-const RETRY = 32
+const WAITS_PER_RETRY = 32
 
 /** Returns null if spinning is off, or if there is only one core, which the sender of the message needs. */
-export function spinnerFor(microseconds = 0): Spinner | null {
+export function createSpinner(microseconds = 0): Spinner | null {
   return microseconds > 0 && availableParallelism() > 1 ? new Spinner(microseconds) : null
 }
 
 /** Keeps the event loop from sleeping at the start of each wait for a message. */
 export class Spinner {
-  readonly #milliseconds: number
+  readonly #spinMs: number
   readonly #clock: { now(): number }
   #isWaiting = false
   /** The time at which the current wait stops spinning; 0 if it does not spin. */
   #deadline = 0
   #misses = 0
-  #skipped = 0
+  #skippedWaits = 0
   #isScheduled = false
 
   constructor(microseconds: number, clock: { now(): number } = performance) {
     this.#clock = clock
-    this.#milliseconds = microseconds / 1000
+    this.#spinMs = microseconds / 1000
   }
 
   /** Starts a wait, unless one is already in progress. */
   begin(): void {
     if (this.#isWaiting) return
     this.#isWaiting = true
-    if (this.#misses >= MOST_MISSES && ++this.#skipped < RETRY) return
-    this.#skipped = 0
-    this.#deadline = this.#clock.now() + this.#milliseconds
+    if (this.#misses >= MAX_MISSES && ++this.#skippedWaits < WAITS_PER_RETRY) return
+    this.#skippedWaits = 0
+    this.#deadline = this.#clock.now() + this.#spinMs
     this.#schedule()
   }
 

@@ -7,7 +7,7 @@ import type { Engine } from './engine.ts'
 import type { Settled } from './results.ts'
 
 type Method = (...args: never[]) => Promise<unknown>
-type All<T> = Promise<Settled<T>[]>
+type Outcomes<T> = Promise<Settled<T>[]>
 type Values = Readonly<Record<string, unknown>>
 
 /**
@@ -15,42 +15,42 @@ type Values = Readonly<Record<string, unknown>>
  */
 export interface Each {
   /** {@link Engine.set} on each engine. */
-  set(values: Values): All<void>
+  set(values: Values): Outcomes<void>
   /** {@link Engine.get} on each engine. */
-  get<T = unknown>(name: string): All<T>
+  get<T = unknown>(name: string): Outcomes<T>
   /** {@link Engine.get} on each engine. */
-  get<T extends Variables = Record<string, unknown>>(names: readonly NoInfer<keyof T & string>[]): All<T>
+  get<T extends Variables = Record<string, unknown>>(names: readonly NoInfer<keyof T & string>[]): Outcomes<T>
   /** {@link Engine.names} on each engine. */
-  names(): All<string[]>
+  names(): Outcomes<string[]>
   /** {@link Engine.clear} on each engine. */
-  clear(): All<void>
+  clear(): Outcomes<void>
   /** {@link Engine.evaluate} on each engine. */
-  evaluate<T = unknown>(code: string, values?: Values): All<T>
+  evaluate<T = unknown>(code: string, values?: Values): Outcomes<T>
   /** {@link Engine.execute} on each engine. */
-  execute(code: string, values?: Values): All<void>
+  execute(code: string, values?: Values): Outcomes<void>
   /** {@link Engine.volatile} on each engine. */
   volatile<T extends Variables = Record<string, unknown>>(
     code: string,
     names: readonly NoInfer<keyof T & string>[],
     values?: Values,
-  ): All<T>
+  ): Outcomes<T>
   /** {@link Engine.import} on each engine. */
-  import(module: string, name?: string): All<void>
+  import(module: string, name?: string): Outcomes<void>
   /** {@link Engine.install} on each engine. */
-  install(...files: (string | URL)[]): All<void>
+  install(...files: (string | URL)[]): Outcomes<void>
   /** {@link Engine.run} on each engine. */
-  run<F extends AnyFunction>(task: F, ...args: Parameters<F>): All<Result<F>>
+  run<F extends AnyFunction>(task: F, ...args: Parameters<F>): Outcomes<Result<F>>
   /** {@link Engine.ping} on each engine. */
-  ping(): All<number>
+  ping(): Outcomes<number>
   /** {@link Engine.benchmark} on each engine. */
-  benchmark(): All<Speed>
+  benchmark(): Outcomes<Speed>
   /** {@link Engine.interrupt} on each engine. */
-  interrupt(): All<void>
+  interrupt(): Outcomes<void>
   /** {@link Engine.restart} on each engine. */
-  restart(): All<void>
+  restart(): Outcomes<void>
 }
 
-const NAMES: readonly (keyof Calls & keyof Each)[] = [
+const METHOD_NAMES: readonly (keyof Calls & keyof Each)[] = [
   ...(['set', 'get', 'names', 'clear', 'evaluate', 'execute', 'volatile', 'import', 'install'] as const),
   ...(['run', 'ping', 'benchmark', 'interrupt', 'restart'] as const),
 ]
@@ -61,7 +61,7 @@ const NAMES: readonly (keyof Calls & keyof Each)[] = [
  * @param options the options for every task
  * @param isParallel whether the engines run concurrently, rather than in sequence
  */
-export function eachOf(engines: readonly Engine[], options: TaskOptions, isParallel: boolean): Each {
+export function createEach(engines: readonly Engine[], options: TaskOptions, isParallel: boolean): Each {
   const call =
     (name: keyof Calls) =>
     async (...args: never[]) => {
@@ -72,7 +72,7 @@ export function eachOf(engines: readonly Engine[], options: TaskOptions, isParal
       for (const [index, engine] of engines.entries()) results.push(await run(engine, index))
       return results
     }
-  return Object.fromEntries(NAMES.map((name) => [name, call(name)])) as unknown as Each
+  return Object.fromEntries(METHOD_NAMES.map((name) => [name, call(name)])) as unknown as Each
 }
 
 async function settle(

@@ -1,17 +1,17 @@
 import { type InspectOptions, inspect } from 'node:util'
-import { checkText, checkTexts, checkValues } from '../common/checks.ts'
+import { checkString, checkStrings, checkValues } from '../common/checks.ts'
 import type { EngineInfo } from '../message/message.ts'
 import type { EngineQueue } from '../schedule/engine-queue.ts'
-import { originOf, withAwaiters } from '../schedule/errors.ts'
-import { checkTaskOptions, combined, type TaskOptions } from '../schedule/options.ts'
+import { addAsyncStack, captureOrigin } from '../schedule/errors.ts'
+import { checkTaskOptions, mergeOptions, type TaskOptions } from '../schedule/options.ts'
 import { Pool } from '../schedule/pool.ts'
 import { TaskQueue } from '../schedule/queue.ts'
 import { Stream } from '../schedule/stream.ts'
 import { Task } from '../schedule/task.ts'
 import type { AnyFunction } from '../tasks/known.ts'
+import { buildCall, buildStreamOpener, buildTask } from './build-task.ts'
 import type { Calls, Result, Speed, Variables, Yielded } from './calls.ts'
-import { callOf, streamOf, taskOf } from './composing.ts'
-import { namespaceOf } from './ns.ts'
+import { createNamespace } from './ns.ts'
 import { readSources } from './sources.ts'
 
 /** The counters and state of an engine. */
@@ -33,34 +33,34 @@ export interface EngineStatistics {
 type Values = Readonly<Record<string, unknown>>
 
 /** The state that an `Engine` shares with the copies that `with` returns. */
-interface Own {
+interface EngineState {
   readonly engineQueue: EngineQueue
   readonly queue: TaskQueue
   group: string
   engine: Engine | null
 }
 
-const owns = new WeakMap<EngineQueue, Own>()
+const states = new WeakMap<EngineQueue, EngineState>()
 
-function ownOf(engineQueue: EngineQueue): Own {
-  const known = owns.get(engineQueue)
+function getState(engineQueue: EngineQueue): EngineState {
+  const known = states.get(engineQueue)
   if (known !== undefined) return known
   const pool = new Pool()
   pool.add(engineQueue)
   // These tasks cannot go to another engine, so they are all sent immediately
-  const own: Own = {
+  const state: EngineState = {
     engineQueue,
     queue: new TaskQueue(pool, Number.POSITIVE_INFINITY),
     group: '',
     engine: null,
   }
-  owns.set(engineQueue, own)
-  return own
+  states.set(engineQueue, state)
+  return state
 }
 
 /** Returns the queue for tasks that must run on this engine. */
-export function ownQueueOf(engineQueue: EngineQueue): TaskQueue {
-  return ownOf(engineQueue).queue
+export function getTaskQueue(engineQueue: EngineQueue): TaskQueue {
+  return getState(engineQueue).queue
 }
 
 /**
@@ -74,51 +74,51 @@ export function ownQueueOf(engineQueue: EngineQueue): TaskQueue {
  * ```
  */
 export class Engine implements Calls, AsyncDisposable {
-  readonly #own: Own
+  readonly #state: EngineState
   readonly #options: TaskOptions
 
-  private constructor(own: Own, options: TaskOptions) {
-    this.#own = own
+  private constructor(state: EngineState, options: TaskOptions) {
+    this.#state = state
     this.#options = options
   }
 
   /** @internal */
   static of(engineQueue: EngineQueue, group?: string): Engine {
-    const own = ownOf(engineQueue)
-    if (group !== undefined) own.group = group
-    own.engine ??= new Engine(own, {})
-    return own.engine
+    const state = getState(engineQueue)
+    if (group !== undefined) state.group = group
+    state.engine ??= new Engine(state, {})
+    return state.engine
   }
 
   /** @internal */
   static queueOf(engine: Engine): EngineQueue {
-    if (!(#own in Object(engine))) throw new TypeError(`${String(engine)} is not an engine`)
-    return engine.#own.engineQueue
+    if (!(#state in Object(engine))) throw new TypeError(`${String(engine)} is not an engine`)
+    return engine.#state.engineQueue
   }
 
   /** The engine's name in this program, such as `python-2`. */
   get name(): string {
-    return this.#own.engineQueue.name
+    return this.#state.engineQueue.name
   }
 
   /** The `group` option that the engine was started with; empty by default. */
   get group(): string {
-    return this.#own.group
+    return this.#state.group
   }
 
   /** The information that the engine reported when it started. */
   get info(): Readonly<EngineInfo> {
-    return this.#own.engineQueue.info
+    return this.#state.engineQueue.info
   }
 
   /** Whether the engine has running or queued tasks. */
   get busy(): boolean {
-    return this.#own.engineQueue.pending > 0 || this.#own.queue.length > 0
+    return this.#state.engineQueue.pending > 0 || this.#state.queue.length > 0
   }
 
   /** A snapshot of the engine's counters and state. */
   get statistics(): EngineStatistics {
-    const { engineQueue, queue } = this.#own
+    const { engineQueue, queue } = this.#state
     return { ...engineQueue.statistics, waiting: engineQueue.pending + queue.length }
   }
 
@@ -134,7 +134,7 @@ export class Engine implements Calls, AsyncDisposable {
    */
   // biome-ignore lint/suspicious/noExplicitAny: the types of variables in another process are unknown
   get ns(): any {
-    return namespaceOf(
+    return createNamespace(
       (path) => this.#call('look', path),
       (path, args) => this.#call('apply', path, args),
     )
@@ -148,8 +148,8 @@ export class Engine implements Calls, AsyncDisposable {
   get<T = unknown>(name: string): Promise<T>
   get<T extends Variables = Record<string, unknown>>(names: readonly NoInfer<keyof T & string>[]): Promise<T>
   async get<T>(names: string | readonly string[]): Promise<T> {
-    if (typeof names === 'string') checkText('name', names)
-    else checkTexts('names', names)
+    if (typeof names === 'string') checkString('name', names)
+    else checkStrings('names', names)
     return this.#call('get', names)
   }
 
@@ -162,11 +162,11 @@ export class Engine implements Calls, AsyncDisposable {
   }
 
   async evaluate<T = unknown>(code: string, values?: Values): Promise<T> {
-    return this.#run('evaluate', code, values)
+    return this.#runCode('evaluate', code, values)
   }
 
   async execute(code: string, values?: Values): Promise<void> {
-    await this.#run('execute', code, values)
+    await this.#runCode('execute', code, values)
   }
 
   async volatile<T extends Variables = Record<string, unknown>>(
@@ -174,13 +174,13 @@ export class Engine implements Calls, AsyncDisposable {
     names: readonly NoInfer<keyof T & string>[],
     values?: Values,
   ): Promise<T> {
-    checkTexts('names', names)
-    return this.#run('volatile', code, names, values)
+    checkStrings('names', names)
+    return this.#runCode('volatile', code, names, values)
   }
 
   async import(module: string, name?: string): Promise<void> {
-    checkText('module', module)
-    if (name !== undefined) checkText('name', name)
+    checkString('module', module)
+    if (name !== undefined) checkString('name', name)
     await this.#call('import', module, name ?? null)
   }
 
@@ -190,21 +190,23 @@ export class Engine implements Calls, AsyncDisposable {
 
   async run<F extends AnyFunction>(task: F, ...args: Parameters<F>): Promise<Result<F>> {
     this.#checkAlive()
-    const parts = taskOf(task, args, this.#options, this.run)
+    const parts = buildTask(task, args, this.#options, this.run)
     try {
-      return (await this.#own.queue.run(new Task(parts))) as Result<F>
+      return (await this.#state.queue.run(new Task(parts))) as Result<F>
     } catch (error) {
-      throw withAwaiters(error)
+      throw addAsyncStack(error)
     }
   }
 
   /** Runs a generator in this engine and yields its items. See {@link Engines.stream}. */
   stream<F extends AnyFunction>(task: F, ...args: Parameters<F>): AsyncIterableIterator<Yielded<F>> {
     this.#checkAlive()
-    const opening = streamOf(task, args, this.#options, originOf(this.stream))
-    return new Stream({ opening, queue: this.#own.queue, queueOf: ownQueueOf }) as AsyncIterableIterator<
-      Yielded<F>
-    >
+    const buildOpener = buildStreamOpener(task, args, this.#options, captureOrigin(this.stream))
+    return new Stream({
+      buildOpener,
+      queue: this.#state.queue,
+      getTaskQueue,
+    }) as AsyncIterableIterator<Yielded<F>>
   }
 
   async ping(): Promise<number> {
@@ -220,28 +222,28 @@ export class Engine implements Calls, AsyncDisposable {
 
   async interrupt(): Promise<void> {
     this.#checkAlive()
-    this.#own.engineQueue.interrupt()
+    this.#state.engineQueue.interrupt()
   }
 
   async restart(): Promise<void> {
     this.#checkAlive()
-    await this.#own.engineQueue.restart()
+    await this.#state.engineQueue.restart()
   }
 
   /** Resolves when the engine has finished all its tasks. */
   async idle({ signal }: { signal?: AbortSignal } = {}): Promise<void> {
-    await this.#own.engineQueue.idle(signal)
+    await this.#state.engineQueue.idle(signal)
   }
 
   /** Returns a view of the same engine that applies these options to its tasks. */
   with(options: TaskOptions): Engine {
     checkTaskOptions(options)
-    return new Engine(this.#own, combined(this.#options, options))
+    return new Engine(this.#state, mergeOptions(this.#options, options))
   }
 
   /** Stops the engine. Its tasks are interrupted, and its process has 5 seconds to exit normally. */
   async close(): Promise<void> {
-    await this.#own.engineQueue.close()
+    await this.#state.engineQueue.close()
   }
 
   /** Calls {@link close}, for `await using`. */
@@ -256,22 +258,22 @@ export class Engine implements Calls, AsyncDisposable {
   }
 
   /** Sends a call that runs code. The last argument holds the variables to set first. */
-  #run<T>(name: string, code: string, ...rest: [...unknown[], Values | undefined]): Promise<T> {
-    checkText('code', code)
+  #runCode<T>(name: string, code: string, ...rest: [...unknown[], Values | undefined]): Promise<T> {
+    checkString('code', code)
     const values = rest.pop()
     if (values !== undefined) checkValues(values)
     return this.#call(name, code, ...rest, values ?? null)
   }
 
   #checkAlive(): void {
-    const { name, isGone } = this.#own.engineQueue
+    const { name, isGone } = this.#state.engineQueue
     if (isGone)
       throw new Error(`The engine ${name} has ended: it was closed, or it died and could not be replaced`)
   }
 
   async #call<T>(name: string, ...args: unknown[]): Promise<T> {
     this.#checkAlive()
-    const parts = callOf(name, args, this.#options, originOf(this.#call))
-    return (await this.#own.queue.run(new Task(parts))) as T
+    const parts = buildCall(name, args, this.#options, captureOrigin(this.#call))
+    return (await this.#state.queue.run(new Task(parts))) as T
   }
 }

@@ -1,14 +1,14 @@
 import { availableParallelism } from 'node:os'
 import { type InspectOptions, inspect } from 'node:util'
-import { checkNames, type OptionNames } from '../common/option-names.ts'
-import { type Origin, originOf, withAwaiters } from '../schedule/errors.ts'
-import { canRun, noEngine } from '../schedule/languages.ts'
+import { checkOptionNames, type OptionNames } from '../common/option-names.ts'
+import { addAsyncStack, captureOrigin, type Origin } from '../schedule/errors.ts'
+import { canRun, createNoEngineError } from '../schedule/languages.ts'
 import { MapRun } from '../schedule/map.ts'
 import {
   checkMapOptions,
   checkTaskOptions,
-  combined,
   type MapOptions,
+  mergeOptions,
   type TaskOptions,
 } from '../schedule/options.ts'
 import { Pool } from '../schedule/pool.ts'
@@ -16,18 +16,18 @@ import { TaskQueue } from '../schedule/queue.ts'
 import type { Items } from '../schedule/source.ts'
 import { Stream } from '../schedule/stream.ts'
 import { Task } from '../schedule/task.ts'
-import { AHEAD } from '../schedule/window.ts'
-import { type AnyFunction, bound, type KnownFunction } from '../tasks/known.ts'
-import { knownFunction } from '../tasks/source.ts'
+import { DEFAULT_AHEAD_MS } from '../schedule/window.ts'
+import { type AnyFunction, bindFunction, type RegisteredFunction } from '../tasks/known.ts'
+import { resolveFunction } from '../tasks/source.ts'
+import { buildStreamOpener, buildTask } from './build-task.ts'
 import type { Result, Speed, Yielded } from './calls.ts'
-import { streamOf, taskOf } from './composing.ts'
-import { type Each, eachOf } from './each.ts'
-import { Engine, ownQueueOf } from './engine.ts'
+import { createEach, type Each } from './each.ts'
+import { Engine, getTaskQueue } from './engine.ts'
 import { HostSearch } from './find.ts'
-import { checkFind, type FindOptions } from './find-options.ts'
+import { checkFindOptions, type FindOptions } from './find-options.ts'
 import { Results } from './results.ts'
-import { checkSsh, type SshOptions, startBySsh } from './ssh.ts'
-import { checkStart, type StartOptions, startLocal } from './start.ts'
+import { checkSshArguments, type SshOptions, startOverSsh } from './ssh.ts'
+import { checkStartOptions, type StartOptions, startLocal } from './start.ts'
 
 /** Criteria for selecting engines. All of them must match. */
 export interface EngineSearch {
@@ -41,10 +41,10 @@ export interface EngineSearch {
   language?: string
 }
 
-const SEARCH: OptionNames<EngineSearch> = { name: true, group: true, host: true, language: true }
+const SEARCH_KEYS: OptionNames<EngineSearch> = { name: true, group: true, host: true, language: true }
 
 /** The state that an `Engines` object shares with the copies that `with` returns. */
-interface Own {
+interface ContainerState {
   readonly engines: Engine[]
   readonly pool: Pool
   readonly queue: TaskQueue
@@ -54,9 +54,9 @@ interface Own {
   search: { close(): Promise<void> } | null
 }
 
-function newOwn(): Own {
+function createState(): ContainerState {
   const pool = new Pool()
-  return { engines: [], pool, queue: new TaskQueue(pool, AHEAD), started: [], search: null }
+  return { engines: [], pool, queue: new TaskQueue(pool, DEFAULT_AHEAD_MS), started: [], search: null }
 }
 
 /**
@@ -69,7 +69,7 @@ function newOwn(): Own {
  * ```
  */
 export class Engines implements Iterable<Engine>, AsyncDisposable {
-  #own: Own = newOwn()
+  #state: ContainerState = createState()
   #options: TaskOptions = {}
 
   /**
@@ -92,7 +92,7 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
    *   message then includes its output)
    */
   static async start(options: StartOptions = {}): Promise<Engines> {
-    checkStart(options)
+    checkStartOptions(options)
     const engineQueues = await startLocal(options, options.count ?? availableParallelism())
     const engines = new Engines()
     engines.adopt(engineQueues.map((engineQueue) => Engine.of(engineQueue, options.group)))
@@ -112,8 +112,8 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
    * ```
    */
   static async ssh(hosts: readonly string[], options: SshOptions = {}): Promise<Engines> {
-    checkSsh(hosts, options)
-    const engineQueues = await startBySsh(hosts, options)
+    checkSshArguments(hosts, options)
+    const engineQueues = await startOverSsh(hosts, options)
     const engines = new Engines()
     engines.adopt(engineQueues.map((engineQueue) => Engine.of(engineQueue, options.group)))
     return engines
@@ -131,65 +131,65 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
    * ```
    */
   static async find(options: FindOptions): Promise<Engines> {
-    checkFind(options)
+    checkFindOptions(options)
     const engines = new Engines()
-    engines.#own.search = await HostSearch.start(options, engines)
+    engines.#state.search = await HostSearch.start(options, engines)
     return engines
   }
 
   /** The engines, except those that were closed elsewhere, or died and could not be replaced. */
-  get #present(): Engine[] {
-    return this.#own.engines.filter((engine) => !Engine.queueOf(engine).isGone)
+  get #liveEngines(): Engine[] {
+    return this.#state.engines.filter((engine) => !Engine.queueOf(engine).isGone)
   }
 
   /** The number of engines. */
   get length(): number {
-    return this.#present.length
+    return this.#liveEngines.length
   }
 
   /** Returns the engine at an index. A negative index counts from the end. */
   at(index: number): Engine | undefined {
-    return this.#present.at(index)
+    return this.#liveEngines.at(index)
   }
 
   /** Returns a range of the engines. The container that started them still owns them. */
   slice(start?: number, end?: number): Engines {
-    return new Engines(this.#present.slice(start, end))
+    return new Engines(this.#liveEngines.slice(start, end))
   }
 
   /** Returns the engines that match all criteria. */
   where(search: EngineSearch): Engines {
-    checkNames(search, SEARCH)
+    checkOptionNames(search, SEARCH_KEYS)
     const { name, group, host, language } = search
-    const fits = (wanted: string | undefined, value: string) => wanted === undefined || wanted === value
+    const matches = (wanted: string | undefined, value: string) => wanted === undefined || wanted === value
     return new Engines(
-      this.#present.filter(
+      this.#liveEngines.filter(
         (engine) =>
-          fits(name, engine.name) &&
-          fits(group, engine.group) &&
-          fits(host, engine.info.host) &&
-          fits(language, engine.info.language),
+          matches(name, engine.name) &&
+          matches(group, engine.group) &&
+          matches(host, engine.info.host) &&
+          matches(language, engine.info.language),
       ),
     )
   }
 
   /** @internal Adds engines and takes ownership of them, so that `close` stops them. */
   adopt(engines: readonly Engine[]): void {
-    this.#own.started.push(...engines)
+    this.#state.started.push(...engines)
     this.add(engines)
   }
 
   /** @internal Returns a new task queue that sends no work in advance, and the options set by `with`. */
   newQueue(): { queue: TaskQueue; options: TaskOptions } {
-    return { queue: new TaskQueue(this.#own.pool, 0), options: this.#options }
+    return { queue: new TaskQueue(this.#state.pool, 0), options: this.#options }
   }
 
   /** Adds engines, which immediately take part in running work. */
   add(engines: Iterable<Engine>): void {
     for (const engine of engines) {
-      if (this.#own.pool.engineQueues.has(Engine.queueOf(engine))) continue
-      this.#own.engines.push(engine)
-      this.#own.pool.add(Engine.queueOf(engine))
+      if (this.#state.pool.engineQueues.has(Engine.queueOf(engine))) continue
+      this.#state.engines.push(engine)
+      this.#state.pool.add(Engine.queueOf(engine))
     }
   }
 
@@ -197,16 +197,16 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
   remove(engines: Iterable<Engine>): void {
     for (const engine of [...engines]) {
       const engineQueue = Engine.queueOf(engine)
-      const index = this.#own.engines.findIndex((each) => Engine.queueOf(each) === engineQueue)
+      const index = this.#state.engines.findIndex((each) => Engine.queueOf(each) === engineQueue)
       if (index === -1) continue
-      this.#own.engines.splice(index, 1)
-      this.#own.pool.remove(engineQueue)
+      this.#state.engines.splice(index, 1)
+      this.#state.pool.remove(engineQueue)
     }
   }
 
   /** Yields the engines. */
   [Symbol.iterator](): IterableIterator<Engine> {
-    return this.#present[Symbol.iterator]()
+    return this.#liveEngines[Symbol.iterator]()
   }
 
   /**
@@ -215,11 +215,11 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
    * @returns the function's result; rejects with a {@link TaskError} if the function throws
    */
   async run<F extends AnyFunction>(task: F, ...args: Parameters<F>): Promise<Result<F>> {
-    const parts = taskOf(task, args, this.#options, this.run)
+    const parts = buildTask(task, args, this.#options, this.run)
     try {
-      return (await this.#own.queue.run(new Task(parts))) as Result<F>
+      return (await this.#state.queue.run(new Task(parts))) as Result<F>
     } catch (error) {
-      throw withAwaiters(error)
+      throw addAsyncStack(error)
     }
   }
 
@@ -239,9 +239,9 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
     options: MapOptions = {},
   ): Results<Result<F>> {
     checkMapOptions(options)
-    const known = knownFunction(task as AnyFunction)
-    const uses = options.args?.length ? bound(known, 'map', options.args) : known
-    return this.#map(uses, items, options, originOf(this.map))
+    const known = resolveFunction(task as AnyFunction)
+    const uses = options.args?.length ? bindFunction(known, 'map', options.args) : known
+    return this.#map(uses, items, options, captureOrigin(this.map))
   }
 
   /**
@@ -259,17 +259,18 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
   ): Results<Result<F>> {
     checkMapOptions(options)
     return this.#map(
-      bound(knownFunction(task), 'starmap', options.args),
+      bindFunction(resolveFunction(task), 'starmap', options.args),
       items,
       options,
-      originOf(this.starmap),
+      captureOrigin(this.starmap),
     )
   }
 
-  #map<T>(uses: KnownFunction, items: Items, options: MapOptions, origin: Origin): Results<T> {
-    const { pool } = this.#own
-    if (![...pool.engineQueues].some((each) => canRun(uses, each))) throw noEngine(uses, pool.engineQueues)
-    return new Results(new MapRun(pool, uses, items, combined(this.#options, options), origin))
+  #map<T>(uses: RegisteredFunction, items: Items, options: MapOptions, origin: Origin): Results<T> {
+    const { pool } = this.#state
+    if (![...pool.engineQueues].some((each) => canRun(uses, each)))
+      throw createNoEngineError(uses, pool.engineQueues)
+    return new Results(new MapRun(pool, uses, items, mergeOptions(this.#options, options), origin))
   }
 
   /**
@@ -286,29 +287,31 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
    * ```
    */
   stream<F extends AnyFunction>(task: F, ...args: Parameters<F>): AsyncIterableIterator<Yielded<F>> {
-    const opening = streamOf(task, args, this.#options, originOf(this.stream))
-    return new Stream({ opening, queue: this.#own.queue, queueOf: ownQueueOf }) as AsyncIterableIterator<
-      Yielded<F>
-    >
+    const buildOpener = buildStreamOpener(task, args, this.#options, captureOrigin(this.stream))
+    return new Stream({
+      buildOpener,
+      queue: this.#state.queue,
+      getTaskQueue,
+    }) as AsyncIterableIterator<Yielded<F>>
   }
 
   /** Returns a view of the same engines that applies these options to every task. */
   with(options: TaskOptions): Engines {
     checkTaskOptions(options)
-    const same = new Engines()
-    same.#own = this.#own
-    same.#options = combined(this.#options, options)
-    return same
+    const view = new Engines()
+    view.#state = this.#state
+    view.#options = mergeOptions(this.#options, options)
+    return view
   }
 
   /** Makes the same call on all engines concurrently. */
   get each(): Each {
-    return eachOf([...this], this.#options, true)
+    return createEach([...this], this.#options, true)
   }
 
   /** Makes the same call on each engine in sequence. */
   get inTurn(): Each {
-    return eachOf([...this], this.#options, false)
+    return createEach([...this], this.#options, false)
   }
 
   /**
@@ -330,8 +333,8 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
    * seconds to exit normally.
    */
   async close(): Promise<void> {
-    const started = this.#own.started.splice(0)
-    await Promise.all([this.#own.search?.close(), ...started.map((engine) => engine.close())])
+    const started = this.#state.started.splice(0)
+    await Promise.all([this.#state.search?.close(), ...started.map((engine) => engine.close())])
     this.remove(started)
   }
 

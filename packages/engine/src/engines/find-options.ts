@@ -1,6 +1,6 @@
 import type { Identity } from 'czmq'
 import type { OptionNames } from '../common/option-names.ts'
-import { checkStart, START_OPTIONS, type StartOptions } from './start.ts'
+import { checkStartOptions, START_OPTIONS, type StartOptions } from './start.ts'
 
 /** The options of {@link Engines.find}. `command`, `env` and `cwd` apply on the hosts. */
 export interface FindOptions extends StartOptions {
@@ -32,11 +32,11 @@ const FIND_OPTIONS: OptionNames<FindOptions> = {
 }
 
 /** The longest delay that a Node.js timer supports. */
-const LONGEST = 2 ** 31 - 1
+const MAX_TIMER_MS = 2 ** 31 - 1
 
 /** @throws TypeError or RangeError if an option is invalid */
-export function checkFind(options: FindOptions): void {
-  checkStart(options, FIND_OPTIONS)
+export function checkFindOptions(options: FindOptions): void {
+  checkStartOptions(options, FIND_OPTIONS)
   const { nameserver, tags = [], session, connectTimeout = 0, patience = 0 } = options
   if (
     [nameserver].flat().length === 0 ||
@@ -57,6 +57,6 @@ export function checkFind(options: FindOptions): void {
       'The engines of a session cannot have maxTasks, maxMemory or spin, because other programs use them, too',
     )
   for (const [name, value] of Object.entries({ connectTimeout, patience }))
-    if (!(value >= 0 && value <= LONGEST))
+    if (!(value >= 0 && value <= MAX_TIMER_MS))
       throw new RangeError(`${name} must be a number of milliseconds, not ${value}`)
 }

@@ -2,7 +2,7 @@ import type { FindOptions } from './find-options.ts'
 import type { KnownHost } from './known-host.ts'
 
 /** Describes why a host or a nameserver could not be used. */
-export function problemOf(error: unknown): string {
+export function describeProblem(error: unknown): string {
   if (!(error instanceof Error)) return String(error)
   if (error.name !== 'AccessDenied') return error.message
   return 'it does not know this program: set certificate to one with its secret key, and copy the public one to the folder of its --clients'
@@ -13,13 +13,13 @@ export function problemOf(error: unknown): string {
  *
  * @param nameserver the reason why no nameserver could be queried, or null if one responded
  */
-export function nothingFound(
+export function createNotFoundError(
   hosts: readonly KnownHost[],
   nameserver: string | null,
   options: FindOptions,
   time: number,
 ): Error {
-  const problems = hosts.map((host) => `${host.service}: ${host.unfit(options) ?? host.problem}`)
+  const problems = hosts.map((host) => `${host.service}: ${host.describeMismatch(options) ?? host.problem}`)
   const none = nameserver ?? 'it knows no hosts. To start one: czmq-engine --nameserver ADDRESS'
   const reasons =
     problems.length > 0 ? problems : [`nameserver ${[options.nameserver].flat().join(', ')}: ${none}`]

@@ -7,9 +7,9 @@ import { RemoteHost } from '../links/remote-host.ts'
 import { EngineDied, TaskError } from '../schedule/errors.ts'
 import { Engine } from './engine.ts'
 import type { FindOptions } from './find-options.ts'
-import { nothingFound, problemOf } from './find-problem.ts'
+import { createNotFoundError, describeProblem } from './find-problem.ts'
 import { KnownHost } from './known-host.ts'
-import { type Start, startEngines, startOf } from './start.ts'
+import { resolveStartOptions, type StartSettings, startEngines } from './start.ts'
 
 /** The container that engines join and leave. */
 interface Container {
@@ -17,38 +17,38 @@ interface Container {
   remove(engines: Iterable<Engine>): void
 }
 
-const CONNECT_TIMEOUT = 5000
-const PATIENCE = 1000
+const DEFAULT_CONNECT_TIMEOUT_MS = 5000
+const DEFAULT_PATIENCE_MS = 1000
 /**
  * How long to wait for a host to report that its engines have exited. The host kills them after 5 seconds.
  */
-const LONGEST_EXIT = 6000
+const EXIT_TIMEOUT_MS = 6000
 
 export class HostSearch {
   readonly #options: FindOptions
-  readonly #start: Start
+  readonly #startSettings: StartSettings
   readonly #engines: Container
   readonly #context: Context
   readonly #connectTimeout: number
-  readonly #known = new Map<string, KnownHost>()
+  readonly #knownHosts = new Map<string, KnownHost>()
   /** The hosts in use, with their engines. */
-  readonly #hosts = new Map<RemoteHost, readonly Engine[]>()
-  readonly #ended = new AbortController()
+  readonly #attachedHosts = new Map<RemoteHost, readonly Engine[]>()
+  readonly #closed = new AbortController()
   /**
    * The reason why no nameserver could be queried; null if one responded, undefined while the query is
    * pending.
    */
-  #problem: string | null | undefined
+  #nameserverProblem: string | null | undefined
   /** Settles `start`: resolves when the first engines join, and rejects if none join in time. */
-  #first: { resolve(): void; reject(reason: Error): void } | null = null
-  #isLate = false
+  #firstJoin: { resolve(): void; reject(reason: Error): void } | null = null
+  #hasTimedOut = false
 
-  private constructor(options: FindOptions, start: Start, engines: Container, context: Context) {
-    this.#start = start
+  private constructor(options: FindOptions, start: StartSettings, engines: Container, context: Context) {
+    this.#startSettings = start
     this.#options = options
     this.#engines = engines
     this.#context = context
-    this.#connectTimeout = options.connectTimeout ?? CONNECT_TIMEOUT
+    this.#connectTimeout = options.connectTimeout ?? DEFAULT_CONNECT_TIMEOUT_MS
   }
 
   /**
@@ -57,30 +57,35 @@ export class HostSearch {
    * @param engines the container to add engines to
    */
   static async start(options: FindOptions, engines: Container): Promise<HostSearch> {
-    const start = startOf(options)
+    const start = resolveStartOptions(options)
     // Imported lazily, so that programs with only local engines do not need the ZeroMQ C library
     const { Context } = await import('@czmq/remote')
-    const { nameserver, certificate, connectTimeout = CONNECT_TIMEOUT, patience = PATIENCE } = options
+    const {
+      nameserver,
+      certificate,
+      connectTimeout = DEFAULT_CONNECT_TIMEOUT_MS,
+      patience = DEFAULT_PATIENCE_MS,
+    } = options
     const context = new Context({
       ...{ nameserver, certificate, patience, linger: patience },
       // Connections must fail before the search times out, so that its error can give their reasons
       connectTimeout: connectTimeout / 2,
     })
     const search = new HostSearch(options, start, engines, context)
-    await search.#begin()
+    await search.#waitForFirstEngines()
     return search
   }
 
-  async #begin(): Promise<void> {
+  async #waitForFirstEngines(): Promise<void> {
     const first = new Promise<void>((resolve, reject) => {
-      this.#first = { resolve, reject }
+      this.#firstJoin = { resolve, reject }
     })
     const deadline = setTimeout(() => {
-      this.#isLate = true
-      this.#giveUp()
+      this.#hasTimedOut = true
+      this.#failIfTimedOut()
     }, this.#connectTimeout)
-    void this.#follow()
-    void this.#findProblem()
+    void this.#watchHosts()
+    void this.#probeNameservers()
     try {
       await first
     } catch (error) {
@@ -92,85 +97,86 @@ export class HostSearch {
   }
 
   /** Queries the nameservers once, because `watch` does not report that they are unreachable. */
-  async #findProblem(): Promise<void> {
+  async #probeNameservers(): Promise<void> {
     try {
       await this.#context.list({ interface: ENGINES })
-      this.#problem = null
+      this.#nameserverProblem = null
     } catch (error) {
-      this.#problem = problemOf(error)
+      this.#nameserverProblem = describeProblem(error)
     }
-    this.#giveUp()
+    this.#failIfTimedOut()
   }
 
   /** Stops searching, closes the engines and disconnects from all hosts. */
   async close(): Promise<void> {
-    this.#ended.abort()
-    for (const host of this.#known.values()) host.forget()
+    this.#closed.abort()
+    for (const host of this.#knownHosts.values()) host.cancelBackoff()
     await Promise.all(
-      [...this.#hosts].map(([host, engines]) => closeEngines(engines).then(() => host.leave())),
+      [...this.#attachedHosts].map(([host, engines]) => closeEngines(engines).then(() => host.leave())),
     )
     await this.#context.close()
   }
 
-  async #follow(): Promise<void> {
-    const { signal } = this.#ended
-    for await (const change of this.#context.watch({ interface: ENGINES }, { signal })) this.#changed(change)
+  async #watchHosts(): Promise<void> {
+    const { signal } = this.#closed
+    for await (const change of this.#context.watch({ interface: ENGINES }, { signal }))
+      this.#handleChange(change)
   }
 
-  #changed({ type, record }: NameChange): void {
-    const host = this.#known.get(record.service) ?? new KnownHost(record)
+  #handleChange({ type, record }: NameChange): void {
+    const host = this.#knownHosts.get(record.service) ?? new KnownHost(record)
     host.record = record
-    host.isGone = type === 'gone'
-    this.#known.set(record.service, host)
+    host.isUnregistered = type === 'gone'
+    this.#knownHosts.set(record.service, host)
     // Keep a host that is in use, because it may still be running even though its record is gone
-    if (host.isGone && host.used === 0) this.#forget(host)
-    else this.#fill()
+    if (host.isUnregistered && host.enginesInUse === 0) this.#forget(host)
+    else this.#requestEngines()
   }
 
   #forget(host: KnownHost): void {
-    host.forget()
-    this.#known.delete(host.service)
+    host.cancelBackoff()
+    this.#knownHosts.delete(host.service)
   }
 
   /** Asks hosts to start engines until `count` is reached. */
-  #fill(): void {
+  #requestEngines(): void {
     const { count: wanted = Number.POSITIVE_INFINITY } = this.#options
-    const hosts = [...this.#known.values()]
+    const hosts = [...this.#knownHosts.values()]
     for (const host of hosts) {
-      const missing = wanted - hosts.reduce((sum, { used }) => sum + used, 0)
-      const count = Math.min(missing, host.offers(this.#options))
-      if (count > 0 && !this.#ended.signal.aborted) void this.#use(host, count)
+      const missing = wanted - hosts.reduce((sum, { enginesInUse }) => sum + enginesInUse, 0)
+      const count = Math.min(missing, host.countAvailable(this.#options))
+      if (count > 0 && !this.#closed.signal.aborted) void this.#useHost(host, count)
     }
   }
 
   /** Uses a host's engines until the connection ends, then schedules a retry. */
-  async #use(known: KnownHost, count: number): Promise<void> {
-    const id = known.lost.pop() ?? randomUUID()
-    known.used += count
+  async #useHost(known: KnownHost, count: number): Promise<void> {
+    const id = known.endedIds.pop() ?? randomUUID()
+    known.enginesInUse += count
     try {
       await this.#attach(known, count, id)
       known.problem = null
     } catch (error) {
-      this.#failed(known, error)
+      this.#handleFailure(known, error)
     }
-    known.used -= count
-    known.lost.push(id)
-    if (this.#ended.signal.aborted) return
-    if (known.isGone && known.used === 0) this.#forget(known)
-    else known.rest(() => this.#fill())
-    this.#giveUp()
+    known.enginesInUse -= count
+    known.endedIds.push(id)
+    if (this.#closed.signal.aborted) return
+    if (known.isUnregistered && known.enginesInUse === 0) this.#forget(known)
+    else known.backOff(() => this.#requestEngines())
+    this.#failIfTimedOut()
     // Other hosts may have spare engines
-    this.#fill()
+    this.#requestEngines()
   }
 
   /** An error of `setup` ends the search, unless another host has provided engines. */
-  #failed(known: KnownHost, error: unknown): void {
-    const problem = problemOf(error)
+  #handleFailure(known: KnownHost, error: unknown): void {
+    const problem = describeProblem(error)
     if (
       error instanceof TaskError ||
       (error instanceof EngineDied && (error.signal ?? error.exitCode) !== null)
     ) {
-      if (this.#first !== null) this.#first.reject(error)
+      if (this.#firstJoin !== null) this.#firstJoin.reject(error)
       else if (problem !== known.problem)
         process.emitWarning(`${known.service} is not used, because setup failed there: ${problem}`)
     }
@@ -180,36 +186,43 @@ export class HostSearch {
   async #attach({ service }: KnownHost, count: number, id: string): Promise<void> {
     const { session } = this.#options
     const host = await RemoteHost.attach(this.#context, service, session ? { id, session } : { id })
-    this.#hosts.set(host, [])
+    this.#attachedHosts.set(host, [])
     let engines: Engine[] = []
     try {
-      const engineQueues = await startEngines(this.#start, count, (receive) => host.connect(receive))
+      const engineQueues = await startEngines(this.#startSettings, count, (receive) => host.connect(receive))
       engines = engineQueues.map((engineQueue) => Engine.of(engineQueue, this.#options.group))
       this.#engines.add(engines)
-      this.#hosts.set(host, engines)
-      this.#first?.resolve()
-      this.#first = null
+      this.#attachedHosts.set(host, engines)
+      this.#firstJoin?.resolve()
+      this.#firstJoin = null
       await host.ending
       this.#engines.remove(engines)
       await Promise.race([host.ended, Promise.all(engines.map((engine) => engine.idle()))])
     } finally {
       await host.leave()
-      this.#hosts.delete(host)
+      this.#attachedHosts.delete(host)
     }
   }
 
   /** Rejects `start` if the timeout has passed and no attempt is still in progress. */
-  #giveUp(): void {
-    const hosts = [...this.#known.values()]
-    if (!this.#isLate || this.#problem === undefined || hosts.some(({ used }) => used > 0)) return
-    this.#first?.reject(nothingFound(hosts, this.#problem, this.#options, this.#connectTimeout))
+  #failIfTimedOut(): void {
+    const hosts = [...this.#knownHosts.values()]
+    if (
+      !this.#hasTimedOut ||
+      this.#nameserverProblem === undefined ||
+      hosts.some(({ enginesInUse }) => enginesInUse > 0)
+    )
+      return
+    this.#firstJoin?.reject(
+      createNotFoundError(hosts, this.#nameserverProblem, this.#options, this.#connectTimeout),
+    )
   }
 }
 
 /** Resolves when the engines have exited, so their files are complete and their output has arrived. */
 function closeEngines(engines: readonly Engine[]): Promise<void> {
   return new Promise((resolve) => {
-    const deadline = setTimeout(resolve, LONGEST_EXIT)
+    const deadline = setTimeout(resolve, EXIT_TIMEOUT_MS)
     void Promise.all(engines.map((engine) => engine.close())).then(() => {
       clearTimeout(deadline)
       resolve()

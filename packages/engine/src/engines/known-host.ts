@@ -2,20 +2,20 @@ import type { NameRecord } from '@czmq/remote'
 import type { HostData } from '../host/service-api.ts'
 import type { FindOptions } from './find-options.ts'
 
-const [FIRST_PAUSE, LONGEST_PAUSE] = [200, 5000]
+const [MIN_BACKOFF_MS, MAX_BACKOFF_MS] = [200, 5000]
 
 /** A host that a nameserver has reported. */
 export class KnownHost {
   record: NameRecord
   /** The number of its engines that are in use or starting. */
-  used = 0
+  enginesInUse = 0
   /** The ids of ended attachments. Reusing an id makes the host stop any engines left over from it. */
-  readonly lost: string[] = []
+  readonly endedIds: string[] = []
   /** The reason why the last attempt to use the host failed. */
   problem: string | null = null
   /** Whether the host's record has been removed from the nameservers. */
-  isGone = false
-  #pause = FIRST_PAUSE
+  isUnregistered = false
+  #backoffMs = MIN_BACKOFF_MS
   #timer: NodeJS.Timeout | null = null
 
   constructor(record: NameRecord) {
@@ -27,15 +27,15 @@ export class KnownHost {
   }
 
   /** Returns the number of additional engines that the host can provide now. */
-  offers(options: FindOptions): number {
-    if (this.#timer !== null || this.unfit(options) !== null) return 0
+  countAvailable(options: FindOptions): number {
+    if (this.#timer !== null || this.describeMismatch(options) !== null) return 0
     // Attach to a session only once, because a second attachment would get the same engines
-    if (options.session !== undefined && this.used > 0) return 0
-    return (this.#data?.count ?? 0) - this.used
+    if (options.session !== undefined && this.enginesInUse > 0) return 0
+    return (this.#data?.count ?? 0) - this.enginesInUse
   }
 
   /** Returns the reason why the host does not match the options, or null if it matches. */
-  unfit({ language = 'node', tags = [] }: FindOptions): string | null {
+  describeMismatch({ language = 'node', tags = [] }: FindOptions): string | null {
     if (this.#data === null) return 'it does not say which engines it has'
     if (this.#data.languages[language] === undefined) return `it has no engines for ${language}`
     const missing = tags.filter((tag) => !this.record.metadata.includes(tag))
@@ -50,17 +50,17 @@ export class KnownHost {
   }
 
   /** Suspends use of the host, with exponential backoff, and then calls the callback. */
-  rest(then: () => void): void {
+  backOff(callback: () => void): void {
     if (this.#timer !== null) return
-    if (this.problem === null) this.#pause = FIRST_PAUSE
+    if (this.problem === null) this.#backoffMs = MIN_BACKOFF_MS
     this.#timer = setTimeout(() => {
       this.#timer = null
-      then()
-    }, this.#pause)
-    this.#pause = Math.min(2 * this.#pause, LONGEST_PAUSE)
+      callback()
+    }, this.#backoffMs)
+    this.#backoffMs = Math.min(2 * this.#backoffMs, MAX_BACKOFF_MS)
   }
 
-  forget(): void {
+  cancelBackoff(): void {
     clearTimeout(this.#timer ?? undefined)
   }
 }

@@ -7,19 +7,19 @@ type Path = readonly string[]
  * @param look fetches the value at a path
  * @param apply calls the function at a path
  */
-export function namespaceOf(
+export function createNamespace(
   look: (path: Path) => Promise<unknown>,
   apply: (path: Path, args: readonly unknown[]) => Promise<unknown>,
 ): unknown {
-  const member = (path: Path): unknown =>
+  const createMember = (path: Path): unknown =>
     new Proxy(() => {}, {
       get: (_, key) => {
         if (key === Symbol.toPrimitive) return () => refuseToConvert(path)
         // JSON.stringify would call toJSON in the engine, and never await the result
         if (typeof key === 'symbol' || key === 'toJSON') return undefined
         // Members are thenable, so that they can be awaited. The namespace itself is not
-        if (key === 'then') return path.length === 0 ? undefined : thenOf(() => look(path))
-        return member([...path, key])
+        if (key === 'then') return path.length === 0 ? undefined : createThen(() => look(path))
+        return createMember([...path, key])
       },
       apply: (_, _self, args) => {
         if (path.length === 0) throw new TypeError('ns is not a function. Call one of its members: ns.f(…)')
@@ -34,7 +34,7 @@ export function namespaceOf(
         )
       },
     })
-  return member([])
+  return createMember([])
 }
 
 function refuseToConvert(path: Path): never {
@@ -42,6 +42,6 @@ function refuseToConvert(path: Path): never {
   throw new TypeError(`${name} is a value in the engine, which must be awaited first: (await engine.${name})`)
 }
 
-function thenOf(fetch: () => Promise<unknown>): Promise<unknown>['then'] {
+function createThen(fetch: () => Promise<unknown>): Promise<unknown>['then'] {
   return (fulfilled, rejected) => fetch().then(fulfilled, rejected)
 }

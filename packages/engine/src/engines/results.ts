@@ -33,19 +33,19 @@ type ItemOutcome = Pick<Outcome, 'index' | 'value' | 'failed'>
  */
 export class Results<T, S = Settled<T>> implements AsyncIterable<T> {
   readonly #run: ResultRun
-  readonly #settledOf: (outcome: never) => S
-  #isRead = false
+  readonly #toSettled: (outcome: never) => S
+  #hasStarted = false
 
   /** @internal @param toSettled converts an outcome to the value that `settled` yields */
-  constructor(run: ResultRun, toSettled: (outcome: never) => unknown = settledOf<T>) {
+  constructor(run: ResultRun, toSettled: (outcome: never) => unknown = toSettledResult<T>) {
     this.#run = run
-    this.#settledOf = toSettled as (outcome: never) => S
+    this.#toSettled = toSettled as (outcome: never) => S
   }
 
   /** Starts the map and yields its results. */
   [Symbol.asyncIterator](): AsyncIterableIterator<T> {
     this.#begin(false)
-    return new Reader(this.#run, resultOf<T>)
+    return new Reader(this.#run, unwrapOutcome<T>)
   }
 
   /** Resolves to all results, in input order unless `ordered` is false. */
@@ -57,7 +57,7 @@ export class Results<T, S = Settled<T>> implements AsyncIterable<T> {
         let outcome = this.#run.take()
         if (outcome === undefined) outcome = await this.#run.wait()
         if (outcome === null) return values
-        values.push(resultOf(outcome))
+        values.push(unwrapOutcome(outcome))
       }
     } catch (error) {
       await this.#run.cancel(error)
@@ -68,7 +68,7 @@ export class Results<T, S = Settled<T>> implements AsyncIterable<T> {
   /** Yields one outcome for each item, whether it succeeded or failed. */
   settled(): AsyncIterableIterator<S> {
     this.#begin(true)
-    return new Reader(this.#run, this.#settledOf)
+    return new Reader(this.#run, this.#toSettled)
   }
 
   /** Formats the object for `console.log`. */
@@ -77,9 +77,9 @@ export class Results<T, S = Settled<T>> implements AsyncIterable<T> {
   }
 
   #begin(isSettling: boolean): void {
-    if (this.#isRead)
+    if (this.#hasStarted)
       throw new Error('The results of a map can be read only once. To keep them, call toArray()')
-    this.#isRead = true
+    this.#hasStarted = true
     this.#run.begin(isSettling)
   }
 }
@@ -96,8 +96,8 @@ class Reader<T> implements AsyncIterableIterator<T> {
   next(): Promise<IteratorResult<T>> {
     try {
       const outcome = this.#run.take()
-      if (outcome === undefined) return this.#run.wait().then((later) => this.#give(later))
-      return Promise.resolve(this.#give(outcome))
+      if (outcome === undefined) return this.#run.wait().then((later) => this.#toIteratorResult(later))
+      return Promise.resolve(this.#toIteratorResult(outcome))
     } catch (error) {
       return Promise.reject(error)
     }
@@ -112,7 +112,7 @@ class Reader<T> implements AsyncIterableIterator<T> {
     return this
   }
 
-  #give(outcome: ItemOutcome | null): IteratorResult<T> {
+  #toIteratorResult(outcome: ItemOutcome | null): IteratorResult<T> {
     if (outcome === null) return { done: true, value: undefined }
     try {
       return { done: false, value: this.#convert(outcome as never) }
@@ -123,12 +123,12 @@ class Reader<T> implements AsyncIterableIterator<T> {
   }
 }
 
-function resultOf<T>({ value, failed }: ItemOutcome): T {
+function unwrapOutcome<T>({ value, failed }: ItemOutcome): T {
   if (failed) throw value
   return value as T
 }
 
-function settledOf<T>({ index, engineQueue, value, failed }: Outcome): Settled<T> {
+function toSettledResult<T>({ index, engineQueue, value, failed }: Outcome): Settled<T> {
   const engine = Engine.of(engineQueue)
   if (failed) return { status: 'rejected', engine, index, reason: value }
   return { status: 'fulfilled', engine, index, value: value as T }

@@ -11,13 +11,13 @@ import { fileURLToPath } from 'node:url'
 export function readSources(files: readonly (string | URL)[]): Promise<[name: string, text: string][]> {
   return Promise.all(
     files.map(async (file) => {
-      const path = pathOf(file)
+      const path = toPath(file)
       return [basename(path), await readFile(path, 'utf8')] as [string, string]
     }),
   )
 }
 
-function pathOf(file: string | URL): string {
+function toPath(file: string | URL): string {
   if (typeof file !== 'string' && !(file instanceof URL))
     throw new TypeError('install() takes paths of source files, or their URLs')
   return file instanceof URL || file.startsWith('file:') ? fileURLToPath(file) : file

@@ -1,11 +1,18 @@
 import type { OptionNames } from '../common/option-names.ts'
-import { threadsFor } from '../host/environment.ts'
+import { computeThreadLimit } from '../host/environment.ts'
 import { SshLink } from '../links/ssh.ts'
 import { checkHost, type SshSettings } from '../links/ssh-command.ts'
-import { Logins } from '../links/ssh-logins.ts'
+import { LoginLimiter } from '../links/ssh-logins.ts'
 import type { EngineQueue } from '../schedule/engine-queue.ts'
 import { TaskError } from '../schedule/errors.ts'
-import { checkStart, START_OPTIONS, type Start, type StartOptions, startEngines, startOf } from './start.ts'
+import {
+  checkStartOptions,
+  resolveStartOptions,
+  START_OPTIONS,
+  type StartOptions,
+  type StartSettings,
+  startEngines,
+} from './start.ts'
 
 /**
  * The options of {@link Engines.ssh}. `count` applies per host; `command` and `cwd` are paths on the host.
@@ -18,11 +25,11 @@ export interface SshOptions extends StartOptions {
 const SSH_OPTIONS: OptionNames<SshOptions> = { ssh: true, ...START_OPTIONS }
 
 /** @throws TypeError or RangeError if a host or an option is invalid */
-export function checkSsh(hosts: readonly string[], options: SshOptions): void {
+export function checkSshArguments(hosts: readonly string[], options: SshOptions): void {
   if (!Array.isArray(hosts) || hosts.length === 0)
     throw new TypeError("hosts must be a list of at least one name: Engines.ssh(['n1', 'ada@n2'])")
   for (const host of hosts) checkHost(host)
-  checkStart(options, SSH_OPTIONS)
+  checkStartOptions(options, SSH_OPTIONS)
   if (/[\r\n]/.test(options.command ?? '')) throw new TypeError('command must be a path without line ends')
   const { timeout = 1 } = options.ssh ?? {}
   if (!(timeout > 0 && timeout < 2 ** 31))
@@ -30,10 +37,10 @@ export function checkSsh(hosts: readonly string[], options: SshOptions): void {
 }
 
 /** Starts engines on all hosts. If any host fails, the engines on the other hosts are closed. */
-export async function startBySsh(hosts: readonly string[], options: SshOptions): Promise<EngineQueue[]> {
-  const [start, logins] = [startOf(options), new Logins()]
+export async function startOverSsh(hosts: readonly string[], options: SshOptions): Promise<EngineQueue[]> {
+  const [start, logins] = [resolveStartOptions(options), new LoginLimiter()]
   const starts = await Promise.allSettled(
-    hosts.map((host) => startOn(host, { ...start, ssh: options.ssh }, logins)),
+    hosts.map((host) => startOnHost(host, { ...start, ssh: options.ssh }, logins)),
   )
   const engineQueues = starts.flatMap((each) => (each.status === 'fulfilled' ? each.value : []))
   const errors = starts.flatMap((each) => (each.status === 'rejected' ? [each.reason as Error] : []))
@@ -44,14 +51,18 @@ export async function startBySsh(hosts: readonly string[], options: SshOptions):
   throw new AggregateError(errors, errors.map(({ message }) => message).join('\n'))
 }
 
-async function startOn(
+async function startOnHost(
   host: string,
-  options: Start & Pick<SshOptions, 'ssh'>,
-  logins: Logins,
+  options: StartSettings & Pick<SshOptions, 'ssh'>,
+  logins: LoginLimiter,
 ): Promise<EngineQueue[]> {
   const { language = 'node', command, ssh = {} } = options
   const connection = await logins.connect({ host, language, command, settings: ssh })
   const connectTo = (receive: ConstructorParameters<typeof SshLink>[1]) => new SshLink(connection, receive)
   const { count = connection.processors } = options
-  return startEngines({ ...options, threads: threadsFor(connection.processors, count) }, count, connectTo)
+  return startEngines(
+    { ...options, threads: computeThreadLimit(connection.processors, count) },
+    count,
+    connectTo,
+  )
 }

@@ -1,17 +1,17 @@
 import { availableParallelism } from 'node:os'
-import { checkRecord, checkText, checkTexts, shown } from '../common/checks.ts'
-import { checkNames, type OptionNames } from '../common/option-names.ts'
-import { threadsFor } from '../host/environment.ts'
+import { checkRecord, checkString, checkStrings, formatValue } from '../common/checks.ts'
+import { checkOptionNames, type OptionNames } from '../common/option-names.ts'
+import { computeThreadLimit } from '../host/environment.ts'
 import { Host } from '../host/host.ts'
 import type { EngineOptions } from '../host/options.ts'
 import type { Link, Receiver } from '../links/link.ts'
 import type { EngineQueue } from '../schedule/engine-queue.ts'
-import { originOf } from '../schedule/errors.ts'
+import { captureOrigin } from '../schedule/errors.ts'
 import type { Setup } from '../schedule/setup.ts'
-import { type AnyFunction, bound } from '../tasks/known.ts'
-import { knownFunction } from '../tasks/source.ts'
-import { LinkEngines } from './link-engines.ts'
-import type { Output } from './printing.ts'
+import { type AnyFunction, bindFunction } from '../tasks/known.ts'
+import { resolveFunction } from '../tasks/source.ts'
+import { LinkRouter } from './link-router.ts'
+import type { Output } from './output-printer.ts'
 
 /** The options for starting engines. */
 export interface StartOptions {
@@ -64,9 +64,9 @@ export interface StartOptions {
 }
 
 /** The limit for `count` and `concurrency`. Each engine is a process. */
-const MOST_ENGINES = 1024
+const MAX_ENGINES = 1024
 /** The same limit as for czmq's sockets. */
-const LONGEST_SPIN = 10_000
+const MAX_SPIN_US = 10_000
 
 export const START_OPTIONS: OptionNames<StartOptions> = {
   ...{ count: true, language: true, command: true, args: true, env: true, cwd: true, spin: true },
@@ -77,18 +77,18 @@ export const START_OPTIONS: OptionNames<StartOptions> = {
  * @param names the option names that the calling method accepts
  * @throws TypeError or RangeError if an option is invalid
  */
-export function checkStart(
+export function checkStartOptions(
   options: StartOptions,
   names: Readonly<Record<string, true>> = START_OPTIONS,
 ): void {
   checkRecord('options', options)
-  checkNames(options, names)
+  checkOptionNames(options, names)
   const { count = 1, language = 'node', concurrency = 1, output } = options
   if (language !== 'node' && language !== 'python')
     throw new TypeError(`language must be 'node' or 'python', not ${JSON.stringify(language)}`)
   for (const [name, value] of Object.entries({ count, concurrency }))
-    if (!Number.isInteger(value) || value < 1 || value > MOST_ENGINES)
-      throw new RangeError(`${name} must be a whole number from 1 to ${MOST_ENGINES}, not ${value}`)
+    if (!Number.isInteger(value) || value < 1 || value > MAX_ENGINES)
+      throw new RangeError(`${name} must be a whole number from 1 to ${MAX_ENGINES}, not ${value}`)
   if (output !== undefined && output !== 'inherit' && output !== 'ignore' && typeof output !== 'function')
     throw new TypeError("output must be 'inherit', 'ignore' or a function")
   checkCommand(options)
@@ -97,8 +97,8 @@ export function checkStart(
 }
 
 function checkSpin({ spin = 0 }: StartOptions): void {
-  if (Number.isInteger(spin) && spin >= 0 && spin <= LONGEST_SPIN) return
-  const message = `spin must be a whole number of microseconds from 0 to ${LONGEST_SPIN}, not ${shown(spin)}`
+  if (Number.isInteger(spin) && spin >= 0 && spin <= MAX_SPIN_US) return
+  const message = `spin must be a whole number of microseconds from 0 to ${MAX_SPIN_US}, not ${formatValue(spin)}`
   throw typeof spin === 'number'
     ? Object.assign(new RangeError(message), { code: 'ERR_OUT_OF_RANGE' })
     : Object.assign(new TypeError(message), { code: 'ERR_INVALID_ARG_TYPE' })
@@ -112,38 +112,38 @@ function checkLimits({ maxTasks = 1, maxMemory = 1 }: StartOptions): void {
 }
 
 /** Start options with `setup` already encoded, so that it is encoded only once for all hosts. */
-export interface Start extends Omit<StartOptions, 'setup'> {
+export interface StartSettings extends Omit<StartOptions, 'setup'> {
   setup?: Setup | undefined
   /** The thread limit for each engine's numeric libraries. */
   threads?: number | undefined
 }
 
 /** @throws TypeError if `setup` cannot be sent, or is in another language */
-export function startOf({ setup, ...options }: StartOptions): Start {
+export function resolveStartOptions({ setup, ...options }: StartOptions): StartSettings {
   if (setup === undefined) return options
   const [task, ...args] = Array.isArray(setup) ? setup : [setup]
   if (typeof task !== 'function')
     throw new TypeError('setup must be a task, or a list of a task and its arguments')
-  const uses = bound(knownFunction(task), 'setup', args)
+  const uses = bindFunction(resolveFunction(task), 'setup', args)
   const { language = 'node' } = options
   if (uses.language !== undefined && uses.language !== language)
     throw new TypeError(
       `setup is a task for the language '${uses.language}', but the engines run '${language}'`,
     )
-  return { ...options, setup: { uses, origin: originOf(startOf) } }
+  return { ...options, setup: { uses, origin: captureOrigin(resolveStartOptions) } }
 }
 
 function checkCommand({ command, args, env, cwd, group }: StartOptions): void {
   for (const [name, value] of Object.entries({ command, cwd, group }))
-    if (value !== undefined) checkText(name, value)
-  if (args !== undefined) checkTexts('args', args)
+    if (value !== undefined) checkString(name, value)
+  if (args !== undefined) checkStrings('args', args)
   if (env !== undefined) checkRecord('env', env)
   for (const [name, value] of Object.entries(env ?? {}))
     if (typeof value !== 'string') throw new TypeError(`env.${name} must be a string, not ${value}`)
 }
 
 /** A link that can start engines: the in-process host, or a connection to a remote host. */
-export interface Starter extends Link {
+export interface StartableLink extends Link {
   start(options: EngineOptions): number
 }
 
@@ -153,26 +153,36 @@ export interface Starter extends Link {
  * @param connect creates the link, which passes the engines' messages to `receive`
  */
 export async function startEngines(
-  options: Start,
+  options: StartSettings,
   count: number,
-  connect: (receive: Receiver) => Starter,
+  connect: (receive: Receiver) => StartableLink,
 ): Promise<EngineQueue[]> {
   const { language = 'node', command, args, env, cwd, concurrency = 1, output = 'inherit', threads } = options
   const { setup, maxTasks, maxMemory } = options
   const watchesMemory = maxMemory === undefined ? undefined : true
   // Omit 0, because programs share a session's engines only if their options are equal
   const spin = options.spin || undefined
-  const own: EngineOptions = { language, command, args, env, cwd, concurrency, threads, watchesMemory, spin }
-  const linkEngines = new LinkEngines(output)
-  const link = connect((message) => linkEngines.receive(message))
-  const engines = Array.from({ length: count }, () => link.start(own))
+  const engineOptions: EngineOptions = {
+    language,
+    command,
+    args,
+    env,
+    cwd,
+    concurrency,
+    threads,
+    watchesMemory,
+    spin,
+  }
+  const router = new LinkRouter(output)
+  const link = connect((message) => router.receive(message))
+  const engines = Array.from({ length: count }, () => link.start(engineOptions))
   const startSuccessor = (engine: number): number => {
-    const successor = link.start({ ...own, isSuccessor: true })
-    linkEngines.addSuccessor(engine, successor)
+    const successor = link.start({ ...engineOptions, isSuccessor: true })
+    router.addSuccessor(engine, successor)
     return successor
   }
   const settings = { concurrency, setup, maxTasks, maxMemory, spin, startSuccessor }
-  const ready = engines.map((engine) => linkEngines.join(link, engine, language, settings))
+  const ready = engines.map((engine) => router.join(link, engine, language, settings))
   try {
     return await Promise.all(ready)
   } catch (error) {
@@ -183,6 +193,6 @@ export async function startEngines(
 
 /** Starts engines on this machine. */
 export function startLocal(options: StartOptions, count: number): Promise<EngineQueue[]> {
-  const threads = threadsFor(availableParallelism(), count)
-  return startEngines({ ...startOf(options), threads }, count, (receive) => new Host(receive))
+  const threads = computeThreadLimit(availableParallelism(), count)
+  return startEngines({ ...resolveStartOptions(options), threads }, count, (receive) => new Host(receive))
 }

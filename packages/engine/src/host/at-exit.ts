@@ -6,7 +6,7 @@ import { readSync } from 'node:fs'
 import type { Readable, Writable } from 'node:stream'
 
 /** A child process that exits when its input is closed. */
-export interface Exiting {
+export interface AwaitedProcess {
   input: Writable
   /** The output pipes and their handlers. End of file on the first pipe means that the process has exited. */
   outputs: readonly (readonly [Readable, (piece: Buffer) => void])[]
@@ -14,28 +14,30 @@ export interface Exiting {
 }
 
 /** The time that an engine is given to exit. */
-export const LONGEST_EXIT = 5000
+export const EXIT_TIMEOUT_MS = 5000
 
-const all = new Set<Exiting>()
+const awaitedProcesses = new Set<AwaitedProcess>()
 
 /** Registers a process to wait for on exit, and returns a function that unregisters it. */
-export function atExit(exiting: Exiting): () => void {
-  if (all.size === 0) process.on('exit', waitForAll)
-  all.add(exiting)
+export function awaitOnExit(child: AwaitedProcess): () => void {
+  if (awaitedProcesses.size === 0) process.on('exit', waitForAll)
+  awaitedProcesses.add(child)
   return () => {
-    all.delete(exiting)
-    if (all.size === 0) process.removeListener('exit', waitForAll)
+    awaitedProcesses.delete(child)
+    if (awaitedProcesses.size === 0) process.removeListener('exit', waitForAll)
   }
 }
 
 function waitForAll(): void {
-  let open = [...all].filter((each) => each.isIdle())
+  let open = [...awaitedProcesses].filter((each) => each.isIdle())
   for (const { input } of open) input.destroy()
-  const nothing = new Int32Array(new SharedArrayBuffer(4))
-  const end = performance.now() + LONGEST_EXIT
+  const sleepCell = new Int32Array(new SharedArrayBuffer(4))
+  const end = performance.now() + EXIT_TIMEOUT_MS
   while (open.length > 0 && performance.now() < end) {
-    Atomics.wait(nothing, 0, 0, 2)
-    open = open.filter(({ outputs }) => outputs.map(([pipe, receive]) => readAll(pipe, receive, end))[0])
+    Atomics.wait(sleepCell, 0, 0, 2)
+    open = open.filter(
+      ({ outputs }) => outputs.map(([pipe, receive]) => readAvailable(pipe, receive, end))[0],
+    )
   }
 }
 
@@ -43,7 +45,7 @@ function waitForAll(): void {
  * Reads all available data, and returns whether more may follow. Pipes have no descriptor on Windows, so
  * there it returns false immediately.
  */
-function readAll(pipe: Readable, receive: (piece: Buffer) => void, end: number): boolean {
+function readAvailable(pipe: Readable, receive: (piece: Buffer) => void, end: number): boolean {
   const descriptor = (pipe as { _handle?: { fd?: number } })._handle?.fd ?? -1
   try {
     while (performance.now() < end) {

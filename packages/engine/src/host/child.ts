@@ -1,33 +1,40 @@
 // The host's side of one engine process: exchanges messages, captures output and stops cancelled tasks.
 
-import { ANSWERS, type DeathBody, type Incoming, KIND, type Outgoing, TASKS } from '../message/message.ts'
+import {
+  type DeathBody,
+  type IncomingMessage,
+  KIND,
+  type OutgoingMessage,
+  REPLY_KINDS,
+  TASK_KINDS,
+} from '../message/message.ts'
 import { MessageReader } from '../message/reader.ts'
 import { pack } from '../message/writer.ts'
-import { LONGEST_EXIT } from './at-exit.ts'
-import { commandFor, startProblem } from './command.ts'
-import { type End, EngineProcess } from './engine-process.ts'
-import { folderFor, removeFolder } from './keeper.ts'
+import { EXIT_TIMEOUT_MS } from './at-exit.ts'
+import { buildCommand, createSpawnError } from './command.ts'
+import { DeadlineTimer } from './deadline-timer.ts'
+import { EngineProcess, type ExitStatus } from './engine-process.ts'
 import type { EngineOptions } from './options.ts'
-import { LastLines } from './output.ts'
-import { PatientTimer } from './patient-timer.ts'
-import { Stopping } from './stopping.ts'
+import { TextTail } from './output.ts'
+import { TaskStopper } from './task-stopper.ts'
+import { getEngineFolder, removeEngineFolder } from './watchdog.ts'
 
 /** Describes how a process ended. */
 export type Death = Omit<DeathBody, 'final'>
 
 export interface ChildListener {
-  message(message: Incoming): void
+  onMessage(message: IncomingMessage): void
   /** Receives raw output, which comes from native code or from a subprocess of a task. */
-  text(stream: 'stdout' | 'stderr', text: string): void
+  onText(stream: 'stdout' | 'stderr', text: string): void
   /** Called when the process has exited and all its output has been read. */
-  died(death: Death): void
+  onExit(death: Death): void
 }
 
 /** Pending messages are joined into one write up to this size. */
-const TOGETHER = 1_000_000
-const MOST_TOGETHER = 64
+const MAX_JOINED_BYTES = 1_000_000
+const MAX_PENDING_CHUNKS = 64
 /** The time after which an interpreter that has not sent READY is killed. */
-const UNTIL_READY = 60_000
+const READY_TIMEOUT_MS = 60_000
 
 export class Child {
   /** Resolves when the process has exited and the listener has been notified. */
@@ -37,23 +44,23 @@ export class Child {
   readonly #options: EngineOptions
   readonly #listener: ChildListener
   readonly #reader = new MessageReader()
-  readonly #errors = new LastLines()
+  readonly #stderrTail = new TextTail()
 
-  readonly #stopping: Stopping
-  readonly #start: PatientTimer
+  readonly #stopper: TaskStopper
+  readonly #readyTimer: DeadlineTimer
   /** The tasks without a reply, in the order in which they were sent. */
-  readonly #unanswered = new Set<number>()
+  readonly #pendingTasks = new Set<number>()
   /** The cancelled tasks that need a PROCEED message. Only used for Node.js engines. */
   readonly #cancelled = new Set<number>()
   /**
    * The tasks that had started when shutdown began. Their replies may be incomplete, so they are discarded.
    */
-  readonly #cutShort = new Set<number>()
+  readonly #abandonedTasks = new Set<number>()
   /** Kills the process if its shutdown takes too long. Null until shutdown begins. */
-  #deadline: PatientTimer | null = null
+  #exitTimer: DeadlineTimer | null = null
   #isReady = false
   #hasEnded = false
-  #unwritten: Buffer[] = []
+  #pendingChunks: Buffer[] = []
   /** The reason why the host killed the process, if it malfunctioned. */
   #problem: string | undefined
   #resolveEnded: () => void = () => {}
@@ -66,43 +73,43 @@ export class Child {
     this.ended = new Promise((resolve) => {
       this.#resolveEnded = resolve
     })
-    this.#stopping = new Stopping({
-      isRunning: (task) => this.#running().includes(task),
+    this.#stopper = new TaskStopper({
+      isRunning: (task) => this.#getRunningTasks().includes(task),
       interrupt: (task) => this.#interrupt(task),
       kill: () => this.kill(),
     })
 
-    const command = commandFor(options, folderFor(name))
+    const command = buildCommand(options, getEngineFolder(name))
     this.#process = new EngineProcess(command, options, {
-      answers: (piece) => this.#read(piece),
-      text: (stream, text) => this.#printed(stream, text),
-      failed: (error) => this.#failed(startProblem(error, command, options)),
-      ended: (end) => this.#ended(end),
+      onData: (piece) => this.#read(piece),
+      onText: (stream, text) => this.#handleText(stream, text),
+      onSpawnError: (error) => this.#handleSpawnError(createSpawnError(error, command, options)),
+      onExit: (end) => this.#handleExit(end),
     })
-    this.#start = new PatientTimer(UNTIL_READY, () =>
-      this.#break(`${command.program} did not become ready in ${UNTIL_READY / 1000} s`),
+    this.#readyTimer = new DeadlineTimer(READY_TIMEOUT_MS, () =>
+      this.#killWithProblem(`${command.program} did not become ready in ${READY_TIMEOUT_MS / 1000} s`),
     )
     // Keep the program alive until the engine is ready
-    this.#process.hold(true)
+    this.#process.setBusy(true)
   }
 
   get isEnding(): boolean {
-    return this.#deadline !== null
+    return this.#exitTimer !== null
   }
 
-  send(message: Outgoing): void {
+  send(message: OutgoingMessage): void {
     if (!this.isEnding) this.#send(message)
   }
 
-  #send(message: Outgoing): void {
-    if (TASKS.has(message.kind)) {
-      if (this.#unanswered.size === 0) this.#process.hold(true)
-      this.#unanswered.add(message.task)
+  #send(message: OutgoingMessage): void {
+    if (TASK_KINDS.has(message.kind)) {
+      if (this.#pendingTasks.size === 0) this.#process.setBusy(true)
+      this.#pendingTasks.add(message.task)
     }
-    if (this.#unwritten.length === 0) queueMicrotask(() => this.#write())
-    this.#unwritten.push(...pack(message))
+    if (this.#pendingChunks.length === 0) queueMicrotask(() => this.#flush())
+    this.#pendingChunks.push(...pack(message))
     // Flush early, so that the engine can start while the program is still queueing thousands of tasks
-    if (this.#unwritten.length >= MOST_TOGETHER) this.#write()
+    if (this.#pendingChunks.length >= MAX_PENDING_CHUNKS) this.#flush()
   }
 
   /**
@@ -110,16 +117,16 @@ export class Child {
    * interrupt it, and finally to kill the process.
    */
   cancel(task: number): void {
-    if (!this.#unanswered.has(task)) return
+    if (!this.#pendingTasks.has(task)) return
     this.pause(false)
-    this.#control(KIND.CANCEL, task)
+    this.#sendControl(KIND.CANCEL, task)
     if (this.#options.language === 'node') this.#cancelled.add(task)
-    this.#stopping.stop(task)
+    this.#stopper.stop(task)
   }
 
   /** Interrupts the running tasks. */
   interrupt(): void {
-    for (const task of this.#running()) this.#stopping.interrupt(task)
+    for (const task of this.#getRunningTasks()) this.#stopper.interrupt(task)
   }
 
   /** Pauses or resumes reading from the process. While paused, the engine blocks when it prints. */
@@ -130,24 +137,24 @@ export class Child {
   /** Cancels all tasks, and then lets the process exit normally. */
   end(): void {
     if (this.isEnding || this.#hasEnded) return
-    this.#deadline = new PatientTimer(LONGEST_EXIT, () => {
-      this.#printed(
+    this.#exitTimer = new DeadlineTimer(EXIT_TIMEOUT_MS, () => {
+      this.#handleText(
         'stderr',
-        `The engine was killed, because it did not end within ${LONGEST_EXIT / 1000} s\n`,
+        `The engine was killed, because it did not end within ${EXIT_TIMEOUT_MS / 1000} s\n`,
       )
       this.kill()
     })
     this.pause(false)
-    this.#process.hold(true)
-    for (const task of this.#running()) this.#cutShort.add(task)
-    for (const task of this.#unanswered) this.cancel(task)
+    this.#process.setBusy(true)
+    for (const task of this.#getRunningTasks()) this.#abandonedTasks.add(task)
+    for (const task of this.#pendingTasks) this.cancel(task)
     this.interrupt()
     if (!this.#isReady) this.kill()
-    else if (this.#unanswered.size === 0) this.#endMessages()
+    else if (this.#pendingTasks.size === 0) this.#endMessages()
   }
 
   #endMessages(): void {
-    this.#write()
+    this.#flush()
     this.#process.endMessages()
   }
 
@@ -155,8 +162,8 @@ export class Child {
     this.#process.kill()
   }
 
-  #running(): number[] {
-    return [...take(this.#unanswered, this.#options.concurrency)]
+  #getRunningTasks(): number[] {
+    return [...take(this.#pendingTasks, this.#options.concurrency)]
   }
 
   /**
@@ -166,100 +173,102 @@ export class Child {
   #interrupt(task: number): void {
     this.pause(false)
     if (this.#options.language === 'node') this.#process.interrupt()
-    this.#control(KIND.INTERRUPT, task)
+    this.#sendControl(KIND.INTERRUPT, task)
   }
 
-  #control(kind: number, task: number): void {
+  #sendControl(kind: number, task: number): void {
     if (this.#options.language === 'node') this.#send({ kind, task, body: 'null' })
-    else this.#process.control(new Uint8Array(new Float64Array([kind, task]).buffer))
+    else this.#process.writeControl(new Uint8Array(new Float64Array([kind, task]).buffer))
   }
 
-  #write(): void {
-    const pieces = this.#unwritten
+  #flush(): void {
+    const pieces = this.#pendingChunks
     if (pieces.length === 0) return
-    this.#unwritten = []
+    this.#pendingChunks = []
     const size = pieces.reduce((sum, piece) => sum + piece.length, 0)
-    this.#process.write(pieces.length === 1 || size > TOGETHER ? pieces : [Buffer.concat(pieces, size)])
+    this.#process.write(
+      pieces.length === 1 || size > MAX_JOINED_BYTES ? pieces : [Buffer.concat(pieces, size)],
+    )
   }
 
-  #printed(stream: 'stdout' | 'stderr', text: string): void {
-    if (stream === 'stderr') this.#errors.write(text)
-    this.#listener.text(stream, text)
+  #handleText(stream: 'stdout' | 'stderr', text: string): void {
+    if (stream === 'stderr') this.#stderrTail.write(text)
+    this.#listener.onText(stream, text)
   }
 
   #read(piece: Buffer): void {
     if (this.#problem !== undefined) return
-    let messages: Incoming[]
+    let messages: IncomingMessage[]
     try {
       messages = this.#reader.read(piece)
     } catch (error) {
-      this.#break(`Its replies cannot be read. ${(error as Error).message}`)
+      this.#killWithProblem(`Its replies cannot be read. ${(error as Error).message}`)
       return
     }
-    for (const message of messages) this.#heard(message)
+    for (const message of messages) this.#handleMessage(message)
   }
 
-  #heard(message: Incoming): void {
+  #handleMessage(message: IncomingMessage): void {
     const { kind, task } = message
     if (kind === KIND.IMPORTING) {
-      if (!this.isEnding) this.#stopping.importing(task)
+      if (!this.isEnding) this.#stopper.extendForImport(task)
       return
     }
-    if (ANSWERS.has(kind)) {
-      this.#answered(task)
-      if (this.isEnding && kind !== KIND.DROPPED) this.#cutShort.add(task)
+    if (REPLY_KINDS.has(kind)) {
+      this.#handleReply(task)
+      if (this.isEnding && kind !== KIND.DROPPED) this.#abandonedTasks.add(task)
       if (this.isEnding) return
-    } else if (kind === KIND.OUTPUT) this.#remember(message)
+    } else if (kind === KIND.OUTPUT) this.#recordStderr(message)
     else if (kind === KIND.READY) {
       if (this.isEnding) return
       this.#isReady = true
-      this.#start.clear()
-      this.#process.hold(this.#unanswered.size > 0)
+      this.#readyTimer.clear()
+      this.#process.setBusy(this.#pendingTasks.size > 0)
     }
-    this.#listener.message(message)
+    this.#listener.onMessage(message)
   }
 
-  #answered(task: number): void {
-    this.#unanswered.delete(task)
-    this.#stopping.ended(task)
+  #handleReply(task: number): void {
+    this.#pendingTasks.delete(task)
+    this.#stopper.finishTask(task)
     // The engine waits for PROCEED, so that an interrupt still in flight cannot hit the next task
-    if (this.#cancelled.delete(task)) this.#control(KIND.PROCEED, task)
-    if (this.#unanswered.size > 0) return
+    if (this.#cancelled.delete(task)) this.#sendControl(KIND.PROCEED, task)
+    if (this.#pendingTasks.size > 0) return
     if (this.isEnding) this.#endMessages()
-    else this.#process.hold(false)
+    else this.#process.setBusy(false)
   }
 
-  #remember({ frames }: Incoming): void {
+  #recordStderr({ frames }: IncomingMessage): void {
     const [stream, text] = JSON.parse(String(frames[0])) as [string, string]
-    if (stream === 'stderr') this.#errors.write(text)
+    if (stream === 'stderr') this.#stderrTail.write(text)
   }
 
   /** Kills a process that has malfunctioned, and records the reason. */
-  #break(problem: string): void {
+  #killWithProblem(problem: string): void {
     this.#problem = problem
     this.kill()
   }
 
-  #failed(error: Error): void {
-    this.#end({ signal: null, exitCode: null, output: '', begun: [], problem: error.message })
+  #handleSpawnError(error: Error): void {
+    this.#reportDeath({ signal: null, exitCode: null, output: '', begun: [], problem: error.message })
   }
 
-  #ended(end: End): void {
+  #handleExit(end: ExitStatus): void {
     const death: Death = {
       ...end,
-      output: String(this.#errors),
-      begun: [...new Set([...this.#cutShort, ...this.#running()])],
+      output: String(this.#stderrTail),
+      begun: [...new Set([...this.#abandonedTasks, ...this.#getRunningTasks()])],
     }
-    this.#end(this.#problem === undefined ? death : { ...death, problem: this.#problem })
+    this.#reportDeath(this.#problem === undefined ? death : { ...death, problem: this.#problem })
   }
 
-  #end(death: Death): void {
+  #reportDeath(death: Death): void {
     this.#hasEnded = true
-    this.#deadline?.clear()
-    this.#start.clear()
-    this.#stopping.end()
-    removeFolder(this.#name)
-    this.#listener.died(death)
+    this.#exitTimer?.clear()
+    this.#readyTimer.clear()
+    this.#stopper.end()
+    removeEngineFolder(this.#name)
+    this.#listener.onExit(death)
     this.#resolveEnded()
   }
 }

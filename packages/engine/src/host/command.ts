@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { dirname, isAbsolute, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { inheritedFlags } from './node-flags.ts'
+import { inheritFlags } from './node-flags.ts'
 import type { EngineOptions } from './options.ts'
 
 export interface Command {
@@ -13,9 +13,9 @@ export interface Command {
 }
 
 /** @param files the folder for source files that the program installs */
-export function commandFor(options: EngineOptions, files: string): Command {
+export function buildCommand(options: EngineOptions, files: string): Command {
   const { language, command, args, cwd, concurrency, watchesMemory, spin } = options
-  const own = [
+  const runtimeArgs = [
     '--concurrency',
     String(concurrency),
     '--files',
@@ -24,10 +24,13 @@ export function commandFor(options: EngineOptions, files: string): Command {
     ...(spin ? ['--spin', String(spin)] : []),
   ]
   if (language === 'python')
-    return { program: command ?? 'python3', args: [...(args ?? []), runtime('engine.py'), ...own] }
+    return {
+      program: command ?? 'python3',
+      args: [...(args ?? []), resolveRuntimeFile('engine.py'), ...runtimeArgs],
+    }
   return {
     program: command ?? process.execPath,
-    args: [...(args ?? inheritedFlags(process.execArgv, cwd)), nodeRuntime(), ...own],
+    args: [...(args ?? inheritFlags(process.execArgv, cwd)), resolveNodeRuntime(), ...runtimeArgs],
   }
 }
 
@@ -36,10 +39,12 @@ export function commandFor(options: EngineOptions, files: string): Command {
  *
  * @throws Error if the file is missing because this package was bundled into the program
  */
-export function runtime(name: string): string {
-  const here: string | undefined = import.meta.url
+export function resolveRuntimeFile(name: string): string {
+  const moduleUrl: string | undefined = import.meta.url
   // CommonJS bundles have no import.meta.url. Avoid `new URL(…)`, which bundlers treat as an asset to copy
-  const path = here?.startsWith('file:') ? join(dirname(fileURLToPath(here)), '..', 'runtime', name) : name
+  const path = moduleUrl?.startsWith('file:')
+    ? join(dirname(fileURLToPath(moduleUrl)), '..', 'runtime', name)
+    : name
   if (path !== name && existsSync(path)) return path
   throw new Error(
     `The program of engines, ${path}, is missing. If your program is bundled, leave this package out of the bundle. ` +
@@ -51,19 +56,19 @@ export function runtime(name: string): string {
  * Returns the path of the Node.js runtime: the built bundle, or the TypeScript source when this package runs
  * from source. The engine then inherits this process's loader.
  */
-function nodeRuntime(): string {
-  return runtime(import.meta.url?.endsWith('.ts') ? 'node.ts' : 'node.cjs')
+function resolveNodeRuntime(): string {
+  return resolveRuntimeFile(import.meta.url?.endsWith('.ts') ? 'node.ts' : 'node.cjs')
 }
 
 /** Expands a leading `~` in `command` and `cwd` to the home directory, as a shell would. */
-export function withHome(options: EngineOptions): EngineOptions {
-  const expanded = (path: string | undefined) =>
+export function expandHome(options: EngineOptions): EngineOptions {
+  const expand = (path: string | undefined) =>
     path !== undefined && /^~(?:\/|$)/.test(path) ? join(homedir(), path.slice(1)) : path
-  return { ...options, command: expanded(options.command), cwd: expanded(options.cwd) }
+  return { ...options, command: expand(options.command), cwd: expand(options.cwd) }
 }
 
 /** Creates an error that explains why an interpreter failed to start, and how to fix it. */
-export function startProblem(
+export function createSpawnError(
   error: NodeJS.ErrnoException,
   { program }: Command,
   options: EngineOptions,

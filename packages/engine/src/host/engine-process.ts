@@ -3,29 +3,29 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import type { Socket } from 'node:net'
 import { StringDecoder } from 'node:string_decoder'
-import { atExit } from './at-exit.ts'
+import { awaitOnExit } from './at-exit.ts'
 import type { Command } from './command.ts'
-import { environmentOf } from './environment.ts'
-import { keep, release } from './keeper.ts'
+import { DeadlineTimer } from './deadline-timer.ts'
+import { buildEnvironment } from './environment.ts'
 import type { EngineOptions } from './options.ts'
-import { PatientTimer } from './patient-timer.ts'
-import { APART, isWindows, NO_PYTHON } from './platform.ts'
+import { DETACHED_SPAWN_OPTIONS, isWindows, PYTHON_UNSUPPORTED_REASON } from './platform.ts'
+import { unwatchProcess, watchProcess } from './watchdog.ts'
 
 /** The exit status of a process. */
-export interface End {
+export interface ExitStatus {
   exitCode: number | null
   signal: string | null
 }
 
 export interface ProcessListener {
   /** Receives a chunk of the engine's replies. */
-  answers(piece: Buffer): void
+  onData(piece: Buffer): void
   /** Receives raw output, which comes from native code or from a subprocess of a task. */
-  text(stream: 'stdout' | 'stderr', text: string): void
+  onText(stream: 'stdout' | 'stderr', text: string): void
   /** Called if the process could not be spawned. */
-  failed(error: NodeJS.ErrnoException): void
+  onSpawnError(error: NodeJS.ErrnoException): void
   /** Called when the process has exited and all its output has been read. */
-  ended(end: End): void
+  onExit(end: ExitStatus): void
 }
 
 type Pipe = Socket & { ref(): void; unref(): void }
@@ -34,13 +34,13 @@ type Pipe = Socket & { ref(): void; unref(): void }
  * How long to wait for the pipes to close after exit. A subprocess that has left the engine's process group
  * may keep them open indefinitely.
  */
-const LONGEST_END = 500
+const PIPE_CLOSE_TIMEOUT_MS = 500
 
-const STDOUT = 1
-const STDERR = 2
-const MESSAGES = 3
-const ANSWERS = 4
-const CONTROL = 5
+const STDOUT_FD = 1
+const STDERR_FD = 2
+const MESSAGE_FD = 3
+const REPLY_FD = 4
+const CONTROL_FD = 5
 
 export class EngineProcess {
   readonly #process: ChildProcess | null
@@ -48,22 +48,23 @@ export class EngineProcess {
   #isBusy = false
   #isPaused = false
   /** Whether the process keeps the event loop alive, as a new child process does. */
-  #isHeld = true
-  #isReleasing = false
+  #hasRef = true
+  #isUnrefScheduled = false
 
   constructor(command: Command, options: EngineOptions, listener: ProcessListener) {
-    this.#process = start(command, options, listener)
+    this.#process = spawnEngine(command, options, listener)
     if (this.#process?.pid === undefined) {
-      this.#process?.on('error', (error) => listener.failed(error))
+      this.#process?.on('error', (error) => listener.onSpawnError(error))
       return
     }
-    keep(this.#process.pid)
+    watchProcess(this.#process.pid)
     this.#listen(this.#process, this.#process.pid, listener)
-    for (const descriptor of [STDOUT, STDERR, MESSAGES, CONTROL]) this.#pipe(descriptor)?.unref()
+    for (const descriptor of [STDOUT_FD, STDERR_FD, MESSAGE_FD, CONTROL_FD])
+      this.#getPipe(descriptor)?.unref()
   }
 
   write(pieces: readonly Uint8Array[]): void {
-    const pipe = this.#pipe(MESSAGES)
+    const pipe = this.#getPipe(MESSAGE_FD)
     if (pieces.length > 1) pipe?.cork()
     for (const piece of pieces) pipe?.write(piece)
     if (pieces.length > 1) pipe?.uncork()
@@ -71,67 +72,67 @@ export class EngineProcess {
 
   /** Closes the message pipe. The engine exits after reading the remaining messages. */
   endMessages(): void {
-    const pipe = this.#pipe(MESSAGES)
+    const pipe = this.#getPipe(MESSAGE_FD)
     pipe?.write('', () => pipe.destroy())
   }
 
   pause(isPaused: boolean): void {
-    if (isPaused === this.#isPaused || (isPaused && this.#alive() === undefined)) return
+    if (isPaused === this.#isPaused || (isPaused && this.#getLivePid() === undefined)) return
     this.#isPaused = isPaused
-    for (const descriptor of [STDOUT, STDERR, ANSWERS])
-      this.#pipe(descriptor)?.[isPaused ? 'pause' : 'resume']()
+    for (const descriptor of [STDOUT_FD, STDERR_FD, REPLY_FD])
+      this.#getPipe(descriptor)?.[isPaused ? 'pause' : 'resume']()
   }
 
   /** Writes to the control pipe, which a Python engine reads even while a task runs. */
-  control(record: Uint8Array): void {
-    this.#pipe(CONTROL)?.write(record)
+  writeControl(record: Uint8Array): void {
+    this.#getPipe(CONTROL_FD)?.write(record)
   }
 
   /** Sends SIGINT. Does nothing on Windows, where every signal kills the process. */
   interrupt(): void {
-    const pid = this.#alive()
+    const pid = this.#getLivePid()
     if (pid !== undefined && !isWindows) process.kill(pid, 'SIGINT')
   }
 
   /** Kills the process and any subprocesses that its tasks have started. */
   kill(): void {
-    const pid = this.#alive()
+    const pid = this.#getLivePid()
     if (pid === undefined) return
     this.#wasKilled = true
-    this.#setHeld(true)
+    this.#setRef(true)
     if (isWindows) this.#process?.kill('SIGKILL')
     else killGroup(pid)
   }
 
   /** Refs or unrefs the process. Only an engine that is busy or being killed keeps the program alive. */
-  hold(isBusy: boolean): void {
+  setBusy(isBusy: boolean): void {
     this.#isBusy = isBusy
-    if (isBusy || this.#wasKilled) this.#setHeld(true)
-    else if (this.#isHeld && !this.#isReleasing) {
-      this.#isReleasing = true
+    if (isBusy || this.#wasKilled) this.#setRef(true)
+    else if (this.#hasRef && !this.#isUnrefScheduled) {
+      this.#isUnrefScheduled = true
       // Defer the unref, because the program often sends the next task right after a result
       setImmediate(() => {
-        this.#isReleasing = false
-        if (!this.#isBusy && !this.#wasKilled) this.#setHeld(false)
+        this.#isUnrefScheduled = false
+        if (!this.#isBusy && !this.#wasKilled) this.#setRef(false)
       })
     }
   }
 
-  #setHeld(isHeld: boolean): void {
-    if (isHeld === this.#isHeld) return
-    this.#isHeld = isHeld
-    const method = isHeld ? 'ref' : 'unref'
+  #setRef(hasRef: boolean): void {
+    if (hasRef === this.#hasRef) return
+    this.#hasRef = hasRef
+    const method = hasRef ? 'ref' : 'unref'
     this.#process?.[method]()
-    this.#pipe(ANSWERS)?.[method]()
+    this.#getPipe(REPLY_FD)?.[method]()
   }
 
   /** Returns the pid, or undefined after exit, when another process may have reused it. */
-  #alive(): number | undefined {
+  #getLivePid(): number | undefined {
     const child = this.#process
     return child?.exitCode === null && child.signalCode === null ? child.pid : undefined
   }
 
-  #pipe(descriptor: number): Pipe | undefined {
+  #getPipe(descriptor: number): Pipe | undefined {
     // stdio is undefined if spawn ran out of file descriptors
     const pipes = this.#process?.stdio as readonly unknown[] | undefined
     return pipes?.[descriptor] as Pipe | undefined
@@ -141,26 +142,30 @@ export class EngineProcess {
     for (const pipe of child.stdio) pipe?.on('error', () => {})
     const text = (stream: 'stdout' | 'stderr') => {
       const decoder = new StringDecoder()
-      return (piece: Buffer) => listener.text(stream, decoder.write(piece))
+      return (piece: Buffer) => listener.onText(stream, decoder.write(piece))
     }
     const outputs = [
-      [this.#pipe(ANSWERS) as Pipe, (piece: Buffer) => listener.answers(piece)],
-      [this.#pipe(STDOUT) as Pipe, text('stdout')],
-      [this.#pipe(STDERR) as Pipe, text('stderr')],
+      [this.#getPipe(REPLY_FD) as Pipe, (piece: Buffer) => listener.onData(piece)],
+      [this.#getPipe(STDOUT_FD) as Pipe, text('stdout')],
+      [this.#getPipe(STDERR_FD) as Pipe, text('stderr')],
     ] as const
     for (const [pipe, receive] of outputs) pipe.on('data', receive)
-    const forget = atExit({ input: this.#pipe(MESSAGES) as Pipe, outputs, isIdle: () => !this.#isBusy })
+    const unregister = awaitOnExit({
+      input: this.#getPipe(MESSAGE_FD) as Pipe,
+      outputs,
+      isIdle: () => !this.#isBusy,
+    })
     // After the spawn, errors only report a failure to send a signal, which can be ignored
     child.on('error', () => {})
     child.on('exit', () => {
-      release(pid)
-      forget()
+      unwatchProcess(pid)
+      unregister()
       this.pause(false)
       if (!isWindows) killGroup(pid)
-      const end = new PatientTimer(LONGEST_END, () => this.#destroyPipes())
+      const end = new DeadlineTimer(PIPE_CLOSE_TIMEOUT_MS, () => this.#destroyPipes())
       child.on('close', () => end.clear())
     })
-    child.on('close', (exitCode, signal) => listener.ended({ exitCode, signal }))
+    child.on('close', (exitCode, signal) => listener.onExit({ exitCode, signal }))
   }
 
   #destroyPipes(): void {
@@ -172,18 +177,23 @@ export class EngineProcess {
  * Spawns the process. If `spawn` throws, returns null and reports the error asynchronously, like any other
  * spawn failure.
  */
-function start(command: Command, options: EngineOptions, listener: ProcessListener): ChildProcess | null {
+function spawnEngine(
+  command: Command,
+  options: EngineOptions,
+  listener: ProcessListener,
+): ChildProcess | null {
   try {
-    if (options.language === 'python' && NO_PYTHON !== null) throw new Error(NO_PYTHON)
+    if (options.language === 'python' && PYTHON_UNSUPPORTED_REASON !== null)
+      throw new Error(PYTHON_UNSUPPORTED_REASON)
     return spawn(command.program, command.args, {
       stdio: ['ignore', 'pipe', 'pipe', 'pipe', 'pipe', 'pipe'],
       // Ctrl-C in a terminal must reach only the program, which decides what happens to its engines
-      ...APART,
-      env: environmentOf(options),
+      ...DETACHED_SPAWN_OPTIONS,
+      env: buildEnvironment(options),
       cwd: options.cwd,
     })
   } catch (error) {
-    queueMicrotask(() => listener.failed(error as NodeJS.ErrnoException))
+    queueMicrotask(() => listener.onSpawnError(error as NodeJS.ErrnoException))
     return null
   }
 }

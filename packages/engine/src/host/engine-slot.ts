@@ -1,6 +1,6 @@
 // An engine with a stable number. The slot starts a new process whenever the previous one exits.
 
-import { type DeathBody, type Incoming, KIND, type Outgoing } from '../message/message.ts'
+import { type DeathBody, type IncomingMessage, KIND, type OutgoingMessage } from '../message/message.ts'
 import { Child, type Death } from './child.ts'
 import type { EngineOptions } from './options.ts'
 
@@ -8,27 +8,27 @@ import type { EngineOptions } from './options.ts'
  * The delay before each restart. The engine is given up if this many replacements in a row die without doing
  * any work.
  */
-const PAUSES = [0, 200, 1000]
+const RESTART_DELAYS_MS = [0, 200, 1000]
 /** The uptime after which a process counts as healthy, even if it has run no tasks. */
-const PROVEN = 10_000
+const HEALTHY_UPTIME_MS = 10_000
 
 /** Makes the names of the folders for source files unique. */
-let launched = 0
+let launchCount = 0
 
 export class EngineSlot {
   readonly number: number
   readonly #options: EngineOptions
-  readonly #receive: (message: Incoming) => void
+  readonly #receive: (message: IncomingMessage) => void
   #child: Child | null = null
   /** The time at which the current process became ready. */
-  #ready: number | null = null
+  #readyTime: number | null = null
   #wasReady = false
   #hasWorked = false
   #failures = 0
-  #pause: NodeJS.Timeout | undefined
+  #restartTimer: NodeJS.Timeout | undefined
   #isStopped = false
 
-  constructor(number: number, options: EngineOptions, receive: (message: Incoming) => void) {
+  constructor(number: number, options: EngineOptions, receive: (message: IncomingMessage) => void) {
     this.number = number
     this.#options = options
     this.#receive = receive
@@ -36,7 +36,7 @@ export class EngineSlot {
   }
 
   /** Handles a control message, or forwards any other message to the process. */
-  send(message: Outgoing): void {
+  send(message: OutgoingMessage): void {
     const child = this.#child
     if (message.kind === KIND.CANCEL) child?.cancel(message.task)
     else if (message.kind === KIND.INTERRUPT) child?.interrupt()
@@ -52,49 +52,51 @@ export class EngineSlot {
     child?.end()
     await child?.ended
     if (child !== null) return
-    clearTimeout(this.#pause)
-    this.#died({ exitCode: null, signal: null, output: '', begun: [] })
+    clearTimeout(this.#restartTimer)
+    this.#handleExit({ exitCode: null, signal: null, output: '', begun: [] })
   }
 
   #launch(): void {
-    this.#ready = null
+    this.#readyTime = null
     this.#hasWorked = false
-    this.#child = new Child(`${process.pid}-${++launched}`, this.#options, {
-      message: (message) => this.#message(message),
-      text: (stream, text) => this.#say(KIND.OUTPUT, [stream, text]),
-      died: (death) => this.#died(death),
+    this.#child = new Child(`${process.pid}-${++launchCount}`, this.#options, {
+      onMessage: (message) => this.#handleMessage(message),
+      onText: (stream, text) => this.#emit(KIND.OUTPUT, [stream, text]),
+      onExit: (death) => this.#handleExit(death),
     })
   }
 
-  #message(message: Incoming): void {
+  #handleMessage(message: IncomingMessage): void {
     message.engine = this.number
     if (message.kind === KIND.READY) {
-      this.#ready = performance.now()
+      this.#readyTime = performance.now()
       this.#wasReady = true
     } else if (message.task !== 0) this.#hasWorked = true
     this.#receive(message)
   }
 
-  #died(death: Death): void {
-    const isWanted = this.#child?.isEnding === true
+  #handleExit(death: Death): void {
+    const wasRequested = this.#child?.isEnding === true
     this.#child = null
-    if (this.#wasOfUse(death) || isWanted) this.#failures = 0
-    const pause = PAUSES[this.#failures++]
+    if (this.#wasHealthy(death) || wasRequested) this.#failures = 0
+    const pause = RESTART_DELAYS_MS[this.#failures++]
     const final = this.#isStopped || !this.#wasReady || pause === undefined
     const body: DeathBody = { ...death, final }
-    this.#say(KIND.DIED, body)
+    this.#emit(KIND.DIED, body)
     if (final || this.#isStopped) return
     if (pause === 0) this.#launch()
-    else this.#pause = setTimeout(() => this.#launch(), pause)
+    else this.#restartTimer = setTimeout(() => this.#launch(), pause)
   }
 
   /** Returns whether the process worked properly, so that its death does not count as a failed start. */
-  #wasOfUse({ begun }: Death): boolean {
-    if (this.#ready === null) return false
-    return this.#hasWorked || (begun ?? []).length > 0 || performance.now() - this.#ready > PROVEN
+  #wasHealthy({ begun }: Death): boolean {
+    if (this.#readyTime === null) return false
+    return (
+      this.#hasWorked || (begun ?? []).length > 0 || performance.now() - this.#readyTime > HEALTHY_UPTIME_MS
+    )
   }
 
-  #say(kind: number, body: unknown): void {
+  #emit(kind: number, body: unknown): void {
     const frames = [Buffer.from(JSON.stringify(body))]
     this.#receive({ kind, task: 0, time: 0, engine: this.number, frames })
   }

@@ -1,25 +1,25 @@
 // The environment variables of an engine.
 
-import { inheritedOptions } from './node-flags.ts'
+import { inheritNodeOptions } from './node-flags.ts'
 import type { EngineOptions } from './options.ts'
 
 /** Numeric libraries start a thread for each core unless these limit them. */
-const THREADS = [
+const THREAD_LIMIT_VARIABLES = [
   ...['OMP', 'OPENBLAS', 'MKL', 'BLIS', 'NUMBA', 'NUMEXPR'].map((library) => `${library}_NUM_THREADS`),
   ...['VECLIB_MAXIMUM_THREADS', 'POLARS_MAX_THREADS'],
 ]
 
 /** Returns the thread limit for each of `count` engines, or undefined if there should be no limit. */
-export function threadsFor(processors: number, count: number): number | undefined {
+export function computeThreadLimit(processors: number, count: number): number | undefined {
   return count > 1 && Number.isFinite(count) ? Math.max(1, Math.floor(processors / count)) : undefined
 }
 
-export function environmentOf({ language, env, cwd, threads }: EngineOptions): NodeJS.ProcessEnv {
+export function buildEnvironment({ language, env, cwd, threads }: EngineOptions): NodeJS.ProcessEnv {
   const { NODE_OPTIONS } = process.env
   const flags =
-    language === 'node' && NODE_OPTIONS ? { NODE_OPTIONS: inheritedOptions(NODE_OPTIONS, cwd) } : {}
-  const own: NodeJS.ProcessEnv = { ...process.env, ...flags, ...env }
+    language === 'node' && NODE_OPTIONS ? { NODE_OPTIONS: inheritNodeOptions(NODE_OPTIONS, cwd) } : {}
+  const merged: NodeJS.ProcessEnv = { ...process.env, ...flags, ...env }
   // Most libraries fall back on OMP_NUM_THREADS, so their own variables would override the user's choice
-  if (threads === undefined || own.OMP_NUM_THREADS) return own
-  return { ...Object.fromEntries(THREADS.map((name) => [name, String(threads)])), ...own }
+  if (threads === undefined || merged.OMP_NUM_THREADS) return merged
+  return { ...Object.fromEntries(THREAD_LIMIT_VARIABLES.map((name) => [name, String(threads)])), ...merged }
 }

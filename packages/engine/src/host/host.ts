@@ -1,17 +1,17 @@
 // Starts and stops the engines on this machine, and routes messages to them.
 
-import { type DeathBody, type Incoming, KIND, type Outgoing } from '../message/message.ts'
-import { withHome } from './command.ts'
+import { type DeathBody, type IncomingMessage, KIND, type OutgoingMessage } from '../message/message.ts'
+import { expandHome } from './command.ts'
 import { EngineSlot } from './engine-slot.ts'
 import type { EngineOptions } from './options.ts'
 
 export class Host {
-  readonly #receive: (message: Incoming) => void
+  readonly #receive: (message: IncomingMessage) => void
   readonly #slots = new Map<number, EngineSlot>()
-  #started = 0
+  #lastNumber = 0
 
   /** @param receive called with each message from an engine, including READY and DIED */
-  constructor(receive: (message: Incoming) => void) {
+  constructor(receive: (message: IncomingMessage) => void) {
     this.#receive = receive
   }
 
@@ -19,13 +19,16 @@ export class Host {
    * Starts an engine and returns its number. The outcome arrives as a message: READY, or DIED with `final`.
    */
   start(options: EngineOptions): number {
-    const number = ++this.#started
-    this.#slots.set(number, new EngineSlot(number, withHome(options), (message) => this.#heard(message)))
+    const number = ++this.#lastNumber
+    this.#slots.set(
+      number,
+      new EngineSlot(number, expandHome(options), (message) => this.#handleMessage(message)),
+    )
     return number
   }
 
   /** Routes a message to the engine that it is addressed to. */
-  send(message: Outgoing): void {
+  send(message: OutgoingMessage): void {
     this.#slots.get(message.engine ?? 0)?.send(message)
   }
 
@@ -39,7 +42,7 @@ export class Host {
     await Promise.all([...this.#slots.values()].map((slot) => slot.stop()))
   }
 
-  #heard(message: Incoming): void {
+  #handleMessage(message: IncomingMessage): void {
     if (message.kind === KIND.DIED) {
       const { final } = JSON.parse(String(message.frames[0])) as DeathBody
       if (final) this.#slots.delete(message.engine)

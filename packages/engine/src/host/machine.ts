@@ -2,9 +2,9 @@
 
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
-import { NO_PYTHON } from './platform.ts'
+import { PYTHON_UNSUPPORTED_REASON } from './platform.ts'
 
-const run = promisify(execFile)
+const execFileAsync = promisify(execFile)
 
 /** The available languages, with the versions of their interpreters. */
 export interface Languages {
@@ -15,14 +15,14 @@ export interface Languages {
 
 export async function findLanguages(): Promise<Languages> {
   const node = process.versions.node
-  const python = NO_PYTHON === null ? await versionOfPython() : null
+  const python = PYTHON_UNSUPPORTED_REASON === null ? await getPythonVersion() : null
   return python === null ? { node } : { node, python }
 }
 
-async function versionOfPython(): Promise<string | null> {
+async function getPythonVersion(): Promise<string | null> {
   try {
     const code = 'import platform; print(platform.python_version())'
-    const { stdout } = await run('python3', ['-c', code], { timeout: 30_000 })
+    const { stdout } = await execFileAsync('python3', ['-c', code], { timeout: 30_000 })
     return stdout.trim()
   } catch {
     return null

@@ -8,25 +8,25 @@ import { pathToFileURL } from 'node:url'
  * Flags that engines must not inherit: they select the code to run, or name a port or file that only one
  * process can use.
  */
-const OWN = new RegExp(
+const NON_INHERITED_FLAGS = new RegExp(
   '^(?:-(?:[epci]|pe)$|--(?:(?:eval|print|check|interactive|run|input-type|entry-url|title|redirect-warnings|localstorage-file|tls-keylog)$' +
     '|inspect|debug-port|watch|test|prof|cpu-prof|heap-prof|trace-event|build-snapshot|snapshot-blob|env-file' +
     '|experimental-(?:test-coverage|config-file|default-config-file)))',
 )
-const REQUIRES = /^(?:-r|--require)$/
-const IMPORTS = /^--(?:import|loader|experimental-loader)$/
-const PATHS =
+const REQUIRE_FLAGS = /^(?:-r|--require)$/
+const IMPORT_FLAGS = /^--(?:import|loader|experimental-loader)$/
+const PATH_FLAGS =
   /^--(?:icu-data-dir|openssl-config|diagnostic-dir|report-dir|report-directory|experimental-policy)$/
 
 /**
  * The base for relative paths in flags. It is wrong only if the program changed directory before loading this
  * package.
  */
-const START = process.cwd()
+const INITIAL_CWD = process.cwd()
 
 /** @param cwd the engines' working directory */
-export function inheritedFlags(flags: readonly string[], cwd: string | undefined): string[] {
-  const isElsewhere = resolve(cwd ?? '') !== START
+export function inheritFlags(flags: readonly string[], cwd: string | undefined): string[] {
+  const isOtherCwd = resolve(cwd ?? '') !== INITIAL_CWD
   let name = ''
   return flags.flatMap((word) => {
     // A word without a leading dash is the value of the preceding flag
@@ -34,27 +34,27 @@ export function inheritedFlags(flags: readonly string[], cwd: string | undefined
       ? (/^([^=]*)(?:=(.*))?$/s.exec(word) ?? [])
       : [word, undefined, word]
     if (flag !== undefined) name = flag.replaceAll('_', '-')
-    if (OWN.test(name)) return []
-    if (value === undefined || !isElsewhere) return [word]
-    return [`${flag === undefined ? '' : `${flag}=`}${absolute(name, value)}`]
+    if (NON_INHERITED_FLAGS.test(name)) return []
+    if (value === undefined || !isOtherCwd) return [word]
+    return [`${flag === undefined ? '' : `${flag}=`}${resolveFlagValue(name, value)}`]
   })
 }
 
 /** Filters the flags in a NODE_OPTIONS string in the same way. */
-export function inheritedOptions(options: string, cwd: string | undefined): string {
+export function inheritNodeOptions(options: string, cwd: string | undefined): string {
   const words = (options.match(/(?:"(?:\\.|[^"\\])*"|[^\s"])+/g) ?? []).map((word) =>
     word.replace(/"((?:\\.|[^"\\])*)"/g, (_, quoted: string) => quoted.replace(/\\(.)/g, '$1')),
   )
   const quoted = (word: string) => (/[\s"]/.test(word) ? `"${word.replace(/["\\]/g, '\\$&')}"` : word)
-  return inheritedFlags(words, cwd).map(quoted).join(' ')
+  return inheritFlags(words, cwd).map(quoted).join(' ')
 }
 
-function absolute(flag: string, value: string): string {
-  if (PATHS.test(flag)) return resolve(START, value)
-  if (!REQUIRES.test(flag) && !IMPORTS.test(flag)) return value
+function resolveFlagValue(flag: string, value: string): string {
+  if (PATH_FLAGS.test(flag)) return resolve(INITIAL_CWD, value)
+  if (!REQUIRE_FLAGS.test(flag) && !IMPORT_FLAGS.test(flag)) return value
   try {
-    const file = createRequire(join(START, 'flags.js')).resolve(value)
-    return IMPORTS.test(flag) && file !== value ? pathToFileURL(file).href : file
+    const file = createRequire(join(INITIAL_CWD, 'flags.js')).resolve(value)
+    return IMPORT_FLAGS.test(flag) && file !== value ? pathToFileURL(file).href : file
   } catch {
     // The value is a URL, or a package that only `import` can resolve
     return value

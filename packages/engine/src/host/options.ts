@@ -14,11 +14,11 @@ export interface EngineOptions {
   threads?: number | undefined
   /** Whether the engine reports its memory use before each reply. */
   watchesMemory?: true | undefined
-  /** How many microseconds the engine polls for a message before it sleeps. Hosts of 0.1.0 ignore it. */
+  /** How many microseconds the engine polls for a message before it sleeps. Early builds of 0.1.0 ignore it. */
   spin?: number | undefined
   /** Whether this process takes over from a process of the same engine that still has open streams. */
   isSuccessor?: true | undefined
 }
 
 /** The maximum number of retired processes per engine. A retired process only finishes its open streams. */
-export const MOST_RETIRED = 8
+export const MAX_RETIRED_PROCESSES = 8

@@ -21,83 +21,83 @@ export interface OutputLine {
 }
 
 /** An unterminated line is emitted once it exceeds this length. */
-const LONGEST_LINE = 1_000_000
+const MAX_LINE_LENGTH = 1_000_000
 /** The length of the stderr tail that is kept for reporting an engine's death. */
-const LAST_CHARACTERS = 4000
+const TAIL_LENGTH = 4000
 
 /** The delay after which an unterminated progress line is emitted. */
-const REDRAW = 100
+const REDRAW_DELAY_MS = 100
 
 /** Splits a text stream into lines. Each state of a line that is redrawn with `\r` is emitted separately. */
-export class Lines {
-  #rest = ''
+export class LineSplitter {
+  #partialLine = ''
   /** Whether the current line follows a carriage return. */
   #isRedrawn = false
   /** Whether part of the current line has been emitted. */
   #isShown = false
   #timer: NodeJS.Timeout | undefined
-  readonly #line: (text: string, isProgress: boolean) => void
-  readonly #keep: () => void
+  readonly #onLine: (text: string, isProgress: boolean) => void
+  readonly #onFinalRedraw: () => void
 
-  /** @param keep called when a redrawn line is terminated, which makes its last state final */
-  constructor(line: (text: string, isProgress: boolean) => void, keep: () => void = () => {}) {
-    this.#line = line
-    this.#keep = keep
+  /** @param onFinalRedraw called when a redrawn line is terminated, which makes its last state final */
+  constructor(onLine: (text: string, isProgress: boolean) => void, onFinalRedraw: () => void = () => {}) {
+    this.#onLine = onLine
+    this.#onFinalRedraw = onFinalRedraw
   }
 
   add(text: string): void {
     let start = 0
     for (const { 0: end, index } of text.matchAll(/\r?\n|\r/g)) {
-      this.#rest += text.slice(start, index)
+      this.#partialLine += text.slice(start, index)
       start = index + end.length
       if (end === '\r') this.#redraw()
-      else if (this.#rest === '' && !this.#isShown) this.#line('', false)
+      else if (this.#partialLine === '' && !this.#isShown) this.#onLine('', false)
       else this.end()
     }
-    this.#rest += text.slice(start)
-    if (this.#rest.length > LONGEST_LINE) this.end()
-    else if (this.#isRedrawn && this.#rest !== '')
-      this.#timer ??= setTimeout(() => this.#redraw(), REDRAW).unref()
+    this.#partialLine += text.slice(start)
+    if (this.#partialLine.length > MAX_LINE_LENGTH) this.end()
+    else if (this.#isRedrawn && this.#partialLine !== '')
+      this.#timer ??= setTimeout(() => this.#redraw(), REDRAW_DELAY_MS).unref()
   }
 
   /** Ends the current line, and emits any buffered text. */
   end(): void {
-    if (this.#rest !== '') this.#pass(false)
-    else if (this.#isShown) this.#keep()
+    if (this.#partialLine !== '') this.#emit(false)
+    else if (this.#isShown) this.#onFinalRedraw()
     this.#isRedrawn = false
     this.#isShown = false
   }
 
   #redraw(): void {
     this.#isRedrawn = true
-    if (this.#rest === '') return
+    if (this.#partialLine === '') return
     this.#isShown = true
-    this.#pass(true)
+    this.#emit(true)
   }
 
-  #pass(isProgress: boolean): void {
-    const text = this.#rest
-    this.#rest = ''
+  #emit(isProgress: boolean): void {
+    const text = this.#partialLine
+    this.#partialLine = ''
     clearTimeout(this.#timer)
     this.#timer = undefined
-    this.#line(text, isProgress)
+    this.#onLine(text, isProgress)
   }
 }
 
 /** Keeps the tail of a text stream. */
-export class LastLines {
+export class TextTail {
   #text = ''
 
-  add(line: string): void {
-    this.write(`${line}\n`)
+  add(onLine: string): void {
+    this.write(`${onLine}\n`)
   }
 
   write(text: string): void {
     this.#text += text
-    if (this.#text.length > 2 * LAST_CHARACTERS) this.#text = this.#text.slice(-LAST_CHARACTERS)
+    if (this.#text.length > 2 * TAIL_LENGTH) this.#text = this.#text.slice(-TAIL_LENGTH)
   }
 
   toString(): string {
-    return this.#text.slice(-LAST_CHARACTERS).trimEnd()
+    return this.#text.slice(-TAIL_LENGTH).trimEnd()
   }
 }

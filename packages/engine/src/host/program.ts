@@ -1,14 +1,21 @@
 // The host's side of a connection to a remote program, with one byte stream in each direction.
 
-import { type DeathBody, type Incoming, KIND, type Outgoing, TASKS, TIMED_OUT } from '../message/message.ts'
+import {
+  type DeathBody,
+  type IncomingMessage,
+  KIND,
+  type OutgoingMessage,
+  TASK_KINDS,
+  TIMEOUT_CANCEL_BODY,
+} from '../message/message.ts'
 import { MessageReader } from '../message/reader.ts'
 import { pack } from '../message/writer.ts'
 import type { EngineGroup } from './engine-group.ts'
-import { type EngineOptions, MOST_RETIRED } from './options.ts'
+import { type EngineOptions, MAX_RETIRED_PROCESSES } from './options.ts'
 import type { SharedEngine } from './shared-engine.ts'
 import { TaskNames } from './task-names.ts'
 
-export class Program {
+export class ProgramConnection {
   readonly #group: EngineGroup
   readonly #write: (pieces: Buffer[]) => void
   readonly #reader = new MessageReader()
@@ -16,14 +23,14 @@ export class Program {
   /** The engines in use, keyed by the program's engine number. */
   readonly #engines = new Map<number, SharedEngine>()
   /** Maps the program's function ids to the group-wide ids. */
-  readonly #functions = new Map<number, number>()
+  readonly #functionIds = new Map<number, number>()
   /**
    * The engines whose death the program has not acknowledged with SEEN. Until then, its messages were meant
    * for the dead process and are discarded.
    */
-  readonly #unseen = new Set<number>()
-  #unwritten: Buffer[] = []
-  #isGone = false
+  readonly #unacknowledgedDeaths = new Set<number>()
+  #pendingChunks: Buffer[] = []
+  #isDisconnected = false
 
   /** @param write sends bytes to the program, in order */
   constructor(group: EngineGroup, write: (pieces: Buffer[]) => void) {
@@ -33,84 +40,94 @@ export class Program {
 
   /** Handles a chunk of bytes from the program. */
   read(piece: Buffer): void {
-    for (const message of this.#reader.read(piece)) this.#do(message)
+    for (const message of this.#reader.read(piece)) this.#handleMessage(message)
   }
 
   /** Sends a message to the program. Messages sent in the same tick are written together. */
-  say(message: Outgoing): void {
-    if (this.#isGone) return
-    if (this.#unwritten.length === 0) queueMicrotask(() => this.#write(this.#unwritten.splice(0)))
-    this.#unwritten.push(...pack(message))
+  send(message: OutgoingMessage): void {
+    if (this.#isDisconnected) return
+    if (this.#pendingChunks.length === 0) queueMicrotask(() => this.#write(this.#pendingChunks.splice(0)))
+    this.#pendingChunks.push(...pack(message))
   }
 
   /** Notifies the program that an engine has exited. */
-  died(engine: number, death: DeathBody): void {
+  reportDeath(engine: number, death: DeathBody): void {
     if (death.final) this.#engines.delete(engine)
-    else this.#unseen.add(engine)
-    this.say({ kind: KIND.DIED, task: 0, body: JSON.stringify(death), engine })
+    else this.#unacknowledgedDeaths.add(engine)
+    this.send({ kind: KIND.DIED, task: 0, body: JSON.stringify(death), engine })
   }
 
   /** Detaches the program from all its engines after it has disconnected. */
   leave(): void {
-    this.#isGone = true
+    this.#isDisconnected = true
     for (const engine of this.#engines.values()) this.#group.leave(this, engine)
     this.#engines.clear()
   }
 
-  #do(message: Incoming): void {
-    const { kind, engine: own } = message
+  #handleMessage(message: IncomingMessage): void {
+    const { kind, engine: programNumber } = message
     if (kind === KIND.START) {
-      this.#start(own, JSON.parse(String(message.frames[0])) as EngineOptions)
+      this.#start(programNumber, JSON.parse(String(message.frames[0])) as EngineOptions)
       return
     }
-    if (kind === KIND.SEEN) this.#unseen.delete(own)
-    const engine = this.#engines.get(own)
+    if (kind === KIND.SEEN) this.#unacknowledgedDeaths.delete(programNumber)
+    const engine = this.#engines.get(programNumber)
     if (engine === undefined) return
     if (kind === KIND.STOP) this.#group.stop(this, engine)
-    else if (!this.#unseen.has(own)) this.#pass(message, engine)
+    else if (!this.#unacknowledgedDeaths.has(programNumber)) this.#forward(message, engine)
   }
 
-  #start(own: number, options: EngineOptions): void {
-    const { most } = this.#group
-    if (this.#engines.size >= most * (options.isSuccessor ? 1 + MOST_RETIRED : 1)) {
-      const problem = `Each program can have at most ${most} engines of this host`
-      this.died(own, { signal: null, exitCode: null, output: '', begun: [], final: true, problem })
+  #start(programNumber: number, options: EngineOptions): void {
+    const { maxEngines } = this.#group
+    if (this.#engines.size >= maxEngines * (options.isSuccessor ? 1 + MAX_RETIRED_PROCESSES : 1)) {
+      const problem = `Each program can have at most ${maxEngines} engines of this host`
+      this.reportDeath(programNumber, {
+        signal: null,
+        exitCode: null,
+        output: '',
+        begun: [],
+        final: true,
+        problem,
+      })
       return
     }
-    const engine = this.#group.engineFor(this, options)
-    this.#engines.set(own, engine)
-    engine.join(this, own)
+    const engine = this.#group.acquireEngine(this, options)
+    this.#engines.set(programNumber, engine)
+    engine.join(this, programNumber)
   }
 
-  #pass({ kind, task, frames: [body = Buffer.alloc(0), ...frames] }: Incoming, engine: SharedEngine): void {
-    const number = TASKS.has(kind)
-      ? engine.ask(this, task, this.#names.nameOf(kind, body))
-      : this.#numberOf(kind, task, engine)
-    if (number === undefined || (kind === KIND.INTERRUPT && engine.worksForOthers(this))) return
+  #forward(
+    { kind, task, frames: [body = Buffer.alloc(0), ...frames] }: IncomingMessage,
+    engine: SharedEngine,
+  ): void {
+    const number = TASK_KINDS.has(kind)
+      ? engine.addTask(this, task, this.#names.getName(kind, body))
+      : this.#translateNumber(kind, task, engine)
+    if (number === undefined || (kind === KIND.INTERRUPT && engine.isBusyForOthers(this))) return
     if (kind === KIND.DEFINE) this.#names.define(task, body)
     else if (kind === KIND.CANCEL)
-      engine.cancelled(number, String(body) === TIMED_OUT ? 'timeout' : 'unwanted')
-    else if (kind === KIND.RESTART) engine.ending()
-    const own = kind === KIND.RUN || kind === KIND.LIST ? this.#withFunction(body) : body
-    this.#group.send({ kind, task: number, body: own, frames, engine: engine.number })
+      engine.markCancelled(number, String(body) === TIMEOUT_CANCEL_BODY ? 'timeout' : 'unwanted')
+    else if (kind === KIND.RESTART) engine.markAllCancelled()
+    const forwarded = kind === KIND.RUN || kind === KIND.LIST ? this.#rewriteFunctionId(body) : body
+    this.#group.send({ kind, task: number, body: forwarded, frames, engine: engine.number })
   }
 
-  #numberOf(kind: number, task: number, engine: SharedEngine): number | undefined {
-    if (kind === KIND.DEFINE) return this.#functionFor(task)
-    return task === 0 ? 0 : engine.asked(this, task)
+  #translateNumber(kind: number, task: number, engine: SharedEngine): number | undefined {
+    if (kind === KIND.DEFINE) return this.#translateFunctionId(task)
+    return task === 0 ? 0 : engine.findTask(this, task)
   }
 
-  #functionFor(own: number): number {
-    const known = this.#functions.get(own) ?? this.#group.functionFor(own)
-    this.#functions.set(own, known)
+  #translateFunctionId(programNumber: number): number {
+    const known = this.#functionIds.get(programNumber) ?? this.#group.allocateFunctionId(programNumber)
+    this.#functionIds.set(programNumber, known)
     return known
   }
 
   /** Replaces the function id at the start of a RUN or LIST body with the group-wide id. */
-  #withFunction(body: Buffer): Buffer {
+  #rewriteFunctionId(body: Buffer): Buffer {
     const end = body.indexOf(',')
-    const own = Number(body.toString('latin1', 1, end))
-    const known = this.#functionFor(own)
-    return known === own ? body : Buffer.concat([Buffer.from(`[${known}`), body.subarray(end)])
+    const programNumber = Number(body.toString('latin1', 1, end))
+    const known = this.#translateFunctionId(programNumber)
+    return known === programNumber ? body : Buffer.concat([Buffer.from(`[${known}`), body.subarray(end)])
   }
 }

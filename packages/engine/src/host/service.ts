@@ -4,20 +4,20 @@ import { availableParallelism, hostname, totalmem } from 'node:os'
 import { current, Daemon, type DaemonOptions, TABLES } from '@czmq/remote'
 import { ByteStream } from '../message/byte-stream.ts'
 import { KIND } from '../message/message.ts'
-import { type Access, checkAccess, privately } from './access.ts'
+import { type AccessOptions, checkAccess, withPrivateUmask } from './access.ts'
+import { resolveBindAddress } from './bind-address.ts'
 import { EngineGroup } from './engine-group.ts'
 import { findLanguages } from './machine.ts'
-import { listeningAt } from './places.ts'
-import { Program } from './program.ts'
+import { ProgramConnection } from './program.ts'
 import { type AttachOptions, ENGINES, type HostData, type HostStatus } from './service-api.ts'
-import { tablesOf } from './tables.ts'
+import { buildTables } from './tables.ts'
 import { TaskMetrics } from './task-metrics.ts'
 import { UsageMeter } from './usage.ts'
 
-type About = Omit<HostStatus, 'engines' | 'tasks'>
+type HostInfo = Omit<HostStatus, 'engines' | 'tasks'>
 
 export interface ServiceOptions
-  extends Access,
+  extends AccessOptions,
     Pick<DaemonOptions, 'address' | 'advertise' | 'nameserver' | 'linger' | 'grace' | 'service'> {
   count?: number | undefined
   tags?: readonly string[] | undefined
@@ -26,24 +26,24 @@ export interface ServiceOptions
 }
 
 /** A connected program. */
-interface Use {
-  readonly program: Program
+interface Attachment {
+  readonly program: ProgramConnection
   end(): void
 }
 
 export class EngineService implements AsyncDisposable {
   readonly #daemon: Daemon
-  readonly #about: About
+  readonly #info: HostInfo
   readonly #log: (line: string) => void
   readonly #metrics: TaskMetrics
   readonly #usage = new UsageMeter()
-  readonly #uses = new Map<string, Use>()
+  readonly #attachments = new Map<string, Attachment>()
   /** Maps each engine group to its session name, which is empty if the group belongs to one program. */
   readonly #groups = new Map<EngineGroup, string>()
 
-  private constructor(daemon: Daemon, about: About, log: (line: string) => void) {
+  private constructor(daemon: Daemon, info: HostInfo, log: (line: string) => void) {
     this.#daemon = daemon
-    this.#about = about
+    this.#info = info
     this.#log = log
     this.#metrics = new TaskMetrics((name) => daemon.workMetrics(ENGINES, `task ${name}`))
   }
@@ -57,12 +57,12 @@ export class EngineService implements AsyncDisposable {
   }: ServiceOptions): Promise<EngineService> {
     const wanted = [options.address].flat()
     checkAccess(wanted, options)
-    const address = await Promise.all(wanted.map(listeningAt))
+    const address = await Promise.all(wanted.map(resolveBindAddress))
     const processors = availableParallelism()
     const languages = await findLanguages()
     const data: HostData = { languages, count: count ?? processors, processors, memory: totalmem() }
     const service = options.service ?? `/engines/${hostname()}/${process.pid}`
-    const daemon = await privately(() =>
+    const daemon = await withPrivateUmask(() =>
       Daemon.start({
         ...options,
         address,
@@ -72,14 +72,15 @@ export class EngineService implements AsyncDisposable {
         data: { ...data, [TABLES]: ENGINES },
       }),
     )
-    const made = new EngineService(daemon, { ...data, service, tags: [...tags] }, log)
+    const engineService = new EngineService(daemon, { ...data, service, tags: [...tags] }, log)
     daemon.provide(ENGINES, {
-      attach: (use: AttachOptions, messages: AsyncIterable<Uint8Array>) => made.#attach(use, messages),
-      status: () => made.status(),
-      tables: async () => tablesOf(await made.status()),
-      end: (session: string) => made.endSession(session),
+      attach: (attachment: AttachOptions, messages: AsyncIterable<Uint8Array>) =>
+        engineService.#attach(attachment, messages),
+      status: () => engineService.status(),
+      tables: async () => buildTables(await engineService.status()),
+      end: (session: string) => engineService.endSession(session),
     })
-    return made
+    return engineService
   }
 
   get addresses(): readonly string[] {
@@ -95,42 +96,42 @@ export class EngineService implements AsyncDisposable {
     { id, session = '' }: AttachOptions,
     messages: AsyncIterable<Uint8Array>,
   ): AsyncIterable<Uint8Array> {
-    this.#uses.get(id)?.end()
-    const group = this.#groupFor(session)
-    const answers = new ByteStream(() => use.end())
-    const program = new Program(group, (pieces) => answers.write(pieces))
+    this.#attachments.get(id)?.end()
+    const group = this.#getOrCreateGroup(session)
+    const replies = new ByteStream(() => attachment.end())
+    const program = new ProgramConnection(group, (pieces) => replies.write(pieces))
     const { user, caller } = current()
     const name = `${user?.name ?? caller.key ?? 'a program'}${session && ` (session ${session})`}`
-    const use: Use = {
+    const attachment: Attachment = {
       program,
       end: () => {
-        if (this.#uses.get(id) !== use) return
-        this.#uses.delete(id)
+        if (this.#attachments.get(id) !== attachment) return
+        this.#attachments.delete(id)
         program.leave()
-        answers.end()
+        replies.end()
         if (session === '') this.#groups.delete(group)
         this.#log(`${name} has disconnected`)
       },
     }
-    this.#uses.set(id, use)
+    this.#attachments.set(id, attachment)
     this.#log(`${name} uses engines`)
-    void read(messages, program).finally(() => use.end())
-    return answers
+    void readMessages(messages, program).finally(() => attachment.end())
+    return replies
   }
 
-  #groupFor(session: string): EngineGroup {
-    const known = session === '' ? undefined : this.#named(session)
+  #getOrCreateGroup(session: string): EngineGroup {
+    const known = session === '' ? undefined : this.#findSession(session)
     if (known !== undefined) return known
     const group = new EngineGroup({
       isShared: session !== '',
-      most: this.#about.count,
+      maxEngines: this.#info.count,
       metrics: this.#metrics,
     })
     this.#groups.set(group, session)
     return group
   }
 
-  #named(session: string): EngineGroup | undefined {
+  #findSession(session: string): EngineGroup | undefined {
     return [...this.#groups].find(([, name]) => name === session)?.[0]
   }
 
@@ -142,12 +143,12 @@ export class EngineService implements AsyncDisposable {
     const usage = await this.#usage.measure(all.map(({ pid }) => pid))
     const engines = all.map((engine, index) => ({ ...engine, memory: 0, cpu: null, ...usage[index] }))
     const { done, failed } = this.#metrics
-    return { ...this.#about, engines, tasks: { done, failed } }
+    return { ...this.#info, engines, tasks: { done, failed } }
   }
 
   /** Stops a session's engines. Resolves to false if the session does not exist. */
   async endSession(session: string): Promise<boolean> {
-    const group = session === '' ? undefined : this.#named(session)
+    const group = session === '' ? undefined : this.#findSession(session)
     if (group === undefined) return false
     this.#groups.delete(group)
     await group.close()
@@ -159,8 +160,8 @@ export class EngineService implements AsyncDisposable {
    * running tasks.
    */
   async close(): Promise<void> {
-    for (const { program } of this.#uses.values())
-      program.say({ kind: KIND.ENDING, task: 0, body: 'null', engine: 0 })
+    for (const { program } of this.#attachments.values())
+      program.send({ kind: KIND.ENDING, task: 0, body: 'null', engine: 0 })
     await this.#daemon.close()
     await Promise.all([...this.#groups.keys()].map((group) => group.close()))
   }
@@ -171,7 +172,7 @@ export class EngineService implements AsyncDisposable {
 }
 
 /** Feeds a program's messages to the host. Resolves when the stream ends or fails. */
-async function read(messages: AsyncIterable<Uint8Array>, program: Program): Promise<void> {
+async function readMessages(messages: AsyncIterable<Uint8Array>, program: ProgramConnection): Promise<void> {
   try {
     for await (const { buffer, byteOffset, length } of messages)
       program.read(Buffer.from(buffer, byteOffset, length))

@@ -1,15 +1,15 @@
 // Serves this machine's engines to a single remote program, with one byte stream in each direction.
 
 import { EngineGroup } from './engine-group.ts'
-import { Program } from './program.ts'
+import { ProgramConnection } from './program.ts'
 
 export class HostSession {
-  readonly #engines = new EngineGroup({ isShared: false, most: Number.POSITIVE_INFINITY })
-  readonly #program: Program
+  readonly #engines = new EngineGroup({ isShared: false, maxEngines: Number.POSITIVE_INFINITY })
+  readonly #program: ProgramConnection
 
   /** @param write sends bytes to the program, in order */
   constructor(write: (pieces: Buffer[]) => void) {
-    this.#program = new Program(this.#engines, write)
+    this.#program = new ProgramConnection(this.#engines, write)
   }
 
   /** Handles a chunk of bytes from the program. */

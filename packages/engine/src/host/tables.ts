@@ -3,7 +3,7 @@
 import type { Table } from '@czmq/remote'
 import type { HostedEngine, HostStatus } from './service-api.ts'
 
-export function tablesOf({ languages, processors, memory, engines, tasks }: HostStatus): Table[] {
+export function buildTables({ languages, processors, memory, engines, tasks }: HostStatus): Table[] {
   const sum = (of: (engine: HostedEngine) => number): number =>
     engines.reduce((all, each) => all + of(each), 0)
   const host = {
@@ -20,11 +20,15 @@ export function tablesOf({ languages, processors, memory, engines, tasks }: Host
   }
   return [
     { title: 'Hosts', rows: [host], units: { 'memory of engines': 'bytes', 'memory of host': 'bytes' } },
-    { title: 'Engines', rows: engines.map(rowOf), units: { 'running for': 'seconds', memory: 'bytes' } },
+    {
+      title: 'Engines',
+      rows: engines.map(buildEngineRow),
+      units: { 'running for': 'seconds', memory: 'bytes' },
+    },
   ]
 }
 
-function rowOf(engine: HostedEngine): Table['rows'][number] {
+function buildEngineRow(engine: HostedEngine): Table['rows'][number] {
   const { language, version, pid, session, waiting, running, done, failed, cpu, memory } = engine
   return {
     language: `${language} ${version}`,

@@ -1,7 +1,7 @@
 // Counts a host's tasks by function name.
 
 import type { WorkMetrics } from '@czmq/remote'
-import { type ErrorBody, type Incoming, KIND } from '../message/message.ts'
+import { type ErrorBody, type IncomingMessage, KIND } from '../message/message.ts'
 
 /** Task counters. Each item of a batch counts as one task. */
 export interface TaskCounts {
@@ -14,19 +14,19 @@ export interface TaskCounts {
 export class TaskMetrics implements TaskCounts {
   done = 0
   failed = 0
-  readonly #open: (name: string) => WorkMetrics | null
+  readonly #getCounters: (name: string) => WorkMetrics | null
 
-  /** @param open returns the daemon's counters for a name, if there is a daemon */
-  constructor(open: (name: string) => WorkMetrics | null = () => null) {
-    this.#open = open
+  /** @param getCounters returns the daemon's counters for a name, if there is a daemon */
+  constructor(getCounters: (name: string) => WorkMetrics | null = () => null) {
+    this.#getCounters = getCounters
   }
 
   addRunning(name: string, change: number): void {
-    this.#open(name)?.addInFlight(change)
+    this.#getCounters(name)?.addInFlight(change)
   }
 
   /** Counts a VALUE, VALUES or ERROR reply, both in the totals and in `counts`. */
-  countAnswer(name: string, { kind, time, frames: [body] }: Incoming, counts: TaskCounts): void {
+  countReply(name: string, { kind, time, frames: [body] }: IncomingMessage, counts: TaskCounts): void {
     if (kind === KIND.ERROR) {
       this.countFailure(name, time, JSON.parse(String(body)), counts)
       return
@@ -39,7 +39,7 @@ export class TaskMetrics implements TaskCounts {
     const [each, done] = [time / values.length, values.length - failures.length]
     this.done += done
     counts.done += done
-    if (done > 0) this.#open(name)?.succeeded(each / 1000, done)
+    if (done > 0) this.#getCounters(name)?.succeeded(each / 1000, done)
     for (const error of failures) this.countFailure(name, each, error, counts)
   }
 
@@ -52,6 +52,6 @@ export class TaskMetrics implements TaskCounts {
   ): void {
     this.failed++
     counts.failed++
-    this.#open(name)?.failed(time / 1000, { name: type, code: code ?? cause?.code })
+    this.#getCounters(name)?.failed(time / 1000, { name: type, code: code ?? cause?.code })
   }
 }

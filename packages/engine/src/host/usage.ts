@@ -5,7 +5,7 @@ import { readFile } from 'node:fs/promises'
 import { promisify } from 'node:util'
 import { isWindows } from './platform.ts'
 
-const run = promisify(execFile)
+const execFileAsync = promisify(execFile)
 
 export interface Usage {
   /** The resident memory in bytes; 0 if unknown. */
@@ -16,15 +16,15 @@ export interface Usage {
 
 /** A process's CPU time and age, both in seconds. */
 interface Sample {
-  readonly used: number
+  readonly cpuTime: number
   readonly age: number
 }
 
-const UNKNOWN: Usage = { memory: 0, cpu: null }
+const UNKNOWN_USAGE: Usage = { memory: 0, cpu: null }
 /** Linux reports times in hundredths of a second on all platforms that Node.js supports. */
-const TICKS = 100
+const TICKS_PER_SECOND = 100
 /** The shortest period over which CPU use is averaged. */
-const SHORTEST_PERIOD = 1
+const MIN_PERIOD_SECONDS = 1
 
 export class UsageMeter {
   /** The two latest samples of each process, at least one averaging period apart. */
@@ -33,13 +33,13 @@ export class UsageMeter {
   /** Measures these processes, and forgets all others. */
   measure(pids: readonly number[]): Promise<Usage[]> {
     for (const pid of this.#samples.keys()) if (!pids.includes(pid)) this.#samples.delete(pid)
-    return Promise.all(pids.map((pid) => this.#usageOf(pid).catch(() => UNKNOWN)))
+    return Promise.all(pids.map((pid) => this.#measureProcess(pid).catch(() => UNKNOWN_USAGE)))
   }
 
-  async #usageOf(pid: number): Promise<Usage> {
-    if (isWindows) return UNKNOWN
+  async #measureProcess(pid: number): Promise<Usage> {
+    if (isWindows) return UNKNOWN_USAGE
     if (process.platform !== 'linux') {
-      const { stdout } = await run('ps', ['-o', 'rss=', '-o', '%cpu=', '-p', String(pid)])
+      const { stdout } = await execFileAsync('ps', ['-o', 'rss=', '-o', '%cpu=', '-p', String(pid)])
       const [size = 0, percent = 0] = stdout
         .trim()
         .split(/\s+/)
@@ -52,19 +52,19 @@ export class UsageMeter {
     )
     // The fields that follow the process name. `seconds` takes the field numbers of proc(5)
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
-    const seconds = (field: number): number => Number(fields[field - 3]) / TICKS
-    const sample = { used: seconds(14) + seconds(15), age: Number.parseFloat(uptime) - seconds(22) }
+    const seconds = (field: number): number => Number(fields[field - 3]) / TICKS_PER_SECOND
+    const sample = { cpuTime: seconds(14) + seconds(15), age: Number.parseFloat(uptime) - seconds(22) }
     return {
       memory: 1024 * Number(/^VmRSS:\s*(\d+)/m.exec(status)?.[1] ?? 0),
-      cpu: this.#shareOf(pid, sample),
+      cpu: this.#computeCpuShare(pid, sample),
     }
   }
 
-  #shareOf(pid: number, now: Sample): number | null {
-    const start = { used: 0, age: 0 }
+  #computeCpuShare(pid: number, now: Sample): number | null {
+    const start = { cpuTime: 0, age: 0 }
     let [earlier, later] = this.#samples.get(pid) ?? [start, start]
-    if (now.age - later.age >= SHORTEST_PERIOD) [earlier, later] = [later, now]
+    if (now.age - later.age >= MIN_PERIOD_SECONDS) [earlier, later] = [later, now]
     this.#samples.set(pid, [earlier, later])
-    return now.age > earlier.age ? (now.used - earlier.used) / (now.age - earlier.age) : null
+    return now.age > earlier.age ? (now.cpuTime - earlier.cpuTime) / (now.age - earlier.age) : null
   }
 }

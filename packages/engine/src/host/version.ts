@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 
 /** Returns the version of this package. */
-export function ownVersion(): string {
+export function getPackageVersion(): string {
   const file = new URL('../../package.json', import.meta.url)
   return (JSON.parse(readFileSync(file, 'utf8')) as { version: string }).version
 }

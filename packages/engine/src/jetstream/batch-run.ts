@@ -6,21 +6,21 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { ResultRun } from '../engines/results.ts'
 import type { Origin } from '../schedule/errors.ts'
-import { Pace } from '../schedule/progress.ts'
-import { type Items, Source } from '../schedule/source.ts'
-import { abortReason } from '../schedule/stop-reasons.ts'
-import { errorOf } from './failure.ts'
+import { ProgressMeter } from '../schedule/progress.ts'
+import { ItemSource, type Items } from '../schedule/source.ts'
+import { getAbortReason } from '../schedule/stop-reasons.ts'
+import { toError } from './failure.ts'
 import { DEFAULTS, type FetchOptions } from './options.ts'
+import { type ItemOutcome, OutcomeBuffer } from './outcome-buffer.ts'
 import { checkSameItem, type TaskRecord, unpackRecord } from './payload.ts'
-import { type ItemOutcome, Reading } from './reading.ts'
 import type { Store } from './store.ts'
-import { SUBMIT_AGAIN } from './submit.ts'
+import { RESUBMIT_DELAY_MS } from './submit.ts'
 
 /** The interval between checks for lost result notifications and deleted tasks. */
-const LOOK_AGAIN = 30_000
+const RECHECK_INTERVAL_MS = 30_000
 /** The memory limit for buffered items and results. */
-const MOST_BYTES = 64_000_000
-const FEW = 16
+const MAX_BUFFERED_BYTES = 64_000_000
+const ITEMS_PER_TAKE = 16
 
 export interface BatchParts {
   store: Store
@@ -38,7 +38,7 @@ export interface BatchParts {
 }
 
 /** An item that has no result yet. */
-interface Pending {
+interface PendingItem {
   payload: Uint8Array | null
   /** The sequence number of the task's message; 0 until it is known. */
   task: number
@@ -48,114 +48,115 @@ interface Pending {
 
 export class BatchRun implements ResultRun {
   readonly #parts: BatchParts
-  readonly #source: Source
-  readonly #pace: Pace
+  readonly #source: ItemSource
+  readonly #progress: ProgressMeter
   readonly #window: number
-  readonly #reading: Reading
-  readonly #pending = new Map<number, Pending>()
-  readonly #end = new AbortController()
+  readonly #outcomes: OutcomeBuffer
+  readonly #pending = new Map<number, PendingItem>()
+  readonly #ended = new AbortController()
   /** The size of the largest message so far, in bytes. */
-  #largest = 1
-  #taken = 0
-  #read = 0
+  #largestMessageBytes = 1
+  #takenCount = 0
+  #readCount = 0
   #isSettling = false
   #isReady = false
   /** Whether all items have been submitted and their count is stored. */
-  #isConcluded = false
-  #isConcluding = false
+  #isCountStored = false
+  #isSubmissionOver = false
   #failure: { error: unknown } | null = null
   /** Whether the server may have results or tasks for this batch that this run has not seen. */
-  #mayExist = false
+  #mayHaveRecords = false
 
   constructor(parts: BatchParts) {
     const { items, options } = parts
     this.#parts = parts
-    this.#source = new Source(items, () => this.#fill())
-    this.#pace = new Pace(options.progress, this.#source.total)
+    this.#source = new ItemSource(items, () => this.#fill())
+    this.#progress = new ProgressMeter(options.progress, this.#source.total)
     this.#window = options.window ?? DEFAULTS.window
-    this.#reading = new Reading(options.ordered !== false, () => this.take())
+    this.#outcomes = new OutcomeBuffer(options.ordered !== false, () => this.take())
   }
 
   begin(isSettling: boolean): void {
     this.#isSettling = isSettling
     const { signal } = this.#parts.options
     if (signal?.aborted) {
-      this.#fail(abortReason(signal))
+      this.#fail(getAbortReason(signal))
       return
     }
-    const abort = () => signal && this.#fail(abortReason(signal))
-    signal?.addEventListener('abort', abort, { once: true, signal: this.#end.signal })
-    this.#attempt(this.#start())
+    const abort = () => signal && this.#fail(getAbortReason(signal))
+    signal?.addEventListener('abort', abort, { once: true, signal: this.#ended.signal })
+    this.#failOnRejection(this.#start())
   }
 
   async #start(): Promise<void> {
     const { store, batch, prepare } = this.#parts
-    const { signal } = this.#end
+    const { signal } = this.#ended
     await prepare(signal)
-    const forget = await store.watch(batch, (index, data) => this.#arrived(index, data))
-    const timer = setInterval(() => this.#lookAgain(), LOOK_AGAIN)
-    const stop = store.connection.onReconnect(() => this.#lookAgain())
+    const unwatch = await store.watch(batch, (index, data) => this.#handleRecord(index, data))
+    const timer = setInterval(() => this.#recheck(), RECHECK_INTERVAL_MS)
+    const stop = store.connection.onReconnect(() => this.#recheck())
     const release = () => {
-      forget()
+      unwatch()
       stop()
       clearInterval(timer)
     }
     if (signal.aborted) return release()
     signal.addEventListener('abort', release, { once: true })
-    if (await store.hasRecords(batch, signal)) this.#mayExist = true
+    if (await store.hasRecords(batch, signal)) this.#mayHaveRecords = true
     this.#isReady = true
     this.#fill()
   }
 
   take(): ItemOutcome | undefined | null {
     if (this.#failure !== null) throw this.#failure.error
-    const outcome = this.#reading.shift()
+    const outcome = this.#outcomes.shift()
     if (outcome === undefined) return this.#isComplete() ? this.#complete() : undefined
-    this.#read++
+    this.#readCount++
     // Refill in chunks, not after every result
-    if (this.#room() >= (this.#taken - this.#read) / 4) queueMicrotask(() => this.#fill())
+    if (this.#getRoom() >= (this.#takenCount - this.#readCount) / 4) queueMicrotask(() => this.#fill())
     return outcome
   }
 
   wait(): Promise<ItemOutcome | null> {
-    return this.#reading.wait()
+    return this.#outcomes.wait()
   }
 
   async cancel(reason?: unknown): Promise<void> {
-    if (this.#end.signal.aborted) return
-    const waiting = this.#waiting(() => true)
-    this.#end.abort(reason)
+    if (this.#ended.signal.aborted) return
+    const waiting = this.#findSubmittedTasks(() => true)
+    this.#ended.abort(reason)
     await Promise.all([this.#source.close(), this.#withdraw(waiting)])
-    this.#reading.wake()
+    this.#outcomes.wake()
   }
 
   #isComplete(): boolean {
     return (
-      this.#end.signal.aborted || (this.#isConcluded && this.#pending.size === 0 && this.#reading.isEmpty)
+      this.#ended.signal.aborted ||
+      (this.#isCountStored && this.#pending.size === 0 && this.#outcomes.isEmpty)
     )
   }
 
   #complete(): null {
-    this.#pace.end()
-    this.#end.abort()
+    this.#progress.end()
+    this.#ended.abort()
     return null
   }
 
   /** Ends the run with an error that does not belong to a single item. */
   #fail(error: unknown): void {
-    if (this.#failure !== null || this.#end.signal.aborted) return
+    if (this.#failure !== null || this.#ended.signal.aborted) return
     this.#failure = { error }
     this.cancel(error).catch(() => {})
-    this.#reading.wake()
+    this.#outcomes.wake()
   }
 
-  #attempt(work: Promise<void>): void {
+  #failOnRejection(work: Promise<void>): void {
     work.catch((error) => this.#fail(error))
   }
 
-  #room(): number {
-    const most = Math.min(this.#window, Math.ceil(MOST_BYTES / this.#largest))
-    return most - (this.#taken - this.#read)
+  #getRoom(): number {
+    const limit = Math.min(this.#window, Math.ceil(MAX_BUFFERED_BYTES / this.#largestMessageBytes))
+    return limit - (this.#takenCount - this.#readCount)
   }
 
   /**
@@ -163,70 +164,70 @@ export class BatchRun implements ResultRun {
    * advance.
    */
   #fill(): void {
-    if (!this.#isReady || this.#end.signal.aborted) return
-    for (let room = this.#room(); room > 0; room = this.#room()) {
-      const items = this.#source.take(Math.min(room, FEW))
-      for (const item of items) this.#submit(this.#taken++, item)
+    if (!this.#isReady || this.#ended.signal.aborted) return
+    for (let room = this.#getRoom(); room > 0; room = this.#getRoom()) {
+      const items = this.#source.take(Math.min(room, ITEMS_PER_TAKE))
+      for (const item of items) this.#submit(this.#takenCount++, item)
       if (items.length === 0) break
     }
     if (this.#source.error !== null) this.#fail(this.#source.error.error)
-    else if (this.#source.isEmpty && !this.#isConcluding) this.#attempt(this.#conclude())
+    else if (this.#source.isEmpty && !this.#isSubmissionOver) this.#failOnRejection(this.#storeCount())
   }
 
-  async #conclude(): Promise<void> {
-    this.#isConcluding = true
+  async #storeCount(): Promise<void> {
+    this.#isSubmissionOver = true
     const { store, batch, pack } = this.#parts
-    if (pack !== undefined) await store.setCount(batch, this.#taken, this.#end.signal)
-    this.#isConcluded = true
-    this.#reading.wake()
+    if (pack !== undefined) await store.setCount(batch, this.#takenCount, this.#ended.signal)
+    this.#isCountStored = true
+    this.#outcomes.wake()
   }
 
   #submit(index: number, item: unknown): void {
     try {
       const payload = this.#parts.pack?.(index, item) ?? null
       const pending = { payload, task: 0, failed: null }
-      this.#largest = Math.max(this.#largest, payload?.byteLength ?? 0)
+      this.#largestMessageBytes = Math.max(this.#largestMessageBytes, payload?.byteLength ?? 0)
       this.#pending.set(index, pending)
-      this.#attempt(this.#ask(index, pending))
+      this.#failOnRejection(this.#ensureTask(index, pending))
     } catch (error) {
       this.#settle({ index, value: error, failed: true })
     }
   }
 
   /** Ensures that an item has either a result or a task. It is idempotent. */
-  async #ask(index: number, pending: Pending): Promise<void> {
+  async #ensureTask(index: number, pending: PendingItem): Promise<void> {
     const { store, batch } = this.#parts
-    const { signal } = this.#end
+    const { signal } = this.#ended
     for (;;) {
-      const stored = this.#mayExist ? await store.record(batch, index, signal) : null
+      const stored = this.#mayHaveRecords ? await store.getRecord(batch, index, signal) : null
       if (stored !== null) this.#resolve(index, unpackRecord(stored.data))
       else if (this.#parts.mayHaveExpired?.() && !(await store.isKnown(batch, index, signal)))
-        this.#expired(index)
+        this.#failExpired(index)
       if (pending.payload === null || !this.#pending.has(index)) return
       const task = await store.submit(batch, index, pending.payload, signal)
-      if (task !== null) return this.#submitted(index, pending, task)
-      this.#mayExist = true
-      await delay(SUBMIT_AGAIN, undefined, { signal })
+      if (task !== null) return this.#recordSubmission(index, pending, task)
+      this.#mayHaveRecords = true
+      await delay(RESUBMIT_DELAY_MS, undefined, { signal })
     }
   }
 
-  #expired(index: number): void {
+  #failExpired(index: number): void {
     const value = new Error(
       `The queue has no result for item ${index}: it was older than keep, or its task was withdrawn`,
     )
     if (this.#pending.has(index)) this.#settle({ index, value, failed: true })
   }
 
-  #submitted(index: number, pending: Pending, task: number): void {
+  #recordSubmission(index: number, pending: PendingItem, task: number): void {
     pending.task = task
     if (pending.failed !== null) this.#resolve(index, pending.failed)
   }
 
-  #arrived(index: number, data: Uint8Array): void {
-    this.#largest = Math.max(this.#largest, data.byteLength)
+  #handleRecord(index: number, data: Uint8Array): void {
+    this.#largestMessageBytes = Math.max(this.#largestMessageBytes, data.byteLength)
     // A result for an item that is not pending comes from another program, or from a task of an earlier run
     if (this.#pending.has(index)) this.#resolve(index, unpackRecord(data))
-    else this.#mayExist = true
+    else this.#mayHaveRecords = true
   }
 
   #resolve(index: number, record: TaskRecord): void {
@@ -235,7 +236,7 @@ export class BatchRun implements ResultRun {
     if (record.state === 'value') {
       try {
         if (pending.payload !== null) checkSameItem(index, pending.payload, record.item)
-        this.#settle(outcomeOf(index, record.value))
+        this.#settle(decodeOutcome(index, record.value))
       } catch (error) {
         this.#fail(error)
       }
@@ -243,28 +244,28 @@ export class BatchRun implements ResultRun {
     }
     // Ignore a failure from an earlier run, because the item has been submitted again
     if (pending.payload !== null && record.task !== pending.task) pending.failed = record
-    else this.#settle({ index, value: errorOf(record.failure, this.#parts.origin, index), failed: true })
+    else this.#settle({ index, value: toError(record.failure, this.#parts.origin, index), failed: true })
   }
 
   #settle(outcome: ItemOutcome): void {
     this.#pending.delete(outcome.index)
-    if (outcome.failed && !this.#isSettling) this.#endAfter(outcome.index)
-    this.#pace.add(outcome.failed)
-    this.#reading.add(outcome)
+    if (outcome.failed && !this.#isSettling) this.#withdrawAfter(outcome.index)
+    this.#progress.add(outcome.failed)
+    this.#outcomes.add(outcome)
   }
 
   /**
    * Withdraws the items after a failed item. Its error ends the run once the earlier results have been read.
    */
-  #endAfter(failed: number): void {
+  #withdrawAfter(failed: number): void {
     this.#source.close().catch(() => {})
-    this.#isConcluding = true
+    this.#isSubmissionOver = true
     const unwanted = [...this.#pending.keys()].filter((index) => index > failed)
-    void this.#withdraw(this.#waiting((index) => index > failed))
+    void this.#withdraw(this.#findSubmittedTasks((index) => index > failed))
     for (const index of unwanted) this.#pending.delete(index)
   }
 
-  #waiting(isUnwanted: (index: number) => boolean): number[] {
+  #findSubmittedTasks(isUnwanted: (index: number) => boolean): number[] {
     return [...this.#pending].flatMap(([index, { task }]) => (task > 0 && isUnwanted(index) ? [task] : []))
   }
 
@@ -277,14 +278,14 @@ export class BatchRun implements ResultRun {
     await this.#parts.store.withdraw(tasks, AbortSignal.timeout(DEFAULTS.timeout)).catch(() => {})
   }
 
-  #lookAgain(): void {
-    this.#mayExist = true
-    for (const [index, pending] of this.#pending) this.#attempt(this.#ask(index, pending))
+  #recheck(): void {
+    this.#mayHaveRecords = true
+    for (const [index, pending] of this.#pending) this.#failOnRejection(this.#ensureTask(index, pending))
   }
 }
 
 /** Decodes a result. If JavaScript cannot represent it, only this item fails. */
-function outcomeOf(index: number, decode: () => unknown): ItemOutcome {
+function decodeOutcome(index: number, decode: () => unknown): ItemOutcome {
   try {
     return { index, value: decode(), failed: false }
   } catch (error) {

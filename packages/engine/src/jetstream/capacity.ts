@@ -2,9 +2,9 @@ import { Engine } from '../engines/engine.ts'
 import type { Engines } from '../engines/engines.ts'
 
 /** The maximum number of tasks that an engine is given in advance. */
-const MOST_AHEAD = 16
+const MAX_PREFETCH = 16
 /** The fraction of its time that an engine may be idle before it is given tasks in advance. */
-const IDLE = 0.05
+const MAX_IDLE_FRACTION = 0.05
 
 /**
  * Decides how many tasks a worker holds at once: one per engine, and more if tasks are short compared with
@@ -12,7 +12,7 @@ const IDLE = 0.05
  */
 export class Capacity {
   readonly #engines: Engines
-  #ahead = 0
+  #prefetch = 0
 
   constructor(engines: Engines) {
     this.#engines = engines
@@ -22,7 +22,7 @@ export class Capacity {
     return [...this.#engines]
       .map(Engine.queueOf)
       .filter((engineQueue) => !engineQueue.isGone)
-      .reduce((sum, engineQueue) => sum + engineQueue.concurrency * (1 + this.#ahead), 0)
+      .reduce((sum, engineQueue) => sum + engineQueue.concurrency * (1 + this.#prefetch), 0)
   }
 
   /**
@@ -30,26 +30,26 @@ export class Capacity {
    *
    * @param reserved the number of tasks that are already held or requested
    */
-  roomBeside(reserved: number): number {
+  getRoom(reserved: number): number {
     const { size } = this
     const room = Math.max(0, size - reserved)
     // Request short tasks several at a time
-    return this.#ahead > 0 && room < size / 4 ? 0 : room
+    return this.#prefetch > 0 && room < size / 4 ? 0 : room
   }
 
   /** Stops prefetching. Called when a task has waited too long, which shows that tasks have become slower. */
   reset(): void {
-    this.#ahead = 0
+    this.#prefetch = 0
   }
 
   /**
    * Adjusts the prefetch depth after a task.
    *
-   * @param running the usual run time of such a task, in milliseconds
-   * @param around the time spent on its messages, in milliseconds
+   * @param runMs the usual run time of such a task, in milliseconds
+   * @param overheadMs the time spent on its messages, in milliseconds
    */
-  learn(running: number, around: number): void {
-    const wanted = Math.ceil(around / Math.max(running, 0.01) - IDLE)
-    this.#ahead = Math.min(MOST_AHEAD, Math.max(0, wanted))
+  recordTask(runMs: number, overheadMs: number): void {
+    const wanted = Math.ceil(overheadMs / Math.max(runMs, 0.01) - MAX_IDLE_FRACTION)
+    this.#prefetch = Math.min(MAX_PREFETCH, Math.max(0, wanted))
   }
 }

@@ -8,40 +8,41 @@ import type { NatsConnection, NodeConnectionOptions } from '@nats-io/transport-n
 import { DEFAULTS, type QueueOptions } from './options.ts'
 
 /** The delay before a request is retried. */
-const PAUSE = 250
+const RETRY_DELAY_MS = 250
 /** How long `close` waits for unsent messages. */
-const LAST_FLUSH = 1000
+const FLUSH_TIMEOUT_MS = 1000
 
 /** The errors that go away once the server is back, or the cluster has elected a leader. */
-const TEMPORARY = new Set(['TimeoutError', 'NoResponders', 'JetStreamNotEnabled', 'Reconnected'])
+const TEMPORARY_ERRORS = new Set(['TimeoutError', 'NoResponders', 'JetStreamNotEnabled', 'Reconnected'])
 
 export class Connection {
   readonly nats: NatsConnection
   readonly client: JetStreamClient
   readonly manager: JetStreamManager
   /** Callbacks that reject the pending requests after a reconnect, because their responses are lost. */
-  readonly #unanswered = new Set<() => void>()
+  readonly #pendingRequests = new Set<() => void>()
   readonly #listeners = new Set<() => void>()
 
   private constructor(nats: NatsConnection, client: JetStreamClient, manager: JetStreamManager) {
     this.nats = nats
     this.client = client
     this.manager = manager
-    void this.#watch()
+    void this.#watchReconnects()
   }
 
   /** @throws Error if the NATS packages are missing, no server responds, or JetStream is not enabled */
   static async open(options: QueueOptions): Promise<Connection> {
     const { transport, jetstream } = await loadPackages()
     const { name, creds, replicas: _, ackWait: __, maxBytes: ___, ...rest } = options
-    const own: NodeConnectionOptions = {
+    const connectOptions: NodeConnectionOptions = {
       name: `@czmq/engine ${name}`,
       timeout: DEFAULTS.timeout,
       maxReconnectAttempts: -1,
       ...rest,
     }
-    if (creds !== undefined) own.authenticator = transport.credsAuthenticator(await readFile(creds))
-    const nats = await connected(transport.connect(own), own)
+    if (creds !== undefined)
+      connectOptions.authenticator = transport.credsAuthenticator(await readFile(creds))
+    const nats = await awaitFirstConnection(transport.connect(connectOptions), connectOptions)
     try {
       return new Connection(nats, jetstream.jetstream(nats), await jetstream.jetstreamManager(nats))
     } catch (cause) {
@@ -54,7 +55,7 @@ export class Connection {
   }
 
   /** The maximum payload size in bytes, leaving room for headers. */
-  get largest(): number {
+  get maxPayloadBytes(): number {
     return (this.nats.info?.max_payload ?? 1_048_576) - 512
   }
 
@@ -69,39 +70,40 @@ export class Connection {
    *
    * @throws the signal's reason, or an Error if the connection was closed
    */
-  async persist<T>(request: () => Promise<T>, signal?: AbortSignal): Promise<T> {
+  async retry<T>(request: () => Promise<T>, signal?: AbortSignal): Promise<T> {
     for (;;) {
       signal?.throwIfAborted()
       if (this.nats.isClosed()) throw new Error('The connection to NATS is closed')
       try {
-        return await this.#answered(request, signal)
+        return await this.#attempt(request, signal)
       } catch (error) {
         if (!isTemporary(error)) throw error
-        if (!(error instanceof Reconnected)) await delay(PAUSE, undefined, { signal }).catch(() => {})
+        if (!(error instanceof Reconnected))
+          await delay(RETRY_DELAY_MS, undefined, { signal }).catch(() => {})
       }
     }
   }
 
-  #answered<T>(request: () => Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+  #attempt<T>(request: () => Promise<T>, signal: AbortSignal | undefined): Promise<T> {
     return new Promise((resolve, reject) => {
-      const again = () => reject(new Reconnected())
+      const onReconnect = () => reject(new Reconnected())
       const abort = () => reject(signal?.reason)
-      const forget = () => {
-        this.#unanswered.delete(again)
+      const cleanUp = () => {
+        this.#pendingRequests.delete(onReconnect)
         signal?.removeEventListener('abort', abort)
       }
-      this.#unanswered.add(again)
+      this.#pendingRequests.add(onReconnect)
       // The signal belongs to this package, and many concurrent requests share it
       if (signal !== undefined) setMaxListeners(0, signal)
       signal?.addEventListener('abort', abort, { once: true })
-      request().then(resolve, reject).finally(forget)
+      request().then(resolve, reject).finally(cleanUp)
     })
   }
 
-  async #watch(): Promise<void> {
+  async #watchReconnects(): Promise<void> {
     for await (const { type } of this.nats.status()) {
       if (type !== 'reconnect') continue
-      for (const again of this.#unanswered) again()
+      for (const onReconnect of this.#pendingRequests) onReconnect()
       for (const listener of this.#listeners) listener()
     }
   }
@@ -109,7 +111,7 @@ export class Connection {
   async close(): Promise<void> {
     // flush() would wait indefinitely if the server is unreachable
     const flushed = this.nats.flush().catch(() => {})
-    await Promise.race([flushed, delay(LAST_FLUSH, undefined, { ref: false })])
+    await Promise.race([flushed, delay(FLUSH_TIMEOUT_MS, undefined, { ref: false })])
     await this.nats.close()
   }
 }
@@ -120,7 +122,11 @@ class Reconnected extends Error {
 
 function isTemporary(error: unknown): boolean {
   const { name, status, cause } = error as Error & { status?: number }
-  return TEMPORARY.has(name) || status === 503 || (cause instanceof Error && TEMPORARY.has(cause.name))
+  return (
+    TEMPORARY_ERRORS.has(name) ||
+    status === 503 ||
+    (cause instanceof Error && TEMPORARY_ERRORS.has(cause.name))
+  )
 }
 
 async function loadPackages() {
@@ -142,7 +148,7 @@ async function loadPackages() {
  * Adds advice to the error of a failed first connection. Only the first connection has a timeout; reconnects
  * continue indefinitely.
  */
-async function connected(
+async function awaitFirstConnection(
   connecting: Promise<NatsConnection>,
   { servers = '127.0.0.1:4222' }: NodeConnectionOptions,
 ): Promise<NatsConnection> {

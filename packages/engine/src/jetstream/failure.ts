@@ -4,7 +4,7 @@ import { hostname } from 'node:os'
 import { SerializationError } from '../message/encode.ts'
 import type { ErrorBody } from '../message/message.ts'
 import { EngineDied, type Origin, TaskError } from '../schedule/errors.ts'
-import { type Failure, lackedFeature, type TaskBody } from './payload.ts'
+import { type Failure, findMissingFeature, type TaskBody } from './payload.ts'
 
 /** The details of a failed attempt. */
 interface Attempt {
@@ -14,8 +14,8 @@ interface Attempt {
 }
 
 /** Converts an error to its stored form. Returns null if the task did not cause the error. */
-export function failureOf(error: unknown, task: TaskBody): Failure | null {
-  if (error instanceof TaskError) return thrown(error, task)
+export function toFailure(error: unknown, task: TaskBody): Failure | null {
+  if (error instanceof TaskError) return toThrownFailure(error, task)
   if (error instanceof SerializationError) return { kind: 'travel', message: error.message }
   if (error instanceof RangeError) return { kind: 'range', message: error.message }
   if (error instanceof DOMException && error.name === 'TimeoutError')
@@ -23,25 +23,25 @@ export function failureOf(error: unknown, task: TaskBody): Failure | null {
   return null
 }
 
-function thrown(thrownThere: TaskError, { definition }: TaskBody): Failure {
-  const { engine } = thrownThere
-  const error = { ...TaskError.bodyOf(thrownThere) }
-  if (definition.kind === 'module' && isMissing(error))
+function toThrownFailure(taskError: TaskError, { definition }: TaskBody): Failure {
+  const { engine } = taskError
+  const error = { ...TaskError.bodyOf(taskError) }
+  if (definition.kind === 'module' && isMissingModule(error))
     error.message += `. Each machine that serves the queue needs ${definition.module}`
   return { kind: 'thrown', engine: `${engine} on ${hostname()}`, error }
 }
 
-function isMissing({ type, code }: ErrorBody): boolean {
+function isMissingModule({ type, code }: ErrorBody): boolean {
   return code === 'ERR_MODULE_NOT_FOUND' || type === 'ModuleNotFoundError' || type === 'FileNotFoundError'
 }
 
 /** Converts an EngineDied error to its stored form. Returns null for any other error. */
-export function deathOf(error: unknown, { name, attempts }: Attempt): Failure | null {
+export function toDeathFailure(error: unknown, { name, attempts }: Attempt): Failure | null {
   if (!(error instanceof EngineDied)) return null
   const { engine, signal, exitCode, output } = error
   const how = signal === null ? `ended with exit code ${exitCode}` : `was ended by ${signal}`
   const last = output.split('\n').at(-1)
-  const problem = `It ${how} ${count(attempts)}${last ? `: ${last}` : ''}`
+  const problem = `It ${how} ${describeAttempts(attempts)}${last ? `: ${last}` : ''}`
   return {
     kind: 'died',
     engine: `${engine} on ${hostname()}`,
@@ -51,12 +51,12 @@ export function deathOf(error: unknown, { name, attempts }: Attempt): Failure | 
 }
 
 /** Creates the failure for a task that has used up its attempts, and whose last worker disappeared. */
-export function lossOf({ name, attempts, place }: Attempt): Failure {
-  const problem = `It disappeared with its program ${count(attempts)}`
+export function createLossFailure({ name, attempts, place }: Attempt): Failure {
+  const problem = `It disappeared with its program ${describeAttempts(attempts)}`
   return { kind: 'died', engine: place, name, death: { signal: null, exitCode: null, output: '', problem } }
 }
 
-function count(attempts: number): string {
+function describeAttempts(attempts: number): string {
   return attempts === 1 ? 'in the only attempt' : `in the last of ${attempts} attempts`
 }
 
@@ -66,8 +66,8 @@ function count(attempts: number): string {
  * @param origin the call site that requested the result
  * @param item the item's index
  */
-export function errorOf(failure: Failure, origin: Origin, item: number): Error {
-  const feature = failure.kind === 'thrown' && lackedFeature(failure.error)
+export function toError(failure: Failure, origin: Origin, item: number): Error {
+  const feature = failure.kind === 'thrown' && findMissingFeature(failure.error)
   if (feature)
     return new Error(
       `The worker with the engine ${failure.engine} has an older version of @czmq/engine, which lacks ${feature}. Update it there`,

@@ -3,12 +3,12 @@
 
 const QUEUE_NAME = /^[\w-]{1,100}$/
 /** NATS recommends short subjects, and file systems limit names to 255 bytes. */
-const LONGEST_ID = 200
+const MAX_ID_BYTES = 200
 
-export class Names {
-  readonly tasks: string
-  readonly results: string
-  readonly sizes: string
+export class QueueNames {
+  readonly taskStream: string
+  readonly resultStream: string
+  readonly sizeStream: string
   /** The consumer that all workers share. */
   readonly consumer = 'engines'
   readonly #prefix: string
@@ -19,9 +19,9 @@ export class Names {
       throw new TypeError(
         `The name of a queue must have 1 to 100 letters, digits, - and _, not ${JSON.stringify(queue)}`,
       )
-    this.tasks = `czmq-${queue}-tasks`
-    this.results = `czmq-${queue}-results`
-    this.sizes = `czmq-${queue}-sizes`
+    this.taskStream = `czmq-${queue}-tasks`
+    this.resultStream = `czmq-${queue}-results`
+    this.sizeStream = `czmq-${queue}-sizes`
     this.#prefix = `czmq.${queue}`
   }
 
@@ -34,19 +34,19 @@ export class Names {
   }
 
   /** @param index the item's index, or * for all items */
-  task(batch: string, index: number | '*'): string {
+  taskSubject(batch: string, index: number | '*'): string {
     return `${this.#prefix}.task.${batch}.${index}`
   }
 
-  result(batch: string, index: number | '*'): string {
+  resultSubject(batch: string, index: number | '*'): string {
     return `${this.#prefix}.result.${batch}.${index}`
   }
 
-  size(batch: string): string {
+  sizeSubject(batch: string): string {
     return `${this.#prefix}.size.${batch}`
   }
 
-  batch(batch: string): string {
+  batchSubject(batch: string): string {
     return `${this.#prefix}.batch.${batch}`
   }
 }
@@ -56,16 +56,16 @@ export class Names {
  *
  * @throws TypeError if the id is empty, too long, or not a string
  */
-export function tokenOf(id: unknown): string {
+export function encodeBatchId(id: unknown): string {
   if (typeof id !== 'string' || id === '')
     throw new TypeError("A batch needs an id, so that it can resume after a crash: { id: 'night-17' }")
-  const token = encoded(id)
-  if (token.length > LONGEST_ID)
-    throw new TypeError(`The id of a batch may have ${LONGEST_ID} bytes when encoded, not ${token.length}`)
+  const token = percentEncode(id)
+  if (token.length > MAX_ID_BYTES)
+    throw new TypeError(`The id of a batch may have ${MAX_ID_BYTES} bytes when encoded, not ${token.length}`)
   return token
 }
 
-function encoded(id: string): string {
+function percentEncode(id: string): string {
   try {
     return encodeURIComponent(id).replace(
       /[.*!~'()]/g,
@@ -77,7 +77,7 @@ function encoded(id: string): string {
 }
 
 /** Returns the batch token and item index of a subject. */
-export function placeOf(subject: string): { batch: string; index: number } {
+export function parseSubject(subject: string): { batch: string; index: number } {
   const [batch = '', index] = subject.split('.').slice(-2)
   return { batch, index: Number(index) }
 }

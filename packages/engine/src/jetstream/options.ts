@@ -1,5 +1,5 @@
 import type { NodeConnectionOptions } from '@nats-io/transport-node'
-import { checkNames, type OptionNames } from '../common/option-names.ts'
+import { checkOptionNames, type OptionNames } from '../common/option-names.ts'
 import type { MapOptions } from '../schedule/options.ts'
 
 /**
@@ -78,7 +78,7 @@ export const DEFAULTS = {
 } as const
 
 /** The minimum of each numeric option. NATS does not support times below 100 ms. */
-const LEAST: Readonly<Record<string, number>> = {
+const MINIMUMS: Readonly<Record<string, number>> = {
   ackWait: 100,
   keep: 100,
   retries: 0,
@@ -117,18 +117,18 @@ export const SERVE_OPTIONS: OptionNames<ServeOptions> = { signal: true, grace: t
 /** @throws TypeError or RangeError if a numeric option is invalid */
 function checkNumbers(options: object): void {
   for (const [name, value] of Object.entries(options)) {
-    const least = LEAST[name]
-    if (least === undefined || value === undefined) continue
+    const minimum = MINIMUMS[name]
+    if (minimum === undefined || value === undefined) continue
     if (typeof value !== 'number') throw new TypeError(`${name} must be a number, not ${typeof value}`)
-    if (!Number.isSafeInteger(value) || value < least)
-      throw new RangeError(`${name} must be a whole number of at least ${least}, not ${value}`)
+    if (!Number.isSafeInteger(value) || value < minimum)
+      throw new RangeError(`${name} must be a whole number of at least ${minimum}, not ${value}`)
   }
 }
 
 /** @throws TypeError or RangeError if an option is invalid */
 export function checkOptions(options: object, names: Readonly<Record<string, true>>): void {
   if (typeof options !== 'object' || options === null) throw new TypeError('The options must be an object')
-  checkNames(options, names)
+  checkOptionNames(options, names)
   checkNumbers(options)
   const { signal, progress, args } = options as BatchOptions
   if (args !== undefined && !Array.isArray(args))

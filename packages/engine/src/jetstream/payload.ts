@@ -6,10 +6,16 @@ import { decodeBody } from '../message/decode.ts'
 import type { Definition } from '../message/definition.ts'
 import { encode } from '../message/encode.ts'
 import { hasFeature } from '../message/features.ts'
-import { type DeathBody, type ErrorBody, type Incoming, KIND, type Outgoing } from '../message/message.ts'
+import {
+  type DeathBody,
+  type ErrorBody,
+  type IncomingMessage,
+  KIND,
+  type OutgoingMessage,
+} from '../message/message.ts'
 import { MessageReader } from '../message/reader.ts'
 import { pack } from '../message/writer.ts'
-import type { EncodedArgs, KnownFunction } from '../tasks/known.ts'
+import type { EncodedArgs, RegisteredFunction } from '../tasks/known.ts'
 
 export type Failure =
   | { kind: 'thrown'; engine: string; error: ErrorBody }
@@ -26,7 +32,7 @@ export interface WorkerName {
 /** A function and the item to call it with. */
 export interface TaskBody {
   name: string
-  language: KnownFunction['language']
+  language: RegisteredFunction['language']
   definition: Definition
   retries: number
   timeout: number | null
@@ -64,12 +70,12 @@ interface StoredTask
  */
 export type TaskRecord =
   /** A worker has started the task. */
-  | { state: 'begun'; task: number; begun: Begun }
+  | { state: 'begun'; task: number; begun: StartRecord }
   /** `item` is the item's fingerprint, or 0 if the worker's version does not store fingerprints. */
   | { state: 'value'; task: number; item: number; value: () => unknown }
   | { state: 'failed'; task: number; failure: Failure }
 
-export interface Begun {
+export interface StartRecord {
   /** The number of times the task has started. */
   attempts: number
   /** The delivery count at the last start; 0 if the task was returned to the queue. */
@@ -79,7 +85,7 @@ export interface Begun {
 
 /** @throws SerializationError if the item cannot be sent */
 export function packTask(
-  uses: KnownFunction,
+  uses: RegisteredFunction,
   index: number,
   item: unknown,
   { retries, timeout }: { retries: number; timeout: number | undefined },
@@ -90,36 +96,42 @@ export function packTask(
   const encoded = encode(item, frames, `item ${index}`)
   const text = JSON.stringify(encoded)
   const message = { kind: KIND.RUN, task: 0, frames: [...frames, ...(binding?.frames ?? [])] }
-  const feature = binding?.feature ?? newerFeature(text, uses)
+  const feature = binding?.feature ?? findNewerFeature(text, uses)
   // The fingerprint covers everything from `item` onwards
   if (feature !== undefined)
-    return join(message, {
-      ...{ ...head, definition: lacking(feature), newer: definition, use: binding?.use, item: null },
+    return packJson(message, {
+      ...{ ...head, definition: createDecoy(feature), newer: definition, use: binding?.use, item: null },
       ...{ text, args: binding?.args, argFrames: binding?.frames.length },
     })
-  if (!hasFeature(text, 'tables')) return join(message, { ...head, item: encoded })
-  return join(message, { ...head, definition: lacking('tables'), actual: definition, item: null, text })
+  if (!hasFeature(text, 'tables')) return packJson(message, { ...head, item: encoded })
+  return packJson(message, {
+    ...head,
+    definition: createDecoy('tables'),
+    actual: definition,
+    item: null,
+    text,
+  })
 }
 
-function newerFeature(text: string, { language }: KnownFunction): string | undefined {
+function findNewerFeature(text: string, { language }: RegisteredFunction): string | undefined {
   if (language !== 'node' && hasFeature(text, 'kwargs()')) return 'kwargs() in queues'
   return (['tuple()', 'float()'] as const).find((feature) => hasFeature(text, feature))
 }
 
-function lacking(feature: string): Definition {
+function createDecoy(feature: string): Definition {
   const module = `(this worker has an older version of czmq-engine, which lacks ${feature})`
   return { kind: 'module', module, path: [] }
 }
 
 /** Returns the feature that a worker lacks, if the error was caused by a decoy definition. */
-export function lackedFeature({ message }: ErrorBody): string | undefined {
+export function findMissingFeature({ message }: ErrorBody): string | undefined {
   return /\(this worker has an older version of czmq-engine, which lacks ((?:\(\)|[^()])+)\)/.exec(
     message,
   )?.[1]
 }
 
 export function unpackTask(data: Uint8Array): TaskBody {
-  const [body, ...frames] = read(data).frames
+  const [body, ...frames] = readMessage(data).frames
   const {
     actual,
     newer,
@@ -129,37 +141,37 @@ export function unpackTask(data: Uint8Array): TaskBody {
     argFrames = 0,
     ...task
   } = JSON.parse(String(body)) as StoredTask
-  const own = frames.length - argFrames
+  const itemFrameCount = frames.length - argFrames
   return {
     ...task,
     definition: newer ?? actual ?? task.definition,
     item: text ?? JSON.stringify(item),
-    frames: frames.slice(0, own),
-    args: { args, frames: frames.slice(own) },
+    frames: frames.slice(0, itemFrameCount),
+    args: { args, frames: frames.slice(itemFrameCount) },
   }
 }
 
 /** Returns a hash that identifies a task's item, regardless of its function. */
-export function fingerprintOf(task: Uint8Array): number {
-  return hashOf(read(task).frames)
+export function computeFingerprint(task: Uint8Array): number {
+  return hashItem(readMessage(task).frames)
 }
 
-function hashOf([body = Buffer.alloc(0), ...frames]: readonly Buffer[]): number {
+function hashItem([body = Buffer.alloc(0), ...frames]: readonly Buffer[]): number {
   const hash = createHash('sha256').update(body.subarray(body.indexOf(',"item":')))
   for (const frame of frames) hash.update(frame)
   return hash.digest().readUIntBE(0, 6) + 1
 }
 
 /** Returns the item's fingerprint as submitted by earlier versions, whose tables have no column types. */
-function olderFingerprintOf(task: Uint8Array): number {
-  const [body, ...frames] = read(task).frames
+function computeLegacyFingerprint(task: Uint8Array): number {
+  const [body, ...frames] = readMessage(task).frames
   const older = String(body).replace(/(?<=\]\]\]),\\"types\\":\[[\w\\",]*\](?=\})/g, '')
-  return hashOf([Buffer.from(older), ...frames])
+  return hashItem([Buffer.from(older), ...frames])
 }
 
 /** @throws Error if the stored result belongs to a different item */
 export function checkSameItem(index: number, task: Uint8Array, stored: number): void {
-  if (stored !== 0 && stored !== fingerprintOf(task) && stored !== olderFingerprintOf(task))
+  if (stored !== 0 && stored !== computeFingerprint(task) && stored !== computeLegacyFingerprint(task))
     throw new Error(
       `A batch with this id exists, and has a result for another item ${index}. Use a new id for other items or other args`,
     )
@@ -175,44 +187,44 @@ export function packValue(task: number, item: number, result: readonly Buffer[])
   return Buffer.concat(pack({ kind: KIND.VALUE, task, time: item, body, frames }))
 }
 
-/** @param largest the maximum message size in bytes. A larger failure is truncated */
-export function packFailure(task: number, failure: Failure, largest: number): Buffer {
-  let data = join({ kind: KIND.ERROR, task }, failure)
-  for (let longest = Math.floor(largest / 4); data.length > largest && longest > 0; longest >>= 1)
-    data = join({ kind: KIND.ERROR, task }, shortened(failure, longest))
+/** @param maxBytes the maximum message size in bytes. A larger failure is truncated */
+export function packFailure(task: number, failure: Failure, maxBytes: number): Buffer {
+  let data = packJson({ kind: KIND.ERROR, task }, failure)
+  for (let maxLength = Math.floor(maxBytes / 4); data.length > maxBytes && maxLength > 0; maxLength >>= 1)
+    data = packJson({ kind: KIND.ERROR, task }, truncateFailure(failure, maxLength))
   return data
 }
 
 /** Drops a failure's inner errors and fields, and cuts the middle out of long strings. */
-function shortened(failure: Failure, longest: number): unknown {
-  const half = Math.ceil(longest / 2)
+function truncateFailure(failure: Failure, maxLength: number): unknown {
+  const half = Math.ceil(maxLength / 2)
   const cut = (key: string, value: unknown) => {
     if (key === 'fields' || key === 'cause' || key === 'errors') return undefined
-    if (typeof value !== 'string' || value.length <= longest + 40) return value
+    if (typeof value !== 'string' || value.length <= maxLength + 40) return value
     return `${value.slice(0, half)}… (${value.length - 2 * half} characters left out) …${value.slice(-half)}`
   }
   return JSON.parse(JSON.stringify(failure, cut))
 }
 
-export function packBegun(task: number, begun: Begun): Buffer {
-  return join({ kind: KIND.STATUS, task }, begun)
+export function packStartRecord(task: number, begun: StartRecord): Buffer {
+  return packJson({ kind: KIND.STATUS, task }, begun)
 }
 
 export function unpackRecord(data: Uint8Array): TaskRecord {
-  const { kind, task, time, frames } = read(data)
+  const { kind, task, time, frames } = readMessage(data)
   if (kind === KIND.VALUE) return { state: 'value', task, item: time, value: () => decodeBody(frames) }
   const body: unknown = JSON.parse(String(frames[0]))
   if (kind === KIND.ERROR) return { state: 'failed', task, failure: body as Failure }
-  return { state: 'begun', task, begun: body as Begun }
+  return { state: 'begun', task, begun: body as StartRecord }
 }
 
-function join(head: Omit<Outgoing, 'body'>, body: unknown): Buffer {
+function packJson(head: Omit<OutgoingMessage, 'body'>, body: unknown): Buffer {
   const pieces = pack({ ...head, body: JSON.stringify(body) })
   const [first] = pieces
   return pieces.length === 1 && first !== undefined ? first : Buffer.concat(pieces)
 }
 
-function read(data: Uint8Array): Incoming {
+function readMessage(data: Uint8Array): IncomingMessage {
   const piece = Buffer.from(data.buffer, data.byteOffset, data.byteLength)
   const [message] = new MessageReader().read(piece)
   if (message === undefined) throw new Error('A message of the queue is not complete')
@@ -223,9 +235,9 @@ function read(data: Uint8Array): Incoming {
  * @param what the name of the value, for the error message
  * @throws RangeError if the data exceeds the maximum message size
  */
-export function checkSize(what: string, { byteLength }: Uint8Array, largest: number): void {
-  if (byteLength <= largest) return
+export function checkSize(what: string, { byteLength }: Uint8Array, maxBytes: number): void {
+  if (byteLength <= maxBytes) return
   throw new RangeError(
-    `${what} takes ${byteLength} bytes, but this NATS server allows ${largest} (max_payload). Put it into a file or an object store, and send its name`,
+    `${what} takes ${byteLength} bytes, but this NATS server allows ${maxBytes} (max_payload). Put it into a file or an object store, and send its name`,
   )
 }

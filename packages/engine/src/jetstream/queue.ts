@@ -2,12 +2,12 @@ import { anySignal } from '../common/any-signal.ts'
 import type { Result } from '../engines/calls.ts'
 import { Engines } from '../engines/engines.ts'
 import { Results } from '../engines/results.ts'
-import { originOf } from '../schedule/errors.ts'
-import { type AnyFunction, bound } from '../tasks/known.ts'
-import { knownFunction } from '../tasks/source.ts'
+import { captureOrigin } from '../schedule/errors.ts'
+import { type AnyFunction, bindFunction } from '../tasks/known.ts'
+import { resolveFunction } from '../tasks/source.ts'
 import { type BatchParts, BatchRun } from './batch-run.ts'
 import { Connection } from './connection.ts'
-import { Names, tokenOf } from './names.ts'
+import { encodeBatchId, QueueNames } from './names.ts'
 import {
   BATCH_OPTIONS,
   type BatchOptions,
@@ -20,8 +20,8 @@ import {
   SERVE_OPTIONS,
   type ServeOptions,
 } from './options.ts'
+import { type SettledItem, toSettledItem } from './outcome-buffer.ts'
 import { checkSize, packTask } from './payload.ts'
-import { type SettledItem, settledOf } from './reading.ts'
 import { Store } from './store.ts'
 import { submitAll } from './submit.ts'
 import { Worker } from './worker.ts'
@@ -64,7 +64,7 @@ export class JetStreamQueue implements AsyncDisposable {
    *   seconds by default)
    */
   static async open(options: QueueOptions): Promise<JetStreamQueue> {
-    const names = new Names(options?.name)
+    const names = new QueueNames(options?.name)
     checkOptions(options, QUEUE_OPTIONS)
     const connection = await Connection.open(options)
     const store = new Store(connection, names, options)
@@ -94,8 +94,8 @@ export class JetStreamQueue implements AsyncDisposable {
     items: Iterable<Item> | AsyncIterable<Item>,
     options: BatchOptions,
   ): Results<Result<F>, SettledItem<Result<F>>> {
-    const batch = this.#batchOf(task as AnyFunction, options)
-    return this.#results({ ...batch, items, options, origin: originOf(this.map) })
+    const batch = this.#createBatch(task as AnyFunction, options)
+    return this.#createResults({ ...batch, items, options, origin: captureOrigin(this.map) })
   }
 
   /** Like {@link map}, but each item is a list of arguments. */
@@ -104,8 +104,8 @@ export class JetStreamQueue implements AsyncDisposable {
     items: Iterable<readonly Parameters<F>[number][]> | AsyncIterable<readonly Parameters<F>[number][]>,
     options: BatchOptions,
   ): Results<Result<F>, SettledItem<Result<F>>> {
-    const batch = this.#batchOf(task, options, 'starmap')
-    return this.#results({ ...batch, items, options, origin: originOf(this.starmap) })
+    const batch = this.#createBatch(task, options, 'starmap')
+    return this.#createResults({ ...batch, items, options, origin: captureOrigin(this.starmap) })
   }
 
   /**
@@ -118,8 +118,8 @@ export class JetStreamQueue implements AsyncDisposable {
     items: Iterable<Item> | AsyncIterable<Item>,
     options: Omit<BatchOptions, 'ordered' | 'window' | 'progress'>,
   ): Promise<number> {
-    const { batch, pack, prepare } = this.#batchOf(task as AnyFunction, options)
-    const signal = this.#until(options.signal)
+    const { batch, pack, prepare } = this.#createBatch(task as AnyFunction, options)
+    const signal = this.#withCloseSignal(options.signal)
     await prepare(signal)
     return submitAll({ store: this.#store, batch, items, pack, signal })
   }
@@ -132,13 +132,13 @@ export class JetStreamQueue implements AsyncDisposable {
    */
   results<T = unknown>(id: string, options: FetchOptions = {}): Results<T, SettledItem<T>> {
     checkOptions(options, FETCH_OPTIONS)
-    const batch = tokenOf(id)
-    let isLate = false
+    const batch = encodeBatchId(id)
+    let hasExpired = false
     let count: number | null | undefined
     const prepare = async (signal: AbortSignal) => {
       count = await this.#store.awaitCount(batch, signal)
-      isLate = count === undefined
-      count ??= await this.#store.lateCount(batch, signal)
+      hasExpired = count === undefined
+      count ??= await this.#store.getExpiredCount(batch, signal)
       if (count === undefined)
         throw new Error(
           `The queue has no batch ${JSON.stringify(id)}: it was not submitted, or its results were older than keep`,
@@ -148,13 +148,13 @@ export class JetStreamQueue implements AsyncDisposable {
     const items = (function* () {
       for (let index = 0; index < (count ?? 0); index++) yield index
     })()
-    return this.#results({
+    return this.#createResults({
       batch,
       prepare,
       items,
       options,
-      mayHaveExpired: () => isLate,
-      origin: originOf(this.results),
+      mayHaveExpired: () => hasExpired,
+      origin: captureOrigin(this.results),
     })
   }
 
@@ -167,7 +167,7 @@ export class JetStreamQueue implements AsyncDisposable {
   async serve(engines: Engines, options: ServeOptions = {}): Promise<void> {
     if (!(engines instanceof Engines)) throw new TypeError('serve takes engines: await Engines.start()')
     checkOptions(options, SERVE_OPTIONS)
-    const serving = new Worker(this.#store, engines, options).serve(this.#until(options.signal))
+    const serving = new Worker(this.#store, engines, options).serve(this.#withCloseSignal(options.signal))
     this.#workers.add(serving)
     try {
       await serving
@@ -176,33 +176,33 @@ export class JetStreamQueue implements AsyncDisposable {
     }
   }
 
-  #batchOf(task: AnyFunction, options: BatchOptions, use: 'map' | 'starmap' = 'map'): Batch {
+  #createBatch(task: AnyFunction, options: BatchOptions, use: 'map' | 'starmap' = 'map'): Batch {
     checkOptions(options, BATCH_OPTIONS)
     const { retries = DEFAULTS.retries, timeout, keep = DEFAULTS.keep } = options
-    const known = knownFunction(task)
-    const uses = use === 'starmap' || options.args?.length ? bound(known, use, options.args) : known
-    const batch = tokenOf(options.id)
+    const known = resolveFunction(task)
+    const uses = use === 'starmap' || options.args?.length ? bindFunction(known, use, options.args) : known
+    const batch = encodeBatchId(options.id)
     return {
       batch,
       prepare: async (signal) => {
-        await this.#store.connection.persist(() => this.#store.prepareResults(keep), signal)
+        await this.#store.connection.retry(() => this.#store.prepareResults(keep), signal)
         await this.#store.announce(batch, signal)
       },
       pack: (index, item) => {
         const payload = packTask(uses, index, item, { retries, timeout })
-        checkSize(`item ${index}`, payload, this.#store.connection.largest)
+        checkSize(`item ${index}`, payload, this.#store.connection.maxPayloadBytes)
         return payload
       },
     }
   }
 
-  #results<T>(parts: Omit<BatchParts, 'store'>): Results<T, SettledItem<T>> {
-    const options = { ...parts.options, signal: this.#until(parts.options.signal) }
-    return new Results(new BatchRun({ ...parts, store: this.#store, options }), settledOf)
+  #createResults<T>(parts: Omit<BatchParts, 'store'>): Results<T, SettledItem<T>> {
+    const options = { ...parts.options, signal: this.#withCloseSignal(parts.options.signal) }
+    return new Results(new BatchRun({ ...parts, store: this.#store, options }), toSettledItem)
   }
 
   /** Combines the caller's signal with the signal that aborts when the queue is closed. */
-  #until(signal: AbortSignal | undefined): AbortSignal {
+  #withCloseSignal(signal: AbortSignal | undefined): AbortSignal {
     return signal === undefined ? this.#closing.signal : anySignal(this.#closing.signal, signal)
   }
 

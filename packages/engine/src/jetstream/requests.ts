@@ -4,16 +4,16 @@ import type { Consumer, ConsumerMessages } from '@nats-io/jetstream'
 import type { Subscription } from '@nats-io/transport-node'
 
 /** The time after which a pull request expires. */
-const EXPIRES = 10_000
+const REQUEST_EXPIRY_MS = 10_000
 /** How long to wait for the server to confirm that a request is drained. */
-const LONGEST_DRAIN = 2000
+const DRAIN_TIMEOUT_MS = 2000
 
-export class Requests {
+export class PullRequests {
   readonly #open = new Set<ConsumerMessages>()
 
   /** Requests up to `count` tasks. */
   async add(consumer: Consumer, count: number): Promise<ConsumerMessages> {
-    const request = await consumer.fetch({ max_messages: count, expires: EXPIRES })
+    const request = await consumer.fetch({ max_messages: count, expires: REQUEST_EXPIRY_MS })
     this.#open.add(request)
     void request.closed().then(() => this.#open.delete(request))
     return request
@@ -30,7 +30,7 @@ export class Requests {
       const { sub } = request as ConsumerMessages & { sub?: Subscription }
       if (sub?.isDraining()) continue
       const close = () => void request.close()
-      const timer = setTimeout(close, LONGEST_DRAIN)
+      const timer = setTimeout(close, DRAIN_TIMEOUT_MS)
       void request.closed().then(() => clearTimeout(timer))
       if (sub === undefined) close()
       else sub.drain().catch(close)

@@ -5,37 +5,37 @@ import { anySignal } from '../common/any-signal.ts'
 import { Engine } from '../engines/engine.ts'
 import type { Engines } from '../engines/engines.ts'
 import { KIND } from '../message/message.ts'
-import { noEngine, speaks } from '../schedule/languages.ts'
-import { combined, type TaskOptions } from '../schedule/options.ts'
+import { createNoEngineError, supportsLanguage } from '../schedule/languages.ts'
+import { mergeOptions, type TaskOptions } from '../schedule/options.ts'
 import type { TaskQueue } from '../schedule/queue.ts'
 import { Task } from '../schedule/task.ts'
-import { boundTo, type EncodedArgs, type KnownFunction, register } from '../tasks/known.ts'
+import { bindEncoded, type EncodedArgs, type RegisteredFunction, register } from '../tasks/known.ts'
 import type { TaskBody } from './payload.ts'
 
 /**
  * How long a task waits for a local engine before it returns to the queue, where another worker can take it.
  */
-const LONGEST_WAIT = 1000
+const MAX_ENGINE_WAIT_MS = 1000
 
 /** The error for a task that found no free engine in time. */
 export class NoEngineFree extends Error {}
 
-export interface Ran {
+export interface RunResult {
   /** The body of the result, then the bytes of its arrays. */
   readonly frames: readonly Buffer[]
   /** The usual run time of such a task, in milliseconds. */
-  readonly usual: number
+  readonly averageMs: number
 }
 
 /** A function bound to a batch's `args`. Engines keep it between the batch's tasks. */
-interface Bound {
-  readonly base: KnownFunction
-  readonly uses: KnownFunction
+interface BoundFunction {
+  readonly base: RegisteredFunction
+  readonly uses: RegisteredFunction
   tasks: number
 }
 
 class EncodedTask extends Task {
-  protected override resultOf(frames: readonly Buffer[]): unknown {
+  protected override decodeResult(frames: readonly Buffer[]): unknown {
     return frames
   }
 }
@@ -47,7 +47,7 @@ export class Runner {
    */
   readonly #queue: TaskQueue
   readonly #options: TaskOptions
-  readonly #bound = new Set<Bound>()
+  readonly #boundFunctions = new Set<BoundFunction>()
 
   constructor(engines: Engines) {
     const { queue, options } = engines.newQueue()
@@ -58,38 +58,48 @@ export class Runner {
 
   /** @throws TypeError if no engine runs the task's language */
   checkLanguage(body: TaskBody): void {
-    const known = knownOf(body)
+    const known = registerTaskFunction(body)
     const engineQueues = [...this.#engines].map(Engine.queueOf)
-    if (!engineQueues.some((engineQueue) => speaks(known, engineQueue))) throw noEngine(known, engineQueues)
+    if (!engineQueues.some((engineQueue) => supportsLanguage(known, engineQueue)))
+      throw createNoEngineError(known, engineQueues)
   }
 
   /** @throws NoEngineFree, or the task's error */
-  async run(body: TaskBody, signal: AbortSignal): Promise<Ran> {
-    const known = knownOf(body)
+  async run(body: TaskBody, signal: AbortSignal): Promise<RunResult> {
+    const known = registerTaskFunction(body)
     const bound = body.use && this.#bind(known, body.use, body.args)
     const uses = bound?.uses ?? known
-    const late = new AbortController()
-    const own = { signal: anySignal(signal, late.signal), timeout: body.timeout ?? undefined }
+    const waitTimeout = new AbortController()
+    const taskOptions = { signal: anySignal(signal, waitTimeout.signal), timeout: body.timeout ?? undefined }
     const task = new EncodedTask({
-      ...{ kind: KIND.RUN, name: uses.name, uses, origin: {}, options: combined(this.#options, own) },
+      ...{
+        kind: KIND.RUN,
+        name: uses.name,
+        uses,
+        origin: {},
+        options: mergeOptions(this.#options, taskOptions),
+      },
       ...{ body: `[${uses.id},[${body.item}]]`, frames: body.frames },
     })
-    const timer = setTimeout(() => task.engineQueue === null && late.abort(new NoEngineFree()), LONGEST_WAIT)
+    const timer = setTimeout(
+      () => task.engineQueue === null && waitTimeout.abort(new NoEngineFree()),
+      MAX_ENGINE_WAIT_MS,
+    )
     try {
       const frames = (await this.#queue.run(task)) as readonly Buffer[]
-      return { frames, usual: uses.usual ?? Number.POSITIVE_INFINITY }
+      return { frames, averageMs: uses.averageMs ?? Number.POSITIVE_INFINITY }
     } finally {
       clearTimeout(timer)
       if (bound) bound.tasks--
     }
   }
 
-  #bind(base: KnownFunction, use: 'map' | 'starmap', args: EncodedArgs): Bound {
-    let bound = [...this.#bound].find((each) => each.base === base && hasArgs(each.uses, use, args))
+  #bind(base: RegisteredFunction, use: 'map' | 'starmap', args: EncodedArgs): BoundFunction {
+    let bound = [...this.#boundFunctions].find((each) => each.base === base && hasArgs(each.uses, use, args))
     if (bound === undefined) {
       this.release()
-      bound = { base, uses: boundTo(base, use, args), tasks: 0 }
-      this.#bound.add(bound)
+      bound = { base, uses: bindEncoded(base, use, args), tasks: 0 }
+      this.#boundFunctions.add(bound)
     }
     bound.tasks++
     return bound
@@ -97,20 +107,20 @@ export class Runner {
 
   /** Lets the engines release the `args` that no task uses now. */
   release(): void {
-    for (const bound of this.#bound) {
+    for (const bound of this.#boundFunctions) {
       if (bound.tasks > 0) continue
-      this.#bound.delete(bound)
+      this.#boundFunctions.delete(bound)
       for (const engine of this.#engines) Engine.queueOf(engine).forget(bound.uses)
     }
   }
 }
 
 /** Registers a task's function. Tasks with the same definition share one registration. */
-function knownOf({ name, language, definition }: TaskBody): KnownFunction {
+function registerTaskFunction({ name, language, definition }: TaskBody): RegisteredFunction {
   return register({}, { name, language, source: JSON.stringify(definition), define: () => definition })
 }
 
-function hasArgs({ binding }: KnownFunction, use: string, { args, frames }: EncodedArgs): boolean {
+function hasArgs({ binding }: RegisteredFunction, use: string, { args, frames }: EncodedArgs): boolean {
   if (binding?.use !== use || binding.args !== args) return false
   return binding.frames.every((frame, index) => Buffer.compare(frame, frames[index] ?? Buffer.alloc(0)) === 0)
 }

@@ -3,20 +3,20 @@
 // they finish.
 
 import type { Connection } from './connection.ts'
-import type { Names } from './names.ts'
+import type { QueueNames } from './names.ts'
 
 /**
  * The size limit of the stream, enough for about 10,000 batches. Beyond it, the oldest counts are dropped.
  */
-const MOST_BYTES = 1_000_000
+const MAX_STREAM_BYTES = 1_000_000
 
-export class Sizes {
+export class BatchSizes {
   readonly #connection: Connection
-  readonly #names: Names
+  readonly #names: QueueNames
   readonly #replicas: number
   #exists: Promise<boolean> | undefined
 
-  constructor(connection: Connection, names: Names, replicas: number) {
+  constructor(connection: Connection, names: QueueNames, replicas: number) {
     this.#connection = connection
     this.#names = names
     this.#replicas = replicas
@@ -27,8 +27,8 @@ export class Sizes {
     this.#exists ??= this.#create()
     if (!(await this.#exists)) return
     const { client } = this.#connection
-    await this.#connection.persist(
-      () => client.publish(this.#names.size(batch), JSON.stringify(count)),
+    await this.#connection.retry(
+      () => client.publish(this.#names.sizeSubject(batch), JSON.stringify(count)),
       signal,
     )
   }
@@ -39,11 +39,11 @@ export class Sizes {
    */
   async #create(): Promise<boolean> {
     const { streams } = this.#connection.manager
-    const name = this.#names.sizes
-    const limits = { max_msgs_per_subject: 1, max_bytes: MOST_BYTES, num_replicas: this.#replicas }
+    const name = this.#names.sizeStream
+    const limits = { max_msgs_per_subject: 1, max_bytes: MAX_STREAM_BYTES, num_replicas: this.#replicas }
     return streams
       .info(name)
-      .catch(() => streams.add({ name, subjects: [this.#names.size('*')], ...limits }))
+      .catch(() => streams.add({ name, subjects: [this.#names.sizeSubject('*')], ...limits }))
       .then(
         () => true,
         (error: Error) => {

@@ -3,11 +3,11 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Consumer, StreamConfig } from '@nats-io/jetstream'
 import type { Connection } from './connection.ts'
-import { type Names, placeOf } from './names.ts'
+import { parseSubject, type QueueNames } from './names.ts'
 import { DEFAULTS, type QueueOptions } from './options.ts'
-import { Sizes } from './sizes.ts'
+import { BatchSizes } from './sizes.ts'
 
-const CODES = {
+const ERROR_CODES = {
   consumerNotFound: 10014,
   streamNotFound: 10059,
   wrongLastSequence: 10071,
@@ -15,37 +15,37 @@ const CODES = {
 }
 
 /** The interval for polling whether all items of a batch have been submitted. */
-const COUNT_AGAIN = 500
+const COUNT_POLL_MS = 500
 
 /** A stored message. */
-export interface Stored {
+export interface StoredMessage {
   seq: number
   data: Uint8Array
 }
 
 export class Store {
   readonly connection: Connection
-  readonly names: Names
+  readonly names: QueueNames
   /** The settings that the task and result streams share. */
   readonly #limits: Partial<StreamConfig>
-  readonly #sizes: Sizes
+  readonly #sizes: BatchSizes
 
   constructor(
     connection: Connection,
-    names: Names,
+    names: QueueNames,
     { replicas = DEFAULTS.replicas, maxBytes }: QueueOptions,
   ) {
     this.connection = connection
     this.names = names
     // A full stream refuses new messages, and never drops tasks or results
     this.#limits = { num_replicas: replicas, ...(maxBytes && { max_bytes: maxBytes, discard: 'new' }) }
-    this.#sizes = new Sizes(connection, names, replicas)
+    this.#sizes = new BatchSizes(connection, names, replicas)
   }
 
   /** Creates the task stream and its consumer if they are missing. Existing ones keep their configuration. */
   async prepare({ ackWait = DEFAULTS.ackWait }: QueueOptions): Promise<void> {
     const { streams, consumers } = this.connection.manager
-    const { tasks, taskSubjects, consumer } = this.names
+    const { taskStream: tasks, taskSubjects, consumer } = this.names
     await findOrCreate(
       () => streams.info(tasks),
       () =>
@@ -62,7 +62,7 @@ export class Store {
         consumers.add(tasks, {
           durable_name: consumer,
           ack_policy: 'explicit',
-          ack_wait: nanoseconds(ackWait),
+          ack_wait: toNanoseconds(ackWait),
           // Workers count attempts themselves, because not every delivery is an attempt
           max_deliver: -1,
           max_ack_pending: -1,
@@ -74,24 +74,24 @@ export class Store {
   /** Ensures that the result stream exists, and keeps results for at least `keep` milliseconds. */
   async prepareResults(keep: number): Promise<void> {
     const { streams } = this.connection.manager
-    const { results, resultSubjects } = this.names
+    const { resultStream: results, resultSubjects } = this.names
     const { config } = await findOrCreate(
       () => streams.info(results),
       () =>
         streams.add({
           name: results,
           subjects: resultSubjects,
-          max_age: nanoseconds(keep),
+          max_age: toNanoseconds(keep),
           max_msgs_per_subject: 1,
           ...this.#limits,
         }),
     )
-    if (config.max_age !== 0 && config.max_age < nanoseconds(keep))
-      await streams.update(results, { max_age: nanoseconds(keep) })
+    if (config.max_age !== 0 && config.max_age < toNanoseconds(keep))
+      await streams.update(results, { max_age: toNanoseconds(keep) })
   }
 
-  consumer(): Promise<Consumer> {
-    return this.connection.client.consumers.get(this.names.tasks, this.names.consumer)
+  getConsumer(): Promise<Consumer> {
+    return this.connection.client.consumers.get(this.names.taskStream, this.names.consumer)
   }
 
   /**
@@ -108,11 +108,11 @@ export class Store {
     payload: Uint8Array,
     signal: AbortSignal,
   ): Promise<number | null> {
-    const subject = this.names.task(batch, index)
+    const subject = this.names.taskSubject(batch, index)
     for (;;) {
       const seq = await this.put(subject, payload, 0, signal)
       if (seq !== null) return seq
-      const waiting = await this.#last(this.names.tasks, subject, signal)
+      const waiting = await this.#getLastMessage(this.names.taskStream, subject, signal)
       if (waiting === null) continue
       if (Buffer.compare(waiting.data, payload) === 0) return waiting.seq
       if ((await this.withdraw([waiting.seq], signal)) === 0) return null
@@ -126,51 +126,51 @@ export class Store {
    */
   async withdraw(tasks: readonly number[], signal: AbortSignal): Promise<number> {
     const { manager } = this.connection
-    const { delivered } = await this.connection.persist(
-      () => manager.consumers.info(this.names.tasks, this.names.consumer),
+    const { delivered } = await this.connection.retry(
+      () => manager.consumers.info(this.names.taskStream, this.names.consumer),
       signal,
     )
     const waiting = tasks.filter((seq) => seq > delivered.stream_seq)
     const remove = (seq: number) =>
-      this.connection.persist(() => manager.streams.deleteMessage(this.names.tasks, seq, false), signal)
+      this.connection.retry(() => manager.streams.deleteMessage(this.names.taskStream, seq, false), signal)
     // Ignore failures, because a worker may have just finished some of these tasks
     await Promise.allSettled(waiting.map(remove))
     return waiting.length
   }
 
   /** Returns the stored record of a task. */
-  record(batch: string, index: number, signal: AbortSignal): Promise<Stored | null> {
-    return this.lastResult(this.names.result(batch, index), signal)
+  getRecord(batch: string, index: number, signal: AbortSignal): Promise<StoredMessage | null> {
+    return this.getLastResult(this.names.resultSubject(batch, index), signal)
   }
 
-  lastResult(subject: string, signal: AbortSignal): Promise<Stored | null> {
-    return this.#last(this.names.results, subject, signal)
+  getLastResult(subject: string, signal: AbortSignal): Promise<StoredMessage | null> {
+    return this.#getLastMessage(this.names.resultStream, subject, signal)
   }
 
   /** Returns whether any task of a batch has a record. */
   hasRecords(batch: string, signal: AbortSignal): Promise<boolean> {
-    return this.#has(this.names.results, this.names.result(batch, '*'), signal)
+    return this.#hasMessage(this.names.resultStream, this.names.resultSubject(batch, '*'), signal)
   }
 
   /** Returns whether an item still has a task or a record. `*` matches any item. */
   async isKnown(batch: string, index: number | '*', signal: AbortSignal): Promise<boolean> {
-    const { tasks, results } = this.names
+    const { taskStream: tasks, resultStream: results } = this.names
     // Check tasks first, because a task is removed only after its result is stored
     return (
-      (await this.#has(tasks, this.names.task(batch, index), signal)) ||
-      this.#has(results, this.names.result(batch, index), signal)
+      (await this.#hasMessage(tasks, this.names.taskSubject(batch, index), signal)) ||
+      this.#hasMessage(results, this.names.resultSubject(batch, index), signal)
     )
   }
 
-  async #has(stream: string, subject: string, signal: AbortSignal): Promise<boolean> {
+  async #hasMessage(stream: string, subject: string, signal: AbortSignal): Promise<boolean> {
     const { streams } = this.connection.manager
     const query = { seq: 1, next_by_subj: subject }
-    return (await this.connection.persist(() => streams.getMessage(stream, query), signal)) !== null
+    return (await this.connection.retry(() => streams.getMessage(stream, query), signal)) !== null
   }
 
   /** Returns the item count of a batch whose record has expired, if any of its tasks or results remain. */
-  async lateCount(batch: string, signal: AbortSignal): Promise<number | undefined> {
-    const stored = await this.#last(this.names.sizes, this.names.size(batch), signal)
+  async getExpiredCount(batch: string, signal: AbortSignal): Promise<number | undefined> {
+    const stored = await this.#getLastMessage(this.names.sizeStream, this.names.sizeSubject(batch), signal)
     if (stored === null || !(await this.isKnown(batch, '*', signal))) return undefined
     return (JSON.parse(String(Buffer.from(stored.data))) as number | null) ?? undefined
   }
@@ -179,28 +179,28 @@ export class Store {
    * Returns the item count of a batch: null while items are being submitted, and undefined if the batch does
    * not exist.
    */
-  async count(batch: string, signal: AbortSignal): Promise<number | null | undefined> {
-    const stored = await this.#last(this.names.results, this.names.batch(batch), signal)
+  async getCount(batch: string, signal: AbortSignal): Promise<number | null | undefined> {
+    const stored = await this.#getLastMessage(this.names.resultStream, this.names.batchSubject(batch), signal)
     return stored === null ? undefined : (JSON.parse(String(Buffer.from(stored.data))) as number | null)
   }
 
-  /** Like `count`, but waits until all items have been submitted. */
+  /** Like `getCount`, but waits until all items have been submitted. */
   async awaitCount(batch: string, signal: AbortSignal): Promise<number | undefined> {
     for (;;) {
-      const count = await this.count(batch, signal)
+      const count = await this.getCount(batch, signal)
       if (count !== null) return count
-      await delay(COUNT_AGAIN, undefined, { signal })
+      await delay(COUNT_POLL_MS, undefined, { signal })
     }
   }
 
   /** Registers a batch before its items are submitted. */
   async announce(batch: string, signal: AbortSignal): Promise<void> {
-    const isNew = (await this.put(this.names.batch(batch), Buffer.from('null'), 0, signal)) !== null
+    const isNew = (await this.put(this.names.batchSubject(batch), Buffer.from('null'), 0, signal)) !== null
     if (isNew) await this.#sizes.set(batch, null, signal)
   }
 
   async setCount(batch: string, count: number, signal: AbortSignal): Promise<void> {
-    await this.put(this.names.batch(batch), Buffer.from(JSON.stringify(count)), null, signal)
+    await this.put(this.names.batchSubject(batch), Buffer.from(JSON.stringify(count)), null, signal)
     await this.#sizes.set(batch, count, signal)
   }
 
@@ -220,9 +220,9 @@ export class Store {
     const options = expected === null ? {} : { expect: { lastSubjectSequence: expected } }
     try {
       const { client } = this.connection
-      return (await this.connection.persist(() => client.publish(subject, data, options), signal)).seq
+      return (await this.connection.retry(() => client.publish(subject, data, options), signal)).seq
     } catch (error) {
-      if (codeOf(error) === CODES.wrongLastSequence) return null
+      if (getErrorCode(error) === ERROR_CODES.wrongLastSequence) return null
       throw error
     }
   }
@@ -233,24 +233,21 @@ export class Store {
    */
   async watch(batch: string, listener: (index: number, data: Uint8Array) => void): Promise<() => void> {
     const { nats } = this.connection
-    const subscription = nats.subscribe(this.names.result(batch, '*'), {
+    const subscription = nats.subscribe(this.names.resultSubject(batch, '*'), {
       callback: (error, { subject, data }) => {
-        if (error === null) listener(placeOf(subject).index, data)
+        if (error === null) listener(parseSubject(subject).index, data)
       },
     })
-    await this.connection.persist(() => nats.flush())
+    await this.connection.retry(() => nats.flush())
     return () => subscription.unsubscribe()
   }
 
-  async #last(stream: string, subject: string, signal: AbortSignal): Promise<Stored | null> {
+  async #getLastMessage(stream: string, subject: string, signal: AbortSignal): Promise<StoredMessage | null> {
     const { streams } = this.connection.manager
     try {
-      return await this.connection.persist(
-        () => streams.getMessage(stream, { last_by_subj: subject }),
-        signal,
-      )
+      return await this.connection.retry(() => streams.getMessage(stream, { last_by_subj: subject }), signal)
     } catch (error) {
-      if (codeOf(error) === CODES.streamNotFound) return null
+      if (getErrorCode(error) === ERROR_CODES.streamNotFound) return null
       throw error
     }
   }
@@ -260,13 +257,13 @@ async function findOrCreate<T>(find: () => Promise<T>, create: () => Promise<T>)
   try {
     return await find()
   } catch (error) {
-    const code = codeOf(error)
-    if (code !== CODES.streamNotFound && code !== CODES.consumerNotFound) throw error
+    const code = getErrorCode(error)
+    if (code !== ERROR_CODES.streamNotFound && code !== ERROR_CODES.consumerNotFound) throw error
   }
   // Another program may be creating it concurrently, with different options
   return create().catch((error) =>
     find().catch(() => {
-      if (codeOf(error) !== CODES.maxBytesRequired) throw error
+      if (getErrorCode(error) !== ERROR_CODES.maxBytesRequired) throw error
       throw new Error('This NATS account requires a size for each stream. Set the option maxBytes', {
         cause: error,
       })
@@ -274,10 +271,10 @@ async function findOrCreate<T>(find: () => Promise<T>, create: () => Promise<T>)
   )
 }
 
-function codeOf(error: unknown): unknown {
+function getErrorCode(error: unknown): unknown {
   return (error as { code?: unknown }).code
 }
 
-function nanoseconds(milliseconds: number): number {
+function toNanoseconds(milliseconds: number): number {
   return milliseconds * 1_000_000
 }

@@ -4,9 +4,9 @@ import { checkSameItem, unpackRecord } from './payload.ts'
 import type { Store } from './store.ts'
 
 /** The delay before retrying a submission while a worker holds an earlier task for the same item. */
-export const SUBMIT_AGAIN = 250
+export const RESUBMIT_DELAY_MS = 250
 /** The maximum number of submissions in flight. */
-const MOST = 256
+const MAX_IN_FLIGHT = 256
 
 export interface Submission {
   store: Store
@@ -23,16 +23,16 @@ export interface Submission {
  * @returns the number of items
  */
 export async function submitAll({ store, batch, items, pack, signal }: Submission): Promise<number> {
-  const mayExist = await store.hasRecords(batch, signal)
+  const hasRecords = await store.hasRecords(batch, signal)
   const active = new Set<Promise<void>>()
   const failures: unknown[] = []
   const submit = async (index: number, payload: Uint8Array) => {
     for (;;) {
-      const stored = mayExist ? await store.record(batch, index, signal) : null
+      const stored = hasRecords ? await store.getRecord(batch, index, signal) : null
       const record = stored && unpackRecord(stored.data)
       if (record?.state === 'value') return checkSameItem(index, payload, record.item)
       if ((await store.submit(batch, index, payload, signal)) !== null) return
-      await delay(SUBMIT_AGAIN, undefined, { signal })
+      await delay(RESUBMIT_DELAY_MS, undefined, { signal })
     }
   }
   let count = 0
@@ -42,7 +42,7 @@ export async function submitAll({ store, batch, items, pack, signal }: Submissio
       .catch((error) => failures.push(error))
       .then(() => void active.delete(one))
     active.add(one)
-    if (active.size === MOST) await Promise.race(active)
+    if (active.size === MAX_IN_FLIGHT) await Promise.race(active)
     if (failures.length > 0) break
   }
   await Promise.all(active)

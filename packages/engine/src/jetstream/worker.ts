@@ -6,23 +6,23 @@ import { hostname } from 'node:os'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Consumer, JsMsg } from '@nats-io/jetstream'
 import type { Engines } from '../engines/engines.ts'
-import { noEngine } from '../schedule/languages.ts'
+import { createNoEngineError } from '../schedule/languages.ts'
 import { Capacity } from './capacity.ts'
-import { deathOf, failureOf, lossOf } from './failure.ts'
+import { Delivery } from './delivery.ts'
+import { createLossFailure, toDeathFailure, toFailure } from './failure.ts'
 import { DEFAULTS, type ServeOptions } from './options.ts'
 import type { WorkerName } from './payload.ts'
 import { checkSize } from './payload.ts'
-import { Requests } from './requests.ts'
+import { PullRequests } from './requests.ts'
 import { NoEngineFree, Runner } from './runner.ts'
 import type { Store } from './store.ts'
-import { Turn } from './turn.ts'
 
 /** How long a task that must run alone waits for the running tasks, which might never finish. */
-const UNTIL_ALONE = 10_000
+const ISOLATION_WAIT_MS = 10_000
 /** The delay before retrying a failed pull request. */
-const PAUSE = 250
+const RETRY_DELAY_MS = 250
 /** The timeout for returning a task to the queue. If that fails, the server redelivers it after `ackWait`. */
-const GIVE_BACK = 2000
+const REQUEUE_TIMEOUT_MS = 2000
 
 export class Worker {
   readonly #name: WorkerName = { id: randomUUID(), place: `on ${hostname()} (process ${process.pid})` }
@@ -30,21 +30,21 @@ export class Worker {
   readonly #runner: Runner
   readonly #grace: number
   readonly #capacity: Capacity
-  readonly #requests = new Requests()
+  readonly #requests = new PullRequests()
   /** One promise for each running task, which resolves when the task ends. */
   readonly #running = new Set<Promise<void>>()
   /** The task that must run alone. No other task starts while it is set. */
-  #alone: Turn | null = null
+  #isolatedTask: Delivery | null = null
   /** The tasks that this worker holds, keyed by sequence number. */
-  readonly #held = new Map<number, JsMsg>()
+  readonly #heldMessages = new Map<number, JsMsg>()
   /** Aborted when the worker stops accepting tasks. */
-  readonly #stop = new AbortController()
+  readonly #stopPulling = new AbortController()
   /** Aborted when the running tasks must stop as well. */
-  readonly #halt = new AbortController()
+  readonly #abortTasks = new AbortController()
   /** The number of tasks that are held or requested. */
   #reserved = 0
   #failure: { error: unknown } | null = null
-  #ended: () => void = () => {}
+  #resolveStopped: () => void = () => {}
 
   constructor(store: Store, engines: Engines, { grace = DEFAULTS.grace }: ServeOptions) {
     this.#store = store
@@ -52,69 +52,69 @@ export class Worker {
     this.#grace = grace
     this.#capacity = new Capacity(engines)
     // Each running task adds a listener
-    setMaxListeners(0, this.#halt.signal)
+    setMaxListeners(0, this.#abortTasks.signal)
   }
 
   /** Resolves when the signal has been aborted and the worker holds no more tasks. */
   async serve(signal: AbortSignal): Promise<void> {
     if (signal.aborted) return
-    const stop = () => this.#end()
+    const stop = () => this.#beginShutdown()
     signal.addEventListener('abort', stop, { once: true })
-    const consumer = await this.#store.connection.persist(() => this.#store.consumer(), signal)
+    const consumer = await this.#store.connection.retry(() => this.#store.getConsumer(), signal)
     const { config } = await consumer.info(true)
-    const report = () => this.#report(consumer)
+    const report = () => this.#sendHeartbeats(consumer)
     const timer = setInterval(report, (config.ack_wait ?? 30e9) / 3e6)
-    const forget = this.#store.connection.onReconnect(() => {
+    const unsubscribe = this.#store.connection.onReconnect(() => {
       report()
       // The server may have lost the pull requests, and the client would be slow to notice
       this.#requests.close()
     })
     await new Promise<void>((resolve) => {
-      this.#ended = resolve
+      this.#resolveStopped = resolve
       this.#refill(consumer)
     })
     clearInterval(timer)
-    forget()
+    unsubscribe()
     this.#runner.release()
-    this.#halt.abort()
+    this.#abortTasks.abort()
     signal.removeEventListener('abort', stop)
     if (this.#failure !== null) throw this.#failure.error
   }
 
-  #end(): void {
-    if (this.#stop.signal.aborted) return
-    this.#stop.abort()
+  #beginShutdown(): void {
+    if (this.#stopPulling.signal.aborted) return
+    this.#stopPulling.abort()
     this.#requests.drain()
-    const timer = setTimeout(() => this.#halt.abort(), this.#grace)
-    this.#halt.signal.addEventListener('abort', () => clearTimeout(timer))
+    const timer = setTimeout(() => this.#abortTasks.abort(), this.#grace)
+    this.#abortTasks.signal.addEventListener('abort', () => clearTimeout(timer))
   }
 
   #fail(error: unknown): void {
     this.#failure ??= { error }
-    this.#end()
+    this.#beginShutdown()
   }
 
   /** Sends the server a heartbeat for each held task. */
-  #report(consumer: Consumer): void {
-    for (const message of this.#held.values()) message.working()
+  #sendHeartbeats(consumer: Consumer): void {
+    for (const message of this.#heldMessages.values()) message.working()
     // Engines may have been added in the meantime
     this.#refill(consumer)
   }
 
   /** Requests as many tasks as the worker has capacity for. */
   #refill(consumer: Consumer): void {
-    if (this.#stop.signal.aborted) {
-      if (this.#reserved === 0) this.#ended()
+    if (this.#stopPulling.signal.aborted) {
+      if (this.#reserved === 0) this.#resolveStopped()
       return
     }
-    if (this.#alone !== null) return
-    const room = this.#capacity.roomBeside(this.#reserved)
-    if (room > 0) void this.#take(consumer, room)
-    else if (this.#capacity.size === 0) this.#fail(noEngine(null, []))
+    if (this.#isolatedTask !== null) return
+    const room = this.#capacity.getRoom(this.#reserved)
+    if (room > 0) void this.#pull(consumer, room)
+    else if (this.#capacity.size === 0) this.#fail(createNoEngineError(null, []))
   }
 
   /** Pulls `count` tasks, or fewer if the request expires first. */
-  async #take(consumer: Consumer, count: number): Promise<void> {
+  async #pull(consumer: Consumer, count: number): Promise<void> {
     let unused = count
     const release = (places: number) => {
       this.#reserved -= places
@@ -123,90 +123,92 @@ export class Worker {
     this.#reserved += count
     try {
       const request = await this.#requests.add(consumer, count)
-      if (this.#stop.signal.aborted || this.#alone !== null) this.#requests.drain()
+      if (this.#stopPulling.signal.aborted || this.#isolatedTask !== null) this.#requests.drain()
       for await (const message of request) {
         unused--
         void this.#run(message).finally(() => release(1))
       }
     } catch (error) {
       if (this.#store.connection.nats.isClosed()) this.#fail(error)
-      await delay(PAUSE, undefined, { signal: this.#stop.signal }).catch(() => {})
+      await delay(RETRY_DELAY_MS, undefined, { signal: this.#stopPulling.signal }).catch(() => {})
     }
     release(unused)
   }
 
   async #run(message: JsMsg): Promise<void> {
     // Servers occasionally deliver a message twice
-    if (this.#held.has(message.seq)) return
-    this.#held.set(message.seq, message)
-    const turn = new Turn(this.#store, message, this.#name)
+    if (this.#heldMessages.has(message.seq)) return
+    this.#heldMessages.set(message.seq, message)
+    const delivery = new Delivery(this.#store, message, this.#name)
     try {
-      if (this.#stop.signal.aborted) await turn.giveBack(false, AbortSignal.timeout(GIVE_BACK))
-      else await this.#admit(turn)
+      if (this.#stopPulling.signal.aborted)
+        await delivery.requeue(false, AbortSignal.timeout(REQUEUE_TIMEOUT_MS))
+      else await this.#admit(delivery)
     } catch (error) {
       // Stop pulling first, or the returned task would be delivered here again
-      if (!this.#halt.signal.aborted) this.#fail(error)
-      await turn.giveBack(false, AbortSignal.timeout(GIVE_BACK))
+      if (!this.#abortTasks.signal.aborted) this.#fail(error)
+      await delivery.requeue(false, AbortSignal.timeout(REQUEUE_TIMEOUT_MS))
     } finally {
-      this.#held.delete(message.seq)
-      if (this.#alone === turn) this.#alone = null
+      this.#heldMessages.delete(message.seq)
+      if (this.#isolatedTask === delivery) this.#isolatedTask = null
     }
   }
 
-  async #admit(turn: Turn): Promise<void> {
-    const { signal } = this.#halt
-    const isSuspect = await turn.isSuspect(signal)
-    if (this.#alone !== null) return turn.giveBack(false, signal)
+  async #admit(delivery: Delivery): Promise<void> {
+    const { signal } = this.#abortTasks
+    const isSuspect = await delivery.isSuspect(signal)
+    if (this.#isolatedTask !== null) return delivery.requeue(false, signal)
     if (isSuspect) {
-      this.#alone = turn
+      this.#isolatedTask = delivery
       this.#requests.drain()
-      const patience = delay(UNTIL_ALONE, undefined, { signal: this.#stop.signal, ref: false })
-      await Promise.race([Promise.allSettled(this.#running), patience.catch(() => {})])
-      if (this.#stop.signal.aborted) return turn.giveBack(false, signal)
+      const timeout = delay(ISOLATION_WAIT_MS, undefined, { signal: this.#stopPulling.signal, ref: false })
+      await Promise.race([Promise.allSettled(this.#running), timeout.catch(() => {})])
+      if (this.#stopPulling.signal.aborted) return delivery.requeue(false, signal)
     }
-    const running = this.#handle(turn)
+    const running = this.#handle(delivery)
     this.#running.add(running)
     await running.finally(() => this.#running.delete(running))
   }
 
-  async #handle(turn: Turn): Promise<void> {
-    const { signal } = this.#halt
+  async #handle(delivery: Delivery): Promise<void> {
+    const { signal } = this.#abortTasks
     const start = performance.now()
-    const decision = await turn.begin(signal)
+    const decision = await delivery.begin(signal)
     if (decision === 'taken') return
-    if (decision === 'done') return turn.drop()
-    if (decision === 'spent') return turn.fail(lossOf(turn), signal)
-    if (turn.unreadable !== null) return turn.fail({ kind: 'travel', message: turn.unreadable }, signal)
+    if (decision === 'done') return delivery.acknowledge()
+    if (decision === 'spent') return delivery.fail(createLossFailure(delivery), signal)
+    if (delivery.decodeProblem !== null)
+      return delivery.fail({ kind: 'travel', message: delivery.decodeProblem }, signal)
     // A worker without the task's language stops, so that it does not keep such tasks from other workers
-    this.#runner.checkLanguage(turn.task)
+    this.#runner.checkLanguage(delivery.task)
     const begun = performance.now()
     try {
-      const { frames, usual } = await this.#runner.run(turn.task, signal)
+      const { frames, averageMs } = await this.#runner.run(delivery.task, signal)
       const ran = performance.now() - begun
-      await turn.succeed(
+      await delivery.succeed(
         frames,
-        (data) => checkSize('The result', data, this.#store.connection.largest),
+        (data) => checkSize('The result', data, this.#store.connection.maxPayloadBytes),
         signal,
       )
       // The factor 1.5 accounts for the request for the next task
-      this.#capacity.learn(usual, 1.5 * (performance.now() - start - ran))
+      this.#capacity.recordTask(averageMs, 1.5 * (performance.now() - start - ran))
     } catch (error) {
-      await this.#failed(turn, error)
+      await this.#handleFailure(delivery, error)
     }
   }
 
-  async #failed(turn: Turn, error: unknown): Promise<void> {
-    const { signal } = this.#halt
+  async #handleFailure(delivery: Delivery, error: unknown): Promise<void> {
+    const { signal } = this.#abortTasks
     signal.throwIfAborted()
     if (error instanceof NoEngineFree) {
       this.#capacity.reset()
       this.#requests.drain()
-      return turn.giveBack(false, signal)
+      return delivery.requeue(false, signal)
     }
-    const death = deathOf(error, turn)
-    if (death !== null && turn.attempts <= turn.task.retries) return turn.giveBack(true, signal)
-    const failure = death ?? failureOf(error, turn.task)
+    const death = toDeathFailure(error, delivery)
+    if (death !== null && delivery.attempts <= delivery.task.retries) return delivery.requeue(true, signal)
+    const failure = death ?? toFailure(error, delivery.task)
     if (failure === null) throw error
-    await turn.fail(failure, signal)
+    await delivery.fail(failure, signal)
   }
 }

@@ -13,20 +13,20 @@ export class RemoteHost {
   readonly ended: Promise<void>
   readonly #service: string
   readonly #messages: ByteStream
-  readonly #answers: AsyncIterator<Uint8Array>
+  readonly #replies: AsyncIterator<Uint8Array>
   #link: StreamLink | null = null
-  #tellEnding: () => void = () => {}
-  #tellEnded: () => void = () => {}
+  #resolveEnding: () => void = () => {}
+  #resolveEnded: () => void = () => {}
 
-  private constructor(service: string, messages: ByteStream, answers: AsyncIterator<Uint8Array>) {
+  private constructor(service: string, messages: ByteStream, replies: AsyncIterator<Uint8Array>) {
     this.#service = service
     this.#messages = messages
-    this.#answers = answers
+    this.#replies = replies
     this.ending = new Promise((resolve) => {
-      this.#tellEnding = resolve
+      this.#resolveEnding = resolve
     })
     this.ended = new Promise((resolve) => {
-      this.#tellEnded = resolve
+      this.#resolveEnded = resolve
     })
   }
 
@@ -45,7 +45,7 @@ export class RemoteHost {
   /** Starts reading the engines' messages, and returns the link. */
   connect(receive: Receiver): StreamLink {
     const write = (pieces: Buffer[]) => this.#messages.write(pieces)
-    const link = new StreamLink(write, receive, this.#tellEnding)
+    const link = new StreamLink(write, receive, this.#resolveEnding)
     this.#link = link
     void this.#read(link)
     return link
@@ -55,23 +55,23 @@ export class RemoteHost {
     let problem = `Its host ${this.#service} has ended`
     try {
       for (;;) {
-        const { value, done } = await this.#answers.next()
+        const { value, done } = await this.#replies.next()
         if (done) break
         link.read(Buffer.from(value.buffer, value.byteOffset, value.byteLength))
       }
     } catch (error) {
       problem = `The connection to its host ${this.#service} was lost: ${error instanceof Error ? error.message : error}`
     }
-    link.lost(problem)
+    link.reportLoss(problem)
     this.#messages.end()
-    this.#tellEnding()
-    this.#tellEnded()
+    this.#resolveEnding()
+    this.#resolveEnded()
   }
 
   /** Detaches from the host. Its engines stop, unless they belong to a session. */
   async leave(): Promise<void> {
-    this.#link?.lost('It was closed')
+    this.#link?.reportLoss('It was closed')
     this.#messages.end()
-    await this.#answers.return?.()
+    await this.#replies.return?.()
   }
 }

@@ -14,7 +14,7 @@ export interface SshSettings {
 }
 
 /** These options prevent password prompts, and detect a dead connection after 15 seconds. */
-const OPTIONS = [
+const SSH_CONFIG_OPTIONS = [
   'BatchMode=yes',
   'ConnectTimeout=10',
   'ServerAliveInterval=5',
@@ -27,38 +27,42 @@ const OPTIONS = [
 ]
 
 /** The script's exit code if the remote machine has neither czmq-engine nor a usable Python. */
-export const NOTHING_THERE = 127
+export const EXIT_NOT_INSTALLED = 127
 
 /**
  * Shell functions that also find programs which only a login profile adds to PATH, as nvm and Homebrew do.
  * The script must survive single quoting in every login shell, including csh and fish, so it contains no
  * backslashes, exclamation marks or line breaks. User-supplied values are passed on stdin.
  */
-const FIND = `has() { command -v "$1" > /dev/null; };
+const FIND_PROGRAM_SCRIPT = `has() { command -v "$1" > /dev/null; };
   ask() { more=$("$SHELL" -lic env < /dev/null 2> /dev/null | sed -n s/^PATH=//p); PATH=$PATH\${more:+:$more}; };`
-const HOST = 'if has czmq-engine; then exec czmq-engine --stdio; fi;'
-const PYTHON = `for each in python3 "$python"; do if has "$each"; then
+const NODE_HOST_SCRIPT = 'if has czmq-engine; then exec czmq-engine --stdio; fi;'
+const PYTHON_HOST_SCRIPT = `for each in python3 "$python"; do if has "$each"; then
     echo; echo "czmq-engine: python $(unset OMP_NUM_THREADS OMP_THREAD_LIMIT; nproc 2> /dev/null || getconf _NPROCESSORS_ONLN)";
     exec "$each" -c "import sys; exec(sys.stdin.buffer.read(int(sys.stdin.buffer.readline())))";
   fi; done;`
 const SCRIPTS = {
-  node: `${FIND} has czmq-engine || ask; ${HOST} exit ${NOTHING_THERE}`,
-  python: `${FIND} read -r python; case $python in "~/"*) python=$HOME/\${python#??};; esac; has czmq-engine || has python3 || has "$python" || ask; ${HOST} ${PYTHON} exit ${NOTHING_THERE}`,
+  node: `${FIND_PROGRAM_SCRIPT} has czmq-engine || ask; ${NODE_HOST_SCRIPT} exit ${EXIT_NOT_INSTALLED}`,
+  python: `${FIND_PROGRAM_SCRIPT} read -r python; case $python in "~/"*) python=$HOME/\${python#??};; esac; has czmq-engine || has python3 || has "$python" || ask; ${NODE_HOST_SCRIPT} ${PYTHON_HOST_SCRIPT} exit ${EXIT_NOT_INSTALLED}`,
 }
 
 /** Returns the arguments for ssh. */
-export function sshArguments(host: string, language: 'node' | 'python', own: readonly string[]): string[] {
+export function buildSshArguments(
+  host: string,
+  language: 'node' | 'python',
+  userArgs: readonly string[],
+): string[] {
   const script = SCRIPTS[language].replace(/\n\s*/g, ' ')
   return [
-    ...own,
+    ...userArgs,
     '-T',
-    ...OPTIONS.flatMap((each) => ['-o', each]),
+    ...SSH_CONFIG_OPTIONS.flatMap((each) => ['-o', each]),
     ...['--', host, `exec /bin/sh -c '${script}'`],
   ]
 }
 
 /** Extracts the host name: `n1` from `ada@n1` or `ssh://ada@n1:2222`. */
-export function nameOfHost(host: string): string {
+export function parseHostName(host: string): string {
   const name = host.slice(host.lastIndexOf('@') + 1)
   return host.startsWith('ssh://') ? name.replace(/^ssh:\/\//, '').replace(/:\d+\/?$|\/$/, '') : name
 }
@@ -68,7 +72,7 @@ export function checkHost(host: unknown): void {
   if (typeof host !== 'string' || host === '')
     throw new TypeError(`A host must be a name such as 'n1' or 'ada@n1', not ${JSON.stringify(host)}`)
   // ssh would parse it as an option, and some options run programs
-  if (host.startsWith('-') || nameOfHost(host).startsWith('-'))
+  if (host.startsWith('-') || parseHostName(host).startsWith('-'))
     throw new TypeError(
       `${JSON.stringify(host)} is an option, not a host. Options of ssh belong to { ssh: { args } }`,
     )

@@ -3,22 +3,23 @@
 
 import { setTimeout as delay } from 'node:timers/promises'
 import { connect, type SshConnection, type SshTarget } from './ssh.ts'
-import { DROPPED } from './ssh-problem.ts'
+import { DROPPED_BEFORE_LOGIN } from './ssh-problem.ts'
 
-const AT_ONCE = 8
+const MAX_CONCURRENT_LOGINS = 8
 /** The average delay before each retry. Retries are needed because other users may also be logging in. */
-const PAUSES = [300, 1000, 3000]
+const RETRY_DELAYS_MS = [300, 1000, 3000]
 
-export class Logins {
+export class LoginLimiter {
   #active = 0
   readonly #waiting: (() => void)[] = []
 
   /** @throws Error that quotes ssh's output and suggests a fix */
   async connect(target: SshTarget): Promise<SshConnection> {
-    if (this.#active === AT_ONCE) await new Promise<void>((resolve) => this.#waiting.push(resolve))
+    if (this.#active === MAX_CONCURRENT_LOGINS)
+      await new Promise<void>((resolve) => this.#waiting.push(resolve))
     else this.#active++
     try {
-      return await withRetries(target)
+      return await connectWithRetries(target)
     } finally {
       const next = this.#waiting.shift()
       if (next === undefined) this.#active--
@@ -27,13 +28,13 @@ export class Logins {
   }
 }
 
-async function withRetries(target: SshTarget): Promise<SshConnection> {
-  for (const pause of PAUSES) {
+async function connectWithRetries(target: SshTarget): Promise<SshConnection> {
+  for (const pause of RETRY_DELAYS_MS) {
     try {
       return await connect(target)
     } catch (error) {
       if (
-        !DROPPED.test((error as Error).message) ||
+        !DROPPED_BEFORE_LOGIN.test((error as Error).message) ||
         /open failed|permission denied|host key/i.test((error as Error).message)
       )
         throw error

@@ -1,7 +1,7 @@
 // Creates the errors for failed ssh connections. Each quotes ssh's output and suggests a fix.
 
-import { NOTHING_THERE, type SshSettings } from './ssh-command.ts'
-import type { SshEnd } from './ssh-process.ts'
+import { EXIT_NOT_INSTALLED, type SshSettings } from './ssh-command.ts'
+import type { SshExit } from './ssh-process.ts'
 
 interface Target {
   host: string
@@ -9,18 +9,19 @@ interface Target {
   settings: SshSettings
 }
 
-interface Failure extends SshEnd {
+interface Failure extends SshExit {
   /** The text that arrived on stdout instead of a greeting. */
-  stray: string
+  strayOutput: string
   /** The timeout in milliseconds, if ssh was killed for exceeding it. */
-  lateAfter: number | null
+  timedOutAfter: number | null
 }
 
 /** The exit code for ssh's own errors. Any other code comes from the remote command. */
-const OWN_ERROR = 255
+const EXIT_SSH_ERROR = 255
 
 /** Matches ssh's message for a server that closes the connection before login. */
-export const DROPPED = /(?:kex|ssh)_exchange_identification|Connection (?:closed|reset) by \S+ port/
+export const DROPPED_BEFORE_LOGIN =
+  /(?:kex|ssh)_exchange_identification|Connection (?:closed|reset) by \S+ port/
 
 const ADVICE: readonly (readonly [RegExp, string])[] = [
   [/could not resolve/i, 'Check the name, or add it to ~/.ssh/config'],
@@ -35,36 +36,37 @@ const ADVICE: readonly (readonly [RegExp, string])[] = [
     'Check that sshd runs there, and that no firewall is in between',
   ],
   [
-    DROPPED,
+    DROPPED_BEFORE_LOGIN,
     'The server, or a jump host, closed the connection before the login. If many log in at once, raise MaxStartups of its sshd',
   ],
 ]
 
-const INSTALL = 'Node.js and czmq-engine there (npm install --global @czmq/engine)'
+const INSTALL_ADVICE = 'Node.js and czmq-engine there (npm install --global @czmq/engine)'
 
-export function connectProblem({ host, language, settings }: Target, failure: Failure): Error {
-  const { exitCode, error, lateAfter } = failure
-  const isNothingThere = exitCode === NOTHING_THERE
+export function createConnectError({ host, language, settings }: Target, failure: Failure): Error {
+  const { exitCode, error, timedOutAfter } = failure
+  const isNotInstalled = exitCode === EXIT_NOT_INSTALLED
   // Omit the login profile's output if the script itself ran and found nothing
-  const stray = isNothingThere ? '' : failure.stray
-  const words = [failure.words, stray].filter((text) => text !== '').join('\n')
-  const quoted = words && `: ${words}`
-  if (error !== undefined) return programProblem(error, settings.command ?? 'ssh')
-  if (lateAfter !== null) return new Error(`${host} did not answer by ssh within ${lateAfter} ms${quoted}`)
-  if (isNothingThere) return new Error(`${missing(host, language)}${quoted}`)
-  if (exitCode !== OWN_ERROR)
+  const stray = isNotInstalled ? '' : failure.strayOutput
+  const output = [failure.stderr, stray].filter((text) => text !== '').join('\n')
+  const quoted = output && `: ${output}`
+  if (error !== undefined) return createSpawnError(error, settings.command ?? 'ssh')
+  if (timedOutAfter !== null)
+    return new Error(`${host} did not answer by ssh within ${timedOutAfter} ms${quoted}`)
+  if (isNotInstalled) return new Error(`${describeMissing(host, language)}${quoted}`)
+  if (exitCode !== EXIT_SSH_ERROR)
     return new Error(`${host} ended with exit code ${exitCode} before an engine could start${quoted}`)
-  const advice = ADVICE.find(([pattern]) => pattern.test(words))?.[1].replace('HOST', host)
+  const advice = ADVICE.find(([pattern]) => pattern.test(output))?.[1].replace('HOST', host)
   return new Error(`Could not connect to ${host} by ssh${quoted}${advice ? `\n${advice}` : ''}`)
 }
 
-function missing(host: string, language: 'node' | 'python'): string {
+function describeMissing(host: string, language: 'node' | 'python'): string {
   return language === 'node'
-    ? `${host} has no czmq-engine. Install ${INSTALL}`
-    : `${host} has neither python3 nor czmq-engine. Install Python 3.8 or later there, or ${INSTALL}`
+    ? `${host} has no czmq-engine. Install ${INSTALL_ADVICE}`
+    : `${host} has neither python3 nor czmq-engine. Install Python 3.8 or later there, or ${INSTALL_ADVICE}`
 }
 
-function programProblem(error: NodeJS.ErrnoException, command: string): Error {
+function createSpawnError(error: NodeJS.ErrnoException, command: string): Error {
   const advice =
     'Install the client of OpenSSH (Debian: apt-get install openssh-client), or set { ssh: { command } } to its path'
   return error.code === 'ENOENT'
@@ -72,7 +74,7 @@ function programProblem(error: NodeJS.ErrnoException, command: string): Error {
     : new Error(`${command} could not be started: ${error.message}`, { cause: error })
 }
 
-export function versionProblem(host: string, theirs: string, ours: string): Error {
+export function createVersionError(host: string, theirs: string, ours: string): Error {
   return new Error(
     `${host} has version ${theirs} of @czmq/engine, and this program has ${ours}. Install the same one there: npm install --global @czmq/engine@${ours}`,
   )

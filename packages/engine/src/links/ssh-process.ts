@@ -3,38 +3,38 @@
 import { type ChildProcessByStdio, spawn } from 'node:child_process'
 import type { Socket } from 'node:net'
 import type { Readable, Writable } from 'node:stream'
-import { atExit } from '../host/at-exit.ts'
-import { keep, release } from '../host/keeper.ts'
-import { LastLines } from '../host/output.ts'
-import { APART } from '../host/platform.ts'
+import { awaitOnExit } from '../host/at-exit.ts'
+import { TextTail } from '../host/output.ts'
+import { DETACHED_SPAWN_OPTIONS } from '../host/platform.ts'
+import { unwatchProcess, watchProcess } from '../host/watchdog.ts'
 
 /** The exit status of ssh. */
-export interface SshEnd {
+export interface SshExit {
   exitCode: number | null
   /** The last lines of its stderr. */
-  words: string
+  stderr: string
   /** Set if ssh could not be spawned. */
   error?: NodeJS.ErrnoException
 }
 
 /** How long the remote side has to shut down before ssh is killed. */
-const LONGEST_GOODBYE = 6000
+const SHUTDOWN_TIMEOUT_MS = 6000
 /**
  * How long to wait for the pipes to close after exit. Subprocesses of ssh may keep them open indefinitely.
  */
-const LONGEST_END = 500
+const PIPE_CLOSE_TIMEOUT_MS = 500
 
 export class SshProcess {
   /** Receives the data from the remote machine. */
   receive: (piece: Buffer) => void = () => {}
-  readonly ended: Promise<SshEnd>
+  readonly ended: Promise<SshExit>
   readonly #process: ChildProcessByStdio<Writable, Readable, Readable>
 
   #isBusy = true
 
   constructor(command: string, args: readonly string[]) {
     // Ctrl-C in a terminal must reach only the program, which decides what happens to its engines
-    this.#process = spawn(command, args, { stdio: ['pipe', 'pipe', 'pipe'], ...APART })
+    this.#process = spawn(command, args, { stdio: ['pipe', 'pipe', 'pipe'], ...DETACHED_SPAWN_OPTIONS })
     this.ended = new Promise((resolve) => this.#listen(resolve))
   }
 
@@ -46,7 +46,7 @@ export class SshProcess {
   }
 
   /** Refs or unrefs the process. The connection keeps the program alive only while a reply is expected. */
-  hold(isBusy: boolean): void {
+  setBusy(isBusy: boolean): void {
     const { stdin, stdout, stderr } = this.#process
     this.#isBusy = isBusy
     const change = isBusy ? 'ref' : 'unref'
@@ -56,41 +56,41 @@ export class SshProcess {
 
   /** Stops the remote host, which also ends the connection. */
   async end(): Promise<void> {
-    this.hold(true)
+    this.setBusy(true)
     this.#process.stdin.end()
-    const patience = setTimeout(() => this.kill(), LONGEST_GOODBYE)
+    const killTimer = setTimeout(() => this.kill(), SHUTDOWN_TIMEOUT_MS)
     await this.ended
-    clearTimeout(patience)
+    clearTimeout(killTimer)
   }
 
   kill(): void {
     this.#process.kill('SIGKILL')
   }
 
-  #listen(resolve: (end: SshEnd) => void): void {
+  #listen(resolve: (end: SshExit) => void): void {
     const { pid, stdin, stdout, stderr } = this.#process
-    const words = new LastLines()
+    const stderrTail = new TextTail()
     this.#process.on('error', (error) => {
-      if (pid === undefined) resolve({ exitCode: null, words: '', error })
+      if (pid === undefined) resolve({ exitCode: null, stderr: '', error })
     })
     stdin.on('error', () => {})
     if (pid === undefined) return
-    keep(pid)
-    const forget = atExit({
+    watchProcess(pid)
+    const unregister = awaitOnExit({
       input: stdin,
       outputs: [[stdout, (piece) => this.receive(piece)]],
       isIdle: () => !this.#isBusy,
     })
     stdout.on('data', (piece: Buffer) => this.receive(piece))
-    stderr.on('data', (piece: Buffer) => words.add(String(piece).replaceAll('\r', '').trimEnd()))
+    stderr.on('data', (piece: Buffer) => stderrTail.add(String(piece).replaceAll('\r', '').trimEnd()))
     this.#process.on('exit', () => {
-      release(pid)
-      forget()
+      unwatchProcess(pid)
+      unregister()
       const end = setTimeout(() => {
         for (const pipe of [stdin, stdout, stderr]) pipe.destroy()
-      }, LONGEST_END)
+      }, PIPE_CLOSE_TIMEOUT_MS)
       this.#process.on('close', () => clearTimeout(end))
     })
-    this.#process.on('close', (exitCode) => resolve({ exitCode, words: String(words) }))
+    this.#process.on('close', (exitCode) => resolve({ exitCode, stderr: String(stderrTail) }))
   }
 }

@@ -3,22 +3,22 @@
 // instead. Both use the same protocol.
 
 import { readdirSync, readFileSync } from 'node:fs'
-import { runtime } from '../host/command.ts'
+import { resolveRuntimeFile } from '../host/command.ts'
 import type { EngineOptions } from '../host/options.ts'
-import { ownVersion } from '../host/version.ts'
+import { getPackageVersion } from '../host/version.ts'
 import { type Greeting, GreetingReader } from '../message/greeting.ts'
 import {
-  ANSWERS,
   type DeathBody,
   type EngineInfo,
-  type Incoming,
+  type IncomingMessage,
   KIND,
-  type Outgoing,
-  TASKS,
+  type OutgoingMessage,
+  REPLY_KINDS,
+  TASK_KINDS,
 } from '../message/message.ts'
 import type { Link, Receiver } from './link.ts'
-import { nameOfHost, type SshSettings, sshArguments } from './ssh-command.ts'
-import { connectProblem, versionProblem } from './ssh-problem.ts'
+import { buildSshArguments, parseHostName, type SshSettings } from './ssh-command.ts'
+import { createConnectError, createVersionError } from './ssh-problem.ts'
 import { SshProcess } from './ssh-process.ts'
 import { StreamLink } from './stream-link.ts'
 
@@ -40,29 +40,32 @@ export interface SshConnection {
   process: SshProcess
 }
 
-const LONGEST_START = 30_000
-const PYTHON = 'python'
+const DEFAULT_TIMEOUT_MS = 30_000
+const PYTHON_ONLY_VERSION = 'python'
 
 /** @throws Error that quotes ssh's output and suggests a fix */
 export async function connect(target: SshTarget): Promise<SshConnection> {
   const { host, language, settings } = target
-  const process = new SshProcess(settings.command ?? 'ssh', sshArguments(host, language, settings.args ?? []))
+  const process = new SshProcess(
+    settings.command ?? 'ssh',
+    buildSshArguments(host, language, settings.args ?? []),
+  )
   if (language === 'python') process.write([`${target.command ?? ''}\n`])
-  const { version, processors } = await greetingOf(process, target)
-  if (version === PYTHON) process.write(pythonSources())
+  const { version, processors } = await readGreeting(process, target)
+  if (version === PYTHON_ONLY_VERSION) process.write(readPythonSources())
   else if (!isCompatible(version)) {
     await process.end()
-    throw versionProblem(host, version, ownVersion())
+    throw createVersionError(host, version, getPackageVersion())
   }
-  return { host: nameOfHost(host), processors, process }
+  return { host: parseHostName(host), processors, process }
 }
 
-async function greetingOf(process: SshProcess, target: SshTarget): Promise<Greeting> {
-  const { timeout = LONGEST_START } = target.settings
+async function readGreeting(process: SshProcess, target: SshTarget): Promise<Greeting> {
+  const { timeout = DEFAULT_TIMEOUT_MS } = target.settings
   const reader = new GreetingReader()
-  let isLate = false
+  let hasTimedOut = false
   const deadline = setTimeout(() => {
-    isLate = true
+    hasTimedOut = true
     process.kill()
   }, timeout)
   const greeted = new Promise<Greeting>((resolve) => {
@@ -72,7 +75,11 @@ async function greetingOf(process: SshProcess, target: SshTarget): Promise<Greet
     }
   })
   const ended = process.ended.then((end) => {
-    throw connectProblem(target, { ...end, stray: reader.stray, lateAfter: isLate ? timeout : null })
+    throw createConnectError(target, {
+      ...end,
+      strayOutput: reader.strayOutput,
+      timedOutAfter: hasTimedOut ? timeout : null,
+    })
   })
   return Promise.race([greeted, ended]).finally(() => clearTimeout(deadline))
 }
@@ -81,11 +88,11 @@ async function greetingOf(process: SshProcess, target: SshTarget): Promise<Greet
  * Returns the Python sources to send: the size and content of host.py, then the engine's files in the format
  * that `read_files` in host.py expects.
  */
-function pythonSources(): (string | Buffer)[] {
-  const host = readFileSync(runtime('host.py'))
-  const modules = readdirSync(runtime('czmq_engine')).filter((name) => name.endsWith('.py'))
+function readPythonSources(): (string | Buffer)[] {
+  const host = readFileSync(resolveRuntimeFile('host.py'))
+  const modules = readdirSync(resolveRuntimeFile('czmq_engine')).filter((name) => name.endsWith('.py'))
   const files = ['engine.py', ...modules.map((name) => `czmq_engine/${name}`)].flatMap((name) => {
-    const source = readFileSync(runtime(name))
+    const source = readFileSync(resolveRuntimeFile(name))
     return [`${source.length} ${name}\n`, source]
   })
   return [`${host.length}\n`, host, ...files, '\n']
@@ -94,7 +101,7 @@ function pythonSources(): (string | Buffer)[] {
 /** Versions that differ only in their patch number use the same protocol. */
 function isCompatible(version: string): boolean {
   const minor = (full: string) => full.split('.', 2).join('.')
-  return minor(version) === minor(ownVersion())
+  return minor(version) === minor(getPackageVersion())
 }
 
 export class SshLink implements Link {
@@ -107,7 +114,7 @@ export class SshLink implements Link {
    * Maps each expected message to its engine. The key is the task number for a reply, or the negated engine
    * number for READY or DIED.
    */
-  readonly #awaited = new Map<number, number>()
+  readonly #expected = new Map<number, number>()
 
   /** @param receive called with each message from the engines */
   constructor({ host, process }: SshConnection, receive: Receiver) {
@@ -116,28 +123,28 @@ export class SshLink implements Link {
     this.#receive = receive
     this.#stream = new StreamLink(
       (pieces) => process.write(pieces),
-      (message) => this.#arrived(message),
+      (message) => this.#handleMessage(message),
     )
     process.receive = (piece) => this.#read(piece)
-    void process.ended.then(({ words }) => this.#lost(words))
+    void process.ended.then(({ stderr }) => this.#handleDisconnect(stderr))
   }
 
   start(options: EngineOptions): number {
     const engine = this.#stream.start(options)
     this.#engines.add(engine)
-    this.#await(-engine, engine)
+    this.#expect(-engine, engine)
     return engine
   }
 
-  send(message: Outgoing): void {
-    if (TASKS.has(message.kind)) this.#await(message.task, message.engine ?? 0)
-    else if (message.kind === KIND.RESTART) this.#await(-(message.engine ?? 0), message.engine ?? 0)
+  send(message: OutgoingMessage): void {
+    if (TASK_KINDS.has(message.kind)) this.#expect(message.task, message.engine ?? 0)
+    else if (message.kind === KIND.RESTART) this.#expect(-(message.engine ?? 0), message.engine ?? 0)
     this.#stream.send(message)
   }
 
   /** Stops an engine, and closes the connection after the last one. */
   async stop(engine: number): Promise<void> {
-    this.#await(-engine, engine)
+    this.#expect(-engine, engine)
     await this.#stream.stop(engine)
     if (this.#engines.size === 0) await this.#process.end()
   }
@@ -147,33 +154,33 @@ export class SshLink implements Link {
       this.#stream.read(piece)
     } catch (error) {
       this.#process.kill()
-      this.#lost(String(error))
+      this.#handleDisconnect(String(error))
     }
   }
 
-  #lost(words: string): void {
-    this.#stream.lost(`The connection to ${this.host} was lost${words && `: ${words}`}`)
+  #handleDisconnect(stderr: string): void {
+    this.#stream.reportLoss(`The connection to ${this.host} was lost${stderr && `: ${stderr}`}`)
   }
 
-  #arrived(message: Incoming): void {
-    if (ANSWERS.has(message.kind)) this.#settle(message.task)
-    else if (message.kind === KIND.READY) this.#ready(message)
-    else if (message.kind === KIND.DIED) this.#died(message)
+  #handleMessage(message: IncomingMessage): void {
+    if (REPLY_KINDS.has(message.kind)) this.#settle(message.task)
+    else if (message.kind === KIND.READY) this.#handleReady(message)
+    else if (message.kind === KIND.DIED) this.#handleExit(message)
     this.#receive(message)
   }
 
   /** Replaces `host` in READY with the name that the program uses, so that `where({ host })` matches it. */
-  #ready(message: Incoming): void {
+  #handleReady(message: IncomingMessage): void {
     this.#settle(-message.engine)
     const info = JSON.parse(String(message.frames[0])) as EngineInfo
     message.frames = [Buffer.from(JSON.stringify({ ...info, host: this.host }))]
   }
 
-  #died({ engine, frames }: Incoming): void {
-    for (const [awaited, from] of this.#awaited) if (from === engine) this.#awaited.delete(awaited)
+  #handleExit({ engine, frames }: IncomingMessage): void {
+    for (const [awaited, from] of this.#expected) if (from === engine) this.#expected.delete(awaited)
     const { final } = JSON.parse(String(frames[0])) as DeathBody
     if (!final) {
-      this.#await(-engine, engine)
+      this.#expect(-engine, engine)
       return
     }
     this.#engines.delete(engine)
@@ -181,13 +188,13 @@ export class SshLink implements Link {
     else this.#settle(-engine)
   }
 
-  #await(what: number, engine: number): void {
-    if (this.#awaited.size === 0) this.#process.hold(true)
-    this.#awaited.set(what, engine)
+  #expect(key: number, engine: number): void {
+    if (this.#expected.size === 0) this.#process.setBusy(true)
+    this.#expected.set(key, engine)
   }
 
-  #settle(what: number): void {
-    this.#awaited.delete(what)
-    if (this.#awaited.size === 0) this.#process.hold(false)
+  #settle(key: number): void {
+    this.#expected.delete(key)
+    if (this.#expected.size === 0) this.#process.setBusy(false)
   }
 }

@@ -1,7 +1,7 @@
 // A link to engines on another machine, with one byte stream in each direction.
 
 import type { EngineOptions } from '../host/options.ts'
-import { type DeathBody, type Incoming, KIND, type Outgoing } from '../message/message.ts'
+import { type DeathBody, type IncomingMessage, KIND, type OutgoingMessage } from '../message/message.ts'
 import { MessageReader } from '../message/reader.ts'
 import { pack } from '../message/writer.ts'
 import type { Link, Receiver } from './link.ts'
@@ -9,41 +9,41 @@ import type { Link, Receiver } from './link.ts'
 export class StreamLink implements Link {
   readonly #write: (pieces: Buffer[]) => void
   readonly #receive: Receiver
-  readonly #ending: () => void
+  readonly #onEnding: () => void
   readonly #reader = new MessageReader()
   /** The started engines, each with the callbacks that wait for its exit. */
   readonly #engines = new Map<number, (() => void)[]>()
-  #started = 0
-  #unwritten: Buffer[] = []
+  #lastNumber = 0
+  #pendingChunks: Buffer[] = []
 
   /**
    * @param write sends bytes to the host, in order
    * @param receive called with each message from the engines
-   * @param ending called when the host starts shutting down and waits for its running tasks
+   * @param onEnding called when the host starts shutting down and waits for its running tasks
    */
-  constructor(write: (pieces: Buffer[]) => void, receive: Receiver, ending: () => void = () => {}) {
+  constructor(write: (pieces: Buffer[]) => void, receive: Receiver, onEnding: () => void = () => {}) {
     this.#write = write
     this.#receive = receive
-    this.#ending = ending
+    this.#onEnding = onEnding
   }
 
   /** Handles a chunk of bytes from the host. */
   read(piece: Buffer): void {
-    for (const message of this.#reader.read(piece)) this.#arrived(message)
+    for (const message of this.#reader.read(piece)) this.#handleMessage(message)
   }
 
   /** Asks the host to start an engine. The outcome arrives as READY or DIED. */
   start(options: EngineOptions): number {
-    const engine = ++this.#started
+    const engine = ++this.#lastNumber
     this.#engines.set(engine, [])
     this.send({ kind: KIND.START, task: 0, body: JSON.stringify(options), engine })
     return engine
   }
 
   /** Sends a message. Messages sent in the same tick are written together. */
-  send(message: Outgoing): void {
-    if (this.#unwritten.length === 0) queueMicrotask(() => this.#write(this.#unwritten.splice(0)))
-    this.#unwritten.push(...pack(message))
+  send(message: OutgoingMessage): void {
+    if (this.#pendingChunks.length === 0) queueMicrotask(() => this.#write(this.#pendingChunks.splice(0)))
+    this.#pendingChunks.push(...pack(message))
   }
 
   stop(engine: number): Promise<void> {
@@ -58,16 +58,16 @@ export class StreamLink implements Link {
    *
    * @param problem the reason, for error messages
    */
-  lost(problem: string): void {
+  reportLoss(problem: string): void {
     const body: DeathBody = { signal: null, exitCode: null, output: '', begun: null, final: true, problem }
     const frames = [Buffer.from(JSON.stringify(body))]
     for (const engine of [...this.#engines.keys()])
-      this.#arrived({ kind: KIND.DIED, task: 0, time: 0, engine, frames })
+      this.#handleMessage({ kind: KIND.DIED, task: 0, time: 0, engine, frames })
   }
 
-  #arrived(message: Incoming): void {
+  #handleMessage(message: IncomingMessage): void {
     if (message.kind === KIND.ENDING) {
-      this.#ending()
+      this.#onEnding()
       return
     }
     this.#receive(message)

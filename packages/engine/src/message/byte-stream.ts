@@ -2,19 +2,19 @@
 // room.
 
 /** Chunks of at least this size are passed on as they are. Smaller chunks are joined. */
-const LARGE = 65_536
+const LARGE_CHUNK_BYTES = 65_536
 
-const END: IteratorResult<Uint8Array> = { value: undefined, done: true }
+const DONE_RESULT: IteratorResult<Uint8Array> = { value: undefined, done: true }
 
 export class ByteStream implements AsyncIterableIterator<Uint8Array> {
   #pieces: Buffer[] = []
-  #waiting: ((result: IteratorResult<Uint8Array>) => void) | null = null
+  #pendingRead: ((result: IteratorResult<Uint8Array>) => void) | null = null
   #hasEnded = false
-  readonly #left: () => void
+  readonly #onReturn: () => void
 
-  /** @param left called when the reader stops iterating */
-  constructor(left: () => void = () => {}) {
-    this.#left = left
+  /** @param onReturn called when the reader stops iterating */
+  constructor(onReturn: () => void = () => {}) {
+    this.#onReturn = onReturn
   }
 
   write(pieces: readonly Buffer[]): void {
@@ -37,29 +37,29 @@ export class ByteStream implements AsyncIterableIterator<Uint8Array> {
   next(): Promise<IteratorResult<Uint8Array>> {
     const value = this.#take()
     if (value !== undefined) return Promise.resolve({ value, done: false })
-    if (this.#hasEnded) return Promise.resolve(END)
+    if (this.#hasEnded) return Promise.resolve(DONE_RESULT)
     return new Promise((resolve) => {
-      this.#waiting = resolve
+      this.#pendingRead = resolve
     })
   }
 
   return(): Promise<IteratorResult<Uint8Array>> {
     this.#pieces = []
     this.end()
-    this.#left()
-    return Promise.resolve(END)
+    this.#onReturn()
+    return Promise.resolve(DONE_RESULT)
   }
 
   #wake(): void {
-    const waiting = this.#waiting
+    const waiting = this.#pendingRead
     if (waiting === null || (this.#pieces.length === 0 && !this.#hasEnded)) return
-    this.#waiting = null
+    this.#pendingRead = null
     const value = this.#take()
-    waiting(value === undefined ? END : { value, done: false })
+    waiting(value === undefined ? DONE_RESULT : { value, done: false })
   }
 
   #take(): Uint8Array | undefined {
-    const large = this.#pieces.findIndex((piece) => piece.length >= LARGE)
+    const large = this.#pieces.findIndex((piece) => piece.length >= LARGE_CHUNK_BYTES)
     const count = large === -1 ? this.#pieces.length : Math.max(large, 1)
     const taken = this.#pieces.splice(0, count)
     return taken.length > 1 ? Buffer.concat(taken) : taken[0]

@@ -13,15 +13,15 @@ export type Column = TypedArray | readonly unknown[]
  * The key under which a column stores its pandas dtype. The symbol is registered, because an engine loads two
  * copies of this module.
  */
-const TYPE = Symbol.for('czmq.engine.type')
+const DTYPE_KEY = Symbol.for('czmq.engine.type')
 
 /** Tags a column with its pandas dtype, which cannot be inferred from missing values or whole numbers. */
-export function withType<T extends Column>(column: T, type: string): T {
-  return Object.defineProperty(column, TYPE, { value: type, configurable: true })
+export function setColumnType<T extends Column>(column: T, type: string): T {
+  return Object.defineProperty(column, DTYPE_KEY, { value: type, configurable: true })
 }
 
-export function typeOf(column: Column): string | undefined {
-  return (column as { [TYPE]?: string })[TYPE]
+export function getColumnType(column: Column): string | undefined {
+  return (column as { [DTYPE_KEY]?: string })[DTYPE_KEY]
 }
 
 /** Returns whether every value is a safe integer or NaN. */
@@ -41,7 +41,7 @@ export function isMissing(value: unknown): boolean {
  * Returns a typed array if all values are numbers. Otherwise returns the same array, with missing values
  * replaced by null.
  */
-export function compacted(values: unknown[]): Column {
+export function compactColumn(values: unknown[]): Column {
   let areNumbers = values.length > 0
   for (let index = 0; index < values.length; index++) {
     if (isMissing(values[index])) values[index] = null
@@ -49,13 +49,13 @@ export function compacted(values: unknown[]): Column {
   }
   if (!areNumbers) return values
   const numbers = new Float64Array(values as number[])
-  return areIntegers(numbers) ? withType(numbers, 'int64') : numbers
+  return areIntegers(numbers) ? setColumnType(numbers, 'int64') : numbers
 }
 
 /**
  * Converts a column value for use in a row: a safe bigint becomes a number, and a missing value becomes null.
  */
-export function cellOf(value: unknown): unknown {
+export function toCell(value: unknown): unknown {
   if (typeof value === 'bigint' && Number.isSafeInteger(Number(value))) return Number(value)
   return isMissing(value) ? null : value
 }
@@ -64,22 +64,22 @@ export function cellOf(value: unknown): unknown {
  * Converts a cell for `JSON.stringify`, which rejects bigints, writes typed arrays as objects, and writes
  * sets and maps as `{}`.
  */
-export function jsonOf(value: unknown): unknown {
+export function toJsonValue(value: unknown): unknown {
   if (typeof value === 'bigint') return Number.isSafeInteger(Number(value)) ? Number(value) : String(value)
   if (typeof value !== 'object' || value === null || 'toJSON' in value) return value
   if (types.isNumberObject(value)) return Number(value)
-  if (types.isMap(value)) return mapJson(value)
+  if (types.isMap(value)) return mapToJson(value)
   if (Array.isArray(value) || types.isSet(value) || (ArrayBuffer.isView(value) && 'length' in value))
-    return Array.from(value as ArrayLike<unknown>, jsonOf)
-  return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, jsonOf(each)]))
+    return Array.from(value as ArrayLike<unknown>, toJsonValue)
+  return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, toJsonValue(each)]))
 }
 
 /**
  * Converts a map to an object, or to an array of `[key, value]` if its keys cannot be distinct property
  * names.
  */
-function mapJson(map: ReadonlyMap<unknown, unknown>): unknown {
-  const entries = [...map].map(([key, value]) => [jsonOf(key), jsonOf(value)] as const)
+function mapToJson(map: ReadonlyMap<unknown, unknown>): unknown {
+  const entries = [...map].map(([key, value]) => [toJsonValue(key), toJsonValue(value)] as const)
   const arePrimitive = entries.every(([key]) => Object(key) !== key)
   const areNames = arePrimitive && new Set(entries.map(([key]) => String(key))).size === map.size
   return areNames ? Object.fromEntries(entries) : entries

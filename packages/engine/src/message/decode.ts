@@ -1,14 +1,14 @@
 import { constants } from 'node:buffer'
-import { SerializationError, TOO_LONG } from './encode.ts'
+import { SerializationError, TOO_LONG_MESSAGE } from './encode.ts'
 import { NdArray, type TypedArray } from './nd-array.ts'
-import { type ReceivedColumn, receivedTable } from './table-codec.ts'
+import { decodeTable, type ReceivedColumn } from './table-codec.ts'
 
 type ArrayClass = {
   new (buffer: ArrayBufferLike, offset: number, length: number): TypedArray
   readonly BYTES_PER_ELEMENT: number
 }
 
-const ARRAYS: Readonly<Record<string, ArrayClass>> = {
+const ARRAY_CLASSES: Readonly<Record<string, ArrayClass>> = {
   ...{ Int8Array, Uint8Array, Uint8ClampedArray, Int16Array, Uint16Array, Int32Array },
   ...{ Uint32Array, BigInt64Array, BigUint64Array, Float32Array, Float64Array },
 }
@@ -29,7 +29,7 @@ export function decodeBody(frames: readonly Buffer[]): unknown {
  */
 export function parseBody([body]: readonly Buffer[]): [value: unknown, isSpecial: boolean] {
   if (body !== undefined && body.length > constants.MAX_STRING_LENGTH)
-    throw new SerializationError(`A value ${TOO_LONG}`)
+    throw new SerializationError(`A value ${TOO_LONG_MESSAGE}`)
   const text = String(body)
   return [JSON.parse(text), text.includes('"$"') || text.includes('"__proto__"')]
 }
@@ -45,7 +45,7 @@ export function decode(value: unknown, frames: readonly Buffer[]): unknown {
     return value
   }
   const record = value as Record<string, unknown>
-  return Object.hasOwn(record, '$') ? special(record, frames) : decodeFields(record, frames)
+  return Object.hasOwn(record, '$') ? decodeTagged(record, frames) : decodeFields(record, frames)
 }
 
 function decodeFields(record: Record<string, unknown>, frames: readonly Buffer[]): Record<string, unknown> {
@@ -58,7 +58,7 @@ function decodeFields(record: Record<string, unknown>, frames: readonly Buffer[]
   return record
 }
 
-function special(record: Record<string, unknown>, frames: readonly Buffer[]): unknown {
+function decodeTagged(record: Record<string, unknown>, frames: readonly Buffer[]): unknown {
   const [name, content, type, shape] = record.$ as [string, unknown, string, number[] | undefined]
   switch (name) {
     case 'undefined':
@@ -70,17 +70,17 @@ function special(record: Record<string, unknown>, frames: readonly Buffer[]): un
     case 'date':
       return new Date(decode(content, frames) as number)
     case 'map':
-      return mapOf(decode(content, frames) as [unknown, unknown][])
+      return buildMap(decode(content, frames) as [unknown, unknown][])
     case 'set':
       return new Set(decode(content, frames) as unknown[])
     case 'tuple':
       return decode(content, frames)
     case 'bytes':
-      return ownBytes(frameOf(frames, content))
+      return copyIfView(getFrame(frames, content))
     case 'array':
-      return arrayOf(frameOf(frames, content), type, shape)
+      return buildArray(getFrame(frames, content), type, shape)
     case 'table':
-      return receivedTable(
+      return decodeTable(
         content as number,
         decode(type, frames) as ReceivedColumn[],
         record.types as string[] | undefined,
@@ -99,7 +99,7 @@ function special(record: Record<string, unknown>, frames: readonly Buffer[]): un
  * Builds a Map, and rejects keys that differ in Python but are equal in JavaScript, such as members of two
  * enums.
  */
-function mapOf(entries: readonly [unknown, unknown][]): Map<unknown, unknown> {
+function buildMap(entries: readonly [unknown, unknown][]): Map<unknown, unknown> {
   const map = new Map<unknown, unknown>()
   for (const [key, value] of entries) {
     if (map.has(key))
@@ -111,7 +111,7 @@ function mapOf(entries: readonly [unknown, unknown][]): Map<unknown, unknown> {
   return map
 }
 
-function frameOf(frames: readonly Buffer[], index: unknown): Buffer {
+function getFrame(frames: readonly Buffer[], index: unknown): Buffer {
   const frame = frames[index as number]
   if (frame === undefined) throw new TypeError('An engine sent a value without its bytes')
   return frame
@@ -121,17 +121,17 @@ function frameOf(frames: readonly Buffer[], index: unknown): Buffer {
  * Copies a frame that is a view into a larger chunk. The view would keep the whole chunk alive, and may not
  * be aligned for a typed array.
  */
-function ownBytes(frame: Buffer): Buffer {
+function copyIfView(frame: Buffer): Buffer {
   if (frame.length === frame.buffer.byteLength) return frame
-  const own = Buffer.allocUnsafeSlow(frame.length)
-  frame.copy(own)
-  return own
+  const copy = Buffer.allocUnsafeSlow(frame.length)
+  frame.copy(copy)
+  return copy
 }
 
-function arrayOf(frame: Buffer, type: string, shape: readonly number[] | undefined): unknown {
-  const Class = ARRAYS[type]
+function buildArray(frame: Buffer, type: string, shape: readonly number[] | undefined): unknown {
+  const Class = ARRAY_CLASSES[type]
   if (Class === undefined) throw new TypeError(`An engine sent an array of an unknown type: ${type}`)
-  const { buffer, byteOffset, length } = ownBytes(frame)
+  const { buffer, byteOffset, length } = copyIfView(frame)
   const data = new Class(buffer, byteOffset, length / Class.BYTES_PER_ELEMENT)
   return shape === undefined ? data : new NdArray(data, shape)
 }

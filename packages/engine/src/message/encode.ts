@@ -3,16 +3,16 @@
 
 import { constants } from 'node:buffer'
 import { types } from 'node:util'
+import { appendPath, describeValue, suggestAlternative } from './describe-value.ts'
 import { isFloat, isTuple } from './marked.ts'
 import { NdArray } from './nd-array.ts'
-import { alternative, describe, inside } from './places.ts'
 import { Table } from './table.ts'
-import { sentColumn } from './table-codec.ts'
+import { encodeColumn } from './table-codec.ts'
 
 /** The maximum nesting depth. It also stops the traversal of circular values. */
-export const DEEPEST = 500
+export const MAX_DEPTH = 500
 
-const LARGEST = Number.MAX_SAFE_INTEGER
+const MAX_SAFE_NUMBER = Number.MAX_SAFE_INTEGER
 
 /** Named arguments for a Python function. They must be the last argument of a call. */
 export class NamedArguments {
@@ -43,11 +43,11 @@ export function encodeText(value: unknown, frames: Uint8Array[], place: string):
   try {
     return JSON.stringify(encoded)
   } catch (cause) {
-    throw new SerializationError(`${place} ${TOO_LONG}`, { cause })
+    throw new SerializationError(`${place} ${TOO_LONG_MESSAGE}`, { cause })
   }
 }
 
-export const TOO_LONG: string = `is too long as JSON: a string of Node.js has at most ${constants.MAX_STRING_LENGTH} characters. Send it as a Buffer, or in pieces`
+export const TOO_LONG_MESSAGE: string = `is too long as JSON: a string of Node.js has at most ${constants.MAX_STRING_LENGTH} characters. Send it as a Buffer, or in pieces`
 
 /**
  * Returns whether a value needs no encoding. Numbers outside the safe range do: Python would read them as
@@ -56,7 +56,9 @@ export const TOO_LONG: string = `is too long as JSON: a string of Node.js has at
 export function isPlain(value: unknown): boolean {
   const type = typeof value
   if (type === 'number')
-    return (value as number) <= LARGEST && (value as number) >= -LARGEST && !Object.is(value, -0)
+    return (
+      (value as number) <= MAX_SAFE_NUMBER && (value as number) >= -MAX_SAFE_NUMBER && !Object.is(value, -0)
+    )
   return type === 'string' || type === 'boolean' || value === null
 }
 
@@ -69,39 +71,39 @@ class Encoder {
 
   encode(value: unknown, place: string, depth: number): unknown {
     if (isPlain(value)) return value
-    if (typeof value === 'object' && value !== null) return this.#object(value, place, depth)
+    if (typeof value === 'object' && value !== null) return this.#encodeObject(value, place, depth)
     if (value === undefined) return { $: ['undefined'] }
     if (typeof value === 'number') return { $: ['number', Object.is(value, -0) ? '-0' : String(value)] }
     if (typeof value === 'bigint') return { $: ['int', String(value)] }
-    throw refusal(value, place)
+    throw createUnsupportedError(value, place)
   }
 
-  #object(value: object, place: string, depth: number): unknown {
-    if (depth === DEEPEST) throw tooDeep(place)
+  #encodeObject(value: object, place: string, depth: number): unknown {
+    if (depth === MAX_DEPTH) throw createDepthError(place)
     if (Array.isArray(value)) {
-      const list = this.#list(value, place, depth)
+      const list = this.#encodeList(value, place, depth)
       return isTuple(value) ? { $: ['tuple', list] } : list
     }
     if (isPlainObject(value)) {
-      const fields = this.#fields(value as Record<string, unknown>, place, depth)
+      const fields = this.#encodeFields(value as Record<string, unknown>, place, depth)
       return Object.hasOwn(value, '$') ? { $: ['object', fields] } : fields
     }
-    return this.#special(value, place, depth)
+    return this.#encodeInstance(value, place, depth)
   }
 
   /** Encodes an array. Returns the same array if no element needs encoding. */
-  #list(list: readonly unknown[], place: string, depth: number): unknown {
+  #encodeList(list: readonly unknown[], place: string, depth: number): unknown {
     let changed: unknown[] | null = null
     for (let index = 0; index < list.length; index++) {
       const each = list[index]
       if (isPlain(each)) continue
       changed ??= [...list]
-      changed[index] = this.encode(each, inside(place, index), depth + 1)
+      changed[index] = this.encode(each, appendPath(place, index), depth + 1)
     }
     return changed ?? list
   }
 
-  #fields(value: Readonly<Record<string, unknown>>, place: string, depth: number): unknown {
+  #encodeFields(value: Readonly<Record<string, unknown>>, place: string, depth: number): unknown {
     const fields: Record<string, unknown> = {}
     for (const key of Object.keys(value)) {
       if (key === '__proto__')
@@ -109,44 +111,45 @@ class Encoder {
           `${place} has a key __proto__, which cannot be sent to or from an engine`,
         )
       const each = value[key]
-      fields[key] = isPlain(each) ? each : this.encode(each, inside(place, key), depth + 1)
+      fields[key] = isPlain(each) ? each : this.encode(each, appendPath(place, key), depth + 1)
     }
     return fields
   }
 
-  #special(value: object, place: string, depth: number): unknown {
+  #encodeInstance(value: object, place: string, depth: number): unknown {
     if (Buffer.isBuffer(value)) return { $: ['bytes', this.#frames.push(value)] }
-    if (ArrayBuffer.isView(value)) return this.#array(value, place)
-    if (value instanceof NdArray) return this.#array(value.data, place, value.shape)
-    if (value instanceof Table) return this.#table(value, place, depth)
+    if (ArrayBuffer.isView(value)) return this.#encodeTypedArray(value, place)
+    if (value instanceof NdArray) return this.#encodeTypedArray(value.data, place, value.shape)
+    if (value instanceof Table) return this.#encodeTable(value, place, depth)
     if (types.isDate(value)) return { $: ['date', this.encode(value.getTime(), place, depth)] }
-    if (types.isMap(value)) return { $: ['map', this.#list([...value], place, depth)] }
-    if (types.isSet(value)) return { $: ['set', this.#list([...value], place, depth)] }
-    if (value instanceof NamedArguments) return { $: ['kwargs', this.#fields(value.values, place, depth)] }
+    if (types.isMap(value)) return { $: ['map', this.#encodeList([...value], place, depth)] }
+    if (types.isSet(value)) return { $: ['set', this.#encodeList([...value], place, depth)] }
+    if (value instanceof NamedArguments)
+      return { $: ['kwargs', this.#encodeFields(value.values, place, depth)] }
     if (isFloat(value)) return { $: ['number', `${value}.0`] }
-    throw refusal(value, place)
+    throw createUnsupportedError(value, place)
   }
 
-  #table(table: Table, place: string, depth: number): unknown {
-    const sent = table.names.map((name) => [name, ...sentColumn(table.columns[name] ?? [])] as const)
+  #encodeTable(table: Table, place: string, depth: number): unknown {
+    const sent = table.names.map((name) => [name, ...encodeColumn(table.columns[name] ?? [])] as const)
     const columns = sent.map(([name, kind, data]) => [
       ...[name, kind],
-      this.encode(data, inside(`${place}.columns`, name), depth + 1),
+      this.encode(data, appendPath(`${place}.columns`, name), depth + 1),
     ])
     const encoded = { $: ['table', table.length, columns] }
     const columnTypes = sent.map(([, , , type]) => type)
     return columnTypes.some((type) => type !== null) ? { ...encoded, types: columnTypes } : encoded
   }
 
-  #array(value: ArrayBufferView, place: string, shape?: readonly number[]): unknown {
+  #encodeTypedArray(value: ArrayBufferView, place: string, shape?: readonly number[]): unknown {
     const name = Object.prototype.toString.call(value).slice(8, -1)
-    if (!ARRAYS.has(name)) throw refusal(value, place)
+    if (!ARRAY_CLASS_NAMES.has(name)) throw createUnsupportedError(value, place)
     const frame = this.#frames.push(new Uint8Array(value.buffer, value.byteOffset, value.byteLength))
     return { $: shape === undefined ? ['array', frame, name] : ['array', frame, name, shape] }
   }
 }
 
-const ARRAYS = new Set([
+const ARRAY_CLASS_NAMES = new Set([
   ...['Int8Array', 'Uint8Array', 'Uint8ClampedArray', 'Int16Array', 'Uint16Array', 'Int32Array'],
   ...['Uint32Array', 'BigInt64Array', 'BigUint64Array', 'Float32Array', 'Float64Array'],
 ])
@@ -160,13 +163,13 @@ export function isPlainObject(value: object): boolean {
   return prototype === Object.prototype || prototype === null || Object.getPrototypeOf(prototype) === null
 }
 
-function refusal(value: unknown, place: string): SerializationError {
+function createUnsupportedError(value: unknown, place: string): SerializationError {
   return new SerializationError(
-    `${place} is ${describe(value)}, which cannot be sent to or from an engine. ${alternative(value)}`,
+    `${place} is ${describeValue(value)}, which cannot be sent to or from an engine. ${suggestAlternative(value)}`,
   )
 }
 
-function tooDeep(place: string): SerializationError {
+function createDepthError(place: string): SerializationError {
   const start = place.length > 60 ? `${place.slice(0, 60)}…` : place
-  return new SerializationError(`${start} is nested more than ${DEEPEST} deep, or refers to itself`)
+  return new SerializationError(`${start} is nested more than ${MAX_DEPTH} deep, or refers to itself`)
 }

@@ -10,31 +10,31 @@ export interface Greeting {
   processors: number
 }
 
-const START = Buffer.from('\nczmq-engine: ')
+const GREETING_PREFIX = Buffer.from('\nczmq-engine: ')
 /** The number of bytes to keep while searching, far more than a greeting needs. */
-const LONGEST = 4000
+const MAX_BUFFERED_BYTES = 4000
 
-export function greeting({ version, processors }: Greeting): string {
-  return `${START}${version} ${processors}\n`
+export function formatGreeting({ version, processors }: Greeting): string {
+  return `${GREETING_PREFIX}${version} ${processors}\n`
 }
 
 /** Finds the greeting in a byte stream. The host sends nothing after it until it receives a request. */
 export class GreetingReader {
-  #before: Buffer = Buffer.alloc(0)
+  #buffered: Buffer = Buffer.alloc(0)
 
   /** The text that was printed before the greeting, or instead of it. */
-  get stray(): string {
-    return String(this.#before).trim()
+  get strayOutput(): string {
+    return String(this.#buffered).trim()
   }
 
   /** Returns the greeting, or null until it is complete. */
   read(piece: Buffer): Greeting | null {
-    const all = Buffer.concat([this.#before, piece])
-    this.#before = all.subarray(-LONGEST)
-    const start = all.lastIndexOf(START)
-    const end = start === -1 ? -1 : all.indexOf('\n', start + START.length)
+    const all = Buffer.concat([this.#buffered, piece])
+    this.#buffered = all.subarray(-MAX_BUFFERED_BYTES)
+    const start = all.lastIndexOf(GREETING_PREFIX)
+    const end = start === -1 ? -1 : all.indexOf('\n', start + GREETING_PREFIX.length)
     if (end === -1) return null
-    const [version = '', processors] = all.toString('utf8', start + START.length, end).split(' ')
+    const [version = '', processors] = all.toString('utf8', start + GREETING_PREFIX.length, end).split(' ')
     return { version, processors: Number(processors) || 1 }
   }
 }

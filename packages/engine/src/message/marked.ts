@@ -1,8 +1,8 @@
 // Marks values that Python distinguishes but JavaScript does not. The symbols are registered, because an
 // engine loads two copies of this module.
 
-const FLOAT = Symbol.for('czmq.engine.float')
-const TUPLE = Symbol.for('czmq.engine.tuple')
+const FLOAT_BRAND = Symbol.for('czmq.engine.float')
+const TUPLE_BRAND = Symbol.for('czmq.engine.tuple')
 
 /**
  * Marks a number so that Python receives a `float`, even if it is whole. Without this, `1.0` arrives as the
@@ -20,7 +20,7 @@ export function float(value: number): number {
   if (typeof value !== 'number') throw new TypeError('float() takes a number, such as float(1)')
   // All other numbers are floats in Python anyway
   if (!Number.isSafeInteger(value) || Object.is(value, -0)) return value
-  return Object.defineProperty(Object(value), FLOAT, { value: true })
+  return Object.defineProperty(Object(value), FLOAT_BRAND, { value: true })
 }
 
 /**
@@ -34,13 +34,13 @@ export function float(value: number): number {
  */
 export function tuple<Values extends readonly unknown[]>(values: readonly [...Values]): Values {
   if (!Array.isArray(values)) throw new TypeError('tuple() takes an array, such as tuple([1, 2])')
-  return Object.defineProperty([...values], TUPLE, { value: true }) as unknown as Values
+  return Object.defineProperty([...values], TUPLE_BRAND, { value: true }) as unknown as Values
 }
 
 export function isFloat(value: unknown): boolean {
-  return typeof value === 'object' && value !== null && FLOAT in value
+  return typeof value === 'object' && value !== null && FLOAT_BRAND in value
 }
 
 export function isTuple(value: readonly unknown[]): boolean {
-  return TUPLE in value
+  return TUPLE_BRAND in value
 }

@@ -36,21 +36,21 @@ export const KIND = {
 } as const
 
 /** The kinds that get exactly one reply. The next set contains the kinds of those replies. */
-export const TASKS: ReadonlySet<number> = new Set([KIND.RUN, KIND.LIST, KIND.CALL])
-export const ANSWERS: ReadonlySet<number> = new Set([KIND.VALUE, KIND.VALUES, KIND.ERROR, KIND.DROPPED])
+export const TASK_KINDS: ReadonlySet<number> = new Set([KIND.RUN, KIND.LIST, KIND.CALL])
+export const REPLY_KINDS: ReadonlySet<number> = new Set([KIND.VALUE, KIND.VALUES, KIND.ERROR, KIND.DROPPED])
 
 /** The protocol version, which READY reports. If READY has none, the engine and its host use version 1. */
-export const PROTOCOL = 3
+export const PROTOCOL_VERSION = 3
 /** The first version that has each feature. `uses` stands for `Use`, PAUSE, LOADED and tables. */
-export const SINCE = { uses: 2, tuples: 3, successors: 3 } as const
+export const MIN_PROTOCOL = { uses: 2, tuples: 3, successors: 3 } as const
 
 /**
  * The body of CANCEL for a task that timed out. A host's metrics count only these cancellations as failures.
  */
-export const TIMED_OUT = '"timeout"'
+export const TIMEOUT_CANCEL_BODY = '"timeout"'
 
 /** A message to send. */
-export interface Outgoing {
+export interface OutgoingMessage {
   kind: number
   /** The task number; for DEFINE, the function id. */
   task: number
@@ -65,7 +65,7 @@ export interface Outgoing {
 }
 
 /** A received message. */
-export interface Incoming {
+export interface IncomingMessage {
   kind: number
   task: number
   time: number
@@ -131,4 +131,4 @@ export interface ErrorBody {
 }
 
 /** The number of doubles before the frame sizes: frame count, kind, task, time and engine. */
-export const HEAD = 5
+export const HEADER_FIELDS = 5

@@ -16,7 +16,7 @@ export type TypedArray =
  * Identifies instances from another copy of this class. An engine has its own copy, in addition to the one
  * that modules import.
  */
-const MARK = Symbol.for('czmq.engine.NdArray')
+const BRAND = Symbol.for('czmq.engine.NdArray')
 
 /**
  * An n-dimensional array in C order: the last index varies fastest. In Python it is a numpy array.
@@ -50,7 +50,7 @@ export class NdArray<T extends ArrayBufferView = TypedArray> {
   }
 
   /** @internal */
-  get [MARK](): true {
+  get [BRAND](): true {
     return true
   }
 
@@ -60,7 +60,7 @@ export class NdArray<T extends ArrayBufferView = TypedArray> {
     const { prototype } = this
     if (typeof value !== 'object' || value === null) return false
     return prototype === NdArray.prototype
-      ? MARK in value
+      ? BRAND in value
       : Object.prototype.isPrototypeOf.call(prototype, value)
   }
 }

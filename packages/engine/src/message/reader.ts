@@ -1,13 +1,13 @@
 import { constants } from 'node:buffer'
-import { HEAD, type Incoming } from './message.ts'
+import { HEADER_FIELDS, type IncomingMessage } from './message.ts'
 
 /** Messages of at least this size get their own buffers, so that each chunk is copied only once. */
-const LARGE = 65_536
-const MOST_FRAMES = 1_000_000
+const LARGE_MESSAGE_BYTES = 65_536
+const MAX_FRAMES = 1_000_000
 
 /** A large message whose frames are being filled. */
-interface Unfinished {
-  message: Incoming
+interface PartialMessage {
+  message: IncomingMessage
   frame: number
   filled: number
 }
@@ -15,14 +15,14 @@ interface Unfinished {
 /** Reassembles messages from the chunks of a byte stream. */
 export class MessageReader {
   #rest: Buffer = Buffer.alloc(0)
-  #unfinished: Unfinished | null = null
+  #unfinished: PartialMessage | null = null
 
   /**
    * @returns the messages that this chunk completes
    * @throws Error if the stream is malformed
    */
-  read(piece: Buffer): Incoming[] {
-    const found: Incoming[] = []
+  read(piece: Buffer): IncomingMessage[] {
+    const found: IncomingMessage[] = []
     let at = this.#unfinished === null ? 0 : this.#fill(piece, 0, found)
     if (this.#unfinished !== null) return found
     const data = this.#rest.length === 0 ? piece : Buffer.concat([this.#rest, piece.subarray(at)])
@@ -31,23 +31,23 @@ export class MessageReader {
     return found
   }
 
-  #parse(data: Buffer, start: number, found: Incoming[]): Buffer {
+  #parse(data: Buffer, start: number, found: IncomingMessage[]): Buffer {
     let at = start
-    while (data.length - at >= 8 * HEAD) {
+    while (data.length - at >= 8 * HEADER_FIELDS) {
       const count = data.readDoubleLE(at)
-      if (!(count >= 1 && count <= MOST_FRAMES)) throw new Error('The stream of messages is damaged')
-      const body = at + 8 * (HEAD + count)
+      if (!(count >= 1 && count <= MAX_FRAMES)) throw new Error('The stream of messages is damaged')
+      const body = at + 8 * (HEADER_FIELDS + count)
       if (data.length < body) break
-      const message = headOf(data, at)
-      const sizes = sizesOf(data, at + 8 * HEAD, count)
+      const message = readHeader(data, at)
+      const sizes = readFrameSizes(data, at + 8 * HEADER_FIELDS, count)
       const size = sizes.reduce((sum, each) => sum + each, 0)
       if (body + size <= data.length) {
-        message.frames = cut(data, body, sizes)
+        message.frames = sliceFrames(data, body, sizes)
         found.push(message)
         at = body + size
         continue
       }
-      if (size < LARGE) break
+      if (size < LARGE_MESSAGE_BYTES) break
       message.frames = sizes.map((each) => Buffer.allocUnsafeSlow(each))
       this.#unfinished = { message, frame: 0, filled: 0 }
       at = this.#fill(data, body, found)
@@ -57,7 +57,7 @@ export class MessageReader {
   }
 
   /** Copies data into the unfinished message, and returns the offset of the next message. */
-  #fill(data: Buffer, start: number, found: Incoming[]): number {
+  #fill(data: Buffer, start: number, found: IncomingMessage[]): number {
     let at = start
     while (this.#unfinished !== null) {
       const { message, frame, filled } = this.#unfinished
@@ -80,7 +80,7 @@ export class MessageReader {
   }
 }
 
-function headOf(data: Buffer, at: number): Incoming {
+function readHeader(data: Buffer, at: number): IncomingMessage {
   return {
     kind: data.readDoubleLE(at + 8),
     task: data.readDoubleLE(at + 16),
@@ -90,7 +90,7 @@ function headOf(data: Buffer, at: number): Incoming {
   }
 }
 
-function sizesOf(data: Buffer, at: number, count: number): number[] {
+function readFrameSizes(data: Buffer, at: number, count: number): number[] {
   const sizes: number[] = []
   for (let index = 0; index < count; index++) {
     const size = data.readDoubleLE(at + 8 * index)
@@ -102,7 +102,7 @@ function sizesOf(data: Buffer, at: number, count: number): number[] {
   return sizes
 }
 
-function cut(data: Buffer, start: number, sizes: readonly number[]): Buffer[] {
+function sliceFrames(data: Buffer, start: number, sizes: readonly number[]): Buffer[] {
   let at = start
   return sizes.map((size) => {
     const frame = data.subarray(at, at + size)

@@ -1,8 +1,8 @@
 // Copies values that are sent later, because their owner may modify them in the meantime.
 
 import { types } from 'node:util'
-import { type Column, typeOf, withType } from './columns.ts'
-import { DEEPEST, isPlainObject, NamedArguments } from './encode.ts'
+import { type Column, getColumnType, setColumnType } from './columns.ts'
+import { isPlainObject, MAX_DEPTH, NamedArguments } from './encode.ts'
 import { isTuple, tuple } from './marked.ts'
 import { NdArray } from './nd-array.ts'
 import { Table } from './table.ts'
@@ -13,21 +13,22 @@ import { Table } from './table.ts'
  */
 export function snapshot(value: unknown): unknown {
   try {
-    return copyOf(value, 0)
+    return deepCopy(value, 0)
   } catch {
     return value
   }
 }
 
-function copyOf(value: unknown, depth: number): unknown {
+function deepCopy(value: unknown, depth: number): unknown {
   if (typeof value !== 'object' || value === null) return value
-  if (depth > DEEPEST) throw new RangeError('too deep')
-  const copy = <T>(each: T) => copyOf(each, depth + 1) as T
-  if (Array.isArray(value)) return isTuple(value) ? tuple(value.map(copy)) : typedLike(value, value.map(copy))
+  if (depth > MAX_DEPTH) throw new RangeError('too deep')
+  const copy = <T>(each: T) => deepCopy(each, depth + 1) as T
+  if (Array.isArray(value))
+    return isTuple(value) ? tuple(value.map(copy)) : copyColumnType(value, value.map(copy))
   if (isPlainObject(value))
     return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, copy(each)]))
   if (Buffer.isBuffer(value)) return Buffer.from(value)
-  if (types.isTypedArray(value)) return typedLike(value as Column, value.slice() as Column)
+  if (types.isTypedArray(value)) return copyColumnType(value as Column, value.slice() as Column)
   if (types.isDate(value)) return new Date(value.getTime())
   if (types.isMap(value)) return new Map([...value].map(copy))
   if (types.isSet(value)) return new Set([...value].map(copy))
@@ -41,12 +42,12 @@ function copyOf(value: unknown, depth: number): unknown {
   return value
 }
 
-function typedLike(original: Column, copy: Column): Column {
-  const type = typeOf(original)
-  return type === undefined ? copy : withType(copy, type)
+function copyColumnType(original: Column, copy: Column): Column {
+  const type = getColumnType(original)
+  return type === undefined ? copy : setColumnType(copy, type)
 }
 
 /** Copies frames, which `encode` only borrows. */
-export function copied(frames: readonly Uint8Array[]): Uint8Array[] {
+export function copyFrames(frames: readonly Uint8Array[]): Uint8Array[] {
   return frames.map((frame) => new Uint8Array(frame))
 }

@@ -11,47 +11,54 @@
 // separate list, which earlier versions ignore. Null stands for the type that the kind implies.
 
 import { types } from 'node:util'
-import { areIntegers, type Column, compacted, isMissing, typeOf, withType } from './columns.ts'
+import {
+  areIntegers,
+  type Column,
+  compactColumn,
+  getColumnType,
+  isMissing,
+  setColumnType,
+} from './columns.ts'
 import { isFloat } from './marked.ts'
 import { Table } from './table.ts'
 
 type Kind = 'array' | 'integer' | 'date' | 'boolean' | 'values'
 export type ReceivedColumn = [name: string, kind: Kind, data: Column]
-type Sent = [kind: Kind, data: Column, type: string | null]
+type EncodedColumn = [kind: Kind, data: Column, type: string | null]
 
-const MISSING = 2
+const MISSING_BOOLEAN = 2
 const NUMERIC_TYPE = /^(u?int|float)(\d+)$/i
 
 /**
  * Encodes a column. It keeps the type that it arrived with, unless the program has stored values that do not
  * fit.
  */
-export function sentColumn(column: Column): Sent {
-  const type = typeOf(column)
-  return (type === undefined ? null : sentAs(type, column)) ?? inferred(column)
+export function encodeColumn(column: Column): EncodedColumn {
+  const type = getColumnType(column)
+  return (type === undefined ? null : encodeAs(type, column)) ?? encodeInferred(column)
 }
 
-function sentAs(type: string, column: Column): Sent | null {
+function encodeAs(type: string, column: Column): EncodedColumn | null {
   const [, family, bits] = NUMERIC_TYPE.exec(type) ?? []
   if (family !== undefined)
-    return /float/i.test(family) ? floats(column, type) : integers(column, type, Number(bits))
-  if (type === 'datetime') return dates(column)
-  if (type === 'bool' || type === 'boolean') return booleans(column, type === 'bool' ? null : type)
+    return /float/i.test(family) ? encodeFloats(column, type) : encodeIntegers(column, type, Number(bits))
+  if (type === 'datetime') return encodeDates(column)
+  if (type === 'bool' || type === 'boolean') return encodeBooleans(column, type === 'bool' ? null : type)
   const values = Array.isArray(column) ? column : Array.from(column as ArrayLike<unknown>)
   const fits = type === 'object' || values.every((value) => typeof value === 'string' || value === null)
   return fits ? ['values', values, type] : null
 }
 
-function inferred(column: Column): Sent {
+function encodeInferred(column: Column): EncodedColumn {
   // Python would receive a Buffer as a single bytes value, which pandas repeats in each row
   if (Buffer.isBuffer(column))
     return ['array', new Uint8Array(column.buffer, column.byteOffset, column.length), null]
   if (ArrayBuffer.isView(column)) return ['array', column, null]
   const first = column.find((value) => !isMissing(value))
-  let sent: Sent | null = null
-  if (typeof first === 'boolean') sent = booleans(column, null)
-  else if (types.isDate(first)) sent = dates(column)
-  else if (isNumber(first) || typeof first === 'bigint') sent = numbers(column) ?? bigints(column)
+  let sent: EncodedColumn | null = null
+  if (typeof first === 'boolean') sent = encodeBooleans(column, null)
+  else if (types.isDate(first)) sent = encodeDates(column)
+  else if (isNumber(first) || typeof first === 'bigint') sent = numbers(column) ?? encodeBigints(column)
   return sent ?? ['values', column, null]
 }
 
@@ -60,7 +67,7 @@ function isNumber(value: unknown): boolean {
 }
 
 /** Packs a column into a Float64Array. Returns null if a value is neither missing nor accepted by `fits`. */
-function packed(
+function packNumbers(
   column: Column,
   fits: (value: unknown) => boolean,
   missing = Number.NaN,
@@ -76,25 +83,25 @@ function packed(
   return data
 }
 
-function dates(column: Column): Sent | null {
-  const data = packed(column, types.isDate)
+function encodeDates(column: Column): EncodedColumn | null {
+  const data = packNumbers(column, types.isDate)
   return data && ['date', data, null]
 }
 
-function booleans(column: Column, type: string | null): Sent | null {
-  const data = packed(column, (value) => typeof value === 'boolean', MISSING)
+function encodeBooleans(column: Column, type: string | null): EncodedColumn | null {
+  const data = packNumbers(column, (value) => typeof value === 'boolean', MISSING_BOOLEAN)
   return data && ['boolean', new Uint8Array(data), type]
 }
 
-function numbers(column: readonly unknown[]): Sent | null {
-  const data = packed(column, isNumber)
+function numbers(column: readonly unknown[]): EncodedColumn | null {
+  const data = packNumbers(column, isNumber)
   return data && [areIntegers(data) && !column.some(isFloat) ? 'integer' : 'array', data, null]
 }
 
-function floats(column: Column, type: string): Sent | null {
+function encodeFloats(column: Column, type: string): EncodedColumn | null {
   const wanted = type === 'float64' || type === 'float32' ? null : type
   if (ArrayBuffer.isView(column)) return ['array', column, wanted]
-  const data = packed(column, isNumber)
+  const data = packNumbers(column, isNumber)
   return data && ['array', type.endsWith('64') ? data : new Float32Array(data), wanted]
 }
 
@@ -102,15 +109,15 @@ function floats(column: Column, type: string): Sent | null {
  * Encodes a column of bigints. It may also contain whole numbers, because rows convert small bigints to
  * numbers.
  */
-function bigints(column: readonly unknown[]): Sent | null {
+function encodeBigints(column: readonly unknown[]): EncodedColumn | null {
   const [signed, unsigned] = column.findIndex(isMissing) === -1 ? ['int64', 'uint64'] : ['Int64', 'UInt64']
-  const sent = integers(column, signed, 64) ?? integers(column, unsigned, 64)
+  const sent = encodeIntegers(column, signed, 64) ?? encodeIntegers(column, unsigned, 64)
   const areInt64 = sent?.[2] === 'int64' && column.every((value) => typeof value === 'bigint')
   return areInt64 ? ['array', new BigInt64Array(column as bigint[]), null] : sent
 }
 
 /** @param type the dtype; a capital letter means that values may be missing */
-function integers(column: Column, type: string, bits: number): Sent | null {
+function encodeIntegers(column: Column, type: string, bits: number): EncodedColumn | null {
   const isNullable = type !== type.toLowerCase()
   if (ArrayBuffer.isView(column) && !types.isFloat64Array(column))
     return ['array', column, isNullable ? type : null]
@@ -127,24 +134,24 @@ function integers(column: Column, type: string, bits: number): Sent | null {
   }
   if (hasBigints)
     return ['values', Array.from(column as unknown[], (value) => (isMissing(value) ? null : value)), type]
-  const data = ArrayBuffer.isView(column) ? column : packed(column, isNumber)
+  const data = ArrayBuffer.isView(column) ? column : packNumbers(column, isNumber)
   return data && ['integer', data, type === 'int64' ? null : type]
 }
 
-export function receivedTable(
+export function decodeTable(
   length: number,
   columns: readonly ReceivedColumn[],
   columnTypes: readonly (string | null)[] = [],
 ): Table {
   const entries = columns.map(([name, kind, data], index) => {
-    const type = columnTypes[index] ?? impliedType(kind, data)
-    const column = receivedColumn(kind, data)
-    return [name, type === undefined ? column : withType(column, type)] as const
+    const type = columnTypes[index] ?? getImpliedType(kind, data)
+    const column = decodeColumn(kind, data)
+    return [name, type === undefined ? column : setColumnType(column, type)] as const
   })
   return new Table(new Map(entries), length)
 }
 
-function impliedType(kind: Kind, data: Column): string | undefined {
+function getImpliedType(kind: Kind, data: Column): string | undefined {
   if (kind === 'date') return 'datetime'
   if (kind === 'boolean') return 'bool'
   if (kind === 'integer') return (data as Float64Array).includes(Number.NaN) ? 'float64' : 'int64'
@@ -152,16 +159,18 @@ function impliedType(kind: Kind, data: Column): string | undefined {
   return types.isFloat64Array(data) ? 'float64' : undefined
 }
 
-function receivedColumn(kind: Kind, data: Column): Column {
-  if (kind === 'values') return compacted(data as unknown[])
+function decodeColumn(kind: Kind, data: Column): Column {
+  if (kind === 'values') return compactColumn(data as unknown[])
   const numbers = data as Float64Array
-  if (kind === 'boolean') return listOf(numbers, (value) => (value === MISSING ? null : value === 1))
-  if (kind === 'date') return listOf(numbers, (value) => (Number.isNaN(value) ? null : new Date(value)))
-  if (numbers.includes(Number.NaN)) return listOf(numbers, (value) => (Number.isNaN(value) ? null : value))
+  if (kind === 'boolean')
+    return mapToArray(numbers, (value) => (value === MISSING_BOOLEAN ? null : value === 1))
+  if (kind === 'date') return mapToArray(numbers, (value) => (Number.isNaN(value) ? null : new Date(value)))
+  if (numbers.includes(Number.NaN))
+    return mapToArray(numbers, (value) => (Number.isNaN(value) ? null : value))
   return numbers
 }
 
-function listOf(numbers: Float64Array, convert: (value: number) => unknown): unknown[] {
+function mapToArray(numbers: Float64Array, convert: (value: number) => unknown): unknown[] {
   const values: unknown[] = []
   for (let index = 0; index < numbers.length; index++) values.push(convert(numbers[index] as number))
   return values

@@ -1,12 +1,12 @@
 import { type InspectOptions, inspect } from 'node:util'
-import { type Column, cellOf, compacted, jsonOf } from './columns.ts'
+import { type Column, compactColumn, toCell, toJsonValue } from './columns.ts'
 import type { TypedArray } from './nd-array.ts'
 
 /**
  * Identifies instances from another copy of this class. An engine has its own copy, in addition to the one
  * that modules import.
  */
-const MARK = Symbol.for('czmq.engine.Table')
+const BRAND = Symbol.for('czmq.engine.Table')
 
 /** The columns of a table whose rows have this type. */
 export type Columns<Row> = {
@@ -48,7 +48,7 @@ export class Table<Row extends object = Record<string, unknown>> implements Iter
    */
   constructor(columns: Columns<Row>)
   constructor(columns: Columns<Row> | ReadonlyMap<string, Column>, length?: number) {
-    const entries = entriesOf(columns)
+    const entries = getColumnEntries(columns)
     this.length = length ?? entries[0]?.[1]?.length ?? 0
     for (const [name, column] of entries) checkColumn(name, column, this.length)
     this.columns = Object.freeze(Object.fromEntries(entries)) as Columns<Row>
@@ -69,7 +69,9 @@ export class Table<Row extends object = Record<string, unknown>> implements Iter
     const columns = new Map<string, unknown[]>()
     let length = 0
     for (const row of rows) addRow(columns, row, length++)
-    const filled = [...columns].map(([name, values]) => [name, compacted(padded(values, length))] as const)
+    const filled = [...columns].map(
+      ([name, values]) => [name, compactColumn(padWithNulls(values, length))] as const,
+    )
     return new Table<Row>(new Map(filled), length)
   }
 
@@ -78,7 +80,7 @@ export class Table<Row extends object = Record<string, unknown>> implements Iter
     const columns = Object.entries(this.columns) as [string, Column][]
     for (let index = 0; index < this.length; index++) {
       const row: Record<string, unknown> = {}
-      for (const [name, column] of columns) row[name] = cellOf(column[index])
+      for (const [name, column] of columns) row[name] = toCell(column[index])
       yield row as Row
     }
   }
@@ -89,7 +91,7 @@ export class Table<Row extends object = Record<string, unknown>> implements Iter
    */
   toJSON(): Record<string, unknown>[] {
     const rows = [...this] as Record<string, unknown>[]
-    for (const row of rows) for (const name of this.names) row[name] = jsonOf(row[name])
+    for (const row of rows) for (const name of this.names) row[name] = toJsonValue(row[name])
     return rows
   }
 
@@ -99,7 +101,7 @@ export class Table<Row extends object = Record<string, unknown>> implements Iter
   }
 
   /** @internal */
-  get [MARK](): true {
+  get [BRAND](): true {
     return true
   }
 
@@ -109,12 +111,12 @@ export class Table<Row extends object = Record<string, unknown>> implements Iter
     const { prototype } = this
     if (typeof value !== 'object' || value === null) return false
     return prototype === Table.prototype
-      ? MARK in value
+      ? BRAND in value
       : Object.prototype.isPrototypeOf.call(prototype, value)
   }
 }
 
-function entriesOf(columns: object): [string, Column][] {
+function getColumnEntries(columns: object): [string, Column][] {
   if (typeof columns !== 'object' || columns === null || Array.isArray(columns))
     throw new TypeError(
       'new Table() takes columns by name, such as { x: [1, 2] }. For rows, use Table.from()',
@@ -137,11 +139,11 @@ function addRow(columns: Map<string, unknown[]>, row: object, index: number): vo
   for (const name of Object.keys(row)) {
     const values = columns.get(name) ?? []
     if (values.length === 0) columns.set(name, values)
-    padded(values, index).push((row as Record<string, unknown>)[name])
+    padWithNulls(values, index).push((row as Record<string, unknown>)[name])
   }
 }
 
-function padded(values: unknown[], length: number): unknown[] {
+function padWithNulls(values: unknown[], length: number): unknown[] {
   while (values.length < length) values.push(null)
   return values
 }

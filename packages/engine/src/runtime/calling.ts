@@ -3,21 +3,21 @@
 
 import { encodeText, isPlain } from '../message/encode.ts'
 import type { ErrorBody } from '../message/message.ts'
-import { copied } from '../message/snapshot.ts'
-import { interruptibly } from './code.ts'
-import { errorBody, interruption, isInterrupt } from './errors.ts'
+import { copyFrames } from '../message/snapshot.ts'
+import { runInterruptibly } from './code.ts'
+import { createInterruptError, isInterrupt, serialiseError } from './errors.ts'
 import type { AnyFunction, EngineFunction } from './functions.ts'
 import type { RunningTask } from './task.ts'
 
 export function callOnce(known: EngineFunction, work: AnyFunction, args: readonly unknown[]): unknown {
   const start = performance.now()
-  const value = known.isShort ? work(...args) : interruptibly(() => work(...args))
-  if (!isThenable(value)) known.took(performance.now() - start)
+  const value = known.isShort ? work(...args) : runInterruptibly(() => work(...args))
+  if (!isThenable(value)) known.recordDuration(performance.now() - start)
   return value
 }
 
 /** The results of a batch, and the errors of its failed items by index. */
-export class ListResults {
+export class BatchResults {
   /**
    * Plain values are stored as they are. Any other value is stored as a one-element array that holds its
    * JSON.
@@ -25,11 +25,11 @@ export class ListResults {
   readonly values: unknown[] = []
   readonly errors: Record<number, ErrorBody> = {}
   readonly frames: Uint8Array[] = []
-  #arePlain = true
+  #isAllPlain = true
 
   /** The body of the VALUES reply. */
   get body(): string {
-    if (this.#arePlain) return JSON.stringify([this.values, this.errors])
+    if (this.#isAllPlain) return JSON.stringify([this.values, this.errors])
     const texts = this.values.map((value) => (Array.isArray(value) ? value[0] : JSON.stringify(value)))
     return `[[${texts.join()}],${JSON.stringify(this.errors)}]`
   }
@@ -43,16 +43,16 @@ export class ListResults {
     const before = this.frames.length
     try {
       this.values.push([encodeText(value, this.frames, 'result')])
-      this.#arePlain = false
+      this.#isAllPlain = false
     } catch (error) {
       this.frames.length = before
       throw error
     }
-    for (const frame of copied(this.frames.splice(before))) this.frames.push(frame)
+    for (const frame of copyFrames(this.frames.splice(before))) this.frames.push(frame)
   }
 
   fail(index: number, error: unknown): void {
-    this.errors[index] = errorBody(error)
+    this.errors[index] = serialiseError(error)
     this.values[index] = null
   }
 }
@@ -68,10 +68,10 @@ export function callEach(
   known: EngineFunction,
   work: AnyFunction,
   items: readonly unknown[],
-  results: ListResults = new ListResults(),
-): ListResults | Promise<ListResults> {
+  results: BatchResults = new BatchResults(),
+): BatchResults | Promise<BatchResults> {
   while (results.values.length < items.length) {
-    if (task.isAborted) throw interruption()
+    if (task.isAborted) throw createInterruptError()
     const index = results.values.length
     try {
       const value = callOnce(known, work, [items[index]])
@@ -86,7 +86,7 @@ export function callEach(
   return results
 }
 
-async function settle(value: PromiseLike<unknown>, results: ListResults): Promise<void> {
+async function settle(value: PromiseLike<unknown>, results: BatchResults): Promise<void> {
   const index = results.values.length
   try {
     results.add(await value)

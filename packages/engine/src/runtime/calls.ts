@@ -6,21 +6,21 @@ import * as namespace from './namespace.ts'
 type Call = (...args: never[]) => unknown
 
 /** The number of iterations in the CPU benchmark, which takes about 20 ms. */
-const PASSES = 1_000_000
+const BENCHMARK_ITERATIONS = 1_000_000
 
 /** @param folder the folder for source files that the program installs */
-export function callsOf(folder: string): Readonly<Record<string, Call>> {
+export function createCalls(folder: string): Readonly<Record<string, Call>> {
   return {
     set: namespace.set,
     get: namespace.get,
-    names: namespace.names,
+    names: namespace.listNames,
     clear: namespace.clear,
     evaluate: namespace.evaluateWith,
     execute: namespace.executeWith,
-    volatile: namespace.volatile,
+    volatile: namespace.runVolatile,
     import: namespace.importAs,
-    look: namespace.look,
-    apply: namespace.apply,
+    look: namespace.getAtPath,
+    apply: namespace.callAtPath,
     install: (files: readonly [string, string][]) => install(folder, files),
     ping: () => null,
     benchmark,
@@ -31,7 +31,7 @@ export function callsOf(folder: string): Readonly<Record<string, Call>> {
 function benchmark(): number {
   const start = performance.now()
   let sum = 0
-  for (let pass = 0; pass < PASSES; pass++) sum += Math.sqrt(pass) % 3
+  for (let pass = 0; pass < BENCHMARK_ITERATIONS; pass++) sum += Math.sqrt(pass) % 3
   // The sum is used, so that the loop is not optimised away
   return performance.now() - start + (sum < 0 ? 1 : 0)
 }

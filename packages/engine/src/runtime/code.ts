@@ -2,9 +2,9 @@
 
 import { sep } from 'node:path'
 import vm from 'node:vm'
-import { whileInterruptible } from './answers.ts'
+import { whileInterruptible } from './replies.ts'
 
-const HOOK = Symbol.for('czmq.engine.work')
+const WORK_KEY = Symbol.for('czmq.engine.work')
 /** The base for relative imports in evaluated code. */
 export const CODE_FILE: string = `${process.cwd()}${sep}engine-code.js`
 
@@ -20,18 +20,17 @@ const options = {
   displayErrors: false,
   importModuleDynamically: vm.constants.USE_MAIN_CONTEXT_DEFAULT_LOADER,
 } as vm.RunningScriptOptions
-const inWorkingFolder = <T>(code: string): T => vm.runInThisContext(code, options)
-const run = inWorkingFolder<(code: string) => unknown>('(code) => (0, eval)(code)')
+const runInWorkingFolder = <T>(code: string): T => vm.runInThisContext(code, options)
+const indirectEval = runInWorkingFolder<(code: string) => unknown>('(code) => (0, eval)(code)')
 /** Imports a module as a file in the working directory would. */
-export const importThere: (specifier: string) => Promise<Record<string, unknown>> = inWorkingFolder(
-  '(specifier) => import(specifier)',
-)
+export const importFromWorkingFolder: (specifier: string) => Promise<Record<string, unknown>> =
+  runInWorkingFolder('(specifier) => import(specifier)')
 
 const script = new vm.Script(`globalThis[Symbol.for('czmq.engine.work')]()`)
 
 /** Evaluates an expression to a function, method or class. */
 export function compile(expression: string): unknown {
-  return run(`(${expression}\n)`)
+  return indirectEval(`(${expression}\n)`)
 }
 
 /** Evaluates an expression. Returns a promise if it contains a top-level `await`. */
@@ -39,10 +38,10 @@ export function evaluate(code: string): unknown {
   // Without parentheses, an object literal would be parsed as a block
   const expression = /^\s*\{/.test(code) ? `(${code}\n)` : code
   try {
-    return run(expression)
+    return indirectEval(expression)
   } catch (error) {
-    if (!isAwaiting(error, expression)) throw error
-    return run(`(async () => (${expression}\n))()`)
+    if (!hasTopLevelAwait(error, expression)) throw error
+    return indirectEval(`(async () => (${expression}\n))()`)
   }
 }
 
@@ -52,27 +51,27 @@ export function evaluate(code: string): unknown {
  */
 export function execute(code: string): unknown {
   try {
-    run(code)
+    indirectEval(code)
     return undefined
   } catch (error) {
-    if (!isAwaiting(error, code)) throw error
-    return run(`(async () => {${code}\n})()`)
+    if (!hasTopLevelAwait(error, code)) throw error
+    return indirectEval(`(async () => {${code}\n})()`)
   }
 }
 
 /** Returns whether the code failed to parse because of a top-level `await`. */
-function isAwaiting(error: unknown, code: string): boolean {
+function hasTopLevelAwait(error: unknown, code: string): boolean {
   // Parse the code to be sure: a SyntaxError from JSON.parse, for example, means that it has run and must not
   // run again
   return (
     error instanceof SyntaxError &&
     /\bawait\b/.test(code) &&
-    !parses(() => new vm.Script(code)) &&
-    parses(() => new AsyncFunction(code))
+    !canParse(() => new vm.Script(code)) &&
+    canParse(() => new AsyncFunction(code))
   )
 }
 
-function parses(parse: () => unknown): boolean {
+function canParse(parse: () => unknown): boolean {
   try {
     parse()
     return true
@@ -85,9 +84,9 @@ function parses(parse: () => unknown): boolean {
  * Runs a function so that SIGINT can stop it, which costs 0.1 ms. The inspector is no alternative:
  * interrupting through it from a worker thread aborts the process.
  */
-export function interruptibly<T>(work: () => T): T {
+export function runInterruptibly<T>(work: () => T): T {
   let value: T | undefined
-  Object.defineProperty(globalThis, HOOK, {
+  Object.defineProperty(globalThis, WORK_KEY, {
     configurable: true,
     value: () => {
       value = work()
@@ -98,18 +97,18 @@ export function interruptibly<T>(work: () => T): T {
 }
 
 /** How long to wait for Node's SIGINT watchdog thread to be scheduled, even on a busy machine. */
-const LATE = 100
+const LATE_INTERRUPT_WAIT_MS = 100
 
 /**
  * Consumes a SIGINT that arrived just after its script finished. Node.js remembers such a signal, and would
  * stop the next script with it.
  */
-export function takeLateInterrupt(): void {
-  const nothing = new Int32Array(new SharedArrayBuffer(4))
-  const end = performance.now() + LATE
+export function consumeLateInterrupt(): void {
+  const sleepCell = new Int32Array(new SharedArrayBuffer(4))
+  const end = performance.now() + LATE_INTERRUPT_WAIT_MS
   try {
-    interruptibly(() => {
-      while (performance.now() < end) Atomics.wait(nothing, 0, 0, 1)
+    runInterruptibly(() => {
+      while (performance.now() < end) Atomics.wait(sleepCell, 0, 0, 1)
     })
   } catch {
     // The pending SIGINT has been consumed

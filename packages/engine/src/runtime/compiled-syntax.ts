@@ -46,11 +46,11 @@ function disposeBlock(block: Block): Promise<void> | undefined {
 }
 
 function addError(block: Block, error: unknown): void {
-  block.error = block.hasError ? suppressedError(error, block.error) : error
+  block.error = block.hasError ? createSuppressedError(error, block.error) : error
   block.hasError = true
 }
 
-function suppressedError(error: unknown, suppressed: unknown): Error {
+function createSuppressedError(error: unknown, suppressed: unknown): Error {
   const message = 'An error was suppressed during disposal'
   if (typeof SuppressedError === 'function') return new SuppressedError(error, suppressed, message)
   return Object.assign(new Error(message), { name: 'SuppressedError', error, suppressed })
@@ -68,7 +68,7 @@ class Request {
 }
 
 /** Not an arrow function, because esbuild calls it with `new`. */
-function awaitRequest(value: unknown): Request {
+function createAwaitRequest(value: unknown): Request {
   return new Request('await', value)
 }
 
@@ -100,12 +100,12 @@ async function* drive(
   }
 }
 
-function asyncGenerator(owner: unknown, args: unknown[] | null, body: () => Generator): AsyncGenerator {
+function createAsyncGenerator(owner: unknown, args: unknown[] | null, body: () => Generator): AsyncGenerator {
   const steps = Reflect.apply(body, owner, args ?? []) as Generator
   return drive(steps, () => steps.next())
 }
 
-async function* asyncValues(source: AsyncIterable<unknown>): AsyncGenerator<unknown, unknown> {
+async function* iterateAsync(source: AsyncIterable<unknown>): AsyncGenerator<unknown, unknown> {
   return yield* source
 }
 
@@ -147,14 +147,14 @@ function setMember(
 }
 
 /** The helpers, under the names that the compilers use. */
-export const SYNTAX_FUNCTIONS: Readonly<Record<string, unknown>> = {
-  __await: awaitRequest,
-  __asyncGenerator: asyncGenerator,
+export const SYNTAX_HELPERS: Readonly<Record<string, unknown>> = {
+  __await: createAwaitRequest,
+  __asyncGenerator: createAsyncGenerator,
   // TypeScript
   __addDisposableResource: ({ stack }: Block, value: unknown, isAsync: boolean) =>
     addResource(stack, value, isAsync),
   __disposeResources: disposeBlock,
-  __asyncValues: asyncValues,
+  __asyncValues: iterateAsync,
   __asyncDelegator: delegate,
   __classPrivateFieldGet: getMember,
   __classPrivateFieldSet: setMember,
@@ -163,6 +163,6 @@ export const SYNTAX_FUNCTIONS: Readonly<Record<string, unknown>> = {
   __using: addResource,
   __callDispose: (stack: Resource[], error: unknown, hasError = false) =>
     disposeBlock({ stack, error, hasError }),
-  __forAwait: asyncValues,
+  __forAwait: iterateAsync,
   __yieldStar: delegate,
 }

@@ -3,37 +3,42 @@
 
 import { existsSync } from 'node:fs'
 import { createRequire } from 'node:module'
-import { SYNTAX_FUNCTIONS } from './compiled-syntax.ts'
+import { SYNTAX_HELPERS } from './compiled-syntax.ts'
 import { importModule } from './modules.ts'
 
 type Step = IteratorResult<unknown>
 type Values = Record<PropertyKey, unknown>
 
-const named = (value: unknown): unknown => value
+const identity = (value: unknown): unknown => value
 
 /** Runs an async function that was compiled to a generator. */
-function awaiter(owner: unknown, args: unknown, _: unknown, body: () => Generator): Promise<unknown> {
+function runAsyncFunction(
+  owner: unknown,
+  args: unknown,
+  _: unknown,
+  body: () => Generator,
+): Promise<unknown> {
   const steps = Reflect.apply(body, owner, (args as []) ?? []) as Generator
   return new Promise((resolve, reject) => {
-    const go = (step: () => Step): void => {
+    const advance = (step: () => Step): void => {
       try {
         const { done, value } = step()
         if (done) resolve(value)
         else
           Promise.resolve(value).then(
-            (settled) => go(() => steps.next(settled)),
-            (error: unknown) => go(() => steps.throw(error)),
+            (settled) => advance(() => steps.next(settled)),
+            (error: unknown) => advance(() => steps.throw(error)),
           )
       } catch (error) {
         reject(error)
       }
     }
-    go(() => steps.next())
+    advance(() => steps.next())
   })
 }
 
 /** Implements `const { a, ...rest } = values`. */
-function rest(values: Values, without: readonly PropertyKey[]): Values {
+function omitKeys(values: Values, without: readonly PropertyKey[]): Values {
   const others = { ...values }
   for (const name of without) delete others[name]
   return others
@@ -59,7 +64,7 @@ function withJsExtension(specifier: unknown): unknown {
   return isRelative ? specifier.replace(/(?<!\.d)\.([cm]?)tsx?$/, '.$1js') : specifier
 }
 
-const COMPILERS: readonly (readonly [compiler: string, helpers: RegExp])[] = [
+const COMPILER_HELPERS: readonly (readonly [compiler: string, helpers: RegExp])[] = [
   [
     'TypeScript',
     /^(?:tslib_\d+|__(?:assign|decorate|esDecorate|extends|generator|makeTemplateObject|metadata|param|propKey|read|runInitializers|setFunctionName|spreadArray|values))$/,
@@ -75,25 +80,25 @@ const COMPILERS: readonly (readonly [compiler: string, helpers: RegExp])[] = [
 ]
 
 /** Returns the compiler that emits a helper with this name, if any. */
-export function compilerOf(name: string): string | undefined {
-  return COMPILERS.find(([, helpers]) => helpers.test(name))?.[0]
+export function findCompiler(name: string): string | undefined {
+  return COMPILER_HELPERS.find(([, helpers]) => helpers.test(name))?.[0]
 }
 
 /**
  * Defines the helpers as globals, along with the exports of this package that functions may use.
  *
  * @param file the file from which `require` resolves packages
- * @param own the exports of this package
+ * @param packageExports the exports of this package
  */
-export function provideGlobals(file: string, own: Readonly<Record<string, unknown>>): void {
+export function provideGlobals(file: string, packageExports: Readonly<Record<string, unknown>>): void {
   const globals = {
-    ...{ __name: named, __awaiter: awaiter, __rest: rest, __importDefault: importDefault },
-    ...{ __importStar: importStar, require: createRequire(file), ...own },
+    ...{ __name: identity, __awaiter: runAsyncFunction, __rest: omitKeys, __importDefault: importDefault },
+    ...{ __importStar: importStar, require: createRequire(file), ...packageExports },
     ...{ _interopRequireDefault: importDefault, _interopRequireWildcard: importStar },
     ...{ __vite_ssr_dynamic_import__: viteImport, __rewriteRelativeImportExtension: withJsExtension },
-    ...SYNTAX_FUNCTIONS,
+    ...SYNTAX_HELPERS,
     // The names that TypeScript, esbuild and Babel give the import of '@czmq/engine' in CommonJS output
-    ...{ engine_1: own, import_engine: own, _engine: own },
+    ...{ engine_1: packageExports, import_engine: packageExports, _engine: packageExports },
   }
   for (const [name, value] of Object.entries(globals))
     Object.defineProperty(globalThis, name, { value, writable: true, configurable: true })

@@ -1,26 +1,26 @@
 // The task loop of a Node.js engine. Each task's reply is written before the next task starts. So if this
 // process dies, only the first task without a reply can have started, or the first n with `concurrency` n.
 
-import { type Spinner, spinnerFor } from '../common/spinner.ts'
+import { createSpinner, type Spinner } from '../common/spinner.ts'
 import { decodeBody } from '../message/decode.ts'
 import type { DefineBody } from '../message/definition.ts'
 import { encodeText } from '../message/encode.ts'
-import { type Incoming, KIND } from '../message/message.ts'
-import { isAbandoned, say } from './answers.ts'
-import { callEach, callOnce, isThenable, ListResults } from './calling.ts'
-import { interruptibly, takeLateInterrupt } from './code.ts'
-import { errorBody, interruption, isInterrupt } from './errors.ts'
+import { type IncomingMessage, KIND } from '../message/message.ts'
+import { BatchResults, callEach, callOnce, isThenable } from './calling.ts'
+import { consumeLateInterrupt, runInterruptibly } from './code.ts'
+import { createInterruptError, isInterrupt, serialiseError } from './errors.ts'
 import { type AnyFunction, EngineFunction } from './functions.ts'
-import { tellMemory, tellWatchedMemory } from './memory.ts'
+import { reportMemory, reportMemoryIfWatched } from './memory.ts'
+import { isHostGone, sendToHost } from './replies.ts'
 import { Streams } from './streams.ts'
 import { CurrentTask, RunningTask } from './task.ts'
 
 type Calls = Readonly<Record<string, (...args: never[]) => unknown>>
 
 /** How long tasks may run back to back before the engine yields to the event loop. */
-const LONGEST_TURN = 1
+const TIME_SLICE_MS = 1
 /** The built-in calls that run user code, and must therefore be interruptible. */
-const CODE = new Set(['evaluate', 'execute', 'volatile', 'apply'])
+const USER_CODE_CALLS = new Set(['evaluate', 'execute', 'volatile', 'apply'])
 
 export class Engine {
   readonly #calls: Calls
@@ -32,14 +32,14 @@ export class Engine {
    * The cancelled tasks for which PROCEED has not arrived. Until it does, the host may still send an
    * interrupt, which would hit the next task.
    */
-  readonly #unsafe = new Set<number>()
+  readonly #awaitingProceed = new Set<number>()
   readonly #streams = new Streams()
   readonly #spinner: Spinner | null
-  #waiting: (Incoming | undefined)[] = []
+  #waiting: (IncomingMessage | undefined)[] = []
   #next = 0
   /** The number of the last task that SIGINT stopped. */
-  #interrupted = 0
-  #paused = false
+  #lastInterrupted = 0
+  #isYielding = false
 
   /** @param spin the spin time in microseconds */
   constructor(calls: Calls, concurrency: number, spin: number) {
@@ -51,7 +51,7 @@ export class Engine {
     }
     this.#concurrency = concurrency
     this.#current = new CurrentTask(concurrency)
-    this.#spinner = spinnerFor(spin)
+    this.#spinner = createSpinner(spin)
   }
 
   /** The number of the running task, or 0. */
@@ -59,35 +59,35 @@ export class Engine {
     return this.#current.get()?.number ?? 0
   }
 
-  receive(messages: readonly Incoming[]): void {
+  receive(messages: readonly IncomingMessage[]): void {
     this.#spinner?.end()
     for (const message of messages) {
       if (message.kind === KIND.DEFINE) this.#define(message)
       else if (message.kind === KIND.CANCEL) this.#cancel(message.task)
       else if (message.kind === KIND.INTERRUPT) this.#interrupt(message.task)
-      else if (message.kind === KIND.PROCEED) this.#unsafe.delete(message.task)
+      else if (message.kind === KIND.PROCEED) this.#awaitingProceed.delete(message.task)
       else this.#waiting.push(message)
     }
-    this.#work()
+    this.#runQueued()
   }
 
-  #define({ task, frames }: Incoming): void {
+  #define({ task, frames }: IncomingMessage): void {
     const definition = decodeBody(frames) as DefineBody | null
     if (definition === null) this.#functions.delete(task)
     else this.#functions.set(task, new EngineFunction(definition))
   }
 
   #cancel(task: number): void {
-    if (this.#forget(task)) {
-      say({ kind: KIND.DROPPED, task, body: 'null' })
+    if (this.#dequeue(task)) {
+      sendToHost({ kind: KIND.DROPPED, task, body: 'null' })
       return
     }
-    this.#unsafe.add(task)
+    this.#awaitingProceed.add(task)
     this.#running.get(task)?.abort()
   }
 
   /** Removes a task from the queue. Returns false if it has already started. */
-  #forget(task: number): boolean {
+  #dequeue(task: number): boolean {
     const waiting = this.#waiting.findIndex((message, index) => index >= this.#next && message?.task === task)
     if (waiting !== -1) this.#waiting.splice(waiting, 1)
     return waiting !== -1
@@ -100,28 +100,32 @@ export class Engine {
   #interrupt(number: number): void {
     const task = this.#running.get(number)
     if (task === undefined) {
-      if (number !== this.#interrupted) takeLateInterrupt()
+      if (number !== this.#lastInterrupted) consumeLateInterrupt()
       // The host assumed that the task was running, but the task and its interrupt arrived together
-      if (this.#forget(number))
-        say({ kind: KIND.ERROR, task: number, body: JSON.stringify(errorBody(interruption())) })
+      if (this.#dequeue(number))
+        sendToHost({
+          kind: KIND.ERROR,
+          task: number,
+          body: JSON.stringify(serialiseError(createInterruptError())),
+        })
       return
     }
     task.abort()
-    this.#fail(task, interruption())
-    this.#work()
+    this.#fail(task, createInterruptError())
+    this.#runQueued()
   }
 
-  #work(): void {
+  #runQueued(): void {
     const start = performance.now()
-    while (this.#running.size < this.#concurrency && !this.#isUnsafe() && !isAbandoned) {
+    while (this.#running.size < this.#concurrency && !this.#mustAwaitProceed() && !isHostGone) {
       const message = this.#waiting[this.#next]
       if (message === undefined) {
         this.#spinner?.begin()
         break
       }
       // Yield to the event loop, because a CANCEL for the next task may be waiting
-      if (performance.now() - start > LONGEST_TURN) {
-        this.#workLater()
+      if (performance.now() - start > TIME_SLICE_MS) {
+        this.#yieldToEventLoop()
         return
       }
       // Release the message, whose arrays may be large
@@ -133,35 +137,35 @@ export class Engine {
     this.#next = 0
   }
 
-  #isUnsafe(): boolean {
-    for (const task of this.#unsafe) if (!this.#running.has(task)) return true
+  #mustAwaitProceed(): boolean {
+    for (const task of this.#awaitingProceed) if (!this.#running.has(task)) return true
     return false
   }
 
-  #workLater(): void {
-    if (this.#paused) return
-    this.#paused = true
+  #yieldToEventLoop(): void {
+    if (this.#isYielding) return
+    this.#isYielding = true
     // Two immediates are needed, because the first runs before the event loop polls for I/O again
     setImmediate(() =>
       setImmediate(() => {
-        this.#paused = false
-        this.#work()
+        this.#isYielding = false
+        this.#runQueued()
       }),
     )
   }
 
   /** Starts a task. A synchronous task gets its reply here; an asynchronous task stays in `#running`. */
-  #begin(message: Incoming): void {
-    const task = this.#streamOf(message)?.resume(message.task) ?? new RunningTask(message.task, report)
+  #begin(message: IncomingMessage): void {
+    const task = this.#findStreamTask(message)?.resume(message.task) ?? new RunningTask(message.task, report)
     this.#running.set(task.number, task)
     try {
       const value = this.#current.run(task, () => this.#perform(message, task))
       if (!isThenable(value)) {
-        this.#answer(message.kind, task, value)
+        this.#reply(message.kind, task, value)
         return
       }
       void Promise.resolve(value).then(
-        (settled) => this.#resume(message.task, () => this.#answer(message.kind, task, settled)),
+        (settled) => this.#resume(message.task, () => this.#reply(message.kind, task, settled)),
         (error: unknown) => this.#resume(message.task, () => this.#fail(task, error)),
       )
     } catch (error) {
@@ -170,35 +174,35 @@ export class Engine {
   }
 
   /** Returns the stream's task if the message is a `pull` or `close` call. */
-  #streamOf({ kind, frames: [body] }: Incoming): RunningTask | undefined {
+  #findStreamTask({ kind, frames: [body] }: IncomingMessage): RunningTask | undefined {
     if (kind !== KIND.CALL || body === undefined || body.length > 100) return undefined
     const [name, key] = JSON.parse(String(body)) as [string, string]
-    return name === 'pull' || name === 'close' ? this.#streams.taskOf(key) : undefined
+    return name === 'pull' || name === 'close' ? this.#streams.getTask(key) : undefined
   }
 
   #resume(task: number, answer: () => void): void {
     // An interrupted task already has its reply
     if (!this.#running.has(task)) return
     answer()
-    this.#work()
+    this.#runQueued()
   }
 
-  #perform({ kind, frames }: Incoming, task: RunningTask): unknown {
+  #perform({ kind, frames }: IncomingMessage, task: RunningTask): unknown {
     const [what, ...rest] = decodeBody(frames) as [never, ...unknown[]]
     if (kind === KIND.CALL) return this.#call(what, rest)
     const known = this.#functions.get(what)
     if (known === undefined) throw new Error('The engine has not received this function')
-    const made = known.ready ?? known.make()
+    const loaded = known.loaded ?? known.load()
     const args = rest[0] as unknown[]
     const run = (work: AnyFunction) =>
       kind === KIND.LIST
         ? callEach(task, known, work, args[0] as unknown[])
         : this.#callOnce(known, work, args, task)
-    if (typeof made === 'function') return run(made)
-    return made.then((work) => {
-      if (known.definition.announce) say({ kind: KIND.LOADED, task: task.number, body: 'null' })
+    if (typeof loaded === 'function') return run(loaded)
+    return loaded.then((work) => {
+      if (known.definition.announce) sendToHost({ kind: KIND.LOADED, task: task.number, body: 'null' })
       // The task was cancelled while its module was loading
-      if (task.isAborted) throw interruption()
+      if (task.isAborted) throw createInterruptError()
       return run(work)
     })
   }
@@ -218,40 +222,40 @@ export class Engine {
     // Newly installed files may replace modules that are already loaded
     if (name === 'install') for (const known of this.#functions.values()) known.reload()
     const run = () => Reflect.apply(call, undefined, args)
-    return CODE.has(name) ? interruptibly(run) : run()
+    return USER_CODE_CALLS.has(name) ? runInterruptibly(run) : run()
   }
 
-  #answer(kind: number, task: RunningTask, value: unknown): void {
-    const frames = value instanceof ListResults ? value.frames : []
+  #reply(kind: number, task: RunningTask, value: unknown): void {
+    const frames = value instanceof BatchResults ? value.frames : []
     const time = performance.now() - task.start
     let body: string
     try {
-      body = value instanceof ListResults ? value.body : encodeText(value, frames, 'result')
+      body = value instanceof BatchResults ? value.body : encodeText(value, frames, 'result')
     } catch (error) {
       this.#fail(task, error)
       return
     }
     this.#end(task.number)
-    say({ kind: kind === KIND.LIST ? KIND.VALUES : KIND.VALUE, task: task.number, body, frames, time })
-    tellMemory(task.start + time)
+    sendToHost({ kind: kind === KIND.LIST ? KIND.VALUES : KIND.VALUE, task: task.number, body, frames, time })
+    reportMemory(task.start + time)
   }
 
   #fail(task: RunningTask, error: unknown): void {
     const time = performance.now() - task.start
-    if (isInterrupt(error)) this.#interrupted = task.number
+    if (isInterrupt(error)) this.#lastInterrupted = task.number
     this.#end(task.number)
-    say({ kind: KIND.ERROR, task: task.number, body: JSON.stringify(errorBody(error)), time })
+    sendToHost({ kind: KIND.ERROR, task: task.number, body: JSON.stringify(serialiseError(error)), time })
   }
 
   #end(task: number): void {
     this.#running.delete(task)
     this.#current.end()
-    tellWatchedMemory()
+    reportMemoryIfWatched()
   }
 }
 
 function report(task: number, value: unknown): void {
   const frames: Uint8Array[] = []
   const body = encodeText(value, frames, 'report')
-  say({ kind: KIND.REPORT, task, body, frames })
+  sendToHost({ kind: KIND.REPORT, task, body, frames })
 }

@@ -3,20 +3,20 @@
 
 import { types } from 'node:util'
 
-const DEEPEST = 4
-const MOST_ENTRIES = 100
-const MOST_VALUES = 2000
-const LONGEST = 65_536
+const MAX_DEPTH = 4
+const MAX_ENTRIES = 100
+const MAX_VALUES = 2000
+const MAX_STRING_LENGTH = 65_536
 /** The properties to skip, because the error body carries them separately or they are unsafe. */
-const ELSEWHERE: ReadonlySet<string> = new Set(['message', 'stack', 'cause', '__proto__'])
+const SKIPPED_KEYS: ReadonlySet<string> = new Set(['message', 'stack', 'cause', '__proto__'])
 
 /** Returns the error's properties, or undefined if it has none or a getter throws. */
-export function fieldsOf(error: object): Record<string, unknown> | undefined {
+export function summariseFields(error: object): Record<string, unknown> | undefined {
   try {
     const { cause } = error as Error
-    const entries = Object.entries(error).filter(([name]) => !ELSEWHERE.has(name))
+    const entries = Object.entries(error).filter(([name]) => !SKIPPED_KEYS.has(name))
     if (cause !== undefined && !isError(cause)) entries.push(['cause', cause])
-    return entries.length === 0 ? undefined : new Summary().ofEntries(entries, 0)
+    return entries.length === 0 ? undefined : new Summariser().summariseEntries(entries, 0)
   } catch {
     return undefined
   }
@@ -27,31 +27,33 @@ export function isError(value: unknown): value is Error {
   return value instanceof Error || types.isNativeError(value)
 }
 
-class Summary {
-  #left = MOST_VALUES
+class Summariser {
+  #remainingValues = MAX_VALUES
 
   /** Summarises a value. Scalars are kept even after the size budget is used up. */
-  of(value: unknown, depth: number): unknown {
-    this.#left--
+  summarise(value: unknown, depth: number): unknown {
+    this.#remainingValues--
     if (typeof value === 'number' || typeof value === 'boolean' || value === null || value === undefined)
       return value
     if (typeof value === 'function') return `[Function ${value.name}]`
-    if (typeof value !== 'object' || Buffer.isBuffer(value) || isError(value)) return shortened(String(value))
+    if (typeof value !== 'object' || Buffer.isBuffer(value) || isError(value)) return truncate(String(value))
     if (types.isDate(value)) return value.toJSON()
-    if (depth === DEEPEST || this.#left < 0 || ArrayBuffer.isView(value))
+    if (depth === MAX_DEPTH || this.#remainingValues < 0 || ArrayBuffer.isView(value))
       return `[${value.constructor?.name ?? 'Object'}]`
     if (Array.isArray(value) || types.isSet(value) || types.isMap(value))
-      return [...value].slice(0, MOST_ENTRIES).map((each) => this.of(each, depth + 1))
-    return this.ofEntries(Object.entries(value), depth)
+      return [...value].slice(0, MAX_ENTRIES).map((each) => this.summarise(each, depth + 1))
+    return this.summariseEntries(Object.entries(value), depth)
   }
 
-  ofEntries(entries: [string, unknown][], depth: number): Record<string, unknown> {
+  summariseEntries(entries: [string, unknown][], depth: number): Record<string, unknown> {
     return Object.fromEntries(
-      entries.slice(0, MOST_ENTRIES).map(([name, each]) => [name, this.of(each, depth + 1)]),
+      entries.slice(0, MAX_ENTRIES).map(([name, each]) => [name, this.summarise(each, depth + 1)]),
     )
   }
 }
 
-function shortened(text: string): string {
-  return text.length <= LONGEST ? text : `${text.slice(0, LONGEST / 2)}…${text.slice(-LONGEST / 2)}`
+function truncate(text: string): string {
+  return text.length <= MAX_STRING_LENGTH
+    ? text
+    : `${text.slice(0, MAX_STRING_LENGTH / 2)}…${text.slice(-MAX_STRING_LENGTH / 2)}`
 }

@@ -3,38 +3,38 @@
 
 import type { DefineBody } from '../message/definition.ts'
 import { compile } from './code.ts'
-import { compilerOf } from './compiled.ts'
-import { importModule, reworded, withAdvice } from './modules.ts'
+import { findCompiler } from './compiled.ts'
+import { addImportAdvice, importModule, replaceMessage } from './modules.ts'
 
 export type AnyFunction = (...args: unknown[]) => unknown
 
 /** Functions faster than this are called directly, because an interruptible script costs 0.1 ms. */
-const SHORT = 2
+const SHORT_CALL_MS = 2
 
 type Exports = Record<string, unknown>
 
 export class EngineFunction {
   readonly definition: DefineBody
   /** The moving average of the call duration in milliseconds. A new function counts as slow. */
-  #usual = 2 * SHORT
-  ready: AnyFunction | null = null
+  #averageMs = 2 * SHORT_CALL_MS
+  loaded: AnyFunction | null = null
 
   constructor(definition: DefineBody) {
     this.definition = definition
   }
 
   get isShort(): boolean {
-    return this.#usual < SHORT
+    return this.#averageMs < SHORT_CALL_MS
   }
 
   /** Makes the next call resolve the function's module again. */
   reload(): void {
-    if (this.definition.kind === 'module') this.ready = null
+    if (this.definition.kind === 'module') this.loaded = null
   }
 
   /** Records the duration of a call. */
-  took(milliseconds: number): void {
-    this.#usual += (milliseconds - this.#usual) / 8
+  recordDuration(milliseconds: number): void {
+    this.#averageMs += (milliseconds - this.#averageMs) / 8
   }
 
   /**
@@ -43,21 +43,21 @@ export class EngineFunction {
    * @returns the function, or a promise for it if a module must be loaded first
    * @throws any error from evaluating the source
    */
-  make(): AnyFunction | Promise<AnyFunction> {
+  load(): AnyFunction | Promise<AnyFunction> {
     const { definition } = this
-    if (definition.kind === 'module') return this.#load(definition.module, definition.path)
-    this.ready = adapted(sourced(definition.code), definition)
-    return this.ready
+    if (definition.kind === 'module') return this.#loadFromModule(definition.module, definition.path)
+    this.loaded = applyUse(compileFunction(definition.code), definition)
+    return this.loaded
   }
 
-  async #load(specifier: string, path: readonly string[]): Promise<AnyFunction> {
-    this.ready = adapted(member(await importModule(specifier), specifier, path), this.definition)
-    return this.ready
+  async #loadFromModule(specifier: string, path: readonly string[]): Promise<AnyFunction> {
+    this.loaded = applyUse(findFunction(await importModule(specifier), specifier, path), this.definition)
+    return this.loaded
   }
 }
 
 /** Wraps a function so that it is called as its `Use` specifies. The engine handles the result. */
-function adapted(work: AnyFunction, { use, args = [] }: DefineBody): AnyFunction {
+function applyUse(work: AnyFunction, { use, args = [] }: DefineBody): AnyFunction {
   if (use === undefined) return work
   if (use === 'stream') return (_key, ...own) => work(...own)
   if (use !== 'starmap') return (...own) => work(...own, ...args)
@@ -67,45 +67,47 @@ function adapted(work: AnyFunction, { use, args = [] }: DefineBody): AnyFunction
   }
 }
 
-function sourced(code: string): AnyFunction {
-  const call = callable(compile(code) as AnyFunction)
+function compileFunction(code: string): AnyFunction {
+  const call = makeCallable(compile(code) as AnyFunction)
   return (...args) => {
     try {
-      return explained(call(...args))
+      return explainRejection(call(...args))
     } catch (error) {
-      throw explain(error)
+      throw explainError(error)
     }
   }
 }
 
 /** Wraps a class so that it can be called without `new`, as in Python. */
-function callable(found: AnyFunction): AnyFunction {
+function makeCallable(found: AnyFunction): AnyFunction {
   const isClass = /^class\b/.test(Function.prototype.toString.call(found))
   return isClass ? (...args) => Reflect.construct(found, args) : found
 }
 
-/** Applies `explain` to the rejection of an async function. */
-function explained(value: unknown): unknown {
-  return value instanceof Promise ? value.catch((error: unknown) => Promise.reject(explain(error))) : value
+/** Applies `explainError` to the rejection of an async function. */
+function explainRejection(value: unknown): unknown {
+  return value instanceof Promise
+    ? value.catch((error: unknown) => Promise.reject(explainError(error)))
+    : value
 }
 
 /**
  * Adds advice to an error about a missing variable or module. A function that is sent as source loses its
  * closure, which is a common surprise.
  */
-export function explain(error: unknown): unknown {
+export function explainError(error: unknown): unknown {
   const name = error instanceof ReferenceError && /^(\S+) is not defined$/.exec(error.message)?.[1]
-  if (!name || !(error instanceof ReferenceError)) return withAdvice(error)
-  const compiler = compilerOf(name)
+  if (!name || !(error instanceof ReferenceError)) return addImportAdvice(error)
+  const compiler = findCompiler(name)
   if (compiler !== undefined)
-    return reworded(
+    return replaceMessage(
       error,
       `${name} is missing in the engine. It is a helper that ${compiler} has added to the file around the function. ` +
         'Use module() for functions of that file, or compile for a newer target',
     )
-  return reworded(
+  return replaceMessage(
     error,
-    `${name} is not defined in the engine, which gets the source of the function alone. ${remedy(name)}import it inside of the function ` +
+    `${name} is not defined in the engine, which gets the source of the function alone. ${suggestFix(name)}import it inside of the function ` +
       'by await import(…), or use module() for functions of a file',
   )
 }
@@ -113,7 +115,7 @@ export function explain(error: unknown): unknown {
 /**
  * Suggests a fix for a missing name. Compilers rename imports to names such as `work_js_1` or `import_work`.
  */
-function remedy(name: string): string {
+function suggestFix(name: string): string {
   if (/_\d+(?:__)?$|^import_/.test(name)) return 'It is an import of the file around it: '
   return `Pass ${name} as an argument, set it before by set({ ${name} }), `
 }
@@ -121,16 +123,16 @@ function remedy(name: string): string {
 /**
  * Finds a function in a module by its path, such as `['linalg', 'norm']`. Methods stay bound to their object.
  */
-function member(exported: Exports, specifier: string, path: readonly string[]): AnyFunction {
+function findFunction(exported: Exports, specifier: string, path: readonly string[]): AnyFunction {
   let owner: unknown
   let found: unknown = exported
   // An empty path means the default export
   for (const name of path.length === 0 ? ['default'] : path) {
     owner = found
-    found = owner === exported ? exportOf(exported, name) : (found as Exports | null | undefined)?.[name]
+    found = owner === exported ? getExport(exported, name) : (found as Exports | null | undefined)?.[name]
   }
-  if (typeof found !== 'function') throw noFunction(exported, specifier, path)
-  const call = callable(found as AnyFunction)
+  if (typeof found !== 'function') throw createNoFunctionError(exported, specifier, path)
+  const call = makeCallable(found as AnyFunction)
   return owner === exported ? call : (...args) => Reflect.apply(call, owner, args)
 }
 
@@ -138,13 +140,15 @@ function member(exported: Exports, specifier: string, path: readonly string[]): 
  * Looks up an export, and falls back to `module.exports`, because Node.js does not detect all CommonJS
  * exports. In a module compiled from ESM, the default export is `module.exports.default`.
  */
-function exportOf(exported: Exports, name: string): unknown {
+function getExport(exported: Exports, name: string): unknown {
   const own = exported[name]
-  const whole = exported.default as Exports | null | undefined
-  return own === undefined || (name === 'default' && whole?.__esModule === true) ? whole?.[name] : own
+  const moduleExports = exported.default as Exports | null | undefined
+  return own === undefined || (name === 'default' && moduleExports?.__esModule === true)
+    ? moduleExports?.[name]
+    : own
 }
 
-function noFunction(exported: Exports, specifier: string, path: readonly string[]): TypeError {
+function createNoFunctionError(exported: Exports, specifier: string, path: readonly string[]): TypeError {
   const wanted =
     path.length === 0
       ? 'is not a function, and does not export one by default'

@@ -16,15 +16,15 @@ const ES_MODULE = /^\s*(import|export)\b/m
  * The file that names the current folder, for the hooks of older Node.js versions, which run in their own
  * thread.
  */
-const CURRENT = 'current'
+const CURRENT_FOLDER_FILE = 'current'
 
 /** The content of each installed file, by name. */
 const sources = new Map<string, string>()
 let folder = ''
-let folders = 0
+let folderCount = 0
 
 /** Returns the URL of the installed file that an import specifier refers to, if any. */
-export function installedFile(specifier: string): string | undefined {
+export function findInstalledFile(specifier: string): string | undefined {
   const name = specifier.startsWith('./') ? specifier.slice(2) : ''
   return sources.has(name) ? pathToFileURL(join(folder, name)).href : undefined
 }
@@ -37,9 +37,9 @@ export function installedFile(specifier: string): string | undefined {
  * @param added the name and content of each file
  */
 export function install(parent: string, added: readonly (readonly [string, string])[]): void {
-  if (folders === 0) prepare(parent)
-  if (folders === 0 || added.some(([path]) => sources.has(basename(path)))) {
-    folder = join(parent, String(++folders))
+  if (folderCount === 0) setUpResolution(parent)
+  if (folderCount === 0 || added.some(([path]) => sources.has(basename(path)))) {
+    folder = join(parent, String(++folderCount))
     mkdirSync(folder)
   }
   for (const [path, text] of added) sources.set(basename(path), text)
@@ -48,16 +48,16 @@ export function install(parent: string, added: readonly (readonly [string, strin
   // format
   const isModule = [...sources].every(([name, text]) => !name.endsWith('.js') || ES_MODULE.test(text))
   writeFileSync(join(folder, 'package.json'), isModule ? '{ "type": "module" }\n' : '{}\n')
-  writeFileSync(join(parent, CURRENT), String(folders))
+  writeFileSync(join(parent, CURRENT_FOLDER_FILE), String(folderCount))
 }
 
 /**
  * Sets up resolution: installed files can import the working directory's packages, and evaluated code can
  * import installed files.
  */
-function prepare(parent: string): void {
+function setUpResolution(parent: string): void {
   mkdirSync(parent, { recursive: true })
-  const packages = packagesOf(process.cwd())
+  const packages = findNodeModules(process.cwd())
   if (packages !== null && !existsSync(join(parent, 'node_modules')))
     symlinkSync(packages, join(parent, 'node_modules'), 'junction')
   const importer = pathToFileURL(CODE_FILE).href
@@ -68,16 +68,16 @@ function prepare(parent: string): void {
   }
   registerHooks({
     resolve: (specifier, context, next) => {
-      const file = context.parentURL === importer ? installedFile(specifier) : undefined
+      const file = context.parentURL === importer ? findInstalledFile(specifier) : undefined
       return next(file ?? specifier, context)
     },
   })
 }
 
-function packagesOf(folder: string): string | null {
+function findNodeModules(folder: string): string | null {
   const packages = join(folder, 'node_modules')
   if (existsSync(packages)) return packages
-  return dirname(folder) === folder ? null : packagesOf(dirname(folder))
+  return dirname(folder) === folder ? null : findNodeModules(dirname(folder))
 }
 
 /** Registers the resolve hook on Node.js before 22.15, where hooks run in their own thread. */
@@ -86,7 +86,7 @@ function registerLoader(importer: string, folder: string): void {
 const parent = ${JSON.stringify(folder)}
 export function resolve(specifier, context, next) {
   if (context.parentURL === ${JSON.stringify(importer)} && specifier.startsWith('./')) {
-    const file = new URL(readFileSync(new URL('${CURRENT}', parent)) + '/' + specifier, parent)
+    const file = new URL(readFileSync(new URL('${CURRENT_FOLDER_FILE}', parent)) + '/' + specifier, parent)
     if (existsSync(file)) return next(file.href, context)
   }
   return next(specifier, context)

@@ -4,8 +4,8 @@
 import { existsSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { basename } from 'node:path'
-import { CODE_FILE, importThere } from './code.ts'
-import { installedFile } from './installed.ts'
+import { CODE_FILE, importFromWorkingFolder } from './code.ts'
+import { findInstalledFile } from './installed.ts'
 
 type Exports = Record<string, unknown>
 
@@ -15,9 +15,9 @@ type Exports = Record<string, unknown>
  */
 export async function importModule(specifier: string): Promise<Exports> {
   try {
-    return await importThere(installedFile(specifier) ?? existingFile(specifier))
+    return await importFromWorkingFolder(findInstalledFile(specifier) ?? findExistingFile(specifier))
   } catch (error) {
-    throw withAdvice(error, specifier)
+    throw addImportAdvice(error, specifier)
   }
 }
 
@@ -25,7 +25,7 @@ export async function importModule(specifier: string): Promise<Exports> {
  * Switches between `work.js` and `work.ts` if the named file is missing, because which one exists depends on
  * whether the program was compiled.
  */
-function existingFile(specifier: string): string {
+function findExistingFile(specifier: string): string {
   if (!specifier.startsWith('file:') || existsSync(new URL(specifier))) return specifier
   const other = specifier.replace(
     /\.([cm]?)([jt])s$/,
@@ -38,13 +38,14 @@ function existingFile(specifier: string): string {
  * Returns the value to store in a variable for a module. For a CommonJS module, whose named exports only
  * mirror its default export, this is the object that `require` would return.
  */
-export function asVariable(exported: Exports): unknown {
-  const whole = exported.default as Exports | null | undefined
-  if (whole === null || (typeof whole !== 'object' && typeof whole !== 'function')) return exported
+export function unwrapModule(exported: Exports): unknown {
+  const defaultExport = exported.default as Exports | null | undefined
+  if (defaultExport === null || (typeof defaultExport !== 'object' && typeof defaultExport !== 'function'))
+    return exported
   const names = Object.keys(exported).filter(
     (name) => !['default', 'module.exports', '__esModule'].includes(name),
   )
-  return names.every((name) => exported[name] === whole[name]) ? whole : exported
+  return names.every((name) => exported[name] === defaultExport[name]) ? defaultExport : exported
 }
 
 /**
@@ -52,25 +53,25 @@ export function asVariable(exported: Exports): unknown {
  *
  * @param specifier the specifier as written in the code, if known
  */
-export function withAdvice(error: unknown, specifier?: string): unknown {
+export function addImportAdvice(error: unknown, specifier?: string): unknown {
   if ((error as { code?: unknown } | null)?.code !== 'ERR_MODULE_NOT_FOUND') return error
   const { message } = error as Error
   const [, kind, name = ''] = /^Cannot find (package|module) '([^']+)' imported from /.exec(message) ?? []
   if (kind === undefined || !message.includes(CODE_FILE)) return error
-  return reworded(
+  return replaceMessage(
     error as Error,
     kind === 'package'
       ? `${process.execPath} cannot find the package ${name} from ${process.cwd()}. Run: npm install ${name}`
-      : `There is no file ${name} on ${hostname()}${specifier?.startsWith('.') ? relativeAdvice(specifier) : ''}`,
+      : `There is no file ${name} on ${hostname()}${specifier?.startsWith('.') ? formatRelativeAdvice(specifier) : ''}`,
   )
 }
 
-function relativeAdvice(specifier: string): string {
+function formatRelativeAdvice(specifier: string): string {
   return `. Relative names begin in the working folder of the engine. For a file beside yours, use new URL('${specifier}', import.meta.url)`
 }
 
 /** Replaces an error's message, including the copy in its stack. A frozen error is left unchanged. */
-export function reworded<T extends Error>(error: T, message: string): T {
+export function replaceMessage<T extends Error>(error: T, message: string): T {
   const stack = String(error.stack).replace(error.message, () => message)
   Reflect.set(error, 'stack', stack)
   Reflect.set(error, 'message', message)
@@ -81,7 +82,7 @@ export function reworded<T extends Error>(error: T, message: string): T {
  * Derives a variable name from a module specifier: `promises` from `node:fs/promises`, and `myWork` from
  * `./my-work.js`.
  */
-export function variableFor(specifier: string): string {
+export function deriveVariableName(specifier: string): string {
   const name = basename(specifier.replace(/^node:/, '')).replace(/\.[cm]?[jt]s$/, '')
   return name.replace(/[^\p{ID_Continue}$]+(.?)/gu, (_, next: string) => next.toUpperCase())
 }

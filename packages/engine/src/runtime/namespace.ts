@@ -6,19 +6,19 @@
 // - `runInThisContext` cannot declare the same `const` twice.
 
 import { evaluate, execute } from './code.ts'
-import { asVariable, importModule, reworded, variableFor } from './modules.ts'
+import { deriveVariableName, importModule, replaceMessage, unwrapModule } from './modules.ts'
 
 type Values = Readonly<Record<string, unknown>>
-type Holder = Record<string, unknown>
+type Properties = Record<string, unknown>
 
-const holder = globalThis as unknown as Holder
-let builtIn = new Set(Reflect.ownKeys(globalThis))
+const globals = globalThis as unknown as Properties
+let builtInNames = new Set(Reflect.ownKeys(globalThis))
 /** Built-in globals that `set` has replaced. */
-const replaced = new Map<string, PropertyDescriptor>()
+const replacedGlobals = new Map<string, PropertyDescriptor>()
 
 /** Marks all current globals as built-in, so that they do not count as the user's variables. */
 export function reserveGlobals(): void {
-  builtIn = new Set(Reflect.ownKeys(globalThis))
+  builtInNames = new Set(Reflect.ownKeys(globalThis))
 }
 
 export function set(values: Values): void {
@@ -26,34 +26,34 @@ export function set(values: Values): void {
     const own = Object.getOwnPropertyDescriptor(globalThis, name)
     if (own?.configurable === false)
       throw new TypeError(`${name} cannot be a variable: it belongs to JavaScript`)
-    if (own && builtIn.has(name) && !replaced.has(name)) replaced.set(name, own)
+    if (own && builtInNames.has(name) && !replacedGlobals.has(name)) replacedGlobals.set(name, own)
     define(name, { value, writable: true, enumerable: true, configurable: true })
   }
 }
 
-export function get(names: string | readonly string[]): unknown {
-  if (typeof names === 'string') return variable(names)
-  return Object.fromEntries(names.map((name) => [name, variable(name)]))
+export function get(listNames: string | readonly string[]): unknown {
+  if (typeof listNames === 'string') return getVariable(listNames)
+  return Object.fromEntries(listNames.map((name) => [name, getVariable(name)]))
 }
 
-function variable(name: string): unknown {
+function getVariable(name: string): unknown {
   if (!(name in globalThis)) throw new ReferenceError(`${name} is not defined in the engine`)
-  return holder[name]
+  return globals[name]
 }
 
 /** Returns the sorted names of the user's variables. */
-export function names(): string[] {
-  const own = Object.keys(globalThis).filter((name) => !builtIn.has(name))
-  return [...own, ...replaced.keys()].sort()
+export function listNames(): string[] {
+  const own = Object.keys(globalThis).filter((name) => !builtInNames.has(name))
+  return [...own, ...replacedGlobals.keys()].sort()
 }
 
 export function clear(): void {
-  for (const name of names()) {
-    const before = replaced.get(name)
+  for (const name of listNames()) {
+    const before = replacedGlobals.get(name)
     if (before) define(name, before)
-    else delete holder[name]
+    else delete globals[name]
   }
-  replaced.clear()
+  replacedGlobals.clear()
 }
 
 /**
@@ -61,12 +61,12 @@ export function clear(): void {
  *
  * @returns the final values of the `wanted` variables
  */
-export async function volatile(
+export async function runVolatile(
   code: string,
   wanted: readonly string[],
   values: Values | null,
 ): Promise<unknown> {
-  const before = new Map(names().map((name) => [name, Object.getOwnPropertyDescriptor(globalThis, name)]))
+  const before = new Map(listNames().map((name) => [name, Object.getOwnPropertyDescriptor(globalThis, name)]))
   try {
     set(values ?? {})
     await execute(code)
@@ -77,15 +77,15 @@ export async function volatile(
 }
 
 function restore(before: ReadonlyMap<string, PropertyDescriptor | undefined>): void {
-  for (const name of names()) if (!before.has(name)) forget(name)
+  for (const name of listNames()) if (!before.has(name)) removeVariable(name)
   for (const [name, descriptor] of before) if (descriptor) define(name, descriptor)
 }
 
-function forget(name: string): void {
-  const own = replaced.get(name)
-  replaced.delete(name)
+function removeVariable(name: string): void {
+  const own = replacedGlobals.get(name)
+  replacedGlobals.delete(name)
   if (own) define(name, own)
-  else delete holder[name]
+  else delete globals[name]
 }
 
 function define(name: string, descriptor: PropertyDescriptor): void {
@@ -103,36 +103,36 @@ export function executeWith(code: string, values: Values | null): unknown {
     return execute(code)
   } catch (error) {
     const isImport = error instanceof SyntaxError && /^Cannot use import statement/.test(error.message)
-    throw isImport ? reworded(error, `${error.message}. Write path = await import('node:path')`) : error
+    throw isImport ? replaceMessage(error, `${error.message}. Write path = await import('node:path')`) : error
   }
 }
 
 /** Imports a module into a variable. */
 export async function importAs(module: string, name: string | null): Promise<void> {
-  set({ [name ?? variableFor(module)]: asVariable(await importModule(module)) })
+  set({ [name ?? deriveVariableName(module)]: unwrapModule(await importModule(module)) })
 }
 
 /** Returns the value at a path, such as `['math', 'pi']`. */
-export function look(path: readonly string[]): unknown {
-  return reach(path).value
+export function getAtPath(path: readonly string[]): unknown {
+  return resolvePath(path).value
 }
 
 /** Calls the function at a path. */
-export function apply(path: readonly string[], args: readonly unknown[]): unknown {
-  const { value, owner } = reach(path)
+export function callAtPath(path: readonly string[], args: readonly unknown[]): unknown {
+  const { value, owner } = resolvePath(path)
   if (typeof value !== 'function') throw new TypeError(`${path.join('.')} is not a function in the engine`)
   return Reflect.apply(value, owner, args)
 }
 
-function reach([first = '', ...rest]: readonly string[]): { value: unknown; owner: unknown } {
+function resolvePath([first = '', ...rest]: readonly string[]): { value: unknown; owner: unknown } {
   let owner: unknown
-  let value = variable(first)
+  let value = getVariable(first)
   let place = first
   for (const name of rest) {
     if (value === undefined || value === null)
       throw new TypeError(`${place} is ${value} in the engine, so it has no ${name}`)
     owner = value
-    value = (value as Holder)[name]
+    value = (value as Properties)[name]
     place += `.${name}`
   }
   return { value, owner }

@@ -6,19 +6,19 @@
 import { Socket } from 'node:net'
 import { arch, hostname, platform } from 'node:os'
 import { parseArgs } from 'node:util'
-import { KIND, PROTOCOL, type ReadyBody } from '../message/message.ts'
+import { KIND, PROTOCOL_VERSION, type ReadyBody } from '../message/message.ts'
 import { NdArray } from '../message/nd-array.ts'
 import { MessageReader } from '../message/reader.ts'
 import { Table } from '../message/table.ts'
-import { say } from './answers.ts'
-import { callsOf } from './calls.ts'
+import { createCalls } from './calls.ts'
 import { CODE_FILE, silenceLoaderWarning } from './code.ts'
 import { provideGlobals } from './compiled.ts'
 import { Engine } from './engine.ts'
 import { exitWhenDone } from './exit.ts'
-import { tellMemory } from './memory.ts'
+import { reportMemory } from './memory.ts'
 import { reserveGlobals } from './namespace.ts'
-import { redirectPrints } from './prints.ts'
+import { redirectOutput } from './output.ts'
+import { sendToHost } from './replies.ts'
 import { task } from './task.ts'
 
 const { values: options } = parseArgs({
@@ -30,14 +30,14 @@ const { values: options } = parseArgs({
   },
 })
 
-const engine = new Engine(callsOf(options.files), Number(options.concurrency), Number(options.spin))
+const engine = new Engine(createCalls(options.files), Number(options.concurrency), Number(options.spin))
 const messages = new MessageReader()
 const host = new Socket({ fd: 3, readable: true, writable: false })
 
 silenceLoaderWarning()
 provideGlobals(CODE_FILE, { task, NdArray, Table })
 reserveGlobals()
-redirectPrints(() => engine.current)
+redirectOutput(() => engine.current)
 // Ignore an interrupt that arrives just after its task has finished
 process.on('SIGINT', () => {})
 host.on('data', (piece) => engine.receive(messages.read(piece)))
@@ -51,7 +51,7 @@ const info: ReadyBody = {
   host: hostname(),
   system: `${platform()} ${arch()}`,
   pid: process.pid,
-  protocol: PROTOCOL,
+  protocol: PROTOCOL_VERSION,
 }
-say({ kind: KIND.READY, task: 0, body: JSON.stringify(info) })
-tellMemory(performance.now())
+sendToHost({ kind: KIND.READY, task: 0, body: JSON.stringify(info) })
+reportMemory(performance.now())

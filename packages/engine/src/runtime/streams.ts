@@ -1,55 +1,59 @@
 // The generators behind `stream()`. A generator runs only when the program requests more items, so other
 // tasks can run in between.
 
+import { describeValue } from '../message/describe-value.ts'
 import { encodeText } from '../message/encode.ts'
 import { KIND } from '../message/message.ts'
-import { describe } from '../message/places.ts'
-import { say } from './answers.ts'
 import { isThenable } from './calling.ts'
-import { interruptibly } from './code.ts'
-import { explain } from './functions.ts'
+import { runInterruptibly } from './code.ts'
+import { explainError } from './functions.ts'
+import { sendToHost } from './replies.ts'
 import type { RunningTask } from './task.ts'
 
-type Steps = Iterator<unknown> | AsyncIterator<unknown>
+type AnyIterator = Iterator<unknown> | AsyncIterator<unknown>
 
 /** The limits for one `pull` request. */
-const [MOST_ITEMS, MOST_BYTES, LONGEST] = [32, 1_000_000, 5]
+const [MAX_PULL_ITEMS, MAX_PULL_BYTES, MAX_PULL_MS] = [32, 1_000_000, 5]
 
 /**
  * After this many consecutive short steps, a generator is called directly, because an interruptible script
  * costs 0.1 ms.
  */
-const [ENOUGH_STEPS, SHORT] = [100, 2]
+const [MIN_SHORT_STEPS, SHORT_STEP_MS] = [100, 2]
 
 interface OpenStream {
-  readonly steps: Steps
+  readonly iterator: AnyIterator
   readonly task: RunningTask
   /**
    * Stays true if a step was interrupted. Such a generator cannot be resumed, not even to run its `finally`.
    */
   isRunning: boolean
   /** The number of consecutive short steps. */
-  short: number
+  shortSteps: number
 }
 
 export class Streams {
   readonly #open = new Map<string, OpenStream>()
 
   open(key: string, source: unknown, task: RunningTask): void {
-    const all = (typeof source === 'object' ? source : null) as
+    const iterable = (typeof source === 'object' ? source : null) as
       | (Iterable<unknown> & Partial<AsyncIterable<unknown>>)
       | null
-    const steps = all?.[Symbol.asyncIterator]?.() ?? all?.[Symbol.iterator]?.()
-    if (steps === undefined) {
+    const iterator = iterable?.[Symbol.asyncIterator]?.() ?? iterable?.[Symbol.iterator]?.()
+    if (iterator === undefined) {
       const what =
-        all === null ? (source === null ? 'null' : `a value of type ${typeof source}`) : describe(all)
+        iterable === null
+          ? source === null
+            ? 'null'
+            : `a value of type ${typeof source}`
+          : describeValue(iterable)
       throw new TypeError(`stream() needs a generator, but the function returned ${what}`)
     }
-    this.#open.set(key, { steps, task, isRunning: false, short: 0 })
+    this.#open.set(key, { iterator, task, isRunning: false, shortSteps: 0 })
   }
 
   /** Returns a stream's task. The generator keeps one task object, although each request has a new number. */
-  taskOf(key: string): RunningTask | undefined {
+  getTask(key: string): RunningTask | undefined {
     return this.#open.get(key)?.task
   }
 
@@ -58,13 +62,13 @@ export class Streams {
     const stream = this.#open.get(key)
     if (stream === undefined) throw new Error('The engine does not have this stream')
     const { number } = stream.task
-    const end = performance.now() + LONGEST
-    for (let count = 0, bytes = 0; count < MOST_ITEMS && bytes < MOST_BYTES; count++) {
-      const { done, value } = await nextOf(stream)
+    const end = performance.now() + MAX_PULL_MS
+    for (let count = 0, bytes = 0; count < MAX_PULL_ITEMS && bytes < MAX_PULL_BYTES; count++) {
+      const { done, value } = await readNext(stream)
       if (done) return this.#open.delete(key)
       const frames: Uint8Array[] = []
       const body = encodeText(isThenable(value) ? await value : value, frames, 'item')
-      say({ kind: KIND.ITEM, task: number, body, frames })
+      sendToHost({ kind: KIND.ITEM, task: number, body, frames })
       bytes += frames.reduce((sum, frame) => sum + frame.length, body.length)
       if (performance.now() >= end) break
     }
@@ -76,25 +80,25 @@ export class Streams {
     if (stream === undefined) return
     this.#open.delete(key)
     stream.task.abort()
-    if (!stream.isRunning) await interruptibly(() => stream.steps.return?.())
+    if (!stream.isRunning) await runInterruptibly(() => stream.iterator.return?.())
     // An async generator returns only after its pending `await` settles, so do not wait for it
     else
       Promise.resolve()
-        .then(() => stream.steps.return?.())
+        .then(() => stream.iterator.return?.())
         .catch(() => {})
   }
 }
 
-async function nextOf(stream: OpenStream): Promise<IteratorResult<unknown>> {
+async function readNext(stream: OpenStream): Promise<IteratorResult<unknown>> {
   stream.isRunning = true
   try {
-    const step = await (stream.short >= ENOUGH_STEPS
-      ? timedStep(stream)
-      : interruptibly(() => timedStep(stream)))
+    const step = await (stream.shortSteps >= MIN_SHORT_STEPS
+      ? runTimedStep(stream)
+      : runInterruptibly(() => runTimedStep(stream)))
     stream.isRunning = false
     return step
   } catch (error) {
-    throw explain(error)
+    throw explainError(error)
   }
 }
 
@@ -102,9 +106,9 @@ async function nextOf(stream: OpenStream): Promise<IteratorResult<unknown>> {
  * Runs and times one step. The surrounding script is not timed, because on a busy machine it alone would make
  * every step look long.
  */
-function timedStep(stream: OpenStream): ReturnType<Steps['next']> {
+function runTimedStep(stream: OpenStream): ReturnType<AnyIterator['next']> {
   const start = performance.now()
-  const next = stream.steps.next()
-  stream.short = performance.now() - start < SHORT ? stream.short + 1 : 0
+  const next = stream.iterator.next()
+  stream.shortSteps = performance.now() - start < SHORT_STEP_MS ? stream.shortSteps + 1 : 0
   return next
 }

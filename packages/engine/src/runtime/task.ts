@@ -3,7 +3,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 
 /** The global through which the engine's runtime exposes the current task to any copy of this package. */
-const CURRENT = Symbol.for('czmq.engine.task')
+const CURRENT_TASK_KEY = Symbol.for('czmq.engine.task')
 
 /** The running task: its abort signal, and a way to report progress. */
 export interface Task {
@@ -31,7 +31,7 @@ export interface Task {
  * ```
  */
 export function task(): Task {
-  const current = (globalThis as { [CURRENT]?: () => Task | undefined })[CURRENT]?.()
+  const current = (globalThis as { [CURRENT_TASK_KEY]?: () => Task | undefined })[CURRENT_TASK_KEY]?.()
   if (current === undefined) throw new Error('task() was called outside of a task that an engine runs')
   return current
 }
@@ -43,7 +43,7 @@ export class RunningTask implements Task {
   readonly #report: (task: number, value: unknown) => void
   // Created lazily, because most tasks never read `signal`
   #controller: AbortController | null = null
-  #aborted = false
+  #isAborted = false
 
   constructor(number: number, report: (task: number, value: unknown) => void) {
     this.number = number
@@ -58,12 +58,12 @@ export class RunningTask implements Task {
   }
 
   get isAborted(): boolean {
-    return this.#aborted
+    return this.#isAborted
   }
 
   get signal(): AbortSignal {
     this.#controller ??= new AbortController()
-    if (this.#aborted) this.#controller.abort()
+    if (this.#isAborted) this.#controller.abort()
     return this.#controller.signal
   }
 
@@ -72,7 +72,7 @@ export class RunningTask implements Task {
   }
 
   abort(): void {
-    this.#aborted = true
+    this.#isAborted = true
     this.#controller?.abort()
   }
 }
@@ -80,25 +80,25 @@ export class RunningTask implements Task {
 /** Tracks the running task. With concurrent tasks, it uses AsyncLocalStorage to find the caller's task. */
 export class CurrentTask {
   readonly #storage: AsyncLocalStorage<RunningTask> | null
-  #only: RunningTask | undefined
+  #task: RunningTask | undefined
 
   /** @param concurrency the maximum number of concurrent tasks */
   constructor(concurrency: number) {
     this.#storage = concurrency > 1 ? new AsyncLocalStorage() : null
-    Object.defineProperty(globalThis, CURRENT, { value: () => this.get() })
+    Object.defineProperty(globalThis, CURRENT_TASK_KEY, { value: () => this.get() })
   }
 
   get(): RunningTask | undefined {
-    return this.#storage === null ? this.#only : this.#storage.getStore()
+    return this.#storage === null ? this.#task : this.#storage.getStore()
   }
 
   run<T>(task: RunningTask, work: () => T): T {
     if (this.#storage !== null) return this.#storage.run(task, work)
-    this.#only = task
+    this.#task = task
     return work()
   }
 
   end(): void {
-    this.#only = undefined
+    this.#task = undefined
   }
 }

@@ -1,32 +1,32 @@
 // The scheduler for one engine: tracks its jobs, decides when to send more, and handles their outcomes.
 
-import { type Spinner, spinnerFor } from '../common/spinner.ts'
+import { createSpinner, type Spinner } from '../common/spinner.ts'
 import type { Link } from '../links/link.ts'
 import {
-  ANSWERS,
   type DeathBody,
   type EngineInfo,
-  type Incoming,
+  type IncomingMessage,
   KIND,
+  MIN_PROTOCOL,
+  REPLY_KINDS,
   type ReadyBody,
-  SINCE,
 } from '../message/message.ts'
-import type { KnownFunction } from '../tasks/known.ts'
+import type { RegisteredFunction } from '../tasks/known.ts'
 import { EngineDied } from './errors.ts'
 import { IdleWaiters } from './idle-waiters.ts'
-import { Introductions } from './introductions.ts'
-import type { Job as AnyJob, Work as AnyWork, Home } from './job.ts'
-import { Lifetime, type Limits, warnOfOlderHost } from './lifetime.ts'
+import type { Job as AnyJob, JobSource as AnyJobSource, StreamOwner } from './job.ts'
+import { JobSources } from './job-sources.ts'
+import { Lifetime, type Limits, warnOfOutdatedHost } from './lifetime.ts'
 import { ProcessState, type Replacement } from './process-state.ts'
 import { type Process, Processes } from './processes.ts'
-import type { Sent } from './sent-jobs.ts'
-import { settleAnswered, settleLost } from './settle.ts'
+import { SentFunctions } from './sent-functions.ts'
+import type { SentJob } from './sent-jobs.ts'
+import { settleLost, settleWithReply } from './settle.ts'
 import { type Setup, SetupJob } from './setup.ts'
 import { Statistics } from './statistics.ts'
-import { Works } from './works.ts'
 
 export type Job = AnyJob<EngineQueue>
-export type Work = AnyWork<EngineQueue>
+export type JobSource = AnyJobSource<EngineQueue>
 
 export interface QueueSettings extends Limits {
   concurrency: number
@@ -38,7 +38,7 @@ export interface QueueSettings extends Limits {
 }
 
 /** The maximum number of jobs in flight per engine, however short they are. */
-const MOST = 512
+const MAX_JOBS_IN_FLIGHT = 512
 
 export class EngineQueue {
   readonly name: string
@@ -48,21 +48,21 @@ export class EngineQueue {
   readonly lifetime: Lifetime
   readonly protocol: number
   info: EngineInfo
-  readonly #process: ProcessState
+  readonly #processState: ProcessState
   readonly #processes: Processes<EngineQueue>
   readonly #startSuccessor: (number: number) => number
   readonly #link: Link
   readonly #setup: Setup | undefined
-  readonly #works = new Works<EngineQueue>(this, {
+  readonly #sources = new JobSources<EngineQueue>(this, {
     hasRoom: (ahead) => this.#hasRoom(ahead),
     send: (job) => this.#send(job),
   })
-  readonly #introductions = new Introductions()
+  readonly #sentFunctions = new SentFunctions()
   readonly #spinner: Spinner | null
   /**
    * The engine is not idle while its process is being replaced, because jobs may be waiting for the new one.
    */
-  readonly #idle = new IdleWaiters(() => this.pending === 0 && (this.#process.isReady || this.isGone))
+  readonly #idle = new IdleWaiters(() => this.pending === 0 && (this.#processState.isReady || this.isGone))
 
   constructor(
     link: Link,
@@ -72,7 +72,7 @@ export class EngineQueue {
     settings: QueueSettings,
   ) {
     this.#link = link
-    this.#process = new ProcessState(name)
+    this.#processState = new ProcessState(name)
     this.#startSuccessor = settings.startSuccessor
     this.name = name
     this.info = info
@@ -81,22 +81,22 @@ export class EngineQueue {
     this.concurrency = settings.concurrency
     this.lifetime = new Lifetime(settings)
     this.#setup = settings.setup
-    this.#spinner = spinnerFor(settings.spin)
+    this.#spinner = createSpinner(settings.spin)
     this.#processes = new Processes(link, number, {
       concurrency: this.concurrency,
       mustLoad: ({ uses }) =>
-        protocol >= SINCE.uses && uses !== null && this.#introductions.loading.has(uses.id),
+        protocol >= MIN_PROTOCOL.uses && uses !== null && this.#sentFunctions.loadingIds.has(uses.id),
     })
   }
 
   /** The jobs that were sent to the current process. */
-  get #sent(): ReadonlyMap<number, Sent<EngineQueue>> {
+  get #sent(): ReadonlyMap<number, SentJob<EngineQueue>> {
     return this.#processes.current.jobs.all
   }
 
   /** Prepares the first process. Rejects if `setup` fails. */
   start(): Promise<void> {
-    const ready = this.#process.whenReady()
+    const ready = this.#processState.whenReady()
     this.#prepare()
     return ready
   }
@@ -107,20 +107,20 @@ export class EngineQueue {
   }
 
   /** The current process, which owns any stream that is opened now. */
-  get home(): Home {
+  get currentProcess(): StreamOwner {
     return this.#processes.current
   }
 
   get isGone(): boolean {
-    return this.#process.isGone
+    return this.#processState.isGone
   }
 
   get loss(): Error | null {
-    return this.#process.loss
+    return this.#processState.lossError
   }
 
   get replacement(): Replacement | null {
-    return this.#process.replacement
+    return this.#processState.replacement
   }
 
   /** The estimated run time of the engine's jobs, in milliseconds. */
@@ -129,8 +129,8 @@ export class EngineQueue {
   }
 
   /** The number of jobs, plus the open streams that will send more requests. */
-  get commitments(): number {
-    return this.#sent.size + this.home.streams
+  get jobAndStreamCount(): number {
+    return this.#sent.size + this.currentProcess.streams
   }
 
   get pending(): number {
@@ -138,20 +138,21 @@ export class EngineQueue {
   }
 
   /** Adds a source of jobs. The engine takes jobs from its sources in turn. */
-  join(work: Work): void {
-    this.#works.all.add(work)
+  addSource(source: JobSource): void {
+    this.#sources.all.add(source)
   }
 
-  leave(work: Work): void {
-    this.#works.all.delete(work)
+  removeSource(source: JobSource): void {
+    this.#sources.all.delete(source)
   }
 
   /** Pulls jobs while the engine has capacity. Called whenever new jobs may be available. */
-  offer(): void {
+  pullJobs(): void {
     if (this.#processes.retired.size > 0) this.#serveRetired()
-    if (!this.#process.isReady || this.#process.isClosing || this.#sent.size >= MOST) return
-    const exceeded = this.#exceeded
-    if (exceeded === null) this.#works.sendJobs()
+    if (!this.#processState.isReady || this.#processState.isClosing || this.#sent.size >= MAX_JOBS_IN_FLIGHT)
+      return
+    const exceeded = this.#exceededLimit
+    if (exceeded === null) this.#sources.sendJobs()
     else this.#renew(`because of ${exceeded}`)
   }
 
@@ -159,70 +160,70 @@ export class EngineQueue {
    * Sends the stream requests for retired processes, which need not wait for the successor's setup or tasks.
    */
   #serveRetired(): void {
-    this.#works.sendRequests((home) => home !== this.home && home.death === null)
+    this.#sources.sendRequests((owner) => owner !== this.currentProcess && owner.death === null)
   }
 
   /**
    * The limit that the process has reached, or null. Open streams postpone it if the process cannot be
    * retired.
    */
-  get #exceeded(): keyof Limits | null {
-    const { exceeded } = this.lifetime
-    if (exceeded === null || this.home.streams === 0) return exceeded
-    if (this.protocol >= SINCE.successors) return this.#processes.canRetire ? exceeded : null
-    warnOfOlderHost(this.name, exceeded)
+  get #exceededLimit(): keyof Limits | null {
+    const { exceededLimit: exceeded } = this.lifetime
+    if (exceeded === null || this.currentProcess.streams === 0) return exceeded
+    if (this.protocol >= MIN_PROTOCOL.successors) return this.#processes.canRetire ? exceeded : null
+    warnOfOutdatedHost(this.name, exceeded)
     return null
   }
 
   /** Replaces or retires the process, once its only jobs are stream requests. */
   #renew(reason: string): void {
-    const home = this.#processes.current
+    const owner = this.#processes.current
     // Keep serving its streams, because a task may never end, or may wait for their reader
-    if (home.jobs.hasTasks) this.#works.sendRequests((each) => each === home)
-    else if (home.streams === 0) this.#replace(reason)
+    if (owner.jobs.hasTasks) this.#sources.sendRequests((each) => each === owner)
+    else if (owner.streams === 0) this.#replace(reason)
     else this.#retire(reason)
   }
 
   #retire(reason: string): void {
-    this.#process.retired(reason)
+    this.#processState.markRetired(reason)
     this.#processes.retire(this.#startSuccessor(this.number))
-    this.#introductions.clear()
+    this.#sentFunctions.clear()
     this.lifetime.reset()
     this.#serveRetired()
   }
 
   /** Releases a process from one of its streams, which has ended. */
-  release(home: Home): void {
-    if (home.death !== null) return
-    this.#processes.release(home)
-    this.offer()
+  release(owner: StreamOwner): void {
+    if (owner.death !== null) return
+    this.#processes.release(owner)
+    this.pullJobs()
   }
 
   #hasRoom(ahead: number): boolean {
     const { size } = this.#sent
-    if (this.#exceeded !== null) return false
+    if (this.#exceededLimit !== null) return false
     if (size < this.concurrency) return true
-    return size < MOST && this.load < ahead * this.concurrency && !this.lifetime.watchesMemory
+    return size < MAX_JOBS_IN_FLIGHT && this.load < ahead * this.concurrency && !this.lifetime.watchesMemory
   }
 
   #send(job: Job): void {
     if (job.uses !== null)
-      for (const message of this.#introductions.messagesFor(job.uses))
+      for (const message of this.#sentFunctions.prepareMessages(job.uses))
         this.#link.send({ ...message, engine: this.number })
-    this.lifetime.count(job.calls)
-    this.#process.hadCalls ||= job.kind === KIND.CALL
+    this.lifetime.countCalls(job.calls)
+    this.#processState.hadCalls ||= job.kind === KIND.CALL
     this.#processes.send(job)
     this.#spinner?.begin()
   }
 
   /** Lets the engine release a function that no task will use again. */
-  forget({ id }: KnownFunction): void {
-    for (const message of this.#introductions.forget(id)) this.#link.send({ ...message, engine: this.number })
+  forget({ id }: RegisteredFunction): void {
+    for (const message of this.#sentFunctions.forget(id)) this.#link.send({ ...message, engine: this.number })
   }
 
   /** Asks the host to pause or resume reading the engine's output. */
   pause(isPaused: boolean): void {
-    if (this.protocol < SINCE.uses || this.#process.isGone) return
+    if (this.protocol < MIN_PROTOCOL.uses || this.#processState.isGone) return
     for (const { number } of this.#processes.all)
       this.#link.send({ kind: KIND.PAUSE, task: 0, body: String(isPaused), engine: number })
   }
@@ -235,7 +236,7 @@ export class EngineQueue {
   /** Interrupts the running tasks, regardless of which caller started them. */
   interrupt(): void {
     for (const process of this.#processes.all)
-      if (process !== this.home || this.#process.isReady) this.#processes.interrupt(process)
+      if (process !== this.currentProcess || this.#processState.isReady) this.#processes.interrupt(process)
   }
 
   /** Resolves when the engine has finished all its jobs. */
@@ -244,8 +245,8 @@ export class EngineQueue {
   }
 
   /** Returns a task's name, for errors and output lines. */
-  nameOf(task: number): string | undefined {
-    return this.#processes.jobOf(task)?.name
+  getTaskName(task: number): string | undefined {
+    return this.#processes.findJob(task)?.name
   }
 
   /** Restarts the engine. Resolves when the new process is ready. */
@@ -254,102 +255,105 @@ export class EngineQueue {
     // Do not restart a successor that is still starting: the host gives up on an engine whose first process
     // exits before READY
     if (!this.#processes.isStarting) this.#replace('by restart()')
-    return this.#process.whenReady()
+    return this.#processState.whenReady()
   }
 
   #replace(reason: string): void {
-    this.#process.restarting(reason)
+    this.#processState.markRestarting(reason)
     this.#link.send({ kind: KIND.RESTART, task: 0, body: 'null', engine: this.number })
   }
 
   async close(): Promise<void> {
-    this.#process.isClosing = true
+    this.#processState.isClosing = true
     await Promise.all(this.#processes.all.map(({ number }) => this.#link.stop(number)))
   }
 
-  receive(message: Incoming): void {
+  receive(message: IncomingMessage): void {
     const { kind, task, frames } = message
     const process = this.#processes.get(message.engine)
-    if (ANSWERS.has(kind)) this.#answered(process, message)
-    else if (kind === KIND.REPORT || kind === KIND.ITEM) process.jobs.all.get(task)?.job.report(message)
-    else if (process !== this.home) {
-      if (kind === KIND.DIED) this.#retiredDied(process, JSON.parse(String(frames[0])))
-    } else if (kind === KIND.LOADED) this.#loaded(this.#sent.get(task)?.job.uses)
-    else if (kind === KIND.READY) this.#started(JSON.parse(String(frames[0])))
-    else if (kind === KIND.STATUS) this.#measured(Number(String(frames[0])))
-    else if (kind === KIND.DIED) this.#died(process, JSON.parse(String(frames[0])))
+    if (REPLY_KINDS.has(kind)) this.#handleReply(process, message)
+    else if (kind === KIND.REPORT || kind === KIND.ITEM) process.jobs.all.get(task)?.job.onReport(message)
+    else if (process !== this.currentProcess) {
+      if (kind === KIND.DIED) this.#handleRetiredExit(process, JSON.parse(String(frames[0])))
+    } else if (kind === KIND.LOADED) this.#handleLoaded(this.#sent.get(task)?.job.uses)
+    else if (kind === KIND.READY) this.#handleReady(JSON.parse(String(frames[0])))
+    else if (kind === KIND.STATUS) this.#handleStatus(Number(String(frames[0])))
+    else if (kind === KIND.DIED) this.#handleExit(process, JSON.parse(String(frames[0])))
   }
 
-  #retiredDied(process: Process<EngineQueue>, cause: DeathBody): void {
-    const death = this.#process.explained(cause)
-    this.#processes.died(process, death)
+  #handleRetiredExit(process: Process<EngineQueue>, cause: DeathBody): void {
+    const death = this.#processState.annotateDeath(cause)
+    this.#processes.recordDeath(process, death)
     if (!death.final) this.statistics.died++
     settleLost(process.jobs.takeAll(), death, this)
-    this.offer()
+    this.pullJobs()
     this.#idle.check()
   }
 
-  #measured(bytes: number): void {
+  #handleStatus(bytes: number): void {
     this.statistics.memory = bytes
-    this.lifetime.checkSize(bytes, !this.#process.isReady && !this.#process.isEnding)
+    this.lifetime.checkInitialMemory(bytes, !this.#processState.isReady && !this.#processState.isEnding)
   }
 
-  #loaded(uses: KnownFunction | null | undefined): void {
-    if (uses) this.#introductions.loading.delete(uses.id)
-    this.#processes.current.jobs.watch()
+  #handleLoaded(uses: RegisteredFunction | null | undefined): void {
+    if (uses) this.#sentFunctions.loadingIds.delete(uses.id)
+    this.#processes.current.jobs.startTimers()
   }
 
-  #started({ protocol: _, ...info }: ReadyBody): void {
+  #handleReady({ protocol: _, ...info }: ReadyBody): void {
     this.info = info
     this.#processes.isStarting = false
     this.#prepare()
   }
 
   #prepare(): void {
-    if (this.#setup === undefined) this.#ready()
+    if (this.#setup === undefined) this.#markReady()
     else
       this.#send(
-        new SetupJob(this.#setup, (error) => (error === null ? this.#ready() : this.#setupFailed(error))),
+        new SetupJob(this.#setup, (error) =>
+          error === null ? this.#markReady() : this.#handleSetupFailure(error),
+        ),
       )
   }
 
-  #ready(): void {
-    this.#process.ready()
-    this.offer()
+  #markReady(): void {
+    this.#processState.markReady()
+    this.pullJobs()
     this.#idle.check()
   }
 
   /** Replaces or closes a process whose setup failed, so that it never receives tasks. */
-  #setupFailed(error: Error): void {
-    if (this.#process.isEnding) return
+  #handleSetupFailure(error: Error): void {
+    if (this.#processState.isEnding) return
     // Close asynchronously, because the host may be in the middle of reporting a death
-    if (!this.#process.setupFailed(error)) queueMicrotask(() => void this.close())
+    if (!this.#processState.recordSetupFailure(error)) queueMicrotask(() => void this.close())
     else if (!(error instanceof EngineDied)) this.#replace('after its setup failed')
   }
 
-  #answered(process: Process<EngineQueue>, message: Incoming): void {
+  #handleReply(process: Process<EngineQueue>, message: IncomingMessage): void {
     const sent = process.jobs.take(message.task)
     if (sent === undefined) return
     this.#spinner?.end()
     if (this.#sent.size > 0) this.#spinner?.begin()
-    if (this.#process.isReady && process === this.home) this.lifetime.measure(this.statistics.memory)
-    settleAnswered(sent, message, this)
-    process.jobs.watch()
-    this.offer()
+    if (this.#processState.isReady && process === this.currentProcess)
+      this.lifetime.recordMemory(this.statistics.memory)
+    settleWithReply(sent, message, this)
+    process.jobs.startTimers()
+    this.pullJobs()
     this.#idle.check()
   }
 
-  #died(process: Process<EngineQueue>, cause: DeathBody): void {
+  #handleExit(process: Process<EngineQueue>, cause: DeathBody): void {
     this.#spinner?.end()
-    this.#introductions.clear()
+    this.#sentFunctions.clear()
     this.lifetime.reset()
-    if (!this.#process.isEnding) this.statistics.died++
-    this.#process.died(cause, (death) => {
-      this.#processes.died(process, death)
+    if (!this.#processState.isEnding) this.statistics.died++
+    this.#processState.recordDeath(cause, (death) => {
+      this.#processes.recordDeath(process, death)
       settleLost(process.jobs.takeAll(), death, this)
     })
     if (cause.final) {
-      for (const work of [...this.#works.all]) work.left()
+      for (const source of [...this.#sources.all]) source.onEngineLeft()
       this.#processes.stopRetired()
     }
     this.#idle.check()

@@ -19,7 +19,7 @@ export class TaskError extends Error {
   /** @internal */
   constructor(body: ErrorBody, engine: string, origin: Origin, item?: number) {
     const { type, message, stack, code, fields = {}, cause, errors } = body
-    const inner = (each: ErrorBody) => new TaskError(each, engine, UNKNOWN, item)
+    const inner = (each: ErrorBody) => new TaskError(each, engine, UNKNOWN_ORIGIN, item)
     super(message || type, cause && { cause: inner(cause) })
     this.#body = body
     this.type = type
@@ -30,7 +30,7 @@ export class TaskError extends Error {
     // Show both stacks: where the error was thrown, and where the program called the task
     const thrown = stack?.trimEnd() ?? `${type}: ${message}`
     const where = item === undefined ? engine : `${engine} for item ${item}`
-    this.stack = `${thrown}\n    in the engine ${where}, called${callersOf(origin)}`
+    this.stack = `${thrown}\n    in the engine ${where}, called${formatCallers(origin)}`
   }
 
   /**
@@ -71,64 +71,68 @@ export interface Origin {
  * The maximum number of pending tasks that capture a stack. Capturing adds about 50% to the cost of a short
  * task.
  */
-const MOST_STACKS = 100
-const UNKNOWN: Origin = {}
-const NO_CALLERS = ' by the program'
-let open = 0
+const MAX_CAPTURED_STACKS = 100
+const UNKNOWN_ORIGIN: Origin = {}
+const NO_CALLERS_SUFFIX = ' by the program'
+let pendingTasks = 0
 
 /**
  * Captures the call site of a task.
  *
  * @param above the function whose caller is the top frame
  */
-export function originOf(above: (...args: never[]) => unknown): Origin {
-  if (open >= MOST_STACKS) return UNKNOWN
+export function captureOrigin(above: (...args: never[]) => unknown): Origin {
+  if (pendingTasks >= MAX_CAPTURED_STACKS) return UNKNOWN_ORIGIN
   const origin: Origin = {}
   Error.captureStackTrace(origin, above)
   return origin
 }
 
 /** For functions faster than this, capturing a stack would be a large part of the call's cost. */
-const SHORT = 0.1
-const calls = new WeakMap<object, number>()
+const SHORT_CALL_MS = 0.1
+const callCounts = new WeakMap<object, number>()
 
 /** Captures the call site of a function call. For a short function, only the first calls capture one. */
-export function originOfCall(uses: { usual: number | null }, above: (...args: never[]) => unknown): Origin {
-  if (uses.usual === null || uses.usual > SHORT) return originOf(above)
-  const count = calls.get(uses) ?? 0
-  if (count === MOST_STACKS) return UNKNOWN
-  calls.set(uses, count + 1)
-  return originOf(above)
+export function captureCallOrigin(
+  uses: { averageMs: number | null },
+  above: (...args: never[]) => unknown,
+): Origin {
+  if (uses.averageMs === null || uses.averageMs > SHORT_CALL_MS) return captureOrigin(above)
+  const count = callCounts.get(uses) ?? 0
+  if (count === MAX_CAPTURED_STACKS) return UNKNOWN_ORIGIN
+  callCounts.set(uses, count + 1)
+  return captureOrigin(above)
 }
 
 /**
  * Adds the async stack to the error of a task that has no captured call site. V8 provides it at no upfront
  * cost.
  */
-export function withAwaiters(error: unknown): unknown {
-  if (!(error instanceof TaskError) || !error.stack?.endsWith(NO_CALLERS)) return error
+export function addAsyncStack(error: unknown): unknown {
+  if (!(error instanceof TaskError) || !error.stack?.endsWith(NO_CALLERS_SUFFIX)) return error
   const { stack = '' } = new Error()
   const awaiters = stack.split('\n').filter((line) => /^\s+at async /.test(line))
-  error.stack = error.stack.slice(0, -NO_CALLERS.length) + callersOf({ stack: awaiters.join('\n') })
+  error.stack =
+    error.stack.slice(0, -NO_CALLERS_SUFFIX.length) + formatCallers({ stack: awaiters.join('\n') })
   return error
 }
 
 /** Updates the number of pending tasks. */
-export function countOpen(change: 1 | -1): void {
-  open += change
+export function countPending(change: 1 | -1): void {
+  pendingTasks += change
 }
 
 /** Matches this package's stack frames, which are hidden from users. */
-const OWN_FRAME = /[/\\](?:packages[/\\]engine[/\\]src|@czmq[/\\]engine[/\\]dist)[/\\]/
+const INTERNAL_FRAME = /[/\\](?:packages[/\\]engine[/\\]src|@czmq[/\\]engine[/\\]dist)[/\\]/
 
-function callersOf({ stack = '' }: Origin): string {
-  const lines = stack.split('\n').filter((line) => /^\s+at /.test(line) && !OWN_FRAME.test(line))
-  return lines.length > 0 ? `\n${lines.join('\n')}` : NO_CALLERS
+function formatCallers({ stack = '' }: Origin): string {
+  const lines = stack.split('\n').filter((line) => /^\s+at /.test(line) && !INTERNAL_FRAME.test(line))
+  return lines.length > 0 ? `\n${lines.join('\n')}` : NO_CALLERS_SUFFIX
 }
 
 /** Replaces an error's stack, which shows this package's internals, with the task's call site. */
-export function calledFrom<E extends Error>(error: E, origin: Origin): E {
-  if (origin.stack !== undefined) error.stack = `${error}${callersOf(origin)}`
+export function setCallSite<E extends Error>(error: E, origin: Origin): E {
+  if (origin.stack !== undefined) error.stack = `${error}${formatCallers(origin)}`
   return error
 }
 
@@ -136,7 +140,7 @@ export function calledFrom<E extends Error>(error: E, origin: Origin): E {
  * Returns the stderr line that best explains an exit. After a fatal error, Node.js prints its version or a
  * native stack, which is skipped.
  */
-function lastWords(output: string): string | undefined {
+function findExitReason(output: string): string | undefined {
   const lines = output.split('\n')
   const last = lines.at(-1)
   if (last === undefined || !/^Node\.js v|^\s*\d+: 0x/.test(last)) return last
@@ -161,7 +165,7 @@ export class EngineDied extends Error {
     { signal, exitCode, output, problem }: Omit<DeathBody, 'final' | 'begun'>,
   ) {
     const how = signal === null ? `ended with exit code ${exitCode}` : `was ended by ${signal}`
-    const last = lastWords(output)
+    const last = findExitReason(output)
     super(
       problem === undefined
         ? `The engine ${engine} ${how} during ${task}${last ? `: ${last}` : ''}`

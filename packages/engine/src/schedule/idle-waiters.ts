@@ -1,7 +1,7 @@
 // Tracks the callers that wait for an engine to become idle.
 
 import { onAbort } from '../common/on-abort.ts'
-import { abortReason } from './stop-reasons.ts'
+import { getAbortReason } from './stop-reasons.ts'
 
 export class IdleWaiters {
   readonly #waiting: (() => void)[] = []
@@ -13,9 +13,9 @@ export class IdleWaiters {
 
   wait(signal?: AbortSignal): Promise<void> {
     return new Promise((resolve, reject) => {
-      if (signal?.aborted) return reject(abortReason(signal))
+      if (signal?.aborted) return reject(getAbortReason(signal))
       if (this.#isIdle()) return resolve()
-      const forget = signal && onAbort(signal, () => reject(abortReason(signal)))
+      const forget = signal && onAbort(signal, () => reject(getAbortReason(signal)))
       this.#waiting.push(() => {
         forget?.()
         resolve()

@@ -1,10 +1,10 @@
 // The interfaces between engines and their sources of work.
 
-import type { DeathBody, Incoming } from '../message/message.ts'
-import type { KnownFunction } from '../tasks/known.ts'
+import type { DeathBody, IncomingMessage } from '../message/message.ts'
+import type { RegisteredFunction } from '../tasks/known.ts'
 
 /** An engine process, as seen by the streams that it owns. */
-export interface Home {
+export interface StreamOwner {
   /** The link's number for the process. */
   readonly number: number
   /** The number of its open streams. */
@@ -21,35 +21,35 @@ export interface Job<Engine> {
   readonly body: string
   readonly frames: readonly Uint8Array[]
   /** The function that the job calls; null for a built-in call. */
-  readonly uses: KnownFunction | null
+  readonly uses: RegisteredFunction | null
   /** The number of times the job calls the function. */
   readonly calls: number
   /** The estimated run time in milliseconds; Infinity if unknown. */
-  readonly expected: number
+  readonly estimatedMs: number
   /** The maximum run time in milliseconds. */
   readonly timeout: number | undefined
   /** For a request of an open stream, the process that holds the generator. */
-  readonly home?: Home | null
+  readonly owner?: StreamOwner | null
   /** Handles the reply: VALUE, VALUES or ERROR. */
-  answered(message: Incoming, engine: Engine): void
+  onReply(message: IncomingMessage, engine: Engine): void
   /** Handles a REPORT or ITEM message. */
-  report(message: Incoming): void
+  onReport(message: IncomingMessage): void
   /** Called when the job has stopped after being cancelled. */
-  stopped(reason: unknown, engine: Engine): void
+  onStopped(reason: unknown, engine: Engine): void
   /** Called if the engine died after the job may have started. */
-  died(death: Omit<DeathBody, 'begun'>, engine: Engine): void
+  onEngineDeath(death: Omit<DeathBody, 'begun'>, engine: Engine): void
   /** Called if the engine died before the job started, so that another engine can take it. */
-  returned(): void
+  onReturned(): void
 }
 
 /** A source of jobs: a map or a task queue. */
-export interface Work<Engine> {
+export interface JobSource<Engine> {
   /** How many milliseconds of work an engine is sent in advance. */
   readonly ahead: number
   /** Returns the next job for an engine, or null if none is available now. */
   next(engine: Engine): Job<Engine> | null
   /** Returns the next stream request whose process satisfies the predicate. */
-  nextRequest?(engine: Engine, isWanted: (home: Home) => boolean): Job<Engine> | null
+  nextRequest?(engine: Engine, isWanted: (owner: StreamOwner) => boolean): Job<Engine> | null
   /** Called when an engine stops taking jobs. Fails the jobs that no remaining engine can run. */
-  left(): void
+  onEngineLeft(): void
 }

@@ -1,19 +1,19 @@
-import type { KnownFunction } from '../tasks/known.ts'
+import type { RegisteredFunction } from '../tasks/known.ts'
 import type { EngineQueue } from './engine-queue.ts'
-import { olderHost } from './task-error.ts'
+import { createOutdatedHostError } from './task-error.ts'
 
-const NAMES = { node: 'JavaScript', python: 'Python' } as const
+const LANGUAGE_NAMES = { node: 'JavaScript', python: 'Python' } as const
 
 /** Returns whether an engine runs the function's language. */
-export function speaks(uses: KnownFunction | null, { language }: EngineQueue): boolean {
+export function supportsLanguage(uses: RegisteredFunction | null, { language }: EngineQueue): boolean {
   return uses?.language === undefined || uses.language === language
 }
 
 /** Returns whether an engine is alive, runs the function's language, and supports its binding. */
-export function canRun(uses: KnownFunction | null, engineQueue: EngineQueue): boolean {
+export function canRun(uses: RegisteredFunction | null, engineQueue: EngineQueue): boolean {
   return (
     !engineQueue.isGone &&
-    speaks(uses, engineQueue) &&
+    supportsLanguage(uses, engineQueue) &&
     (uses?.binding === undefined || engineQueue.protocol >= uses.binding.protocol)
   )
 }
@@ -23,10 +23,14 @@ export function canRun(uses: KnownFunction | null, engineQueue: EngineQueue): bo
  *
  * @param engineQueues the engines in the pool, including those that have exited
  */
-export function noEngine(uses: KnownFunction | null, engineQueues: Iterable<EngineQueue>): Error {
+export function createNoEngineError(
+  uses: RegisteredFunction | null,
+  engineQueues: Iterable<EngineQueue>,
+): Error {
   const all = [...engineQueues]
-  const older = all.find((each) => !each.isGone && speaks(uses, each))
-  if (older !== undefined && uses?.binding !== undefined) return olderHost(older.name, uses.binding.feature)
+  const older = all.find((each) => !each.isGone && supportsLanguage(uses, each))
+  if (older !== undefined && uses?.binding !== undefined)
+    return createOutdatedHostError(older.name, uses.binding.feature)
   if (all.every(({ isGone }) => isGone) || uses?.language === undefined) {
     const cause = all.map(({ loss }) => loss).find((loss) => loss !== null)
     const text = 'There are no engines: they were closed or removed, or have died and could not be replaced'
@@ -37,6 +41,6 @@ export function noEngine(uses: KnownFunction | null, engineQueues: Iterable<Engi
       ? "Give Python engines a function of python('…') or of a module"
       : "Start engines with { language: 'python' }"
   return new TypeError(
-    `${uses.name} is in ${NAMES[uses.language]}, which none of these engines runs. ${advice}`,
+    `${uses.name} is in ${LANGUAGE_NAMES[uses.language]}, which none of these engines runs. ${advice}`,
   )
 }

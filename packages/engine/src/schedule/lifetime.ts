@@ -5,7 +5,7 @@ export interface Limits {
 }
 
 /** The values of `maxMemory` that have already caused a warning. */
-const warned = new Set<number>()
+const warnedLimits = new Set<number>()
 
 let hasWarnedOfHost = false
 
@@ -13,7 +13,7 @@ let hasWarnedOfHost = false
  * Warns once that open streams postpone a replacement, because the host cannot run a successor beside the
  * process.
  */
-export function warnOfOlderHost(engine: string, limit: keyof Limits): void {
+export function warnOfOutdatedHost(engine: string, limit: keyof Limits): void {
   if (hasWarnedOfHost) return
   hasWarnedOfHost = true
   process.emitWarning(
@@ -40,22 +40,22 @@ export class Lifetime {
   }
 
   /** The maximum number of items in the next batch. */
-  get longestList(): number {
+  get maxBatchLength(): number {
     return this.watchesMemory ? 1 : Math.max(1, this.#maxTasks - this.#calls)
   }
 
   /** The limit that the process has reached, or null. */
-  get exceeded(): keyof Limits | null {
+  get exceededLimit(): keyof Limits | null {
     if (this.#calls >= this.#maxTasks) return 'maxTasks'
     return this.#isTooLarge ? 'maxMemory' : null
   }
 
-  count(calls: number): void {
+  countCalls(calls: number): void {
     this.#calls += calls
   }
 
   /** @param bytes the process's memory use after a task */
-  measure(bytes: number): void {
+  recordMemory(bytes: number): void {
     if (this.#maxMemory !== undefined) this.#isTooLarge = bytes > this.#maxMemory
   }
 
@@ -64,12 +64,12 @@ export class Lifetime {
    *
    * @param isPreparing whether its setup is still running
    */
-  checkSize(bytes: number, isPreparing: boolean): void {
+  checkInitialMemory(bytes: number, isPreparing: boolean): void {
     const limit = this.#maxMemory
     const isNew = this.#isNew || isPreparing
     this.#isNew = false
-    if (!isNew || limit === undefined || bytes <= limit || warned.has(limit)) return
-    warned.add(limit)
+    if (!isNew || limit === undefined || bytes <= limit || warnedLimits.has(limit)) return
+    warnedLimits.add(limit)
     process.emitWarning(
       `maxMemory is ${limit} bytes, but a new engine already takes ${bytes}. So it is replaced after each task. Raise maxMemory, which counts bytes`,
     )

@@ -1,5 +1,5 @@
 import { anySignal } from '../common/any-signal.ts'
-import { checkNames, type OptionNames } from '../common/option-names.ts'
+import { checkOptionNames, type OptionNames } from '../common/option-names.ts'
 
 /** The options for running tasks. */
 export interface TaskOptions {
@@ -61,13 +61,13 @@ const MAP_OPTIONS: OptionNames<MapOptions> = {
 
 /** @throws TypeError or RangeError if an option is invalid */
 export function checkTaskOptions(options: TaskOptions): void {
-  checkNames(options, TASK_OPTIONS)
+  checkOptionNames(options, TASK_OPTIONS)
   checkValues(options)
 }
 
 /** @throws TypeError or RangeError if an option is invalid */
 export function checkMapOptions(options: MapOptions): void {
-  checkNames(options, MAP_OPTIONS)
+  checkOptionNames(options, MAP_OPTIONS)
   if (options.args !== undefined && !Array.isArray(options.args))
     throw new TypeError('args must be an array of further arguments, such as [factor]')
   checkValues(options)
@@ -84,19 +84,19 @@ function checkValues(options: MapOptions): void {
 
 function checkNumber(name: 'timeout' | 'retries' | 'window' | 'ahead', value: unknown): void {
   if (value === undefined) return
-  const least = name === 'window' || name === 'timeout' ? 1 : 0
+  const minimum = name === 'window' || name === 'timeout' ? 1 : 0
   const isCount = name === 'window' || name === 'retries'
   if (typeof value !== 'number' || Number.isNaN(value)) throw new TypeError(`${name} must be a number`)
-  if (value < least || (isCount && value !== Number.POSITIVE_INFINITY && !Number.isInteger(value)))
+  if (value < minimum || (isCount && value !== Number.POSITIVE_INFINITY && !Number.isInteger(value)))
     throw new RangeError(
-      `${name} must be ${isCount ? 'a whole number' : 'a number'} of at least ${least}, not ${value}`,
+      `${name} must be ${isCount ? 'a whole number' : 'a number'} of at least ${minimum}, not ${value}`,
     )
 }
 
 /** Merges two sets of options. `more` takes precedence, except that either signal cancels the tasks. */
-export function combined<Options extends TaskOptions>(options: TaskOptions, more: Options): Options {
+export function mergeOptions<Options extends TaskOptions>(options: TaskOptions, more: Options): Options {
   const signals = [options.signal, more.signal].filter((signal) => signal !== undefined)
-  const both = { ...options, ...more }
-  if (signals.length > 0) both.signal = signals.length === 1 ? signals[0] : anySignal(...signals)
-  return both
+  const merged = { ...options, ...more }
+  if (signals.length > 0) merged.signal = signals.length === 1 ? signals[0] : anySignal(...signals)
+  return merged
 }

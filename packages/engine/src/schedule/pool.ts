@@ -1,10 +1,10 @@
 // A set of engines that share work. Engines can be added and removed while work is running.
 
-import type { EngineQueue, Work } from './engine-queue.ts'
+import type { EngineQueue, JobSource } from './engine-queue.ts'
 
 export class Pool {
   readonly #engineQueues = new Set<EngineQueue>()
-  readonly #works = new Set<Work>()
+  readonly #sources = new Set<JobSource>()
 
   get engineQueues(): ReadonlySet<EngineQueue> {
     return this.#engineQueues
@@ -12,43 +12,43 @@ export class Pool {
 
   add(engineQueue: EngineQueue): void {
     this.#engineQueues.add(engineQueue)
-    for (const work of this.#works) engineQueue.join(work)
-    engineQueue.offer()
+    for (const source of this.#sources) engineQueue.addSource(source)
+    engineQueue.pullJobs()
   }
 
   remove(engineQueue: EngineQueue): void {
     this.#engineQueues.delete(engineQueue)
-    for (const work of [...this.#works]) {
-      engineQueue.leave(work)
-      work.left()
+    for (const source of [...this.#sources]) {
+      engineQueue.removeSource(source)
+      source.onEngineLeft()
     }
   }
 
-  begin(work: Work): void {
-    this.#works.add(work)
-    for (const engineQueue of this.#engineQueues) engineQueue.join(work)
-    this.offer()
+  addSource(source: JobSource): void {
+    this.#sources.add(source)
+    for (const engineQueue of this.#engineQueues) engineQueue.addSource(source)
+    this.offerJobs()
   }
 
-  end(work: Work): void {
-    this.#works.delete(work)
-    for (const engineQueue of this.#engineQueues) engineQueue.leave(work)
+  removeSource(source: JobSource): void {
+    this.#sources.delete(source)
+    for (const engineQueue of this.#engineQueues) engineQueue.removeSource(source)
   }
 
   /** Offers new jobs to the engines, starting with the least busy one. */
-  offer(): void {
-    const first = this.#leastBusy()
-    first?.offer()
-    for (const engineQueue of this.#engineQueues) if (engineQueue !== first) engineQueue.offer()
+  offerJobs(): void {
+    const first = this.#findLeastBusy()
+    first?.pullJobs()
+    for (const engineQueue of this.#engineQueues) if (engineQueue !== first) engineQueue.pullJobs()
   }
 
-  #leastBusy(): EngineQueue | undefined {
+  #findLeastBusy(): EngineQueue | undefined {
     let least: EngineQueue | undefined
     for (const engineQueue of this.#engineQueues) {
       if (
         least === undefined ||
         engineQueue.load < least.load ||
-        (engineQueue.load === least.load && engineQueue.commitments < least.commitments)
+        (engineQueue.load === least.load && engineQueue.jobAndStreamCount < least.jobAndStreamCount)
       )
         least = engineQueue
     }

@@ -12,10 +12,10 @@ export interface Replacement {
 }
 
 /** The reason given for tasks that were lost because the program closed the engine. */
-const CLOSED = 'It was closed before the task finished: await results before close()'
+const CLOSED_MESSAGE = 'It was closed before the task finished: await results before close()'
 
 /** The number of consecutive `setup` failures in replacements after which the engine is given up. */
-const SETUP_TRIES = 3
+const MAX_SETUP_ATTEMPTS = 3
 
 export class ProcessState {
   isReady = false
@@ -23,7 +23,7 @@ export class ProcessState {
   isGone = false
   hadCalls = false
   /** The reason why the engine was lost; null if it is alive or was closed. */
-  loss: Error | null = null
+  lossError: Error | null = null
   /** The most recent replacement; null while the first process is running. */
   replacement: Replacement | null = null
   readonly #name: string
@@ -49,29 +49,29 @@ export class ProcessState {
     })
   }
 
-  ready(): void {
+  markReady(): void {
     this.isReady = true
     this.#failedSetups = 0
     for (const { resolve } of this.#waiting.splice(0)) resolve()
   }
 
-  restarting(reason: string): void {
+  markRestarting(reason: string): void {
     this.isReady = false
     this.#restartReason = reason
   }
 
   /** Records that a successor takes over, while the old process keeps running. */
-  retired(reason: string): void {
+  markRetired(reason: string): void {
     this.isReady = false
     this.replacement = { reason, hadCalls: this.hadCalls }
   }
 
   /** Records a failed setup, and returns whether to try another process. */
-  setupFailed(error: Error): boolean {
-    if (this.replacement !== null && ++this.#failedSetups < SETUP_TRIES) return true
-    this.loss = new Error(`The setup of ${this.#name} failed: ${error.message}`, { cause: error })
+  recordSetupFailure(error: Error): boolean {
+    if (this.replacement !== null && ++this.#failedSetups < MAX_SETUP_ATTEMPTS) return true
+    this.lossError = new Error(`The setup of ${this.#name} failed: ${error.message}`, { cause: error })
     // Warn, because the other engines may take all tasks, and then no error would report the loss
-    if (this.replacement !== null) process.emitWarning(`${this.loss.message}. The engine is given up`)
+    if (this.replacement !== null) process.emitWarning(`${this.lossError.message}. The engine is given up`)
     this.#reject(error)
     return false
   }
@@ -82,12 +82,16 @@ export class ProcessState {
    * @param settle settles the process's jobs. It is called while `isEnding` still shows whether the exit was
    *   requested
    */
-  died(cause: DeathBody, settle: (death: DeathBody) => void): void {
-    const death = this.explained(cause)
+  recordDeath(cause: DeathBody, settle: (death: DeathBody) => void): void {
+    const death = this.annotateDeath(cause)
     this.isReady = false
     this.isGone = death.final
     if (death.final && !this.isClosing)
-      this.loss ??= new EngineDied(death.begun === null ? 'its connection' : 'its start', this.#name, death)
+      this.lossError ??= new EngineDied(
+        death.begun === null ? 'its connection' : 'its start',
+        this.#name,
+        death,
+      )
     const how =
       death.signal === null ? `ended with exit code ${death.exitCode}` : `was ended by ${death.signal}`
     this.replacement = {
@@ -100,8 +104,8 @@ export class ProcessState {
   }
 
   /** Adds "closed" as the reason for a death if the program is closing the engine. */
-  explained(cause: DeathBody): DeathBody {
-    return this.isClosing ? { problem: CLOSED, ...cause } : cause
+  annotateDeath(cause: DeathBody): DeathBody {
+    return this.isClosing ? { problem: CLOSED_MESSAGE, ...cause } : cause
   }
 
   #reject(error: Error): void {

@@ -2,13 +2,13 @@
 // `maxMemory` with open streams is retired: a successor takes the tasks, and the retired process exits after
 // its last stream. Making new tasks wait instead would deadlock a program that reads two streams in lockstep.
 
-import { MOST_RETIRED } from '../host/options.ts'
+import { MAX_RETIRED_PROCESSES } from '../host/options.ts'
 import type { Link } from '../links/link.ts'
-import { type DeathBody, KIND, TIMED_OUT } from '../message/message.ts'
-import type { Home, Job } from './job.ts'
-import { type Sent, SentJobs } from './sent-jobs.ts'
+import { type DeathBody, KIND, TIMEOUT_CANCEL_BODY } from '../message/message.ts'
+import type { Job, StreamOwner } from './job.ts'
+import { type SentJob, SentJobs } from './sent-jobs.ts'
 
-export interface Process<Engine> extends Home {
+export interface Process<Engine> extends StreamOwner {
   readonly jobs: SentJobs<Engine>
 }
 
@@ -35,7 +35,7 @@ export class Processes<Engine> {
   constructor(link: Link, number: number, settings: ProcessSettings<Engine>) {
     this.#link = link
     this.#settings = settings
-    this.current = this.#newProcess(number)
+    this.current = this.#createProcess(number)
   }
 
   get all(): Process<Engine>[] {
@@ -50,7 +50,7 @@ export class Processes<Engine> {
   }
 
   get canRetire(): boolean {
-    return this.retired.size < MOST_RETIRED
+    return this.retired.size < MAX_RETIRED_PROCESSES
   }
 
   /** Returns the retired process with this number, or else the current process. */
@@ -64,12 +64,12 @@ export class Processes<Engine> {
    */
   send(job: Job<Engine>): void {
     const task = ++lastTask
-    const { number: engine, jobs } = job.home?.death === null ? this.get(job.home.number) : this.current
+    const { number: engine, jobs } = job.owner?.death === null ? this.get(job.owner.number) : this.current
     jobs.add(task, job)
     this.#link.send({ kind: job.kind, task, body: job.body, frames: job.frames, engine })
   }
 
-  jobOf(task: number): Job<Engine> | undefined {
+  findJob(task: number): Job<Engine> | undefined {
     return this.all.find(({ jobs }) => jobs.all.has(task))?.jobs.all.get(task)?.job
   }
 
@@ -78,22 +78,22 @@ export class Processes<Engine> {
       for (const [task, sent] of jobs.all) if (sent.job === job) this.#cancel(number, task, sent, error)
   }
 
-  #cancel(engine: number, task: number, sent: Sent<Engine>, error: unknown): void {
+  #cancel(engine: number, task: number, sent: SentJob<Engine>, error: unknown): void {
     if (sent.reason !== null) return
     sent.reason = { error }
-    const body = error instanceof DOMException && error.name === 'TimeoutError' ? TIMED_OUT : 'null'
+    const body = error instanceof DOMException && error.name === 'TimeoutError' ? TIMEOUT_CANCEL_BODY : 'null'
     this.#link.send({ kind: KIND.CANCEL, task, body, engine })
   }
 
   interrupt({ number, jobs }: Process<Engine>): void {
     if (jobs.all.size === 0) return
-    for (const sent of jobs.all.values()) sent.isExposed = true
+    for (const sent of jobs.all.values()) sent.mayBeInterrupted = true
     this.#link.send({ kind: KIND.INTERRUPT, task: 0, body: 'null', engine: number })
   }
 
   /** Records that a stream has ended. A retired process is stopped after its last stream. */
-  release(home: Home): void {
-    if (--home.streams === 0 && home !== this.current) void this.#link.stop(home.number)
+  release(owner: StreamOwner): void {
+    if (--owner.streams === 0 && owner !== this.current) void this.#link.stop(owner.number)
   }
 
   stopRetired(): void {
@@ -103,7 +103,7 @@ export class Processes<Engine> {
   /** @param successor the link's number for the process that takes over */
   retire(successor: number): void {
     this.retired.set(this.current.number, this.current)
-    this.current = this.#newProcess(successor)
+    this.current = this.#createProcess(successor)
     this.isStarting = true
   }
 
@@ -111,20 +111,20 @@ export class Processes<Engine> {
    * Records that a process has exited. Unless the death is final, the host starts another under the same
    * number.
    */
-  died(process: Process<Engine>, death: DeathBody): void {
+  recordDeath(process: Process<Engine>, death: DeathBody): void {
     process.death ??= death
-    if (process === this.current) this.current = this.#newProcess(process.number)
+    if (process === this.current) this.current = this.#createProcess(process.number)
     else if (death.final) this.retired.delete(process.number)
     // A retired process needs no replacement. Stop it asynchronously, because the host is still reporting the
     // death
     else queueMicrotask(() => void this.#link.stop(process.number))
   }
 
-  #newProcess(number: number): Process<Engine> {
+  #createProcess(number: number): Process<Engine> {
     const { concurrency, mustLoad } = this.#settings
     const jobs = new SentJobs<Engine>(concurrency, {
       mustLoad,
-      expired: (task, sent, error) => this.#cancel(number, task, sent, error),
+      onTimeout: (task, sent, error) => this.#cancel(number, task, sent, error),
     })
     return { number, streams: 0, death: null, jobs }
   }

@@ -1,19 +1,19 @@
-import { tell } from './callbacks.ts'
+import { invokeCallback } from './callbacks.ts'
 import type { Progress } from './options.ts'
 
 /** The minimum interval between progress reports. */
-const PAUSE = 100
+const REPORT_INTERVAL_MS = 100
 /** The weight of the latest sample in the moving average of the throughput. */
-const WEIGHT = 0.3
+const SMOOTHING_FACTOR = 0.3
 
 /** Counts a map's finished items, and reports progress at most ten times a second. */
-export class Pace {
+export class ProgressMeter {
   readonly #report: ((progress: Progress) => void) | undefined
   readonly #total: number | undefined
   #done = 0
   #failed = 0
   #perSecond: number | null = null
-  #last = { time: performance.now(), count: 0 }
+  #lastReport = { time: performance.now(), count: 0 }
 
   constructor(report: ((progress: Progress) => void) | undefined, total: number | undefined) {
     this.#report = report
@@ -23,21 +23,22 @@ export class Pace {
   add(failed: boolean): void {
     if (failed) this.#failed++
     else this.#done++
-    if (this.#report !== undefined && performance.now() - this.#last.time >= PAUSE) this.#tell()
+    if (this.#report !== undefined && performance.now() - this.#lastReport.time >= REPORT_INTERVAL_MS)
+      this.#sendReport()
   }
 
   /** Sends the final report, even if the map finished before the first interval. */
   end(): void {
-    if (this.#report !== undefined && this.#done + this.#failed !== this.#last.count) this.#tell()
+    if (this.#report !== undefined && this.#done + this.#failed !== this.#lastReport.count) this.#sendReport()
   }
 
-  #tell(): void {
+  #sendReport(): void {
     const [time, count] = [performance.now(), this.#done + this.#failed]
-    const latest = ((count - this.#last.count) / Math.max(0.001, time - this.#last.time)) * 1000
+    const latest = ((count - this.#lastReport.count) / Math.max(0.001, time - this.#lastReport.time)) * 1000
     this.#perSecond =
-      this.#perSecond === null ? latest : this.#perSecond + (latest - this.#perSecond) * WEIGHT
-    this.#last = { time, count }
+      this.#perSecond === null ? latest : this.#perSecond + (latest - this.#perSecond) * SMOOTHING_FACTOR
+    this.#lastReport = { time, count }
     const progress: Progress = { done: this.#done, failed: this.#failed, perSecond: this.#perSecond }
-    tell(this.#report, this.#total === undefined ? progress : { ...progress, total: this.#total })
+    invokeCallback(this.#report, this.#total === undefined ? progress : { ...progress, total: this.#total })
   }
 }

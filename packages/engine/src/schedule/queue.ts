@@ -1,20 +1,20 @@
 // A FIFO queue of tasks that wait for an engine.
 
 import { onAbort } from '../common/on-abort.ts'
-import type { EngineQueue, Job, Work } from './engine-queue.ts'
-import type { Home } from './job.ts'
-import { canRun, noEngine } from './languages.ts'
+import type { EngineQueue, Job, JobSource } from './engine-queue.ts'
+import type { StreamOwner } from './job.ts'
+import { canRun, createNoEngineError } from './languages.ts'
 import type { Pool } from './pool.ts'
-import { abortReason } from './stop-reasons.ts'
+import { getAbortReason } from './stop-reasons.ts'
 import type { Task } from './task.ts'
 
-export class TaskQueue implements Work {
+export class TaskQueue implements JobSource {
   readonly ahead: number
   readonly #pool: Pool
   /** The entries before `#next` have already been taken. */
   #waiting: (Task | undefined)[] = []
   #next = 0
-  #isReturning = false
+  #isRequeueScheduled = false
   /** Whether the queue has ever held a stream request. If not, `nextRequest` skips the search. */
   #hasRequests = false
 
@@ -35,21 +35,21 @@ export class TaskQueue implements Work {
   run(task: Task): Promise<unknown> {
     const { signal } = task.options
     if (signal?.aborted) {
-      task.fail(abortReason(signal))
+      task.fail(getAbortReason(signal))
       return task.result
     }
     if (!this.#canRun(task)) {
-      task.fail(noEngine(task.uses, this.#pool.engineQueues))
+      task.fail(createNoEngineError(task.uses, this.#pool.engineQueues))
       return task.result
     }
     task.queue = this
-    if (task.home !== null) this.#hasRequests = true
-    if (signal) this.#heed(signal, task)
+    if (task.owner !== null) this.#hasRequests = true
+    if (signal) this.#watchSignal(signal, task)
     this.#waiting.push(task)
     // A queue is registered with its engines only while it has tasks, because each selection of engines has
     // its own queue
-    if (this.length === 1) this.#pool.begin(this)
-    else this.#pool.offer()
+    if (this.length === 1) this.#pool.addSource(this)
+    else this.#pool.offerJobs()
     return task.result
   }
 
@@ -65,9 +65,9 @@ export class TaskQueue implements Work {
     return null
   }
 
-  nextRequest(engineQueue: EngineQueue, isWanted: (home: Home) => boolean): Job | null {
+  nextRequest(engineQueue: EngineQueue, isWanted: (owner: StreamOwner) => boolean): Job | null {
     if (!this.#hasRequests) return null
-    const index = this.#waiting.findIndex((task) => task?.home && isWanted(task.home))
+    const index = this.#waiting.findIndex((task) => task?.owner && isWanted(task.owner))
     const task = this.#waiting[index]
     if (task === undefined) return null
     this.#remove(index)
@@ -75,11 +75,11 @@ export class TaskQueue implements Work {
     return task
   }
 
-  left(): void {
+  onEngineLeft(): void {
     for (const task of this.#waiting.slice(this.#next)) {
       if (task === undefined || this.#canRun(task)) continue
       this.#remove(this.#waiting.indexOf(task, this.#next))
-      task.fail(noEngine(task.uses, this.#pool.engineQueues))
+      task.fail(createNoEngineError(task.uses, this.#pool.engineQueues))
     }
   }
 
@@ -89,16 +89,16 @@ export class TaskQueue implements Work {
   }
 
   /** Puts a task whose engine has died back at the front of the queue. */
-  takeBack(task: Task): void {
+  requeue(task: Task): void {
     task.engineQueue = null
     this.#waiting.splice(this.#next, 0, task)
-    if (this.#isReturning) return
-    this.#isReturning = true
+    if (this.#isRequeueScheduled) return
+    this.#isRequeueScheduled = true
     // Wait until the dead engine has returned all its tasks
     queueMicrotask(() => {
-      this.#isReturning = false
-      this.left()
-      if (this.length > 0) this.#pool.begin(this)
+      this.#isRequeueScheduled = false
+      this.onEngineLeft()
+      if (this.length > 0) this.#pool.addSource(this)
     })
   }
 
@@ -108,15 +108,15 @@ export class TaskQueue implements Work {
       this.#waiting[index] = undefined
       this.#next++
     } else this.#waiting.splice(index, 1)
-    if (this.length === 0) this.#pool.end(this)
+    if (this.length === 0) this.#pool.removeSource(this)
     if (this.#next < 1024 && this.#next < this.#waiting.length) return
     this.#waiting = this.#waiting.slice(this.#next)
     this.#next = 0
   }
 
-  #heed(signal: AbortSignal, task: Task): void {
-    const forget = onAbort(signal, () => this.#abort(task, abortReason(signal)))
-    task.result.then(forget, forget)
+  #watchSignal(signal: AbortSignal, task: Task): void {
+    const removeListener = onAbort(signal, () => this.#abort(task, getAbortReason(signal)))
+    task.result.then(removeListener, removeListener)
   }
 
   #abort(task: Task, reason: unknown): void {

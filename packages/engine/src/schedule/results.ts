@@ -15,28 +15,28 @@ export interface Outcome {
 export class ResultBuffer {
   readonly #isOrdered: boolean
   /** The entry at `#start` is the next outcome to be read. */
-  #ordered: (Outcome | undefined)[] = []
+  #outcomes: (Outcome | undefined)[] = []
   #start = 0
-  #first = 0
+  #nextIndex = 0
 
   constructor(isOrdered: boolean) {
     this.#isOrdered = isOrdered
   }
 
   add(outcome: Outcome): void {
-    if (this.#isOrdered) this.#ordered[this.#start + outcome.index - this.#first] = outcome
-    else this.#ordered.push(outcome)
+    if (this.#isOrdered) this.#outcomes[this.#start + outcome.index - this.#nextIndex] = outcome
+    else this.#outcomes.push(outcome)
   }
 
   /** Removes and returns the next outcome, or undefined if it is not ready yet. */
   take(): Outcome | undefined {
-    const outcome = this.#ordered[this.#start]
+    const outcome = this.#outcomes[this.#start]
     if (outcome === undefined) return undefined
-    this.#ordered[this.#start] = undefined
+    this.#outcomes[this.#start] = undefined
     this.#start++
-    this.#first++
-    if (this.#start >= 1024 || this.#start === this.#ordered.length) {
-      this.#ordered = this.#ordered.slice(this.#start)
+    this.#nextIndex++
+    if (this.#start >= 1024 || this.#start === this.#outcomes.length) {
+      this.#outcomes = this.#outcomes.slice(this.#start)
       this.#start = 0
     }
     return outcome

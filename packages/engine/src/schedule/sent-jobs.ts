@@ -1,69 +1,69 @@
 // The jobs that were sent to one process, in order, with the timeouts of the running ones.
 
-import { PatientTimer } from '../host/patient-timer.ts'
+import { DeadlineTimer } from '../host/deadline-timer.ts'
 import type { Job } from './job.ts'
-import { loadTimeoutError, timeoutError } from './stop-reasons.ts'
+import { createLoadTimeoutError, createTimeoutError } from './stop-reasons.ts'
 
 /** A job that was sent. */
-export interface Sent<Engine> {
+export interface SentJob<Engine> {
   readonly job: Job<Engine>
   /** The reason why the job was cancelled, or null. */
   reason: { error: unknown } | null
-  timer: PatientTimer | null
+  timer: DeadlineTimer | null
   /** Whether the timer currently limits the loading of the function, rather than the run. */
   isLoading: boolean
   /** Whether `interrupt()` was called after the job was sent, so that an interrupt is expected. */
-  isExposed: boolean
+  mayBeInterrupted: boolean
 }
 
-export interface Clocks<Engine> {
+export interface TimeoutHooks<Engine> {
   /** Returns whether the engine must load the job's function first, and will send LOADED. */
   mustLoad(job: Job<Engine>): boolean
-  expired(task: number, sent: Sent<Engine>, error: unknown): void
+  onTimeout(task: number, sent: SentJob<Engine>, error: unknown): void
 }
 
 /** The longest delay that a Node.js timer supports. */
-const LONGEST_TIMER = 2 ** 31 - 1
+const MAX_TIMER_MS = 2 ** 31 - 1
 /** The time allowed for loading a function, unless the task's own timeout is longer. */
-const LONGEST_LOAD = 30_000
+const LOAD_TIMEOUT_MS = 30_000
 
 export class SentJobs<Engine> {
-  readonly all = new Map<number, Sent<Engine>>()
+  readonly all = new Map<number, SentJob<Engine>>()
   /** The estimated run time of all jobs, in milliseconds. */
   load = 0
   readonly #concurrency: number
-  readonly #clocks: Clocks<Engine>
+  readonly #hooks: TimeoutHooks<Engine>
 
-  constructor(concurrency: number, clocks: Clocks<Engine>) {
+  constructor(concurrency: number, hooks: TimeoutHooks<Engine>) {
     this.#concurrency = concurrency
-    this.#clocks = clocks
+    this.#hooks = hooks
   }
 
   /** Whether there is a job that is not a request of an open stream. */
   get hasTasks(): boolean {
-    for (const { job } of this.all.values()) if (!job.home) return true
+    for (const { job } of this.all.values()) if (!job.owner) return true
     return false
   }
 
   add(task: number, job: Job<Engine>): void {
-    this.load += job.expected
-    this.all.set(task, { job, reason: null, timer: null, isLoading: false, isExposed: false })
-    if (job.timeout !== undefined) this.watch()
+    this.load += job.estimatedMs
+    this.all.set(task, { job, reason: null, timer: null, isLoading: false, mayBeInterrupted: false })
+    if (job.timeout !== undefined) this.startTimers()
   }
 
-  take(task: number): Sent<Engine> | undefined {
+  take(task: number): SentJob<Engine> | undefined {
     const sent = this.all.get(task)
     if (sent === undefined) return undefined
     this.all.delete(task)
     sent.timer?.clear()
-    this.load = this.all.size === 0 ? 0 : this.load - sent.job.expected
+    this.load = this.all.size === 0 ? 0 : this.load - sent.job.estimatedMs
     // Infinity minus Infinity is NaN, so recompute the sum
     if (Number.isNaN(this.load))
-      this.load = [...this.all.values()].reduce((sum, { job }) => sum + job.expected, 0)
+      this.load = [...this.all.values()].reduce((sum, { job }) => sum + job.estimatedMs, 0)
     return sent
   }
 
-  takeAll(): [task: number, Sent<Engine>][] {
+  takeAll(): [task: number, SentJob<Engine>][] {
     const taken = [...this.all]
     for (const [task] of taken) this.take(task)
     return taken
@@ -73,19 +73,20 @@ export class SentJobs<Engine> {
    * Starts the timers of the jobs that are now running. Time spent queued or loading the function does not
    * count towards `timeout`.
    */
-  watch(): void {
+  startTimers(): void {
     let running = this.#concurrency
     for (const [task, sent] of this.all) {
       if (running-- === 0) return
       const { timeout } = sent.job
-      if (timeout === undefined || timeout > LONGEST_TIMER) continue
-      const isLoading = this.#clocks.mustLoad(sent.job)
+      if (timeout === undefined || timeout > MAX_TIMER_MS) continue
+      const isLoading = this.#hooks.mustLoad(sent.job)
       if (sent.timer !== null && isLoading === sent.isLoading) continue
-      const time = isLoading ? Math.max(timeout, LONGEST_LOAD) : timeout
-      const error = () => (isLoading ? loadTimeoutError(sent.job.name, time) : timeoutError(timeout))
+      const time = isLoading ? Math.max(timeout, LOAD_TIMEOUT_MS) : timeout
+      const error = () =>
+        isLoading ? createLoadTimeoutError(sent.job.name, time) : createTimeoutError(timeout)
       sent.timer?.clear()
       sent.isLoading = isLoading
-      sent.timer = new PatientTimer(time, () => this.#clocks.expired(task, sent, error()))
+      sent.timer = new DeadlineTimer(time, () => this.#hooks.onTimeout(task, sent, error()))
     }
   }
 }

@@ -1,24 +1,24 @@
 // Notifies jobs of their outcomes.
 
-import { type DeathBody, type ErrorBody, type Incoming, KIND } from '../message/message.ts'
+import { type DeathBody, type ErrorBody, type IncomingMessage, KIND } from '../message/message.ts'
 import { EngineDied } from './errors.ts'
-import type { Sent } from './sent-jobs.ts'
+import type { SentJob } from './sent-jobs.ts'
 import { withCause } from './stop-reasons.ts'
 
 /** Settles a job whose reply has arrived. */
-export function settleAnswered<Engine>(
-  { job, reason, isExposed }: Sent<Engine>,
-  answer: Incoming,
+export function settleWithReply<Engine>(
+  { job, reason, mayBeInterrupted: isExposed }: SentJob<Engine>,
+  reply: IncomingMessage,
   engine: Engine,
 ): void {
-  if (reason !== null) job.stopped(reason.error, engine)
-  else if (!isExposed && isInterrupted(answer)) {
+  if (reason !== null) job.onStopped(reason.error, engine)
+  else if (!isExposed && isInterrupted(reply)) {
     const problem = 'An interrupt for the previous task arrived too late, and ended this task'
-    job.died({ signal: 'SIGINT', exitCode: null, output: '', final: false, problem }, engine)
-  } else job.answered(answer, engine)
+    job.onEngineDeath({ signal: 'SIGINT', exitCode: null, output: '', final: false, problem }, engine)
+  } else job.onReply(reply, engine)
 }
 
-function isInterrupted({ kind, frames }: Incoming): boolean {
+function isInterrupted({ kind, frames }: IncomingMessage): boolean {
   return kind === KIND.ERROR && (JSON.parse(String(frames[0])) as ErrorBody).interrupted === true
 }
 
@@ -27,7 +27,7 @@ function isInterrupted({ kind, frames }: Incoming): boolean {
  * front of its queue.
  */
 export function settleLost<Engine extends { name: string }>(
-  lost: readonly [task: number, Sent<Engine>][],
+  lost: readonly [task: number, SentJob<Engine>][],
   death: DeathBody,
   engine: Engine,
 ): void {
@@ -35,8 +35,8 @@ export function settleLost<Engine extends { name: string }>(
     const hasBegun = death.begun?.includes(task) ?? true
     if (reason !== null) {
       const { error } = reason
-      job.stopped(hasBegun ? withCause(error, new EngineDied(job.name, engine.name, death)) : error, engine)
-    } else if (hasBegun) job.died(death, engine)
-    else job.returned()
+      job.onStopped(hasBegun ? withCause(error, new EngineDied(job.name, engine.name, death)) : error, engine)
+    } else if (hasBegun) job.onEngineDeath(death, engine)
+    else job.onReturned()
   }
 }

@@ -1,47 +1,47 @@
-import { type DeathBody, type Incoming, KIND } from '../message/message.ts'
-import type { KnownFunction } from '../tasks/known.ts'
+import { type DeathBody, type IncomingMessage, KIND } from '../message/message.ts'
+import type { RegisteredFunction } from '../tasks/known.ts'
 import { EngineDied, type Origin } from './errors.ts'
 import type { Job } from './job.ts'
-import { type Answerer, errorFrom } from './task-error.ts'
+import { type EngineDetails, toTaskError } from './task-error.ts'
 
 /** The function that prepares each process of an engine. */
 export interface Setup {
-  readonly uses: KnownFunction
+  readonly uses: RegisteredFunction
   /** The call site that started the engines. */
   readonly origin: Origin
 }
 
 /** The first job of a process. */
-export class SetupJob implements Job<Answerer> {
+export class SetupJob implements Job<EngineDetails> {
   readonly kind: number = KIND.RUN
   readonly name = 'setup'
   readonly body: string
   readonly frames: readonly Uint8Array[] = []
-  readonly uses: KnownFunction
+  readonly uses: RegisteredFunction
   readonly calls = 0
-  readonly expected: number = Number.POSITIVE_INFINITY
+  readonly estimatedMs: number = Number.POSITIVE_INFINITY
   readonly timeout = undefined
   readonly #origin: Origin
-  readonly #ended: (error: Error | null) => void
+  readonly #onEnd: (error: Error | null) => void
 
-  /** @param ended called with the setup's error, or with null on success */
-  constructor({ uses, origin }: Setup, ended: (error: Error | null) => void) {
+  /** @param onEnd called with the setup's error, or with null on success */
+  constructor({ uses, origin }: Setup, onEnd: (error: Error | null) => void) {
     this.uses = uses
     this.body = `[${uses.id},[]]`
     this.#origin = origin
-    this.#ended = ended
+    this.#onEnd = onEnd
   }
 
-  answered({ kind, frames }: Incoming, engine: Answerer): void {
+  onReply({ kind, frames }: IncomingMessage, engine: EngineDetails): void {
     const failed = { origin: this.#origin, uses: this.uses }
-    this.#ended(kind === KIND.ERROR ? errorFrom(JSON.parse(String(frames[0])), engine, failed) : null)
+    this.#onEnd(kind === KIND.ERROR ? toTaskError(JSON.parse(String(frames[0])), engine, failed) : null)
   }
 
-  died(death: Omit<DeathBody, 'begun'>, engine: Answerer): void {
-    this.#ended(new EngineDied(this.name, engine.name, death))
+  onEngineDeath(death: Omit<DeathBody, 'begun'>, engine: EngineDetails): void {
+    this.#onEnd(new EngineDied(this.name, engine.name, death))
   }
 
-  report(): void {}
-  stopped(): void {}
-  returned(): void {}
+  onReport(): void {}
+  onStopped(): void {}
+  onReturned(): void {}
 }

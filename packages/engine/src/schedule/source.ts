@@ -5,38 +5,38 @@ import { snapshot } from '../message/snapshot.ts'
 
 export type Items = Iterable<unknown> | AsyncIterable<unknown>
 
-type Steps = Iterator<unknown> | AsyncIterator<unknown>
+type AnyIterator = Iterator<unknown> | AsyncIterator<unknown>
 
-export class Source {
+export class ItemSource {
   /** The number of items, if known. */
   readonly total: number | undefined
   /** Whether all items have been taken. */
   isEmpty = false
-  readonly #steps: Steps
+  readonly #iterator: AnyIterator
   readonly #isAsync: boolean
   /**
    * Copies an item unless the source is an array, because a generator may reuse the object for its next item.
    */
-  readonly #keep: (item: unknown) => unknown
-  readonly #arrived: () => void
+  readonly #copyItem: (item: unknown) => unknown
+  readonly #onChange: () => void
   #buffer: unknown[] = []
-  #wanted = 0
+  #wantedCount = 0
   #isReading = false
   #hasEnded = false
   #error: { error: unknown } | null = null
 
   /**
-   * @param arrived called when an async source has produced an item or has ended
+   * @param onChange called when an async source has produced an item or has ended
    * @throws TypeError if `items` is not iterable
    */
-  constructor(items: Items, arrived: () => void) {
+  constructor(items: Items, onChange: () => void) {
     const { length, size } = Object(items) as { length?: unknown; size?: unknown }
     const count = length ?? size
     this.total = typeof count === 'number' ? count : undefined
-    this.#arrived = arrived
+    this.#onChange = onChange
     this.#isAsync = Symbol.asyncIterator in Object(items)
-    this.#steps = stepsOf(items)
-    this.#keep = Array.isArray(items) ? (item) => item : snapshot
+    this.#iterator = getIterator(items)
+    this.#copyItem = Array.isArray(items) ? (item) => item : snapshot
   }
 
   /** The error that the source threw. It is reported only after the earlier items have been taken. */
@@ -60,7 +60,7 @@ export class Source {
     this.#hasEnded = true
     this.isEmpty = true
     this.#buffer = []
-    const closed = this.#steps.return?.()
+    const closed = this.#iterator.return?.()
     if (this.#isReading) Promise.resolve(closed).catch(() => {})
     else await closed
   }
@@ -68,9 +68,9 @@ export class Source {
   #read(count: number): void {
     try {
       while (this.#buffer.length < count && !this.#hasEnded) {
-        const { done, value } = (this.#steps as Iterator<unknown>).next()
+        const { done, value } = (this.#iterator as Iterator<unknown>).next()
         if (done) this.#hasEnded = true
-        else this.#buffer.push(this.#keep(value))
+        else this.#buffer.push(this.#copyItem(value))
       }
     } catch (error) {
       this.#fail(error)
@@ -78,7 +78,7 @@ export class Source {
   }
 
   #readAhead(count: number): void {
-    this.#wanted = count
+    this.#wantedCount = count
     if (this.#isReading || this.#hasEnded) return
     this.#isReading = true
     void this.#readAll()
@@ -86,16 +86,16 @@ export class Source {
 
   async #readAll(): Promise<void> {
     try {
-      while (this.#buffer.length < this.#wanted && !this.#hasEnded) {
-        const { done, value } = await this.#steps.next()
+      while (this.#buffer.length < this.#wantedCount && !this.#hasEnded) {
+        const { done, value } = await this.#iterator.next()
         if (this.#hasEnded) return
         if (done) this.#hasEnded = true
-        else this.#buffer.push(this.#keep(value))
-        this.#arrived()
+        else this.#buffer.push(this.#copyItem(value))
+        this.#onChange()
       }
     } catch (error) {
       this.#fail(error)
-      this.#arrived()
+      this.#onChange()
     } finally {
       this.#isReading = false
     }
@@ -107,12 +107,12 @@ export class Source {
   }
 }
 
-function stepsOf(items: Items): Steps {
-  const { [Symbol.asyncIterator]: later, [Symbol.iterator]: now } = Object(items) as {
-    [Symbol.asyncIterator]?: () => Steps
-    [Symbol.iterator]?: () => Steps
+function getIterator(items: Items): AnyIterator {
+  const { [Symbol.asyncIterator]: asyncMethod, [Symbol.iterator]: syncMethod } = Object(items) as {
+    [Symbol.asyncIterator]?: () => AnyIterator
+    [Symbol.iterator]?: () => AnyIterator
   }
-  const begin = later ?? now
+  const begin = asyncMethod ?? syncMethod
   if (begin === undefined)
     throw new TypeError('The items of a map must be iterable: an array, a generator, a stream or the like')
   return begin.call(items)

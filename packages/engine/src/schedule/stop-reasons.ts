@@ -1,17 +1,17 @@
 // The errors for tasks that were cancelled or timed out.
 
 /** Creates a `TimeoutError`, the same kind of error that `AbortSignal.timeout` uses. */
-export function timeoutError(milliseconds: number): DOMException {
+export function createTimeoutError(milliseconds: number): DOMException {
   return new DOMException(`The task ran longer than its timeout of ${milliseconds} ms`, 'TimeoutError')
 }
 
-export function loadTimeoutError(task: string, milliseconds: number): DOMException {
+export function createLoadTimeoutError(task: string, milliseconds: number): DOMException {
   const advice = 'Load it with the option setup, which has no time limit'
   return new DOMException(`Loading ${task} took longer than ${milliseconds} ms. ${advice}`, 'TimeoutError')
 }
 
 /** Returns the error to reject with when a signal is aborted. */
-export function abortReason(signal: AbortSignal): unknown {
+export function getAbortReason(signal: AbortSignal): unknown {
   return signal.reason ?? new DOMException('The task was aborted', 'AbortError')
 }
 

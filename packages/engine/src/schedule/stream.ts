@@ -4,66 +4,66 @@
 import { randomUUID } from 'node:crypto'
 import { anySignal } from '../common/any-signal.ts'
 import { decodeBody } from '../message/decode.ts'
-import { type Incoming, KIND } from '../message/message.ts'
+import { type IncomingMessage, KIND } from '../message/message.ts'
 import type { EngineQueue } from './engine-queue.ts'
-import { calledFrom, EngineDied } from './errors.ts'
-import type { Home } from './job.ts'
+import { EngineDied, setCallSite } from './errors.ts'
+import type { StreamOwner } from './job.ts'
 import type { TaskQueue } from './queue.ts'
-import { abortReason, timeoutError } from './stop-reasons.ts'
+import { createTimeoutError, getAbortReason } from './stop-reasons.ts'
 import { Task, type TaskParts } from './task.ts'
 
 /**
  * How long a generator may take to finish its current item after the reader has left. It is then cancelled
  * like any task.
  */
-const GRACE = 1000
+const CLOSE_GRACE_MS = 1000
 
 export interface StreamParts {
   /** Builds the task that creates the generator, which the engine stores under `key`. */
-  opening(key: string): TaskParts
+  buildOpener(key: string): TaskParts
   /** The queue in which the opening task waits for an engine. */
   queue: TaskQueue
   /** Returns the task queue of a single engine. */
-  queueOf(engineQueue: EngineQueue): TaskQueue
+  getTaskQueue(engineQueue: EngineQueue): TaskQueue
 }
 
 /** A stream request. Its items arrive before its reply. */
-class Request extends Task {
-  item: (message: Incoming) => void = () => {}
+class StreamRequest extends Task {
+  onItem: (message: IncomingMessage) => void = () => {}
   /** Called on success, before the engine is sent its next job. */
-  succeeded: (engineQueue: EngineQueue) => void = () => {}
+  onSuccess: (engineQueue: EngineQueue) => void = () => {}
   /** The request's run time in milliseconds. */
   time = 0
 
-  override get expected(): number {
+  override get estimatedMs(): number {
     return Number.POSITIVE_INFINITY
   }
 
-  override report(message: Incoming): void {
-    if (message.kind === KIND.ITEM) this.item(message)
-    else super.report(message)
+  override onReport(message: IncomingMessage): void {
+    if (message.kind === KIND.ITEM) this.onItem(message)
+    else super.onReport(message)
   }
 
-  override answered(message: Incoming, engineQueue: EngineQueue): void {
+  override onReply(message: IncomingMessage, engineQueue: EngineQueue): void {
     this.time = message.time
-    if (message.kind !== KIND.ERROR) this.succeeded(engineQueue)
-    super.answered(message, engineQueue)
+    if (message.kind !== KIND.ERROR) this.onSuccess(engineQueue)
+    super.onReply(message, engineQueue)
   }
 }
 
 export class Stream implements AsyncIterableIterator<unknown> {
   readonly #parts: StreamParts
   readonly #key = randomUUID()
-  readonly #opening: TaskParts
+  readonly #opener: TaskParts
   readonly #stop = new AbortController()
   readonly #signal: AbortSignal
-  readonly #items: Incoming[] = []
+  readonly #items: IncomingMessage[] = []
   /** The engine and the process that hold the generator. */
-  #home: { engineQueue: EngineQueue; process: Home } | null = null
+  #owner: { engineQueue: EngineQueue; process: StreamOwner } | null = null
   #request: Promise<void> | null = null
   /** The number of items that the last request returned. */
-  #batch = 0
-  #time = 0
+  #lastPullCount = 0
+  #elapsedMs = 0
   #end: { error: unknown } | 'done' | null = null
   #closing: Promise<void> | null = null
   readonly #waiting: (() => void)[] = []
@@ -71,8 +71,8 @@ export class Stream implements AsyncIterableIterator<unknown> {
   /** @throws TypeError if the function or an argument cannot be sent */
   constructor(parts: StreamParts) {
     this.#parts = parts
-    this.#opening = parts.opening(this.#key)
-    const { signal } = this.#opening.options
+    this.#opener = parts.buildOpener(this.#key)
+    const { signal } = this.#opener.options
     this.#signal = signal === undefined ? this.#stop.signal : anySignal(signal, this.#stop.signal)
   }
 
@@ -90,9 +90,9 @@ export class Stream implements AsyncIterableIterator<unknown> {
   }
 
   async #next(): Promise<IteratorResult<unknown>> {
-    const { signal } = this.#opening.options
+    const { signal } = this.#opener.options
     while (this.#closing === null) {
-      if (signal?.aborted) throw abortReason(signal)
+      if (signal?.aborted) throw getAbortReason(signal)
       const item = this.#items.shift()
       this.#requestMore()
       if (item !== undefined) return { done: false, value: decodeBody(item.frames) }
@@ -115,8 +115,8 @@ export class Stream implements AsyncIterableIterator<unknown> {
   /** Requests more items, so that the generator runs ahead while the reader consumes the previous ones. */
   #requestMore(): void {
     if (this.#request !== null || this.#end !== null || this.#closing !== null) return
-    if (this.#items.length > 0 && this.#items.length >= this.#batch) return
-    this.#request = (this.#home === null ? this.#open() : this.#pull())
+    if (this.#items.length > 0 && this.#items.length >= this.#lastPullCount) return
+    this.#request = (this.#owner === null ? this.#open() : this.#pull())
       .catch((error: unknown) => {
         this.#end = { error }
       })
@@ -127,32 +127,32 @@ export class Stream implements AsyncIterableIterator<unknown> {
   }
 
   async #open(): Promise<void> {
-    const request = this.#requestOf(this.#opening)
-    request.succeeded = (engineQueue) => {
-      this.#home = { engineQueue, process: engineQueue.home }
-      engineQueue.home.streams++
+    const request = this.#createRequest(this.#opener)
+    request.onSuccess = (engineQueue) => {
+      this.#owner = { engineQueue, process: engineQueue.currentProcess }
+      engineQueue.currentProcess.streams++
     }
     await this.#run(request, this.#parts.queue)
   }
 
   async #pull(): Promise<void> {
-    const request = this.#requestOf(this.#call('pull'))
-    this.#batch = 0
-    request.item = (message) => {
-      this.#batch++
+    const request = this.#createRequest(this.#buildCall('pull'))
+    this.#lastPullCount = 0
+    request.onItem = (message) => {
+      this.#lastPullCount++
       this.#items.push(message)
       this.#wake()
     }
-    if (!(await this.#runAtHome(request))) return
+    if (!(await this.#runOnOwner(request))) return
     this.#end = 'done'
     this.#release()
   }
 
-  #call(name: 'pull' | 'close'): TaskParts {
-    const { options } = this.#opening
+  #buildCall(name: 'pull' | 'close'): TaskParts {
+    const { options } = this.#opener
     const body = JSON.stringify([name, this.#key])
     return {
-      ...this.#opening,
+      ...this.#opener,
       kind: KIND.CALL,
       body,
       frames: [],
@@ -162,52 +162,54 @@ export class Stream implements AsyncIterableIterator<unknown> {
   }
 
   /** Creates a request with the remaining time, because all requests of a stream share one timeout. */
-  #requestOf(parts: TaskParts): Request {
+  #createRequest(parts: TaskParts): StreamRequest {
     const { timeout } = parts.options
-    if (timeout !== undefined && this.#time >= timeout) throw timeoutError(timeout)
+    if (timeout !== undefined && this.#elapsedMs >= timeout) throw createTimeoutError(timeout)
     const options = {
       ...parts.options,
       signal: this.#signal,
-      timeout: timeout === undefined ? undefined : timeout - this.#time,
+      timeout: timeout === undefined ? undefined : timeout - this.#elapsedMs,
     }
-    return new Request({ ...parts, options })
+    return new StreamRequest({ ...parts, options })
   }
 
-  async #run(request: Request, queue: TaskQueue): Promise<unknown> {
+  async #run(request: StreamRequest, queue: TaskQueue): Promise<unknown> {
     try {
       return await queue.run(request)
     } catch (error) {
-      const { timeout, signal } = this.#opening.options
-      const isLate = error instanceof DOMException && error.name === 'TimeoutError' && !signal?.aborted
-      throw isLate && timeout !== undefined && this.#time > 0 ? timeoutError(timeout) : error
+      const { timeout, signal } = this.#opener.options
+      const hasTimedOut = error instanceof DOMException && error.name === 'TimeoutError' && !signal?.aborted
+      throw hasTimedOut && timeout !== undefined && this.#elapsedMs > 0 ? createTimeoutError(timeout) : error
     } finally {
-      this.#time += request.time
+      this.#elapsedMs += request.time
     }
   }
 
   /** @throws EngineDied if the process that held the generator has exited */
-  async #runAtHome(request: Request): Promise<unknown> {
-    if (this.#home === null) return true
-    const { engineQueue, process } = this.#home
-    request.home = process
+  async #runOnOwner(request: StreamRequest): Promise<unknown> {
+    if (this.#owner === null) return true
+    const { engineQueue, process } = this.#owner
+    request.owner = process
     try {
-      return await this.#run(request, this.#parts.queueOf(engineQueue))
+      return await this.#run(request, this.#parts.getTaskQueue(engineQueue))
     } catch (error) {
       if (process.death === null || request.options.signal?.aborted || error instanceof DOMException)
         throw error
-      throw calledFrom(new EngineDied(request.name, engineQueue.name, process.death), this.#opening.origin)
+      throw setCallSite(new EngineDied(request.name, engineQueue.name, process.death), this.#opener.origin)
     }
   }
 
   async #close(): Promise<void> {
     this.#items.length = 0
-    const grace = setTimeout(() => this.#stop.abort(), this.#home === null ? 0 : GRACE)
+    const grace = setTimeout(() => this.#stop.abort(), this.#owner === null ? 0 : CLOSE_GRACE_MS)
     await this.#request
     clearTimeout(grace)
     try {
-      if (this.#home?.process.death === null) {
-        const { timeout, report } = this.#opening.options
-        await this.#runAtHome(new Request({ ...this.#call('close'), options: { timeout, report } }))
+      if (this.#owner?.process.death === null) {
+        const { timeout, report } = this.#opener.options
+        await this.#runOnOwner(
+          new StreamRequest({ ...this.#buildCall('close'), options: { timeout, report } }),
+        )
       }
     } finally {
       this.#release()
@@ -216,9 +218,9 @@ export class Stream implements AsyncIterableIterator<unknown> {
 
   /** Releases the process that held the generator. */
   #release(): void {
-    const home = this.#home
-    this.#home = null
-    home?.engineQueue.release(home.process)
+    const owner = this.#owner
+    this.#owner = null
+    owner?.engineQueue.release(owner.process)
   }
 
   #wake(): void {

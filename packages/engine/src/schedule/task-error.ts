@@ -1,12 +1,12 @@
 // Converts an error that an engine has reported to the error that the program receives.
 
 import { SerializationError } from '../message/encode.ts'
-import { type ErrorBody, SINCE } from '../message/message.ts'
-import type { KnownFunction } from '../tasks/known.ts'
-import { calledFrom, type Origin, TaskError } from './errors.ts'
+import { type ErrorBody, MIN_PROTOCOL } from '../message/message.ts'
+import type { RegisteredFunction } from '../tasks/known.ts'
+import { type Origin, setCallSite, TaskError } from './errors.ts'
 
 /** The details of an engine that error messages use. */
-export interface Answerer {
+export interface EngineDetails {
   readonly name: string
   readonly protocol: number
   /** The reason why the previous process ended; null while the first process is running. */
@@ -15,50 +15,63 @@ export interface Answerer {
 
 /** The messages with which Python and Node.js engines of earlier versions reject an unknown kind of value. */
 const UNKNOWN_KINDS = [
-  { feature: 'tables', since: SINCE.uses, message: /^'table'$|unknown kind: "table"$/ },
-  { feature: 'tuple()', since: SINCE.tuples, message: /^'tuple'$|unknown kind: "tuple"$/ },
+  { feature: 'tables', since: MIN_PROTOCOL.uses, message: /^'table'$|unknown kind: "table"$/ },
+  { feature: 'tuple()', since: MIN_PROTOCOL.tuples, message: /^'tuple'$|unknown kind: "tuple"$/ },
 ]
 
 /** Creates the error for a feature that an engine's version lacks. */
-export function olderHost(engine: string, feature: string): Error {
+export function createOutdatedHostError(engine: string, feature: string): Error {
   return new Error(
     `The host of the engine ${engine} has an older version of @czmq/engine, which lacks ${feature}. Update it there`,
   )
 }
 
 /** Identifies the task that failed. */
-interface Failed {
+interface FailedTask {
   origin: Origin
-  uses: KnownFunction | null
+  uses: RegisteredFunction | null
   /** The item's index, if the task is part of a map. */
   item?: number
 }
 
-export function errorFrom(body: ErrorBody, engine: Answerer, { origin, uses, item }: Failed): Error {
-  const isOlder = engine.protocol < SINCE.uses
+export function toTaskError(
+  body: ErrorBody,
+  engine: EngineDetails,
+  { origin, uses, item }: FailedTask,
+): Error {
+  const isOlder = engine.protocol < MIN_PROTOCOL.uses
   if (body.travel === true) {
-    const note = isOlder ? `. ${olderHost(engine.name, 'tables and some other values').message}` : ''
-    return calledFrom(new SerializationError(body.message + note), origin)
+    const note = isOlder
+      ? `. ${createOutdatedHostError(engine.name, 'tables and some other values').message}`
+      : ''
+    return setCallSite(new SerializationError(body.message + note), origin)
   }
   const unknown = UNKNOWN_KINDS.find(
     ({ since, message }) => engine.protocol < since && message.test(body.message),
   )
   // A KeyError from the task itself would have source lines in its traceback
   if (unknown && !body.stack?.includes('File "'))
-    return calledFrom(new SerializationError(olderHost(engine.name, unknown.feature).message), origin)
-  return new TaskError(withReplacement(body, engine, uses), engine.name, origin, item)
+    return setCallSite(
+      new SerializationError(createOutdatedHostError(engine.name, unknown.feature).message),
+      origin,
+    )
+  return new TaskError(addReplacementNote(body, engine, uses), engine.name, origin, item)
 }
 
-function withReplacement(body: ErrorBody, { replacement }: Answerer, uses: KnownFunction | null): ErrorBody {
-  if (replacement === null || !isAboutLoss(body, uses, replacement.hadCalls)) return body
+function addReplacementNote(
+  body: ErrorBody,
+  { replacement }: EngineDetails,
+  uses: RegisteredFunction | null,
+): ErrorBody {
+  if (replacement === null || !isAboutLostState(body, uses, replacement.hadCalls)) return body
   const note = `The engine was replaced ${replacement.reason}, and has lost its variables and installed files. The option setup prepares each new engine`
   return { ...body, message: `${body.message}. ${note}`, stack: `${body.stack ?? body.message}\n${note}` }
 }
 
 /** Returns whether an error concerns a missing variable, or a missing module that `install` may have sent. */
-function isAboutLoss(
+function isAboutLostState(
   { type, code, message }: ErrorBody,
-  uses: KnownFunction | null,
+  uses: RegisteredFunction | null,
   hadCalls: boolean,
 ): boolean {
   if (type === 'ModuleNotFoundError' || code === 'ERR_MODULE_NOT_FOUND') return hadCalls

@@ -1,14 +1,14 @@
 // A single function call or built-in call, with a promise for its result.
 
 import { decodeBody } from '../message/decode.ts'
-import { type DeathBody, type ErrorBody, type Incoming, KIND } from '../message/message.ts'
-import type { KnownFunction } from '../tasks/known.ts'
-import { tell } from './callbacks.ts'
+import { type DeathBody, type ErrorBody, type IncomingMessage, KIND } from '../message/message.ts'
+import type { RegisteredFunction } from '../tasks/known.ts'
+import { invokeCallback } from './callbacks.ts'
 import type { EngineQueue, Job } from './engine-queue.ts'
-import { calledFrom, countOpen, EngineDied, type Origin } from './errors.ts'
-import type { Home } from './job.ts'
+import { countPending, EngineDied, type Origin, setCallSite } from './errors.ts'
+import type { StreamOwner } from './job.ts'
 import type { TaskOptions } from './options.ts'
-import { errorFrom } from './task-error.ts'
+import { toTaskError } from './task-error.ts'
 
 /** The arguments for creating a task. */
 export interface TaskParts {
@@ -16,32 +16,32 @@ export interface TaskParts {
   name: string
   body: string
   frames: readonly Uint8Array[]
-  uses: KnownFunction | null
+  uses: RegisteredFunction | null
   origin: Origin
   options: TaskOptions
 }
 
 /** A shared placeholder, which avoids allocating closures for each task. */
-const nothing = (): void => {}
+const noop = (): void => {}
 
 export class Task implements Job {
   readonly kind: number
   readonly name: string
   readonly body: string
   readonly frames: readonly Uint8Array[]
-  readonly uses: KnownFunction | null
+  readonly uses: RegisteredFunction | null
   readonly options: TaskOptions
   readonly result: Promise<unknown>
   readonly #origin: Origin
-  #died = 0
-  #resolve: (value: unknown) => void = nothing
-  #reject: (reason: unknown) => void = nothing
+  #deathCount = 0
+  #resolve: (value: unknown) => void = noop
+  #reject: (reason: unknown) => void = noop
   /** The engine that the task was sent to. */
   engineQueue: EngineQueue | null = null
   /** For a request of an open stream, the process that holds the generator. */
-  home: Home | null = null
+  owner: StreamOwner | null = null
   /** The queue to return to if the task can run again. */
-  queue: { takeBack(task: Task): void } | null = null
+  queue: { requeue(task: Task): void } | null = null
 
   constructor({ kind, name, body, frames, uses, origin, options }: TaskParts) {
     this.kind = kind
@@ -51,7 +51,7 @@ export class Task implements Job {
     this.uses = uses
     this.options = options
     this.#origin = origin
-    countOpen(1)
+    countPending(1)
     this.result = new Promise((resolve, reject) => {
       this.#resolve = resolve
       this.#reject = reject
@@ -66,54 +66,54 @@ export class Task implements Job {
     return this.uses === null ? 0 : 1
   }
 
-  get expected(): number {
-    return this.uses === null ? 0 : (this.uses.usual ?? Number.POSITIVE_INFINITY)
+  get estimatedMs(): number {
+    return this.uses === null ? 0 : (this.uses.averageMs ?? Number.POSITIVE_INFINITY)
   }
 
-  answered(message: Incoming, engineQueue: EngineQueue): void {
+  onReply(message: IncomingMessage, engineQueue: EngineQueue): void {
     const failed = message.kind === KIND.ERROR
     engineQueue.statistics.count(failed ? 0 : 1, failed ? 1 : 0, message.time)
     if (failed) {
       this.#fail(
-        errorFrom(JSON.parse(String(message.frames[0])) as ErrorBody, engineQueue, {
+        toTaskError(JSON.parse(String(message.frames[0])) as ErrorBody, engineQueue, {
           origin: this.#origin,
           uses: this.uses,
         }),
       )
       return
     }
-    if (this.uses !== null) learn(this.uses, message.time)
+    if (this.uses !== null) recordDuration(this.uses, message.time)
     try {
-      this.#resolve(this.resultOf(message.frames))
-      countOpen(-1)
+      this.#resolve(this.decodeResult(message.frames))
+      countPending(-1)
     } catch (error) {
       this.#fail(error)
     }
   }
 
-  protected resultOf(frames: readonly Buffer[]): unknown {
+  protected decodeResult(frames: readonly Buffer[]): unknown {
     return decodeBody(frames)
   }
 
-  report(message: Incoming): void {
-    tell(this.options.report, decodeBody(message.frames))
+  onReport(message: IncomingMessage): void {
+    invokeCallback(this.options.report, decodeBody(message.frames))
   }
 
-  stopped(reason: unknown): void {
+  onStopped(reason: unknown): void {
     this.#fail(reason)
   }
 
-  died(death: Omit<DeathBody, 'begun'>, engineQueue: EngineQueue): void {
-    if (this.#died++ < (this.options.retries ?? 0)) {
-      this.queue?.takeBack(this)
+  onEngineDeath(death: Omit<DeathBody, 'begun'>, engineQueue: EngineQueue): void {
+    if (this.#deathCount++ < (this.options.retries ?? 0)) {
+      this.queue?.requeue(this)
       return
     }
     engineQueue.statistics.count(0, 1, 0)
-    this.#fail(calledFrom(new EngineDied(this.name, engineQueue.name, death), this.#origin))
+    this.#fail(setCallSite(new EngineDied(this.name, engineQueue.name, death), this.#origin))
   }
 
-  returned(): void {
-    this.queue?.takeBack(this)
+  onReturned(): void {
+    this.queue?.requeue(this)
   }
 
   fail(reason: unknown): void {
@@ -121,12 +121,12 @@ export class Task implements Job {
   }
 
   #fail(reason: unknown): void {
-    countOpen(-1)
+    countPending(-1)
     this.#reject(reason)
   }
 }
 
 /** Updates the moving average of a function's call duration. */
-export function learn(known: KnownFunction, time: number): void {
-  known.usual = known.usual === null ? time : known.usual + (time - known.usual) / 8
+export function recordDuration(known: RegisteredFunction, time: number): void {
+  known.averageMs = known.averageMs === null ? time : known.averageMs + (time - known.averageMs) / 8
 }

@@ -1,14 +1,14 @@
 import type { Definition, Use } from '../message/definition.ts'
 import { encode, NamedArguments } from '../message/encode.ts'
 import { hasFeature } from '../message/features.ts'
-import { SINCE } from '../message/message.ts'
-import { copied } from '../message/snapshot.ts'
+import { MIN_PROTOCOL } from '../message/message.ts'
+import { copyFrames } from '../message/snapshot.ts'
 
 /** Any function, whatever its arguments. */
 export type AnyFunction = (...args: never[]) => unknown
 
 /** A function that has been registered for sending to engines. */
-export interface KnownFunction {
+export interface RegisteredFunction {
   /** The id by which tasks refer to the function. */
   readonly id: number
   /** The function's name, for error messages. */
@@ -17,7 +17,7 @@ export interface KnownFunction {
   /** The language that an engine needs for it; absent if any engine may be able to run it. */
   readonly language?: 'node' | 'python' | undefined
   /** The moving average of the call duration in milliseconds; null before the first call. */
-  usual: number | null
+  averageMs: number | null
   /** A special way to call the function, if any. */
   readonly binding?: Binding
 }
@@ -37,13 +37,13 @@ export interface Binding {
 /**
  * The size of the cache by source. It lets a function that is recreated in each loop iteration keep its id.
  */
-const MOST = 10_000
+const MAX_CACHED_FUNCTIONS = 10_000
 
-const byTask = new WeakMap<object, KnownFunction>()
-const bySource = new Map<string, KnownFunction>()
-let last = 0
+const byTask = new WeakMap<object, RegisteredFunction>()
+const bySource = new Map<string, RegisteredFunction>()
+let lastId = 0
 
-export function registered(task: object): KnownFunction | undefined {
+export function findRegistered(task: object): RegisteredFunction | undefined {
   return byTask.get(task)
 }
 
@@ -58,17 +58,17 @@ export interface Registration {
 }
 
 /** Registers a function and assigns it an id. */
-export function register(task: object, { name, language, source, define }: Registration): KnownFunction {
+export function register(task: object, { name, language, source, define }: Registration): RegisteredFunction {
   const key = `${language} ${name} ${source}`
-  const entry = bySource.get(key) ?? { id: ++last, name, language, definition: define(), usual: null }
+  const entry = bySource.get(key) ?? { id: ++lastId, name, language, definition: define(), averageMs: null }
   byTask.set(task, entry)
   bySource.set(key, entry)
   const [oldest = ''] = bySource.keys()
-  if (bySource.size > MOST) bySource.delete(oldest)
+  if (bySource.size > MAX_CACHED_FUNCTIONS) bySource.delete(oldest)
   return entry
 }
 
-const FEATURES: Readonly<Record<Use, string>> = {
+const FEATURE_NAMES: Readonly<Record<Use, string>> = {
   map: 'the option args',
   starmap: 'starmap',
   setup: 'setup',
@@ -80,8 +80,12 @@ const FEATURES: Readonly<Record<Use, string>> = {
  *
  * @throws SerializationError if an argument cannot be sent
  */
-export function bound(known: KnownFunction, use: Use, args: readonly unknown[] = []): KnownFunction {
-  return boundTo(known, use, encodeArgs(args))
+export function bindFunction(
+  known: RegisteredFunction,
+  use: Use,
+  args: readonly unknown[] = [],
+): RegisteredFunction {
+  return bindEncoded(known, use, encodeArgs(args))
 }
 
 /** Arguments in their encoded form. */
@@ -93,15 +97,19 @@ export function encodeArgs(args: readonly unknown[]): EncodedArgs {
   const frames: Uint8Array[] = []
   const encoded = args.map((arg, index) => encode(arg, frames, `args[${index}]`))
   // Copy the arrays, because the program may modify them before an engine receives them
-  return { args: JSON.stringify(encoded), frames: copied(frames) }
+  return { args: JSON.stringify(encoded), frames: copyFrames(frames) }
 }
 
-/** Like {@link bound}, for arguments that are encoded already. */
-export function boundTo(known: KnownFunction, use: Use, { args, frames }: EncodedArgs): KnownFunction {
+/** Like {@link bindFunction}, for arguments that are encoded already. */
+export function bindEncoded(
+  known: RegisteredFunction,
+  use: Use,
+  { args, frames }: EncodedArgs,
+): RegisteredFunction {
   const needs = hasFeature(args, 'tuple()')
-    ? { feature: 'tuple()', protocol: SINCE.tuples }
-    : { feature: FEATURES[use], protocol: SINCE.uses }
-  return { ...known, id: ++last, usual: null, binding: { use, args, frames, ...needs } }
+    ? { feature: 'tuple()', protocol: MIN_PROTOCOL.tuples }
+    : { feature: FEATURE_NAMES[use], protocol: MIN_PROTOCOL.uses }
+  return { ...known, id: ++lastId, averageMs: null, binding: { use, args, frames, ...needs } }
 }
 
 /** @throws TypeError if named arguments are followed by others */

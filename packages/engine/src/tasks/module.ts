@@ -19,10 +19,10 @@ import { type AnyFunction, register } from './known.ts'
  * ```
  */
 export function module<T extends object>(specifier: string | URL): T {
-  return member(nameOf(specifier), []) as T
+  return createMember(normaliseSpecifier(specifier), []) as T
 }
 
-function nameOf(specifier: string | URL): string {
+function normaliseSpecifier(specifier: string | URL): string {
   const name = specifier instanceof URL ? specifier.href : specifier
   if (
     typeof name !== 'string' ||
@@ -37,7 +37,7 @@ function nameOf(specifier: string | URL): string {
  * Creates the proxy for a path in the module. It can stand for a function, or for an object that contains
  * functions.
  */
-function member(module: string, path: readonly string[]): object {
+function createMember(module: string, path: readonly string[]): object {
   const found = new Map<string, object>()
   const name = [module, ...path].join('.')
   const task: AnyFunction = () => {
@@ -47,18 +47,23 @@ function member(module: string, path: readonly string[]): object {
     get: (target, key) => {
       // JavaScript itself looks up these keys, so they are not treated as module members
       if (typeof key === 'symbol' || key === 'then' || key === 'toJSON') return Reflect.get(target, key)
-      const known = found.get(key) ?? member(module, [...path, key])
+      const known = found.get(key) ?? createMember(module, [...path, key])
       found.set(key, known)
       return known
     },
   })
   const define = () => ({ kind: 'module', module, path }) as const
-  register(functions, { name, language: languageOf(module), source: JSON.stringify([module, path]), define })
+  register(functions, {
+    name,
+    language: inferLanguage(module),
+    source: JSON.stringify([module, path]),
+    define,
+  })
   return functions
 }
 
 /** Infers the language from a module's name. A bare package name could belong to either language. */
-function languageOf(module: string): 'node' | 'python' | undefined {
+function inferLanguage(module: string): 'node' | 'python' | undefined {
   if (/\.py$/.test(module)) return 'python'
   return /^node:|\.[cm]?[jt]sx?$/.test(module) ? 'node' : undefined
 }

@@ -22,12 +22,12 @@ export function python<F extends AnyFunction>(source: string): F {
     throw new Error('This function is in Python: call it by engines.run(…) or engines.map(…)')
   }
   const define = () => ({ kind: 'python', code: source }) as const
-  register(task, { name: nameOf(source), language: 'python', source, define })
+  register(task, { name: findFunctionName(source), language: 'python', source, define })
   return task as F
 }
 
 /** Returns the name of the last top-level def or class. The whole source may be indented. */
-function nameOf(source: string): string {
+function findFunctionName(source: string): string {
   const code = source.replace(/"""[\s\S]*?"""|'''[\s\S]*?'''|"[^"\n]*"|'[^'\n]*'|#.*/g, '')
   const [, top] = /^([ \t]*)\S/m.exec(code) ?? []
   const found = [...code.matchAll(/^([ \t]*)(?:async[ \t]+)?(?:def|class)[ \t]+(\p{ID_Continue}+)/gmu)]
@@ -43,13 +43,13 @@ function nameOf(source: string): string {
  * ```
  */
 export function kwargs(values: Readonly<Record<string, unknown>>): never {
-  checkNamed(values)
+  checkKwargs(values)
   if (types.isMap(values))
     throw new TypeError('kwargs() takes an object. Convert a Map: kwargs(Object.fromEntries(map))')
   return new NamedArguments(values) as never
 }
 
-function checkNamed(values: unknown): void {
+function checkKwargs(values: unknown): void {
   if (typeof values !== 'object' || values === null || Array.isArray(values))
     throw new TypeError('kwargs() takes an object with the names and values of arguments: kwargs({ num: 5 })')
 }

@@ -2,17 +2,17 @@
 // missing variable.
 
 import vm from 'node:vm'
-import { type AnyFunction, type KnownFunction, register, registered } from './known.ts'
+import { type AnyFunction, findRegistered, type RegisteredFunction, register } from './known.ts'
 
 /**
  * Returns the registration of a task's function, and creates it if necessary.
  *
  * @throws TypeError if the task is not a function, or has no source
  */
-export function knownFunction(task: AnyFunction): KnownFunction {
+export function resolveFunction(task: AnyFunction): RegisteredFunction {
   if (typeof task !== 'function')
     throw new TypeError(`A task must be a function, not ${task === null ? 'null' : typeof task}`)
-  return registered(task) ?? registerSource(task)
+  return findRegistered(task) ?? registerSource(task)
 }
 
 /**
@@ -21,22 +21,22 @@ export function knownFunction(task: AnyFunction): KnownFunction {
  */
 const ACCESSOR = /^[gs]et\s*[^\s(]/
 
-function registerSource(task: AnyFunction): KnownFunction {
+function registerSource(task: AnyFunction): RegisteredFunction {
   const source = Function.prototype.toString.call(task)
-  const define = () => ({ kind: 'source', code: expressionOf(task, withoutTestTools(source)) }) as const
+  const define = () => ({ kind: 'source', code: toExpression(task, stripInstrumentation(source)) }) as const
   return register(task, { name: task.name || 'the function', language: 'node', source, define })
 }
 
 /** Matches a coverage counter from istanbul, which jest, vitest and nyc use. */
-const COUNTER = /\bcov_\w+\(\)\.[sfb](?:\[\d+\])+\+\+/g
+const COVERAGE_COUNTER = /\bcov_\w+\(\)\.[sfb](?:\[\d+\])+\+\+/g
 /** Matches vitest's rewritten import of this package, which no longer contains the module's name. */
-const OWN_IMPORT = /\b__vi(?:te_ssr)?_import_\d+__\.(?=(?:task|NdArray|Table)\b)/g
+const VITEST_IMPORT = /\b__vi(?:te_ssr)?_import_\d+__\.(?=(?:task|NdArray|Table)\b)/g
 
 /** Removes the instrumentation that test tools have added to a function. */
-function withoutTestTools(text: string): string {
+function stripInstrumentation(text: string): string {
   return text
-    .replace(COUNTER, 'void 0')
-    .replace(OWN_IMPORT, 'engine_1.')
+    .replace(COVERAGE_COUNTER, 'void 0')
+    .replace(VITEST_IMPORT, 'engine_1.')
     .replaceAll('__vite_ssr_import_meta__', 'import.meta')
 }
 
@@ -44,7 +44,7 @@ function withoutTestTools(text: string): string {
  * Returns an expression that evaluates to the function. A method's source is not an expression, so it is
  * wrapped in an object literal.
  */
-function expressionOf(task: AnyFunction, text: string): string {
+function toExpression(task: AnyFunction, text: string): string {
   if (isExpression(text)) return text
   const method = `((owner) => owner[Reflect.ownKeys(owner)[0]])({${text}})`
   if (!ACCESSOR.test(text) && isExpression(method)) return method
@@ -54,12 +54,12 @@ function expressionOf(task: AnyFunction, text: string): string {
         'Pass import.meta.url as an argument, or use module() for functions of a file',
     )
   throw new TypeError(
-    `${task.name.replace(/^bound /, '') || 'This function'} cannot run in an engine: it ${reasonOf(text)}. ` +
+    `${task.name.replace(/^bound /, '') || 'This function'} cannot run in an engine: it ${describeUnsendable(text)}. ` +
       'Write a function that does the same, such as (value) => Math.sqrt(value)',
   )
 }
 
-function reasonOf(text: string): string {
+function describeUnsendable(text: string): string {
   if (/\[native code\]\s*\}$/.test(text)) return 'is native or bound, so it has no source'
   if (ACCESSOR.test(text)) return 'is a getter or setter'
   if (/^(?:async\s*)?\*?\s*#/.test(text)) return 'is a private method'

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { type Engine, Engines, module, python, type StartOptions } from '../../src/index.ts'
-import { knownFunction } from '../../src/tasks/source.ts'
+import { resolveFunction } from '../../src/tasks/source.ts'
 import { describeEngines } from '../started.ts'
 
 type Loose = (...args: unknown[]) => unknown
@@ -109,7 +109,7 @@ describeEngines('source in Python', options, (engines) => {
 
   it('is named after its last def', () => {
     const source = '\n  def first(): pass\n  async def läst():\n    def inner(): """\n  def text(): """'
-    equal(knownFunction(python(source)).name, 'läst')
+    equal(resolveFunction(python(source)).name, 'läst')
   })
 
   it('is found in files by relative paths and with dots in their names, or the error says where to put it', async () => {

@@ -2,8 +2,8 @@ import { deepEqual, equal } from 'node:assert/strict'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { EngineGroup } from '../../src/host/engine-group.ts'
 import type { EngineOptions } from '../../src/host/options.ts'
-import { Program as HostedProgram } from '../../src/host/program.ts'
-import { type DeathBody, type Incoming, KIND } from '../../src/message/message.ts'
+import { ProgramConnection as HostedProgram } from '../../src/host/program.ts'
+import { type DeathBody, type IncomingMessage, KIND } from '../../src/message/message.ts'
 import { MessageReader } from '../../src/message/reader.ts'
 import { pack } from '../../src/message/writer.ts'
 import { HAS_PYTHON } from '../started.ts'
@@ -12,7 +12,7 @@ import { HAS_PYTHON } from '../started.ts'
 class Program {
   readonly #program: HostedProgram
   readonly #reader = new MessageReader()
-  readonly #said: Incoming[] = []
+  readonly #said: IncomingMessage[] = []
   #changed: () => void = () => {}
 
   constructor(group: EngineGroup, options: EngineOptions) {
@@ -58,7 +58,7 @@ for (const [language, { isThere, double, square, kind }] of Object.entries(LANGU
         : 'for (const end = Date.now() + 200; Date.now() < end; ); a = 1'
     let group: EngineGroup
     beforeEach(() => {
-      group = new EngineGroup({ isShared: true, most: 1 })
+      group = new EngineGroup({ isShared: true, maxEngines: 1 })
     })
     afterEach(() => group.close())
 

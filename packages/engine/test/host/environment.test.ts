@@ -2,9 +2,9 @@ import { deepEqual, equal, match } from 'node:assert/strict'
 import { tmpdir } from 'node:os'
 import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { commandFor, startProblem } from '../../src/host/command.ts'
-import { environmentOf, threadsFor } from '../../src/host/environment.ts'
-import { inheritedFlags, inheritedOptions } from '../../src/host/node-flags.ts'
+import { buildCommand, createSpawnError } from '../../src/host/command.ts'
+import { buildEnvironment, computeThreadLimit } from '../../src/host/environment.ts'
+import { inheritFlags, inheritNodeOptions } from '../../src/host/node-flags.ts'
 
 describe('what an engine inherits', () => {
   it('has no flags that are for the program alone', () => {
@@ -27,13 +27,13 @@ describe('what an engine inherits', () => {
       'test',
       '--enable-source-maps',
     ]
-    deepEqual(inheritedFlags([...own, ...kept, '--watch-path', 'src'], undefined), kept)
-    equal(inheritedOptions('--inspect --require "/a b/c.js" --title=x', undefined), '--require "/a b/c.js"')
+    deepEqual(inheritFlags([...own, ...kept, '--watch-path', 'src'], undefined), kept)
+    equal(inheritNodeOptions('--inspect --require "/a b/c.js" --title=x', undefined), '--require "/a b/c.js"')
   })
 
   it('loads the same files in another working folder', () => {
     const file = resolve('package.json')
-    const flags = inheritedFlags(
+    const flags = inheritFlags(
       ['-r', './package.json', '--import=./package.json', '--import=node:fs'],
       tmpdir(),
     )
@@ -41,9 +41,12 @@ describe('what an engine inherits', () => {
   })
 
   it('limits the threads of numeric libraries, unless the user has', () => {
-    deepEqual([threadsFor(8, 1), threadsFor(8, 3), threadsFor(2, 8)], [undefined, 2, 1])
+    deepEqual(
+      [computeThreadLimit(8, 1), computeThreadLimit(8, 3), computeThreadLimit(2, 8)],
+      [undefined, 2, 1],
+    )
     const threads = (env: Record<string, string>) => {
-      const all = environmentOf({ language: 'python', concurrency: 1, threads: 2, env })
+      const all = buildEnvironment({ language: 'python', concurrency: 1, threads: 2, env })
       return [all.OPENBLAS_NUM_THREADS, all.MKL_NUM_THREADS]
     }
     deepEqual(threads({ OMP_NUM_THREADS: '', MKL_NUM_THREADS: '5' }), [
@@ -59,7 +62,7 @@ describe('what an engine inherits', () => {
   it('is explained if it cannot start', () => {
     const options = { language: 'python', concurrency: 1, command: 'venv/bin/python', cwd: tmpdir() } as const
     const problem = (code: string) =>
-      startProblem(Object.assign(new Error(code), { code }), commandFor(options, ''), options).message
+      createSpawnError(Object.assign(new Error(code), { code }), buildCommand(options, ''), options).message
     match(problem('ENOENT'), /A relative command begins in cwd/)
     match(problem('EMFILE'), /ulimit -n/)
   })

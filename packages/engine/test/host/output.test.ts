@@ -1,9 +1,9 @@
 import { deepEqual, equal, ok } from 'node:assert/strict'
-import { Lines } from '../../src/host/output.ts'
+import { LineSplitter } from '../../src/host/output.ts'
 
 function linesOf(...pieces: string[]): string[] {
   const found: string[] = []
-  const lines = new Lines((text, isProgress) => found.push(isProgress ? `${text}…` : text))
+  const lines = new LineSplitter((text, isProgress) => found.push(isProgress ? `${text}…` : text))
   for (const piece of pieces) lines.add(piece)
   lines.end()
   return found
@@ -20,14 +20,14 @@ describe('the lines of an engine', () => {
 
   it('include the latest state before the next one arrives', async () => {
     const keepAlive = setInterval(() => {}, 1000)
-    equal(await new Promise((resolve) => new Lines(resolve).add('\r50%')), '50%')
+    equal(await new Promise((resolve) => new LineSplitter(resolve).add('\r50%')), '50%')
     clearInterval(keepAlive)
   })
 
   it('take linear time without a line end', () => {
     const before = process.cpuUsage()
     for (const piece of ['\r12345 rows', '.']) {
-      const lines = new Lines(() => {})
+      const lines = new LineSplitter(() => {})
       for (let count = 0; count < 50_000; count++) lines.add(piece)
       lines.end()
     }

@@ -1,12 +1,12 @@
 import { deepEqual, match, rejects, throws } from 'node:assert/strict'
 import { Engines, float, kwargs, python, Table, tuple } from '../../src/index.ts'
-import { errorOf } from '../../src/jetstream/failure.ts'
-import { checkSameItem, fingerprintOf, packTask } from '../../src/jetstream/payload.ts'
+import { toError } from '../../src/jetstream/failure.ts'
+import { checkSameItem, computeFingerprint, packTask } from '../../src/jetstream/payload.ts'
 import type { JetStreamQueue } from '../../src/jetstream.ts'
-import { withType } from '../../src/message/columns.ts'
+import { setColumnType } from '../../src/message/columns.ts'
 import { MessageReader } from '../../src/message/reader.ts'
-import { bound } from '../../src/tasks/known.ts'
-import { knownFunction } from '../../src/tasks/source.ts'
+import { bindFunction } from '../../src/tasks/known.ts'
+import { resolveFunction } from '../../src/tasks/source.ts'
 import { describeNats } from './nats.ts'
 
 type Loose = (...args: unknown[]) => unknown
@@ -63,25 +63,25 @@ describeNats('values in a queue', (nats) => {
 
   it('are the same items as those of older programs, whose tables have no types', () => {
     const pack = (name: readonly unknown[]) =>
-      packTask(knownFunction(show), 0, new Table({ name }), { retries: 0, timeout: undefined })
-    const stored = fingerprintOf(pack(['a']))
-    checkSameItem(0, pack(withType(['a'], 'str')), stored)
-    throws(() => checkSameItem(0, pack(withType(['b'], 'str')), stored), /another item/)
+      packTask(resolveFunction(show), 0, new Table({ name }), { retries: 0, timeout: undefined })
+    const stored = computeFingerprint(pack(['a']))
+    checkSameItem(0, pack(setColumnType(['a'], 'str')), stored)
+    throws(() => checkSameItem(0, pack(setColumnType(['b'], 'str')), stored), /another item/)
   })
 
   it('make older workers fail with the name of what they lack', () => {
-    const known = knownFunction(show)
+    const known = resolveFunction(show)
     const cases = [
       [known, kwargs({}), /lacks kwargs\(\)/],
       [known, [float(1)], /lacks float\(\)/],
       [known, { a: tuple([]) }, /lacks tuple\(\)/],
-      [bound(known, 'starmap'), [], /lacks starmap/],
+      [bindFunction(known, 'starmap'), [], /lacks starmap/],
     ] as const
     for (const [uses, item, lacks] of cases) {
       const [message] = new MessageReader().read(packTask(uses, 0, item, { retries: 0, timeout: undefined }))
       const { definition, actual, item: visible } = JSON.parse(String(message?.frames[0]))
       const error = { type: 'ModuleNotFoundError', message: `No module named '${definition.module}'` }
-      const { message: text } = errorOf({ kind: 'thrown', engine: 'python-1', error }, {}, 0)
+      const { message: text } = toError({ kind: 'thrown', engine: 'python-1', error }, {}, 0)
       match(text, /^The worker .* has an older version .*\. Update it there$/)
       match(text, lacks)
       deepEqual([actual, visible], [undefined, null])

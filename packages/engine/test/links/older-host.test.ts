@@ -2,16 +2,16 @@ import { deepEqual, match, rejects, throws } from 'node:assert/strict'
 import { once } from 'node:events'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { Engine } from '../../src/engines/engine.ts'
-import { type Start, startEngines } from '../../src/engines/start.ts'
+import { type StartSettings, startEngines } from '../../src/engines/start.ts'
 import { Host } from '../../src/host/host.ts'
 import { Engines, python, tuple } from '../../src/index.ts'
-import { type Incoming, KIND } from '../../src/message/message.ts'
+import { type IncomingMessage, KIND } from '../../src/message/message.ts'
 import { all } from '../items.ts'
 import { HAS_PYTHON } from '../started.ts'
 
 /** Engines that report an older protocol; by default none, as those of the first version do. */
-async function older(options: Start, protocol = ''): Promise<Engine[]> {
-  const withoutProtocol = (message: Incoming): Incoming =>
+async function older(options: StartSettings, protocol = ''): Promise<Engine[]> {
+  const withoutProtocol = (message: IncomingMessage): IncomingMessage =>
     message.kind === KIND.READY
       ? { ...message, frames: [Buffer.from(String(message.frames[0]).replace(/,"protocol":\d+/, protocol))] }
       : message

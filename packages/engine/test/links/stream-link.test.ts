@@ -51,7 +51,7 @@ class Connection {
   }
 
   lose(): void {
-    this.#links[0]?.lost('Its host is out of reach')
+    this.#links[0]?.reportLoss('Its host is out of reach')
   }
 }
 

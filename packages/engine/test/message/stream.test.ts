@@ -1,5 +1,5 @@
 import { deepEqual, equal, throws } from 'node:assert/strict'
-import type { Incoming, Outgoing } from '../../src/message/message.ts'
+import type { IncomingMessage, OutgoingMessage } from '../../src/message/message.ts'
 import { MessageReader } from '../../src/message/reader.ts'
 import { pack } from '../../src/message/writer.ts'
 
@@ -17,7 +17,7 @@ function random(seed: number): () => number {
 /** Mostly small, and around the sizes from which frames are treated in other ways. */
 const SIZES = [0, 1, 7, 8, 100, 5000, 16_383, 16_384, 65_535, 65_536, 200_000]
 
-function messageOf(next: () => number): Outgoing {
+function messageOf(next: () => number): OutgoingMessage {
   const pick = () => SIZES[Math.floor(next() ** 3 * SIZES.length)] ?? 0
   const bytes = () => new Uint8Array(pick()).fill(next() * 256)
   const text = next() < 0.5 ? 'é✓'.repeat(pick() / 5) : new Uint8Array(pick()).fill(65)
@@ -31,7 +31,7 @@ function messageOf(next: () => number): Outgoing {
   }
 }
 
-function expected({ kind, task, body, frames = [], time = 0, engine = 0 }: Outgoing): Incoming {
+function expected({ kind, task, body, frames = [], time = 0, engine = 0 }: OutgoingMessage): IncomingMessage {
   return {
     kind,
     task,
@@ -41,9 +41,9 @@ function expected({ kind, task, body, frames = [], time = 0, engine = 0 }: Outgo
   }
 }
 
-function readInPieces(stream: Buffer, next: () => number): Incoming[] {
+function readInPieces(stream: Buffer, next: () => number): IncomingMessage[] {
   const reader = new MessageReader()
-  const found: Incoming[] = []
+  const found: IncomingMessage[] = []
   for (let at = 0; at < stream.length; ) {
     const size = Math.ceil(next() ** 4 * 100_000)
     // Memory of its own, as the system gives it

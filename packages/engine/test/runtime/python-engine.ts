@@ -5,7 +5,7 @@ import type { Readable, Writable } from 'node:stream'
 import { fileURLToPath } from 'node:url'
 import { decodeBody } from '../../src/message/decode.ts'
 import { encode } from '../../src/message/encode.ts'
-import { type ErrorBody, type Incoming, KIND } from '../../src/message/message.ts'
+import { type ErrorBody, type IncomingMessage, KIND } from '../../src/message/message.ts'
 import { MessageReader } from '../../src/message/reader.ts'
 import { pack } from '../../src/message/writer.ts'
 
@@ -75,7 +75,7 @@ export class PythonEngine {
   }
 
   #read(piece: Buffer): void {
-    for (const { kind, task, frames } of this.#reader.read(piece) as Incoming[])
+    for (const { kind, task, frames } of this.#reader.read(piece) as IncomingMessage[])
       this.messages.push({ kind, task, value: decodeBody(frames) })
     this.#wake()
   }

@@ -1,8 +1,8 @@
 // Stops cancelled tasks in stages: a short grace period, then an interrupt, and finally killing the process.
 
-import { PatientTimer } from './patient-timer.ts'
+import { DeadlineTimer } from './deadline-timer.ts'
 
-export interface StoppingListener {
+export interface TaskStopperListener {
   /** Returns whether the task is running, as far as the host knows. */
   isRunning(task: number): boolean
   interrupt(task: number): void
@@ -10,58 +10,58 @@ export interface StoppingListener {
 }
 
 /** The time that a task has to react to its aborted signal. */
-const UNTIL_INTERRUPT = 100
+const INTERRUPT_DELAY_MS = 100
 /** The time that an interrupted task has to finish. */
-const UNTIL_KILL = 1000
+const KILL_DELAY_MS = 1000
 /** The longest time by which an import may delay an interrupt. */
-const LONGEST_IMPORT = 30_000
+const MAX_IMPORT_MS = 30_000
 
-export class Stopping {
-  readonly #listener: StoppingListener
+export class TaskStopper {
+  readonly #listener: TaskStopperListener
   /** The cancelled tasks. Each has a timer once it is running. */
-  readonly #tasks = new Map<number, PatientTimer | null>()
+  readonly #tasks = new Map<number, DeadlineTimer | null>()
 
   /** The time at which each task was interrupted. */
-  readonly #interrupted = new Map<number, number>()
+  readonly #interruptTimes = new Map<number, number>()
 
-  constructor(listener: StoppingListener) {
+  constructor(listener: TaskStopperListener) {
     this.#listener = listener
   }
 
   stop(task: number): void {
     if (this.#tasks.has(task)) return
     this.#tasks.set(task, null)
-    this.#watch()
+    this.#startTimers()
   }
 
   /** Interrupts the task at once, without the grace period. */
   interrupt(task: number): void {
-    this.#interrupted.set(task, performance.now())
+    this.#interruptTimes.set(task, performance.now())
     this.#listener.interrupt(task)
-    this.#killLater(task)
+    this.#scheduleKill(task)
   }
 
   /**
    * Postpones the kill while the engine finishes an import, after which it interrupts the task itself. A
    * replacement would only start the same import again.
    */
-  importing(task: number): void {
-    const since = this.#interrupted.get(task)
-    if (since !== undefined && performance.now() - since < LONGEST_IMPORT) this.#killLater(task)
+  extendForImport(task: number): void {
+    const since = this.#interruptTimes.get(task)
+    if (since !== undefined && performance.now() - since < MAX_IMPORT_MS) this.#scheduleKill(task)
   }
 
-  #killLater(task: number): void {
+  #scheduleKill(task: number): void {
     this.#tasks.get(task)?.clear()
-    this.#tasks.set(task, new PatientTimer(UNTIL_KILL, () => this.#listener.kill()))
+    this.#tasks.set(task, new DeadlineTimer(KILL_DELAY_MS, () => this.#listener.kill()))
   }
 
   /** Forgets a task that has finished, and starts the timer of the next cancelled task if it now runs. */
-  ended(task: number): void {
+  finishTask(task: number): void {
     if (this.#tasks.size === 0) return
     this.#tasks.get(task)?.clear()
     this.#tasks.delete(task)
-    this.#interrupted.delete(task)
-    this.#watch()
+    this.#interruptTimes.delete(task)
+    this.#startTimers()
   }
 
   end(): void {
@@ -73,10 +73,10 @@ export class Stopping {
    * Starts the grace period of cancelled tasks that are now running. Starting it earlier would interrupt the
    * tasks ahead of them.
    */
-  #watch(): void {
+  #startTimers(): void {
     for (const [task, timer] of this.#tasks) {
       if (timer === null && this.#listener.isRunning(task))
-        this.#tasks.set(task, new PatientTimer(UNTIL_INTERRUPT, () => this.interrupt(task)))
+        this.#tasks.set(task, new DeadlineTimer(INTERRUPT_DELAY_MS, () => this.interrupt(task)))
     }
   }
 }

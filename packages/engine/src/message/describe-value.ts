@@ -3,25 +3,25 @@
 import { types } from 'node:util'
 
 const IDENTIFIER = /^[\p{ID_Start}$_][\p{ID_Continue}$]*$/u
-const LONGEST_KEY = 40
+const MAX_KEY_LENGTH = 40
 
 /** Appends an index or a property to a path, as in `rows[3].name`. */
-export function inside(place: string, key: string | number): string {
+export function appendPath(place: string, key: string | number): string {
   if (typeof key === 'number') return `${place}[${key}]`
   if (IDENTIFIER.test(key)) return `${place}.${key}`
-  const shown = key.length > LONGEST_KEY ? `${key.slice(0, LONGEST_KEY)}…` : key
+  const shown = key.length > MAX_KEY_LENGTH ? `${key.slice(0, MAX_KEY_LENGTH)}…` : key
   return `${place}[${JSON.stringify(shown)}]`
 }
 
 /** Describes a value in the user's terms, such as `a function` or `an object of the class Point`. */
-export function describe(value: unknown): string {
+export function describeValue(value: unknown): string {
   if (typeof value === 'symbol') return 'a symbol'
   // Reading any property of a proxy could run its traps
   if (types.isProxy(value)) return typeof value === 'function' ? 'a function' : 'a proxy'
   if (typeof value === 'function') return value.name ? `the function ${value.name}` : 'a function'
   if (isArrowTable(value)) return 'a table of apache-arrow'
   const name = Object.getPrototypeOf(value)?.constructor?.name
-  return `an object of the class ${typeof name === 'string' && name !== '' ? name : tagOf(value)}`
+  return `an object of the class ${typeof name === 'string' && name !== '' ? name : getTag(value)}`
 }
 
 const ADVICE: Readonly<Record<string, string>> = {
@@ -35,10 +35,10 @@ const ADVICE: Readonly<Record<string, string>> = {
 }
 
 /** Suggests what to send instead of a value. */
-export function alternative(value: unknown): string {
+export function suggestAlternative(value: unknown): string {
   if (isArrowTable(value)) return 'Convert it with Table.from(table.toArray().map((row) => row.toJSON()))'
   return (
-    ADVICE[tagOf(value)] ??
+    ADVICE[getTag(value)] ??
     'You can send numbers, strings, booleans, null, undefined, bigint, dates, typed arrays, tables, and plain objects, arrays, maps and sets of these'
   )
 }
@@ -48,6 +48,6 @@ function isArrowTable(value: unknown): boolean {
 }
 
 /** Returns the `toStringTag` of a value, such as `Promise`. It works across realms. */
-function tagOf(value: unknown): string {
+function getTag(value: unknown): string {
   return types.isProxy(value) ? '' : Object.prototype.toString.call(value).slice(8, -1)
 }

@@ -4,44 +4,44 @@
 import { Writable } from 'node:stream'
 import { StringDecoder } from 'node:string_decoder'
 import { KIND } from '../message/message.ts'
-import { ATOMIC, say } from './answers.ts'
+import { ATOMIC_WRITE_BYTES, sendToHost } from './replies.ts'
 
-const NAMES = { stdout: 1, stderr: 2 } as const
+const DESCRIPTORS = { stdout: 1, stderr: 2 } as const
 /**
  * The number of characters that fit into one atomic write. Each takes up to 6 bytes in JSON, and 256 bytes
  * are reserved for the rest of the message.
  */
-const LONGEST = Math.floor((ATOMIC - 256) / 6)
+const MAX_CHUNK_LENGTH = Math.floor((ATOMIC_WRITE_BYTES - 256) / 6)
 
 /** @param current returns the number of the running task, or 0 */
-export function redirectPrints(current: () => number): void {
+export function redirectOutput(current: () => number): void {
   for (const name of ['stdout', 'stderr'] as const) {
     let stream: Writable | undefined
     Object.defineProperty(process, name, {
       configurable: true,
       enumerable: true,
       get: () => {
-        stream ??= printer(name, current)
+        stream ??= createOutputStream(name, current)
         return stream
       },
     })
   }
 }
 
-function printer(name: keyof typeof NAMES, current: () => number): Writable {
+function createOutputStream(name: keyof typeof DESCRIPTORS, current: () => number): Writable {
   // A write may end in the middle of a multi-byte character
   const decoder = new StringDecoder()
   const stream = new Writable({
     write(chunk: Buffer, _encoding, done) {
       const text = decoder.write(chunk)
-      for (let at = 0; at < text.length; at += LONGEST)
-        say({
+      for (let at = 0; at < text.length; at += MAX_CHUNK_LENGTH)
+        sendToHost({
           kind: KIND.OUTPUT,
           task: current(),
-          body: JSON.stringify([name, text.slice(at, at + LONGEST)]),
+          body: JSON.stringify([name, text.slice(at, at + MAX_CHUNK_LENGTH)]),
         })
       done()
     },
   })
-  return Object.assign(stream, { fd: NAMES[name], isTTY: false })
+  return Object.assign(stream, { fd: DESCRIPTORS[name], isTTY: false })
 }

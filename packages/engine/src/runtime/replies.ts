@@ -2,33 +2,36 @@
 // is killed right afterwards.
 
 import { writeSync } from 'node:fs'
-import type { Outgoing } from '../message/message.ts'
+import type { OutgoingMessage } from '../message/message.ts'
 import { pack } from '../message/writer.ts'
 
-const DESCRIPTOR = 4
+const REPLY_FD = 4
 /** Writes of up to this size are atomic, even if a signal arrives. */
-export const ATOMIC = 8192
+export const ATOMIC_WRITE_BYTES = 8192
 
 /** Whether a script is running that SIGINT can stop at any point, even in the middle of a message. */
-let interruptible = false
+let isInterruptible = false
 let deferred: Buffer[] = []
 /** Whether the host has stopped reading replies. */
-export let isAbandoned = false
+export let isHostGone = false
 
 /** Runs code that SIGINT may stop. Large messages that it sends are deferred until it has finished. */
 export function whileInterruptible<T>(run: () => T): T {
-  interruptible = true
+  isInterruptible = true
   try {
     return run()
   } finally {
-    interruptible = false
+    isInterruptible = false
   }
 }
 
-export function say(message: Outgoing): void {
+export function sendToHost(message: OutgoingMessage): void {
   const pieces = pack(message)
   const [first] = pieces
-  if (interruptible && (pieces.length > 1 || (first?.length ?? 0) > ATOMIC || deferred.length > 0)) {
+  if (
+    isInterruptible &&
+    (pieces.length > 1 || (first?.length ?? 0) > ATOMIC_WRITE_BYTES || deferred.length > 0)
+  ) {
     // Copy the data, because the task may overwrite its arrays
     deferred.push(...pieces.map((piece) => Buffer.from(piece)))
     return
@@ -47,11 +50,11 @@ function takeDeferred(): Buffer[] {
 function writeAll(pieces: readonly Buffer[]): void {
   try {
     for (const piece of pieces) {
-      for (let at = 0; at < piece.length; ) at += writeSync(DESCRIPTOR, piece, at)
+      for (let at = 0; at < piece.length; ) at += writeSync(REPLY_FD, piece, at)
     }
   } catch (error) {
     // EPIPE means that the program has exited. This process exits when it reaches the end of its input
     if ((error as NodeJS.ErrnoException).code !== 'EPIPE') throw error
-    isAbandoned = true
+    isHostGone = true
   }
 }

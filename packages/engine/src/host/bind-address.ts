@@ -3,20 +3,20 @@ import { isIP } from 'node:net'
 import { networkInterfaces } from 'node:os'
 import { ConfigurationError } from '@czmq/remote'
 
-const TCP = /^tcp:\/\/([^[\]:]+):([^:]+)$/
+const TCP_ADDRESS = /^tcp:\/\/([^[\]:]+):([^:]+)$/
 
 /**
  * Resolves the host name in a bind address, because sockets accept only IP addresses and interface names.
  *
  * @throws ConfigurationError if the name is unknown, or resolves to a loopback address and is not `localhost`
  */
-export async function listeningAt(address: string): Promise<string> {
-  const [, name = '', port] = TCP.exec(address) ?? []
+export async function resolveBindAddress(address: string): Promise<string> {
+  const [, name = '', port] = TCP_ADDRESS.exec(address) ?? []
   if (name === '' || name === '*' || isIP(name) || name in networkInterfaces()) return address
   const found = await lookup(name).catch(() => null)
   if (found === null) throw new ConfigurationError(`${address}: the host name ${name} could not be resolved`)
-  const isOwn = /^(?:127\.|::1$)/.test(found.address)
-  if (isOwn && name !== 'localhost')
+  const isLoopback = /^(?:127\.|::1$)/.test(found.address)
+  if (isLoopback && name !== 'localhost')
     throw new ConfigurationError(
       `${address}: here ${name} is ${found.address}, to which other machines cannot connect. Use --address 'tcp://*:${port}' --advertise 'tcp://${name}:${port}'`,
     )

@@ -1,10 +1,17 @@
 // Routes the messages that arrive on a link to the engines that they belong to.
 
 import type { Link } from '../links/link.ts'
-import { ANSWERS, type DeathBody, type Incoming, KIND, type ReadyBody, SINCE } from '../message/message.ts'
+import {
+  type DeathBody,
+  type IncomingMessage,
+  KIND,
+  MIN_PROTOCOL,
+  REPLY_KINDS,
+  type ReadyBody,
+} from '../message/message.ts'
 import { EngineQueue, type QueueSettings } from '../schedule/engine-queue.ts'
-import { olderHost } from '../schedule/task-error.ts'
-import { type Output, Printing } from './printing.ts'
+import { createOutdatedHostError } from '../schedule/task-error.ts'
+import { type Output, OutputPrinter } from './output-printer.ts'
 
 interface Member {
   readonly name: string
@@ -12,15 +19,15 @@ interface Member {
   readonly settings: QueueSettings
   /** Null until the engine is ready. */
   engineQueue: EngineQueue | null
-  printing: Printing | null
-  ready(engineQueue: Promise<EngineQueue>): void
-  failed(death: DeathBody): void
+  printer: OutputPrinter | null
+  onReady(engineQueue: Promise<EngineQueue>): void
+  onFailure(death: DeathBody): void
 }
 
 /** The last number used for each name prefix, which keeps engine names unique in this process. */
-const numbers: Record<string, number> = {}
+const lastNumbers: Record<string, number> = {}
 
-export class LinkEngines {
+export class LinkRouter {
   readonly #output: Output
   readonly #members = new Map<number, Member>()
 
@@ -36,12 +43,12 @@ export class LinkEngines {
    */
   join(link: Link, number: number, language: string, settings: QueueSettings): Promise<EngineQueue> {
     const kind = link.host === undefined ? language : `${link.host}-${language}`
-    numbers[kind] = (numbers[kind] ?? 0) + 1
-    const name = `${kind}-${numbers[kind]}`
+    lastNumbers[kind] = (lastNumbers[kind] ?? 0) + 1
+    const name = `${kind}-${lastNumbers[kind]}`
     return new Promise((resolve, reject) => {
       const member: Member = {
-        ...{ name, link, settings, engineQueue: null, printing: null, ready: resolve },
-        failed: (death) => reject(startError(language, death)),
+        ...{ name, link, settings, engineQueue: null, printer: null, onReady: resolve },
+        onFailure: (death) => reject(createStartError(language, death)),
       }
       this.#members.set(number, member)
     })
@@ -53,51 +60,53 @@ export class LinkEngines {
     if (member !== undefined) this.#members.set(successor, member)
   }
 
-  receive(message: Incoming): void {
+  receive(message: IncomingMessage): void {
     const member = this.#members.get(message.engine)
     if (member === undefined) return
-    if (member.engineQueue === null) this.#start(member, message)
+    if (member.engineQueue === null) this.#handleStartup(member, message)
     else if (message.kind === KIND.OUTPUT) print(member, message)
     else {
-      if (ANSWERS.has(message.kind)) member.printing?.ended(message.task)
+      if (REPLY_KINDS.has(message.kind)) member.printer?.endTask(message.task)
       member.engineQueue.receive(message)
-      if (message.kind === KIND.DIED) this.#ended(member, message)
+      if (message.kind === KIND.DIED) this.#handleExit(member, message)
     }
   }
 
-  #start(member: Member, message: Incoming): void {
+  #handleStartup(member: Member, message: IncomingMessage): void {
     if (message.kind === KIND.DIED) {
       this.#members.delete(message.engine)
-      member.failed(JSON.parse(String(message.frames[0])) as DeathBody)
+      member.onFailure(JSON.parse(String(message.frames[0])) as DeathBody)
     } else if (message.kind === KIND.READY) {
       const info = JSON.parse(String(message.frames[0])) as ReadyBody
       member.engineQueue = new EngineQueue(member.link, message.engine, member.name, info, member.settings)
-      member.printing = new Printing(member.engineQueue, this.#output)
-      member.ready(prepared(member.engineQueue, member.settings))
+      member.printer = new OutputPrinter(member.engineQueue, this.#output)
+      member.onReady(prepareEngine(member.engineQueue, member.settings))
     }
   }
 
-  #ended({ printing, engineQueue }: Member, { engine, frames }: Incoming): void {
+  #handleExit({ printer: printing, engineQueue }: Member, { engine, frames }: IncomingMessage): void {
     if (engine === engineQueue?.number) printing?.end()
     if ((JSON.parse(String(frames[0])) as DeathBody).final) this.#members.delete(engine)
   }
 }
 
-async function prepared(engineQueue: EngineQueue, settings: QueueSettings): Promise<EngineQueue> {
+async function prepareEngine(engineQueue: EngineQueue, settings: QueueSettings): Promise<EngineQueue> {
   const feature = (['setup', 'maxTasks', 'maxMemory'] as const).find((name) => settings[name] !== undefined)
-  if (feature !== undefined && engineQueue.protocol < SINCE.uses) throw olderHost(engineQueue.name, feature)
+  if (feature !== undefined && engineQueue.protocol < MIN_PROTOCOL.uses)
+    throw createOutdatedHostError(engineQueue.name, feature)
   const binding = settings.setup?.uses.binding
-  if (binding && engineQueue.protocol < binding.protocol) throw olderHost(engineQueue.name, binding.feature)
+  if (binding && engineQueue.protocol < binding.protocol)
+    throw createOutdatedHostError(engineQueue.name, binding.feature)
   await engineQueue.start()
   return engineQueue
 }
 
-function print({ printing }: Member, { task, frames }: Incoming): void {
+function print({ printer: printing }: Member, { task, frames }: IncomingMessage): void {
   const [stream, text] = JSON.parse(String(frames[0])) as ['stdout' | 'stderr', string]
   printing?.add(task, stream, text)
 }
 
-function startError(language: string, { problem, output, exitCode, signal }: DeathBody): Error {
+function createStartError(language: string, { problem, output, exitCode, signal }: DeathBody): Error {
   if (problem !== undefined) return new Error(problem)
   const how = signal === null ? `ended with exit code ${exitCode}` : `was ended by ${signal}`
   return new Error(`An engine for ${language} ${how} before it was ready${output ? `:\n${output}` : ''}`)

@@ -1,7 +1,7 @@
 import { deepEqual, equal } from 'node:assert/strict'
 import { python } from '../../src/index.ts'
-import { Introductions } from '../../src/schedule/introductions.ts'
-import { knownFunction } from '../../src/tasks/source.ts'
+import { SentFunctions } from '../../src/schedule/sent-functions.ts'
+import { resolveFunction } from '../../src/tasks/source.ts'
 import { describeEngines } from '../started.ts'
 
 /** More than an engine keeps. */
@@ -16,11 +16,11 @@ const LANGUAGES: Record<'node' | 'python', Returning> = {
 
 describe('Functions that an engine was told of', () => {
   it('are forgotten if they are many and were not used for long', () => {
-    const introductions = new Introductions()
-    const functions = Array.from({ length: MANY }, (_, number) => knownFunction(LANGUAGES.node(number)))
+    const sent = new SentFunctions()
+    const functions = Array.from({ length: MANY }, (_, number) => resolveFunction(LANGUAGES.node(number)))
     const [first, second, ...others] = functions
     const messages = [first, second, first, ...others].flatMap((each) =>
-      each === undefined ? [] : introductions.messagesFor(each),
+      each === undefined ? [] : sent.prepareMessages(each),
     )
     equal(messages.length, MANY + 1)
     deepEqual(

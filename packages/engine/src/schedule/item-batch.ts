@@ -3,31 +3,31 @@
 
 import { decode, decodeBody, parseBody } from '../message/decode.ts'
 import { encode } from '../message/encode.ts'
-import { type DeathBody, type ErrorBody, type Incoming, KIND } from '../message/message.ts'
-import type { KnownFunction } from '../tasks/known.ts'
+import { type DeathBody, type ErrorBody, type IncomingMessage, KIND } from '../message/message.ts'
+import type { RegisteredFunction } from '../tasks/known.ts'
 import type { EngineQueue, Job } from './engine-queue.ts'
-import { learn } from './task.ts'
+import { recordDuration } from './task.ts'
 
 /** The callbacks through which a batch reports its items' outcomes to its map. */
 export interface ItemListener {
   readonly timeout: number | undefined
   /** Records the total size of `count` results. */
-  weigh(count: number, bytes: number): void
-  succeeded(index: number, value: unknown, engineQueue: EngineQueue): void
-  failed(index: number, reason: unknown, engineQueue: EngineQueue): void
+  recordResultSize(count: number, bytes: number): void
+  onSuccess(index: number, value: unknown, engineQueue: EngineQueue): void
+  onFailure(index: number, reason: unknown, engineQueue: EngineQueue): void
   /** Reports an item's error in the serialised form that the engine sent. */
-  threw(index: number, error: ErrorBody, engineQueue: EngineQueue): void
+  onTaskError(index: number, error: ErrorBody, engineQueue: EngineQueue): void
   report(value: unknown): void
   /** Called if the engine died after the batch may have started. */
-  died(items: ItemList, death: Omit<DeathBody, 'begun'>, engineQueue: EngineQueue): void
+  onEngineDeath(items: ItemBatch, death: Omit<DeathBody, 'begun'>, engineQueue: EngineQueue): void
   /** Called if the engine died before the batch started. */
-  returned(items: ItemList): void
+  onReturned(items: ItemBatch): void
   /** Called when all items of the batch have been reported. */
-  ended(items: ItemList): void
+  onBatchEnd(items: ItemBatch): void
 }
 
-export class ItemList implements Job {
-  readonly uses: KnownFunction
+export class ItemBatch implements Job {
+  readonly uses: RegisteredFunction
   readonly first: number
   readonly items: readonly unknown[]
   readonly body: string
@@ -40,7 +40,13 @@ export class ItemList implements Job {
    * @param first the index of the first item
    * @throws SerializationError if an item cannot be sent
    */
-  constructor(map: ItemListener, uses: KnownFunction, first: number, items: readonly unknown[], deaths = 0) {
+  constructor(
+    map: ItemListener,
+    uses: RegisteredFunction,
+    first: number,
+    items: readonly unknown[],
+    deaths = 0,
+  ) {
     this.#map = map
     this.uses = uses
     this.first = first
@@ -54,9 +60,9 @@ export class ItemList implements Job {
   }
 
   /** Splits the batch in two. The first part has `count` items. */
-  split(count: number): [ItemList, ItemList] {
+  split(count: number): [ItemBatch, ItemBatch] {
     const part = (start: number, end?: number) =>
-      new ItemList(this.#map, this.uses, this.first + start, this.items.slice(start, end), this.deaths)
+      new ItemBatch(this.#map, this.uses, this.first + start, this.items.slice(start, end), this.deaths)
     return [part(0, count), part(count)]
   }
 
@@ -78,47 +84,47 @@ export class ItemList implements Job {
     return this.#map.timeout
   }
 
-  get expected(): number {
-    return (this.uses.usual ?? Number.POSITIVE_INFINITY) * this.items.length
+  get estimatedMs(): number {
+    return (this.uses.averageMs ?? Number.POSITIVE_INFINITY) * this.items.length
   }
 
   get bytes(): number {
-    return this.body.length + sizeOf(this.frames)
+    return this.body.length + countBytes(this.frames)
   }
 
-  answered(message: Incoming, engineQueue: EngineQueue): void {
+  onReply(message: IncomingMessage, engineQueue: EngineQueue): void {
     if (message.kind === KIND.ERROR)
-      this.#allThrew(JSON.parse(String(message.frames[0])), message.time, engineQueue)
+      this.#failAllWithTaskError(JSON.parse(String(message.frames[0])), message.time, engineQueue)
     else {
-      learn(this.uses, message.time / this.items.length)
+      recordDuration(this.uses, message.time / this.items.length)
       this.#decode(message, engineQueue)
     }
-    this.#map.ended(this)
+    this.#map.onBatchEnd(this)
   }
 
-  #decode(message: Incoming, engineQueue: EngineQueue): void {
-    this.#map.weigh(this.items.length, sizeOf(message.frames))
+  #decode(message: IncomingMessage, engineQueue: EngineQueue): void {
+    this.#map.recordResultSize(this.items.length, countBytes(message.frames))
     let parsed: [unknown, boolean]
     try {
       parsed = parseBody(message.frames)
     } catch (error) {
-      this.#allFailed(error, engineQueue)
+      this.#failAll(error, engineQueue)
       return
     }
-    this.#parsed(parsed, message, engineQueue)
+    this.#dispatchResults(parsed, message, engineQueue)
   }
 
   /** Fails all items with an error that concerns the whole batch. */
-  #allThrew(error: ErrorBody, time: number, engineQueue: EngineQueue): void {
+  #failAllWithTaskError(error: ErrorBody, time: number, engineQueue: EngineQueue): void {
     engineQueue.statistics.count(0, this.items.length, time)
     this.items.forEach((_, offset) => {
-      this.#map.threw(this.first + offset, error, engineQueue)
+      this.#map.onTaskError(this.first + offset, error, engineQueue)
     })
   }
 
-  #parsed(
+  #dispatchResults(
     [answer, isSpecial]: [unknown, boolean],
-    { kind, time, frames }: Incoming,
+    { kind, time, frames }: IncomingMessage,
     engineQueue: EngineQueue,
   ): void {
     const [values, errors] = (kind === KIND.VALUE ? [[answer], {}] : answer) as [
@@ -129,10 +135,10 @@ export class ItemList implements Job {
     engineQueue.statistics.count(values.length - failed, failed, time)
     for (let offset = 0; offset < values.length; offset++) {
       const error = failed === 0 ? undefined : errors[offset]
-      if (error !== undefined) this.#map.threw(this.first + offset, error, engineQueue)
+      if (error !== undefined) this.#map.onTaskError(this.first + offset, error, engineQueue)
       else if (isSpecial)
         this.#decodeItem(this.first + offset, () => decode(values[offset], frames), engineQueue)
-      else this.#map.succeeded(this.first + offset, values[offset], engineQueue)
+      else this.#map.onSuccess(this.first + offset, values[offset], engineQueue)
     }
   }
 
@@ -142,36 +148,36 @@ export class ItemList implements Job {
     try {
       value = read()
     } catch (error) {
-      this.#map.failed(index, error, engineQueue)
+      this.#map.onFailure(index, error, engineQueue)
       return
     }
-    this.#map.succeeded(index, value, engineQueue)
+    this.#map.onSuccess(index, value, engineQueue)
   }
 
-  report(message: Incoming): void {
+  onReport(message: IncomingMessage): void {
     this.#map.report(decodeBody(message.frames))
   }
 
-  stopped(reason: unknown, engineQueue: EngineQueue): void {
-    this.#allFailed(reason, engineQueue)
-    this.#map.ended(this)
+  onStopped(reason: unknown, engineQueue: EngineQueue): void {
+    this.#failAll(reason, engineQueue)
+    this.#map.onBatchEnd(this)
   }
 
-  #allFailed(reason: unknown, engineQueue: EngineQueue): void {
+  #failAll(reason: unknown, engineQueue: EngineQueue): void {
     this.items.forEach((_, offset) => {
-      this.#map.failed(this.first + offset, reason, engineQueue)
+      this.#map.onFailure(this.first + offset, reason, engineQueue)
     })
   }
 
-  died(death: Omit<DeathBody, 'begun'>, engineQueue: EngineQueue): void {
-    this.#map.died(this, death, engineQueue)
+  onEngineDeath(death: Omit<DeathBody, 'begun'>, engineQueue: EngineQueue): void {
+    this.#map.onEngineDeath(this, death, engineQueue)
   }
 
-  returned(): void {
-    this.#map.returned(this)
+  onReturned(): void {
+    this.#map.onReturned(this)
   }
 }
 
-function sizeOf(frames: readonly Uint8Array[]): number {
+function countBytes(frames: readonly Uint8Array[]): number {
   return frames.reduce((sum, frame) => sum + frame.byteLength, 0)
 }

@@ -1,15 +1,15 @@
-import { Lines, type OutputLine } from '../host/output.ts'
-import { tell } from '../schedule/callbacks.ts'
+import { LineSplitter, type OutputLine } from '../host/output.ts'
+import { invokeCallback } from '../schedule/callbacks.ts'
 import type { EngineQueue } from '../schedule/engine-queue.ts'
-import { isBlocked, keepLine, whenDrained, writeLine } from './terminal.ts'
+import { endProgressLine, isBlocked, whenDrained, writeLine } from './terminal.ts'
 
 /** The destination of the engines' output. */
 export type Output = 'inherit' | 'ignore' | ((line: OutputLine) => void)
 
-type Streams = Record<OutputLine['stream'], Lines>
+type Streams = Record<OutputLine['stream'], LineSplitter>
 
 /** Splits an engine's output into lines. The output of concurrent tasks is buffered separately. */
-export class Printing {
+export class OutputPrinter {
   readonly #engineQueue: EngineQueue
   readonly #output: Output
   /** The line buffers by task number. Key 0 holds output that belongs to no task. */
@@ -25,13 +25,13 @@ export class Printing {
   /** @param task the number of the task that printed the text, or 0 */
   add(task: number, stream: OutputLine['stream'], text: string): void {
     if (this.#output === 'ignore') return
-    const streams = this.#tasks.get(task) ?? this.#streamsOf(this.#engineQueue.nameOf(task))
+    const streams = this.#tasks.get(task) ?? this.#createStreams(this.#engineQueue.getTaskName(task))
     this.#tasks.set(task, streams)
     streams[stream].add(text)
   }
 
   /** Flushes the last line of a task that has finished. */
-  ended(task: number): void {
+  endTask(task: number): void {
     if (task === 0 || this.#tasks.size === 0) return
     this.#end(this.#tasks.get(task))
     this.#tasks.delete(task)
@@ -49,20 +49,20 @@ export class Printing {
     streams?.stderr.end()
   }
 
-  #streamsOf(task: string | undefined): Streams {
+  #createStreams(task: string | undefined): Streams {
     const { name: engine } = this.#engineQueue
     const lines = (stream: OutputLine['stream']) =>
-      new Lines(
+      new LineSplitter(
         (text, isProgress) =>
           this.#print({ engine, ...(task && { task }), stream, text, ...(isProgress && { progress: true }) }),
-        () => keepLine(engine),
+        () => endProgressLine(engine),
       )
     return { stdout: lines('stdout'), stderr: lines('stderr') }
   }
 
   #print(line: OutputLine): void {
     if (typeof this.#output === 'function') {
-      tell(this.#output, line)
+      invokeCallback(this.#output, line)
       return
     }
     writeLine(line)

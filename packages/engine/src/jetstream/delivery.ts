@@ -5,12 +5,12 @@
 // The record also reveals duplicate deliveries, which nats-server 2.9 makes after a worker was killed.
 
 import type { JsMsg } from '@nats-io/jetstream'
-import { placeOf } from './names.ts'
+import { parseSubject } from './names.ts'
 import {
+  computeFingerprint,
   type Failure,
-  fingerprintOf,
-  packBegun,
   packFailure,
+  packStartRecord,
   packValue,
   type TaskBody,
   type TaskRecord,
@@ -26,7 +26,7 @@ import type { Store } from './store.ts'
  */
 export type Decision = 'run' | 'done' | 'taken' | 'spent'
 
-const UNREADABLE: TaskBody = {
+const UNREADABLE_TASK: TaskBody = {
   name: 'a task',
   language: undefined,
   definition: { kind: 'source', code: '' },
@@ -43,10 +43,10 @@ const UNREADABLE: TaskBody = {
  */
 const SUSPECT_ATTEMPTS = 2
 
-export class Turn {
+export class Delivery {
   readonly task: TaskBody
   /** The reason why the task's message could not be decoded, or null. */
-  readonly unreadable: string | null = null
+  readonly decodeProblem: string | null = null
   readonly index: number
   /** The number of times the task has started, including this attempt. */
   attempts = 0
@@ -57,19 +57,19 @@ export class Turn {
   readonly #worker: WorkerName
   readonly #subject: string
   /** The sequence number of the current record, which the next write replaces. */
-  #record = 0
+  #recordSequence = 0
 
   constructor(store: Store, message: JsMsg, worker: WorkerName) {
-    const { batch, index } = placeOf(message.subject)
+    const { batch, index } = parseSubject(message.subject)
     this.#store = store
     this.#message = message
     this.#worker = worker
-    this.#subject = store.names.result(batch, index)
+    this.#subject = store.names.resultSubject(batch, index)
     try {
       this.task = unpackTask(message.data)
     } catch (error) {
-      this.task = UNREADABLE
-      this.unreadable = `The worker ${worker.place} cannot read this task: ${(error as Error).message}`
+      this.task = UNREADABLE_TASK
+      this.decodeProblem = `The worker ${worker.place} cannot read this task: ${(error as Error).message}`
     }
     this.index = index
   }
@@ -86,7 +86,7 @@ export class Turn {
   async isSuspect(signal: AbortSignal): Promise<boolean> {
     const { seq, info } = this.#message
     if (info.deliveryCount === 1) return false
-    const stored = await this.#store.lastResult(this.#subject, signal)
+    const stored = await this.#store.getLastResult(this.#subject, signal)
     const record = stored && unpackRecord(stored.data)
     if (record?.state !== 'begun' || record.task !== seq) return false
     const { attempts, delivery } = record.begun
@@ -97,8 +97,8 @@ export class Turn {
 
   /** Records that the task starts here. Writes optimistically, because there is usually no earlier record. */
   async begin(signal: AbortSignal): Promise<Decision> {
-    while (!(await this.#note(this.attempts + 1, signal))) {
-      const decision = this.#judge(await this.#read(signal))
+    while (!(await this.#writeStartRecord(this.attempts + 1, signal))) {
+      const decision = this.#decide(await this.#readRecord(signal))
       if (decision !== null) return decision
     }
     this.attempts++
@@ -106,7 +106,7 @@ export class Turn {
   }
 
   /** Decides what to do with an existing record. Returns null if a new attempt may start. */
-  #judge(record: TaskRecord | null): Decision | null {
+  #decide(record: TaskRecord | null): Decision | null {
     this.attempts = 0
     if (record?.state === 'value') return 'done'
     if (record?.task !== this.#message.seq) return null
@@ -122,20 +122,20 @@ export class Turn {
     return attempts > this.task.retries ? 'spent' : null
   }
 
-  async #read(signal: AbortSignal): Promise<TaskRecord | null> {
-    const stored = await this.#store.lastResult(this.#subject, signal)
-    this.#record = stored?.seq ?? 0
+  async #readRecord(signal: AbortSignal): Promise<TaskRecord | null> {
+    const stored = await this.#store.getLastResult(this.#subject, signal)
+    this.#recordSequence = stored?.seq ?? 0
     return stored === null ? null : unpackRecord(stored.data)
   }
 
-  async #note(
+  async #writeStartRecord(
     attempts: number,
     signal: AbortSignal,
     delivery = this.#message.info.deliveryCount,
   ): Promise<boolean> {
-    const data = packBegun(this.#message.seq, { attempts, delivery, worker: this.#worker })
-    const record = await this.#store.put(this.#subject, data, this.#record, signal)
-    if (record !== null) this.#record = record
+    const data = packStartRecord(this.#message.seq, { attempts, delivery, worker: this.#worker })
+    const record = await this.#store.put(this.#subject, data, this.#recordSequence, signal)
+    if (record !== null) this.#recordSequence = record
     return record !== null
   }
 
@@ -149,31 +149,34 @@ export class Turn {
     check: (data: Uint8Array) => void,
     signal: AbortSignal,
   ): Promise<void> {
-    const data = packValue(this.#message.seq, fingerprintOf(this.#message.data), result)
+    const data = packValue(this.#message.seq, computeFingerprint(this.#message.data), result)
     check(data)
     await this.#finish(data, signal)
   }
 
   async fail(failure: Failure, signal: AbortSignal): Promise<void> {
-    await this.#finish(packFailure(this.#message.seq, failure, this.#store.connection.largest), signal)
+    await this.#finish(
+      packFailure(this.#message.seq, failure, this.#store.connection.maxPayloadBytes),
+      signal,
+    )
   }
 
   async #finish(data: Uint8Array, signal: AbortSignal): Promise<void> {
-    while ((await this.#store.put(this.#subject, data, this.#record, signal)) === null)
-      if (this.#judge(await this.#read(signal)) === 'done') break
-    this.drop()
+    while ((await this.#store.put(this.#subject, data, this.#recordSequence, signal)) === null)
+      if (this.#decide(await this.#readRecord(signal)) === 'done') break
+    this.acknowledge()
   }
 
   /** Acknowledges a task that has a result, which removes it from the queue. */
-  drop(): void {
+  acknowledge(): void {
     this.#message.ack()
   }
 
   /** Returns the task to the queue immediately. This attempt is counted only if `counts` is true. */
-  async giveBack(counts: boolean, signal: AbortSignal): Promise<void> {
+  async requeue(counts: boolean, signal: AbortSignal): Promise<void> {
     const attempts = counts ? this.attempts : Math.max(0, this.attempts - 1)
     // Delivery 0 means that no worker holds the task
-    if (this.attempts > 0) await this.#note(attempts, signal, 0).catch(() => false)
+    if (this.attempts > 0) await this.#writeStartRecord(attempts, signal, 0).catch(() => false)
     this.#message.nak()
   }
 }

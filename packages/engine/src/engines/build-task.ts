@@ -2,15 +2,15 @@
 
 import { encode } from '../message/encode.ts'
 import { KIND } from '../message/message.ts'
-import { copied } from '../message/snapshot.ts'
-import { type Origin, originOfCall } from '../schedule/errors.ts'
+import { copyFrames } from '../message/snapshot.ts'
+import { captureCallOrigin, type Origin } from '../schedule/errors.ts'
 import type { TaskOptions } from '../schedule/options.ts'
 import type { TaskParts } from '../schedule/task.ts'
-import { type AnyFunction, bound, checkNamedLast, type KnownFunction } from '../tasks/known.ts'
-import { knownFunction } from '../tasks/source.ts'
+import { type AnyFunction, bindFunction, checkNamedLast, type RegisteredFunction } from '../tasks/known.ts'
+import { resolveFunction } from '../tasks/source.ts'
 
 /** The argument names to use in error messages, for the calls that carry user values. */
-const PLACES: Readonly<Record<string, readonly string[]>> = {
+const ARGUMENT_NAMES: Readonly<Record<string, readonly string[]>> = {
   set: ['values'],
   evaluate: ['code', 'values'],
   execute: ['code', 'values'],
@@ -23,18 +23,18 @@ const PLACES: Readonly<Record<string, readonly string[]>> = {
  * @param caller the public method that was called; stack traces start at its caller
  * @throws TypeError if the function or an argument cannot be sent
  */
-export function taskOf(
+export function buildTask(
   task: AnyFunction,
   args: readonly unknown[],
   options: TaskOptions,
   caller: AnyFunction,
 ): TaskParts {
-  const uses = knownFunction(task)
-  const origin = originOfCall(uses, caller)
+  const uses = resolveFunction(task)
+  const origin = captureCallOrigin(uses, caller)
   const frames: Uint8Array[] = []
   const body = `[${uses.id},${JSON.stringify(encodeArguments(args, frames))}]`
   // Copy the arrays, because the program may modify them while the task is queued or before a retry
-  return { kind: KIND.RUN, name: uses.name, body, frames: copied(frames), uses, origin, options }
+  return { kind: KIND.RUN, name: uses.name, body, frames: copyFrames(frames), uses, origin, options }
 }
 
 function encodeArguments(args: readonly unknown[], frames: Uint8Array[]): unknown[] {
@@ -42,40 +42,42 @@ function encodeArguments(args: readonly unknown[], frames: Uint8Array[]): unknow
   return args.map((arg, index) => encode(arg, frames, `argument ${index + 1}`))
 }
 
-const generators = new WeakMap<KnownFunction, KnownFunction>()
+const streamBindings = new WeakMap<RegisteredFunction, RegisteredFunction>()
 
 /** Returns a builder for the task that opens a stream. The engine stores the generator under `key`. */
-export function streamOf(
+export function buildStreamOpener(
   task: AnyFunction,
   args: readonly unknown[],
   options: TaskOptions,
   origin: Origin,
 ): (key: string) => TaskParts {
-  const known = knownFunction(task)
-  const uses = generators.get(known) ?? bound(known, 'stream')
-  generators.set(known, uses)
+  const known = resolveFunction(task)
+  const uses = streamBindings.get(known) ?? bindFunction(known, 'stream')
+  streamBindings.set(known, uses)
   return (key) => {
     const frames: Uint8Array[] = []
     const body = `[${uses.id},${JSON.stringify([key, ...encodeArguments(args, frames)])}]`
-    return { kind: KIND.RUN, name: uses.name, body, frames: copied(frames), uses, origin, options }
+    return { kind: KIND.RUN, name: uses.name, body, frames: copyFrames(frames), uses, origin, options }
   }
 }
 
 /** Builds a task for one of the engine's built-in calls, such as `set` or `evaluate`. */
-export function callOf(
+export function buildCall(
   name: string,
   args: readonly unknown[],
   options: TaskOptions,
   origin: Origin,
 ): TaskParts {
   const frames: Uint8Array[] = []
-  const places = PLACES[name]
-  const encoded = args.map((arg, index) => encode(arg, frames, places?.[index] ?? `argument ${index + 1}`))
+  const argumentNames = ARGUMENT_NAMES[name]
+  const encoded = args.map((arg, index) =>
+    encode(arg, frames, argumentNames?.[index] ?? `argument ${index + 1}`),
+  )
   return {
     kind: KIND.CALL,
     name,
     body: JSON.stringify([name, ...encoded]),
-    frames: copied(frames),
+    frames: copyFrames(frames),
     uses: null,
     origin,
     options,

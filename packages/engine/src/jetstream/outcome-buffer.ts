@@ -14,11 +14,11 @@ export interface ItemOutcome {
   readonly failed: boolean
 }
 
-export function settledOf({ index, value, failed }: ItemOutcome): SettledItem<unknown> {
+export function toSettledItem({ index, value, failed }: ItemOutcome): SettledItem<unknown> {
   return failed ? { status: 'rejected', index, reason: value } : { status: 'fulfilled', index, value }
 }
 
-export class Reading {
+export class OutcomeBuffer {
   readonly #isOrdered: boolean
   readonly #outcomes = new Map<number, ItemOutcome>()
   readonly #readers: WaitingReaders<ItemOutcome>

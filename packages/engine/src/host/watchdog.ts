@@ -15,7 +15,7 @@ import { isWindows } from './platform.ts'
  * the list, because its pid can be reused. The script kills whole process groups, which include the
  * subprocesses of tasks.
  */
-const SCRIPT = `while read -r sign pid; do
+const WATCHDOG_SCRIPT = `while read -r sign pid; do
   if [ "$sign" = + ]; then all="$all -$pid"; continue; fi
   rest=; for each in $all; do [ "$each" = "-$pid" ] || rest="$rest $each"; done; all=$rest
 done
@@ -27,27 +27,27 @@ done
 [ -z "$all" ] || kill -9 $all
 rm -rf "$1"`
 
-interface Keeper {
+interface Watchdog {
   shell: ChildProcess | null
   folder: string
 }
 
-let keeper: Keeper | null = null
+let watchdog: Watchdog | null = null
 
-function ready(): Keeper {
-  keeper ??= start()
-  return keeper
+function getWatchdog(): Watchdog {
+  watchdog ??= startWatchdog()
+  return watchdog
 }
 
-function start(): Keeper {
+function startWatchdog(): Watchdog {
   const folder = mkdtempSync(join(tmpdir(), 'czmq-engine-'))
   if (!isWindows) return { shell: startShell(folder), folder }
-  process.once('exit', () => remove(folder))
+  process.once('exit', () => tryRemove(folder))
   return { shell: null, folder }
 }
 
 function startShell(folder: string): ChildProcess {
-  const shell = spawn('/bin/sh', ['-c', SCRIPT, 'czmq-engine-keeper', folder], {
+  const shell = spawn('/bin/sh', ['-c', WATCHDOG_SCRIPT, 'czmq-engine-keeper', folder], {
     stdio: ['pipe', 'ignore', 'ignore'],
     // Ctrl-C in a terminal must not reach the watchdog
     detached: true,
@@ -60,25 +60,25 @@ function startShell(folder: string): ChildProcess {
 }
 
 /** Registers a process to be killed when this process exits. */
-export function keep(pid: number): void {
-  ready().shell?.stdin?.write(`+ ${pid}\n`)
+export function watchProcess(pid: number): void {
+  getWatchdog().shell?.stdin?.write(`+ ${pid}\n`)
 }
 
 /** Unregisters a process that has exited. */
-export function release(pid: number): void {
-  keeper?.shell?.stdin?.write(`- ${pid}\n`)
+export function unwatchProcess(pid: number): void {
+  watchdog?.shell?.stdin?.write(`- ${pid}\n`)
 }
 
 /** Returns an engine's folder for source files. It is removed when this process exits. */
-export function folderFor(engine: string): string {
-  return join(ready().folder, engine)
+export function getEngineFolder(engine: string): string {
+  return join(getWatchdog().folder, engine)
 }
 
-export function removeFolder(engine: string): void {
-  if (keeper !== null) remove(join(keeper.folder, engine))
+export function removeEngineFolder(engine: string): void {
+  if (watchdog !== null) tryRemove(join(watchdog.folder, engine))
 }
 
-function remove(folder: string): void {
+function tryRemove(folder: string): void {
   try {
     rmSync(folder, { recursive: true, force: true })
   } catch {

@@ -10,7 +10,7 @@ import { Context } from './client/context.ts'
 import type { ContextOptions, LocateOptions } from './client/context-options.ts'
 import type { Remote } from './client/remote-types.ts'
 import { checkFactory, FROM_FACTORY } from './common/factory.ts'
-import { checkKnownOptions, OBJECT, type OptionNames } from './common/options.ts'
+import { checkKnownOptions, OBJECT, type OptionSchema } from './common/options.ts'
 import { Nameserver } from './nameserver/nameserver.ts'
 import { MemoryStore, type Store } from './nameserver/stores/memory.ts'
 import { Daemon } from './server/daemon.ts'
@@ -25,8 +25,8 @@ export interface TestBedOptions {
   context?: ContextOptions
 }
 
-const OPTIONS: OptionNames<TestBedOptions> = { context: OBJECT, daemon: OBJECT }
-const GRACE = 1000
+const TEST_BED_OPTIONS: OptionSchema<TestBedOptions> = { context: OBJECT, daemon: OBJECT }
+const GRACE_MS = 1000
 
 /**
  * A daemon, a nameserver and a client in one process, without ports or files. All values are encoded and
@@ -72,13 +72,23 @@ export class TestBed {
 
   /** Starts the nameserver, the daemon and the client. */
   static async start(options: TestBedOptions = {}): Promise<TestBed> {
-    checkKnownOptions('A test bed', options, OPTIONS)
+    checkKnownOptions('A test bed', options, TEST_BED_OPTIONS)
     const context = new SocketContext()
     const store = new ClockStore()
-    const nameserver = await Nameserver.start({ address: inside(), context, store, grace: GRACE })
+    const nameserver = await Nameserver.start({
+      address: createInprocAddress(),
+      context,
+      store,
+      grace: GRACE_MS,
+    })
     const common = { nameserver: nameserver.address, context }
     try {
-      const daemon = await Daemon.start({ address: inside(), grace: GRACE, ...common, ...options.daemon })
+      const daemon = await Daemon.start({
+        address: createInprocAddress(),
+        grace: GRACE_MS,
+        ...common,
+        ...options.daemon,
+      })
       const client = new Context({ cache: 0, ...common, ...options.context })
       return new TestBed(FROM_FACTORY, { sockets: context, store, daemon, nameserver, context: client })
     } catch (error) {
@@ -90,8 +100,8 @@ export class TestBed {
 
   /** Starts another daemon. */
   async start(options: Partial<DaemonOptions> = {}): Promise<Daemon> {
-    const common = { nameserver: this.nameserver.address, context: this.#sockets, grace: GRACE }
-    const daemon = await Daemon.start({ address: inside(), ...common, ...options })
+    const common = { nameserver: this.nameserver.address, context: this.#sockets, grace: GRACE_MS }
+    const daemon = await Daemon.start({ address: createInprocAddress(), ...common, ...options })
     this.#daemons.push(daemon)
     return daemon
   }
@@ -126,17 +136,17 @@ export class TestBed {
   }
 }
 
-function inside(): string {
+function createInprocAddress(): string {
   return `inproc://test-bed-${randomUUID()}`
 }
 
 /** The lease on the real clock, long enough that only the simulated clock expires records. */
-const REAL_LEASE = 24 * 3_600_000
+const REAL_LEASE_MS = 24 * 3_600_000
 
 /** A store whose leases expire on a simulated clock. */
 class ClockStore implements Store {
   readonly #records = new MemoryStore()
-  readonly #ends = new Map<string, number>()
+  readonly #expiries = new Map<string, number>()
   #now = 0
 
   get(service: string): NameRecord | undefined {
@@ -148,8 +158,8 @@ class ClockStore implements Store {
   }
 
   async put(record: NameRecord, old?: NameRecord | null): Promise<boolean> {
-    const kept = await this.#records.put({ ...record, expires: Date.now() + REAL_LEASE }, old)
-    if (kept) this.#ends.set(record.service, this.#now + record.lease)
+    const kept = await this.#records.put({ ...record, expires: Date.now() + REAL_LEASE_MS }, old)
+    if (kept) this.#expiries.set(record.service, this.#now + record.lease)
     return kept
   }
 
@@ -164,7 +174,7 @@ class ClockStore implements Store {
   async advance(milliseconds: number): Promise<void> {
     this.#now += milliseconds
     for (const { service } of this.list())
-      if ((this.#ends.get(service) ?? 0) <= this.#now) await this.delete(service)
+      if ((this.#expiries.get(service) ?? 0) <= this.#now) await this.delete(service)
   }
 
   close(): Promise<void> {

@@ -2,16 +2,16 @@ import assert from 'node:assert/strict'
 import { mock } from 'node:test'
 import { until } from '../../../test/helpers/until.ts'
 import { Backlog } from '../src/server/backlog.ts'
-import type { Incoming } from '../src/transport/server-socket.ts'
+import type { IncomingMessage } from '../src/transport/server-socket.ts'
 
-const message = (command: string, header: object): Incoming => ({
+const message = (command: string, header: object): IncomingMessage => ({
   frames: ['client', '', command, JSON.stringify(header)].map((each) => Buffer.from(each)),
   key: null,
 })
 
 describe('the backlog of a daemon', () => {
-  function start(): { backlog: Backlog; handled: Incoming[] } {
-    const handled: Incoming[] = []
+  function start(): { backlog: Backlog; handled: IncomingMessage[] } {
+    const handled: IncomingMessage[] = []
     return { backlog: new Backlog((each) => handled.push(each)), handled }
   }
 
@@ -25,7 +25,7 @@ describe('the backlog of a daemon', () => {
   /** How many messages of one read are handled before the event loop continues, if each takes a millisecond. */
   async function firstSlice(command: string): Promise<number> {
     const messages = Array.from({ length: 100 }, (_, id) => message(command, { id }))
-    const handled: Incoming[] = []
+    const handled: IncomingMessage[] = []
     const backlog = new Backlog((each) => handled.push(each))
     const start = performance.now()
     const clock = mock.method(performance, 'now', () => Math.floor(start) + handled.length)

@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { MOST_ATTACHMENTS } from '../src/protocol/messages.ts'
-import { DEEPEST } from '../src/protocol/type-codecs.ts'
+import { MAX_ATTACHMENTS } from '../src/protocol/messages.ts'
+import { MAX_VALUE_DEPTH } from '../src/protocol/type-codecs.ts'
 import { LEASE } from '../src/services/nameserver-api.ts'
-import { MOST_VALUES } from '../src/transport/fragmentation.ts'
+import { DEFAULT_MAX_JSON_BYTES } from '../src/transport/fragmentation.ts'
 
 const reference = readFileSync(join(import.meta.dirname, '../docs/reference.md'), 'utf8')
 
 describe('the limits in the reference', () => {
   for (const [what, limit] of [
-    ['values of a call, as JSON', `${MOST_VALUES / 2 ** 20} MiB`],
-    ['attachments of a message', MOST_ATTACHMENTS.toLocaleString('en')],
-    ['nesting of values, with the list of arguments', `${DEEPEST} levels`],
+    ['values of a call, as JSON', `${DEFAULT_MAX_JSON_BYTES / 2 ** 20} MiB`],
+    ['attachments of a message', MAX_ATTACHMENTS.toLocaleString('en')],
+    ['nesting of values, with the list of arguments', `${MAX_VALUE_DEPTH} levels`],
     ['lease of a name', `${LEASE / 1000} s`],
   ]) {
     it(`are those of the source for ${what}`, () => {

@@ -8,7 +8,7 @@ import { Forwarder } from '../../../test/helpers/forwarder.ts'
 import { itIf } from '../../../test/helpers/skip.ts'
 import { until } from '../../../test/helpers/until.ts'
 import { batch, call, current, expose, Nameserver, oneway, ping, type RemoteError } from '../src/index.ts'
-import { pauseAfter } from '../src/transport/connector.ts'
+import { getRetryDelay } from '../src/transport/connector.ts'
 import { probe } from '../src/transport/probe.ts'
 import { withStoppedClock } from './helpers/clock.ts'
 import { deferred, opened } from './helpers/opened.ts'
@@ -263,7 +263,7 @@ describe('a client', () => {
   })
 
   it('waits longer after each failed attempt, up to about a second', () => {
-    const [first = 0, fourth = 0, last = 0] = [1, 4, 5000].map(pauseAfter)
+    const [first = 0, fourth = 0, last = 0] = [1, 4, 5000].map(getRetryDelay)
     assert.ok(first <= 120 && fourth > 2 * first && last >= 800 && last <= 1200)
   })
 })

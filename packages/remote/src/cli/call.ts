@@ -9,7 +9,7 @@ import { isStream, jsonOf } from '../http/plain-json.ts'
 import { type Parameter, parametersOf } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
 import { itemsOf } from '../interface/json-schema.ts'
-import { isAmbiguous, textValue, textValues } from '../interface/text-value.ts'
+import { isAmbiguous, parseTextValue, parseTextValues } from '../interface/text-value.ts'
 import type { PyroClient } from '../pyro/client.ts'
 import { DAEMON, type DaemonApi } from '../services/about.ts'
 import { isPyroUri } from '../transport/uri.ts'
@@ -124,7 +124,7 @@ function typeAt(parameters: readonly Parameter[], index: number): unknown {
 
 /** As in a query, several texts with the same name are a list. */
 async function namedArgument(texts: readonly string[], streams: Streams, type: unknown): Promise<unknown> {
-  if (!texts.some((each) => each.startsWith('@'))) return textValues(texts, type)
+  if (!texts.some((each) => each.startsWith('@'))) return parseTextValues(texts, type)
   const values = await Promise.all(texts.map((each) => argument(each, streams, itemsOf(type) ?? type)))
   return values.length === 1 ? values[0] : values
 }
@@ -144,7 +144,7 @@ async function parametersFor(
 }
 
 async function argument(text: string, { stdin }: Streams, type: unknown): Promise<unknown> {
-  if (!text.startsWith('@')) return textValue(text, type)
+  if (!text.startsWith('@')) return parseTextValue(text, type)
   if (text.startsWith('@@')) return text.slice(1)
   return text === '@-' ? buffer(stdin) : readFile(text.slice(1))
 }

@@ -1,12 +1,12 @@
 import { type Introspection, type MethodDescription, parametersOf } from '../interface/introspection.ts'
-import { typeText } from '../interface/json-schema.ts'
+import { formatType } from '../interface/json-schema.ts'
 import { printRows, type Streams } from './streams.ts'
 
 /** Prints what an interface has: a line for each attribute and method. */
 export async function printInterface(about: Introspection, streams: Streams): Promise<void> {
   const attributes = about.attributes.map((each) => [each])
   const methods = Object.entries(about.methods).map(([name, each]) => [
-    `${name}(${argumentsText(each)})${each.schema?.result ? `: ${typeText(each.schema.result)}` : ''}`,
+    `${name}(${argumentsText(each)})${each.schema?.result ? `: ${formatType(each.schema.result)}` : ''}`,
     ...(each.docstring === '' ? [] : [each.docstring]),
   ])
   await printRows(streams, ['MEMBER', 'DESCRIPTION'], [...attributes, ...methods])
@@ -14,7 +14,7 @@ export async function printInterface(about: Introspection, streams: Streams): Pr
 
 function argumentsText(method: MethodDescription): string {
   const all = parametersOf(method).map(({ name, optional, type }) => {
-    const [text, mark] = [typeText(type), optional ? '?' : '']
+    const [text, mark] = [formatType(type), optional ? '?' : '']
     return /^unknown(\[\])?$/.test(text) ? `${name}${mark}` : `${name}${mark}: ${text}`
   })
   return all.join(', ')

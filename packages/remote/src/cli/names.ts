@@ -1,6 +1,6 @@
 import { alignColumns } from 'czmq/text'
 import type { Context } from '../client/context.ts'
-import { textValue } from '../interface/text-value.ts'
+import { parseTextValue } from '../interface/text-value.ts'
 import {
   LONGEST_LEASE,
   NAMESERVER,
@@ -91,7 +91,7 @@ export const register: NamesAction = async ([service = '', address = '', ...name
   const options: Registering = {
     metadata,
     lease,
-    ...(data !== undefined && { data: textValue(data) as NameData }),
+    ...(data !== undefined && { data: parseTextValue(data) as NameData }),
   }
   await context.nameserver().register([address], names, service, options)
 }

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import type { Identity } from 'czmq'
 import { decodeText, parseDuration, parseJson } from 'czmq/text'
-import { nearest } from '../common/suggestions.ts'
+import { findNearestName } from '../common/suggestions.ts'
 import { UsageError } from './problems.ts'
 import { isOfService } from './service-variables.ts'
 
@@ -278,7 +278,7 @@ function isOf(kind: Kind, value: unknown): boolean {
 }
 
 function hint(name: string, names: Iterable<string>): string {
-  const near = nearest(name, names)
+  const near = findNearestName(name, names)
   return near === undefined ? '' : `; did you mean ${near}?`
 }
 

@@ -3,22 +3,24 @@ import { pause } from '../common/waiting.ts'
 import type { Channel } from './channel.ts'
 
 /** The time without a reply after which the next address is tried, too. */
-const HEAD_START = 250
+const HEAD_START_MS = 250
 /** How long to wait for a reply. It is short, because the lookup of all other instances waits for it. */
-const PATIENCE = 1000
+const PING_TIMEOUT_MS = 1000
 
 /**
  * Returns the addresses of a service that may be reachable from here. IPC addresses whose socket file is
  * missing, and inproc addresses, are returned only if there are no others.
  */
-export function usable(addresses: readonly string[]): readonly string[] {
-  const outside = addresses.filter((each) => !each.startsWith('inproc:'))
-  const there = outside.filter((each) => !each.startsWith('ipc://') || isThere(each.slice('ipc://'.length)))
-  return [there, outside].find((each) => each.length > 0) ?? addresses
+export function selectUsableAddresses(addresses: readonly string[]): readonly string[] {
+  const nonInproc = addresses.filter((each) => !each.startsWith('inproc:'))
+  const existing = nonInproc.filter(
+    (each) => !each.startsWith('ipc://') || ipcPathExists(each.slice('ipc://'.length)),
+  )
+  return [existing, nonInproc].find((each) => each.length > 0) ?? addresses
 }
 
 /** Whether an IPC path exists. Abstract names, which begin with `@`, have no file to check. */
-function isThere(path: string): boolean {
+function ipcPathExists(path: string): boolean {
   return path.startsWith('@') || existsSync(path)
 }
 
@@ -26,28 +28,29 @@ function isThere(path: string): boolean {
  * Resolves to the first channel that responds, or to the first in the list if none does. Each channel is
  * pinged when the previous one has failed, or has been silent for a while.
  */
-export async function firstToAnswer(channels: readonly Channel[]): Promise<Channel | undefined> {
+export async function findResponsiveChannel(channels: readonly Channel[]): Promise<Channel | undefined> {
   const [first, ...others] = channels
-  const known = channels.find((each) => each.connected)
-  if (known || others.length === 0 || channels.every((each) => each.failing)) return known ?? first
+  const known = channels.find((each) => each.isConnected)
+  if (known || others.length === 0 || channels.every((each) => each.isFailing)) return known ?? first
   const found = new AbortController()
-  let before: Promise<unknown> = Promise.resolve()
-  const asked = channels.map((each, index) => {
-    const turn = index === 0 ? before : Promise.race([failed(before), pause(HEAD_START, found.signal)])
+  let previous: Promise<unknown> = Promise.resolve()
+  const pings = channels.map((each, index) => {
+    const turn =
+      index === 0 ? previous : Promise.race([whenRejected(previous), pause(HEAD_START_MS, found.signal)])
     const answer = turn.then(async () => {
-      if (!found.signal.aborted) await each.link.ping(PATIENCE)
+      if (!found.signal.aborted) await each.link.ping(PING_TIMEOUT_MS)
       return each
     })
-    before = answer
+    previous = answer
     return answer
   })
-  return Promise.any(asked)
+  return Promise.any(pings)
     .catch(() => first)
     .finally(() => found.abort())
 }
 
 /** Resolves if the promise rejects, and stays pending otherwise. */
-function failed(promise: Promise<unknown>): Promise<void> {
+function whenRejected(promise: Promise<unknown>): Promise<void> {
   return new Promise((resolve) => {
     promise.catch(() => resolve())
   })

@@ -3,11 +3,11 @@
 
 import { thrownFromJson } from '../protocol/error-codec.ts'
 import { sendBatch } from '../session/traced-calls.ts'
-import { boundOf, oneways, recorder } from './proxy.ts'
+import { createRecorder, getBinding, onewayBindings } from './proxy.ts'
 import type { Overloaded, Received, Signatures } from './remote-types.ts'
 
 /** The recorder of a batch. Its methods return placeholders for their results. */
-type Recorded<T> = {
+type BatchRecorder<T> = {
   [Name in keyof T]: T[Name] extends (...args: never) => unknown ? RecordedCall<Signatures<T[Name]>> : never
 }
 
@@ -17,14 +17,14 @@ type RecordedCall<All> = Overloaded<{
     : never
 }>
 
-type Results<List extends readonly { readonly result: unknown }[]> = {
+type BatchResults<List extends readonly { readonly result: unknown }[]> = {
   -readonly [Index in keyof List]: Received<List[Index]['result']>
 }
 
 /** The outcome of one call in {@link batchSettled}. */
 export type Settled = PromiseSettledResult<unknown>
 
-interface Entry {
+interface BatchOutcome {
   value?: unknown
   failure?: { own?: unknown } | null
 }
@@ -45,25 +45,25 @@ interface Entry {
  */
 export async function batch<T extends object, const List extends readonly { readonly result: unknown }[]>(
   proxy: T,
-  record: (recorder: Recorded<T>) => List,
-): Promise<Results<List>> {
-  const { entries, listed } = await send(proxy, record as never, true)
+  record: (recorder: BatchRecorder<T>) => List,
+): Promise<BatchResults<List>> {
+  const { entries, listed } = await recordAndSend(proxy, record as never, true)
   const failed = entries.find((each) => each.failure !== undefined)
-  if (failed) throw errorOf(failed)
+  if (failed) throw decodeFailure(failed)
   return listed.map((index) => entries[index]?.value) as never
 }
 
 /** Like {@link batch}, but executes all calls, and reports the outcome of each call in the array. */
 export async function batchSettled<T extends object>(
   proxy: T,
-  record: (recorder: Recorded<T>) => readonly { readonly result: unknown }[],
+  record: (recorder: BatchRecorder<T>) => readonly { readonly result: unknown }[],
 ): Promise<Settled[]> {
-  const { entries, listed } = await send(proxy, record as never, false)
-  return listed.map((index) => settled(entries[index] ?? {}))
+  const { entries, listed } = await recordAndSend(proxy, record as never, false)
+  return listed.map((index) => toSettled(entries[index] ?? {}))
 }
 
-function settled(entry: Entry): Settled {
-  if (entry.failure !== undefined) return { status: 'rejected', reason: errorOf(entry) }
+function toSettled(entry: BatchOutcome): Settled {
+  if (entry.failure !== undefined) return { status: 'rejected', reason: decodeFailure(entry) }
   return { status: 'fulfilled', value: entry.value }
 }
 
@@ -71,31 +71,32 @@ function settled(entry: Entry): Settled {
  * Records and sends a batch. Resolves to the outcomes of all calls, and the indexes of the calls that
  * `record` has returned.
  */
-async function send(
+async function recordAndSend(
   proxy: object,
   record: (recorder: object) => unknown,
   stop: boolean,
-): Promise<{ entries: readonly Entry[]; listed: readonly number[] }> {
-  const oneway = oneways.get(proxy)
-  const { route, options } = oneway ?? boundOf(proxy)
+): Promise<{ entries: readonly BatchOutcome[]; listed: readonly number[] }> {
+  const oneway = onewayBindings.get(proxy)
+  const { route, options } = oneway ?? getBinding(proxy)
   const calls: { method: string; args: unknown[] }[] = []
   const indexes = new Map<unknown, number>()
   const list = record(
-    recorder(route, (method, args) => {
+    createRecorder(route, (method, args) => {
       const result = {}
       indexes.set(result, calls.push({ method, args }) - 1)
       return result
     }),
   )
-  const listed = indexesIn(list, indexes)
+  const listed = findCallIndexes(list, indexes)
   if (calls.length === 0) return { entries: [], listed }
-  const answers = await sendBatch(route, { calls, stop }, oneway ? { ...options, oneway: true } : options)
+  const outcomes = await sendBatch(route, { calls, stop }, oneway ? { ...options, oneway: true } : options)
   // Calls that were skipped have no entry
-  const entryOf = (index: number): Entry => (answers as readonly Entry[])[index] ?? { failure: null }
+  const entryOf = (index: number): BatchOutcome =>
+    (outcomes as readonly BatchOutcome[])[index] ?? { failure: null }
   return { entries: calls.map((_, index) => (oneway ? {} : entryOf(index))), listed }
 }
 
-function indexesIn(list: unknown, indexes: ReadonlyMap<unknown, number>): number[] {
+function findCallIndexes(list: unknown, indexes: ReadonlyMap<unknown, number>): number[] {
   if (!Array.isArray(list)) throw new TypeError('The function of a batch must return an array of its calls')
   return Array.from(list, (each) => {
     const index = indexes.get(each)
@@ -105,6 +106,6 @@ function indexesIn(list: unknown, indexes: ReadonlyMap<unknown, number>): number
   })
 }
 
-function errorOf({ failure }: Entry): Error {
+function decodeFailure({ failure }: BatchOutcome): Error {
   return thrownFromJson(failure ?? {}, (data) => data)
 }

@@ -2,32 +2,32 @@ import { randomUUID } from 'node:crypto'
 import { Certificate, type Identity } from 'czmq'
 import type { NameRecord } from '../services/nameserver-api.ts'
 import { splitKey } from '../transport/curve.ts'
-import { heartbeatOf } from '../transport/heartbeat.ts'
-import { outOfReach, reaches } from '../transport/network-scope.ts'
-import { firstToAnswer, usable } from './address-selection.ts'
+import { resolveHeartbeat } from '../transport/heartbeat.ts'
+import { canReach, createOutOfReachError } from '../transport/network-scope.ts'
+import { findResponsiveChannel, selectUsableAddresses } from './address-selection.ts'
 import { Channel } from './channel.ts'
 import type { ChannelOptions } from './channel-options.ts'
 import type { ContextOptions } from './context-options.ts'
 
 /** The number of channels at which idle ones are removed. Peers can name any number of addresses. */
-const MOST_IDLE = 1000
+const MAX_IDLE_CHANNELS = 1000
 
 /** The parts of a context that a {@link ChannelTable} uses. */
-interface Owner extends Pick<ChannelOptions, 'token' | 'introductions' | 'outbox'> {
+interface ChannelTableOwner extends Pick<ChannelOptions, 'token' | 'introductions' | 'outbox'> {
   /** Throws if the context is closed. */
   checkOpen(): void
 }
 
-const idOf = (endpoint: string, key: string | undefined): string => `${endpoint}#${key ?? ''}`
+const channelId = (endpoint: string, key: string | undefined): string => `${endpoint}#${key ?? ''}`
 
 /** The channels of a context: one for each address and key. */
 export class ChannelTable {
   readonly #options: ContextOptions
-  readonly #owner: Owner
+  readonly #owner: ChannelTableOwner
   readonly #channels = new Map<string, Channel>()
   #certificate: Identity | undefined
 
-  constructor(options: ContextOptions, owner: Owner) {
+  constructor(options: ContextOptions, owner: ChannelTableOwner) {
     this.#options = options
     this.#owner = owner
   }
@@ -41,24 +41,24 @@ export class ChannelTable {
    * out of the context's reach.
    */
   get(endpoint: string, key: string | undefined): Channel {
-    return this.#channels.get(idOf(endpoint, key)) ?? this.#create(endpoint, key)
+    return this.#channels.get(channelId(endpoint, key)) ?? this.#create(endpoint, key)
   }
 
   /** Resolves to the channel of the record's first address that responds. */
-  ofRecord({ address, key, boot }: NameRecord): Promise<Channel | undefined> {
+  getForRecord({ address, key, boot }: NameRecord): Promise<Channel | undefined> {
     const { reach = 'process' } = this.#options
-    const reached = address.filter((each) => reaches(reach, each))
-    const channels = usable(reached.length > 0 ? reached : address).map((each) =>
+    const reachable = address.filter((each) => canReach(reach, each))
+    const channels = selectUsableAddresses(reachable.length > 0 ? reachable : address).map((each) =>
       this.get(each, key ?? undefined),
     )
-    for (const each of channels) each.told(boot)
-    return firstToAnswer(channels)
+    for (const each of channels) each.noteDaemon(boot)
+    return findResponsiveChannel(channels)
   }
 
   /** Whether connecting to an address has failed. */
   isFailing(address: string): boolean {
     const { endpoint, key } = splitKey(address)
-    return this.#channels.get(idOf(endpoint, key))?.failing === true
+    return this.#channels.get(channelId(endpoint, key))?.isFailing === true
   }
 
   /**
@@ -80,14 +80,14 @@ export class ChannelTable {
     const { context, heartbeat, spin, handshake, lost, connectTimeout = 5000 } = this.#options
     const { patience = 1000, linger = 30_000, reach = 'process' } = this.#options
     // This also applies to the addresses from a nameserver that a peer has named
-    if (!reaches(reach, endpoint)) throw outOfReach(endpoint)
-    const id = idOf(endpoint, key)
-    const made = new Channel({
+    if (!canReach(reach, endpoint)) throw createOutOfReachError(endpoint)
+    const id = channelId(endpoint, key)
+    const channel = new Channel({
       endpoint,
       key,
       certificate: this.certificateFor(key),
       context,
-      heartbeat: heartbeatOf(heartbeat),
+      heartbeat: resolveHeartbeat(heartbeat),
       peerInterval: this.#options.peerInterval,
       pythonTypes: this.#options.pythonTypes,
       spin,
@@ -99,12 +99,12 @@ export class ChannelTable {
       introductions: this.#owner.introductions,
       outbox: this.#owner.outbox,
       handshake,
-      opening: (channel) => this.#keep(id, channel),
-      lost: () => lost?.(endpoint),
+      onOpening: (channel) => this.#restore(id, channel),
+      onLost: () => lost?.(endpoint),
     })
-    if (this.#channels.size >= MOST_IDLE) this.#forgetIdle()
-    this.#channels.set(id, made)
-    return made
+    if (this.#channels.size >= MAX_IDLE_CHANNELS) this.#forgetIdle()
+    this.#channels.set(id, channel)
+    return channel
   }
 
   #forgetIdle(): void {
@@ -112,7 +112,7 @@ export class ChannelTable {
   }
 
   /** Adds a channel again if it was removed as idle, but a proxy still uses it. */
-  #keep(id: string, channel: Channel): void {
+  #restore(id: string, channel: Channel): void {
     this.#owner.checkOpen()
     const known = this.#channels.get(id)
     if (known !== channel) this.#channels.set(known ? `${id} ${randomUUID()}` : id, channel)

@@ -1,8 +1,8 @@
-import { detached } from '../common/async-scope.ts'
+import { runDetached } from '../common/async-scope.ts'
 import { ConnectionLost, ServiceNotAvailable } from '../common/errors.ts'
 import type { Link } from '../session/link.ts'
-import { connectionClosed } from '../session/pending-calls.ts'
-import { FULL } from '../transport/client-socket.ts'
+import { createClosedError } from '../session/pending-calls.ts'
+import { SOCKET_LIMIT_CODES } from '../transport/client-socket.ts'
 import type { ChannelOptions } from './channel-options.ts'
 import { ClientSession } from './client-session.ts'
 
@@ -12,20 +12,20 @@ export interface ChannelEvents {
    * Called before a connection is opened, so that the context can close it later. Throws if the context is
    * closed.
    */
-  opening: (channel: Channel) => void
+  onOpening: (channel: Channel) => void
   /** Called when the connection breaks, or the daemon shuts down. */
-  lost?: (() => void) | undefined
+  onLost?: (() => void) | undefined
 }
 
 /** The properties of an interface that a daemon reports in its welcome. */
-export interface Meta {
+export interface InterfaceMeta {
   idempotent: ReadonlySet<string>
   session: boolean
 }
 
 /** How long to avoid new connections after the process has run out of sockets. */
-const FULL_FOR = 1000
-let fullUntil = 0
+const SOCKET_LIMIT_BACKOFF_MS = 1000
+let socketLimitUntil = 0
 
 /**
  * A client's connection to one address, shared by all proxies. The first call begins a session. When the
@@ -39,11 +39,11 @@ export class Channel {
   #current: ClientSession | null = null
   /** Sessions with daemons that are shutting down. */
   readonly #retired = new Set<ClientSession>()
-  readonly #meta = new Map<string, Meta>()
+  readonly #meta = new Map<string, InterfaceMeta>()
   /** The boot ids of the daemons that nameservers have reported at this address. */
-  readonly #told = new Set<string>()
-  #failing = false
-  #closed = false
+  readonly #reportedBoots = new Set<string>()
+  #isFailing = false
+  #isClosed = false
 
   constructor(options: ChannelOptions & ChannelEvents) {
     this.#options = options
@@ -56,12 +56,12 @@ export class Channel {
   /**
    * Whether connecting has failed, or would fail for lack of descriptors. Other channels are then preferred.
    */
-  get failing(): boolean {
-    return this.#failing || (this.#current === null && performance.now() < fullUntil)
+  get isFailing(): boolean {
+    return this.#isFailing || (this.#current === null && performance.now() < socketLimitUntil)
   }
 
   /** Whether the daemon has replied to HELLO. */
-  get connected(): boolean {
+  get isConnected(): boolean {
     return this.#current?.isConnected === true
   }
 
@@ -89,27 +89,27 @@ export class Channel {
    * Records a daemon that a nameserver reports at this address. If it is a new one, a failing channel
    * reconnects immediately.
    */
-  told(boot: string): void {
-    if (this.#told.has(boot)) return
-    this.#told.add(boot)
-    if (this.#failing) detached(() => this.#current?.hasten())
-    this.#failing = false
+  noteDaemon(boot: string): void {
+    if (this.#reportedBoots.has(boot)) return
+    this.#reportedBoots.add(boot)
+    if (this.#isFailing) runDetached(() => this.#current?.reconnectNow())
+    this.#isFailing = false
   }
 
   /** The link of the current session. Reading it starts to connect if necessary. */
   get link(): Link {
     if (this.#current?.isUsable) return this.#current.link
-    if (this.#closed) throw connectionClosed()
-    if (!this.#current) this.#options.opening(this)
+    if (this.#isClosed) throw createClosedError()
+    if (!this.#current) this.#options.onOpening(this)
     try {
-      return detached(() => this.#connect())
+      return runDetached(() => this.#connect())
     } catch (error) {
-      throw this.#notOpened(error)
+      throw this.#toOpenError(error)
     }
   }
 
   /** Returns the properties of an interface; undefined until the daemon has reported any. */
-  meta(name: string): Meta | undefined {
+  meta(name: string): InterfaceMeta | undefined {
     return this.#meta.get(name)
   }
 
@@ -124,23 +124,26 @@ export class Channel {
     const session: ClientSession = new ClientSession(this.#options, {
       // Only a first connection to a fixed address saves the round trip. With CURVE, a daemon that shuts down
       // cannot stop listening
-      isWary: () =>
-        this.#failing || this.session > 0 || this.#told.size > 0 || this.#options.key !== undefined,
+      mustAwaitWelcome: () =>
+        this.#isFailing ||
+        this.session > 0 ||
+        this.#reportedBoots.size > 0 ||
+        this.#options.key !== undefined,
       isDraining: () => this.isDraining,
-      failing: () => {
-        if (session === this.#current) this.#failing = true
+      onFailing: () => {
+        if (session === this.#current) this.#isFailing = true
       },
-      welcomed: () => {
-        this.#failing = false
+      onWelcome: () => {
+        this.#isFailing = false
         this.#meta.clear()
       },
-      described: (meta) => {
+      onMeta: (meta) => {
         if (session === this.#current) for (const [name, each] of readMeta(meta)) this.#meta.set(name, each)
       },
-      restarted: () => this.session++,
-      lost: () => this.#options.lost?.(),
-      retired: () => this.#retire(session),
-      ended: () => this.#forget(session),
+      onRestart: () => this.session++,
+      onLost: () => this.#options.onLost?.(),
+      onRetire: () => this.#retire(session),
+      onEnd: () => this.#forget(session),
     })
     return session
   }
@@ -148,13 +151,13 @@ export class Channel {
   #retire(session: ClientSession): void {
     this.#forget(session)
     this.#retired.add(session)
-    this.#failing = true
-    this.#options.lost?.()
+    this.#isFailing = true
+    this.#options.onLost?.()
   }
 
   #forget(session: ClientSession): void {
     // The old daemon has ended, so its successor may be listening now
-    if (this.#retired.delete(session) && !this.#closed) this.#current?.hasten()
+    if (this.#retired.delete(session) && !this.#isClosed) this.#current?.reconnectNow()
     if (session !== this.#current) return
     this.#current = null
     if (session.hasBegun) this.session++
@@ -164,10 +167,10 @@ export class Channel {
    * Returns the error for a socket that could not be opened. If the process has run out of sockets, channels
    * that are already connected are preferred for a while.
    */
-  #notOpened(cause: unknown): unknown {
+  #toOpenError(cause: unknown): unknown {
     const { code } = (cause ?? {}) as { code?: unknown }
-    if (!FULL.has(code)) return cause
-    fullUntil = performance.now() + FULL_FOR
+    if (!SOCKET_LIMIT_CODES.has(code)) return cause
+    socketLimitUntil = performance.now() + SOCKET_LIMIT_BACKOFF_MS
     const text = `Cannot connect to ${this.endpoint}: this process has reached its limit of open files or sockets (${code})`
     return new ServiceNotAvailable(text, { cause })
   }
@@ -182,7 +185,7 @@ export class Channel {
     const { link, isUsable } = this.#current ?? {}
     if (!link?.hasUnconfirmedCasts) return
     const reply = isUsable
-      ? link.allRead()
+      ? link.waitUntilRead()
       : Promise.reject(new ConnectionLost(`The connection to ${this.endpoint} was lost`))
     this.#options.outbox.add(
       reply.catch((error: unknown) => link.calls.isRetired || Promise.reject(error as Error)),
@@ -191,12 +194,12 @@ export class Channel {
 
   /** Closes the connections; calls in flight are lost. Further calls do nothing. */
   close(): void {
-    this.#closed = true
+    this.#isClosed = true
     for (const each of this.#sessions) each.close()
   }
 }
 
-function* readMeta(meta: unknown): Generator<[name: string, meta: Meta]> {
+function* readMeta(meta: unknown): Generator<[name: string, meta: InterfaceMeta]> {
   if (typeof meta !== 'object' || meta === null) return
   for (const [name, value] of Object.entries(meta as Record<string, Record<string, unknown> | null>)) {
     const list = value?.idempotent

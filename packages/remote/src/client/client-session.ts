@@ -1,13 +1,20 @@
 import { randomUUID } from 'node:crypto'
 import { ConnectionLost, Moved, type RemoteError, ServiceNotAvailable } from '../common/errors.ts'
-import { after } from '../common/timer.ts'
-import { checkWelcome, helloOf, refusalIn } from '../protocol/handshake.ts'
-import { type Header, type Packet, pack, splitAddress, unpack, VERSION } from '../protocol/messages.ts'
+import { setLongTimeout } from '../common/timer.ts'
+import { checkWelcome, decodeRefusal, packHello } from '../protocol/handshake.ts'
+import {
+  type Header,
+  type Packet,
+  PROTOCOL_VERSION,
+  pack,
+  splitAddress,
+  unpack,
+} from '../protocol/messages.ts'
 import type { Link } from '../session/link.ts'
-import { unavailable } from '../session/pending-calls.ts'
+import { createUnavailableError } from '../session/pending-calls.ts'
 import { Connector } from '../transport/connector.ts'
 import type { ChannelOptions } from './channel-options.ts'
-import { clientLink } from './client-link.ts'
+import { createClientLink } from './client-link.ts'
 import { ConnectionWait } from './connection-wait.ts'
 
 /** The callbacks from a {@link ClientSession} to its channel. */
@@ -16,21 +23,21 @@ export interface SessionOwner {
    * Whether no call may be sent before the daemon's welcome. That applies if the daemon may be shutting down,
    * because the client could not find out whether the call was executed.
    */
-  isWary(): boolean
+  mustAwaitWelcome(): boolean
   /** Whether an earlier daemon at this address is still finishing calls. */
   isDraining(): boolean
-  failing(): void
+  onFailing(): void
   /** Called when the daemon has replied to HELLO. */
-  welcomed(): void
+  onWelcome(): void
   /** Called when the daemon reports which methods are idempotent and which interfaces have sessions. */
-  described(meta: unknown): void
+  onMeta(meta: unknown): void
   /** Called when the session was replaced by a new one, so that its state is lost. */
-  restarted(): void
+  onRestart(): void
   /** Called when the connection breaks, or the daemon has shut down. */
-  lost(): void
+  onLost(): void
   /** Called when the daemon starts to shut down. The session then accepts no new calls. */
-  retired(): void
-  ended(): void
+  onRetire(): void
+  onEnd(): void
 }
 
 /** Uses `randomUUID`, for which Node caches random data. `randomBytes` takes 70 µs. */
@@ -46,15 +53,15 @@ export class ClientSession {
   readonly #options: ChannelOptions
   readonly #owner: SessionOwner
   readonly #connector: Connector
-  readonly #wait: ConnectionWait
+  readonly #connectionWait: ConnectionWait
   #link: Link | undefined
   /** The client chooses the id, so that it can resume the session even if the daemon's welcome was lost. */
   #id = newSessionId()
   #boot: string | null = null
   /** Whether the daemon may know the session. */
-  #isIntroduced = false
+  #hasSentHello = false
   #isUsable = false
-  #isWelcome = false
+  #isWelcomed = false
   #refusal: RemoteError | undefined
   /** The timers for `patience` and `linger`, which run while the session reconnects. */
   #timers: NodeJS.Timeout[] = []
@@ -63,18 +70,18 @@ export class ClientSession {
     this.#options = options
     this.#owner = owner
     this.#connector = new Connector(options, {
-      ready: (isProven) => this.#hello(isProven),
+      ready: (isProven) => this.#sendHello(isProven),
       received: (frames) => this.#receive(frames),
-      failed: () => this.#wait.failed(),
-      lost: (wasEcho) => (wasEcho ? this.#takeBack() : this.#lost()),
+      failed: () => this.#connectionWait.noteFailure(),
+      lost: (wasEcho) => (wasEcho ? this.#handleSelfConnection() : this.#handleConnectionLoss()),
       refused: (error) => this.#refuse(error as RemoteError),
     })
-    this.#wait = new ConnectionWait({
+    this.#connectionWait = new ConnectionWait({
       calls: () => this.link.calls,
       connectTimeout: options.connectTimeout,
-      error: () => this.#unreachable(),
-      failing: () => owner.failing(),
-      idle: () => this.#boot === null && this.end(),
+      createError: () => this.#createUnreachableError(),
+      onFailing: () => owner.onFailing(),
+      onIdle: () => this.#boot === null && this.end(),
     })
   }
 
@@ -84,7 +91,7 @@ export class ClientSession {
    */
   get link(): Link {
     if (this.#link) return this.#link
-    this.#link = clientLink(this.#options, (frames) => this.#isUsable && this.#connector.send(frames))
+    this.#link = createClientLink(this.#options, (frames) => this.#isUsable && this.#connector.send(frames))
     // If the function were assigned directly, it would keep the session alive until a full garbage collection
     const reason = (): Error | undefined => this.#connector.reason
     this.#link.calls.reason = reason
@@ -98,7 +105,7 @@ export class ClientSession {
 
   /** Whether the daemon has replied to HELLO on the current connection. */
   get isConnected(): boolean {
-    return this.#isUsable && this.#isWelcome
+    return this.#isUsable && this.#isWelcomed
   }
 
   /** Whether the session is connected, or trying to connect. */
@@ -119,18 +126,18 @@ export class ClientSession {
     }
     // An inproc connection is usable or refused immediately
     if (this.#refusal) throw this.#refusal
-    if (!this.#isUsable && this.#connector.isActive) this.#wait.begin()
+    if (!this.#isUsable && this.#connector.isActive) this.#connectionWait.begin()
   }
 
   /** Reconnects without waiting for the retry delay, because a daemon has probably started at the address. */
-  hasten(): void {
+  reconnectNow(): void {
     if (this.#isUsable || !this.#connector.isActive) return
-    this.#wait.end()
+    this.#connectionWait.end()
     this.#reconnect()
   }
 
   #reconnect(): void {
-    this.#wait.begin()
+    this.#connectionWait.begin()
     try {
       this.#connector.start()
     } catch (error) {
@@ -138,19 +145,19 @@ export class ClientSession {
     }
   }
 
-  #unreachable(): RemoteError {
+  #createUnreachableError(): RemoteError {
     const { endpoint } = this.#options
     if (this.#owner.isDraining())
       return new Moved(`The daemon at ${endpoint} is shutting down, and has no successor yet`)
-    return unavailable(`No service responds at ${endpoint}`, this.#connector.reason)
+    return createUnavailableError(`No service responds at ${endpoint}`, this.#connector.reason)
   }
 
-  #hello(isProven: boolean): void {
-    const isFirst = !this.#isIntroduced
-    this.#isIntroduced = true
+  #sendHello(isProven: boolean): void {
+    const isFirst = !this.#hasSentHello
+    this.#hasSentHello = true
     const { handshake, endpoint, key, peerInterval: heartbeat, pythonTypes } = this.#options
     const header = {
-      version: VERSION,
+      version: PROTOCOL_VERSION,
       session_id: this.#id,
       moves: true,
       smallParts: true,
@@ -158,49 +165,51 @@ export class ClientSession {
       pythonTypes,
     }
     try {
-      this.#connector.send(handshake ? helloOf(header, handshake, { endpoint, key }) : pack('HELLO', header))
+      this.#connector.send(
+        handshake ? packHello(header, handshake, { endpoint, key }) : pack('HELLO', header),
+      )
     } catch (error) {
       this.#refuse(error as RemoteError, error as RemoteError)
       return
     }
     if (handshake || !isProven) return
-    if (isFirst && !this.#owner.isWary()) this.#use(() => this.link.flush())
-    else this.#wait.isAccepted = true
+    if (isFirst && !this.#owner.mustAwaitWelcome()) this.#becomeUsable(() => this.link.flush())
+    else this.#connectionWait.isAccepted = true
   }
 
-  #use(send: () => void): void {
-    this.#wait.end()
+  #becomeUsable(send: () => void): void {
+    this.#connectionWait.end()
     this.#isUsable = true
     this.hasBegun = true
     send()
   }
 
   /** Marks all calls as unsent and retries, after the socket has connected to itself. */
-  #takeBack(): void {
+  #handleSelfConnection(): void {
     if (this.#isUsable) {
-      this.link.calls.notDoneAfter(0)
+      this.link.calls.markUnsentAfter(0)
       this.hasBegun = false
-      this.#isIntroduced = false
+      this.#hasSentHello = false
     }
-    this.#tryAgain(this.#connector.reason)
+    this.#retryConnection(this.#connector.reason)
   }
 
-  #disconnected(): void {
+  #markDisconnected(): void {
     this.#isUsable = false
-    this.#isWelcome = false
-    this.#wait.isAccepted = false
-    this.link.lost()
+    this.#isWelcomed = false
+    this.#connectionWait.isAccepted = false
+    this.link.markDisconnected()
   }
 
-  #tryAgain(reason: Error | undefined): void {
-    this.#disconnected()
+  #retryConnection(reason: Error | undefined): void {
+    this.#markDisconnected()
     this.#connector.retry(reason)
-    this.#wait.begin()
-    this.#wait.failed()
+    this.#connectionWait.begin()
+    this.#connectionWait.noteFailure()
   }
 
   /** Handles a broken connection by reconnecting with the same session. */
-  #lost(): void {
+  #handleConnectionLoss(): void {
     if (this.link.calls.isRetired) {
       this.end()
       return
@@ -208,17 +217,20 @@ export class ClientSession {
     const { patience, linger } = this.#options
     if (this.#isUsable) {
       this.#clearTimers()
-      this.#timers = [after(patience, () => this.link.calls.giveUp()), after(linger, () => this.end())]
+      this.#timers = [
+        setLongTimeout(patience, () => this.link.calls.failInterrupted()),
+        setLongTimeout(linger, () => this.end()),
+      ]
     }
-    if (!this.#isWelcome) {
-      this.#tryAgain(this.#connector.reason)
+    if (!this.#isWelcomed) {
+      this.#retryConnection(this.#connector.reason)
       return
     }
-    this.#disconnected()
+    this.#markDisconnected()
     this.#connector.reason = undefined
-    this.#owner.failing()
+    this.#owner.onFailing()
     this.#reconnect()
-    this.#owner.lost()
+    this.#owner.onLost()
   }
 
   #clearTimers(): void {
@@ -235,36 +247,37 @@ export class ClientSession {
 
   #dispatch(packet: Packet): void {
     const { command, header } = packet
-    if (command === 'BYE') this.#farewell(header)
-    else if (command === 'HELLO') this.#learn(header)
-    else if (command === 'OK' && !this.#isWelcome && header.id === undefined) this.#answered(packet)
-    else if (command === 'FAIL' && header.refused === true) this.#refuse(refusalIn(packet), refusalIn(packet))
-    else if (command === 'FAIL' && header.code === 6) this.#unknown(header)
-    else this.link.receive(packet)
+    if (command === 'BYE') this.#handleBye(header)
+    else if (command === 'HELLO') this.#handleDaemonUpdate(header)
+    else if (command === 'OK' && !this.#isWelcomed && header.id === undefined) this.#handleWelcome(packet)
+    else if (command === 'FAIL' && header.refused === true)
+      this.#refuse(decodeRefusal(packet), decodeRefusal(packet))
+    else if (command === 'FAIL' && header.code === 6) this.#handleUnknownSession(header)
+    else this.link.receivePacket(packet)
   }
 
-  #learn({ meta, draining }: Header): void {
-    this.#owner.described(meta)
+  #handleDaemonUpdate({ meta, draining }: Header): void {
+    this.#owner.onMeta(meta)
     if (draining !== true || this.link.calls.isRetired || !this.#isUsable) return
     this.link.calls.isRetired = true
-    this.#owner.retired()
+    this.#owner.onRetire()
   }
 
   /** Handles the daemon's reply to HELLO. */
-  #answered(packet: Packet): void {
+  #handleWelcome(packet: Packet): void {
     const { handshake, endpoint, key } = this.#options
     const { resumed, boot, draining } = packet.header
     const isKnown = resumed === true && boot === this.#boot
     if (draining === true && !this.#isUsable && !(resumed === true && this.hasBegun)) {
-      this.#connector.endWith(pack('BYE', {}))
-      this.#tryAgain(new Error('the daemon there is shutting down'))
+      this.#connector.sendAndStop(pack('BYE', {}))
+      this.#retryConnection(new Error('the daemon there is shutting down'))
       return
     }
     if (handshake && resumed === true && !isKnown) {
       // Only the welcome to a new session carries the handshake's reply, and we have not seen it. So begin a
       // new session
       this.#id = newSessionId()
-      this.#lost()
+      this.#handleConnectionLoss()
       return
     }
     try {
@@ -273,13 +286,13 @@ export class ClientSession {
       this.#refuse(error as RemoteError, error as RemoteError)
       return
     }
-    this.#established(packet.header)
+    this.#establish(packet.header)
   }
 
-  #established(header: Header): void {
+  #establish(header: Header): void {
     const { session_id: id, boot, resumed } = header
     if (typeof id !== 'string' || typeof boot !== 'string') {
-      const text = `${this.#options.endpoint} does not speak ZeroJSON ${VERSION}: ${header.error ?? 'no session'}`
+      const text = `${this.#options.endpoint} does not speak ZeroJSON ${PROTOCOL_VERSION}: ${header.error ?? 'no session'}`
       this.#refuse(new ServiceNotAvailable(text), new ServiceNotAvailable(text))
       return
     }
@@ -287,21 +300,22 @@ export class ClientSession {
     const hadBegun = this.hasBegun
     this.#id = id
     this.#boot = boot
-    this.#isWelcome = true
+    this.#isWelcomed = true
     this.#clearTimers()
-    this.link.greeted(header)
-    this.#owner.welcomed()
-    this.#owner.described(header.meta)
-    if (!this.#isUsable) this.#use(() => (hadBegun ? this.#continue(isSame) : this.link.flush()))
-    this.#learn({ draining: header.draining })
+    this.link.readPeerFeatures(header)
+    this.#owner.onWelcome()
+    this.#owner.onMeta(header.meta)
+    if (!this.#isUsable)
+      this.#becomeUsable(() => (hadBegun ? this.#resumeOrRestart(isSame) : this.link.flush()))
+    this.#handleDaemonUpdate({ draining: header.draining })
   }
 
-  #continue(isSame: boolean): void {
+  #resumeOrRestart(isSame: boolean): void {
     if (isSame) {
       this.link.resume()
       return
     }
-    this.#owner.restarted()
+    this.#owner.onRestart()
     this.link.restart()
   }
 
@@ -309,49 +323,49 @@ export class ClientSession {
     this.#refusal = unsent
     // One-way calls do not wait for the welcome
     if (this.link.hasUnconfirmedCasts) void this.#options.outbox.addCast(Promise.reject(unsent))
-    this.#owner.failing()
+    this.#owner.onFailing()
     this.end(unsent, sent)
   }
 
   /** Handles the BYE of a daemon that has shut down gracefully. */
-  #farewell({ latest }: Header): void {
+  #handleBye({ latest }: Header): void {
     const { link } = this
-    link.lost()
-    if (typeof latest === 'number') link.calls.notDoneAfter(latest)
-    link.calls.giveUp()
+    link.markDisconnected()
+    if (typeof latest === 'number') link.calls.markUnsentAfter(latest)
+    link.calls.failInterrupted()
     for (const each of [...link.table.inflows.values()])
       each.fail(new ConnectionLost('The service has shut down'))
     if (link.pending > 0 || link.calls.isRetired) {
-      this.#lost()
+      this.#handleConnectionLoss()
       return
     }
-    this.#owner.failing()
+    this.#owner.onFailing()
     this.end()
-    this.#owner.lost()
+    this.#owner.onLost()
   }
 
   /** Handles a call that the daemon has not executed because it does not know the session. */
-  #unknown({ id }: Header): void {
-    this.link.calls.notDone(id)
-    this.#lost()
+  #handleUnknownSession({ id }: Header): void {
+    this.link.calls.markUnsent(id)
+    this.#handleConnectionLoss()
   }
 
   /** Sends BYE to the daemon, and ends the session. */
   close(): void {
     this.link.calls.isRetired = false
     this.link.end()
-    if (this.#isIntroduced) this.#connector.endWith(pack('BYE', {}))
+    if (this.#hasSentHello) this.#connector.sendAndStop(pack('BYE', {}))
     this.end()
   }
 
   /** Ends the session. Pending calls fail with `unsent` or `sent`, depending on whether they were sent. */
   end(unsent?: RemoteError, sent?: RemoteError): void {
-    const error = unsent ?? (this.link.pending > 0 ? this.#unreachable() : undefined)
+    const error = unsent ?? (this.link.pending > 0 ? this.#createUnreachableError() : undefined)
     this.#connector.stop()
-    this.#disconnected()
-    this.#wait.end()
+    this.#markDisconnected()
+    this.#connectionWait.end()
     this.#clearTimers()
-    this.#owner.ended()
+    this.#owner.onEnd()
     this.link.end(error, sent)
   }
 }

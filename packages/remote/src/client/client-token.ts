@@ -1,19 +1,19 @@
 import { currentOrNone } from '../interface/call-context.ts'
 import { AUTHENTICATOR } from '../services/authenticator.ts'
 import { NAMESERVER } from '../services/nameserver-api.ts'
-import type { Target } from '../session/outgoing-call.ts'
+import type { CallTarget } from '../session/outgoing-call.ts'
 
 /**
  * The token that is sent with a client's calls. It belongs to the context, so it is also sent with calls of
  * objects by reference.
  */
 export class ClientToken {
-  readonly #delegates: boolean
+  readonly #isDelegating: boolean
   /** The client's own token. */
   own: string | undefined
 
   constructor(delegates: boolean) {
-    this.#delegates = delegates
+    this.#isDelegating = delegates
   }
 
   /**
@@ -21,8 +21,8 @@ export class ClientToken {
    * that delegates never uses its own token, even if the caller has none. Otherwise any caller could act as
    * the service.
    */
-  for(target: Target): string | undefined {
-    const outer = this.#delegates ? currentOrNone() : undefined
+  tokenFor(target: CallTarget): string | undefined {
+    const outer = this.#isDelegating ? currentOrNone() : undefined
     const token = outer ? (outer.caller.token ?? undefined) : this.own
     if (token === undefined || !('interface' in target)) return token
     return target.interface === NAMESERVER || target.interface === AUTHENTICATOR ? undefined : token

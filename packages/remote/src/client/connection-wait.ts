@@ -1,22 +1,22 @@
 import type { RemoteError } from '../common/errors.ts'
-import { after } from '../common/timer.ts'
+import { setLongTimeout } from '../common/timer.ts'
 import type { PendingCalls } from '../session/pending-calls.ts'
 
 /** The interval at which waiting calls are checked. */
-const TICK = 50
+const CHECK_INTERVAL_MS = 50
 /** The time after which a connection that is not usable yet counts as failing. */
-const SOON = 1000
+const FAILING_AFTER_MS = 1000
 
 /** The parts of a session that a {@link ConnectionWait} uses. */
 interface WaitOptions {
   calls(): PendingCalls
   connectTimeout: number
   /** Returns the error for a call that did not get a connection in time. */
-  error(): RemoteError
+  createError(): RemoteError
   /** Marks the channel as failing, so that other instances are preferred. */
-  failing(): void
+  onFailing(): void
   /** Called when no call has needed the connection for `connectTimeout`. */
-  idle(): void
+  onIdle(): void
 }
 
 /** Limits how long calls wait for a usable connection. Each call has its own `connectTimeout`. */
@@ -27,8 +27,8 @@ export class ConnectionWait {
   isAccepted = false
   readonly #options: WaitOptions
   /** The time since which there has been no usable connection. */
-  #since: number | null = null
-  #asked = 0
+  #unusableSince: number | null = null
+  #lastRequestedAt = 0
   #hasFailed = false
   #timer: NodeJS.Timeout | undefined
 
@@ -38,33 +38,34 @@ export class ConnectionWait {
 
   /** Starts waiting, because a call needs a connection or the connection was lost. */
   begin(): void {
-    this.#asked = performance.now()
-    this.#since ??= this.#asked
+    this.#lastRequestedAt = performance.now()
+    this.#unusableSince ??= this.#lastRequestedAt
     this.#timer ??= this.#schedule()
   }
 
   #schedule(): NodeJS.Timeout {
-    return after(Math.min(TICK, this.#options.connectTimeout), () => this.#check())
+    return setLongTimeout(Math.min(CHECK_INTERVAL_MS, this.#options.connectTimeout), () => this.#check())
   }
 
   /** Handles a failed attempt. Calls that another instance can serve stop waiting. */
-  failed(): void {
+  noteFailure(): void {
     this.#hasFailed = true
-    this.#options.failing()
-    this.#options.calls().giveUpHurried(this.#options.error)
+    this.#options.onFailing()
+    this.#options.calls().failRedirectable(this.#options.createError)
   }
 
   #check(): void {
-    const { connectTimeout, error, idle } = this.#options
+    const { connectTimeout, createError, onIdle } = this.#options
     const calls = this.#options.calls()
     const now = performance.now()
-    const since = this.#since ?? now
+    const since = this.#unusableSince ?? now
     this.#timer = this.#schedule()
-    if (this.#hasFailed || now - since >= Math.min(SOON, connectTimeout)) this.failed()
-    if (!this.isAccepted && now - since >= connectTimeout) calls.giveUpUnsent(now - connectTimeout, error)
-    if (calls.size > 0 || now - this.#asked < connectTimeout) return
+    if (this.#hasFailed || now - since >= Math.min(FAILING_AFTER_MS, connectTimeout)) this.noteFailure()
+    if (!this.isAccepted && now - since >= connectTimeout)
+      calls.failUnsentBefore(now - connectTimeout, createError)
+    if (calls.size > 0 || now - this.#lastRequestedAt < connectTimeout) return
     this.#stopTimer()
-    idle()
+    onIdle()
   }
 
   #stopTimer(): void {
@@ -75,7 +76,7 @@ export class ConnectionWait {
   /** Stops waiting, because the connection is usable or no longer needed. */
   end(): void {
     this.#stopTimer()
-    this.#since = null
+    this.#unusableSince = null
     this.#hasFailed = false
     this.isAccepted = false
   }

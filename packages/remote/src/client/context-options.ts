@@ -4,10 +4,10 @@ import {
   FLAG,
   FUNCTION,
   IDENTITY,
-  type Kind,
   NUMBER,
   OBJECT,
-  type OptionNames,
+  type OptionSchema,
+  type OptionType,
   oneOf,
   TEXT,
   TEXT_OR_TEXTS,
@@ -92,39 +92,39 @@ export interface ContextOptions {
   lost?: (endpoint: string) => void
 }
 
-const DURATION: Kind = {
+const NON_NEGATIVE_TIME: OptionType = {
   is: 'a number of milliseconds that is not negative',
   accepts: (value) => typeof value === 'number' && value >= 0,
 }
 /** The schema of the option `heartbeat`. */
-export const HEARTBEAT_OPTIONS = withFields({ interval: DURATION, timeout: DURATION })
+export const HEARTBEAT_OPTIONS = withFields({ interval: NON_NEGATIVE_TIME, timeout: NON_NEGATIVE_TIME })
 /** The range that czmq's sockets accept for `spin`. */
-export const SPIN: Kind = {
+export const SPIN_OPTION: OptionType = {
   is: 'a whole number of microseconds from 0 to 10000',
   accepts: (value) => typeof value === 'number' && Number.isInteger(value) && value >= 0 && value <= 10_000,
 }
 /** The schema of the option `discovery`. */
-export const DISCOVERY = withFields({
+export const DISCOVERY_OPTIONS = withFields({
   interval: TIME,
   timeout: TIME,
   port: NUMBER,
   interface: TEXT,
   group: TEXT,
-} satisfies OptionNames<DiscoveryOptions>)
-const BALANCE = either(oneOf('leastPending', 'latency', 'random', 'roundRobin'), {
+} satisfies OptionSchema<DiscoveryOptions>)
+const BALANCE_OPTION = either(oneOf('leastPending', 'latency', 'random', 'roundRobin'), {
   ...withFields({ sticky: TEXT }),
   is: '{ sticky: key }',
 })
 
 /** The schema of a context's options. */
-export const CONTEXT_OPTIONS: OptionNames<ContextOptions> = {
-  balance: BALANCE,
+export const CONTEXT_OPTIONS: OptionSchema<ContextOptions> = {
+  balance: BALANCE_OPTION,
   cache: TIME,
   certificate: IDENTITY,
   connectTimeout: TIME,
   context: OBJECT,
   delegate: FLAG,
-  discovery: DISCOVERY,
+  discovery: DISCOVERY_OPTIONS,
   handshake: withFields({ data: true, check: FUNCTION }),
   heartbeat: HEARTBEAT_OPTIONS,
   linger: TIME,
@@ -134,7 +134,7 @@ export const CONTEXT_OPTIONS: OptionNames<ContextOptions> = {
   peerInterval: TIME,
   pythonTypes: FLAG,
   reach: true,
-  spin: SPIN,
+  spin: SPIN_OPTION,
   timeout: TIME,
 }
 
@@ -164,7 +164,7 @@ export interface LocateOptions {
 }
 
 /** The schema of the options of `connect`. */
-export const CONNECT_OPTIONS: OptionNames<ConnectOptions> = {
+export const CONNECT_OPTIONS: OptionSchema<ConnectOptions> = {
   elsewhere: FLAG,
   key: TEXT,
   version: oneOf('1.0', '2.0'),
@@ -172,8 +172,8 @@ export const CONNECT_OPTIONS: OptionNames<ConnectOptions> = {
 }
 
 /** The schema of the options of `locate`. */
-export const LOCATE_OPTIONS: OptionNames<LocateOptions> = {
-  balance: BALANCE,
+export const LOCATE_OPTIONS: OptionSchema<LocateOptions> = {
+  balance: BALANCE_OPTION,
   lookupDelay: TIME,
   service: TEXT,
   tags: TEXTS,

@@ -1,17 +1,17 @@
 import { ConfigurationError } from '../common/errors.ts'
 import { checkKnownOptions, checkOptions } from '../common/options.ts'
 import type { User } from '../interface/call-context.ts'
-import { interfaceName } from '../interface/expose.ts'
+import { checkInterfaceName } from '../interface/expose.ts'
 import { AUTHENTICATOR, type AuthenticatorApi } from '../services/authenticator.ts'
 import type { NameChange, NameFilter, NameRecord, NameserverApi } from '../services/nameserver-api.ts'
 import { NAMESERVER } from '../services/nameserver-api.ts'
 import type { Route } from '../session/route.ts'
 import { resolveKey, resolveKeys } from '../transport/address-key.ts'
 import { splitKey } from '../transport/curve.ts'
-import { heartbeatOf } from '../transport/heartbeat.ts'
+import { resolveHeartbeat } from '../transport/heartbeat.ts'
 import type { Transport } from '../transport/server-socket.ts'
 import { transportTo } from '../transport/sockets.ts'
-import { parseUri, uriAt, uriOfName } from '../transport/uri.ts'
+import { formatAddressUri, formatNameUri, parseUri } from '../transport/uri.ts'
 import { ChannelTable } from './channel-table.ts'
 import { ClientToken } from './client-token.ts'
 import {
@@ -24,7 +24,7 @@ import {
 } from './context-options.ts'
 import { InstanceGroup } from './instance-group.ts'
 import type { ClientHook, Instances } from './instances.ts'
-import { CONNECT_TIMEOUT, Introductions } from './introductions.ts'
+import { INTRODUCTION_CONNECT_TIMEOUT_MS, Introductions } from './introductions.ts'
 import { LazyRoute } from './lazy-route.ts'
 import type { Locator } from './locator.ts'
 import { LocatorTable } from './locator-table.ts'
@@ -35,7 +35,7 @@ import type { Remote } from './remote-types.ts'
 import { ServiceRoute } from './service-route.ts'
 import { ZeroJson10Route } from './zerojson10-route.ts'
 
-const ADDRESS = /^(tcp:\/\/.+:\d+|(ipc|inproc):\/\/.+)$/s
+const ADDRESS_PATTERN = /^(tcp:\/\/.+:\d+|(ipc|inproc):\/\/.+)$/s
 
 /**
  * A client, which connects to services by address or by name. It keeps the process alive while it is
@@ -51,11 +51,11 @@ const ADDRESS = /^(tcp:\/\/.+:\d+|(ipc|inproc):\/\/.+)$/s
 export class Context {
   readonly #options: ContextOptions
   readonly #channels: ChannelTable
-  readonly #legacy = new Set<ZeroJson10Route>()
+  readonly #legacyRoutes = new Set<ZeroJson10Route>()
   readonly #watches = new Set<NameWatch>()
   #hooks: ClientHook[] = []
   readonly #locators: LocatorTable
-  #closed = false
+  #isClosed = false
   #closing: Promise<void> | null = null
   readonly #outbox = new Outbox()
   readonly #token: ClientToken
@@ -70,10 +70,10 @@ export class Context {
     this.#token = new ClientToken(options.delegate === true)
     this.#introductions = new Introductions(
       options.certificate !== undefined,
-      (reach) => new Context({ ...withoutNames(options), reach }),
+      (reach) => new Context({ ...optionsForIntroductions(options), reach }),
     )
     this.#channels = new ChannelTable(options, {
-      token: (target) => this.#token.for(target),
+      token: (target) => this.#token.tokenFor(target),
       introductions: this.#introductions,
       outbox: this.#outbox,
       checkOpen: () => this.#checkOpen(),
@@ -94,11 +94,11 @@ export class Context {
   ): Context {
     this.#checkOpen()
     const { nameserver: _, ...options } = this.#options
-    const made = new Context({ ...options, ...changes })
-    made.#locators.borrow(this.#locators.own.nameservers)
-    made.#hooks = this.#hooks
-    made.token = this.token
-    return made
+    const sibling = new Context({ ...options, ...changes })
+    sibling.#locators.borrowNameservers(this.#locators.own.nameservers)
+    sibling.#hooks = this.#hooks
+    sibling.token = this.token
+    return sibling
   }
 
   /** Adds a hook that wraps every call of an interface. The first hook is the outermost. */
@@ -112,7 +112,7 @@ export class Context {
    * @throws {@link ConfigurationError} for an invalid name or address, or if the context is closed.
    */
   connect<T extends object>(address: string, name: string, given: ConnectOptions = {}): Remote<T> {
-    return this.connectVerbatim(this.#withKey(address), name, given)
+    return this.connectVerbatim(this.#resolveAddressKey(address), name, given)
   }
 
   /**
@@ -122,15 +122,15 @@ export class Context {
   connectVerbatim<T extends object>(address: string, name: string, given: ConnectOptions = {}): Remote<T> {
     this.#checkOpen()
     const options = checkKnownOptions('connect()', given, CONNECT_OPTIONS)
-    interfaceName(name)
+    checkInterfaceName(name)
     const { endpoint, key } = splitKey(address)
-    if (!ADDRESS.test(endpoint))
+    if (!ADDRESS_PATTERN.test(endpoint))
       throw new ConfigurationError(
         `'${address}' is not an address: use tcp://host:port, ipc://path or inproc://name, followed by #key for CURVE`,
       )
     const { timeout = 5000 } = this.#options
     if (options.version === '1.0')
-      return makeProxy(this.#old(endpoint, name, options.key ?? key), { timeout }) as Remote<T>
+      return makeProxy(this.#createLegacyRoute(endpoint, name, options.key ?? key), { timeout }) as Remote<T>
     const channel = this.#channels.get(endpoint, options.key ?? key)
     const instances: Instances = {
       pick: () => channel,
@@ -138,9 +138,9 @@ export class Context {
       outbox: this.#outbox,
       label: `at ${endpoint}`,
       endpoint,
-      uri: uriAt(name, endpoint, options.key ?? key),
-      several: options.elsewhere === true,
-      isImpatient: options.elsewhere === true,
+      uri: formatAddressUri(name, endpoint, options.key ?? key),
+      hasSeveral: options.elsewhere === true,
+      hasFallback: options.elsewhere === true,
     }
     const { wants } = options
     return makeProxy(new ServiceRoute(name, instances), { timeout, wants }) as Remote<T>
@@ -150,14 +150,14 @@ export class Context {
    * Replaces a certificate path in an address by its key. A context with a `reach` skips this, because its
    * addresses are from peers, which must not name files.
    */
-  #withKey(address: string): string {
+  #resolveAddressKey(address: string): string {
     return this.#options.reach === undefined && typeof address === 'string' ? resolveKey(address) : address
   }
 
-  #old(endpoint: string, name: string, key: string | undefined): ZeroJson10Route {
+  #createLegacyRoute(endpoint: string, name: string, key: string | undefined): ZeroJson10Route {
     const { context, spin } = this.#options
     const certificate = this.#channels.certificateFor(key)
-    const token = (): string | undefined => this.#token.for({ interface: name })
+    const token = (): string | undefined => this.#token.tokenFor({ interface: name })
     const route = new ZeroJson10Route({
       endpoint,
       interface: name,
@@ -168,7 +168,7 @@ export class Context {
       token,
       outbox: this.#outbox,
     })
-    this.#legacy.add(route)
+    this.#legacyRoutes.add(route)
     return route
   }
 
@@ -190,17 +190,17 @@ export class Context {
     this.#checkOpen()
     const place = parseUri(uri)
     if ('address' in place) return this.connect<T>(place.address, place.interface)
-    if (place.interface !== undefined) interfaceName(place.interface)
-    const locator = this.#locators.at(place.nameservers.map((each) => this.#withKey(each)))
+    if (place.interface !== undefined) checkInterfaceName(place.interface)
+    const locator = this.#locators.getFor(place.nameservers.map((each) => this.#resolveAddressKey(each)))
     const route = new LazyRoute({ uri, outbox: this.#outbox }, async () => {
-      const { name, of } = await locator.meaning(place)
+      const { name, of } = await locator.resolveUri(place)
       return this.#locate(locator, name, of)
     })
     return makeProxy(route, { timeout: this.#options.timeout ?? 5000 }) as Remote<T>
   }
 
   #checkOpen(): void {
-    if (this.#closed) throw new ConfigurationError('The context is closed')
+    if (this.#isClosed) throw new ConfigurationError('The context is closed')
   }
 
   /**
@@ -213,7 +213,7 @@ export class Context {
   async locate<T extends object>(name: string, given: LocateOptions = {}): Promise<Remote<T>> {
     this.#checkOpen()
     const options = checkKnownOptions('locate()', given, LOCATE_OPTIONS)
-    interfaceName(name)
+    checkInterfaceName(name)
     const route = await this.#locate(this.#locators.own, name, options)
     const { timeout = 5000 } = this.#options
     return makeProxy(route, { timeout, wants: options.wants }) as Remote<T>
@@ -227,7 +227,7 @@ export class Context {
       hooks: this.#hooks,
       outbox: this.#outbox,
       cache: this.#options.cache,
-      uri: () => uriOfName(name, options, locator.nameservers.places),
+      uri: () => formatNameUri(name, options, locator.nameservers.resolvedAddresses),
     })
     await group.refresh()
     const route = async (patience: number): Promise<Route> =>
@@ -235,7 +235,7 @@ export class Context {
     // Until an instance responds, it is unknown whether the interface has sessions. The first call then finds
     // out, within its own timeout
     const later = (): Promise<Route> => route(Number.POSITIVE_INFINITY)
-    return route(PATIENCE).catch(
+    return route(LOCATE_TIMEOUT_MS).catch(
       () => new LazyRoute({ uri: group.uri, label: `${name} ${group.label}`, outbox: this.#outbox }, later),
     )
   }
@@ -256,17 +256,17 @@ export class Context {
    * @throws {@link AccessDenied} (rejects with) if the authenticator rejects the credentials.
    */
   async authenticate(user: string, credentials: unknown, address?: string): Promise<void> {
-    const authenticator = await this.#authenticator(address)
+    const authenticator = await this.#connectAuthenticator(address)
     this.#token.own = (await authenticator.authenticate(user, credentials)).token
   }
 
   /** Resolves to the token's user according to the authenticator, or to null without a token. */
   async user(address?: string): Promise<User | null> {
     const { own } = this.#token
-    return own === undefined ? null : (await this.#authenticator(address)).validate(own)
+    return own === undefined ? null : (await this.#connectAuthenticator(address)).validate(own)
   }
 
-  async #authenticator(address: string | undefined): Promise<Remote<AuthenticatorApi>> {
+  async #connectAuthenticator(address: string | undefined): Promise<Remote<AuthenticatorApi>> {
     return address === undefined
       ? this.locate<AuthenticatorApi>(AUTHENTICATOR)
       : this.connect<AuthenticatorApi>(address, AUTHENTICATOR)
@@ -274,7 +274,7 @@ export class Context {
 
   /** Resolves to the address that this context uses for a service. @internal */
   async addressOf(record: NameRecord): Promise<string> {
-    return (await this.#channels.ofRecord(record))?.endpoint ?? ''
+    return (await this.#channels.getForRecord(record))?.endpoint ?? ''
   }
 
   /** Resolves to the records of all services that provide an interface. */
@@ -303,7 +303,7 @@ export class Context {
       connect,
       filter,
       signal: options.signal,
-      ended: () => this.#watches.delete(watch),
+      onEnd: () => this.#watches.delete(watch),
     })
     this.#watches.add(watch)
     return watch
@@ -313,10 +313,10 @@ export class Context {
    * Sends a request to all nameservers, or optionally only to those whose connection is not lost. @internal
    */
   tellAll<Result>(
-    question: (nameserver: Remote<NameserverApi>, isLost: boolean) => PromiseLike<Result>,
-    onlyHeard: boolean = false,
+    request: (nameserver: Remote<NameserverApi>, isLost: boolean) => PromiseLike<Result>,
+    skipLost: boolean = false,
   ): Promise<PromiseSettledResult<Result>[]> {
-    return this.#locators.own.nameservers.all(question, onlyHeard)
+    return this.#locators.own.nameservers.askAll(request, skipLost)
   }
 
   /**
@@ -324,14 +324,14 @@ export class Context {
    * platform.
    */
   transportTo(address: string): Transport {
-    const { endpoint, key } = splitKey(this.#withKey(address))
+    const { endpoint, key } = splitKey(this.#resolveAddressKey(address))
     const { context, heartbeat } = this.#options
-    return transportTo(endpoint, { key, context, heartbeat: heartbeatOf(heartbeat) })
+    return transportTo(endpoint, { key, context, heartbeat: resolveHeartbeat(heartbeat) })
   }
 
   /** The addresses of the nameservers, including discovered ones, in the order in which they are asked. */
   get nameservers(): readonly string[] {
-    return this.#locators.own.nameservers.places
+    return this.#locators.own.nameservers.resolvedAddresses
   }
 
   /**
@@ -357,13 +357,13 @@ export class Context {
     }
     confirm()
     if (!this.#outbox.isEmpty) await this.#outbox.drain(this.#options.timeout ?? 5000, confirm)
-    this.#closed = true
+    this.#isClosed = true
     this.#locators.close()
     for (const each of this.#watches) void each.return()
     this.#channels.close()
-    for (const each of this.#legacy) each.close()
+    for (const each of this.#legacyRoutes) each.close()
     await this.#introductions.close()
-    this.#legacy.clear()
+    this.#legacyRoutes.clear()
   }
 
   /** Calls {@link close}, for `await using`. */
@@ -376,10 +376,10 @@ export class Context {
  * Returns the options for a client that connects to addresses from peers. It has no nameserver and no
  * handshake, and does not delegate tokens.
  */
-function withoutNames(options: ContextOptions): ContextOptions {
+function optionsForIntroductions(options: ContextOptions): ContextOptions {
   const { nameserver: _, delegate: __, handshake: ___, ...others } = options
-  return { connectTimeout: CONNECT_TIMEOUT, ...others }
+  return { connectTimeout: INTRODUCTION_CONNECT_TIMEOUT_MS, ...others }
 }
 
 /** How long {@link Context.locate} waits for an instance to respond. */
-const PATIENCE = 5000
+const LOCATE_TIMEOUT_MS = 5000

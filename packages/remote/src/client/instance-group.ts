@@ -1,31 +1,31 @@
 import { ServiceNotAvailable } from '../common/errors.ts'
-import { limited } from '../common/waiting.ts'
+import { withTimeout } from '../common/waiting.ts'
 import { outsideCalls } from '../interface/call-context.ts'
 import { isInterrupted } from '../session/interruption.ts'
 import type { Channel } from './channel.ts'
 import type { ClientHook, Instances } from './instances.ts'
-import { type Balance, choose, measure } from './load-balancing.ts'
-import type { Found } from './locator.ts'
+import { type Balance, chooseChannel, measureLatencies } from './load-balancing.ts'
+import type { FoundInstances } from './locator.ts'
 import type { Outbox } from './outbox.ts'
 
 /** How long a call waits for a nameserver that may know a better instance. */
-const PATIENCE = 2500
+const LOOKUP_TIMEOUT_MS = 2500
 /** How long an instance may take to reply to a ping if there are other instances. */
-const PING = 5000
+const PING_TIMEOUT_MS = 5000
 /** The intervals between lookups while calls wait for an instance, and while an instance is failing. */
-const [WHILE_WAITING, WHILE_FAILING] = [200, 1000]
+const [WAITING_REFRESH_MS, FAILING_REFRESH_MS] = [200, 1000]
 
-interface Located {
+interface LookupResult {
   channels: Channel[]
   /** The addresses of all instances, including those without a channel. */
   endpoints: ReadonlySet<string>
-  at: number
+  fetchedAt: number
 }
 
 /** The options of an {@link InstanceGroup}. */
 export interface InstanceGroupOptions {
   /** Looks up the services that currently provide the interface. */
-  find: () => Promise<Found>
+  find: () => Promise<FoundInstances>
   balance: Balance | undefined
   hooks: readonly ClientHook[]
   outbox: Outbox
@@ -45,12 +45,12 @@ export class InstanceGroup implements Instances {
   readonly hooks: readonly ClientHook[]
   readonly outbox: Outbox
   readonly label = '(located)'
-  readonly several = true
-  readonly #find: () => Promise<Found>
+  readonly hasSeveral = true
+  readonly #find: () => Promise<FoundInstances>
   readonly #balance: Balance
-  readonly #cache: number
+  readonly #cacheMs: number
   readonly #uri: () => string
-  #located: Located = { channels: [], endpoints: new Set(), at: Number.NEGATIVE_INFINITY }
+  #located: LookupResult = { channels: [], endpoints: new Set(), fetchedAt: Number.NEGATIVE_INFINITY }
   #refreshing: Promise<void> | null = null
 
   constructor({ find, balance = 'leastPending', hooks, outbox, cache = 5000, uri }: InstanceGroupOptions) {
@@ -58,7 +58,7 @@ export class InstanceGroup implements Instances {
     this.#balance = balance
     this.hooks = hooks
     this.outbox = outbox
-    this.#cache = cache
+    this.#cacheMs = cache
     this.#uri = uri
   }
 
@@ -75,17 +75,17 @@ export class InstanceGroup implements Instances {
 
   async #refresh(): Promise<void> {
     const { channels, endpoints } = await this.#find()
-    if (this.#balance === 'latency') void measure(channels)
-    this.#located = { channels, endpoints, at: performance.now() }
+    if (this.#balance === 'latency') void measureLatencies(channels)
+    this.#located = { channels, endpoints, fetchedAt: performance.now() }
   }
 
   hasOthers(channel: Channel): boolean {
-    return this.#located.channels.some((each) => each !== channel && !each.failing)
+    return this.#located.channels.some((each) => each !== channel && !each.isFailing)
   }
 
-  findsOthers(channel: Channel): boolean {
+  canRedirect(channel: Channel): boolean {
     if (this.hasOthers(channel)) return true
-    this.#refreshAfter(WHILE_WAITING)
+    this.#refreshIfOlderThan(WAITING_REFRESH_MS)
     return false
   }
 
@@ -93,43 +93,45 @@ export class InstanceGroup implements Instances {
    * Whether an instance is no longer listed, and another one is. Also refreshes the list in the background.
    */
   isReplaced(channel: Channel): boolean {
-    this.#refreshAfter(WHILE_WAITING)
+    this.#refreshIfOlderThan(WAITING_REFRESH_MS)
     return !this.#located.endpoints.has(channel.endpoint) && this.hasOthers(channel)
   }
 
-  #refreshAfter(age: number): void {
-    if (performance.now() - this.#located.at <= age) return
-    this.#located.at = performance.now()
+  #refreshIfOlderThan(age: number): void {
+    if (performance.now() - this.#located.fetchedAt <= age) return
+    this.#located.fetchedAt = performance.now()
     this.refresh().catch(() => undefined)
   }
 
   /** Chooses the channel for a call. If no nameserver responds, it uses the last known instances. */
   pick(tried: ReadonlySet<Channel>): Channel | null | Promise<Channel | null> {
     const { channels } = this.#located
-    const left = tried.size > 0 ? channels.filter((each) => !tried.has(each)) : channels
+    const untried = tried.size > 0 ? channels.filter((each) => !tried.has(each)) : channels
     // New instances may have replaced the failing ones
-    if (left.every((each) => each.failing)) return this.#pickAnew(tried)
-    this.#refreshAfter(left.some((each) => each.failing) ? Math.min(WHILE_FAILING, this.#cache) : this.#cache)
-    return choose(left, this.#balance)
+    if (untried.every((each) => each.isFailing)) return this.#refreshAndPick(tried)
+    this.#refreshIfOlderThan(
+      untried.some((each) => each.isFailing) ? Math.min(FAILING_REFRESH_MS, this.#cacheMs) : this.#cacheMs,
+    )
+    return chooseChannel(untried, this.#balance)
   }
 
-  async #pickAnew(tried: ReadonlySet<Channel>): Promise<Channel | null> {
-    await this.#ask()
+  async #refreshAndPick(tried: ReadonlySet<Channel>): Promise<Channel | null> {
+    await this.#tryRefresh()
     const { channels } = this.#located
-    return choose(
+    return chooseChannel(
       channels.filter((each) => !tried.has(each)),
       this.#balance,
     )
   }
 
   /** Refreshes the instances. If no nameserver responds soon, it keeps the known ones. */
-  async #ask(): Promise<void> {
-    await limited(this.refresh(), PATIENCE, undefined).catch(() => undefined)
+  async #tryRefresh(): Promise<void> {
+    await withTimeout(this.refresh(), LOOKUP_TIMEOUT_MS, undefined).catch(() => undefined)
   }
 
   /** Whether a service is still listed. If no nameserver responds, the last known list applies. */
-  async knows(channel: Channel): Promise<boolean> {
-    await this.#ask()
+  async isListed(channel: Channel): Promise<boolean> {
+    await this.#tryRefresh()
     return this.#located.endpoints.has(channel.endpoint)
   }
 
@@ -147,9 +149,9 @@ export class InstanceGroup implements Instances {
       if (!channel || tried.has(channel)) throw problem
       tried.add(channel)
       try {
-        const timeout = this.hasOthers(channel) ? Math.min(PING, patience) : patience
-        await channel.link.ping(timeout, { hurried: () => this.findsOthers(channel) })
-        return channel.meta(name)?.session ? new Sticky(this, channel) : this
+        const timeout = this.hasOthers(channel) ? Math.min(PING_TIMEOUT_MS, patience) : patience
+        await channel.link.ping(timeout, { shouldRedirect: () => this.canRedirect(channel) })
+        return channel.meta(name)?.session ? new SessionInstance(this, channel) : this
       } catch (error) {
         problem = error
         // The instance was shutting down, and its successor may have the same address
@@ -160,8 +162,8 @@ export class InstanceGroup implements Instances {
 }
 
 /** The instance that holds our session. Another one is chosen only if this one cannot recover. */
-class Sticky implements Instances {
-  readonly several = false
+class SessionInstance implements Instances {
+  readonly hasSeveral = false
   readonly inSession = true
   readonly #group: InstanceGroup
   #channel: Channel
@@ -179,7 +181,7 @@ class Sticky implements Instances {
     return this.#group.outbox
   }
 
-  findsOthers(channel: Channel): boolean {
+  canRedirect(channel: Channel): boolean {
     return this.#group.isReplaced(channel)
   }
 
@@ -193,14 +195,14 @@ class Sticky implements Instances {
 
   pick(tried: ReadonlySet<Channel>): Channel | null | Promise<Channel> {
     if (tried.size > 0) return null
-    return this.#channel.failing ? this.#next() : this.#channel
+    return this.#channel.isFailing ? this.#pickReplacement() : this.#channel
   }
 
   /** Chooses another instance if the current one has shut down or moved, because our session is lost then. */
-  async #next(): Promise<Channel> {
+  async #pickReplacement(): Promise<Channel> {
     const before = this.#channel
-    const isThere = await this.#group.knows(before)
-    if (isThere && !before.isIdle) return before
+    const isStillListed = await this.#group.isListed(before)
+    if (isStillListed && !before.isIdle) return before
     const found = await this.#group.pick(new Set([before]))
     if (found && this.#channel === before) this.#channel = found
     return this.#channel

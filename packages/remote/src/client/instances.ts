@@ -31,14 +31,14 @@ export interface Instances {
   /** The URI with which others can reach the same instances. */
   readonly uri: string
   /** Whether there may be more than one instance. */
-  readonly several: boolean
+  readonly hasSeveral: boolean
   /** Whether the caller has other services to call, and so does not wait for a daemon's successor. */
-  readonly isImpatient?: boolean
+  readonly hasFallback?: boolean
   /**
    * Whether a call that waits for this channel can use another one. If not, it starts a lookup, so the result
    * may change.
    */
-  findsOthers?(channel: Channel): boolean
+  canRedirect?(channel: Channel): boolean
   /** Whether the interface has sessions, if that is known before there is a connection. */
   readonly inSession?: boolean
 }

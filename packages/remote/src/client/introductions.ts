@@ -1,7 +1,7 @@
 import { AccessDenied, BadRequest } from '../common/errors.ts'
 import { isLocal, splitKey } from '../transport/curve.ts'
-import { type NetworkScope, outOfReach, reaches } from '../transport/network-scope.ts'
-import { addressesOf } from '../transport/uri.ts'
+import { canReach, createOutOfReachError, type NetworkScope } from '../transport/network-scope.ts'
+import { getUriAddresses } from '../transport/uri.ts'
 import { call } from './proxy.ts'
 
 /** Creates proxies from URIs. */
@@ -10,13 +10,13 @@ interface Client {
   close(): Promise<void>
 }
 
-const LONGEST = 4096
+const MAX_URI_LENGTH = 4096
 
 /**
  * Shorter than a caller's default timeout of 5000 ms, so that the caller learns that the service is not
  * available.
  */
-export const CONNECT_TIMEOUT = 2000
+export const INTRODUCTION_CONNECT_TIMEOUT_MS = 2000
 
 /**
  * Connects to services that peers have introduced by passing their proxies. The URIs are from peers, so
@@ -24,45 +24,45 @@ export const CONNECT_TIMEOUT = 2000
  * to addresses that the peer could reach itself.
  */
 export class Introductions {
-  readonly #make: (where: NetworkScope) => Client
+  readonly #createClient: (scope: NetworkScope) => Client
   readonly #isSecured: boolean
   readonly #clients = new Map<NetworkScope, Client>()
-  #closed = false
+  #isClosed = false
 
   /** @param isSecured - Whether there is a certificate. Then services on other machines need a key. */
-  constructor(isSecured: boolean, make: (where: NetworkScope) => Client) {
+  constructor(isSecured: boolean, createClient: (scope: NetworkScope) => Client) {
     this.#isSecured = isSecured
-    this.#make = make
+    this.#createClient = createClient
   }
 
   /**
    * Returns the proxy for an introduction by a peer in the given scope. The proxy connects on its first call.
    * Throws for input that no correct peer sends, such as a local address from a peer on another machine.
    */
-  proxyFor({ proxy: uri, wants }: Readonly<Record<string, unknown>>, where: NetworkScope): object {
-    if (typeof uri !== 'string' || uri.length > LONGEST || this.#closed)
+  proxyFor({ proxy: uri, wants }: Readonly<Record<string, unknown>>, scope: NetworkScope): object {
+    if (typeof uri !== 'string' || uri.length > MAX_URI_LENGTH || this.#isClosed)
       throw new BadRequest('The proxy is malformed')
-    const hidden = addressesOf(uri).find((each) => !reaches(where, splitKey(each).endpoint))
-    if (hidden !== undefined) throw outOfReach(hidden)
-    const keyless = addressesOf(uri).find((each) => !isLocal(each) && splitKey(each).key === undefined)
+    const unreachable = getUriAddresses(uri).find((each) => !canReach(scope, splitKey(each).endpoint))
+    if (unreachable !== undefined) throw createOutOfReachError(unreachable)
+    const keyless = getUriAddresses(uri).find((each) => !isLocal(each) && splitKey(each).key === undefined)
     if (this.#isSecured && keyless !== undefined)
       throw new AccessDenied(
         `${uri} has no key. A context with a certificate connects only to addresses that end with #<key>`,
       )
-    const made = this.#clientFor(where).proxy(uri)
+    const made = this.#clientFor(scope).proxy(uri)
     return typeof wants === 'string' ? call(made, { wants }) : made
   }
 
-  #clientFor(where: NetworkScope): Client {
-    const known = this.#clients.get(where)
+  #clientFor(scope: NetworkScope): Client {
+    const known = this.#clients.get(scope)
     if (known) return known
-    const made = this.#make(where)
-    this.#clients.set(where, made)
+    const made = this.#createClient(scope)
+    this.#clients.set(scope, made)
     return made
   }
 
   async close(): Promise<void> {
-    this.#closed = true
+    this.#isClosed = true
     for (const each of this.#clients.values()) await each.close()
   }
 }

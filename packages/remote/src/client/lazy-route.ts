@@ -1,13 +1,13 @@
-import { limited } from '../common/waiting.ts'
+import { withTimeout } from '../common/waiting.ts'
 import { outsideCalls } from '../interface/call-context.ts'
 import type { Introspection } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
-import type { BatchOptions, CallOptions, Route, Sent } from '../session/route.ts'
+import type { BatchOptions, CallOptions, Route, RoutedCall } from '../session/route.ts'
 import { sendBatch, sendCall, sendCast, sendIntrospect } from '../session/traced-calls.ts'
 import type { Outbox } from './outbox.ts'
 
-const TIMEOUT = 5000
-const UNLIMITED: CallOptions = { timeout: Number.POSITIVE_INFINITY }
+const DEFAULT_TIMEOUT_MS = 5000
+const NO_TIMEOUT: CallOptions = { timeout: Number.POSITIVE_INFINITY }
 
 /** A route that is looked up by its first call. If the lookup fails, the next call repeats it. */
 export class LazyRoute implements Route {
@@ -16,8 +16,8 @@ export class LazyRoute implements Route {
   readonly uri: string
   readonly #find: () => Promise<Route>
   readonly #outbox: Outbox
-  #finding: Promise<Route> | null = null
-  #found: Route | null = null
+  #pendingLookup: Promise<Route> | null = null
+  #foundRoute: Route | null = null
 
   constructor(
     { uri, label = uri, outbox }: { uri: string; label?: string; outbox: Outbox },
@@ -29,35 +29,35 @@ export class LazyRoute implements Route {
     this.#find = find
   }
 
-  #route(): Promise<Route> {
+  #findRoute(): Promise<Route> {
     // Several calls share the lookup, so it must continue if the first one is cancelled
-    this.#finding ??= outsideCalls(this.#find).then(
+    this.#pendingLookup ??= outsideCalls(this.#find).then(
       (route) => {
-        this.#found = route
+        this.#foundRoute = route
         return route
       },
       (error) => {
-        this.#finding = null
+        this.#pendingLookup = null
         throw error
       },
     )
-    return this.#finding
+    return this.#pendingLookup
   }
 
   /** Finds the route and runs `body` with it. The lookup counts towards the call's timeout. */
-  async #inTime<Result>(
+  async #withRoute<Result>(
     options: CallOptions,
     body: (route: Route, left: CallOptions) => Promise<Result>,
   ): Promise<Result> {
-    const { timeout = TIMEOUT, signal } = options
+    const { timeout = DEFAULT_TIMEOUT_MS, signal } = options
     const start = performance.now()
-    const route = this.#found ?? (await limited(this.#route(), timeout, signal))
+    const route = this.#foundRoute ?? (await withTimeout(this.#findRoute(), timeout, signal))
     return body(route, { ...options, timeout: Math.max(0, timeout - (performance.now() - start)) })
   }
 
-  call(method: string, args: Arguments, options: CallOptions): Sent {
-    if (this.#found) return sendCall(this.#found, method, args, options)
-    const result = this.#inTime(options, (route, left) => sendCall(route, method, args, left).result)
+  call(method: string, args: Arguments, options: CallOptions): RoutedCall {
+    if (this.#foundRoute) return sendCall(this.#foundRoute, method, args, options)
+    const result = this.#withRoute(options, (route, left) => sendCall(route, method, args, left).result)
     return { result, pipe: null }
   }
 
@@ -66,30 +66,30 @@ export class LazyRoute implements Route {
     options: BatchOptions,
     stop: boolean,
   ): Promise<unknown> {
-    if (this.#found) return sendBatch(this.#found, { calls, stop }, options)
-    const result = this.#inTime(options, (route, left) => sendBatch(route, { calls, stop }, left))
+    if (this.#foundRoute) return sendBatch(this.#foundRoute, { calls, stop }, options)
+    const result = this.#withRoute(options, (route, left) => sendBatch(route, { calls, stop }, left))
     if (options.oneway) this.#outbox.add(result)
     return result
   }
 
   cast(method: string, args: Arguments, options: CallOptions): undefined {
-    if (this.#found) sendCast(this.#found, method, args, options)
+    if (this.#foundRoute) sendCast(this.#foundRoute, method, args, options)
     // Wait for the route like other calls, so that they keep their order
     else
       void this.#outbox.addCast(
-        this.#inTime(UNLIMITED, async (route) => sendCast(route, method, args, options)),
+        this.#withRoute(NO_TIMEOUT, async (route) => sendCast(route, method, args, options)),
       )
   }
 
   ping(options: CallOptions): Promise<number> {
-    return this.#inTime(options, (route, left) => route.ping(left))
+    return this.#withRoute(options, (route, left) => route.ping(left))
   }
 
   introspect(options: CallOptions): Promise<Introspection> {
-    return this.#inTime(options, (route, left) => sendIntrospect(route, left))
+    return this.#withRoute(options, (route, left) => sendIntrospect(route, left))
   }
 
   release(proxy: object): void {
-    this.#found?.release(proxy)
+    this.#foundRoute?.release(proxy)
   }
 }

@@ -1,25 +1,30 @@
 import { anySignal } from '../common/abort-signals.ts'
-import { scoped } from '../common/async-scope.ts'
+import { bindToScope } from '../common/async-scope.ts'
 import { currentOrNone } from '../interface/call-context.ts'
 import type { Introspection } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
-import { asCalled, isRefusal } from '../protocol/error-codec.ts'
+import { isRefusal, rejectWithCallerStack } from '../protocol/error-codec.ts'
 import type { Link } from '../session/link.ts'
-import type { Batch, Call, Made, Target } from '../session/outgoing-call.ts'
+import type { Batch, CallTarget, LinkCall, StartedCall } from '../session/outgoing-call.ts'
 import { retryOf } from '../session/reply.ts'
-import type { BatchOptions, Callee, CallOptions, Route, Sent } from '../session/route.ts'
+import type { BatchOptions, Callee, CallOptions, Route, RoutedCall } from '../session/route.ts'
 
-const TIMEOUT = 5000
+const DEFAULT_TIMEOUT_MS = 5000
 
 /**
  * Creates an outgoing call from its options. While an incoming call runs, its nested calls inherit its
  * deadline and signal. Calls made after it has ended do not.
  */
-export function callOf(target: Target, method: string, args: Arguments, options: BatchOptions): Call {
+export function createLinkCall(
+  target: CallTarget,
+  method: string,
+  args: Arguments,
+  options: BatchOptions,
+): LinkCall {
   const { timeout, signal, idempotent = false, annotations, token, wants } = options
   const { trace, correlationId, annotated, ahead, oneway, isCast } = options
   const outer = currentOrNone()
-  const call: Call = {
+  const call: LinkCall = {
     target,
     method,
     args,
@@ -29,14 +34,14 @@ export function callOf(target: Target, method: string, args: Arguments, options:
     wants,
     trace,
     correlationId,
-    timeout: timeout ?? TIMEOUT,
+    timeout: timeout ?? DEFAULT_TIMEOUT_MS,
     signal,
-    elsewhere: undefined,
-    hurried: undefined,
+    canUseOthers: undefined,
+    shouldRedirect: undefined,
     inSession: undefined,
     recover: undefined,
     references: undefined,
-    annotated: annotated && scoped(annotated),
+    annotated: annotated && bindToScope(annotated),
     ahead,
     oneway,
     isCast,
@@ -44,13 +49,13 @@ export function callOf(target: Target, method: string, args: Arguments, options:
   }
   if (!outer || outer.isOver || outer.isOneway || isCast) return call
   // Without an explicit timeout, a nested call may take as long as the outer caller waits
-  const own = timeout ?? (outer.isAwaited ? Number.POSITIVE_INFINITY : TIMEOUT)
+  const own = timeout ?? (outer.isAwaited ? Number.POSITIVE_INFINITY : DEFAULT_TIMEOUT_MS)
   call.timeout = Math.min(own, outer.remaining)
-  call.signal = both(signal, outer.signal)
+  call.signal = combineSignals(signal, outer.signal)
   return call
 }
 
-function both(one: AbortSignal | undefined, other: AbortSignal): AbortSignal {
+function combineSignals(one: AbortSignal | undefined, other: AbortSignal): AbortSignal {
   return one ? anySignal(one, other) : other
 }
 
@@ -70,9 +75,9 @@ export function asOnewayBatch(
 /** A route to a target on one link: an object by reference, or the result of a call. */
 export class LinkRoute implements Route {
   protected readonly link: Link
-  protected readonly target: Target
+  protected readonly target: CallTarget
 
-  constructor(link: Link, target: Target) {
+  constructor(link: Link, target: CallTarget) {
     this.link = link
     this.target = target
   }
@@ -85,13 +90,13 @@ export class LinkRoute implements Route {
     return { interface: '', address: this.link.address }
   }
 
-  get isOver(): boolean {
+  get hasResult(): boolean {
     return 'on' in this.target && !this.link.calls.has(this.target.on)
   }
 
-  call(method: string, args: Arguments, options: CallOptions): Sent {
-    const call = callOf(this.target, method, args, options)
-    const { id, result } = 'on' in this.target ? this.#callOnResult(call) : this.link.call(call)
+  call(method: string, args: Arguments, options: CallOptions): RoutedCall {
+    const call = createLinkCall(this.target, method, args, options)
+    const { id, result } = 'on' in this.target ? this.#callOnResult(call) : this.link.startCall(call)
     return { result, pipe: new LinkRoute(this.link, { on: id }) }
   }
 
@@ -99,16 +104,16 @@ export class LinkRoute implements Route {
    * Calls a method of a pending result. If the daemon refuses the first call, it also refuses this one, which
    * then follows the first call to its next attempt, with its streams.
    */
-  #callOnResult(call: Call): Made {
-    let made: Made | undefined
+  #callOnResult(call: LinkCall): StartedCall {
+    let started: StartedCall | undefined
     const recover = (error: unknown): Promise<unknown> => {
       const isRepeatable = isRefusal(error) && call.references?.isIntact !== false
-      const retry = isRepeatable && made ? retryOf(made.result) : undefined
-      return retry ? retry() : asCalled(error)
+      const retry = isRepeatable && started ? retryOf(started.result) : undefined
+      return retry ? retry() : rejectWithCallerStack(error)
     }
     call.recover = recover
-    made = this.link.call(call)
-    return made
+    started = this.link.startCall(call)
+    return started
   }
 
   batch(
@@ -116,14 +121,14 @@ export class LinkRoute implements Route {
     options: CallOptions,
     stop: boolean,
   ): Promise<unknown> {
-    return this.link.call(callOf(this.target, '', [], options), { calls, stop }).result
+    return this.link.startCall(createLinkCall(this.target, '', [], options), { calls, stop }).result
   }
 
   cast(method: string, args: Arguments, options: CallOptions): Promise<unknown> | undefined {
-    return void this.link.cast(callOf(this.target, method, args, options))
+    return void this.link.cast(createLinkCall(this.target, method, args, options))
   }
 
-  ping({ timeout = TIMEOUT }: CallOptions): Promise<number> {
+  ping({ timeout = DEFAULT_TIMEOUT_MS }: CallOptions): Promise<number> {
     return this.link.ping(timeout)
   }
 

@@ -9,56 +9,56 @@ import type { Channel } from './channel.ts'
  */
 export type Balance = 'leastPending' | 'latency' | 'random' | 'roundRobin' | { readonly sticky: string }
 
-let turn = 0
+let roundRobinCounter = 0
 
 /** Chooses one of the channels. Failing channels are chosen only if there is no other. */
-export function choose(channels: readonly Channel[], balance: Balance): Channel | null {
-  const sound = channels.filter((each) => !each.failing)
-  const candidates = sound.length > 0 ? sound : channels
+export function chooseChannel(channels: readonly Channel[], balance: Balance): Channel | null {
+  const healthy = channels.filter((each) => !each.isFailing)
+  const candidates = healthy.length > 0 ? healthy : channels
   if (candidates.length < 2) return candidates[0] ?? null
-  if (typeof balance === 'object') return stickTo(balance.sticky, candidates)
-  if (balance === 'roundRobin') return candidates[turn++ % candidates.length] ?? null
-  const one = random(candidates)
+  if (typeof balance === 'object') return pickByKey(balance.sticky, candidates)
+  if (balance === 'roundRobin') return candidates[roundRobinCounter++ % candidates.length] ?? null
+  const one = pickRandom(candidates)
   if (balance === 'random') return one
-  const other = random(candidates.filter((each) => each !== one))
-  const cost = balance === 'latency' ? waitOf : pendingOf
+  const other = pickRandom(candidates.filter((each) => each !== one))
+  const cost = balance === 'latency' ? estimateWait : countPending
   return cost(other) < cost(one) ? other : one
 }
 
-function random(channels: readonly Channel[]): Channel {
+function pickRandom(channels: readonly Channel[]): Channel {
   return channels[Math.floor(Math.random() * channels.length)] as Channel
 }
 
 /** Chooses a channel by rendezvous hashing. When an instance is added or removed, only its own keys move. */
-function stickTo(key: string, channels: readonly Channel[]): Channel | null {
-  const weighed = channels.map((channel) => ({ channel, weight: weightOf(key, channel.endpoint) }))
+function pickByKey(key: string, channels: readonly Channel[]): Channel | null {
+  const weighed = channels.map((channel) => ({ channel, weight: rendezvousWeight(key, channel.endpoint) }))
   return weighed.reduce((best, each) => (each.weight > best.weight ? each : best)).channel
 }
 
 /** Returns the hash of a key and an endpoint, which is the same in all clients. */
-export function weightOf(key: string, endpoint: string): number {
+export function rendezvousWeight(key: string, endpoint: string): number {
   return createHash('sha256').update(`${key}\0${endpoint}`).digest().readUIntBE(0, 6)
 }
 
-const pendingOf = ({ pending }: Channel): number => pending
+const countPending = ({ pending }: Channel): number => pending
 
 /** The moving average of each channel's round trip, in milliseconds. */
 const latencies = new WeakMap<Channel, number>()
-const NEWEST = 1 / 3
-const PING = 5000
+const LATEST_SAMPLE_WEIGHT = 1 / 3
+const PING_TIMEOUT_MS = 5000
 
 /** Estimates how long a call would take. A channel that was not measured yet is tried first. */
-function waitOf(channel: Channel): number {
+function estimateWait(channel: Channel): number {
   return (latencies.get(channel) ?? 0) * (channel.pending + 1)
 }
 
 /** Measures the round trip of each channel, for the strategy `latency`. Never rejects. */
-export async function measure(channels: readonly Channel[]): Promise<void> {
+export async function measureLatencies(channels: readonly Channel[]): Promise<void> {
   await Promise.allSettled(
     channels.map(async (each) => {
-      const now = await each.link.ping(PING)
+      const now = await each.link.ping(PING_TIMEOUT_MS)
       const before = latencies.get(each) ?? now
-      latencies.set(each, before + (now - before) * NEWEST)
+      latencies.set(each, before + (now - before) * LATEST_SAMPLE_WEIGHT)
     }),
   )
 }

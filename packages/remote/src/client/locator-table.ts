@@ -3,11 +3,11 @@ import { checkNameservers } from '../transport/curve.ts'
 import type { ChannelTable } from './channel-table.ts'
 import type { ConnectOptions, ContextOptions } from './context-options.ts'
 import { Locator } from './locator.ts'
-import { answers, Nameservers } from './nameservers.ts'
+import { Nameservers, pingNameserver } from './nameservers.ts'
 import type { Remote } from './remote-types.ts'
 
 /** The maximum number of cached locators for other nameservers. */
-const MOST_OTHERS = 1000
+const MAX_OTHER_LOCATORS = 1000
 
 interface Client {
   connectVerbatim<T extends object>(address: string, name: string, options?: ConnectOptions): Remote<T>
@@ -15,7 +15,7 @@ interface Client {
 }
 
 /** The parts of a context that a {@link LocatorTable} uses. */
-interface Owner {
+interface LocatorTableOwner {
   client: Client
   channels: ChannelTable
   /** Creates another context. */
@@ -31,9 +31,9 @@ export class LocatorTable {
   #isBorrowed = false
   readonly #others = new Map<string, Locator>()
   readonly #options: ContextOptions
-  readonly #owner: Owner
+  readonly #owner: LocatorTableOwner
 
-  constructor(options: ContextOptions, owner: Owner) {
+  constructor(options: ContextOptions, owner: LocatorTableOwner) {
     this.#options = options
     this.#owner = owner
     const { nameserver = [] } = options
@@ -46,21 +46,21 @@ export class LocatorTable {
   }
 
   /** Looks up names over the connections of another context, which remains responsible for closing them. */
-  borrow(nameservers: Nameservers): void {
+  borrowNameservers(nameservers: Nameservers): void {
     this.#own = this.#locatorFor(nameservers)
     this.#isBorrowed = true
   }
 
   /** Returns the locator for these nameservers, or the context's own for an empty list. */
-  at(addresses: readonly string[]): Locator {
+  getFor(addresses: readonly string[]): Locator {
     if (addresses.length === 0) return this.#own
     const id = addresses.join()
     const known = this.#others.get(id)
     if (known) return known
-    const made = this.#create(addresses)
-    if (this.#others.size >= MOST_OTHERS) this.#others.clear()
-    this.#others.set(id, made)
-    return made
+    const locator = this.#create(addresses)
+    if (this.#others.size >= MAX_OTHER_LOCATORS) this.#others.clear()
+    this.#others.set(id, locator)
+    return locator
   }
 
   /** Stops the discovery of nameservers. */
@@ -80,17 +80,17 @@ export class LocatorTable {
       timeout,
       isLost: (address) => channels.isFailing(address),
       discovery,
-      prove: (address, signal) => this.#prove(address, signal),
+      verify: (address, signal) => this.#verifyNameserver(address, signal),
     })
     return this.#locatorFor(nameservers)
   }
 
   #locatorFor(nameservers: Nameservers): Locator {
-    return new Locator(nameservers, (record) => this.#owner.channels.ofRecord(record))
+    return new Locator(nameservers, (record) => this.#owner.channels.getForRecord(record))
   }
 
   /** Checks that an announced nameserver replies, over a separate connection. */
-  async #prove(address: string, signal: AbortSignal): Promise<void> {
+  async #verifyNameserver(address: string, signal: AbortSignal): Promise<void> {
     const { certificate, context } = this.#options
     const client = this.#owner.newClient({
       connectTimeout: 1000,
@@ -100,7 +100,7 @@ export class LocatorTable {
     const stop = (): void => void client.close()
     signal.addEventListener('abort', stop, { once: true })
     try {
-      await answers(() => client.connectVerbatim<NameserverApi>(address, NAMESERVER))
+      await pingNameserver(() => client.connectVerbatim<NameserverApi>(address, NAMESERVER))
     } finally {
       signal.removeEventListener('abort', stop)
       await client.close()

@@ -2,20 +2,20 @@ import { randomUUID } from 'node:crypto'
 import { ConfigurationError, ServiceNotFound } from '../common/errors.ts'
 import { METRICS } from '../services/metrics.ts'
 import type { NameRecord } from '../services/nameserver-api.ts'
-import type { NamePlace } from '../transport/uri.ts'
+import type { NameUri } from '../transport/uri.ts'
 import type { Channel } from './channel.ts'
 import type { LocateOptions } from './context-options.ts'
-import { type Balance, weightOf } from './load-balancing.ts'
+import { type Balance, rendezvousWeight } from './load-balancing.ts'
 import type { Nameservers } from './nameservers.ts'
 
 /** The delay between two lookups of a service that is not registered yet. */
-const PAUSE = 100
+const LOOKUP_RETRY_MS = 100
 
 /** The maximum number of instances that one client calls, unless too many of them are failing. */
-const MOST_CALLED = 32
+const MAX_CALLED_INSTANCES = 32
 
 /** The services that provide an interface. */
-export interface Found {
+export interface FoundInstances {
   /** The channels to the instances that this client calls. */
   readonly channels: Channel[]
   /** The addresses of all instances. */
@@ -25,8 +25,11 @@ export interface Found {
 /**
  * Sorts records by rendezvous hashing. Adding or removing a record does not change the order of the others.
  */
-function inOrder(records: readonly NameRecord[], key: string): NameRecord[] {
-  const weighed = records.map((record) => ({ record, weight: weightOf(key, record.address[0] ?? '') }))
+function sortByWeight(records: readonly NameRecord[], key: string): NameRecord[] {
+  const weighed = records.map((record) => ({
+    record,
+    weight: rendezvousWeight(key, record.address[0] ?? ''),
+  }))
   return weighed.sort((one, other) => other.weight - one.weight).map(({ record }) => record)
 }
 
@@ -50,19 +53,19 @@ export class Locator {
    * Finds the instances of an interface, and opens channels to all of them, or to a subset if there are many.
    * Rejects with {@link ServiceNotFound}.
    */
-  async find(name: string, options: LocateOptions): Promise<Found> {
+  async find(name: string, options: LocateOptions): Promise<FoundInstances> {
     const end = performance.now() + (options.lookupDelay ?? 0)
     for (;;) {
       const providing = await this.lookup(name)
-      const found = providing.filter((each) => matches(each, options))
-      const records = found.length > 0 ? found : await this.#withoutInterfaces(options)
+      const found = providing.filter((each) => matchesOptions(each, options))
+      const records = found.length > 0 ? found : await this.#lookupBareService(options)
       if (records.length > 0) {
         const endpoints = new Set(records.flatMap((each) => each.address))
-        return { channels: await this.#someOf(records, options.balance), endpoints }
+        return { channels: await this.#selectChannels(records, options.balance), endpoints }
       }
       const remaining = end - performance.now()
-      if (remaining <= 0) throw await this.#notFound(name, providing.length > 0)
-      await new Promise((resolve) => setTimeout(resolve, Math.min(PAUSE, remaining)))
+      if (remaining <= 0) throw await this.#createNotFoundError(name, providing.length > 0)
+      await new Promise((resolve) => setTimeout(resolve, Math.min(LOOKUP_RETRY_MS, remaining)))
     }
   }
 
@@ -71,17 +74,20 @@ export class Locator {
    * client calls only a subset of many instances. The subset is stable, and differs between clients. With a
    * sticky key, all clients select the same subset.
    */
-  async #someOf(records: readonly NameRecord[], balance: Balance | undefined): Promise<Channel[]> {
+  async #selectChannels(records: readonly NameRecord[], balance: Balance | undefined): Promise<Channel[]> {
     this.#seed ??= randomUUID()
     const key = typeof balance === 'object' ? balance.sticky : this.#seed
-    const left = records.length > MOST_CALLED ? inOrder(records, key) : [...records]
+    const left = records.length > MAX_CALLED_INSTANCES ? sortByWeight(records, key) : [...records]
     // Several services can have the same address
     const channels = new Set<Channel>()
     do {
-      const some = left.splice(0, MOST_CALLED)
+      const some = left.splice(0, MAX_CALLED_INSTANCES)
       for (const each of await Promise.all(some.map((record) => this.#channelOf(record))))
         if (each !== undefined) channels.add(each)
-    } while (left.length > 0 && [...channels].filter((each) => !each.failing).length < MOST_CALLED / 2)
+    } while (
+      left.length > 0 &&
+      [...channels].filter((each) => !each.isFailing).length < MAX_CALLED_INSTANCES / 2
+    )
     return [...channels]
   }
 
@@ -89,14 +95,14 @@ export class Locator {
    * Looks up the requested service if it has registered only its name. Such a service may provide any
    * interface.
    */
-  async #withoutInterfaces(options: LocateOptions): Promise<NameRecord[]> {
+  async #lookupBareService(options: LocateOptions): Promise<NameRecord[]> {
     if (options.service === undefined) return []
     const records = await this.lookup(options.service)
-    return records.filter((each) => each.interfaces.length === 0 && matches(each, options))
+    return records.filter((each) => each.interfaces.length === 0 && matchesOptions(each, options))
   }
 
-  async #notFound(name: string, byOthers: boolean): Promise<ServiceNotFound> {
-    if (byOthers)
+  async #createNotFoundError(name: string, isProvidedByOthers: boolean): Promise<ServiceNotFound> {
+    if (isProvidedByOthers)
       return new ServiceNotFound(`${name} is provided, but not by a service that matches the options`)
     // PyCOM's nameserver, and some of earlier versions, have no such method
     const near = await this.nameservers.ask((nameserver) => nameserver.nearest(name)).catch(() => null)
@@ -105,24 +111,24 @@ export class Locator {
   }
 
   /** Resolves a URI to an interface name, and the options that select its services. */
-  async meaning({ interface: given, name, tags }: NamePlace): Promise<{ name: string; of: LocateOptions }> {
+  async resolveUri({ interface: given, name, tags }: NameUri): Promise<{ name: string; of: LocateOptions }> {
     if (given !== undefined) return { name: given, of: name === undefined ? { tags } : { service: name } }
     if (name === undefined) {
       const records = await this.nameservers.ask((nameserver) => nameserver.yplookup({ all: tags }))
       if (records.length === 0) throw new ServiceNotFound(`No service has the tags ${tags.join(', ')}`)
-      return { name: only(records, `meta:${tags}`), of: { tags } }
+      return { name: getOnlyInterface(records, `meta:${tags}`), of: { tags } }
     }
     const records = await this.lookup(name)
-    if (records.length === 0) throw await this.#notFound(name, false)
+    if (records.length === 0) throw await this.#createNotFoundError(name, false)
     if (records.some((each) => each.interfaces.includes(name))) return { name, of: {} }
-    return { name: only(records, `name:${name}`), of: { service: name } }
+    return { name: getOnlyInterface(records, `name:${name}`), of: { service: name } }
   }
 }
 
 /**
  * Returns the only interface of these services, ignoring metrics. Throws if there is none, or more than one.
  */
-function only(records: readonly NameRecord[], uri: string): string {
+function getOnlyInterface(records: readonly NameRecord[], uri: string): string {
   const names = new Set(records.flatMap((each) => each.interfaces))
   names.delete(METRICS)
   const [first, ...others] = names
@@ -134,7 +140,7 @@ function only(records: readonly NameRecord[], uri: string): string {
   throw new ConfigurationError(`${uri} provides ${[...names].join(', ')}: choose one, as in ${first}@${uri}`)
 }
 
-function matches(record: NameRecord, { service, tags = [] }: LocateOptions): boolean {
+function matchesOptions(record: NameRecord, { service, tags = [] }: LocateOptions): boolean {
   if (service !== undefined && record.service !== service) return false
   return tags.every((each) => record.metadata.includes(each))
 }

@@ -1,12 +1,12 @@
 import { ConfigurationError, ServiceNotAvailable } from '../common/errors.ts'
 import { outsideCalls } from '../interface/call-context.ts'
 import type { NameserverApi } from '../services/nameserver-api.ts'
-import { type DiscoveryOptions, type Prove, search } from '../transport/discovery.ts'
+import { type DiscoveryOptions, discoverNameserver, type VerifyNameserver } from '../transport/discovery.ts'
 import { call } from './proxy.ts'
 import type { Remote } from './remote-types.ts'
 
 /** Matches `lan` and `lan#<key>`, which stand for any nameserver that announces itself (with that key). */
-const LAN = /^lan(?:#(.{40}))?$/s
+const LAN_PATTERN = /^lan(?:#(.{40}))?$/s
 
 /** The options of {@link Nameservers}. */
 export interface NameserversOptions {
@@ -17,7 +17,7 @@ export interface NameserversOptions {
   /** Whether the connection to an address was lost, or its daemon has shut down. */
   isLost: (address: string) => boolean
   discovery: DiscoveryOptions
-  prove: Prove
+  verify: VerifyNameserver
 }
 
 /** The nameservers of a client. The one that replied last is asked first. */
@@ -25,11 +25,11 @@ export class Nameservers {
   readonly #options: NameserversOptions
   #addresses: readonly string[]
   /** The result of discovery for each `lan` address, kept until that nameserver fails. */
-  readonly #found = new Map<string, Promise<string>>()
-  readonly #places = new Map<string, string>()
+  readonly #discoveries = new Map<string, Promise<string>>()
+  readonly #discoveredAddresses = new Map<string, string>()
   /** Aborts the discovery of nameservers. It is created on first use. */
-  #search: AbortController | undefined
-  #closed = false
+  #discoveryAbort: AbortController | undefined
+  #isClosed = false
 
   constructor(options: NameserversOptions) {
     this.#options = options
@@ -40,7 +40,7 @@ export class Nameservers {
   get first(): string {
     const [first] = this.#addresses
     if (first === undefined) throw new ConfigurationError('The context has no nameserver')
-    const place = LAN.test(first) ? this.#places.get(first) : first
+    const place = LAN_PATTERN.test(first) ? this.#discoveredAddresses.get(first) : first
     if (place === undefined)
       throw new ConfigurationError('The nameserver has not been discovered yet. Look up a name first')
     return place
@@ -53,44 +53,46 @@ export class Nameservers {
   }
 
   /** The addresses, with `lan` replaced by the discovered address if it is known. */
-  get places(): string[] {
-    return this.#addresses.map((each) => this.#places.get(each) ?? each)
+  get resolvedAddresses(): string[] {
+    return this.#addresses.map((each) => this.#discoveredAddresses.get(each) ?? each)
   }
 
   /** Resolves to a nameserver's actual address. For `lan`, it runs the discovery. */
   resolve(address: string): Promise<string> {
-    const match = LAN.exec(address)
+    const match = LAN_PATTERN.exec(address)
     if (!match) return Promise.resolve(address)
-    const { discovery, prove } = this.#options
-    this.#search ??= new AbortController()
-    if (this.#closed) this.#search.abort()
-    const { signal } = this.#search
+    const { discovery, verify } = this.#options
+    this.#discoveryAbort ??= new AbortController()
+    if (this.#isClosed) this.#discoveryAbort.abort()
+    const { signal } = this.#discoveryAbort
     const known =
-      this.#found.get(address) ??
-      outsideCalls(() => search(match[1] === undefined ? [] : [match[1]], { ...discovery, signal }, prove))
-    this.#found.set(address, known)
+      this.#discoveries.get(address) ??
+      outsideCalls(() =>
+        discoverNameserver(match[1] === undefined ? [] : [match[1]], { ...discovery, signal }, verify),
+      )
+    this.#discoveries.set(address, known)
     known.then(
-      (place) => this.#places.set(address, place),
-      () => this.#found.delete(address),
+      (place) => this.#discoveredAddresses.set(address, place),
+      () => this.#discoveries.delete(address),
     )
     return known
   }
 
   /** Forgets the discovered address of a nameserver that has failed, so that it is discovered again. */
   forget(address: string): void {
-    this.#found.delete(address)
+    this.#discoveries.delete(address)
   }
 
   #isLost(address: string): boolean {
-    return this.#options.isLost(this.#places.get(address) ?? address)
+    return this.#options.isLost(this.#discoveredAddresses.get(address) ?? address)
   }
 
   /** Sends a request to each nameserver in turn, and resolves to the first reply. */
-  async ask<Result>(question: (nameserver: Remote<NameserverApi>) => PromiseLike<Result>): Promise<Result> {
+  async ask<Result>(request: (nameserver: Remote<NameserverApi>) => PromiseLike<Result>): Promise<Result> {
     let problem: unknown = new ConfigurationError('The context has no nameserver')
     for (const each of this.addresses) {
       try {
-        const answer = await question(this.#patiently(await this.resolve(each)))
+        const answer = await request(this.#connectForRequest(await this.resolve(each)))
         this.prefer(each)
         return answer
       } catch (error) {
@@ -107,28 +109,28 @@ export class Nameservers {
    * Sends a request to all nameservers at once, optionally skipping lost ones. Resolves to the outcome for
    * each.
    */
-  all<Result>(
-    question: (nameserver: Remote<NameserverApi>, isLost: boolean) => PromiseLike<Result>,
-    onlyHeard: boolean = false,
+  askAll<Result>(
+    request: (nameserver: Remote<NameserverApi>, isLost: boolean) => PromiseLike<Result>,
+    skipLost: boolean = false,
   ): Promise<PromiseSettledResult<Result>[]> {
     const each = async (address: string): Promise<Result> => {
       try {
         const isLost = this.#isLost(address)
-        return await question(this.#options.connect(await this.resolve(address), false), isLost)
+        return await request(this.#options.connect(await this.resolve(address), false), isLost)
       } catch (error) {
         this.forget(address)
         throw error
       }
     }
-    const meant = this.#addresses.filter((address) => !onlyHeard || !this.#isLost(address))
+    const targets = this.#addresses.filter((address) => !skipLost || !this.#isLost(address))
     // A daemon may be started during a call, and must stay registered after that call
-    return Promise.allSettled(outsideCalls(() => meant.map(each)))
+    return Promise.allSettled(outsideCalls(() => targets.map(each)))
   }
 
   /** Stops the discovery. */
   close(): void {
-    this.#closed = true
-    this.#search?.abort()
+    this.#isClosed = true
+    this.#discoveryAbort?.abort()
   }
 
   /** Moves a nameserver to the front, so that it is asked first. */
@@ -138,7 +140,7 @@ export class Nameservers {
   }
 
   /** Returns a proxy for one request. If there are other nameservers, its timeout is short. */
-  #patiently(address: string): Remote<NameserverApi> {
+  #connectForRequest(address: string): Remote<NameserverApi> {
     const several = this.#addresses.length > 1
     const timeout = several ? 2000 : this.#options.timeout
     return call(this.#options.connect(address, several), { timeout, idempotent: true })
@@ -146,6 +148,6 @@ export class Nameservers {
 }
 
 /** Connects to a nameserver, and resolves if it replies. */
-export async function answers(connect: () => Remote<NameserverApi>): Promise<unknown> {
+export async function pingNameserver(connect: () => Remote<NameserverApi>): Promise<unknown> {
   return call(connect(), { timeout: 2000, retries: 0 }).stat()
 }

@@ -1,5 +1,5 @@
-import { decorator } from '../interface/expose.ts'
-import { type Oneway, onewayProxy } from './proxy.ts'
+import { createMemberDecorator } from '../interface/expose.ts'
+import { createOnewayProxy, type Oneway } from './proxy.ts'
 
 /**
  * As a decorator, exposes a method whose callers do not wait for it: `@oneway log(line: string)`. Given a
@@ -12,5 +12,5 @@ export function oneway<This, Args extends unknown[]>(
 export function oneway(prototype: object, name: string | symbol, descriptor: PropertyDescriptor): void
 export function oneway<T extends object>(proxy: T): Oneway<T>
 export function oneway(value: object, ...more: unknown[]): unknown {
-  return more[0] ? decorator({ oneway: true })(value, ...more) : onewayProxy(value)
+  return more[0] ? createMemberDecorator({ oneway: true })(value, ...more) : createOnewayProxy(value)
 }

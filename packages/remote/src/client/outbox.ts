@@ -1,26 +1,26 @@
-import { after } from '../common/timer.ts'
-import { quotedReason, warnOfLostCast } from '../protocol/delivery-warning.ts'
+import { setLongTimeout } from '../common/timer.ts'
+import { quoteReason, warnOfLostCast } from '../protocol/delivery-warning.ts'
 
 /**
  * The one-way calls of a context that have not arrived yet. Their callers cannot await them, so the context
  * waits for them when it closes.
  */
 export class Outbox {
-  readonly #waiting = new Set<Promise<void>>()
+  readonly #deliveries = new Set<Promise<void>>()
   /** The errors of calls that failed since the context began to close; null before that. */
   #failures: unknown[] | null = null
   #isDrained = false
 
   get isEmpty(): boolean {
-    return this.#waiting.size === 0
+    return this.#deliveries.size === 0
   }
 
   /** Adds a promise that resolves when a call has arrived. */
   add(delivery: Promise<unknown>): void {
     const settled: Promise<void> = delivery
       .catch((error: unknown) => this.#failures?.push(error))
-      .then(() => void this.#waiting.delete(settled))
-    this.#waiting.add(settled)
+      .then(() => void this.#deliveries.delete(settled))
+    this.#deliveries.add(settled)
   }
 
   /**
@@ -45,25 +45,25 @@ export class Outbox {
     this.#failures = failures
     let timer: NodeJS.Timeout | undefined
     const late = new Promise<void>((resolve) => {
-      timer = after(timeout, resolve)
+      timer = setLongTimeout(timeout, resolve)
     })
     await Promise.race([
-      this.#settled()
+      this.#waitUntilEmpty()
         .then(confirm)
-        .then(() => this.#settled()),
+        .then(() => this.#waitUntilEmpty()),
       late,
     ])
     clearTimeout(timer)
     this.#isDrained = true
     if (failures.length === 0 && this.isEmpty) return
-    const why =
-      failures.length > 0 ? quotedReason(failures[0]) : `they were not confirmed within ${timeout} ms`
-    process.emitWarning(`A context was closed, and one-way calls may not have arrived: ${why}`, {
+    const reason =
+      failures.length > 0 ? quoteReason(failures[0]) : `they were not confirmed within ${timeout} ms`
+    process.emitWarning(`A context was closed, and one-way calls may not have arrived: ${reason}`, {
       type: 'DeliveryWarning',
     })
   }
 
-  async #settled(): Promise<void> {
-    while (!this.isEmpty) await Promise.all(this.#waiting)
+  async #waitUntilEmpty(): Promise<void> {
+    while (!this.isEmpty) await Promise.all(this.#deliveries)
   }
 }

@@ -5,7 +5,7 @@ import {
   FUNCTION,
   NUMBER,
   OBJECT,
-  type OptionNames,
+  type OptionSchema,
   SIGNAL,
   TEXT,
   TEXT_OR_NULL,
@@ -14,18 +14,18 @@ import {
 import { LIFECYCLE_HOOKS } from '../interface/expose.ts'
 import type { Introspection } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
-import { belongsElsewhere } from '../session/references/by-reference.ts'
-import { type Bound, bound } from '../session/references/forwarding.ts'
-import { type Pipe, Reply } from '../session/reply.ts'
+import { markInterfaceProxy } from '../session/references/by-reference.ts'
+import { type ProxyBinding, proxyBindings } from '../session/references/forwarding.ts'
+import { type PipelinedCall, Reply } from '../session/reply.ts'
 import type { CallOptions, Route } from '../session/route.ts'
 import { sendCall, sendCast, sendIntrospect } from '../session/traced-calls.ts'
 import type { AttributeNames, Remote, Signatures } from './remote-types.ts'
 
-/** The route and options of each proxy that {@link onewayProxy} has created. */
-export const oneways = new WeakMap<object, Bound>()
+/** The route and options of each proxy that {@link createOnewayProxy} has created. */
+export const onewayBindings = new WeakMap<object, ProxyBinding>()
 const INSPECT = Symbol.for('nodejs.util.inspect.custom')
 
-const textOf = (route: Route): string => `Remote { ${route.label} }`
+const describeRoute = (route: Route): string => `Remote { ${route.label} }`
 
 const routesOfTargets = new WeakMap<object, Route>()
 
@@ -37,28 +37,32 @@ const TARGET_PROTOTYPE: object = {
   __proto__: null,
   [INSPECT](this: { toString(): string }): string {
     const route = routesOfTargets.get(this)
-    if (route) return textOf(route)
+    if (route) return describeRoute(route)
     return this === TARGET_PROTOTYPE ? 'Remote {}' : String(this)
   },
 }
 
-function targetFor(route: Route): object {
+function createProxyTarget(route: Route): object {
   const target = Object.create(TARGET_PROTOTYPE) as object
   routesOfTargets.set(target, route)
   return target
 }
 
 /** Returns the members that JavaScript uses to convert a value to a primitive. They make no remote call. */
-function conversion(proxy: object, route: Route, name: string | symbol): (() => unknown) | undefined {
+function getConversionMember(
+  proxy: object,
+  route: Route,
+  name: string | symbol,
+): (() => unknown) | undefined {
   if (name === 'valueOf') return () => proxy
   const isText = name === 'toString' || name === 'toLocaleString' || name === Symbol.toPrimitive
-  return isText ? () => textOf(route) : undefined
+  return isText ? () => describeRoute(route) : undefined
 }
 
 /**
  * Names that other code probes on any value. A proxy must not look like a promise, or seem to have `toJSON`.
  */
-const NEVER = new Set(['then', 'toJSON', 'constructor', ...LIFECYCLE_HOOKS])
+const NON_REMOTE_NAMES = new Set(['then', 'toJSON', 'constructor', ...LIFECYCLE_HOOKS])
 
 /**
  * Creates a proxy that makes its calls through a route. If `own` is true, the proxy is the stub of a
@@ -66,13 +70,13 @@ const NEVER = new Set(['then', 'toJSON', 'constructor', ...LIFECYCLE_HOOKS])
  */
 export function makeProxy(route: Route, options: CallOptions, own: boolean = false): object {
   const members = new Map<string, unknown>()
-  const proxy: object = new Proxy(targetFor(route), {
+  const proxy: object = new Proxy(createProxyTarget(route), {
     get(_, name) {
-      if (typeof name === 'symbol') return symbolMember(proxy, route, name)
-      if (NEVER.has(name) || name.startsWith('_')) return undefined
+      if (typeof name === 'symbol') return getSymbolMember(proxy, route, name)
+      if (NON_REMOTE_NAMES.has(name) || name.startsWith('_')) return undefined
       const known = members.get(name)
       if (known !== undefined) return known
-      const made = conversion(proxy, route, name) ?? memberOf(route, options, name)
+      const made = getConversionMember(proxy, route, name) ?? createMember(route, options, name)
       members.set(name, made)
       return made
     },
@@ -80,21 +84,21 @@ export function makeProxy(route: Route, options: CallOptions, own: boolean = fal
       throw new TypeError('To set an attribute, use assign(proxy, name, value), which can be awaited')
     },
   })
-  bound.set(proxy, { route, options })
-  if (!own) belongsElsewhere(proxy)
+  proxyBindings.set(proxy, { route, options })
+  if (!own) markInterfaceProxy(proxy)
   return proxy
 }
 
-function symbolMember(proxy: object, route: Route, name: symbol): unknown {
+function getSymbolMember(proxy: object, route: Route, name: symbol): unknown {
   if (name === Symbol.dispose) return () => release(proxy)
   if (name === Symbol.asyncDispose) return async () => release(proxy)
-  return conversion(proxy, route, name)
+  return getConversionMember(proxy, route, name)
 }
 
 /** Creates the stub of a remote function. */
 export function makeFunction(route: Route, options: CallOptions): object {
   const made = (...args: unknown[]): Promise<unknown> => sendCall(route, '', args, options).result
-  bound.set(made, { route, options })
+  proxyBindings.set(made, { route, options })
   return made
 }
 
@@ -102,11 +106,11 @@ export function makeFunction(route: Route, options: CallOptions): object {
  * Creates a member that can be called as a method, or awaited as an attribute. Only the peer knows which it
  * is.
  */
-function memberOf(route: Route, options: CallOptions, name: string): unknown {
+function createMember(route: Route, options: CallOptions, name: string): unknown {
   const call = (...args: unknown[]): Reply<unknown> => {
     const { result, pipe } = sendCall(route, name, args, options)
-    const pass: Pipe | null =
-      pipe && ((method, values) => (pipe.isOver ? null : pipe.call(method, values, options).result))
+    const pass: PipelinedCall | null =
+      pipe && ((method, values) => (pipe.hasResult ? null : pipe.call(method, values, options).result))
     return Reply.of(result, pass)
   }
   const get = (): Promise<unknown> => sendCall(route, `.${name}`, [], options).result
@@ -119,13 +123,13 @@ function memberOf(route: Route, options: CallOptions, name: string): unknown {
 }
 
 /** Returns the route and options of a proxy. Throws a TypeError for other values. */
-export function boundOf(proxy: unknown): Bound {
-  const found = bound.get(proxy as object)
+export function getBinding(proxy: unknown): ProxyBinding {
+  const found = proxyBindings.get(proxy as object)
   if (!found) throw new TypeError('This is not a remote proxy')
   return found
 }
 
-const CALL_OPTIONS: OptionNames<Omit<CallOptions, 'sentTo'>> = {
+const CALL_OPTIONS: OptionSchema<Omit<CallOptions, 'sentTo'>> = {
   ahead: NUMBER,
   annotated: FUNCTION,
   annotations: OBJECT,
@@ -147,10 +151,10 @@ const CALL_OPTIONS: OptionNames<Omit<CallOptions, 'sentTo'>> = {
  */
 export function call<T extends object>(proxy: T, options: CallOptions): T {
   const given = checkOptions('A call', options, CALL_OPTIONS)
-  const { route, options: before, origin = proxy } = boundOf(proxy)
+  const { route, options: before, origin = proxy } = getBinding(proxy)
   const all = { ...before, ...given }
   const made = typeof proxy === 'function' ? makeFunction(route, all) : makeProxy(route, all)
-  bound.set(made, { route, options: all, origin })
+  proxyBindings.set(made, { route, options: all, origin })
   return made as T
 }
 
@@ -161,7 +165,7 @@ export function call<T extends object>(proxy: T, options: CallOptions): T {
  * @throws TypeError for an object by reference, and for a proxy that uses ZeroJSON 1.0.
  */
 export function uriOf(proxy: object): string {
-  const { uri } = boundOf(proxy).route
+  const { uri } = getBinding(proxy).route
   if (uri === undefined)
     throw new TypeError('Only proxies of interfaces have URIs, and only with ZeroJSON 2.0')
   return uri
@@ -173,7 +177,7 @@ export interface InvokeOptions extends CallOptions {
   oneway?: boolean
 }
 
-const INVOKE_OPTIONS: OptionNames<Omit<InvokeOptions, 'sentTo'>> = { ...CALL_OPTIONS, oneway: FLAG }
+const INVOKE_OPTIONS: OptionSchema<Omit<InvokeOptions, 'sentTo'>> = { ...CALL_OPTIONS, oneway: FLAG }
 const NO_OPTIONS: InvokeOptions = {}
 
 /**
@@ -188,7 +192,7 @@ export function invoke(
 ): Promise<unknown> {
   const { oneway = false, ...options } =
     given === NO_OPTIONS ? given : checkKnownOptions('invoke()', given, INVOKE_OPTIONS)
-  const { route, options: before } = boundOf(proxy)
+  const { route, options: before } = getBinding(proxy)
   const all = { ...before, ...options }
   if (!oneway) return sendCall(route, method, args, all).result
   sendCast(route, method, args, all)
@@ -197,7 +201,7 @@ export function invoke(
 
 /** Whether a value is a proxy of an interface, or of an object or function by reference. */
 export function isProxy(value: unknown): boolean {
-  return bound.has(value as object)
+  return proxyBindings.has(value as object)
 }
 
 /** The result of {@link oneway} for a proxy, or for a function passed by reference. */
@@ -218,11 +222,12 @@ type ArgumentsOf<T> = Signatures<T>[number] extends readonly [infer Args extends
  * Creates a proxy or function whose calls do not wait for a reply. A call that cannot be delivered causes a
  * `DeliveryWarning`.
  */
-export function onewayProxy<T extends object>(proxy: T): Oneway<T> {
-  const { route, options, origin = proxy } = boundOf(proxy)
+export function createOnewayProxy<T extends object>(proxy: T): Oneway<T> {
+  const { route, options, origin = proxy } = getBinding(proxy)
   const cast = (method: string, args: unknown[]): void => sendCast(route, method, args, options)
-  const made = typeof proxy === 'function' ? (...args: unknown[]) => cast('', args) : recorder(route, cast)
-  oneways.set(made, { route, options, origin })
+  const made =
+    typeof proxy === 'function' ? (...args: unknown[]) => cast('', args) : createRecorder(route, cast)
+  onewayBindings.set(made, { route, options, origin })
   return made as Oneway<T>
 }
 
@@ -232,7 +237,7 @@ export async function assign<T, Name extends AttributeNames<T>>(
   name: Name,
   value: T[Name],
 ): Promise<void> {
-  const { route, options } = boundOf(proxy)
+  const { route, options } = getBinding(proxy)
   await sendCall(route, `=${name}`, [value], options).result
 }
 
@@ -240,29 +245,31 @@ export async function assign<T, Name extends AttributeNames<T>>(
 export function introspect(proxy: object): Promise<Introspection> {
   // A function would treat the request as a call
   if (typeof proxy === 'function') return Promise.reject(new TypeError('A function cannot be introspected'))
-  const { route, options } = boundOf(proxy)
+  const { route, options } = getBinding(proxy)
   return sendIntrospect(route, options)
 }
 
 /** Measures the round trip to the peer, in milliseconds. */
 export function ping(proxy: object, options: CallOptions = {}): Promise<number> {
   const given = checkKnownOptions('ping()', options, CALL_OPTIONS)
-  const { route, options: before } = boundOf(proxy)
+  const { route, options: before } = getBinding(proxy)
   return route.ping({ ...before, ...given })
 }
 
 /** Releases a proxy, so that the peer can free its object. */
 export function release(proxy: object): void {
-  const { route, origin = proxy } = boundOf(proxy)
+  const { route, origin = proxy } = getBinding(proxy)
   route.release(origin)
 }
 
 /** Creates an object that passes every method call to `visit`. */
-export function recorder(route: Route, visit: (method: string, args: unknown[]) => unknown): object {
+export function createRecorder(route: Route, visit: (method: string, args: unknown[]) => unknown): object {
   const member = (name: string | symbol): unknown =>
-    typeof name === 'symbol' || NEVER.has(name) ? undefined : (...args: unknown[]) => visit(name, args)
-  const proxy: object = new Proxy(targetFor(route), {
-    get: (_, name) => conversion(proxy, route, name) ?? member(name),
+    typeof name === 'symbol' || NON_REMOTE_NAMES.has(name)
+      ? undefined
+      : (...args: unknown[]) => visit(name, args)
+  const proxy: object = new Proxy(createProxyTarget(route), {
+    get: (_, name) => getConversionMember(proxy, route, name) ?? member(name),
   })
   return proxy
 }

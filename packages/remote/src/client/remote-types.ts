@@ -1,7 +1,7 @@
 import type { Sealed } from '../protocol/sealed.ts'
 
 /** Values that keep their type when they are sent. */
-type Plain =
+type PlainValue =
   | string
   | number
   | boolean
@@ -19,12 +19,12 @@ type Plain =
 type AnyFunction = (...args: never) => unknown
 
 /** The names of a type's methods. Values that have methods are sent by reference. */
-type HasMethods<T> = { [Name in keyof T]-?: T[Name] extends AnyFunction ? Name : never }[keyof T]
+type MethodNames<T> = { [Name in keyof T]-?: T[Name] extends AnyFunction ? Name : never }[keyof T]
 
 type IsAny<T> = 0 extends 1 & T ? true : false
 
 /** Values that cannot be sent. */
-type Stuck = symbol | WeakMap<WeakKey, unknown> | WeakSet<WeakKey> | WeakRef<WeakKey>
+type Unsendable = symbol | WeakMap<WeakKey, unknown> | WeakSet<WeakKey> | WeakRef<WeakKey>
 
 /** Values that are sent as streams, such as generators and the iterator of an array. */
 type Stream<Item> = AsyncIterable<Item> | IterableIterator<Item>
@@ -43,9 +43,9 @@ type ItemOf<T> = T extends Iterable<infer Item> ? Item : never
 export type Received<T> =
   IsAny<T> extends true
     ? T
-    : T extends Plain
+    : T extends PlainValue
       ? T
-      : T extends Stuck | Promise<unknown>
+      : T extends Unsendable | Promise<unknown>
         ? never
         : T extends Stream<infer Item>
           ? AsyncIterableIterator<Received<Item>>
@@ -57,7 +57,7 @@ export type Received<T> =
                 ? Set<Received<Item>>
                 : T extends readonly unknown[]
                   ? { [Index in keyof T]: Received<T[Index]> }
-                  : [HasMethods<T>] extends [never]
+                  : [MethodNames<T>] extends [never]
                     ? { [Name in keyof T]: Received<T[Name]> }
                     : IsIterable<T> extends true
                       ? AsyncIterable<Received<ItemOf<T>>>
@@ -72,20 +72,20 @@ export type Sent<T> =
     ? T
     : unknown extends T
       ? T
-      : T extends Stuck | Promise<unknown>
+      : T extends Unsendable | Promise<unknown>
         ? never
-        : T extends Plain | Stream<unknown>
+        : T extends PlainValue | Stream<unknown>
           ? T
           : T extends (...args: infer Args) => infer Result
-            ? (...args: ReceivedAll<Args>) => Callback<Result>
+            ? (...args: ReceivedAll<Args>) => CallbackResult<Result>
             : T extends readonly unknown[]
               ? { [Index in keyof T]: Sent<T[Index]> }
-              : [HasMethods<T>] extends [never]
+              : [MethodNames<T>] extends [never]
                 ? { [Name in keyof T]: Sent<T[Name]> }
                 : T
 
 /** The return type of a callback. The peer awaits the result in any case, so it need not be a promise. */
-type Callback<Result> = Result extends Promise<infer Value> ? Value | Result : Result
+type CallbackResult<Result> = Result extends Promise<infer Value> ? Value | Result : Result
 
 type ReceivedAll<Args extends readonly unknown[]> = { [Index in keyof Args]: Received<Args[Index]> }
 type SentAll<Args extends readonly unknown[]> = { [Index in keyof Args]: Sent<Args[Index]> }
@@ -97,13 +97,13 @@ type SentAll<Args extends readonly unknown[]> = { [Index in keyof Args]: Sent<Ar
 export type Answer<T> =
   IsAny<T> extends true
     ? Promise<T>
-    : [T] extends [Plain]
+    : [T] extends [PlainValue]
       ? Promise<T>
       : T extends Stream<infer Item>
         ? Promise<AsyncIterableIterator<Received<Item>>> & AsyncIterable<Received<Item>>
         : T extends readonly unknown[] | ReadonlyMap<unknown, unknown> | ReadonlySet<unknown> | AnyFunction
           ? Promise<Received<T>>
-          : [HasMethods<T>] extends [never]
+          : [MethodNames<T>] extends [never]
             ? Promise<Received<T>>
             : IsIterable<T> extends true
               ? Promise<Received<T>> & AsyncIterable<Received<ItemOf<T>>>
@@ -134,26 +134,26 @@ export type Overloaded<List> = List extends readonly [infer First, ...infer Rest
  * Whether a signature is unchanged for callers, because it returns a promise of a value that keeps its type.
  * Type parameters are inferred as `unknown` here.
  */
-type IsKept<Args, Result> = [Result] extends [never]
+type IsSameForCallers<Args, Result> = [Result] extends [never]
   ? false
   : Result extends Promise<infer Value>
     ? unknown extends Value
       ? true
-      : [Args, Promise<Value>] extends [SentBy<Args>, Answer<Value>]
-        ? [SentBy<Args>, Answer<Value>] extends [Args, Promise<Value>]
+      : [Args, Promise<Value>] extends [SentArguments<Args>, Answer<Value>]
+        ? [SentArguments<Args>, Answer<Value>] extends [Args, Promise<Value>]
           ? true
           : false
         : false
     : false
 
-type SentBy<Args> = Args extends readonly unknown[] ? SentAll<Args> : never
+type SentArguments<Args> = Args extends readonly unknown[] ? SentAll<Args> : never
 
 /**
  * The type of a method on a proxy. If its signature is unchanged for callers, it keeps its type, including
  * type parameters.
  */
-type Called<T, All = Signatures<T>> = false extends {
-  [Index in keyof All]: All[Index] extends [infer Args, infer Result] ? IsKept<Args, Result> : false
+type RemoteMethod<T, All = Signatures<T>> = false extends {
+  [Index in keyof All]: All[Index] extends [infer Args, infer Result] ? IsSameForCallers<Args, Result> : false
 }[Extract<keyof All, `${number}`>]
   ? Overloaded<{
       [Index in keyof All]: All[Index] extends [infer Args extends unknown[], infer Result]
@@ -162,7 +162,7 @@ type Called<T, All = Signatures<T>> = false extends {
     }>
   : T
 
-type Hidden =
+type HiddenName =
   | `_${string}`
   | 'then'
   | 'constructor'
@@ -173,13 +173,13 @@ type Hidden =
   | 'beforeApplicationShutdown'
 
 /** The member names of a proxy. Symbols, private members and names that begin with `_` are excluded. */
-type Reachable<T> = {
-  [Name in keyof T]: Name extends string ? (Name extends Hidden ? never : Name) : never
+type RemoteNames<T> = {
+  [Name in keyof T]: Name extends string ? (Name extends HiddenName ? never : Name) : never
 }[keyof T]
 
 /** Whether a result cannot be sent. A method with such a result cannot be called. */
-type IsStuck<T> =
-  IsAny<T> extends true ? false : [T] extends [never] ? false : [T] extends [Stuck] ? true : false
+type IsUnsendable<T> =
+  IsAny<T> extends true ? false : [T] extends [never] ? false : [T] extends [Unsendable] ? true : false
 
 /**
  * A proxy of `T`: methods return promises, generators become streams, and attributes must be awaited.
@@ -193,15 +193,15 @@ type IsStuck<T> =
  * ```
  */
 export type Remote<T> = {
-  readonly [Name in Reachable<T>]: Exclude<T[Name], undefined> extends (...args: never) => infer Result
-    ? IsStuck<Awaited<Result>> extends true
+  readonly [Name in RemoteNames<T>]: Exclude<T[Name], undefined> extends (...args: never) => infer Result
+    ? IsUnsendable<Awaited<Result>> extends true
       ? never
-      : Called<Exclude<T[Name], undefined>>
+      : RemoteMethod<Exclude<T[Name], undefined>>
     : PromiseLike<Received<T[Name]>>
 } & Disposable &
   AsyncDisposable
 
 /** The names of the attributes of `T`. */
 export type AttributeNames<T> = {
-  [Name in Reachable<T>]: Exclude<T[Name], undefined> extends AnyFunction ? never : Name
-}[Reachable<T>]
+  [Name in RemoteNames<T>]: Exclude<T[Name], undefined> extends AnyFunction ? never : Name
+}[RemoteNames<T>]

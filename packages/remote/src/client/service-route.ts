@@ -1,26 +1,26 @@
 import { Busy, ConnectionLost, ServiceNotAvailable, SessionExpired } from '../common/errors.ts'
-import { limited, pause } from '../common/waiting.ts'
-import { resumeAs } from '../interface/call-context.ts'
+import { pause, withTimeout } from '../common/waiting.ts'
+import { restoreCall } from '../interface/call-context.ts'
 import type { Introspection } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
-import { asCalled, isRefusal } from '../protocol/error-codec.ts'
+import { isRefusal, rejectWithCallerStack } from '../protocol/error-codec.ts'
 import { isInterrupted } from '../session/interruption.ts'
 import type { Link } from '../session/link.ts'
-import type { Batch, Call } from '../session/outgoing-call.ts'
-import { sessionExpired } from '../session/pending-calls.ts'
+import type { Batch, LinkCall } from '../session/outgoing-call.ts'
+import { createSessionExpiredError } from '../session/pending-calls.ts'
 import type { SentReferences } from '../session/references/sent-references.ts'
 import { Reply } from '../session/reply.ts'
-import type { BatchOptions, Callee, CallOptions, Route, Sent } from '../session/route.ts'
+import type { BatchOptions, Callee, CallOptions, Route, RoutedCall } from '../session/route.ts'
 import type { Channel } from './channel.ts'
 import type { Instances, OutgoingCall } from './instances.ts'
-import { asOnewayBatch, callOf, LinkRoute } from './link-route.ts'
+import { asOnewayBatch, createLinkCall, LinkRoute } from './link-route.ts'
 
-const RETRIES = 2
-const NONE: ReadonlySet<Channel> = new Set()
-const TIMEOUT = 5000
+const DEFAULT_RETRIES = 2
+const NO_CHANNELS: ReadonlySet<Channel> = new Set()
+const DEFAULT_TIMEOUT_MS = 5000
 
 /** The parts of a call that all its attempts share. */
-interface Request {
+interface CallRequest {
   readonly method: string
   readonly args: Arguments
   readonly options: BatchOptions
@@ -31,24 +31,24 @@ interface Request {
 }
 
 /** An attempt that has failed. */
-interface Attempt {
+interface FailedAttempt {
   readonly channel: Channel
-  readonly request: Request
+  readonly request: CallRequest
   /** Undefined in the first attempt. */
-  readonly retries: Retries | undefined
+  readonly retries: RetryState | undefined
 }
 
 /** The channels that a call has tried, and its remaining retries. */
-interface Retries {
+interface RetryState {
   readonly tried: Set<Channel>
   left: number
 }
 
-function requestOf(method: string, args: Arguments, options: BatchOptions): Request {
-  return { method, args, options, deadline: performance.now() + (options.timeout ?? TIMEOUT) }
+function createRequest(method: string, args: Arguments, options: BatchOptions): CallRequest {
+  return { method, args, options, deadline: performance.now() + (options.timeout ?? DEFAULT_TIMEOUT_MS) }
 }
 
-function withTimeLeft(request: Request): Request {
+function withTimeLeft(request: CallRequest): CallRequest {
   if (request.options.isCast) return request
   return { ...request, options: { ...request.options, timeout: request.deadline - performance.now() } }
 }
@@ -57,12 +57,12 @@ function withTimeLeft(request: Request): Request {
  * Restarts the timeout of a refused one-way call. The time that it waited at the refusing daemon does not
  * count.
  */
-function renewed(request: Request): Request {
-  return request.options.isCast ? { ...request, ...requestOf('', [], request.options) } : request
+function restartCastTimeout(request: CallRequest): CallRequest {
+  return request.options.isCast ? { ...request, ...createRequest('', [], request.options) } : request
 }
 
 /** Makes later attempts use the first attempt's `annotated`, which is bound to the caller's async context. */
-function annotatedAs({ annotated }: Call, attempt: Attempt): Attempt {
+function inheritAnnotated({ annotated }: LinkCall, attempt: FailedAttempt): FailedAttempt {
   const { request } = attempt
   return annotated
     ? { ...attempt, request: { ...request, options: { ...request.options, annotated } } }
@@ -73,7 +73,7 @@ function annotatedAs({ annotated }: Call, attempt: Attempt): Attempt {
  * Waits for the retry delay of a `Busy` error. Resolves to false if there is no delay, or if the call would
  * time out first.
  */
-async function roomIn(error: unknown, { options, deadline }: Request): Promise<boolean> {
+async function waitForRetryDelay(error: unknown, { options, deadline }: CallRequest): Promise<boolean> {
   const retry = error instanceof Busy ? error.retry : undefined
   if (retry === undefined || performance.now() + retry >= deadline) return false
   // If the call is cancelled meanwhile, the next attempt reports that
@@ -87,8 +87,8 @@ export class ServiceRoute implements Route {
   readonly #target: { interface: string }
   readonly #instances: Instances
   /** The channel's session number at the last call; -1 before the first call. */
-  #session = -1
-  #latest: Channel | null = null
+  #lastSessionNumber = -1
+  #lastChannel: Channel | null = null
 
   constructor(name: string, instances: Instances) {
     this.#interface = name
@@ -108,41 +108,43 @@ export class ServiceRoute implements Route {
     return { interface: this.#interface, address: this.#instances.endpoint }
   }
 
-  call(method: string, args: Arguments, options: CallOptions): Sent {
-    const request = requestOf(method, args, options)
-    if (this.#instances.hooks.length > 0) return { result: this.#withHooks(request), pipe: null }
-    return this.#begin(request)
+  call(method: string, args: Arguments, options: CallOptions): RoutedCall {
+    const request = createRequest(method, args, options)
+    if (this.#instances.hooks.length > 0) return { result: this.#runHooks(request), pipe: null }
+    return this.#startFirstAttempt(request)
   }
 
   /**
    * Starts the first attempt. If an instance is known, it does so synchronously, so that calls are sent in
    * order.
    */
-  #begin(request: Request): Sent {
-    const channel = this.#instances.pick(NONE)
-    if (channel instanceof Promise) return { result: this.#whenPicked(channel, request), pipe: null }
-    return channel ? this.#attempt(channel, request) : { result: asCalled(this.#nobody()), pipe: null }
+  #startFirstAttempt(request: CallRequest): RoutedCall {
+    const channel = this.#instances.pick(NO_CHANNELS)
+    if (channel instanceof Promise) return { result: this.#startWhenPicked(channel, request), pipe: null }
+    return channel
+      ? this.#startAttempt(channel, request)
+      : { result: rejectWithCallerStack(this.#createNoServiceError()), pipe: null }
   }
 
-  async #whenPicked(picked: Promise<Channel | null>, request: Request): Promise<unknown> {
-    const { timeout = TIMEOUT, signal } = request.options
-    const channel = await limited(picked, timeout, signal)
-    if (!channel) throw this.#nobody()
-    return this.#attempt(channel, withTimeLeft(request)).result
+  async #startWhenPicked(picked: Promise<Channel | null>, request: CallRequest): Promise<unknown> {
+    const { timeout = DEFAULT_TIMEOUT_MS, signal } = request.options
+    const channel = await withTimeout(picked, timeout, signal)
+    if (!channel) throw this.#createNoServiceError()
+    return this.#startAttempt(channel, withTimeLeft(request)).result
   }
 
-  #attempt(channel: Channel, request: Request, retries?: Retries): Sent {
+  #startAttempt(channel: Channel, request: CallRequest, retries?: RetryState): RoutedCall {
     let link: Link
-    let made: Call
+    let call: LinkCall
     request.options.sentTo?.(channel.endpoint)
     try {
       link = channel.link
-      made = this.#callOf(channel, request)
+      call = this.#prepareCall(channel, request)
     } catch (error) {
-      return { result: this.#again(error, { channel, request, retries }, undefined), pipe: null }
+      return { result: this.#retry(error, { channel, request, retries }, undefined), pipe: null }
     }
-    made.recover = this.#recovery(made, { channel, request, retries })
-    const { id, result } = link.call(made, request.batch)
+    call.recover = this.#createRetryHandler(call, { channel, request, retries })
+    const { id, result } = link.startCall(call, request.batch)
     return { result, pipe: new LinkRoute(link, { on: id }) }
   }
 
@@ -154,22 +156,22 @@ export class ServiceRoute implements Route {
    * property in its old generation, where it keeps the call's arguments until a full collection. Batches then
    * take a quarter longer.
    */
-  #recovery(call: Call, attempt: Attempt): (error: unknown) => Promise<unknown> {
+  #createRetryHandler(call: LinkCall, attempt: FailedAttempt): (error: unknown) => Promise<unknown> {
     return (error) =>
-      resumeAs(call.outer, () => this.#again(error, annotatedAs(call, attempt), call.references))
+      restoreCall(call.outer, () => this.#retry(error, inheritAnnotated(call, attempt), call.references))
   }
 
-  #callOf(channel: Channel, { method, args, options }: Request): Call {
-    const call = callOf(this.#target, method, args, options)
+  #prepareCall(channel: Channel, { method, args, options }: CallRequest): LinkCall {
+    const call = createLinkCall(this.#target, method, args, options)
     call.idempotent = options.idempotent ?? this.#isIdempotent(channel, method)
-    call.elsewhere = this.#instances.several
-    if (!channel.connected) call.hurried = this.#hurry(channel, options)
+    call.canUseOthers = this.#instances.hasSeveral
+    if (!channel.isConnected) call.shouldRedirect = this.#createRedirectCheck(channel, options)
     call.inSession = this.#isInSession(channel)
     return call
   }
 
-  #hurry(channel: Channel, { retries }: CallOptions): () => boolean {
-    return () => (retries === 0 && channel.isDraining) || this.#instances.findsOthers?.(channel) === true
+  #createRedirectCheck(channel: Channel, { retries }: CallOptions): () => boolean {
+    return () => (retries === 0 && channel.isDraining) || this.#instances.canRedirect?.(channel) === true
   }
 
   /**
@@ -177,27 +179,29 @@ export class ServiceRoute implements Route {
    * state was lost.
    */
   #isInSession(channel: Channel): boolean {
-    const { several, inSession } = this.#instances
-    const isKept = !several && (inSession ?? channel.meta(this.#interface)?.session === true)
-    const isSame = this.#session === -1 || (this.#session === channel.session && this.#latest === channel)
-    this.#isCalledIn(channel)
-    if (isKept && !isSame) throw sessionExpired()
-    return isKept
+    const { hasSeveral, inSession } = this.#instances
+    const hasSession = !hasSeveral && (inSession ?? channel.meta(this.#interface)?.session === true)
+    const isSame =
+      this.#lastSessionNumber === -1 ||
+      (this.#lastSessionNumber === channel.session && this.#lastChannel === channel)
+    this.#rememberSession(channel)
+    if (hasSession && !isSame) throw createSessionExpiredError()
+    return hasSession
   }
 
-  #isCalledIn(channel: Channel): void {
-    this.#session = channel.session
-    this.#latest = channel
+  #rememberSession(channel: Channel): void {
+    this.#lastSessionNumber = channel.session
+    this.#lastChannel = channel
   }
 
   #isIdempotent(channel: Channel, method: string): boolean {
     return method.startsWith('.') || channel.meta(this.#interface)?.idempotent.has(method) === true
   }
 
-  #withHooks(request: Request): Promise<unknown> {
+  #runHooks(request: CallRequest): Promise<unknown> {
     const { method, args, options } = request
     const outgoing: OutgoingCall = { interface: this.#interface, method, args, options }
-    const make = (): Promise<unknown> => this.#begin(request).result
+    const make = (): Promise<unknown> => this.#startFirstAttempt(request).result
     const all = this.#instances.hooks.reduceRight<() => Promise<unknown>>(
       (inner, hook) => async () => hook(outgoing, inner),
       make,
@@ -209,65 +213,66 @@ export class ServiceRoute implements Route {
    * Retries a call that was not executed or is idempotent. It tries other instances first, then the daemon's
    * successor.
    */
-  async #again(error: unknown, attempt: Attempt, sent: SentReferences | undefined): Promise<unknown> {
+  async #retry(error: unknown, attempt: FailedAttempt, sent: SentReferences | undefined): Promise<unknown> {
     const { channel } = attempt
-    const request = isRefusal(error) ? renewed(attempt.request) : attempt.request
-    if (error instanceof SessionExpired) this.#isCalledIn(channel)
-    const { retries = { tried: new Set(), left: request.options.retries ?? RETRIES } } = attempt
-    if (retries.left <= 0 || !this.#mayRetry(error, channel, request)) return asCalled(error)
+    const request = isRefusal(error) ? restartCastTimeout(attempt.request) : attempt.request
+    if (error instanceof SessionExpired) this.#rememberSession(channel)
+    const { retries = { tried: new Set(), left: request.options.retries ?? DEFAULT_RETRIES } } = attempt
+    if (retries.left <= 0 || !this.#mayRetry(error, channel, request)) return rejectWithCallerStack(error)
     retries.tried.add(channel)
-    const next = await this.#next(error, request, retries)
-    if (!next || performance.now() >= request.deadline || sent?.isIntact === false) return asCalled(error)
-    return this.#attempt(next, withTimeLeft(request), retries).result
+    const next = await this.#pickNextChannel(error, request, retries)
+    if (!next || performance.now() >= request.deadline || sent?.isIntact === false)
+      return rejectWithCallerStack(error)
+    return this.#startAttempt(next, withTimeLeft(request), retries).result
   }
 
   /** Resolves to the channel for the next attempt, or to null if there is none. */
-  async #next(error: unknown, request: Request, retries: Retries): Promise<Channel | null> {
+  async #pickNextChannel(error: unknown, request: CallRequest, retries: RetryState): Promise<Channel | null> {
     const { tried } = retries
-    const isMoved = isInterrupted(error) && !this.#instances.isImpatient
+    const isMoved = isInterrupted(error) && !this.#instances.hasFallback
     // A call that was not executed because its daemon shut down or disconnected does not use up a retry
     if (!isMoved || error instanceof ConnectionLost) retries.left--
     const other = await this.#instances.pick(tried)
     if (other && !tried.has(other)) return other
-    if (!isMoved && !(await roomIn(error, request))) return null
+    if (!isMoved && !(await waitForRetryDelay(error, request))) return null
     tried.clear()
     return this.#instances.pick(tried)
   }
 
-  #mayRetry(error: unknown, channel: Channel, { method, options }: Request): boolean {
+  #mayRetry(error: unknown, channel: Channel, { method, options }: CallRequest): boolean {
     if (options.signal?.aborted) return false
     if (error instanceof ServiceNotAvailable || isRefusal(error)) return true
     return error instanceof ConnectionLost && (options.idempotent ?? this.#isIdempotent(channel, method))
   }
 
-  #nobody(): ServiceNotAvailable {
+  #createNoServiceError(): ServiceNotAvailable {
     return new ServiceNotAvailable(`No service provides ${this.#interface} at present`)
   }
 
-  async #channel(): Promise<Channel> {
-    const channel = await this.#instances.pick(NONE)
-    if (!channel) throw this.#nobody()
+  async #pickChannel(): Promise<Channel> {
+    const channel = await this.#instances.pick(NO_CHANNELS)
+    if (!channel) throw this.#createNoServiceError()
     return channel
   }
 
   batch(calls: Batch['calls'], options: BatchOptions, stop: boolean): Promise<unknown> {
-    const request = { ...requestOf('', [], options), batch: { calls, stop } }
-    const { result } = this.#begin(request)
+    const request = { ...createRequest('', [], options), batch: { calls, stop } }
+    const { result } = this.#startFirstAttempt(request)
     if (options.oneway) this.#instances.outbox.add(result)
     return result
   }
 
   cast(method: string, args: Arguments, options: CallOptions): Promise<unknown> | undefined {
-    const picked = this.#instances.pick(NONE)
-    if (!(picked instanceof Promise)) return this.#cast(picked, method, args, options)
+    const picked = this.#instances.pick(NO_CHANNELS)
+    if (!(picked instanceof Promise)) return this.#castOn(picked, method, args, options)
     // Wait for the channel like other calls, so that they keep their order
-    const channel = limited(picked, Number.POSITIVE_INFINITY, undefined)
-    const sent = channel.then((each) => [this.#cast(each, method, args, options)])
+    const channel = withTimeout(picked, Number.POSITIVE_INFINITY, undefined)
+    const sent = channel.then((each) => [this.#castOn(each, method, args, options)])
     void this.#instances.outbox.addCast(sent)
     return Reply.optional(sent.then(([delivery]) => delivery))
   }
 
-  #cast(
+  #castOn(
     channel: Channel | null,
     method: string,
     args: Arguments,
@@ -276,23 +281,23 @@ export class ServiceRoute implements Route {
     const { outbox } = this.#instances
     let link: Link
     try {
-      if (!channel) throw this.#nobody()
+      if (!channel) throw this.#createNoServiceError()
       options.sentTo?.(channel.endpoint)
       link = channel.link
     } catch (error) {
       return outbox.addCast(Promise.reject(error as Error))
     }
-    if (channel.isUsable && link.cast(callOf(this.#target, method, args, options))) return undefined
+    if (channel.isUsable && link.cast(createLinkCall(this.#target, method, args, options))) return undefined
     const { once, batch } = asOnewayBatch(method, args, options)
-    const request = { ...requestOf('', [], once), batch }
-    const call = callOf(this.#target, '', [], once)
-    call.hurried = this.#hurry(channel, options)
-    call.recover = this.#recovery(call, { channel, request, retries: undefined })
-    return outbox.addCast(link.start(call, batch).result)
+    const request = { ...createRequest('', [], once), batch }
+    const call = createLinkCall(this.#target, '', [], once)
+    call.shouldRedirect = this.#createRedirectCheck(channel, options)
+    call.recover = this.#createRetryHandler(call, { channel, request, retries: undefined })
+    return outbox.addCast(link.startCallOrThrow(call, batch).result)
   }
 
   async ping({ timeout = 5000 }: CallOptions): Promise<number> {
-    return (await this.#channel()).link.ping(timeout)
+    return (await this.#pickChannel()).link.ping(timeout)
   }
 
   introspect(options: CallOptions): Promise<Introspection> {

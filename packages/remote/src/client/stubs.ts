@@ -1,24 +1,24 @@
 import type { Arguments } from '../interface/invoke.ts'
 import type { Link, LinkOptions } from '../session/link.ts'
 import type { Batch } from '../session/outgoing-call.ts'
-import { connectionClosed } from '../session/pending-calls.ts'
+import { createClosedError } from '../session/pending-calls.ts'
 import { Reply } from '../session/reply.ts'
-import type { BatchOptions, CallOptions, Route, Sent } from '../session/route.ts'
-import { asOnewayBatch, callOf, LinkRoute } from './link-route.ts'
+import type { BatchOptions, CallOptions, Route, RoutedCall } from '../session/route.ts'
+import { asOnewayBatch, createLinkCall, LinkRoute } from './link-route.ts'
 import type { Outbox } from './outbox.ts'
 import { makeFunction, makeProxy } from './proxy.ts'
 
 /** Returns the factory for a client's stubs, which stand for a daemon's functions and objects. */
-export function stubsWith(outbox: Outbox): LinkOptions['stub'] {
-  return (link, id, kind) => stubBy(new ObjectRoute(link, id, outbox), kind)
+export function createClientStubFactory(outbox: Outbox): LinkOptions['stub'] {
+  return (link, id, kind) => createStub(new ObjectRoute(link, id, outbox), kind)
 }
 
 /** Creates a daemon's stub for a client's function or object. */
-export function listenerFor(link: Link, id: number, kind: 'function' | 'object'): object {
-  return stubBy(new ListenerRoute(link, { object: id }), kind)
+export function createCallbackStub(link: Link, id: number, kind: 'function' | 'object'): object {
+  return createStub(new CallbackRoute(link, { object: id }), kind)
 }
 
-function stubBy(route: Route, kind: 'function' | 'object'): object {
+function createStub(route: Route, kind: 'function' | 'object'): object {
   return kind === 'object' ? makeProxy(route, {}, true) : makeFunction(route, {})
 }
 
@@ -42,10 +42,10 @@ class ObjectRoute extends LinkRoute {
 
   override cast(method: string, args: Arguments, options: CallOptions): Promise<unknown> | undefined {
     const { link, target } = this
-    if (link.ended) return this.#outbox.addCast(Promise.reject(connectionClosed()))
-    if (link.cast(callOf(target, method, args, options))) return undefined
+    if (link.hasEnded) return this.#outbox.addCast(Promise.reject(createClosedError()))
+    if (link.cast(createLinkCall(target, method, args, options))) return undefined
     const { once, batch } = asOnewayBatch(method, args, options)
-    return this.#outbox.addCast(link.start(callOf(target, '', [], once), batch).result)
+    return this.#outbox.addCast(link.startCallOrThrow(createLinkCall(target, '', [], once), batch).result)
   }
 }
 
@@ -54,8 +54,8 @@ class ObjectRoute extends LinkRoute {
  * `void`. So a call that fails because the client has disconnected must not cause an unhandled rejection.
  * One-way calls are not queued, because the client may never reconnect.
  */
-class ListenerRoute extends LinkRoute {
-  override call(method: string, args: Arguments, options: CallOptions): Sent {
+class CallbackRoute extends LinkRoute {
+  override call(method: string, args: Arguments, options: CallOptions): RoutedCall {
     const { result, pipe } = super.call(method, args, options)
     return { result: Reply.optional(result), pipe }
   }

@@ -1,7 +1,7 @@
 import { Cancelled, type RemoteError, Timeout } from './errors.ts'
 
 /** Returns the error for an aborted call: `Timeout` if an outer call has timed out, otherwise `Cancelled`. */
-export function abortedBy(cause: unknown): RemoteError {
+export function createAbortError(cause: unknown): RemoteError {
   if (cause instanceof Timeout) return new Timeout(cause.message, { cause })
   return new Cancelled('The call was cancelled', { cause })
 }

@@ -1,15 +1,15 @@
 import { AsyncResource } from 'node:async_hooks'
 
 /** An async context: the stores of all instances of `AsyncLocalStorage` at one moment. */
-export type Scope = Pick<AsyncResource, 'runInAsyncScope'>
+export type AsyncScope = Pick<AsyncResource, 'runInAsyncScope'>
 
 /** Captures the current async context. */
-export function captureScope(): Scope {
+export function captureScope(): AsyncScope {
   return new AsyncResource('czmq:remote')
 }
 
 /** Returns a function that runs `body` in the current async context. `AsyncResource.bind` is much slower. */
-export function scoped<Value, Result>(body: (value: Value) => Result): (value: Value) => Result {
+export function bindToScope<Value, Result>(body: (value: Value) => Result): (value: Value) => Result {
   const scope = captureScope()
   return (value) => scope.runInAsyncScope(body, undefined, value)
 }
@@ -18,12 +18,12 @@ export function scoped<Value, Result>(body: (value: Value) => Result): (value: V
  * A context without stores. Node has no way to leave all stores, but none is set yet while a program loads
  * its modules.
  */
-const EMPTY = captureScope()
+const EMPTY_SCOPE = captureScope()
 
 /**
  * Runs a function without any store. Sockets and timers that serve many requests must not inherit the stores
  * of the first one.
  */
-export function detached<Result>(body: () => Result): Result {
-  return EMPTY.runInAsyncScope(body)
+export function runDetached<Result>(body: () => Result): Result {
+  return EMPTY_SCOPE.runInAsyncScope(body)
 }

@@ -3,7 +3,7 @@ export interface Activity {
   /** The correlation id of the call that caused it. */
   readonly correlationId: string
   /** Settles when the activity has ended. */
-  readonly over: Promise<unknown>
+  readonly ended: Promise<unknown>
 }
 
 /**
@@ -11,11 +11,11 @@ export interface Activity {
  * must not wait for each other, or for the calls that made them, which have the same correlation id. They
  * wait for all other activities.
  */
-export class Closers {
+export class ClosingCalls {
   readonly #ids: Set<string>
   readonly #activities: () => readonly Activity[]
-  #waiting: (() => void)[] = []
-  #isLate = false
+  #wakeCallbacks: (() => void)[] = []
+  #isGraceOver = false
 
   /** @param ids - Receives the correlation ids of these calls. */
   constructor(activities: () => readonly Activity[], ids: Set<string>) {
@@ -24,31 +24,31 @@ export class Closers {
   }
 
   /** Whether an activity with this correlation id is running. */
-  runs(correlationId: string): boolean {
+  isRunning(correlationId: string): boolean {
     return this.#activities().some((each) => each.correlationId === correlationId)
   }
 
-  /** Resolves when all activities have ended except the closing calls, or after {@link late}. */
-  async wait(correlationId: string): Promise<void> {
+  /** Resolves when all activities have ended except the closing calls, or after {@link expireGrace}. */
+  async waitForOthers(correlationId: string): Promise<void> {
     this.#ids.add(correlationId)
     this.#wake()
     for (;;) {
       const others = this.#activities().filter((each) => !this.#ids.has(each.correlationId))
-      if (this.#isLate || others.length === 0) return
-      const another = new Promise<void>((resolve) => this.#waiting.push(resolve))
-      await Promise.race([another, Promise.allSettled(others.map((each) => each.over))])
+      if (this.#isGraceOver || others.length === 0) return
+      const another = new Promise<void>((resolve) => this.#wakeCallbacks.push(resolve))
+      await Promise.race([another, Promise.allSettled(others.map((each) => each.ended))])
     }
   }
 
   #wake(): void {
-    for (const resolve of this.#waiting.splice(0)) resolve()
+    for (const resolve of this.#wakeCallbacks.splice(0)) resolve()
   }
 
   /** Stops the waiting when the grace period is over. Resolves when the closing calls have ended. */
-  async late(): Promise<void> {
-    this.#isLate = true
+  async expireGrace(): Promise<void> {
+    this.#isGraceOver = true
     this.#wake()
     const closing = this.#activities().filter((each) => this.#ids.has(each.correlationId))
-    await Promise.allSettled(closing.map((each) => each.over))
+    await Promise.allSettled(closing.map((each) => each.ended))
   }
 }

@@ -4,9 +4,9 @@ export interface Numbered {
 }
 
 /** The initial number of slots; a power of two. */
-const ROOM = 4
+const INITIAL_SLOTS = 4
 /** A table with more slots than this shrinks when it becomes empty. */
-const MUCH_ROOM = 4096
+const MAX_IDLE_SLOTS = 4096
 
 /**
  * A map for ids that mostly count up, such as call ids. A `Map` would work, but its garbage costs a third of
@@ -15,9 +15,9 @@ const MUCH_ROOM = 4096
  */
 export class NumberedTable<Item extends Numbered> {
   /** An item's slot is given by the low bits of its id. */
-  #places: (Item | undefined)[] = placesFor(ROOM)
+  #slots: (Item | undefined)[] = createSlots(INITIAL_SLOTS)
   /** The items whose slot is taken by a long-lived item. */
-  readonly #others = new Map<number, Item>()
+  readonly #overflow = new Map<number, Item>()
   #size = 0
 
   get size(): number {
@@ -25,55 +25,55 @@ export class NumberedTable<Item extends Numbered> {
   }
 
   get(id: number): Item | undefined {
-    const item = this.#places[id & (this.#places.length - 1)]
+    const item = this.#slots[id & (this.#slots.length - 1)]
     if (item?.id === id) return item
-    return this.#others.size > 0 ? this.#others.get(id) : undefined
+    return this.#overflow.size > 0 ? this.#overflow.get(id) : undefined
   }
 
   /** Adds an item, or replaces the item with the same id. */
   set(item: Item): void {
     this.delete(item.id)
     this.#size++
-    if (this.#size * 2 > this.#places.length) this.#grow()
+    if (this.#size * 2 > this.#slots.length) this.#grow()
     this.#put(item)
   }
 
   #put(item: Item): void {
-    const place = item.id & (this.#places.length - 1)
-    if (this.#places[place] === undefined) this.#places[place] = item
-    else this.#others.set(item.id, item)
+    const slot = item.id & (this.#slots.length - 1)
+    if (this.#slots[slot] === undefined) this.#slots[slot] = item
+    else this.#overflow.set(item.id, item)
   }
 
   #grow(): void {
     const items = this.items()
-    this.#places = placesFor(this.#places.length * 2)
-    this.#others.clear()
+    this.#slots = createSlots(this.#slots.length * 2)
+    this.#overflow.clear()
     for (const each of items) this.#put(each)
   }
 
   /** Removes an item, and returns whether it existed. */
   delete(id: number): boolean {
-    const place = id & (this.#places.length - 1)
-    if (this.#places[place]?.id === id) this.#places[place] = undefined
-    else if (this.#others.size === 0 || !this.#others.delete(id)) return false
+    const slot = id & (this.#slots.length - 1)
+    if (this.#slots[slot]?.id === id) this.#slots[slot] = undefined
+    else if (this.#overflow.size === 0 || !this.#overflow.delete(id)) return false
     this.#size--
-    if (this.#size === 0 && this.#places.length > MUCH_ROOM) this.#places = placesFor(ROOM)
+    if (this.#size === 0 && this.#slots.length > MAX_IDLE_SLOTS) this.#slots = createSlots(INITIAL_SLOTS)
     return true
   }
 
   /** Returns a snapshot of all items. */
   items(): Item[] {
     if (this.#size === 0) return []
-    const items = this.#places.filter((each) => each !== undefined)
-    return this.#others.size > 0 ? [...items, ...this.#others.values()] : items
+    const items = this.#slots.filter((each) => each !== undefined)
+    return this.#overflow.size > 0 ? [...items, ...this.#overflow.values()] : items
   }
 
   /** Returns {@link items}, sorted by id. */
-  inOrder(): Item[] {
+  sortedItems(): Item[] {
     return this.items().sort((one, other) => one.id - other.id)
   }
 }
 
-function placesFor(count: number): undefined[] {
+function createSlots(count: number): undefined[] {
   return new Array<undefined>(count).fill(undefined)
 }

@@ -1,9 +1,9 @@
-const warned = new Set<string>()
-const MOST_WARNED = 100
+const warnedTexts = new Set<string>()
+const MAX_WARNINGS = 100
 
 /** Emits an `OptionWarning` about an option that has no effect, once for each text. */
 export function warnOfOption(text: string): void {
-  if (warned.has(text) || warned.size >= MOST_WARNED) return
-  warned.add(text)
+  if (warnedTexts.has(text) || warnedTexts.size >= MAX_WARNINGS) return
+  warnedTexts.add(text)
   process.emitWarning(text, { type: 'OptionWarning' })
 }

@@ -1,57 +1,60 @@
 import { ConfigurationError } from './errors.ts'
 import { warnOfOption } from './option-warning.ts'
 import { isSecretName } from './redaction.ts'
-import { nearest } from './suggestions.ts'
+import { findNearestName } from './suggestions.ts'
 
 /** The values that an option accepts. */
-export interface Kind {
+export interface OptionType {
   /** The description for error messages, such as `a number of milliseconds`. */
   readonly is: string
   readonly accepts: (value: unknown) => boolean
   /** The nested options, if there are any. */
-  readonly fields?: Readonly<Record<string, Kind | true>>
+  readonly fields?: Readonly<Record<string, OptionType | true>>
 }
 
 /**
  * Maps each option to its type, or to `true` if it accepts any value. The compiler checks that no option is
  * missing.
  */
-export type OptionNames<Options> = Readonly<Record<keyof Required<Options>, Kind | true>>
+export type OptionSchema<Options> = Readonly<Record<keyof Required<Options>, OptionType | true>>
 
 const isNumber = (value: unknown): value is number => typeof value === 'number' && !Number.isNaN(value)
-const isText = (value: unknown): value is string => typeof value === 'string'
+const isString = (value: unknown): value is string => typeof value === 'string'
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null
 const isFunction = (value: unknown): boolean => typeof value === 'function'
 
 /** A time in milliseconds; `Infinity` means no limit. */
-export const TIME: Kind = { is: 'a number of milliseconds', accepts: isNumber }
-export const NUMBER: Kind = { is: 'a number', accepts: isNumber }
-export const FLAG: Kind = { is: 'true or false', accepts: (value) => typeof value === 'boolean' }
-export const TEXT: Kind = { is: 'a string', accepts: isText }
+export const TIME: OptionType = { is: 'a number of milliseconds', accepts: isNumber }
+export const NUMBER: OptionType = { is: 'a number', accepts: isNumber }
+export const FLAG: OptionType = { is: 'true or false', accepts: (value) => typeof value === 'boolean' }
+export const TEXT: OptionType = { is: 'a string', accepts: isString }
 /** A string, or null for none, such as a token. */
-export const TEXT_OR_NULL: Kind = { is: 'a string', accepts: (value) => value === null || isText(value) }
-export const TEXTS: Kind = {
+export const TEXT_OR_NULL: OptionType = {
+  is: 'a string',
+  accepts: (value) => value === null || isString(value),
+}
+export const TEXTS: OptionType = {
   is: 'a list of strings',
-  accepts: (value) => Array.isArray(value) && value.every(isText),
+  accepts: (value) => Array.isArray(value) && value.every(isString),
 }
-export const TEXT_OR_TEXTS: Kind = {
+export const TEXT_OR_TEXTS: OptionType = {
   is: 'a string or a list of strings',
-  accepts: (value) => isText(value) || TEXTS.accepts(value),
+  accepts: (value) => isString(value) || TEXTS.accepts(value),
 }
-export const OBJECT: Kind = { is: 'an object', accepts: isObject }
-export const FUNCTION: Kind = { is: 'a function', accepts: isFunction }
+export const OBJECT: OptionType = { is: 'an object', accepts: isObject }
+export const FUNCTION: OptionType = { is: 'a function', accepts: isFunction }
 /** A certificate, or the path of its files. */
-export const IDENTITY: Kind = {
+export const IDENTITY: OptionType = {
   is: 'a certificate or the path of one',
-  accepts: (value) => isText(value) || isObject(value),
+  accepts: (value) => isString(value) || isObject(value),
 }
 /** A signal, or null for none, as in other APIs that take signals. */
-export const SIGNAL: Kind = {
+export const SIGNAL: OptionType = {
   is: 'an AbortSignal',
   accepts: (value) => value === null || (isObject(value) && 'aborted' in value),
 }
 
-export function oneOf(...values: readonly unknown[]): Kind {
+export function oneOf(...values: readonly unknown[]): OptionType {
   return {
     is: values.map((each) => JSON.stringify(each)).join(' or '),
     accepts: (value) => values.includes(value),
@@ -59,12 +62,12 @@ export function oneOf(...values: readonly unknown[]): Kind {
 }
 
 /** Returns the type of an object with nested options. */
-export function withFields(fields: Readonly<Record<string, Kind | true>>): Kind {
+export function withFields(fields: Readonly<Record<string, OptionType | true>>): OptionType {
   return { ...OBJECT, fields }
 }
 
 /** Returns the union of two types. */
-export function either(one: Kind, other: Kind): Kind {
+export function either(one: OptionType, other: OptionType): OptionType {
   const { fields = one.fields } = other
   return {
     is: `${one.is} or ${other.is}`,
@@ -81,12 +84,12 @@ export function either(one: Kind, other: Kind): Kind {
  * @throws {@link ConfigurationError}
  */
 export function checkOptions<Options extends object>(
-  what: string,
+  subject: string,
   options: Options,
-  known: Readonly<Record<string, Kind | true>>,
+  known: Readonly<Record<string, OptionType | true>>,
 ): Options {
   const unknown = checkTypes(options, known)
-  if (unknown !== undefined) throw new ConfigurationError(strange(what, unknown, known))
+  if (unknown !== undefined) throw new ConfigurationError(describeUnknownOption(subject, unknown, known))
   return withoutNulls(options, known)
 }
 
@@ -97,18 +100,18 @@ export function checkOptions<Options extends object>(
  * @throws {@link ConfigurationError} for a wrong type.
  */
 export function checkKnownOptions<Options extends object>(
-  what: string,
+  subject: string,
   options: Options,
-  known: Readonly<Record<string, Kind | true>>,
+  known: Readonly<Record<string, OptionType | true>>,
 ): Options {
   const unknown = checkTypes(options, known)
-  if (unknown !== undefined) warnOfOption(strange(what, unknown, known))
+  if (unknown !== undefined) warnOfOption(describeUnknownOption(subject, unknown, known))
   return withoutNulls(options, known)
 }
 
 function withoutNulls<Options extends object>(
   options: Options,
-  known: Readonly<Record<string, Kind | true>>,
+  known: Readonly<Record<string, OptionType | true>>,
 ): Options {
   const isAbsent = ([name, value]: [string, unknown]): boolean => {
     const kind = Object.hasOwn(known, name) ? known[name] : true
@@ -121,11 +124,11 @@ function withoutNulls<Options extends object>(
 /** Throws for an option of the wrong type. Returns the name of the first unknown option. */
 function checkTypes(
   options: unknown,
-  known: Readonly<Record<string, Kind | true>>,
+  known: Readonly<Record<string, OptionType | true>>,
   path: string = '',
 ): string | undefined {
   if (typeof options !== 'object' || options === null)
-    throw new ConfigurationError(`Options must be an object, but they are ${shown('', options)}`)
+    throw new ConfigurationError(`Options must be an object, but they are ${describeValue('', options)}`)
   let unknown: string | undefined
   for (const [name, value] of Object.entries(options)) {
     if (!Object.hasOwn(known, name)) unknown ??= name
@@ -133,34 +136,37 @@ function checkTypes(
     if (Number.isNaN(value)) throw new ConfigurationError(`The option '${path}${name}' is not a number`)
     if (kind === undefined || kind === true || value === undefined || (value === null && path === ''))
       continue
-    if (!kind.accepts(value)) throw wrong(`${path}${name}`, kind, value)
+    if (!kind.accepts(value)) throw createTypeError(`${path}${name}`, kind, value)
     if (!kind.fields || !isObject(value) || Array.isArray(value)) continue
     const inner = checkTypes(value, kind.fields, `${path}${name}.`)
-    if (inner !== undefined) warnOfOption(strange(`The option '${path}${name}'`, inner, kind.fields))
+    if (inner !== undefined)
+      warnOfOption(describeUnknownOption(`The option '${path}${name}'`, inner, kind.fields))
   }
   return unknown
 }
 
-function wrong(name: string, { is }: Kind, value: unknown): ConfigurationError {
-  const isNumeric = is.includes('number') && isText(value) && value.trim() !== '' && isNumber(Number(value))
+function createTypeError(name: string, { is }: OptionType, value: unknown): ConfigurationError {
+  const isNumeric = is.includes('number') && isString(value) && value.trim() !== '' && isNumber(Number(value))
   const hint = isNumeric ? `: convert it with Number()` : ''
-  return new ConfigurationError(`The option '${name}' must be ${is}, but it is ${shown(name, value)}${hint}`)
+  return new ConfigurationError(
+    `The option '${name}' must be ${is}, but it is ${describeValue(name, value)}${hint}`,
+  )
 }
 
-const LONGEST = 40
+const MAX_SHOWN_LENGTH = 40
 
 /** Describes a value for an error message. Strings of options with secret names are hidden. */
-function shown(name: string, value: unknown): string {
-  if (isText(value)) {
+function describeValue(name: string, value: unknown): string {
+  if (isString(value)) {
     if (isSecretName(name.slice(name.lastIndexOf('.') + 1))) return 'a string'
-    return `the string '${value.length > LONGEST ? `${value.slice(0, LONGEST)}…` : value}'`
+    return `the string '${value.length > MAX_SHOWN_LENGTH ? `${value.slice(0, MAX_SHOWN_LENGTH)}…` : value}'`
   }
   if (Array.isArray(value)) return 'a list'
   if (isObject(value)) return 'an object'
   return typeof value === 'function' ? 'a function' : String(value)
 }
 
-function strange(what: string, unknown: string, known: object): string {
-  const near = nearest(unknown, Object.keys(known))
-  return `${what} has no option '${unknown}'${near === undefined ? '' : `; did you mean '${near}'?`}`
+function describeUnknownOption(subject: string, unknown: string, known: object): string {
+  const near = findNearestName(unknown, Object.keys(known))
+  return `${subject} has no option '${unknown}'${near === undefined ? '' : `; did you mean '${near}'?`}`
 }

@@ -36,7 +36,7 @@ export function isUrl(value: object): value is URL {
 const TypedArray = Object.getPrototypeOf(Uint8Array.prototype) as object
 
 /** Returns the name of a view's built-in class, such as `Uint8Array` for an instance of a subclass. */
-export function viewName(value: ArrayBufferView): string {
+export function getViewName(value: ArrayBufferView): string {
   if (Buffer.isBuffer(value)) return 'Buffer'
   return String(Reflect.get(TypedArray, Symbol.toStringTag, value) ?? 'DataView')
 }

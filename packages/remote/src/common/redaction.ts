@@ -6,14 +6,14 @@ const SECRET_NAME =
 /** Secret names that must match a whole word, because many harmless names contain them. */
 const SECRET_WORD = /(?<![a-z])(pin|t?otp|tan|sid|ssn|pat|card)(?![a-z])/i
 /** Environment variables that hold locations, although their names look secret. */
-const PLACE = /^(OLD)?PWD$|^SSH_AUTH_SOCK$|^(XDG|DBUS)_/
+const LOCATION_VARIABLE = /^(OLD)?PWD$|^SSH_AUTH_SOCK$|^(XDG|DBUS)_/
 /** Shorter secrets occur in too many strings by chance, so they must match a whole string. */
-const SHORTEST = 4
-const DEEPEST = 4
+const MIN_SECRET_LENGTH = 4
+const MAX_DEPTH = 4
 /** The maximum number of values to inspect. More would take too long. */
-const MOST_VALUES = 20_000
+const MAX_VALUES = 20_000
 /** Longer values are not encoded or decoded to find other spellings of a secret. */
-const MOST_BYTES = 4096
+const MAX_ENCODED_BYTES = 4096
 export const HIDDEN = '(hidden)'
 
 /** Whether a value with that name is hidden. */
@@ -31,12 +31,13 @@ export class Secrets {
   readonly #texts = new Set<string>()
   readonly #seen = new Set<object>()
   /** The objects that were visited as part of a secret. */
-  readonly #hidden = new Set<object>()
-  #left = MOST_VALUES
+  readonly #seenAsSecret = new Set<object>()
+  #remainingValues = MAX_VALUES
 
   addEnvironment(): void {
     for (const [name, value = ''] of Object.entries(process.env))
-      if (value.length >= SHORTEST) this.#addText(value, isSecretName(name) && !PLACE.test(name))
+      if (value.length >= MIN_SECRET_LENGTH)
+        this.#addText(value, isSecretName(name) && !LOCATION_VARIABLE.test(name))
   }
 
   /**
@@ -46,8 +47,8 @@ export class Secrets {
   add(value: unknown, self: unknown, isSecret: boolean = false, depth: number = 0): void {
     if (typeof value === 'string') this.#addText(value, isSecret)
     if (isSecret && (typeof value === 'number' || typeof value === 'bigint')) this.#texts.add(String(value))
-    const seen = isSecret ? this.#hidden : this.#seen
-    if (typeof value !== 'object' || value === null || depth > DEEPEST || seen.has(value)) return
+    const seen = isSecret ? this.#seenAsSecret : this.#seen
+    if (typeof value !== 'object' || value === null || depth > MAX_DEPTH || seen.has(value)) return
     if (types.isProxy(value)) return
     if (types.isWeakMap(value)) {
       this.add(value.get(Object(self) as object), self, isSecret, depth + 1)
@@ -56,19 +57,19 @@ export class Secrets {
     seen.add(value)
     if (value instanceof URL) this.#addText(String(Reflect.get(URL.prototype, 'href', value)), isSecret)
     if (isSecret && ArrayBuffer.isView(value)) this.#addBytes(value)
-    for (const [name, each] of fieldsOf(value, this.#left)) {
-      if (--this.#left <= 0) return
+    for (const [name, each] of readOwnFields(value, this.#remainingValues)) {
+      if (--this.#remainingValues <= 0) return
       this.add(each, self, isSecret || isSecretName(name), depth + 1)
     }
   }
 
   #addText(text: string, isSecret: boolean): void {
-    for (const secret of isSecret ? [text] : secretsIn(text))
-      for (const each of readingsOf(secret)) if (each !== '') this.#texts.add(each)
+    for (const secret of isSecret ? [text] : findLabelledSecrets(text))
+      for (const each of listDecodings(secret)) if (each !== '') this.#texts.add(each)
   }
 
   #addBytes({ buffer, byteOffset, byteLength }: ArrayBufferView): void {
-    if (byteLength > MOST_BYTES) return
+    if (byteLength > MAX_ENCODED_BYTES) return
     const bytes = Buffer.from(buffer, byteOffset, byteLength)
     for (const encoding of ['utf8', 'hex', 'base64'] as const) this.#addText(bytes.toString(encoding), true)
   }
@@ -77,38 +78,39 @@ export class Secrets {
    * Whether a string contains a secret, or a word that looks like a generated key. If the limit of values was
    * reached, every string counts as secret.
    */
-  isIn(text: string): boolean {
-    if (this.#left <= 0) return true
-    if (secretsIn(text).length > 0 || text.split(/\s+/).some(looksMade)) return true
+  occursIn(text: string): boolean {
+    if (this.#remainingValues <= 0) return true
+    if (findLabelledSecrets(text).length > 0 || text.split(/\s+/).some(looksGenerated)) return true
     const all = [...this.#texts]
-    return readingsOf(text).some((reading) =>
-      all.some((each) => reading === each || (each.length >= SHORTEST && reading.includes(each))),
+    return listDecodings(text).some((reading) =>
+      all.some((each) => reading === each || (each.length >= MIN_SECRET_LENGTH && reading.includes(each))),
     )
   }
 
   /** Whether a string or number is a secret, contains one, or is part of one. */
-  isTold(value: string | number | bigint): boolean {
-    if (typeof value !== 'string') return this.#left <= 0 || this.#texts.has(String(value))
+  isRevealedBy(value: string | number | bigint): boolean {
+    if (typeof value !== 'string') return this.#remainingValues <= 0 || this.#texts.has(String(value))
     const text = value.trim().toLowerCase()
     return (
-      this.isIn(value) || (text.length >= SHORTEST && [...this.#texts].some((each) => each.includes(text)))
+      this.occursIn(value) ||
+      (text.length >= MIN_SECRET_LENGTH && [...this.#texts].some((each) => each.includes(text)))
     )
   }
 }
 
 /** Returns a string with its URL-decoded form and its base64 and hex words decoded, all in lower case. */
-function readingsOf(text: string): string[] {
-  const words = text.length > MOST_BYTES ? [] : text.split(/[\s,;]+/)
-  const encoded = words.filter((each) => each.length >= SHORTEST && /^[\w+/-]+=*$/.test(each))
+function listDecodings(text: string): string[] {
+  const words = text.length > MAX_ENCODED_BYTES ? [] : text.split(/[\s,;]+/)
+  const encoded = words.filter((each) => each.length >= MIN_SECRET_LENGTH && /^[\w+/-]+=*$/.test(each))
   const decoded = encoded.flatMap((each) => [
     Buffer.from(each, 'base64').toString(),
     Buffer.from(each, 'hex').toString(),
   ])
-  const readable = decoded.filter((each) => each.length >= SHORTEST && !/[\p{C}\uFFFD]/u.test(each))
-  return [text, unescaped(text), ...readable].map((each) => each.toLowerCase())
+  const readable = decoded.filter((each) => each.length >= MIN_SECRET_LENGTH && !/[\p{C}\uFFFD]/u.test(each))
+  return [text, tryDecodeUri(text), ...readable].map((each) => each.toLowerCase())
 }
 
-function unescaped(text: string): string {
+function tryDecodeUri(text: string): string {
   try {
     return decodeURIComponent(text)
   } catch {
@@ -117,70 +119,75 @@ function unescaped(text: string): string {
 }
 
 /** Matches `password=…` and `"token": "…"` anywhere in a string. */
-const NAMED = /(?<![\w.-])([\w.-]+)["']?\s*[=:]\s*["']?([^\s"';&,]+)/g
+const NAME_VALUE_PAIR = /(?<![\w.-])([\w.-]+)["']?\s*[=:]\s*["']?([^\s"';&,]+)/g
 /** Matches the credentials of an `Authorization` header. */
-const SCHEME = /\b(?:basic|bearer|digest|negotiate)\s+(\S+)/gi
+const AUTH_CREDENTIALS = /\b(?:basic|bearer|digest|negotiate)\s+(\S+)/gi
 
 /** Returns the parts of a string that its own content marks as secret, such as `password=…`. */
-function secretsIn(text: string): string[] {
-  const named = [...text.matchAll(NAMED)].filter(([, name = '']) => isSecretName(name))
+function findLabelledSecrets(text: string): string[] {
+  const named = [...text.matchAll(NAME_VALUE_PAIR)].filter(([, name = '']) => isSecretName(name))
   const found = [
     ...named.map((each) => each[2] ?? ''),
-    ...[...text.matchAll(SCHEME)].map((each) => each[1] ?? ''),
+    ...[...text.matchAll(AUTH_CREDENTIALS)].map((each) => each[1] ?? ''),
   ]
-  withoutUsers(text, (user) => found.push(user, user.slice(user.indexOf(':') + 1)))
+  hideUrlCredentials(text, (user) => found.push(user, user.slice(user.indexOf(':') + 1)))
   return found
 }
 
 /**
- * Whether a string labels a secret, as `password=…` and `Bearer …` do. Unlike {@link Secrets.isIn}, it
+ * Whether a string labels a secret, as `password=…` and `Bearer …` do. Unlike {@link Secrets.occursIn}, it
  * ignores long words that look like keys.
  */
 export function hasSecret(text: string): boolean {
-  const named = [...text.matchAll(NAMED)].some(([, name = '']) => isSecretName(name))
-  return named || [...text.matchAll(SCHEME)].some(([, word = '']) => /\d|[a-z][A-Z]/.test(word))
+  const named = [...text.matchAll(NAME_VALUE_PAIR)].some(([, name = '']) => isSecretName(name))
+  return named || [...text.matchAll(AUTH_CREDENTIALS)].some(([, word = '']) => /\d|[a-z][A-Z]/.test(word))
 }
 
 /**
  * Hides the user and password of each URL in a string. A password may contain any character, so it ends at
  * the last `@`.
  */
-export function withoutUsers(text: string, tell: (user: string) => void = () => undefined): string {
+export function hideUrlCredentials(
+  text: string,
+  onCredentials: (user: string) => void = () => undefined,
+): string {
   return text.replace(/\S+/g, (word) => {
     const start = word.includes('://') ? word.indexOf('://') + 3 : 0
     const user = word.slice(start, Math.max(start, word.lastIndexOf('@')))
     if (user === '' || user === HIDDEN || (start === 0 && !user.includes(':'))) return word
-    tell(user)
+    onCredentials(user)
     return `${word.slice(0, start)}${HIDDEN}${word.slice(start + user.length)}`
   })
 }
 
-const DATE = /^\d{4}-\d\d-\d\dT[\d:.]+Z$/
+const ISO_DATE = /^\d{4}-\d\d-\d\dT[\d:.]+Z$/
 
-function looksMade(word: string): boolean {
-  return word.length >= 20 && /\d/.test(word) && /[a-z]/i.test(word) && !DATE.test(word)
+function looksGenerated(word: string): boolean {
+  return word.length >= 20 && /\d/.test(word) && /[a-z]/i.test(word) && !ISO_DATE.test(word)
 }
 
 /** Yields the fields of an object, without running getters or proxy traps. */
-export function* fieldsOf(value: object, most: number): Generator<[name: string, value: unknown]> {
+export function* readOwnFields(value: object, maxFields: number): Generator<[name: string, value: unknown]> {
   if (types.isProxy(value) || ArrayBuffer.isView(value)) return
   if (types.isMap(value)) {
-    for (const [key, each] of [...Map.prototype.entries.call(value)].slice(0, most)) yield [String(key), each]
+    for (const [key, each] of [...Map.prototype.entries.call(value)].slice(0, maxFields))
+      yield [String(key), each]
     return
   }
   if (types.isSet(value)) {
-    for (const [index, each] of [...Set.prototype.values.call(value)].slice(0, most).entries())
+    for (const [index, each] of [...Set.prototype.values.call(value)].slice(0, maxFields).entries())
       yield [String(index), each]
     return
   }
   if (Array.isArray(value)) {
-    for (let index = 0; index < Math.min(value.length, most); index++) yield* field(value, String(index))
+    for (let index = 0; index < Math.min(value.length, maxFields); index++)
+      yield* readDataField(value, String(index))
     return
   }
-  for (const name of Object.getOwnPropertyNames(value).slice(0, most)) yield* field(value, name)
+  for (const name of Object.getOwnPropertyNames(value).slice(0, maxFields)) yield* readDataField(value, name)
 }
 
-function* field(value: object, name: string): Generator<[name: string, value: unknown]> {
+function* readDataField(value: object, name: string): Generator<[name: string, value: unknown]> {
   const own = Object.getOwnPropertyDescriptor(value, name)
   if (own && 'value' in own) yield [name, own.value]
 }

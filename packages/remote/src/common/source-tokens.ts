@@ -13,25 +13,25 @@ const SPACE = /(?:\s|\/\/[^\n\r\u2028\u2029]*|\/\*[\s\S]*?\*\/)+/y
 /** Compilers may write letters as `\u00F6` or `\u{F6}`. */
 const NAME = /#?(?:[\p{ID_Continue}$\u200c\u200d]|\\u[\da-fA-F]{4}|\\u\{[\da-fA-F]+\})+/uy
 const STRING = /'(?:\\[\s\S]|[^'\\])*'|"(?:\\[\s\S]|[^"\\])*"/y
-const EXPRESSION = /\/(?:\\.|\[(?:\\.|[^\]\\])*\]|[^/\\[])+\/\p{ID_Continue}*/uy
+const REGEXP_LITERAL = /\/(?:\\.|\[(?:\\.|[^\]\\])*\]|[^/\\[])+\/\p{ID_Continue}*/uy
 const TEMPLATE_TEXT = /(?:\\[\s\S]|\$(?!\{)|[^`\\$])*/y
-const SIGN = /\+\+|--|[\s\S]/y
+const PUNCTUATOR = /\+\+|--|[\s\S]/y
 const ESCAPE = /\\u(?:\{([\da-fA-F]+)\}|([\da-fA-F]{4}))/g
 
 /** Keywords that are followed by a value, so that a slash after them begins a regular expression. */
-const BEFORE_VALUE = new Set(
+const KEYWORDS_BEFORE_VALUE = new Set(
   'return typeof instanceof in of new delete void throw case do else yield await extends'.split(' '),
 )
 /** Keywords whose parentheses are followed by a statement. */
-const BEFORE_STATEMENT = new Set(['if', 'while', 'for', 'with'])
+const KEYWORDS_BEFORE_STATEMENT = new Set(['if', 'while', 'for', 'with'])
 
 /** Reads the tokens of a source one by one. */
-export class Tokens {
+export class Tokenizer {
   readonly #source: string
-  #at = 0
-  #last: Token | null = null
+  #position = 0
+  #lastToken: Token | null = null
   /** For each open parenthesis, whether a statement follows its closing parenthesis. */
-  readonly #open: boolean[] = []
+  readonly #openParentheses: boolean[] = []
   #isStatement = false
   #isProperty = false
   #isNewLine = false
@@ -43,33 +43,33 @@ export class Tokens {
   /** Returns the next token, or null at the end. */
   next(): Token | null {
     this.#isNewLine = /[\n\r]/.test(this.#match(SPACE))
-    if (this.#at >= this.#source.length) return null
-    const before = this.#last
-    this.#last = this.#read()
-    this.#count(this.#last.text, before)
-    return this.#last
+    if (this.#position >= this.#source.length) return null
+    const before = this.#lastToken
+    this.#lastToken = this.#read()
+    this.#trackContext(this.#lastToken.text, before)
+    return this.#lastToken
   }
 
   #read(): Token {
     const name = this.#match(NAME)
-    if (name !== '') return { kind: 'name', text: unescaped(name) }
-    const character = this.#source[this.#at] as string
-    if (character === '`') return this.#template()
+    if (name !== '') return { kind: 'name', text: unescapeName(name) }
+    const character = this.#source[this.#position] as string
+    if (character === '`') return this.#readTemplate()
     const isExpression = character === '/' && !this.#isAfterValue()
-    if (this.#match(STRING) !== '' || (isExpression && this.#match(EXPRESSION) !== ''))
+    if (this.#match(STRING) !== '' || (isExpression && this.#match(REGEXP_LITERAL) !== ''))
       return { kind: 'value', text: '' }
-    return { kind: 'sign', text: this.#match(SIGN) }
+    return { kind: 'sign', text: this.#match(PUNCTUATOR) }
   }
 
   /** Skips a template literal, whose expressions can contain further templates. */
-  #template(): Token {
-    this.#at++
+  #readTemplate(): Token {
+    this.#position++
     for (;;) {
       this.#match(TEMPLATE_TEXT)
-      const isOver = this.#source[this.#at] !== '$'
-      this.#at += isOver ? 1 : 2
+      const isOver = this.#source[this.#position] !== '$'
+      this.#position += isOver ? 1 : 2
       if (isOver) return { kind: 'value', text: '' }
-      this.#last = null
+      this.#lastToken = null
       this.#skipBraces()
     }
   }
@@ -86,30 +86,31 @@ export class Tokens {
 
   /** Whether a slash is a division here. */
   #isAfterValue(): boolean {
-    if (this.#last === null) return false
-    const { kind, text } = this.#last
-    if (kind === 'name') return this.#isProperty || !BEFORE_VALUE.has(text)
+    if (this.#lastToken === null) return false
+    const { kind, text } = this.#lastToken
+    if (kind === 'name') return this.#isProperty || !KEYWORDS_BEFORE_VALUE.has(text)
     if (text === ')') return !this.#isStatement
     // A brace ends an object or a block. Assume a block if a new line follows
     if (text === '}') return !this.#isNewLine
     return kind === 'value' || text === ']' || text === '++' || text === '--'
   }
 
-  #count(text: string, before: Token | null): void {
+  #trackContext(text: string, before: Token | null): void {
     this.#isProperty = before?.kind === 'sign' && before.text === '.'
-    if (text === '(') this.#open.push(before?.kind === 'name' && BEFORE_STATEMENT.has(before.text))
-    if (text === ')') this.#isStatement = this.#open.pop() === true
+    if (text === '(')
+      this.#openParentheses.push(before?.kind === 'name' && KEYWORDS_BEFORE_STATEMENT.has(before.text))
+    if (text === ')') this.#isStatement = this.#openParentheses.pop() === true
   }
 
   #match(pattern: RegExp): string {
-    pattern.lastIndex = this.#at
+    pattern.lastIndex = this.#position
     const found = pattern.exec(this.#source)?.[0] ?? ''
-    this.#at += found.length
+    this.#position += found.length
     return found
   }
 }
 
-function unescaped(name: string): string {
+function unescapeName(name: string): string {
   return name.replace(ESCAPE, (_, long?: string, short: string = '') =>
     String.fromCodePoint(Number.parseInt(long ?? short, 16)),
   )

@@ -2,10 +2,10 @@
  * The longest delay of Node's timers, 24.8 days. With a longer delay, including Infinity, they fire
  * immediately.
  */
-export const LONGEST_TIMER: number = 2 ** 31 - 1
+export const MAX_TIMER_MS: number = 2 ** 31 - 1
 
 /** Whether a time means no limit: Infinity, or any number above the safe integers. */
-export function isForEver(time: number): boolean {
+export function isUnlimited(time: number): boolean {
   return time > Number.MAX_SAFE_INTEGER
 }
 
@@ -13,8 +13,8 @@ export function isForEver(time: number): boolean {
  * Like `setTimeout`, but for any delay. A long delay is split into equal steps, and an unlimited one never
  * fires.
  */
-export function after(time: number, action: () => void): NodeJS.Timeout {
-  const steps = time > LONGEST_TIMER ? Math.ceil(time / LONGEST_TIMER) : 1
+export function setLongTimeout(time: number, action: () => void): NodeJS.Timeout {
+  const steps = time > MAX_TIMER_MS ? Math.ceil(time / MAX_TIMER_MS) : 1
   let left = steps
   const timer: NodeJS.Timeout = setTimeout(
     () => {
@@ -22,7 +22,7 @@ export function after(time: number, action: () => void): NodeJS.Timeout {
       if (left > 0) timer.refresh()
       else action()
     },
-    isForEver(time) ? LONGEST_TIMER : Math.max(time, 0) / steps,
+    isUnlimited(time) ? MAX_TIMER_MS : Math.max(time, 0) / steps,
   )
   return timer
 }

@@ -1,36 +1,36 @@
 import { onAbort } from './abort-signals.ts'
 import { Cancelled, ServiceNotAvailable } from './errors.ts'
-import { after } from './timer.ts'
+import { setLongTimeout } from './timer.ts'
 
 /**
  * Calls `end` after `time` milliseconds, or when the signal is aborted. Returns a function that cancels this.
  */
-function atEnd(time: number, signal: AbortSignal | undefined, end: () => void): () => void {
-  const timer = after(time, end)
-  const forget = signal && onAbort(signal, end)
+function onTimeoutOrAbort(time: number, signal: AbortSignal | undefined, end: () => void): () => void {
+  const timer = setLongTimeout(time, end)
+  const removeListener = signal && onAbort(signal, end)
   if (signal?.aborted) end()
   return () => {
     clearTimeout(timer)
-    forget?.()
+    removeListener?.()
   }
 }
 
 /** Waits for a promise, but rejects if the timeout expires or the signal is aborted first. */
-export async function limited<Value>(
+export async function withTimeout<Value>(
   promise: Promise<Value>,
   timeout: number,
   signal: AbortSignal | undefined,
 ): Promise<Value> {
-  const failure = (): Error =>
+  const createError = (): Error =>
     signal?.aborted
       ? new Cancelled('The call was cancelled', { cause: signal.reason })
       : new ServiceNotAvailable(`The service could not be reached within ${Math.round(timeout)} ms`)
   let stop: (() => void) | undefined
-  const over = new Promise<never>((_, reject) => {
-    stop = atEnd(timeout, signal, () => reject(failure()))
+  const expired = new Promise<never>((_, reject) => {
+    stop = onTimeoutOrAbort(timeout, signal, () => reject(createError()))
   })
   try {
-    return await Promise.race([promise, over])
+    return await Promise.race([promise, expired])
   } finally {
     stop?.()
   }
@@ -40,7 +40,7 @@ export async function limited<Value>(
 export async function pause(time: number, signal: AbortSignal | undefined): Promise<void> {
   let stop: (() => void) | undefined
   await new Promise<void>((resolve) => {
-    stop = atEnd(time, signal, resolve)
+    stop = onTimeoutOrAbort(time, signal, resolve)
   })
   stop?.()
 }

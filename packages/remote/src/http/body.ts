@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import { after } from '../common/timer.ts'
+import { setLongTimeout } from '../common/timer.ts'
 import { codingsOf, decodeBody, tooLarge } from './codings.ts'
 import { HttpFailure } from './failure.ts'
 
@@ -86,14 +86,14 @@ class Patience {
   constructor(timeout: number, end: (error: Error) => void) {
     this.#timeout = timeout
     this.#late = () => end(new HttpFailure(408, 'The body did not arrive in time', { connection: 'close' }))
-    this.#timer = after(timeout, this.#late)
+    this.#timer = setLongTimeout(timeout, this.#late)
   }
 
   /** Restarts the timer. `size` is the number of bytes received so far. */
   extend(size: number): void {
     const left = this.#begin + this.#timeout + (size / SLOWEST) * 1000 - performance.now()
     clearTimeout(this.#timer)
-    this.#timer = after(Math.max(0, Math.min(this.#timeout, left)), this.#late)
+    this.#timer = setLongTimeout(Math.max(0, Math.min(this.#timeout, left)), this.#late)
   }
 
   end(): void {

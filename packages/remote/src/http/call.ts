@@ -2,10 +2,10 @@ import { randomUUID } from 'node:crypto'
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http'
 import { invoke } from '../client/proxy.ts'
 import { MethodNotFound } from '../common/errors.ts'
-import { nearest } from '../common/suggestions.ts'
+import { findNearestName } from '../common/suggestions.ts'
 import type { Choice, Services } from '../gateway/services.ts'
 import type { Introspection } from '../interface/introspection.ts'
-import { traceIn } from '../interface/trace-context.ts'
+import { readTraceContext } from '../interface/trace-context.ts'
 import type { CallOptions } from '../session/route.ts'
 import { hasEnded } from './events.ts'
 import { HttpFailure } from './failure.ts'
@@ -87,7 +87,7 @@ export function isMember(name: string): boolean {
 function checkSafe({ name, methods, attributes }: Introspection, method: string): void {
   if (attributes.includes(method) || method === 'introspect') return
   if (!Object.hasOwn(methods, method)) {
-    const near = nearest(method, Object.keys(methods))
+    const near = findNearestName(method, Object.keys(methods))
     const hint = near === undefined ? '' : `; did you mean '${near}'?`
     throw new MethodNotFound(`Method '${method}' not found in interface ${name}${hint}`)
   }
@@ -104,7 +104,7 @@ function optionsOf(
   const correlationId = typeof given === 'string' && /^[\x21-\x7e]{1,128}$/.test(given) ? given : randomUUID()
   return {
     correlationId,
-    trace: traceIn(headers as Record<string, unknown>),
+    trace: readTraceContext(headers as Record<string, unknown>),
     token: typeof token === 'string' ? token : undefined,
     ...(timeout !== undefined && { timeout }),
   }

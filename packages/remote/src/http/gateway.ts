@@ -3,7 +3,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo } from 'node:net'
 import type { Context } from '../client/context.ts'
 import { checkFactory, FROM_FACTORY } from '../common/factory.ts'
-import { checkOptions, NUMBER, OBJECT, type OptionNames, TEXT, TEXTS, TIME } from '../common/options.ts'
+import { checkOptions, NUMBER, OBJECT, type OptionSchema, TEXT, TEXTS, TIME } from '../common/options.ts'
 import { checkFindsServices, checkPort } from '../gateway/access.ts'
 import { Services } from '../gateway/services.ts'
 import { discard, hasMore } from './body.ts'
@@ -40,7 +40,7 @@ export interface HttpGatewayOptions extends GuardOptions {
   grace?: number
 }
 
-const OPTIONS: OptionNames<HttpGatewayOptions> = {
+const OPTIONS: OptionSchema<HttpGatewayOptions> = {
   context: OBJECT,
   cors: TEXTS,
   grace: TIME,

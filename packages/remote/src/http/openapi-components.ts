@@ -1,6 +1,6 @@
 // The parts of the OpenAPI document that operations refer to.
 
-import { fieldOf, type JsonSchema, pointerOf } from '../interface/json-schema.ts'
+import { fieldOf, type JsonSchema, parsePointer } from '../interface/json-schema.ts'
 
 const FAILURE: JsonSchema = {
   type: 'object',
@@ -88,7 +88,7 @@ export class Schemas {
   #rewriteKeywords(schema: object, resource: Resource): unknown {
     const kept = Object.entries(schema).filter(([each]) => each !== '$id' && !DEFINITIONS.has(each))
     return mapFields(Object.fromEntries(kept), (keyword, value) => {
-      const keys = keyword === '$ref' && typeof value === 'string' ? pointerOf(value) : undefined
+      const keys = keyword === '$ref' && typeof value === 'string' ? parsePointer(value) : undefined
       if (keys) return this.#componentOf(keys, resource)
       if (NAMED.has(keyword)) return mapFields(value, (_, each) => this.#rewrite(each, resource))
       return DATA.has(keyword) ? value : this.#rewrite(value, resource)

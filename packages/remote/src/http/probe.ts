@@ -9,7 +9,7 @@ import { BadRequest, ConnectionLost, RemoteError, ServiceNotAvailable, Timeout }
 import { type ErrorClassCount, MOST_ERROR_CLASSES } from '../services/error-classes.ts'
 import { LATENCY_BUCKETS, METRICS, type MethodMetrics } from '../services/metrics.ts'
 import type { NameRecord } from '../services/nameserver-api.ts'
-import { FULL } from '../transport/client-socket.ts'
+import { SOCKET_LIMIT_CODES } from '../transport/client-socket.ts'
 
 /** The result of probing an instance. */
 export interface Probed {
@@ -113,7 +113,7 @@ function failed(error: unknown, hasMetrics: boolean): Probed {
   const isOurs =
     !(error instanceof RemoteError) ||
     error.name === 'ConfigurationError' ||
-    FULL.has((error.cause as { code?: unknown } | undefined)?.code)
+    SOCKET_LIMIT_CODES.has((error.cause as { code?: unknown } | undefined)?.code)
   if (isOurs) return { up: null, methods: null, reason }
   if (isSilence(error)) return { up: false, methods: null, reason }
   return { up: true, methods: null, reason: hasMetrics ? `Its metrics cannot be read: ${reason}` : reason }

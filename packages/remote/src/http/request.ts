@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util'
-import { givenTwice, nameArguments } from '../interface/binding.ts'
+import { createDuplicateArgumentError, nameArguments } from '../interface/binding.ts'
 import { type MethodDescription, type Parameter, parametersOf } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
-import { textValues } from '../interface/text-value.ts'
-import { canTravel } from '../session/references/by-reference.ts'
+import { parseTextValues } from '../interface/text-value.ts'
+import { isSendable } from '../session/references/by-reference.ts'
 import { HttpFailure } from './failure.ts'
 import { contentTypeOf, fieldsOf, textOf, unsupported } from './text.ts'
 
@@ -88,12 +88,13 @@ function uploadOf(bytes: Buffer, method: MethodDescription | undefined, named: N
 
 function merge(method: string, body: Named, query: Named): Named {
   for (const [name, value] of Object.entries(query))
-    if (Object.hasOwn(body, name) && !isDeepStrictEqual(body[name], value)) throw givenTwice(method, name)
+    if (Object.hasOwn(body, name) && !isDeepStrictEqual(body[name], value))
+      throw createDuplicateArgumentError(method, name)
   return { ...body, ...query }
 }
 
 function checked(args: Arguments): Arguments {
-  if (canTravel(args)) return args
+  if (isSendable(args)) return args
   throw new HttpFailure(
     400,
     'The arguments contain a reserved name such as "constructor", or are nested too deeply',
@@ -113,7 +114,7 @@ function namedValues(given: URLSearchParams, parameters: readonly Parameter[]): 
     else texts.set(name, [text])
   }
   const named: Record<string, unknown> = Object.create(null) as Record<string, unknown>
-  for (const [name, several] of texts) named[name] = textValues(several, types.get(name))
+  for (const [name, several] of texts) named[name] = parseTextValues(several, types.get(name))
   return named
 }
 

@@ -1,6 +1,6 @@
 import type { ServerResponse } from 'node:http'
 import type { Duplex } from 'node:stream'
-import { after } from '../common/timer.ts'
+import { setLongTimeout } from '../common/timer.ts'
 import { HttpFailure } from './failure.ts'
 
 /** Tracks a gateway's requests, to limit concurrency and to wait for them at shutdown. */
@@ -54,7 +54,7 @@ export class Requests {
   async finish(grace: number): Promise<void> {
     for (const each of this.#open) if (!each.headersSent) each.shouldKeepAlive = false
     await new Promise<void>((resolve) => {
-      const timer = after(grace, resolve)
+      const timer = setLongTimeout(grace, resolve)
       this.#answered = () => {
         clearTimeout(timer)
         resolve()

@@ -2,11 +2,11 @@
 // gateways turn a mixture of both into names.
 
 import { BadRequest } from '../common/errors.ts'
-import { nearest } from '../common/suggestions.ts'
+import { findNearestName } from '../common/suggestions.ts'
 import type { Member } from './members.ts'
 import type { Argument } from './signature.ts'
 
-type Named = Readonly<Record<string, unknown>>
+type NamedArguments = Readonly<Record<string, unknown>>
 
 /**
  * Returns the arguments in their order. If a missing argument has a schema, that schema decides whether it is
@@ -14,8 +14,8 @@ type Named = Readonly<Record<string, unknown>>
  *
  * @throws {@link BadRequest} if the arguments do not match the method's parameters.
  */
-export function bindArguments(member: Member, args: readonly unknown[] | Named): readonly unknown[] {
-  if (!Array.isArray(args)) return bindNamed(member, args as Named)
+export function bindArguments(member: Member, args: readonly unknown[] | NamedArguments): readonly unknown[] {
+  if (!Array.isArray(args)) return bindNamed(member, args as NamedArguments)
   if (member.strict && member.args) checkCount(member, member.args, args.length)
   return args
 }
@@ -27,13 +27,13 @@ function isRequired({ schema }: Member, { optional }: Argument, index: number): 
 function checkCount(member: Member, args: readonly Argument[], given: number): void {
   const { name } = member
   const last = args.findLastIndex((each, index) => isRequired(member, each, index))
-  const least = args.filter((each, index) => index <= last && !each.optional).length
-  if (given < least) throw new BadRequest(`Method '${name}' takes ${least} arguments, got ${given}`)
+  const minCount = args.filter((each, index) => index <= last && !each.optional).length
+  if (given < minCount) throw new BadRequest(`Method '${name}' takes ${minCount} arguments, got ${given}`)
   if (given > args.length && !args.at(-1)?.rest)
     throw new BadRequest(`Method '${name}' takes at most ${args.length} arguments, got ${given}`)
 }
 
-function bindNamed(member: Member, values: Named): unknown[] {
+function bindNamed(member: Member, values: NamedArguments): unknown[] {
   const { args } = member
   // A call without arguments needs no parameter names
   if (!args && Object.keys(values).length === 0) return []
@@ -47,11 +47,11 @@ function bindNamed(member: Member, values: Named): unknown[] {
   })
 }
 
-function checkNames(member: Member, args: readonly Argument[], values: Named): void {
+function checkNames(member: Member, args: readonly Argument[], values: NamedArguments): void {
   const names = args.map((each) => each.name)
   const unknown = Object.keys(values).find((each) => !names.includes(each))
   if (unknown !== undefined) {
-    const near = nearest(unknown, names)
+    const near = findNearestName(unknown, names)
     const hint = near === undefined ? '' : `; did you mean '${near}'?`
     throw new BadRequest(`Method '${member.name}' has no argument '${unknown}'${hint}`)
   }
@@ -72,8 +72,8 @@ function checkNames(member: Member, args: readonly Argument[], values: Named): v
 export function nameArguments(
   { name: method, args }: Pick<Member, 'name' | 'args'>,
   positional: readonly unknown[],
-  named: Named,
-): Named {
+  named: NamedArguments,
+): NamedArguments {
   const restAt = args?.at(-1)?.rest ? args.length - 1 : positional.length
   const entries = positional.slice(0, restAt + 1).map((value, index): [string, unknown] => {
     const name = args?.[index]?.name
@@ -81,13 +81,13 @@ export function nameArguments(
       throw new BadRequest(
         `Argument ${index + 1} of '${method}' has no known name, so it cannot be mixed with keywords`,
       )
-    if (Object.hasOwn(named, name)) throw givenTwice(method, name)
+    if (Object.hasOwn(named, name)) throw createDuplicateArgumentError(method, name)
     return [name, index === restAt ? positional.slice(index) : value]
   })
   return { ...Object.fromEntries(entries), ...named }
 }
 
 /** Returns the error for an argument that is given twice. */
-export function givenTwice(method: string, name: string): BadRequest {
+export function createDuplicateArgumentError(method: string, name: string): BadRequest {
   return new BadRequest(`Method '${method}' got the argument '${name}' twice`)
 }

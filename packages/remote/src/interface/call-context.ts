@@ -2,12 +2,12 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import { randomUUID } from 'node:crypto'
 // Imported, because the getter of the global `performance` takes as long as reading the clock
 import { performance } from 'node:perf_hooks'
-import type { Scope } from '../common/async-scope.ts'
+import type { AsyncScope } from '../common/async-scope.ts'
 import { Cancelled, Timeout } from '../common/errors.ts'
-import { after } from '../common/timer.ts'
-import type { Draining } from './draining.ts'
-import { retire } from './instance-lifetime.ts'
-import { type Resource, release, type Store } from './session-store.ts'
+import { setLongTimeout } from '../common/timer.ts'
+import type { DrainState } from './draining.ts'
+import { retireInstance } from './instance-lifetime.ts'
+import { type Resource, releaseResources, type SessionState } from './session-store.ts'
 import type { TraceContext } from './trace-context.ts'
 
 /** The identity of a caller. */
@@ -41,10 +41,10 @@ export interface CallReply {
   readonly annotations: Record<string, unknown>
 }
 
-const NOTHING: Readonly<Record<string, unknown>> = Object.freeze({})
+const NO_ANNOTATIONS: Readonly<Record<string, unknown>> = Object.freeze({})
 
 /** Returns the error for a call that timed out before it started. */
-export function timedOutEarly(): Timeout {
+export function createEarlyTimeout(): Timeout {
   return new Timeout('The call timed out before it started')
 }
 
@@ -59,30 +59,30 @@ export class CallContext {
    * The async context that hooks set around the method. References that the method returns run in it.
    * @internal
    */
-  declare scope?: Scope
+  declare scope?: AsyncScope
   /**
    * Whether this is a one-way call. Its nested calls do not inherit {@link signal}, because its caller may
    * disconnect. @internal
    */
   declare isOneway?: true
   readonly #id: number | undefined
-  readonly #store: Store
-  readonly #draining: Draining | undefined
+  readonly #store: SessionState
+  readonly #draining: DrainState | undefined
   /** The deadline, from `performance.now()`, because the system clock may be changed meanwhile. */
-  #due: number
+  #monotonicDeadline: number
   #deadline: number | undefined
   #isAwaited = true
   #isOver = false
   #correlationId: string | undefined
   #user: User | null = null
   #controller: AbortController | null = null
-  #ending: AbortController | null = null
+  #endingController: AbortController | null = null
   #timer: NodeJS.Timeout | undefined
-  #afterwards: (() => void)[] = []
+  #releaseCallbacks: (() => void)[] = []
   #reply: CallReply | undefined
-  #reason: unknown
+  #abortReason: unknown
   /** The listeners for errors in streams that the call has returned. */
-  #listeners: ((error: unknown) => void)[] | undefined
+  #streamErrorListeners: ((error: unknown) => void)[] | undefined
 
   /** @internal */
   constructor(options: {
@@ -90,17 +90,17 @@ export class CallContext {
     caller: Caller
     /** How many more milliseconds the caller waits. Default: no limit. */
     timeLeft?: number | undefined
-    store: Store
-    draining?: Draining | undefined
+    store: SessionState
+    draining?: DrainState | undefined
     correlationId?: string | undefined
     annotations?: Readonly<Record<string, unknown>> | undefined
     trace?: TraceContext | undefined
   }) {
     this.caller = options.caller
-    this.#due =
+    this.#monotonicDeadline =
       options.timeLeft === undefined ? Number.POSITIVE_INFINITY : performance.now() + options.timeLeft
     this.#correlationId = options.correlationId
-    this.annotations = options.annotations ?? NOTHING
+    this.annotations = options.annotations ?? NO_ANNOTATIONS
     this.trace = options.trace
     this.#id = options.id
     this.#store = options.store
@@ -112,13 +112,13 @@ export class CallContext {
    * timeout, and after the reply was sent.
    */
   get deadline(): number {
-    if (this.#due === Number.POSITIVE_INFINITY) return this.#due
-    this.#deadline ??= Date.now() + Math.ceil(this.#due - performance.now())
+    if (this.#monotonicDeadline === Number.POSITIVE_INFINITY) return this.#monotonicDeadline
+    this.#deadline ??= Date.now() + Math.ceil(this.#monotonicDeadline - performance.now())
     return this.#deadline
   }
 
   /** Returns the id that the caller gave the call, if the call belongs to this session. @internal */
-  idIn(store: Store): number | undefined {
+  idIn(store: SessionState): number | undefined {
     return store === this.#store ? this.#id : undefined
   }
 
@@ -192,16 +192,16 @@ export class CallContext {
     const { values, resources, instances } = this.#store
     const [tracked, used] = [[...resources], [...instances.values()]]
     for (const each of [values, resources, instances]) each.clear()
-    void release(tracked)
-    for (const each of used) retire(each)
+    void releaseResources(tracked)
+    for (const each of used) retireInstance(each)
   }
 
   /** Aborted when the caller cancels or disconnects, or when the call times out. */
   get signal(): AbortSignal {
     if (this.#controller) return this.#controller.signal
     this.#controller = new AbortController()
-    if (this.#reason !== undefined) this.#controller.abort(this.#reason)
-    else if (this.#due !== Number.POSITIVE_INFINITY) this.#limit()
+    if (this.#abortReason !== undefined) this.#controller.abort(this.#abortReason)
+    else if (this.#monotonicDeadline !== Number.POSITIVE_INFINITY) this.#startDeadlineTimer()
     return this.#controller.signal
   }
 
@@ -212,26 +212,26 @@ export class CallContext {
   get ending(): AbortSignal {
     // Keep this separate from `signal`. A stream that obeys `signal` would otherwise stop early, and look
     // complete
-    if (this.#ending) return this.#ending.signal
-    this.#ending = new AbortController()
-    if (this.signal.aborted) this.#ending.abort(this.signal.reason)
-    else if (!this.#isOver) this.#draining?.tell(this.#ending)
-    return this.#ending.signal
+    if (this.#endingController) return this.#endingController.signal
+    this.#endingController = new AbortController()
+    if (this.signal.aborted) this.#endingController.abort(this.signal.reason)
+    else if (!this.#isOver) this.#draining?.abortOnDrain(this.#endingController)
+    return this.#endingController.signal
   }
 
-  #limit(): void {
+  #startDeadlineTimer(): void {
     const late = (): void => this.abort(new Timeout('The call timed out'))
-    this.#timer = after(this.remaining, late).unref()
+    this.#timer = setLongTimeout(this.remaining, late).unref()
   }
 
   /** The reason of {@link signal}, if the call has timed out. @internal */
   get timeout(): Timeout | null {
-    return this.#reason instanceof Timeout ? this.#reason : null
+    return this.#abortReason instanceof Timeout ? this.#abortReason : null
   }
 
   /** The number of milliseconds until the deadline; at least 0. */
   get remaining(): number {
-    const due = this.#due
+    const due = this.#monotonicDeadline
     return due === Number.POSITIVE_INFINITY ? due : Math.max(0, Math.ceil(due - performance.now()))
   }
 
@@ -240,8 +240,8 @@ export class CallContext {
    */
   checkWanted(): void {
     if (!this.#isAwaited) return
-    if (this.#reason !== undefined) throw this.#reason as Error
-    if (performance.now() >= this.#due) throw timedOutEarly()
+    if (this.#abortReason !== undefined) throw this.#abortReason as Error
+    if (performance.now() >= this.#monotonicDeadline) throw createEarlyTimeout()
   }
 
   /** Releases a resource when the session ends, unless {@link untrack} is called before. */
@@ -256,18 +256,18 @@ export class CallContext {
 
   /** Adds a listener for errors that end a stream returned by this call. @internal */
   whenStreamFails(listener: (error: unknown) => void): void {
-    this.#listeners ??= []
-    this.#listeners.push(listener)
+    this.#streamErrorListeners ??= []
+    this.#streamErrorListeners.push(listener)
   }
 
   /** Notifies the listeners that a stream returned by this call has failed. @internal */
   streamFailed(error: unknown): void {
-    for (const each of this.#listeners ?? []) each(error)
+    for (const each of this.#streamErrorListeners ?? []) each(error)
   }
 
   /** Creates a context of the same call for work that outlives its reply. @internal */
   derived(): CallContext {
-    const made = new CallContext({
+    const context = new CallContext({
       caller: this.caller,
       store: this.#store,
       draining: this.#draining,
@@ -275,41 +275,41 @@ export class CallContext {
       annotations: this.annotations,
       trace: this.trace,
     })
-    made.identify(this.#user)
-    made.#listeners = this.#listeners
-    made.answered()
-    return made
+    context.identify(this.#user)
+    context.#streamErrorListeners = this.#streamErrorListeners
+    context.answered()
+    return context
   }
 
   /** @internal */
   abort(reason: unknown = new Cancelled('The caller has cancelled the call')): void {
-    this.#reason ??= reason
+    this.#abortReason ??= reason
     clearTimeout(this.#timer)
     this.#controller?.abort(reason)
-    this.#ending?.abort(reason)
+    this.#endingController?.abort(reason)
     this.#forgetEnding()
   }
 
   #forgetEnding(): void {
-    if (this.#ending) this.#draining?.forget(this.#ending)
+    if (this.#endingController) this.#draining?.forget(this.#endingController)
   }
 
   /** Adds a callback that runs when all references returned by this call have been released. @internal */
   afterwards(done: () => void): void {
-    this.#afterwards.push(done)
+    this.#releaseCallbacks.push(done)
   }
 
   /** Removes and returns the callbacks of {@link afterwards}. The caller must run them. @internal */
   takeAfterwards(): readonly (() => void)[] {
-    const taken = this.#afterwards
-    if (taken.length > 0) this.#afterwards = []
+    const taken = this.#releaseCallbacks
+    if (taken.length > 0) this.#releaseCallbacks = []
     return taken
   }
 
   /** Removes the deadline, because the caller has its reply or wants none. @internal */
   answered(): void {
     this.#isAwaited = false
-    this.#due = Number.POSITIVE_INFINITY
+    this.#monotonicDeadline = Number.POSITIVE_INFINITY
     clearTimeout(this.#timer)
   }
 
@@ -352,12 +352,12 @@ export function outsideCalls<Result>(body: () => Result): Result {
 }
 
 /** Runs a function as part of a call. */
-export function runAs<Result>(context: CallContext, body: () => Result): Result {
+export function runInCall<Result>(context: CallContext, body: () => Result): Result {
   return storage.run(context, body)
 }
 
 /** Runs a function as part of the given call, or outside any call if `context` is undefined. */
-export function resumeAs<Result>(context: CallContext | undefined, body: () => Result): Result {
+export function restoreCall<Result>(context: CallContext | undefined, body: () => Result): Result {
   if (context === storage.getStore()) return body()
-  return context ? runAs(context, body) : outsideCalls(body)
+  return context ? runInCall(context, body) : outsideCalls(body)
 }

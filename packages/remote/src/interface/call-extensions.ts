@@ -19,14 +19,14 @@ export interface Along {
 }
 
 /** The name of the extension that carries the token. */
-export const AUTH = 'org.pycom.auth'
+export const AUTH_EXTENSION = 'org.pycom.auth'
 
 /**
  * Returns the `extensions` field of a call, or undefined if it is empty. `trace` is the correlation id;
  * `traceparent` and `tracestate` are from W3C Trace Context. `wants` is the required interface version. The
  * daemon checks it, because the first call is sent before the client knows the daemon's versions.
  */
-export function packAlong(
+export function packExtensions(
   along: Along & { readonly ahead?: number | undefined },
   token: string | undefined,
   encode: (value: unknown) => unknown,
@@ -37,5 +37,5 @@ export function packAlong(
   const correlationId = along.correlationId ?? outer?.correlationId
   if ((correlationId ?? trace ?? annotations ?? token ?? wants ?? ahead) === undefined) return undefined
   const encoded = annotations && encode(annotations)
-  return { trace: correlationId, annotations: encoded, [AUTH]: token, wants, ahead, ...trace }
+  return { trace: correlationId, annotations: encoded, [AUTH_EXTENSION]: token, wants, ahead, ...trace }
 }

@@ -84,18 +84,18 @@ export type MemberContext =
   | ClassAccessorDecoratorContext
 
 /** The functions in a property descriptor; `value` is a method. */
-type Part = 'value' | 'get' | 'set'
+type DescriptorPart = 'value' | 'get' | 'set'
 
 /** The decorators' settings for one member of one class. */
 export interface Declaration {
   readonly options: MethodOptions
   /** The functions that can be called remotely. */
-  readonly exposed: readonly Part[]
+  readonly exposed: readonly DescriptorPart[]
   /** The original method, before outer decorators replaced it. */
   readonly body?: AnyFunction | undefined
 }
 
-const PARTS: Readonly<Record<MemberContext['kind'], readonly Part[]>> = {
+const PARTS_BY_KIND: Readonly<Record<MemberContext['kind'], readonly DescriptorPart[]>> = {
   method: ['value'],
   getter: ['get'],
   setter: ['set'],
@@ -107,13 +107,13 @@ if (!('metadata' in Symbol))
   Reflect.defineProperty(Symbol, 'metadata', { value: Symbol.for('Symbol.metadata') })
 const METADATA = Reflect.get(Symbol, 'metadata') as symbol
 
-const classes = new WeakMap<object, ClassOptions>()
+const optionsByClass = new WeakMap<object, ClassOptions>()
 const membersByClass = new WeakMap<object, Map<string, Declaration>>()
 const membersByFunction = new WeakMap<AnyFunction, Declaration>()
 
 /** Records a decorator's options for a class. */
 export function declareClass({ prototype }: AnyClass, options: ClassOptions): void {
-  classes.set(prototype as object, { ...classes.get(prototype as object), ...options })
+  optionsByClass.set(prototype as object, { ...optionsByClass.get(prototype as object), ...options })
 }
 
 /** A member that a decorator is applied to. */
@@ -125,62 +125,67 @@ export interface DecoratedMember {
   readonly owner: object | undefined
   /** Empty for a field. */
   readonly functions: readonly AnyFunction[]
-  readonly parts: readonly Part[]
+  readonly parts: readonly DescriptorPart[]
 }
 
 /**
  * Reads the arguments of a decorator: `(value, context)`, or with `experimentalDecorators` `(prototype, name,
  * descriptor)`.
  */
-export function decoratedMember([first, second, descriptor]: readonly unknown[]): DecoratedMember {
+export function parseDecoratorArguments([first, second, descriptor]: readonly unknown[]): DecoratedMember {
   if (typeof second === 'object') {
     const { name, kind, metadata, private: isPrivate, static: isStatic } = second as MemberContext
-    const functions = functionsOf(typeof first === 'function' ? { value: first } : first)
-    return { name, isHidden: isPrivate || isStatic, owner: metadata, functions, parts: PARTS[kind] }
+    const functions = listFunctions(typeof first === 'function' ? { value: first } : first)
+    return { name, isHidden: isPrivate || isStatic, owner: metadata, functions, parts: PARTS_BY_KIND[kind] }
   }
   const { value, get } = (descriptor ?? {}) as PropertyDescriptor
   // An experimental decorator applies to both getter and setter, so it does not imply that callers may set
   // the attribute
-  const parts = value ? PARTS.method : get ? PARTS.getter : PARTS.setter
+  const parts = value ? PARTS_BY_KIND.method : get ? PARTS_BY_KIND.getter : PARTS_BY_KIND.setter
   const [name, isHidden] = [second as string | symbol, typeof first === 'function']
-  return { name, isHidden, owner: first as object, functions: functionsOf(descriptor), parts }
+  return { name, isHidden, owner: first as object, functions: listFunctions(descriptor), parts }
 }
 
-function functionsOf(descriptor: unknown): AnyFunction[] {
-  const { value, get, set } = (descriptor ?? {}) as Partial<Record<Part, AnyFunction>>
+function listFunctions(descriptor: unknown): AnyFunction[] {
+  const { value, get, set } = (descriptor ?? {}) as Partial<Record<DescriptorPart, AnyFunction>>
   return [value, get, set].filter((each) => typeof each === 'function')
 }
 
 /** Records a decorator's options for a member. */
 export function declareMember(member: DecoratedMember, options: MethodOptions): void {
-  note(member, { options, exposed: [] })
+  recordDeclaration(member, { options, exposed: [] })
 }
 
 /** Records a decorator's options for a member, and exposes the member. */
 export function declareExposed(member: DecoratedMember, options: MethodOptions): void {
   const { parts, functions } = member
-  note(member, { options, exposed: parts, body: parts.includes('value') ? functions[0] : undefined })
+  recordDeclaration(member, {
+    options,
+    exposed: parts,
+    body: parts.includes('value') ? functions[0] : undefined,
+  })
 }
 
-function note({ name, owner, functions }: DecoratedMember, said: Declaration): void {
-  for (const each of functions) membersByFunction.set(each, joined(membersByFunction.get(each), said))
+function recordDeclaration({ name, owner, functions }: DecoratedMember, declared: Declaration): void {
+  for (const each of functions)
+    membersByFunction.set(each, mergeDeclarations(membersByFunction.get(each), declared))
   if (!owner) return
   const members = membersByClass.get(owner) ?? new Map<string, Declaration>()
-  membersByClass.set(owner, members.set(String(name), joined(members.get(String(name)), said)))
+  membersByClass.set(owner, members.set(String(name), mergeDeclarations(members.get(String(name)), declared)))
 }
 
 /** Merges two decorators of the same member. The outer one is applied later, and takes precedence. */
-function joined(inner: Declaration | undefined, outer: Declaration): Declaration {
+function mergeDeclarations(inner: Declaration | undefined, outer: Declaration): Declaration {
   if (!inner) return outer
   return {
-    options: nearestOf([outer.options, inner.options]),
+    options: mergeOptions([outer.options, inner.options]),
     exposed: [...inner.exposed, ...outer.exposed],
     body: inner.body ?? outer.body,
   }
 }
 
 /** Returns the prototype chain, nearest first, without `Object.prototype`. */
-export function chainOf(prototype: object | null): object[] {
+export function getPrototypeChain(prototype: object | null): object[] {
   const chain: object[] = []
   for (let each = prototype; !isPlainPrototype(each); each = Object.getPrototypeOf(each) as object | null)
     chain.push(each as object)
@@ -189,15 +194,15 @@ export function chainOf(prototype: object | null): object[] {
 
 /** Returns the options of a class, including inherited ones. {@link ownClassOptions} omits those. */
 export function classOptionsOf(prototype: object | null): ClassOptions {
-  return nearestOf(chainOf(prototype).map(ownClassOptions))
+  return mergeOptions(getPrototypeChain(prototype).map(ownClassOptions))
 }
 
 export function ownClassOptions(prototype: object): ClassOptions {
-  return classes.get(prototype) ?? {}
+  return optionsByClass.get(prototype) ?? {}
 }
 
 /** Returns a class's own declaration of a member, ignoring inherited ones. */
-export function declarationIn(prototype: object, name: string): Declaration | undefined {
+export function getOwnDeclaration(prototype: object, name: string): Declaration | undefined {
   const own: unknown = Object.getOwnPropertyDescriptor(prototype, 'constructor')?.value
   const metadata: unknown = Object.getOwnPropertyDescriptor(Object(own), METADATA)?.value
   const known = (membersByClass.get(Object(metadata) as object) ?? membersByClass.get(prototype))?.get(name)
@@ -205,22 +210,22 @@ export function declarationIn(prototype: object, name: string): Declaration | un
   const { value, get, set } = Object.getOwnPropertyDescriptor(prototype, name) ?? {}
   return [value as AnyFunction, get as AnyFunction, set as AnyFunction]
     .map((each) => membersByFunction.get(each))
-    .reduce((all, each) => (each ? joined(all, each) : all), undefined)
+    .reduce((all, each) => (each ? mergeDeclarations(all, each) : all), undefined)
 }
 
 /**
  * Merges a method's options, nearest first. The schemas of the arguments and of the result are inherited
  * separately.
  */
-export function methodOptionsOf(said: readonly MethodOptions[]): MethodOptions {
-  const schemas = said.flatMap(({ schema }) => schema ?? [])
-  const options = nearestOf(said)
-  return schemas.length > 1 ? { ...options, schema: nearestOf(schemas) } : options
+export function mergeMethodOptions(declared: readonly MethodOptions[]): MethodOptions {
+  const schemas = declared.flatMap(({ schema }) => schema ?? [])
+  const options = mergeOptions(declared)
+  return schemas.length > 1 ? { ...options, schema: mergeOptions(schemas) } : options
 }
 
 /** Merges options, taking for each the first value that is neither `undefined` nor null. */
-export function nearestOf<Options extends object>(said: readonly Options[]): Options {
-  const all = said.flatMap((each) =>
+export function mergeOptions<Options extends object>(declared: readonly Options[]): Options {
+  const all = declared.flatMap((each) =>
     Object.entries(each).filter(([, value]) => value !== undefined && value !== null),
   )
   return Object.fromEntries(all.reverse()) as Options

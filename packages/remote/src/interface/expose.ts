@@ -1,33 +1,40 @@
 import { ConfigurationError } from '../common/errors.ts'
 import { warnOfOption } from '../common/option-warning.ts'
 import { isPlainPrototype } from '../common/realms.ts'
-import { nearest } from '../common/suggestions.ts'
+import { findNearestName } from '../common/suggestions.ts'
 import {
   type AnyClass,
   type AnyFunction,
   type BehaviorOptions,
-  chainOf,
   type Decorated,
   declareClass,
   declareExposed,
   declareMember,
-  decoratedMember,
+  getPrototypeChain,
   type InterfaceOptions,
   type MemberContext,
   type MethodOptions,
-  methodOptionsOf,
+  mergeMethodOptions,
+  parseDecoratorArguments,
 } from './declarations.ts'
-import { attribute, callable, type Member, type Members, membersIn, type NamedOptions } from './members.ts'
+import {
+  collectMembers,
+  createAttributeMember,
+  createMethodMember,
+  type Member,
+  type Members,
+  type NamedOptions,
+} from './members.ts'
 
-const described = new WeakMap<object, Members>()
-const exposed = new WeakMap<object, Members>()
+const membersByPrototype = new WeakMap<object, Members>()
+const exposedMembers = new WeakMap<object, Members>()
 /** The members of provided objects, if the option `methods` names them. */
-const provided = new WeakMap<object, Members>()
+const providedMembers = new WeakMap<object, Members>()
 /** The options that were passed to {@link expose} for each object. */
 const exposedOptions = new WeakMap<object, NamedOptions>()
 
 /** Names that would change how JavaScript treats a proxy, or that this package uses itself. */
-const RESERVED = new Set(['then', 'constructor', 'introspect', '__proto__', 'prototype', 'toJSON'])
+const RESERVED_NAMES = new Set(['then', 'constructor', 'introspect', '__proto__', 'prototype', 'toJSON'])
 
 /** NestJS calls these methods of every provider that has them, so a proxy must not seem to have them. */
 export const LIFECYCLE_HOOKS: ReadonlySet<string> = new Set([
@@ -39,12 +46,16 @@ export const LIFECYCLE_HOOKS: ReadonlySet<string> = new Set([
 ])
 
 /** Python's special methods, except those that Pyro's protocol or JavaScript itself uses. */
-const SPECIAL = /^__(?!(?:proto|getattr|setattr|class)__$)[a-z][a-z\d_]*__$/
+const PYTHON_SPECIAL_METHOD = /^__(?!(?:proto|getattr|setattr|class)__$)[a-z][a-z\d_]*__$/
 /** The special methods that Python's syntax calls on a Pyro proxy. A plain object exposes them by default. */
 const CONTAINER_METHODS = new Set(['__len__', '__getitem__', '__setitem__', '__delitem__', '__iter__'])
 
 function checkName(name: string | symbol): string {
-  if (typeof name !== 'string' || (/^[_#]/.test(name) && !SPECIAL.test(name)) || RESERVED.has(name))
+  if (
+    typeof name !== 'string' ||
+    (/^[_#]/.test(name) && !PYTHON_SPECIAL_METHOD.test(name)) ||
+    RESERVED_NAMES.has(name)
+  )
     throw new ConfigurationError(`The member ${String(name)} cannot be exposed`)
   if (LIFECYCLE_HOOKS.has(name))
     warnOfOption(
@@ -74,14 +85,14 @@ export function method(value: Decorated, context: MemberContext): void
 export function method(prototype: object, name: string | symbol, descriptor: PropertyDescriptor): void
 export function method(options: MethodOptions): MemberDecorator & ExperimentalDecorator
 export function method(...args: unknown[]): (MemberDecorator & ExperimentalDecorator) | undefined {
-  if (args[1] === undefined) return decorator(args[0] as MethodOptions)
-  return void decorator({})(...args)
+  if (args[1] === undefined) return createMemberDecorator(args[0] as MethodOptions)
+  return void createMemberDecorator({})(...args)
 }
 
 /** Returns a decorator that exposes a member. */
-export function decorator(options: MethodOptions): (...args: unknown[]) => void {
+export function createMemberDecorator(options: MethodOptions): (...args: unknown[]) => void {
   return (...args) => {
-    const member = decoratedMember(args)
+    const member = parseDecoratorArguments(args)
     if (member.isHidden) throw new ConfigurationError(`The member ${String(member.name)} cannot be exposed`)
     checkName(member.name)
     // Without type checking, the decorator may be applied to a field, which has no value until an instance is
@@ -98,7 +109,7 @@ export function decorator(options: MethodOptions): (...args: unknown[]) => void 
 export function idempotent(value: AnyFunction, context: ClassMethodDecoratorContext): void
 export function idempotent(prototype: object, name: string | symbol, descriptor: PropertyDescriptor): void
 export function idempotent(...args: unknown[]): void {
-  const member = decoratedMember(args)
+  const member = parseDecoratorArguments(args)
   if (!member.isHidden) declareMember(member, { idempotent: true })
 }
 
@@ -107,7 +118,7 @@ export function idempotent(...args: unknown[]): void {
  * usual. They are also passed to the function, because the caller may ignore them.
  */
 export function callback(onError: (error: unknown) => void): MemberDecorator & ExperimentalDecorator {
-  return decorator({ onError })
+  return createMemberDecorator({ onError })
 }
 
 /**
@@ -119,7 +130,7 @@ export function provides(
   name: string,
   options: InterfaceOptions = {},
 ): (value: AnyClass, context?: ClassDecoratorContext) => void {
-  return (value) => declareClass(value, { ...options, name: interfaceName(name) })
+  return (value) => declareClass(value, { ...options, name: checkInterfaceName(name) })
 }
 
 /** Declares how instances of a class and its subclasses are created: `@behavior({ instance: 'session' })`. */
@@ -139,7 +150,7 @@ export function isInterfaceName(name: string): boolean {
  *
  * @throws {@link ConfigurationError}
  */
-export function interfaceName(name: unknown): string {
+export function checkInterfaceName(name: unknown): string {
   if (typeof name !== 'string' || !isInterfaceName(name))
     throw new ConfigurationError(`${JSON.stringify(name)} is not a valid interface name`)
   return name
@@ -147,8 +158,8 @@ export function interfaceName(name: unknown): string {
 
 /** Returns the members that the decorators of a class and its base classes expose. */
 export function membersOfClass(prototype: object): Members {
-  const known = described.get(prototype) ?? membersIn(prototype, {})
-  described.set(prototype, known)
+  const known = membersByPrototype.get(prototype) ?? collectMembers(prototype, {})
+  membersByPrototype.set(prototype, known)
   return known
 }
 
@@ -158,10 +169,10 @@ export function membersOfClass(prototype: object): Members {
  *
  * @throws {@link ConfigurationError} for a name that the class does not have.
  */
-export function membersNamed(Class: AnyClass, methods: NamedOptions): Members {
+export function getNamedMembers(Class: AnyClass, methods: NamedOptions): Members {
   const prototype = (Class.prototype ?? {}) as object
   checkNamed(Class.name || 'The class', prototype, Object.keys(methods))
-  return membersIn(prototype, methods)
+  return collectMembers(prototype, methods)
 }
 
 /**
@@ -169,18 +180,18 @@ export function membersNamed(Class: AnyClass, methods: NamedOptions): Members {
  * because all its functions are exposed anyway.
  */
 function checkNamed(where: string, object: object, names: readonly string[]): void {
-  const known = names.length === 0 ? [] : namesIn(object)
+  const known = names.length === 0 ? [] : listPropertyNames(object)
   const missing = names.find((each) => !known.includes(where === '' ? each : checkName(each)))
   if (missing === undefined) return
-  const near = nearest(missing, known)
+  const near = findNearestName(missing, known)
   const hint = near === undefined ? '' : `; did you mean '${near}'?`
   const text = `${where || 'The object'} has no method '${missing}', which the option methods names${hint}`
   if (where !== '') throw new ConfigurationError(text)
   warnOfOption(text)
 }
 
-function namesIn(object: object): string[] {
-  return [object, ...chainOf(Object.getPrototypeOf(object) as object | null)].flatMap((each) =>
+function listPropertyNames(object: object): string[] {
+  return [object, ...getPrototypeChain(Object.getPrototypeOf(object) as object | null)].flatMap((each) =>
     Object.getOwnPropertyNames(each).filter((name) => name !== 'constructor'),
   )
 }
@@ -199,8 +210,8 @@ export type ObjectOptions<T extends object = object> = { [Name in keyof T]?: Met
  */
 export function expose<T extends object>(object: T, methods: ObjectOptions<T> = {}): T {
   const before = exposedOptions.get(object) ?? {}
-  const options = { ...before, ...withDetails(methods as NamedOptions, before) }
-  exposed.set(object, membersSaid(object, options))
+  const options = { ...before, ...inheritOptions(methods as NamedOptions, before) }
+  exposedMembers.set(object, collectObjectMembers(object, options))
   exposedOptions.set(object, options)
   return object
 }
@@ -210,8 +221,8 @@ export function expose<T extends object>(object: T, methods: ObjectOptions<T> = 
  * provide from the same object are not included. Options that {@link expose} set for the same members still
  * apply.
  */
-export function membersProvided(object: object, methods: NamedOptions): Members {
-  return membersSaid(object, withDetails(methods, exposedOptions.get(object) ?? {}))
+export function getProvidedMembers(object: object, methods: NamedOptions): Members {
+  return collectObjectMembers(object, inheritOptions(methods, exposedOptions.get(object) ?? {}))
 }
 
 /**
@@ -220,32 +231,33 @@ export function membersProvided(object: object, methods: NamedOptions): Members 
  * another.
  */
 export function exposeProvided(object: object, members: Members): void {
-  const before = provided.get(object) ?? members
-  provided.set(object, new Map([...members].filter(([name]) => before.has(name))))
+  const before = providedMembers.get(object) ?? members
+  providedMembers.set(object, new Map([...members].filter(([name]) => before.has(name))))
 }
 
 /** Merges each member's options with its earlier options. */
-function withDetails(methods: NamedOptions, before: NamedOptions): NamedOptions {
-  const all = Object.entries(methods).map(([name, said]): [string, MethodOptions] => [
+function inheritOptions(methods: NamedOptions, before: NamedOptions): NamedOptions {
+  const all = Object.entries(methods).map(([name, declared]): [string, MethodOptions] => [
     name,
-    methodOptionsOf([said ?? {}, (Object.hasOwn(before, name) && before[name]) || {}]),
+    mergeMethodOptions([declared ?? {}, (Object.hasOwn(before, name) && before[name]) || {}]),
   ])
   return Object.fromEntries(all)
 }
 
-function membersSaid(object: object, options: NamedOptions): Members {
+function collectObjectMembers(object: object, options: NamedOptions): Members {
   const names = Object.keys(options)
   const isPlain = isPlainPrototype(Object.getPrototypeOf(object) as object | null)
-  checkNamed(isPlain ? '' : nameOf(object) || 'The object', object, names)
+  checkNamed(isPlain ? '' : getClassName(object) || 'The object', object, names)
   const isNamed = !isPlain && names.some((each) => !Object.hasOwn(object, each))
-  const members = new Map(membersIn(Object.getPrototypeOf(object) as object | null, options))
+  const members = new Map(collectMembers(Object.getPrototypeOf(object) as object | null, options))
   for (const [name, value] of Object.entries(object)) {
     const given = Object.hasOwn(options, name) ? options[name] : undefined
-    const made = given || !isNamed ? ownMember(name, value, given) : null
+    const member = given || !isNamed ? createOwnMember(name, value, given) : null
     const hasSetter = Object.getOwnPropertyDescriptor(object, name)?.set !== undefined
-    if (made) members.set(name, given?.settable && hasSetter ? attribute(name, given, true) : made)
+    if (member)
+      members.set(name, given?.settable && hasSetter ? createAttributeMember(name, given, true) : member)
   }
-  if (members.size === 0) throw nothingIn(object)
+  if (members.size === 0) throw createNothingExposedError(object)
   return members
 }
 
@@ -253,21 +265,23 @@ function membersSaid(object: object, options: NamedOptions): Members {
  * Creates the member for an own property. Functions can be called; other values can be read if the options
  * name them.
  */
-function ownMember(name: string, value: unknown, given: MethodOptions | undefined): Member | null {
-  if (name.startsWith('_') && !(given ? SPECIAL.test(name) : CONTAINER_METHODS.has(name))) return null
-  if (typeof value === 'function') return callable(checkName(name), value as AnyFunction, given ?? {})
-  return given && value !== undefined && value !== null ? attribute(name, given) : null
+function createOwnMember(name: string, value: unknown, given: MethodOptions | undefined): Member | null {
+  if (name.startsWith('_') && !(given ? PYTHON_SPECIAL_METHOD.test(name) : CONTAINER_METHODS.has(name)))
+    return null
+  if (typeof value === 'function')
+    return createMethodMember(checkName(name), value as AnyFunction, given ?? {})
+  return given && value !== undefined && value !== null ? createAttributeMember(name, given) : null
 }
 
 /** Returns the name of an object's class, or an empty string for a plain object. */
-function nameOf(object: object): string {
+function getClassName(object: object): string {
   if (isPlainPrototype(Object.getPrototypeOf(object) as object | null)) return ''
   return (object.constructor as { name?: string } | undefined)?.name ?? ''
 }
 
 /** Returns the error for an object that exposes nothing. */
-function nothingIn(object: object): ConfigurationError {
-  const name = nameOf(object)
+function createNothingExposedError(object: object): ConfigurationError {
+  const name = getClassName(object)
   return new ConfigurationError(
     name === ''
       ? 'The object has no functions to expose'
@@ -277,12 +291,12 @@ function nothingIn(object: object): ConfigurationError {
 
 /** Returns the members of an object that can be used remotely, or null if it exposes none. */
 export function membersOf(object: object): Members | null {
-  return provided.get(object) ?? membersExposed(object)
+  return providedMembers.get(object) ?? getExposedMembers(object)
 }
 
 /** Like {@link membersOf}, but ignores the members that only interfaces provide. */
-export function membersExposed(object: object): Members | null {
-  const own = exposed.get(object)
+export function getExposedMembers(object: object): Members | null {
+  const own = exposedMembers.get(object)
   if (own) return own
   const prototype = Object.getPrototypeOf(object) as object | null
   if (prototype === null || isPlainPrototype(prototype) || Array.isArray(object)) return null

@@ -1,28 +1,28 @@
-import { disposeOf } from './dispose.ts'
+import { disposeInstance } from './dispose.ts'
 
 /** A call that reports when all references that it returned have been released. */
-interface Ending {
+interface ReleaseNotifier {
   afterwards(done: () => void): void
 }
 
-interface Uses {
+interface Usage {
   count: number
   /** Whether the instance gets no new calls. */
-  retired: boolean
+  isRetired: boolean
 }
 
 /** The use counts of disposable instances. Other instances need no counting. */
-const uses = new WeakMap<object, Uses>()
+const usageByInstance = new WeakMap<object, Usage>()
 
 /** Keeps an instance alive for a call, and for the streams and objects that the call returns. */
-export function use(instance: object, call: Ending): void {
+export function retainInstance(instance: object, call: ReleaseNotifier): void {
   if (!(Symbol.dispose in instance || Symbol.asyncDispose in instance)) return
-  const known = uses.get(instance) ?? { count: 0, retired: false }
-  uses.set(instance, known)
+  const known = usageByInstance.get(instance) ?? { count: 0, isRetired: false }
+  usageByInstance.set(instance, known)
   known.count++
   call.afterwards(() => {
     known.count--
-    if (known.retired && known.count === 0) dispose(instance)
+    if (known.isRetired && known.count === 0) dispose(instance)
   })
 }
 
@@ -30,17 +30,17 @@ export function use(instance: object, call: Ending): void {
  * Disposes of an instance as soon as it is unused. If it is still being created, the calls that wait for it
  * run first.
  */
-export function retire(instance: object): void {
+export function retireInstance(instance: object): void {
   if (instance instanceof Promise) {
-    instance.then(retire, () => undefined)
+    instance.then(retireInstance, () => undefined)
     return
   }
-  const known = uses.get(instance)
-  if (known) known.retired = true
+  const known = usageByInstance.get(instance)
+  if (known) known.isRetired = true
   if (!known || known.count === 0) dispose(instance)
 }
 
 /** Ignores errors, because there is no caller to report them to. */
 function dispose(instance: object): void {
-  void disposeOf(instance).catch(() => undefined)
+  void disposeInstance(instance).catch(() => undefined)
 }

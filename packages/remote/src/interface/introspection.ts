@@ -1,7 +1,7 @@
 import type { JsonSchema, ValueDescription } from './json-schema.ts'
 import type { Member, Members } from './members.ts'
 import type { Argument } from './signature.ts'
-import { describeValues, optionalArguments } from './value-description.ts'
+import { describeValues, findOptionalArguments } from './value-description.ts'
 
 /** The description of an interface that `introspect` returns. */
 export interface Introspection {
@@ -39,7 +39,7 @@ export interface MethodDescription {
  * schemas.
  */
 export async function describeMembers(name: string, members: Members): Promise<Introspection> {
-  for (const each of [...members.values()].flatMap(optionalArguments))
+  for (const each of [...members.values()].flatMap(findOptionalArguments))
     if (typeof each !== 'boolean') await each
   const methods = [...members.values()].filter((each) => each.kind === 'method')
   const attributes = [...members.values()].filter((each) => each.kind === 'attribute')
@@ -56,7 +56,7 @@ export async function describeMembers(name: string, members: Members): Promise<I
 function describeMethod(method: Member): MethodDescription {
   // ZeroJSON 1.0 clients derive the order from the two lists, so a schema can make only trailing arguments
   // optional
-  const last = optionalArguments(method).findLastIndex((each) => each !== true)
+  const last = findOptionalArguments(method).findLastIndex((each) => each !== true)
   const args = (method.args ?? []).map((each, index) => (index > last ? { ...each, optional: true } : each))
   const rest = args.find((each) => each.rest)?.name
   const required = args.filter((each) => !each.optional).map((each) => each.name)

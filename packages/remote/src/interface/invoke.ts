@@ -1,5 +1,5 @@
 import { BadRequest, MethodNotFound } from '../common/errors.ts'
-import { nearest } from '../common/suggestions.ts'
+import { findNearestName } from '../common/suggestions.ts'
 import { bindArguments } from './binding.ts'
 import { currentOrNone } from './call-context.ts'
 import type { Member, Members } from './members.ts'
@@ -16,21 +16,26 @@ export function findMember(members: Members, name: string, where: string): Membe
   const plain = name[0] === '.' || name[0] === '=' ? name.slice(1) : name
   const member = members.get(plain)
   const wants = plain === name ? 'method' : 'attribute'
-  if (!member) throw notFound(members, plain, wants, where)
-  if (member.kind !== wants) throw misused(member, where)
+  if (!member) throw createNotFoundError(members, plain, wants, where)
+  if (member.kind !== wants) throw createMisuseError(member, where)
   if (name.startsWith('=') && !member.settable) throw new BadRequest(`Attribute '${plain}' cannot be set`)
   return member
 }
 
-function notFound(members: Members, name: string, kind: Member['kind'], where: string): MethodNotFound {
-  const near = nearest(name, members.keys())
+function createNotFoundError(
+  members: Members,
+  name: string,
+  kind: Member['kind'],
+  where: string,
+): MethodNotFound {
+  const near = findNearestName(name, members.keys())
   const hint = near === undefined || near === name ? '' : `; did you mean '${near}'?`
   const what = kind === 'method' ? 'Method' : 'Attribute'
   return new MethodNotFound(`${what} '${name}' not found in ${where}${hint}`)
 }
 
 /** Returns the error for a method that was awaited without parentheses, or an attribute that was called. */
-function misused({ name, kind }: Member, where: string): MethodNotFound {
+function createMisuseError({ name, kind }: Member, where: string): MethodNotFound {
   const how =
     kind === 'method' ? `a method: call it, as ${name}()` : 'an attribute: await it without calling it'
   return new MethodNotFound(`'${name}' of ${where} is ${how}`)
@@ -43,11 +48,11 @@ export function invokeMember(target: object, member: Member, name: string, args:
   const body = Reflect.get(target, member.name) as (...values: unknown[]) => unknown
   const values = member.raw ? [args] : bindArguments(member, args)
   if (!member.schema && !member.onError) return Reflect.apply(body, target, values)
-  return checked(member, values, (list) => Reflect.apply(body, target, list))
+  return invokeWithChecks(member, values, (list) => Reflect.apply(body, target, list))
 }
 
 /** Calls a method that has schemas or an `onError` listener. */
-async function checked(
+async function invokeWithChecks(
   member: Member,
   values: readonly unknown[],
   call: (values: readonly unknown[]) => unknown,

@@ -12,36 +12,36 @@ export interface ValueDescription {
 const isObject = (value: unknown): value is JsonSchema => typeof value === 'object' && value !== null
 
 /** Formats a schema for display, roughly as a TypeScript type. */
-export function typeText(schema: unknown): string {
+export function formatType(schema: unknown): string {
   if (!isObject(schema)) return 'unknown'
   const { const: constant, enum: values, anyOf, oneOf, type } = schema
   if (constant !== undefined) return JSON.stringify(constant)
   if (Array.isArray(values)) return values.map((each) => JSON.stringify(each)).join(' | ')
-  const either = [anyOf, oneOf].find(Array.isArray)
-  if (either) return either.map(typeText).join(' | ')
-  if (Array.isArray(type)) return type.map((each) => typeText({ ...schema, type: each })).join(' | ')
-  if (type === 'array') return arrayText(schema.items)
-  if (type === 'object') return objectText(schema)
+  const alternatives = [anyOf, oneOf].find(Array.isArray)
+  if (alternatives) return alternatives.map(formatType).join(' | ')
+  if (Array.isArray(type)) return type.map((each) => formatType({ ...schema, type: each })).join(' | ')
+  if (type === 'array') return formatArrayType(schema.items)
+  if (type === 'object') return formatObjectType(schema)
   if (type === 'integer') return 'number'
   return typeof type === 'string' ? type : 'unknown'
 }
 
-function arrayText(items: unknown): string {
-  const text = typeText(items)
+function formatArrayType(items: unknown): string {
+  const text = formatType(items)
   return text.includes(' | ') ? `(${text})[]` : `${text}[]`
 }
 
-function objectText({ properties, required }: JsonSchema): string {
+function formatObjectType({ properties, required }: JsonSchema): string {
   if (!isObject(properties)) return 'object'
   const fields = Object.entries(properties).map(([name, each]) => {
     const isOptional = !(Array.isArray(required) && required.includes(name))
-    return `${name}${isOptional ? '?' : ''}: ${typeText(each)}`
+    return `${name}${isOptional ? '?' : ''}: ${formatType(each)}`
   })
   return fields.length === 0 ? '{}' : `{ ${fields.join('; ')} }`
 }
 
 /** Whether a schema accepts only strings. */
-export function isText(schema: unknown): boolean {
+export function isStringSchema(schema: unknown): boolean {
   if (!isObject(schema)) return false
   const { type, enum: values, const: constant } = schema
   const all = Array.isArray(values) ? values : [constant]
@@ -51,8 +51,8 @@ export function isText(schema: unknown): boolean {
 /** Returns the JSON types that a schema names, with `integer` as `number`. */
 export function typesOf(schema: unknown): string[] {
   if (!isObject(schema)) return []
-  const either = [schema.anyOf, schema.oneOf].find(Array.isArray)
-  if (either) return either.flatMap(typesOf)
+  const alternatives = [schema.anyOf, schema.oneOf].find(Array.isArray)
+  if (alternatives) return alternatives.flatMap(typesOf)
   const types = [schema.type].flat().filter((each) => typeof each === 'string')
   return types.map((each) => (each === 'integer' ? 'number' : each))
 }
@@ -60,24 +60,24 @@ export function typesOf(schema: unknown): string[] {
 /** Returns the schema of an array's items, or undefined if there is none. */
 export function itemsOf(schema: unknown): unknown {
   if (!isObject(schema)) return undefined
-  const either = [schema.anyOf, schema.oneOf].find(Array.isArray) ?? []
-  return schema.items ?? either.map(itemsOf).find((each) => each !== undefined)
+  const alternatives = [schema.anyOf, schema.oneOf].find(Array.isArray) ?? []
+  return schema.items ?? alternatives.map(itemsOf).find((each) => each !== undefined)
 }
 
 /** The maximum number of references that are resolved in one schema, which may be recursive. */
 const MAX_REFERENCES = 100
 
 /** Resolves the references in those parts of a schema that {@link typesOf} and {@link itemsOf} read. */
-export function dereferenced(whole: unknown): unknown {
+export function resolveReferences(whole: unknown): unknown {
   let left = MAX_REFERENCES
   const resolve = (schema: unknown, outer: unknown): unknown => {
     if (!isObject(schema)) return schema
     const root = '$id' in schema ? schema : outer
     const { $ref, anyOf, oneOf, items } = schema
     if (typeof $ref === 'string')
-      return left-- > 0 ? resolve(pointerOf($ref)?.reduce(fieldOf, root), root) : undefined
-    const either = [anyOf, oneOf].find(Array.isArray)
-    return { ...schema, anyOf: either?.map((each) => resolve(each, root)), items: resolve(items, root) }
+      return left-- > 0 ? resolve(parsePointer($ref)?.reduce(fieldOf, root), root) : undefined
+    const alternatives = [anyOf, oneOf].find(Array.isArray)
+    return { ...schema, anyOf: alternatives?.map((each) => resolve(each, root)), items: resolve(items, root) }
   }
   return resolve(whole, whole)
 }
@@ -90,13 +90,13 @@ export function fieldOf(object: unknown, name: string): unknown {
 /**
  * Splits a `$ref` such as `#/$defs/Item` into keys. Returns undefined if it points outside its own schema.
  */
-export function pointerOf(reference: string): string[] | undefined {
+export function parsePointer(reference: string): string[] | undefined {
   const [first, ...keys] = reference.split('/')
   if (first !== '#') return undefined
-  return keys.map((each) => percentDecoded(each).replaceAll('~1', '/').replaceAll('~0', '~'))
+  return keys.map((each) => percentDecode(each).replaceAll('~1', '/').replaceAll('~0', '~'))
 }
 
-function percentDecoded(text: string): string {
+function percentDecode(text: string): string {
   try {
     return decodeURIComponent(text)
   } catch {

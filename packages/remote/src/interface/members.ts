@@ -1,12 +1,12 @@
 import {
   type AnyFunction,
-  chainOf,
-  declarationIn,
+  getOwnDeclaration,
+  getPrototypeChain,
   type MethodOptions,
-  methodOptionsOf,
+  mergeMethodOptions,
 } from './declarations.ts'
 import type { MethodSchema } from './schema.ts'
-import { type Argument, argumentsOf, declaredArguments } from './signature.ts'
+import { type Argument, parseDeclaredArguments, readFunctionArguments } from './signature.ts'
 
 /** A method or attribute that can be used remotely. */
 export interface Member {
@@ -36,49 +36,59 @@ export type NamedOptions = Readonly<Record<string, MethodOptions>>
 /**
  * Returns the members of instances with this prototype: those that decorators expose, and those in `named`.
  */
-export function membersIn(prototype: object | null, named: NamedOptions): Members {
-  const chain = chainOf(prototype)
+export function collectMembers(prototype: object | null, named: NamedOptions): Members {
+  const chain = getPrototypeChain(prototype)
   const members = new Map<string, Member>()
   for (const name of new Set(chain.flatMap((each) => Object.getOwnPropertyNames(each)))) {
-    const made = memberIn(chain, name, Object.hasOwn(named, name) ? named[name] : undefined)
-    if (made) members.set(name, made)
+    const member = resolveMember(chain, name, Object.hasOwn(named, name) ? named[name] : undefined)
+    if (member) members.set(name, member)
   }
   return members
 }
 
-function memberIn(chain: readonly object[], name: string, given?: MethodOptions): Member | null {
+function resolveMember(chain: readonly object[], name: string, given?: MethodOptions): Member | null {
   const at = chain.findIndex((each) => Object.hasOwn(each, name))
-  const said = chain.map((each) => declarationIn(each, name))
-  const exposing = said.find((each) => each && each.exposed.length > 0)
+  const declared = chain.map((each) => getOwnDeclaration(each, name))
+  const exposing = declared.find((each) => each && each.exposed.length > 0)
   if (!exposing && !given) return null
   const { value, get, set } = Object.getOwnPropertyDescriptor(chain[at] ?? {}, name) ?? {}
-  const options = [given ?? {}, ...said.map((each) => each?.options ?? {})]
-  if (typeof value === 'function') return overriding(name, said[at]?.body ?? value, options, at)
+  const options = [given ?? {}, ...declared.map((each) => each?.options ?? {})]
+  if (typeof value === 'function')
+    return createOverridingMethod(name, declared[at]?.body ?? value, options, at)
   if (!get && !set) return null
-  const all = methodOptionsOf(options)
-  return attribute(name, all, set !== undefined && (all.settable ?? exposing?.exposed.includes('set')))
+  const all = mergeMethodOptions(options)
+  return createAttributeMember(
+    name,
+    all,
+    set !== undefined && (all.settable ?? exposing?.exposed.includes('set')),
+  )
 }
 
 /**
  * Creates a method that may override another one. If it takes more arguments than an inherited `args` option
  * declares, that option is ignored. `at` is the position of the method's class in the prototype chain.
  */
-function overriding(name: string, body: AnyFunction, said: readonly MethodOptions[], at: number): Member {
-  const { args, ...options } = methodOptionsOf(said)
-  const isInherited = said.slice(0, at + 2).every((each) => each.args === undefined)
-  const isLonger = isInherited && (argumentsOf(body)?.length ?? 0) > (args?.length ?? 0)
-  return callable(name, body, args === undefined || isLonger ? options : { ...options, args })
+function createOverridingMethod(
+  name: string,
+  body: AnyFunction,
+  declared: readonly MethodOptions[],
+  at: number,
+): Member {
+  const { args, ...options } = mergeMethodOptions(declared)
+  const isInherited = declared.slice(0, at + 2).every((each) => each.args === undefined)
+  const isLonger = isInherited && (readFunctionArguments(body)?.length ?? 0) > (args?.length ?? 0)
+  return createMethodMember(name, body, args === undefined || isLonger ? options : { ...options, args })
 }
 
 /** Creates the member for a method. */
-export function callable(name: string, body: AnyFunction, options: MethodOptions): Member {
+export function createMethodMember(name: string, body: AnyFunction, options: MethodOptions): Member {
   return {
     name,
     kind: 'method',
     settable: false,
     idempotent: options.idempotent === true,
     oneway: options.oneway === true,
-    args: options.args ? declaredArguments(options.args) : argumentsOf(body),
+    args: options.args ? parseDeclaredArguments(options.args) : readFunctionArguments(body),
     strict: options.args !== undefined,
     results: options.results ?? [],
     attachments: options.attachments ?? [null, null],
@@ -90,6 +100,15 @@ export function callable(name: string, body: AnyFunction, options: MethodOptions
 }
 
 /** Creates the member for an attribute. */
-export function attribute(name: string, options: MethodOptions, settable: boolean = false): Member {
-  return { ...callable(name, () => undefined, options), kind: 'attribute', settable, idempotent: true }
+export function createAttributeMember(
+  name: string,
+  options: MethodOptions,
+  settable: boolean = false,
+): Member {
+  return {
+    ...createMethodMember(name, () => undefined, options),
+    kind: 'attribute',
+    settable,
+    idempotent: true,
+  }
 }

@@ -18,12 +18,16 @@ const INTEGER = /^-?\d{1,4300}$/
  * Converts, in place, the values in `holder` that the issues refer to, relative to `path`. Returns whether
  * any were converted.
  */
-export function revive(holder: object, path: readonly PropertyKey[], issues: readonly Issue[]): boolean {
+export function reviveValues(
+  holder: object,
+  path: readonly PropertyKey[],
+  issues: readonly Issue[],
+): boolean {
   let isChanged = false
   for (const { path: own = [], expected, errors } of issues) {
     const keys = [...path, ...own.map((each) => (typeof each === 'object' ? each.key : each))]
     const inner = Array.isArray(errors) ? (errors.flat() as Issue[]) : []
-    if (convertAt(holder, keys, expected) || revive(holder, keys, inner)) isChanged = true
+    if (convertAt(holder, keys, expected) || reviveValues(holder, keys, inner)) isChanged = true
   }
   return isChanged
 }
@@ -41,12 +45,12 @@ function convertAt(
 }
 
 function convert(value: unknown, type: string): Date | bigint | undefined {
-  if (type === 'date' && typeof value === 'string') return dateOf(value)
+  if (type === 'date' && typeof value === 'string') return parseDate(value)
   const isInteger = typeof value === 'string' ? INTEGER.test(value) : Number.isSafeInteger(value)
   return type === 'bigint' && isInteger ? BigInt(value as string | number) : undefined
 }
 
-function dateOf(text: string): Date | undefined {
+function parseDate(text: string): Date | undefined {
   const [, day] = ISO_DATE.exec(text) ?? []
   const date = new Date(text)
   // `Date` accepts February 30 as a day in March

@@ -1,8 +1,8 @@
 import { BadRequest, RemoteError } from '../common/errors.ts'
 import { warnOfOption } from '../common/option-warning.ts'
-import { limited } from '../common/waiting.ts'
-import { type Mark, withMarks, withoutMarks } from '../protocol/python-types.ts'
-import { revive } from './revival.ts'
+import { withTimeout } from '../common/waiting.ts'
+import { type MarkPath, removeMarks, restoreMarks } from '../protocol/python-types.ts'
+import { reviveValues } from './revival.ts'
 import type { Argument } from './signature.ts'
 
 /** The part of Standard Schema (version 1) that is needed to validate a value. */
@@ -83,21 +83,24 @@ export async function checkArguments(
     const schema = index < args.length ? args[index] : rest
     if (!schema) continue
     let result = await schema['~standard'].validate(checked[index])
-    if (result.issues && revive(checked, [index], result.issues))
+    if (result.issues && reviveValues(checked, [index], result.issues))
       result = await schema['~standard'].validate(checked[index])
     const missing = values[index] === undefined ? method.args?.[index] : undefined
     if (!result.issues) {
       if (index < values.length || result.value !== undefined) checked[index] = result.value
     } else if (index >= args.length && !method.strict) warnOfRest(method)
     else if (!missing?.optional) {
-      issues.push(...result.issues.map((each) => issueOf([index, ...keysOf(each)], each)))
+      issues.push(...result.issues.map((each) => toIssue([index, ...getIssuePath(each)], each)))
       if (missing) hint ||= `; it requires argument '${missing.name}'`
     }
   }
   if (issues.length === 0) return checked
-  throw new BadRequest(`Method '${method.name}' does not take these arguments: ${textOf(issues)}${hint}`, {
-    data: { issues },
-  })
+  throw new BadRequest(
+    `Method '${method.name}' does not take these arguments: ${formatIssues(issues)}${hint}`,
+    {
+      data: { issues },
+    },
+  )
 }
 
 /**
@@ -110,7 +113,7 @@ function warnOfRest({ name, args }: Signature): void {
   )
 }
 
-const omittable = new WeakMap<Schema, boolean | Promise<void>>()
+const acceptsMissingCache = new WeakMap<Schema, boolean | Promise<void>>()
 
 /** After this time, a schema that has not validated `undefined` counts as refusing it. */
 const PROBE_TIMEOUT_MS = 1000
@@ -120,16 +123,16 @@ const PROBE_TIMEOUT_MS = 1000
  * that is asynchronous, this returns a promise until the result is known.
  */
 export function acceptsMissing(schema: Schema): boolean | Promise<void> {
-  if (!omittable.has(schema)) omittable.set(schema, probe(schema))
-  return omittable.get(schema) ?? false
+  if (!acceptsMissingCache.has(schema)) acceptsMissingCache.set(schema, probeMissing(schema))
+  return acceptsMissingCache.get(schema) ?? false
 }
 
-function probe(schema: Schema): boolean | Promise<void> {
+function probeMissing(schema: Schema): boolean | Promise<void> {
   try {
     const accepts = validateMissing(schema)
     if (typeof accepts === 'boolean') return accepts
-    const inTime = limited(accepts, PROBE_TIMEOUT_MS, undefined).catch(() => false)
-    return inTime.then((answer) => void omittable.set(schema, answer))
+    const inTime = withTimeout(accepts, PROBE_TIMEOUT_MS, undefined).catch(() => false)
+    return inTime.then((answer) => void acceptsMissingCache.set(schema, answer))
   } catch {
     return false
   }
@@ -159,23 +162,23 @@ export async function checkResult(
   value: unknown,
 ): Promise<unknown> {
   if (!schema) return value
-  const marks: Mark[] = []
-  const result = await schema['~standard'].validate(withoutMarks(value, marks))
-  if (!result.issues) return withMarks(result.value, marks)
-  const issues = result.issues.map((each) => issueOf(keysOf(each), each))
-  throw new RemoteError(`Method '${method}' returned an invalid result: ${textOf(issues)}`, {
+  const marks: MarkPath[] = []
+  const result = await schema['~standard'].validate(removeMarks(value, marks))
+  if (!result.issues) return restoreMarks(result.value, marks)
+  const issues = result.issues.map((each) => toIssue(getIssuePath(each), each))
+  throw new RemoteError(`Method '${method}' returned an invalid result: ${formatIssues(issues)}`, {
     data: { issues },
   })
 }
 
-function keysOf({ path = [] }: SchemaIssue): PropertyKey[] {
+function getIssuePath({ path = [] }: SchemaIssue): PropertyKey[] {
   return path.map((each) => (typeof each === 'object' ? each.key : each))
 }
 
-function issueOf(path: readonly PropertyKey[], { message }: SchemaIssue): Issue {
+function toIssue(path: readonly PropertyKey[], { message }: SchemaIssue): Issue {
   return { path: path.map(String).join('.'), message }
 }
 
-function textOf(issues: readonly Issue[]): string {
+function formatIssues(issues: readonly Issue[]): string {
   return issues.map(({ path, message }) => (path === '' ? message : `${path}: ${message}`)).join('; ')
 }

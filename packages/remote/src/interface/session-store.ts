@@ -6,19 +6,19 @@ export type Resource = Disposable | AsyncDisposable | { close(): unknown }
  * The state of a session: values that methods have stored, resources to release with it, and class instances
  * by interface.
  */
-export interface Store {
+export interface SessionState {
   readonly values: Map<string, unknown>
   readonly resources: Set<Resource>
   readonly instances: Map<string, object>
 }
 
 /** Creates the empty state of a new session. */
-export function newStore(): Store {
+export function createSessionState(): SessionState {
   return { values: new Map(), resources: new Set(), instances: new Map() }
 }
 
 /** Releases tracked resources. If one fails, the others are still released. */
-export async function release(resources: Iterable<Resource>): Promise<void> {
+export async function releaseResources(resources: Iterable<Resource>): Promise<void> {
   for (const each of resources) {
     try {
       if (Symbol.asyncDispose in each) await each[Symbol.asyncDispose]()

@@ -1,4 +1,4 @@
-import { type Token, Tokens } from '../common/source-tokens.ts'
+import { type Token, Tokenizer } from '../common/source-tokens.ts'
 
 /** An argument of a method. */
 export interface Argument {
@@ -11,7 +11,7 @@ export interface Argument {
 type AnyFunction = (...args: never) => unknown
 
 /** Parses declarations such as `'symbol', 'currency?', '...tags'`. */
-export function declaredArguments(names: readonly string[]): Argument[] {
+export function parseDeclaredArguments(names: readonly string[]): Argument[] {
   return names.map((each, index) => {
     const name = each.replace(/\?$/, '')
     const isRest = name.startsWith('...') && index === names.length - 1
@@ -23,19 +23,19 @@ export function declaredArguments(names: readonly string[]): Argument[] {
  * Reads the parameters from a function's source. Returns null if that is impossible, as for a native or bound
  * function.
  */
-export function argumentsOf(method: AnyFunction): Argument[] | null {
+export function readFunctionArguments(method: AnyFunction): Argument[] | null {
   const source = Function.prototype.toString.call(method)
   if (/\{\s*\[native code\]\s*\}\s*$/.test(source)) return null
-  const tokens = new Tokens(source)
+  const tokens = new Tokenizer(source)
   let [before, token] = [tokens.next(), tokens.next()]
   if (before?.text === 'async' && token?.kind === 'name') [before, token] = [token, tokens.next()]
   // One parameter without parentheses
   if (before?.kind === 'name' && token?.text === '=') return [{ name: before.text, optional: false }]
-  return parametersIn(tokens, [before, token])
+  return parseParameters(tokens, [before, token])
 }
 
 /** Parses the parameter list. It skips a computed method name, which may contain parentheses, too. */
-function parametersIn(tokens: Tokens, first: readonly (Token | null)[]): Argument[] | null {
+function parseParameters(tokens: Tokenizer, first: readonly (Token | null)[]): Argument[] | null {
   const rest = [...first]
   const next = (): Token | null => (rest.length > 0 ? (rest.shift() ?? null) : tokens.next())
   const parameters: Token[][] = [[]]
@@ -43,7 +43,7 @@ function parametersIn(tokens: Tokens, first: readonly (Token | null)[]): Argumen
   for (let token = next(); token !== null; token = next()) {
     const text = token.kind === 'sign' ? token.text : ''
     if (isInside && depth === 1 && text === ')')
-      return parameters.filter((each) => each.length > 0).map(argumentIn)
+      return parameters.filter((each) => each.length > 0).map(parseParameter)
     if (isInside && depth === 1 && text === ',') parameters.push([])
     else if (isInside) parameters.at(-1)?.push(depth === 1 ? token : { kind: 'value', text: '' })
     if (text === '(' && depth === 0) isInside = true
@@ -56,7 +56,7 @@ function parametersIn(tokens: Tokens, first: readonly (Token | null)[]): Argumen
 /**
  * Parses one parameter. Tokens inside brackets have no text here, so an equals sign means a default value.
  */
-function argumentIn(tokens: readonly Token[], index: number): Argument {
+function parseParameter(tokens: readonly Token[], index: number): Argument {
   const isRest = tokens[0]?.text === '.'
   const target = tokens[isRest ? 3 : 0]
   const name = target?.kind === 'name' ? target.text : `arg${index}`

@@ -1,4 +1,4 @@
-import { dereferenced, isText, itemsOf, typesOf } from './json-schema.ts'
+import { isStringSchema, itemsOf, resolveReferences, typesOf } from './json-schema.ts'
 
 /**
  * Parses a string from a query, a form or a command line as JSON, or returns it unchanged if it is not JSON.
@@ -7,16 +7,16 @@ import { dereferenced, isText, itemsOf, typesOf } from './json-schema.ts'
  *
  * @param schema - The JSON Schema of the value, if the method has one.
  */
-export function textValue(text: string, schema?: unknown): unknown {
-  return convert(text, dereferenced(schema))
+export function parseTextValue(text: string, schema?: unknown): unknown {
+  return convert(text, resolveReferences(schema))
 }
 
 function convert(text: string, type: unknown): unknown {
-  if (isText(type)) return text
-  const value = parsed(text)
+  if (isStringSchema(type)) return text
+  const value = tryParseJson(text)
   if (value === undefined) return text
   const types = typesOf(type)
-  if (typeof value === 'number') return isExact(text, value, types) ? value : text
+  if (typeof value === 'number') return isExactNumber(text, value, types) ? value : text
   return types.includes('string') && !types.includes(typeOf(value)) ? text : value
 }
 
@@ -24,8 +24,8 @@ function convert(text: string, type: unknown): unknown {
  * Parses the values of a name that may be repeated. The result is an array if there are several values, or if
  * the schema expects an array.
  */
-export function textValues(texts: readonly string[], schema?: unknown): unknown {
-  const type = dereferenced(schema)
+export function parseTextValues(texts: readonly string[], schema?: unknown): unknown {
+  const type = resolveReferences(schema)
   const [first = '', ...others] = texts
   const list = (): unknown[] => texts.map((each) => convert(each, itemsOf(type)))
   if (others.length > 0) return list()
@@ -36,10 +36,10 @@ export function textValues(texts: readonly string[], schema?: unknown): unknown 
 
 /** Whether a string is valid JSON, and so could stand for another value. */
 export function isAmbiguous(text: string): boolean {
-  return parsed(text) !== undefined
+  return tryParseJson(text) !== undefined
 }
 
-function parsed(text: string): unknown {
+function tryParseJson(text: string): unknown {
   try {
     return JSON.parse(text)
   } catch {
@@ -47,7 +47,7 @@ function parsed(text: string): unknown {
   }
 }
 
-function isExact(text: string, value: number, types: readonly string[]): boolean {
+function isExactNumber(text: string, value: number, types: readonly string[]): boolean {
   if (types.includes('string') && !types.includes('number')) return false
   const keepsDigits = Number.isFinite(value) && (!/^-?\d+$/.test(text) || Number.isSafeInteger(value))
   return keepsDigits && (types.includes('number') || String(value) === text)

@@ -8,15 +8,15 @@ import type { Header } from '../protocol/messages.ts'
 
 /** Captures the version, the trace and parent ids, the flags, and any suffix of a later version. */
 const TRACEPARENT = /^(?!ff)([\da-f]{2})-((?!0{32})[\da-f]{32}-(?!0{16})[\da-f]{16})-([\da-f]{2})(-.*)?$/
-const SAMPLED = 1
+const SAMPLED_FLAG = 1
 
 /** The limits of a forwarded `tracestate`, in characters and in entries. */
-const LONGEST_STATE = 512
-const MOST_ENTRIES = 32
+const MAX_STATE_LENGTH = 512
+const MAX_STATE_ENTRIES = 32
 /** Longer entries are removed first. */
-const LONG_ENTRY = 128
+const LONG_ENTRY_LENGTH = 128
 /** A longer `tracestate` is ignored. Node.js does not accept such a header either. */
-const ABSURD = 16 * 1024
+const MAX_HEADER_LENGTH = 16 * 1024
 /** The limits of W3C Baggage. */
 const MAX_BAGGAGE_BYTES = 8192
 const MAX_BAGGAGE_ENTRIES = 180
@@ -25,51 +25,52 @@ const MAX_BAGGAGE_ENTRIES = 180
  * Reads the trace from a call's extensions or a request's headers. Returns undefined if there is no valid
  * one.
  */
-export function traceIn({ traceparent, tracestate, baggage }: Header): TraceContext | undefined {
-  const parent = typeof traceparent === 'string' ? parentOf(traceparent) : undefined
+export function readTraceContext({ traceparent, tracestate, baggage }: Header): TraceContext | undefined {
+  const parent = typeof traceparent === 'string' ? normalizeTraceparent(traceparent) : undefined
   if (parent === undefined) return undefined
-  const state = typeof tracestate === 'string' && tracestate.length <= ABSURD ? shortened(tracestate) : ''
-  const entries = typeof baggage === 'string' ? baggageOf(baggage) : ''
+  const state =
+    typeof tracestate === 'string' && tracestate.length <= MAX_HEADER_LENGTH ? truncateState(tracestate) : ''
+  const entries = typeof baggage === 'string' ? truncateBaggage(baggage) : ''
   return { traceparent: parent, ...(state && { tracestate: state }), ...(entries && { baggage: entries }) }
 }
 
 /** Keeps the first entries that fit. Entries that are invalid in an HTTP header are left out. */
-function baggageOf(text: string): string {
+function truncateBaggage(text: string): string {
   const end = text.length > MAX_BAGGAGE_BYTES ? text.lastIndexOf(',', MAX_BAGGAGE_BYTES) : text.length
   const entries = text.slice(0, Math.max(0, end)).split(',', MAX_BAGGAGE_ENTRIES)
   return entries.filter((each) => /^[\t -~]+$/.test(each)).join()
 }
 
-function parentOf(text: string): string | undefined {
+function normalizeTraceparent(text: string): string | undefined {
   const [, version, ids, flags = '', more] = TRACEPARENT.exec(text) ?? []
   if (version === '00') return more === undefined ? text : undefined
-  return version && `00-${ids}-0${Number.parseInt(flags, 16) & SAMPLED}`
+  return version && `00-${ids}-0${Number.parseInt(flags, 16) & SAMPLED_FLAG}`
 }
 
 /** Shortens a `tracestate` to as many whole entries as fit. The first entries are the newest. */
-function shortened(state: string): string {
+function truncateState(state: string): string {
   const entries = state.split(',')
-  if (state.length <= LONGEST_STATE && entries.length <= MOST_ENTRIES) return state
+  if (state.length <= MAX_STATE_LENGTH && entries.length <= MAX_STATE_ENTRIES) return state
   const given = entries.map((each) => each.trim()).filter((each) => each !== '')
-  return fitting(withoutLong(given)).join()
+  return takeFittingEntries(dropLongEntries(given)).join()
 }
 
 /** Removes long entries, starting from the end, until the others fit. */
-function withoutLong(entries: readonly string[]): string[] {
-  let over = entries.join().length - LONGEST_STATE
+function dropLongEntries(entries: readonly string[]): string[] {
+  let excess = entries.join().length - MAX_STATE_LENGTH
   const kept = entries.toReversed().filter((each) => {
-    const stays = over <= 0 || each.length <= LONG_ENTRY
-    if (!stays) over -= each.length + 1
+    const stays = excess <= 0 || each.length <= LONG_ENTRY_LENGTH
+    if (!stays) excess -= each.length + 1
     return stays
   })
   return kept.reverse()
 }
 
-function fitting(entries: readonly string[]): string[] {
+function takeFittingEntries(entries: readonly string[]): string[] {
   let end = -1
-  return entries.slice(0, MOST_ENTRIES).filter((each) => {
+  return entries.slice(0, MAX_STATE_ENTRIES).filter((each) => {
     end += each.length + 1
-    return end <= LONGEST_STATE
+    return end <= MAX_STATE_LENGTH
   })
 }
 

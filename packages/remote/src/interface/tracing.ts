@@ -38,31 +38,31 @@ export interface ServeEvent {
   error?: unknown
 }
 
-const calling: TracingChannel<unknown, CallEvent> = tracingChannel('czmq:remote:call')
-const serving: TracingChannel<unknown, ServeEvent> = tracingChannel('czmq:remote:serve')
+const callChannel: TracingChannel<unknown, CallEvent> = tracingChannel('czmq:remote:call')
+const serveChannel: TracingChannel<unknown, ServeEvent> = tracingChannel('czmq:remote:serve')
 
 /** Whether outgoing calls have tracing subscribers. */
 export function isCallingTraced(): boolean {
-  return calling.hasSubscribers
+  return callChannel.hasSubscribers
 }
 
 /** Whether incoming calls have tracing subscribers. */
 export function isServingTraced(): boolean {
-  return serving.hasSubscribers
+  return serveChannel.hasSubscribers
 }
 
 /** Makes an outgoing call, and publishes its event. */
 export function traceCall(event: CallEvent, send: () => Promise<unknown>): Promise<unknown> {
-  return calling.tracePromise(send, event)
+  return callChannel.tracePromise(send, event)
 }
 
 /** Executes an incoming call, and publishes its event if there are subscribers. */
 export function traceServing(
-  about: { interface: string | null; method: string; args: Arguments; context: CallContext },
-  carryOut: () => unknown,
+  invocation: { interface: string | null; method: string; args: Arguments; context: CallContext },
+  execute: () => unknown,
 ): unknown {
-  if (!serving.hasSubscribers) return carryOut()
-  const { interface: name, method, args, context } = about
+  if (!serveChannel.hasSubscribers) return execute()
+  const { interface: name, method, args, context } = invocation
   const event: ServeEvent = { interface: name, method, args, context, trace: context.trace }
-  return serving.tracePromise(async () => carryOut(), event)
+  return serveChannel.tracePromise(async () => execute(), event)
 }

@@ -4,12 +4,12 @@ import type { JsonSchema, ValueDescription } from './json-schema.ts'
 import type { Member } from './members.ts'
 import { acceptsMissing, restSchemaOf, type Schema } from './schema.ts'
 
-const described = new WeakMap<Member, ValueDescription>()
-const ANYTHING: JsonSchema = {}
-const TARGET = { target: 'draft-2020-12' }
+const descriptionCache = new WeakMap<Member, ValueDescription>()
+const ANY_SCHEMA: JsonSchema = {}
+const JSON_SCHEMA_TARGET = { target: 'draft-2020-12' }
 
 /** The schemas of types that JSON lacks, as they are written over HTTP. The keys are zod's type names. */
-const SPELLINGS: ReadonlyMap<unknown, JsonSchema> = new Map([
+const STRING_FORMATS: ReadonlyMap<unknown, JsonSchema> = new Map([
   ['date', { type: 'string', format: 'date-time' }],
   ['bigint', { type: 'string', pattern: '^-?\\d+$' }],
 ])
@@ -26,7 +26,7 @@ const LIBRARY_OPTIONS: ReadonlyMap<unknown, object> = new Map([
     {
       unrepresentable: 'any',
       override: ({ zodSchema, jsonSchema }: ZodPart) =>
-        Object.assign(jsonSchema, SPELLINGS.get(zodSchema._zod.def.type)),
+        Object.assign(jsonSchema, STRING_FORMATS.get(zodSchema._zod.def.type)),
     },
   ],
 ])
@@ -35,7 +35,7 @@ const LIBRARY_OPTIONS: ReadonlyMap<unknown, object> = new Map([
  * Returns for each argument whether a caller may omit it, or a promise while its schema is still being
  * probed.
  */
-export function optionalArguments({ args, schema }: Member): (boolean | Promise<void>)[] {
+export function findOptionalArguments({ args, schema }: Member): (boolean | Promise<void>)[] {
   return (args ?? []).map(({ optional }, index) => {
     const own = schema?.args?.[index]
     return optional || (own ? acceptsMissing(own) : false)
@@ -49,37 +49,41 @@ export function optionalArguments({ args, schema }: Member): (boolean | Promise<
 export function describeValues(member: Member): ValueDescription | null {
   const { schema, args } = member
   if (!schema || !args) return null
-  const known = described.get(member)
+  const known = descriptionCache.get(member)
   if (known) return known
   const properties = args.map(({ name, rest }, index): [string, JsonSchema] => {
-    if (rest) return [name, listOf(jsonOf(restSchemaOf(member, schema), 'input', name))]
-    return [name, jsonOf(schema.args?.[index], 'input', name) ?? ANYTHING]
+    if (rest) return [name, createArraySchema(toJsonSchema(restSchemaOf(member, schema), 'input', name))]
+    return [name, toJsonSchema(schema.args?.[index], 'input', name) ?? ANY_SCHEMA]
   })
-  const optional = optionalArguments(member)
-  const made = {
+  const optional = findOptionalArguments(member)
+  const description = {
     arguments: {
       type: 'object',
       properties: Object.fromEntries(properties),
       required: args.filter((_, index) => optional[index] !== true).map((each) => each.name),
       additionalProperties: false,
     },
-    result: jsonOf(schema.result, 'output', 'result'),
+    result: toJsonSchema(schema.result, 'output', 'result'),
   }
-  described.set(member, made)
-  return made
+  descriptionCache.set(member, description)
+  return description
 }
 
-function listOf(items: JsonSchema | null): JsonSchema {
-  return { type: 'array', items: items ?? ANYTHING }
+function createArraySchema(items: JsonSchema | null): JsonSchema {
+  return { type: 'array', items: items ?? ANY_SCHEMA }
 }
 
 /**
  * Converts a schema to JSON Schema. Returns null if the library throws because JSON Schema cannot express it.
  */
-function jsonOf(schema: Schema | null | undefined, end: 'input' | 'output', name: string): JsonSchema | null {
+function toJsonSchema(
+  schema: Schema | null | undefined,
+  end: 'input' | 'output',
+  name: string,
+): JsonSchema | null {
   try {
     const libraryOptions = LIBRARY_OPTIONS.get(schema?.['~standard'].vendor)
-    const options = libraryOptions ? { ...TARGET, libraryOptions } : TARGET
+    const options = libraryOptions ? { ...JSON_SCHEMA_TARGET, libraryOptions } : JSON_SCHEMA_TARGET
     const { $schema: _, ...json } = schema?.['~standard'].jsonSchema?.[end](options) ?? { $schema: null }
     if (Object.keys(json).length === 0) return null
     // An `$id` makes the schema's references relative to its own root

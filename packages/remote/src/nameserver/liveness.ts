@@ -1,4 +1,4 @@
-import { type NetworkScope, resolve } from '../transport/network-scope.ts'
+import { type NetworkScope, resolveEndpoint } from '../transport/network-scope.ts'
 import { probe } from '../transport/probe.ts'
 
 /** Milliseconds after which a service that has not answered is taken to be alive. */
@@ -18,7 +18,7 @@ export async function hasGone(addresses: readonly string[], asker: NetworkScope)
 async function isRefused(address: string, asker: NetworkScope): Promise<boolean> {
   // A relative path means something else in this process
   if (/^ipc:\/\/[^/]/.test(address)) return false
-  const codes = await Promise.all((await resolve(address, asker)).map(codeOf))
+  const codes = await Promise.all((await resolveEndpoint(address, asker)).map(codeOf))
   // A name may have an address of IPv6, although the machine has no IPv6
   const usable = codes.filter((each) => each !== 'EADDRNOTAVAIL' && each !== 'EAFNOSUPPORT')
   return usable.length > 0 && usable.every((each) => each === 'ECONNREFUSED')

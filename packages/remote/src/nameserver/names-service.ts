@@ -1,8 +1,8 @@
 import { AccessDenied, BadRequest, NameTaken, ServiceNotFound } from '../common/errors.ts'
-import { nearest } from '../common/suggestions.ts'
+import { findNearestName } from '../common/suggestions.ts'
 import { current } from '../interface/call-context.ts'
 import { method } from '../interface/expose.ts'
-import type { Asker, NameAction, Rules } from '../server/rules.ts'
+import type { NameAction, RuleSubject, Rules } from '../server/rules.ts'
 import {
   LEASE,
   LONGEST_LEASE,
@@ -127,7 +127,7 @@ export class NamesService implements Answering {
     return {}
   }
 
-  #demand(action: NameAction, names: readonly string[], asker: Asker): void {
+  #demand(action: NameAction, names: readonly string[], asker: RuleSubject): void {
     const refused = names.find((each) => !this.#rules.allows(action, each, asker))
     if (refused !== undefined) throw new AccessDenied(`The caller may not ${action} ${refused}`)
   }
@@ -142,12 +142,12 @@ export class NamesService implements Answering {
    * The records that match, without what somebody may not know of: services, and interfaces of them. Rules are asked only about
    * records that match. These have to match again without the hidden interfaces.
    */
-  #shown(asker: Asker, records: readonly NameRecord[], matches: Matches): NameRecord[] {
+  #shown(asker: RuleSubject, records: readonly NameRecord[], matches: Matches): NameRecord[] {
     const found = records.filter(matches)
-    return this.#rules.given ? this.#allowed(asker, found).filter(matches) : found
+    return this.#rules.hasRules ? this.#allowed(asker, found).filter(matches) : found
   }
 
-  #allowed(asker: Asker, records: readonly NameRecord[]): NameRecord[] {
+  #allowed(asker: RuleSubject, records: readonly NameRecord[]): NameRecord[] {
     const mayKnow = (name: string): boolean => this.#rules.allows('lookup', name, asker)
     return records.flatMap((record) => {
       if (!mayKnow(record.service)) return []
@@ -201,7 +201,7 @@ export class NamesService implements Answering {
   }
 
   /** Who asks; where callers have keys, nobody without one. */
-  #whoAsks(): Asker {
+  #whoAsks(): RuleSubject {
     const { caller, user } = current()
     if (this.#hasKeys && caller.key === null) throw new AccessDenied('The caller has no key')
     return { key: caller.key, user }
@@ -224,11 +224,11 @@ export class NamesService implements Answering {
   }
 
   /** What is another's only those change who may manage it: without rules nobody. */
-  #isOwn({ service, key }: NameRecord, asker: Asker): boolean {
-    return key === asker.key || (this.#rules.given && this.#rules.allows('manage', service, asker))
+  #isOwn({ service, key }: NameRecord, asker: RuleSubject): boolean {
+    return key === asker.key || (this.#rules.hasRules && this.#rules.allows('manage', service, asker))
   }
 
-  #demandOwn(record: NameRecord, asker: Asker): void {
+  #demandOwn(record: NameRecord, asker: RuleSubject): void {
     if (!this.#isOwn(record, asker))
       throw new AccessDenied(
         `The service ${record.service} was registered with another key. Use that key, or allow 'manage' in the nameserver's rules`,
@@ -250,7 +250,7 @@ export class NamesService implements Answering {
       this.#shown(asker, this.#registry.named(each), () => true).some(
         ({ interfaces, service }) => interfaces.includes(each) || service === each,
       )
-    return nearest(nameText('name', name), this.#registry.names(), mayKnow) ?? null
+    return findNearestName(nameText('name', name), this.#registry.names(), mayKnow) ?? null
   }
 
   @method({ args: ['filter?'], idempotent: true })

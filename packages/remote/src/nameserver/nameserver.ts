@@ -1,16 +1,16 @@
 import type { Beacon } from 'czmq'
-import { DISCOVERY } from '../client/context-options.ts'
+import { DISCOVERY_OPTIONS } from '../client/context-options.ts'
 import { ConfigurationError } from '../common/errors.ts'
 import { checkFactory, FROM_FACTORY } from '../common/factory.ts'
-import { checkOptions, either, FLAG, OBJECT, type OptionNames, TEXTS } from '../common/options.ts'
-import { knowsClients } from '../server/certificate-users.ts'
+import { checkOptions, either, FLAG, OBJECT, type OptionSchema, TEXTS } from '../common/options.ts'
+import { hasClientCertificates } from '../server/certificate-users.ts'
 import { Daemon } from '../server/daemon.ts'
 import { DAEMON_OPTIONS, type DaemonOptions } from '../server/daemon-options.ts'
-import { withPortOf } from '../server/registration.ts'
-import { checkDenied, type NameAction, type RuleOptions, Rules } from '../server/rules.ts'
+import { resolveWildcardPort } from '../server/registration.ts'
+import { checkDeniedKeys, type NameAction, type RuleOptions, Rules } from '../server/rules.ts'
 import { NAMESERVER } from '../services/nameserver-api.ts'
 import { resolveKeys } from '../transport/address-key.ts'
-import { checkForms, publicKeyOf, splitKey } from '../transport/curve.ts'
+import { checkAddressSyntax, loadPublicKey, splitKey } from '../transport/curve.ts'
 import { announce, type DiscoveryOptions } from '../transport/discovery.ts'
 import { scopeOf } from '../transport/network-scope.ts'
 import { NamesService } from './names-service.ts'
@@ -33,11 +33,11 @@ export interface NameserverOptions
   announce?: boolean | DiscoveryOptions
 }
 
-const OPTIONS: OptionNames<NameserverOptions> = {
+const OPTIONS: OptionSchema<NameserverOptions> = {
   ...DAEMON_OPTIONS,
   store: OBJECT,
   peers: TEXTS,
-  announce: either(FLAG, DISCOVERY),
+  announce: either(FLAG, DISCOVERY_OPTIONS),
 }
 const ACTIONS: readonly NameAction[] = ['register', 'lookup', 'manage']
 
@@ -88,10 +88,10 @@ export class Nameserver {
       const options = checkOptions('A nameserver', given, OPTIONS)
       const { store: _, rules: __, otherwise: ___, announce: ____, peers: named = [], ...others } = options
       const peers = resolveKeys(named)
-      checkForms('peers', peers)
+      checkAddressSyntax('peers', peers)
       const rules = new Rules(options, ACTIONS)
-      checkDenied(options.rules, options.certificate)
-      if (options.rules?.some(({ users, roles }) => users ?? roles) && !knowsClients(options))
+      checkDeniedKeys(options.rules, options.certificate)
+      if (options.rules?.some(({ users, roles }) => users ?? roles) && !hasClientCertificates(options))
         throw new ConfigurationError(
           'Rules with users or roles need the option clients: a nameserver identifies users only by their certificates',
         )
@@ -147,5 +147,9 @@ async function announced(addresses: readonly string[], options: NameserverOption
   if (how === undefined || how === false) return null
   const address = [advertise].flat().find((each) => each.startsWith('tcp://'))
   if (address === undefined) throw new ConfigurationError('Only a TCP address can be announced')
-  return announce(withPortOf(addresses, address), await publicKeyOf(certificate), how === true ? {} : how)
+  return announce(
+    resolveWildcardPort(addresses, address),
+    await loadPublicKey(certificate),
+    how === true ? {} : how,
+  )
 }

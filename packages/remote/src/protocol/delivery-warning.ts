@@ -1,18 +1,18 @@
-import { textOf } from './error-codec.ts'
+import { safeToString } from './error-codec.ts'
 
 /**
  * The minimum time between two warnings from one source, so that neither an outage nor a peer can fill the
  * log.
  */
-const INTERVAL = 60_000
+const WARNING_INTERVAL_MS = 60_000
 /** The maximum length of a reason, which a peer may have written. */
-const LONGEST_REASON = 200
+const MAX_REASON_LENGTH = 200
 
 const warnedAt = new WeakMap<object, number>()
 
 /** Formats an error as one short line for a log. */
-export function quotedReason(reason: unknown): string {
-  return JSON.stringify(textOf(reason).slice(0, LONGEST_REASON))
+export function quoteReason(reason: unknown): string {
+  return JSON.stringify(safeToString(reason).slice(0, MAX_REASON_LENGTH))
 }
 
 /**
@@ -21,10 +21,10 @@ export function quotedReason(reason: unknown): string {
  */
 export function warnOfDelivery(source: object, text: string, reason: unknown): void {
   const now = performance.now()
-  if (now < (warnedAt.get(source) ?? Number.NEGATIVE_INFINITY) + INTERVAL) return
+  if (now < (warnedAt.get(source) ?? Number.NEGATIVE_INFINITY) + WARNING_INTERVAL_MS) return
   warnedAt.set(source, now)
   const detail = 'Further failures are not reported for a minute.'
-  process.emitWarning(`${text}: ${quotedReason(reason)}`, { type: 'DeliveryWarning', detail })
+  process.emitWarning(`${text}: ${quoteReason(reason)}`, { type: 'DeliveryWarning', detail })
 }
 
 /** Calls {@link warnOfDelivery} for a one-way call. */

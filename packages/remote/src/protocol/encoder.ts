@@ -1,16 +1,16 @@
 import { types } from 'node:util'
 import { TooLarge } from '../common/errors.ts'
-import { isError, isPlainPrototype, isUrl, viewName } from '../common/realms.ts'
-import { mayBeIndex, sparseObject } from '../common/sparse-object.ts'
-import { textOf } from './error-codec.ts'
-import { fieldsOfError } from './error-fields.ts'
-import { MOST_ATTACHMENTS } from './messages.ts'
+import { getViewName, isError, isPlainPrototype, isUrl } from '../common/realms.ts'
+import { createSparseObject, mayBeIndex } from '../common/sparse-object.ts'
+import { safeToString } from './error-codec.ts'
+import { sanitizeErrorFields } from './error-fields.ts'
+import { MAX_ATTACHMENTS } from './messages.ts'
 import { Float, Tuple } from './python-types.ts'
 import { framesOf, Sealed } from './sealed.ts'
-import { codecFor, DEEPEST, describeForbidden, isForbidden, type References } from './type-codecs.ts'
+import { codecFor, describeForbidden, isForbidden, MAX_VALUE_DEPTH, type References } from './type-codecs.ts'
 
 type Json = unknown
-const tagged = (tag: string, v?: unknown): Json => (v === undefined ? { $: tag } : { $: tag, v })
+const withTag = (tag: string, v?: unknown): Json => (v === undefined ? { $: tag } : { $: tag, v })
 
 /** Encodes the values of one message as JSON. Binary data is put into separate frames. */
 export class Encoder {
@@ -26,7 +26,7 @@ export class Encoder {
     try {
       return this.encode(value)
     } catch {
-      return textOf(value)
+      return safeToString(value)
     }
   }
 
@@ -37,32 +37,36 @@ export class Encoder {
       case 'boolean':
         return value
       case 'number':
-        return Number.isFinite(value) && !Object.is(value, -0) ? value : tagged('number', numberText(value))
+        return Number.isFinite(value) && !Object.is(value, -0)
+          ? value
+          : withTag('number', formatNumber(value))
       case 'undefined':
-        return tagged('undefined')
+        return withTag('undefined')
       case 'bigint':
-        return tagged('bigint', String(value))
+        return withTag('bigint', String(value))
       case 'symbol':
         throw new TypeError('A symbol cannot be sent')
       case 'object':
       case 'function':
-        return value === null ? null : this.#object(value, depth + 1)
+        return value === null ? null : this.#encodeObject(value, depth + 1)
     }
   }
 
-  #object(value: object, depth: number): Json {
-    if (depth > DEEPEST)
-      throw new TypeError(`A value that is circular, or has more than ${DEEPEST} levels, cannot be sent`)
-    if (Array.isArray(value)) return this.#array(value, depth)
+  #encodeObject(value: object, depth: number): Json {
+    if (depth > MAX_VALUE_DEPTH)
+      throw new TypeError(
+        `A value that is circular, or has more than ${MAX_VALUE_DEPTH} levels, cannot be sent`,
+      )
+    if (Array.isArray(value)) return this.#encodeArray(value, depth)
     const prototype = Object.getPrototypeOf(value) as object | null
-    if (isPlainPrototype(prototype)) return this.#plain(value, depth)
+    if (isPlainPrototype(prototype)) return this.#encodePlainObject(value, depth)
     const codec = codecFor(prototype as object)
-    if (codec) return tagged('type', [codec.name, this.encode(codec.encode(value), depth)])
-    return this.#known(value, depth) ?? this.#reference(value)
+    if (codec) return withTag('type', [codec.name, this.encode(codec.encode(value), depth)])
+    return this.#encodeBuiltIn(value, depth) ?? this.#encodeReference(value)
   }
 
   /** Encodes an array. An array that is already plain JSON is not copied, unless it has a `toJSON` method. */
-  #array(values: readonly unknown[], depth: number): Json {
+  #encodeArray(values: readonly unknown[], depth: number): Json {
     let result: Json[] | null = 'toJSON' in values ? [] : null
     for (let index = 0; index < values.length; index++) {
       const value = values[index]
@@ -73,9 +77,9 @@ export class Encoder {
     return result ?? values
   }
 
-  #plain(value: object, depth: number): Json {
+  #encodePlainObject(value: object, depth: number): Json {
     const reference = this.#references.send(value)
-    if (reference !== undefined) return tagged('ref', reference)
+    if (reference !== undefined) return withTag('ref', reference)
     const source = value as Record<string, unknown>
     let result: Record<string, Json> | null = null
     const keys = Object.keys(source)
@@ -85,36 +89,36 @@ export class Encoder {
       const json = this.encode(before, depth)
       // Index keys are enumerated first, so it is enough to check the first key
       if (result === null && json !== before)
-        result = mayBeIndex(keys[0]) ? Object.assign(sparseObject(), source) : { ...source }
+        result = mayBeIndex(keys[0]) ? Object.assign(createSparseObject(), source) : { ...source }
       if (result) result[key] = json
     }
     result ??= source
-    return '$' in result ? tagged('object', result) : result
+    return '$' in result ? withTag('object', result) : result
   }
 
-  #known(value: object, depth: number): Json | undefined {
-    if (ArrayBuffer.isView(value) || types.isArrayBuffer(value)) return this.#binary(value)
-    if (types.isDate(value)) return tagged('date', Number.isNaN(value.getTime()) ? null : value.getTime())
-    if (types.isMap(value)) return tagged('map', this.#array([...value].flat(1), depth))
-    if (types.isSet(value)) return tagged('set', this.#array([...value], depth))
-    if (types.isRegExp(value)) return tagged('regexp', [value.source, value.flags])
-    if (isUrl(value)) return tagged('url', value.href)
+  #encodeBuiltIn(value: object, depth: number): Json | undefined {
+    if (ArrayBuffer.isView(value) || types.isArrayBuffer(value)) return this.#encodeBinary(value)
+    if (types.isDate(value)) return withTag('date', Number.isNaN(value.getTime()) ? null : value.getTime())
+    if (types.isMap(value)) return withTag('map', this.#encodeArray([...value].flat(1), depth))
+    if (types.isSet(value)) return withTag('set', this.#encodeArray([...value], depth))
+    if (types.isRegExp(value)) return withTag('regexp', [value.source, value.flags])
+    if (isUrl(value)) return withTag('url', value.href)
     if (value instanceof Sealed)
-      return tagged(
+      return withTag(
         'sealed',
         framesOf(value).map((each) => this.#attach(each)),
       )
     if (value instanceof Float || value instanceof Tuple) {
       const json = this.encode(value.value, depth - 1)
-      return this.#references.pythonTypes?.peer ? tagged('python', json) : json
+      return this.#references.pythonTypes?.peer ? withTag('python', json) : json
     }
-    return isError(value) ? this.#error(value, depth) : undefined
+    return isError(value) ? this.#encodeError(value, depth) : undefined
   }
 
-  #error(error: Error, depth: number): Json {
+  #encodeError(error: Error, depth: number): Json {
     const cause = error.cause === undefined ? undefined : this.encode(error.cause, depth)
-    const fields = fieldsOfError(error, 'value')
-    return tagged('error', {
+    const fields = sanitizeErrorFields(error, 'value')
+    return withTag('error', {
       name: error.name,
       message: error.message,
       ...(cause !== undefined && { cause }),
@@ -122,11 +126,11 @@ export class Encoder {
     })
   }
 
-  #binary(value: ArrayBufferView | ArrayBuffer): Json {
+  #encodeBinary(value: ArrayBufferView | ArrayBuffer): Json {
     const isView = ArrayBuffer.isView(value)
-    const kind = isView ? viewName(value) : 'ArrayBuffer'
+    const kind = isView ? getViewName(value) : 'ArrayBuffer'
     const [buffer, offset] = isView ? [value.buffer, value.byteOffset] : [value, 0]
-    return tagged('bin', [this.#attach(new Uint8Array(buffer, offset, value.byteLength)), kind])
+    return withTag('bin', [this.#attach(new Uint8Array(buffer, offset, value.byteLength)), kind])
   }
 
   /**
@@ -134,14 +138,14 @@ export class Encoder {
    * the whole message.
    */
   #attach(frame: Uint8Array): number {
-    if (this.frames.length === MOST_ATTACHMENTS)
-      throw new TooLarge(`More than ${MOST_ATTACHMENTS} attachments in one message`)
+    if (this.frames.length === MAX_ATTACHMENTS)
+      throw new TooLarge(`More than ${MAX_ATTACHMENTS} attachments in one message`)
     return this.frames.push(frame) - 1
   }
 
-  #reference(value: object): Json {
+  #encodeReference(value: object): Json {
     const reference = this.#references.send(value)
-    if (reference !== undefined) return tagged('ref', reference)
+    if (reference !== undefined) return withTag('ref', reference)
     const name = (value.constructor as { name?: string } | undefined)?.name ?? 'an unknown class'
     throw new TypeError(
       `An instance of ${name} cannot be sent: registerType() sends it by value, @provides by reference`,
@@ -149,6 +153,6 @@ export class Encoder {
   }
 }
 
-function numberText(value: number): string {
+function formatNumber(value: number): string {
   return Object.is(value, -0) ? '-0' : String(value)
 }

@@ -20,10 +20,10 @@ import {
   TooLarge,
 } from '../common/errors.ts'
 import { isError } from '../common/realms.ts'
-import { fieldsOfError, giveFields } from './error-fields.ts'
+import { assignFields, sanitizeErrorFields } from './error-fields.ts'
 import { codecFor } from './type-codecs.ts'
 
-const classes: Record<number, new (message: string, options?: BusyOptions) => RemoteError> = {
+const classesByCode: Record<number, new (message: string, options?: BusyOptions) => RemoteError> = {
   [CODES.METHOD_NOT_FOUND]: MethodNotFound,
   [CODES.SERVICE_NOT_FOUND]: ServiceNotFound,
   [CODES.BAD_REQUEST]: BadRequest,
@@ -60,30 +60,30 @@ export interface ErrorJson {
  * Replaces an error that cannot be sent, such as one that is too long, so that the caller always gets a
  * reply.
  */
-export const UNTOLD: ErrorJson = {
+export const UNSENDABLE_ERROR: ErrorJson = {
   code: CODES.UNKNOWN,
   error: 'The call failed with an error that cannot be sent',
 }
 
 /** The errors that peers have sent, and the subset that arose in a peer's nested calls. */
-const [received, inner] = [new WeakSet<Error>(), new WeakSet<Error>()]
+const [receivedErrors, nestedErrors] = [new WeakSet<Error>(), new WeakSet<Error>()]
 
 /** Whether a peer has sent an error. */
 export function isReceived(error: unknown): boolean {
-  return received.has(error as Error)
+  return receivedErrors.has(error as Error)
 }
 
 /** Whether an error means that the call was not executed. An error from a nested call does not mean that. */
 export function isRefusal(error: unknown): boolean {
-  return (error instanceof Busy || error instanceof Moved) && !inner.has(error)
+  return (error instanceof Busy || error instanceof Moved) && !nestedErrors.has(error)
 }
 
 /**
  * Marks an error as that of a nested call, so that our own caller does not conclude that its call was not
  * executed.
  */
-export function ofOwnCall<Made extends RemoteError>(error: Made): Made {
-  received.add(error)
+export function markAsNested<Failure extends RemoteError>(error: Failure): Failure {
+  receivedErrors.add(error)
   return error
 }
 
@@ -93,28 +93,28 @@ export function ofOwnCall<Made extends RemoteError>(error: Made): Made {
  */
 export type Stacks = boolean | 'variables'
 
-const variables = new WeakMap<Error, string>()
+const variablesByError = new WeakMap<Error, string>()
 
 /**
  * Records the variables at the place where an error was first thrown. `describe` is called at most once for
  * each error.
  */
 export function noteVariables(error: Error, describe: () => string): void {
-  if (!variables.has(error)) variables.set(error, describe())
+  if (!variablesByError.has(error)) variablesByError.set(error, describe())
 }
 
-function stackOf(error: Error, stacks: Stacks): string | undefined {
+function formatStack(error: Error, stacks: Stacks): string | undefined {
   if (stacks === false || error.stack === undefined) return undefined
-  return stacks === 'variables' ? error.stack + (variables.get(error) ?? '') : error.stack
+  return stacks === 'variables' ? error.stack + (variablesByError.get(error) ?? '') : error.stack
 }
 
-const FIRST_OF_USERS = 1000
+const MIN_APPLICATION_CODE = 1000
 
 /** The maximum number of causes that are sent. An error may be its own cause. */
-const MOST_CAUSES = 8
+const MAX_CAUSES = 8
 
 /** Converts any value to a string. Unlike `String`, it never throws, even for `{ toString: null }`. */
-export function textOf(value: unknown): string {
+export function safeToString(value: unknown): string {
   try {
     return String(value)
   } catch {
@@ -127,28 +127,28 @@ export function errorToJson(
   error: unknown,
   stacks: Stacks,
   encode: (data: unknown) => unknown,
-  causes: number = MOST_CAUSES,
+  causes: number = MAX_CAUSES,
 ): ErrorJson {
   try {
-    if (isError(error)) return partsOf(error, stacks, encode, causes)
-    if (typeof error === 'object' && error !== null) return partsOfObject(error, encode)
+    if (isError(error)) return serializeError(error, stacks, encode, causes)
+    if (typeof error === 'object' && error !== null) return serializeThrownObject(error, encode)
   } catch {
     // A getter or proxy trap has thrown, so send only the value's text
   }
-  return { code: CODES.UNKNOWN, error: textOf(error), type: typeof error }
+  return { code: CODES.UNKNOWN, error: safeToString(error), type: typeof error }
 }
 
 /**
  * Converts a thrown object that is not an Error, such as `{ status: 404 }`. It may still have a message and
  * data.
  */
-function partsOfObject(thrown: object, encode: (data: unknown) => unknown): ErrorJson {
+function serializeThrownObject(thrown: object, encode: (data: unknown) => unknown): ErrorJson {
   const { message, data } = thrown as { message?: unknown; data?: unknown }
-  const fields = fieldsOfError(thrown, 'thrown')
-  const text = typeof message === 'string' ? message : textOf(thrown)
+  const fields = sanitizeErrorFields(thrown, 'thrown')
+  const text = typeof message === 'string' ? message : safeToString(thrown)
   return {
     code: codeOf(thrown),
-    error: text === NO_TEXT && fields ? textOfFields(fields) : text,
+    error: text === DEFAULT_OBJECT_STRING && fields ? describeFields(fields) : text,
     type: typeof thrown,
     ...(data !== undefined && { data: encode(data) }),
     ...(fields && { fields: encode(fields) }),
@@ -156,29 +156,29 @@ function partsOfObject(thrown: object, encode: (data: unknown) => unknown): Erro
 }
 
 /** The result of the default `toString`. */
-const NO_TEXT = '[object Object]'
-const LONGEST_TEXT = 200
+const DEFAULT_OBJECT_STRING = '[object Object]'
+const MAX_DESCRIPTION_LENGTH = 200
 
-function textOfFields(fields: Fields): string {
+function describeFields(fields: Fields): string {
   const text = inspect(fields, { breakLength: Number.POSITIVE_INFINITY, depth: 1 })
-  return `An object that is not an Error was thrown: ${text.length > LONGEST_TEXT ? `${text.slice(0, LONGEST_TEXT)}…` : text}`
+  return `An object that is not an Error was thrown: ${text.length > MAX_DESCRIPTION_LENGTH ? `${text.slice(0, MAX_DESCRIPTION_LENGTH)}…` : text}`
 }
 
-function partsOf(
+function serializeError(
   error: Error,
   stacks: Stacks,
   encode: (data: unknown) => unknown,
   causes: number,
 ): ErrorJson {
-  const json: ErrorJson = { code: codeOf(error), error: textOf(error.message), type: typeOf(error) }
+  const json: ErrorJson = { code: codeOf(error), error: safeToString(error.message), type: typeOf(error) }
   const data = (error as { data?: unknown }).data
   if (data !== undefined) json.data = encode(data)
-  const fields = fieldsToTell(error, json.code)
+  const fields = selectFieldsToSend(error, json.code)
   if (fields) json.fields = encode(fields)
   if (codecFor(Object.getPrototypeOf(error) as object)) json.own = encode(error)
-  if (received.has(error)) json.inner = true
+  if (receivedErrors.has(error)) json.inner = true
   if (error instanceof Busy && error.retry !== undefined) json.retry = error.retry
-  const stack = stackOf(error, stacks)
+  const stack = formatStack(error, stacks)
   if (stack !== undefined) json.stack = stack
   if (error.cause !== undefined && causes > 0)
     json.cause = errorToJson(error.cause, stacks, encode, causes - 1)
@@ -189,9 +189,9 @@ function partsOf(
  * Returns the fields that have no property of their own in the wire format. A forwarded error keeps the
  * fields that it arrived with.
  */
-function fieldsToTell(error: Error, code: number): Fields | undefined {
+function selectFieldsToSend(error: Error, code: number): Fields | undefined {
   const isRemote = error instanceof RemoteError
-  const own = fieldsOfError(error, isRemote ? 'remote' : 'thrown')
+  const own = sanitizeErrorFields(error, isRemote ? 'remote' : 'thrown')
   if (isRemote) return own || error.fields !== NO_FIELDS ? { ...error.fields, ...own } : undefined
   if (own?.code !== code) return own
   const { code: _, ...others } = own
@@ -204,25 +204,25 @@ function fieldsToTell(error: Error, code: number): Fields | undefined {
  */
 function codeOf(error: object): number {
   const { code } = error as { code?: unknown }
-  const least = error instanceof RemoteError ? 1 : FIRST_OF_USERS
-  return typeof code === 'number' && Number.isSafeInteger(code) && code >= least ? code : CODES.UNKNOWN
+  const minCode = error instanceof RemoteError ? 1 : MIN_APPLICATION_CODE
+  return typeof code === 'number' && Number.isSafeInteger(code) && code >= minCode ? code : CODES.UNKNOWN
 }
 
 function typeOf(error: Error): string {
-  return textOf(error instanceof RemoteError ? error.type : error.name || 'Error')
+  return safeToString(error instanceof RemoteError ? error.type : error.name || 'Error')
 }
 
 /** Creates the error that a caller gets. `json` is from a peer, so it may be anything. */
 export function errorFromJson(
   json: unknown,
   decode: (data: unknown) => unknown,
-  causes: number = MOST_CAUSES,
+  causes: number = MAX_CAUSES,
 ): RemoteError {
   const fields = (json ?? {}) as Record<string, unknown>
   const { code, error, type, data, fields: others, stack, cause, retry, inner: isInner } = fields
   const number = typeof code === 'number' ? code : CODES.UNKNOWN
-  const Class = classes[number] ?? RemoteError
-  const made = new Class(typeof error === 'string' ? error : 'The peer sent an error without a message', {
+  const Class = classesByCode[number] ?? RemoteError
+  const created = new Class(typeof error === 'string' ? error : 'The peer sent an error without a message', {
     code: number,
     type: typeof type === 'string' ? type : undefined,
     data: data === undefined ? undefined : decode(data),
@@ -231,10 +231,10 @@ export function errorFromJson(
     retry: typeof retry === 'number' && retry >= 0 && retry < 2 ** 31 ? retry : undefined,
     ...(isObject(cause) && causes > 0 && { cause: errorFromJson(cause, decode, causes - 1) }),
   })
-  giveFields(made, made.fields, false)
-  received.add(made)
-  if (isInner === true) inner.add(made)
-  return joinStack(made)
+  assignFields(created, created.fields, false)
+  receivedErrors.add(created)
+  if (isInner === true) nestedErrors.add(created)
+  return appendRemoteStack(created)
 }
 
 /**
@@ -243,16 +243,16 @@ export function errorFromJson(
  * result itself.
  */
 export function thrownFromJson(json: { own?: unknown }, decode: (data: unknown) => unknown): Error {
-  const made = errorFromJson(json, decode)
-  const own = json.own === undefined ? undefined : decodedOrNone(json.own, decode)
-  if (!(own instanceof Error)) return made
-  own.cause ??= made
-  received.add(own)
+  const created = errorFromJson(json, decode)
+  const own = json.own === undefined ? undefined : tryDecode(json.own, decode)
+  if (!(own instanceof Error)) return created
+  own.cause ??= created
+  receivedErrors.add(own)
   return own
 }
 
 /** Returns undefined if the class is not registered here. The caller then gets the generic error. */
-function decodedOrNone(json: unknown, decode: (data: unknown) => unknown): unknown {
+function tryDecode(json: unknown, decode: (data: unknown) => unknown): unknown {
   try {
     return decode(json)
   } catch {
@@ -265,7 +265,7 @@ function isObject(value: unknown): value is object {
 }
 
 /** Appends the remote stack to the local one. */
-function joinStack(error: RemoteError): RemoteError {
+function appendRemoteStack(error: RemoteError): RemoteError {
   if (error.remoteStack !== undefined)
     error.stack = `${error.stack}\n  thrown remotely:\n${error.remoteStack}`
   return error
@@ -277,21 +277,21 @@ function joinStack(error: RemoteError): RemoteError {
  * rejects two microtasks later. By then, V8 knows which functions await it. Errors that are not from remote
  * calls keep their stacks.
  */
-export async function asCalled(error: unknown): Promise<never> {
-  if (!(error instanceof RemoteError || received.has(error as Error))) throw error
+export async function rejectWithCallerStack(error: unknown): Promise<never> {
+  if (!(error instanceof RemoteError || receivedErrors.has(error as Error))) throw error
   // Wait until the caller's promise has been resolved with this one
   for (const turn of [Promise.resolve(), Promise.resolve()]) await turn
-  Error.captureStackTrace(error as Error, asCalled)
-  throw error instanceof RemoteError ? joinStack(error) : error
+  Error.captureStackTrace(error as Error, rejectWithCallerStack)
+  throw error instanceof RemoteError ? appendRemoteStack(error) : error
 }
 
 /** Copies an error for another call, so that each call has its own stack. */
-export function copyOf<Made extends RemoteError>(error: Made): Made {
-  const Class = error.constructor as new (message: string, options: RemoteErrorOptions) => Made
-  const made = new Class(error.message, error)
+export function copyError<Failure extends RemoteError>(error: Failure): Failure {
+  const Class = error.constructor as new (message: string, options: RemoteErrorOptions) => Failure
+  const created = new Class(error.message, error)
   // An error of a registered class need not be a RemoteError
-  if (made instanceof RemoteError) giveFields(made, made.fields, false)
-  if (received.has(error)) received.add(made)
-  if (inner.has(error)) inner.add(made)
-  return made
+  if (created instanceof RemoteError) assignFields(created, created.fields, false)
+  if (receivedErrors.has(error)) receivedErrors.add(created)
+  if (nestedErrors.has(error)) nestedErrors.add(created)
+  return created
 }

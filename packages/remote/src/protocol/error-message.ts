@@ -1,5 +1,5 @@
 import { Encoder } from './encoder.ts'
-import { errorToJson, type Stacks, UNTOLD } from './error-codec.ts'
+import { errorToJson, type Stacks, UNSENDABLE_ERROR } from './error-codec.ts'
 import { type Command, type Frame, type Header, pack } from './messages.ts'
 import type { References } from './type-codecs.ts'
 
@@ -8,7 +8,7 @@ interface FailureOptions {
   stacks: Stacks
   references: References
   /** Returns further header fields to send with the error. */
-  along?: ((encode: (data: unknown) => unknown) => Header) | undefined
+  extraFields?: ((encode: (data: unknown) => unknown) => Header) | undefined
 }
 
 /**
@@ -19,14 +19,14 @@ export function packFailure(
   command: Command,
   header: Header,
   error: unknown,
-  { stacks, references, along }: FailureOptions,
+  { stacks, references, extraFields }: FailureOptions,
 ): Frame[] {
   const encoder = new Encoder(references)
   const encode = (data: unknown): unknown => encoder.encodeOrText(data)
-  const told = errorToJson(error, stacks, encode)
+  const json = errorToJson(error, stacks, encode)
   try {
-    return pack(command, { ...header, ...told, ...along?.(encode) }, encoder.frames)
+    return pack(command, { ...header, ...json, ...extraFields?.(encode) }, encoder.frames)
   } catch {
-    return pack(command, { ...header, ...UNTOLD })
+    return pack(command, { ...header, ...UNSENDABLE_ERROR })
   }
 }

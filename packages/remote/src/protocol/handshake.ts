@@ -31,33 +31,35 @@ export interface ClientHandshake {
 export type ServerHandshake = (data: unknown) => unknown
 
 /** Rejects references, because there is no session yet to which they could belong. */
-export const NONE: References = {
+export const NO_REFERENCES: References = {
   send: () => undefined,
   receive: () => {
     throw new BadRequest('A handshake cannot contain references')
   },
 }
 
-export function packed(command: 'HELLO' | 'OK', header: object, value: unknown): Frame[] {
-  const encoder = new Encoder(NONE)
+export function packHandshake(command: 'HELLO' | 'OK', header: object, value: unknown): Frame[] {
+  const encoder = new Encoder(NO_REFERENCES)
   const handshake = value === undefined ? undefined : encoder.encode(value)
   return pack(command, { ...header, handshake }, encoder.frames)
 }
 
-export const valueIn = ({ header, attachments }: Packet): unknown =>
-  header.handshake === undefined ? undefined : new Decoder(attachments, NONE).decode(header.handshake)
+export const decodeHandshake = ({ header, attachments }: Packet): unknown =>
+  header.handshake === undefined
+    ? undefined
+    : new Decoder(attachments, NO_REFERENCES).decode(header.handshake)
 
 /** Creates a client's HELLO with its handshake data. Throws if `data` throws. */
-export function helloOf(header: object, { data }: ClientHandshake, place: ServicePlace): Frame[] {
-  return packed('HELLO', header, typeof data === 'function' ? data(place) : data)
+export function packHello(header: object, { data }: ClientHandshake, place: ServicePlace): Frame[] {
+  return packHandshake('HELLO', header, typeof data === 'function' ? data(place) : data)
 }
 
 /** Passes the daemon's reply to the client's `check`. Throws if `check` throws. */
 export function checkWelcome(packet: Packet, { check }: ClientHandshake, place: ServicePlace): void {
-  check?.(valueIn(packet), place)
+  check?.(decodeHandshake(packet), place)
 }
 
 /** Decodes the error with which a daemon has rejected this client. */
-export function refusalIn({ header, attachments }: Packet): RemoteError {
-  return errorFromJson(header, (data) => new Decoder(attachments, NONE).decode(data))
+export function decodeRefusal({ header, attachments }: Packet): RemoteError {
+  return errorFromJson(header, (data) => new Decoder(attachments, NO_REFERENCES).decode(data))
 }

@@ -1,5 +1,5 @@
 import { BadRequest, TooLarge } from '../common/errors.ts'
-import { readSmallJson, SMALL } from './small-json.ts'
+import { MAX_SMALL_JSON_BYTES, readSmallJson } from './small-json.ts'
 
 /** A frame, in the forms that sockets accept. */
 export type Frame = Uint8Array | string
@@ -44,17 +44,17 @@ export interface Delay {
 }
 
 /** The protocol version of messages in a session. Other messages have version 1.0. */
-export const VERSION = '2.0'
+export const PROTOCOL_VERSION = '2.0'
 /** The maximum number of attachments in one message. */
-export const MOST_ATTACHMENTS = 10_000
-const LARGEST_HEADER = 256 * 1024 * 1024
+export const MAX_ATTACHMENTS = 10_000
+const MAX_HEADER_BYTES = 256 * 1024 * 1024
 
 /** The approximate memory that a message needs besides its frames. */
-const OVERHEAD = 256
+const MESSAGE_OVERHEAD_BYTES = 256
 
 /** Estimates the memory in bytes that a message needs until it is sent. */
-export function sizeOf(frames: readonly Frame[]): number {
-  let bytes = OVERHEAD
+export function estimateSize(frames: readonly Frame[]): number {
+  let bytes = MESSAGE_OVERHEAD_BYTES
   for (const each of frames) bytes += each.length
   return bytes
 }
@@ -66,7 +66,7 @@ export function pack(command: Command, header: object, attachments: readonly Uin
 
 /**
  * Like {@link pack}, for a header that is already a JSON string. The headers of calls and responses are
- * written field by field, and their commands are recognised by their bytes ({@link commandIn}). Together,
+ * written field by field, and their commands are recognised by their bytes ({@link parseCommand}). Together,
  * that saves a fifth of the time of a call.
  */
 export function packText(command: Command, header: string, attachments: readonly Uint8Array[]): Frame[] {
@@ -74,17 +74,17 @@ export function packText(command: Command, header: string, attachments: readonly
 }
 
 /** Recently used names as JSON strings. Converting a name again takes ten times as long as looking it up. */
-const quotes = new Map<string, string>()
-const MOST_QUOTES = 1000
+const quotedNames = new Map<string, string>()
+const MAX_QUOTED_NAMES = 1000
 
 /** Returns a name as a JSON string. */
-export function quoted(name: string): string {
-  const known = quotes.get(name)
+export function quoteName(name: string): string {
+  const known = quotedNames.get(name)
   if (known !== undefined) return known
-  if (quotes.size === MOST_QUOTES) quotes.clear()
-  const made = JSON.stringify(`${name}`)
-  quotes.set(name, made)
-  return made
+  if (quotedNames.size === MAX_QUOTED_NAMES) quotedNames.clear()
+  const json = JSON.stringify(`${name}`)
+  quotedNames.set(name, json)
+  return json
 }
 
 /**
@@ -99,9 +99,9 @@ export function splitAddress(frames: readonly Buffer[]): { address: Buffer[]; bo
 }
 
 /** The commands, keyed by their bytes read as one number. */
-const byBytes = new Map(COMMANDS.map((each) => [numberOf(Buffer.from(each)), each]))
+const commandsByBytes = new Map(COMMANDS.map((each) => [bytesToNumber(Buffer.from(each)), each]))
 
-function numberOf(bytes: Buffer): number {
+function bytesToNumber(bytes: Buffer): number {
   let number = 0
   for (let index = 0; index < bytes.length; index++) number = number * 256 + (bytes[index] ?? 0)
   return number
@@ -111,16 +111,16 @@ function numberOf(bytes: Buffer): number {
  * Returns the command in a frame, or undefined if it is unknown. Converting the frame to a string first would
  * take ten times as long.
  */
-export function commandIn(frame: Buffer | undefined): Command | undefined {
+export function parseCommand(frame: Buffer | undefined): Command | undefined {
   if (frame === undefined || frame.length > 6) return undefined
-  const command = byBytes.get(numberOf(frame))
+  const command = commandsByBytes.get(bytesToNumber(frame))
   return command?.length === frame.length ? command : undefined
 }
 
 /** Returns the command of a message that still has its return address. */
-export function commandOf(frames: readonly Buffer[]): Command | undefined {
+export function findCommand(frames: readonly Buffer[]): Command | undefined {
   for (let index = 0; index < frames.length; index++)
-    if (frames[index]?.length === 0) return commandIn(frames[index + 1])
+    if (frames[index]?.length === 0) return parseCommand(frames[index + 1])
   return undefined
 }
 
@@ -130,17 +130,21 @@ export function commandOf(frames: readonly Buffer[]): Command | undefined {
  * @throws {@link BadRequest} for a malformed message; {@link TooLarge} if it exceeds a limit.
  */
 export function unpack(body: Buffer[]): Packet {
-  const command = commandIn(body[0])
+  const command = parseCommand(body[0])
   if (!command) throw new BadRequest(`Unknown command: ${String(body[0]).slice(0, 40)}`)
   const attachments = body.length > 2 ? body.slice(2) : []
-  if (attachments.length > MOST_ATTACHMENTS)
-    throw new TooLarge(`More than ${MOST_ATTACHMENTS} attachments in one message`)
+  if (attachments.length > MAX_ATTACHMENTS)
+    throw new TooLarge(`More than ${MAX_ATTACHMENTS} attachments in one message`)
   // HELLO is too rare for V8 to optimise our parser, and its session id would evict a cached string
-  return { command, header: parseHeader(body[1], command === 'HELLO' ? 0 : SMALL), attachments }
+  return {
+    command,
+    header: parseHeader(body[1], command === 'HELLO' ? 0 : MAX_SMALL_JSON_BYTES),
+    attachments,
+  }
 }
 
 /** @throws {@link BadRequest} if the frame is not a JSON object in UTF-8. */
-export function parseHeader(json: Buffer | undefined, small: number = SMALL): Header {
+export function parseHeader(json: Buffer | undefined, small: number = MAX_SMALL_JSON_BYTES): Header {
   const header = parseJson(json, 'header', small)
   if (typeof header !== 'object' || header === null || Array.isArray(header))
     throw new BadRequest('The header is not a JSON object')
@@ -163,13 +167,18 @@ export function headerOrEmpty(json: Buffer | undefined): Header {
  * @param small - Frames of up to this many bytes are parsed by {@link readSmallJson}.
  * @throws {@link BadRequest} if the frame is not JSON in UTF-8; {@link TooLarge}.
  */
-export function parseJson(json: Buffer | undefined, what: string, small: number = SMALL): unknown {
+export function parseJson(
+  json: Buffer | undefined,
+  what: string,
+  small: number = MAX_SMALL_JSON_BYTES,
+): unknown {
   if (json === undefined) throw new BadRequest(`A ${what} is missing`)
-  if (json.length > LARGEST_HEADER) throw new TooLarge(`The ${what} has more than ${LARGEST_HEADER} bytes`)
+  if (json.length > MAX_HEADER_BYTES)
+    throw new TooLarge(`The ${what} has more than ${MAX_HEADER_BYTES} bytes`)
   const value = json.length <= small ? readSmallJson(json) : undefined
   if (value !== undefined) return value
   try {
-    return JSON.parse(textOf(json))
+    return JSON.parse(decodeUtf8(json))
   } catch (cause) {
     throw new BadRequest(`The ${what} is not JSON in UTF-8`, { cause })
   }
@@ -181,7 +190,7 @@ const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
  * Decodes UTF-8 strictly. The strict decoder takes three times as long, so it runs only if there is a
  * replacement character.
  */
-function textOf(json: Buffer): string {
+function decodeUtf8(json: Buffer): string {
   const text = json.toString()
   return text.includes('\ufffd') ? utf8.decode(json) : text
 }
@@ -201,14 +210,14 @@ export interface Request10 {
  *
  * @throws {@link BadRequest} with the message that the protocol prescribes.
  */
-export function request10(body: readonly Buffer[]): Request10 {
+export function parseRequest10(body: readonly Buffer[]): Request10 {
   if (body.length < 2 || body.length > 3) throw new BadRequest(`Expected 2-3 parts, got ${body.length}`)
   const [command, json, attachment] = body
   if (String(command) !== 'CALL') throw new BadRequest(`Unknown command: ${command}`)
   const header = parseHeader(json)
   return {
-    interface: field(header, 'interface'),
-    method: field(header, 'method'),
+    interface: requireField(header, 'interface'),
+    method: requireField(header, 'method'),
     args: header.args,
     sessionId: typeof header.session_id === 'string' ? header.session_id : undefined,
     extensions: extensionsOf(header),
@@ -216,7 +225,7 @@ export function request10(body: readonly Buffer[]): Request10 {
   }
 }
 
-function field(header: Header, name: string): string {
+function requireField(header: Header, name: string): string {
   const value = header[name]
   if (value === undefined || value === null || value === '') throw new BadRequest(`Field ${name} is required`)
   if (typeof value !== 'string') throw new BadRequest(`Field ${name} must be a string`)
@@ -228,7 +237,7 @@ function extensionsOf({ extensions }: Header): Header | undefined {
 }
 
 /** Creates a ZeroJSON 1.0 reply. By convention, `code` is the first field of its header. */
-export function reply10(header: object, attachment?: Uint8Array): Frame[] {
+export function packReply10(header: object, attachment?: Uint8Array): Frame[] {
   return ['OK', JSON.stringify(header), ...(attachment ? [attachment] : [])]
 }
 
@@ -236,7 +245,7 @@ export function reply10(header: object, attachment?: Uint8Array): Frame[] {
 export type Send = (frames: Frame[]) => boolean
 
 /** Prepends a return address to a message. */
-export function addressed(address: readonly Buffer[], frames: readonly Frame[]): (Buffer | Frame)[] {
+export function prependAddress(address: readonly Buffer[], frames: readonly Frame[]): (Buffer | Frame)[] {
   const [first] = address
   return first && address.length === 2 ? [first, ...frames] : [...address.slice(0, -1), ...frames]
 }

@@ -2,10 +2,10 @@
 // JSON get the number or the array.
 
 import { isPlainPrototype } from '../common/realms.ts'
-import { DEEPEST } from './type-codecs.ts'
+import { MAX_VALUE_DEPTH } from './type-codecs.ts'
 
 /** Whether the program has created a marked value. Until then, results need not be searched for marks. */
-let isUsed = false
+let hasMarkedValues = false
 
 /** A value whose class determines how it is sent. */
 export class Marked<Value> {
@@ -13,7 +13,7 @@ export class Marked<Value> {
 
   constructor(value: Value) {
     this.value = value
-    isUsed = true
+    hasMarkedValues = true
   }
 }
 
@@ -30,25 +30,29 @@ export class Tuple<Item = unknown> extends Marked<readonly Item[]> {
 }
 
 /** The path of a marked value. */
-export type Mark = readonly string[]
+export type MarkPath = readonly string[]
 
 /**
  * Returns a value without its marks, so that a schema can check it. Adds the paths of the marks to `marks`,
  * innermost first.
  */
-export function withoutMarks(value: unknown, marks: Mark[]): unknown {
-  return isUsed ? unmarked(value, [], { marks, ancestors: new Set() }) : value
+export function removeMarks(value: unknown, marks: MarkPath[]): unknown {
+  return hasMarkedValues ? unmarkValue(value, [], { marks, ancestors: new Set() }) : value
 }
 
-function unmarked(value: unknown, path: Mark, search: { marks: Mark[]; ancestors: Set<unknown> }): unknown {
+function unmarkValue(
+  value: unknown,
+  path: MarkPath,
+  search: { marks: MarkPath[]; ancestors: Set<unknown> },
+): unknown {
   const { marks, ancestors } = search
-  if (ancestors.has(value) || path.length > DEEPEST) return value
+  if (ancestors.has(value) || path.length > MAX_VALUE_DEPTH) return value
   ancestors.add(value)
   const isMarked = value instanceof Float || value instanceof Tuple
   const plain: unknown = isMarked ? value.value : value
   let copy: object | undefined
   for (const [key, each] of isContainer(plain) ? Object.entries(plain) : []) {
-    const inner = typeof each === 'object' ? unmarked(each, [...path, key], search) : each
+    const inner = typeof each === 'object' ? unmarkValue(each, [...path, key], search) : each
     if (Object.is(inner, each)) continue
     copy ??= Array.isArray(plain) ? [...plain] : { ...(plain as object) }
     Reflect.set(copy, key, inner)
@@ -59,15 +63,15 @@ function unmarked(value: unknown, path: Mark, search: { marks: Mark[]; ancestors
 }
 
 /** Restores the marks in place, wherever the schema has left a number or an array. */
-export function withMarks(value: unknown, marks: readonly Mark[]): unknown {
-  return marks.reduce(marked, value)
+export function restoreMarks(value: unknown, marks: readonly MarkPath[]): unknown {
+  return marks.reduce(restoreMark, value)
 }
 
-function marked(value: unknown, [key, ...others]: Mark): unknown {
+function restoreMark(value: unknown, [key, ...others]: MarkPath): unknown {
   if (key === undefined && typeof value === 'number') return new Float(value)
   if (key === undefined) return Array.isArray(value) ? new Tuple(value) : value
   if (isContainer(value) && Object.hasOwn(value, key))
-    Reflect.set(value, key, marked(Reflect.get(value, key), others))
+    Reflect.set(value, key, restoreMark(Reflect.get(value, key), others))
   return value
 }
 

@@ -1,7 +1,7 @@
 /** An encoded value: its JSON, then its attachments. */
 export type SealedFrames = readonly Uint8Array[]
 
-const opened = new WeakMap<object, SealedFrames>()
+const framesBySealed = new WeakMap<object, SealedFrames>()
 
 /**
  * A value that services forward without decoding it. They need neither its classes nor its schemas, and send
@@ -12,7 +12,7 @@ export class Sealed<T> {
 
   /** @internal */
   constructor(frames: SealedFrames, open: (frames: SealedFrames) => unknown) {
-    opened.set(this, frames)
+    framesBySealed.set(this, frames)
     this.#open = open
   }
 
@@ -38,5 +38,5 @@ export class Sealed<T> {
 
 /** Returns the frames that are sent for a sealed value. */
 export function framesOf(sealed: Sealed<unknown>): SealedFrames {
-  return opened.get(sealed) ?? []
+  return framesBySealed.get(sealed) ?? []
 }

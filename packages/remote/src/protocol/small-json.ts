@@ -5,7 +5,7 @@
  */
 
 /** With more bytes than this, `JSON.parse` is faster. */
-export const SMALL = 128
+export const MAX_SMALL_JSON_BYTES = 128
 
 const MINUS = 0x2d
 const ZERO = 0x30
@@ -14,73 +14,73 @@ const QUOTE = 0x22
 const BACKSLASH = 0x5c
 const COMMA = 0x2c
 const COLON = 0x3a
-const [OPEN_LIST, CLOSE_LIST, OPEN, CLOSE] = [0x5b, 0x5d, 0x7b, 0x7d]
-const MOST_DIGITS = 15
-const DEEPEST = 8
+const [OPEN_LIST, CLOSE_LIST, OPEN_OBJECT, CLOSE_OBJECT] = [0x5b, 0x5d, 0x7b, 0x7d]
+const MAX_DIGITS = 15
+const MAX_DEPTH = 8
 
 /**
  * The size of the cache of recent strings, which is indexed by a hash of their bytes. The same names recur in
  * most calls.
  */
-const KNOWN = 512
-const LONGEST_KNOWN = 40
-const known: string[] = new Array<string>(KNOWN).fill('')
+const STRING_CACHE_SIZE = 512
+const MAX_CACHED_LENGTH = 40
+const stringCache: string[] = new Array<string>(STRING_CACHE_SIZE).fill('')
 
 let bytes: Buffer = Buffer.alloc(0)
-let at = 0
+let position = 0
 
 /** Parses small JSON. Returns undefined for invalid or unusual input, which is left to `JSON.parse`. */
 export function readSmallJson(json: Buffer): unknown {
   bytes = json
-  at = 0
+  position = 0
   const value = read(0)
-  return at === json.length ? value : undefined
+  return position === json.length ? value : undefined
 }
 
 function read(depth: number): unknown {
-  const first = bytes[at] as number
+  const first = bytes[position] as number
   if (first === QUOTE) return readString()
-  if (first === OPEN) return depth < DEEPEST ? readObject(depth + 1) : undefined
-  if (first === OPEN_LIST) return depth < DEEPEST ? readList(depth + 1) : undefined
+  if (first === OPEN_OBJECT) return depth < MAX_DEPTH ? readObject(depth + 1) : undefined
+  if (first === OPEN_LIST) return depth < MAX_DEPTH ? readList(depth + 1) : undefined
   if (first === MINUS || (first >= ZERO && first <= NINE)) return readInteger()
-  return readWord()
+  return readLiteral()
 }
 
 function readInteger(): number | undefined {
-  const isNegative = bytes[at] === MINUS
-  if (isNegative) at++
-  const start = at
+  const isNegative = bytes[position] === MINUS
+  if (isNegative) position++
+  const start = position
   let value = 0
-  for (let byte = bytes[at] as number; byte >= ZERO && byte <= NINE; byte = bytes[++at] as number)
+  for (let byte = bytes[position] as number; byte >= ZERO && byte <= NINE; byte = bytes[++position] as number)
     value = value * 10 + byte - ZERO
-  const digits = at - start
-  if (digits === 0 || digits > MOST_DIGITS || (bytes[start] === ZERO && (digits > 1 || isNegative)))
+  const digits = position - start
+  if (digits === 0 || digits > MAX_DIGITS || (bytes[start] === ZERO && (digits > 1 || isNegative)))
     return undefined
   return isNegative ? -value : value
 }
 
 /** Reads an ASCII string without escapes. */
 function readString(): string | undefined {
-  const start = ++at
+  const start = ++position
   let hash = 0
-  let byte = bytes[at] as number
+  let byte = bytes[position] as number
   while (byte !== QUOTE) {
     if (!(byte >= 0x20 && byte < 0x80) || byte === BACKSLASH) return undefined
     hash = (hash * 31 + byte) | 0
-    byte = bytes[++at] as number
+    byte = bytes[++position] as number
   }
-  return textOf(start, at++, hash & (KNOWN - 1))
+  return getCachedString(start, position++, hash & (STRING_CACHE_SIZE - 1))
 }
 
-function textOf(start: number, end: number, place: number): string {
-  const found = known[place] as string
-  if (isText(found, start, end)) return found
+function getCachedString(start: number, end: number, slot: number): string {
+  const found = stringCache[slot] as string
+  if (matchesBytes(found, start, end)) return found
   const text = bytes.toString('latin1', start, end)
-  if (text.length <= LONGEST_KNOWN) known[place] = text
+  if (text.length <= MAX_CACHED_LENGTH) stringCache[slot] = text
   return text
 }
 
-function isText(text: string, start: number, end: number): boolean {
+function matchesBytes(text: string, start: number, end: number): boolean {
   if (text.length !== end - start) return false
   for (let index = 0; index < text.length; index++)
     if (text.charCodeAt(index) !== bytes[start + index]) return false
@@ -89,15 +89,15 @@ function isText(text: string, start: number, end: number): boolean {
 
 function readList(depth: number): unknown[] | undefined {
   const list: unknown[] = []
-  if (bytes[++at] === CLOSE_LIST) {
-    at++
+  if (bytes[++position] === CLOSE_LIST) {
+    position++
     return list
   }
   for (;;) {
     const value = read(depth)
     if (value === undefined) return undefined
     list.push(value)
-    const next = bytes[at++]
+    const next = bytes[position++]
     if (next === CLOSE_LIST) return list
     if (next !== COMMA) return undefined
   }
@@ -105,18 +105,18 @@ function readList(depth: number): unknown[] | undefined {
 
 function readObject(depth: number): Record<string, unknown> | undefined {
   const object: Record<string, unknown> = {}
-  if (bytes[++at] === CLOSE) {
-    at++
+  if (bytes[++position] === CLOSE_OBJECT) {
+    position++
     return object
   }
   for (;;) {
-    const key = bytes[at] === QUOTE ? readString() : undefined
-    if (key === undefined || key === '__proto__' || bytes[at++] !== COLON) return undefined
+    const key = bytes[position] === QUOTE ? readString() : undefined
+    if (key === undefined || key === '__proto__' || bytes[position++] !== COLON) return undefined
     const value = read(depth)
     if (value === undefined) return undefined
     assign(object, key, value)
-    const next = bytes[at++]
-    if (next === CLOSE) return object
+    const next = bytes[position++]
+    if (next === CLOSE_OBJECT) return object
     if (next !== COMMA) return undefined
   }
 }
@@ -134,31 +134,31 @@ function assign(object: Record<string, unknown>, key: string, value: unknown): v
   else object[key] = value
 }
 
-const words: readonly (readonly [text: string, value: boolean | null])[] = [
+const LITERALS: readonly (readonly [text: string, value: boolean | null])[] = [
   ['null', null],
   ['true', true],
   ['false', false],
 ]
 
-function readWord(): boolean | null | undefined {
-  for (const [text, value] of words) {
-    if (!isText(text, at, at + text.length)) continue
-    at += text.length
+function readLiteral(): boolean | null | undefined {
+  for (const [text, value] of LITERALS) {
+    if (!matchesBytes(text, position, position + text.length)) continue
+    position += text.length
     return value
   }
   return undefined
 }
 
-const MOST_ITEMS = 8
+const MAX_FAST_ITEMS = 8
 
 /** Like `JSON.stringify`, but faster for a number or a short array of numbers. */
-export function jsonOf(value: unknown): string {
+export function stringifyJson(value: unknown): string {
   if (typeof value === 'number') return `${value}`
-  return (Array.isArray(value) && numbersOf(value)) || JSON.stringify(value)
+  return (Array.isArray(value) && stringifyNumbers(value)) || JSON.stringify(value)
 }
 
-function numbersOf(values: readonly unknown[]): string | undefined {
-  if (values.length > MOST_ITEMS) return undefined
+function stringifyNumbers(values: readonly unknown[]): string | undefined {
+  if (values.length > MAX_FAST_ITEMS) return undefined
   let text = ''
   for (const each of values) {
     if (typeof each !== 'number') return undefined

@@ -34,7 +34,7 @@ export interface AnyCodec {
 }
 
 /** The maximum nesting depth of a value. This limit also rejects circular values. */
-export const DEEPEST = 100
+export const MAX_VALUE_DEPTH = 100
 
 /**
  * Whether a key and its value could pollute prototypes in a program that merges the object into another one.
@@ -49,8 +49,8 @@ export function describeForbidden(key: string): string {
   return key === 'constructor' ? '"constructor" with a "prototype" in it' : `"${key}"`
 }
 
-const byName = new Map<string, AnyCodec>()
-const byPrototype = new Map<object, AnyCodec>()
+const codecsByName = new Map<string, AnyCodec>()
+const codecsByPrototype = new Map<object, AnyCodec>()
 
 /**
  * Registers a class whose instances are sent by value. Both sides must register it.
@@ -67,24 +67,24 @@ const byPrototype = new Map<object, AnyCodec>()
  * @throws TypeError when the name is taken.
  */
 export function registerType<T, Plain>(codec: TypeCodec<T, Plain>): void {
-  if (byName.has(codec.name)) throw new TypeError(`The type "${codec.name}" is registered already`)
-  byName.set(codec.name, codec as unknown as AnyCodec)
-  byPrototype.set(codec.class.prototype as object, codec as unknown as AnyCodec)
+  if (codecsByName.has(codec.name)) throw new TypeError(`The type "${codec.name}" is registered already`)
+  codecsByName.set(codec.name, codec as unknown as AnyCodec)
+  codecsByPrototype.set(codec.class.prototype as object, codec as unknown as AnyCodec)
 }
 
 /** Undoes {@link registerType}, and returns whether the type was registered. */
 export function unregisterType(name: string): boolean {
-  const codec = byName.get(name)
-  if (codec) byPrototype.delete(codec.class.prototype as object)
-  return byName.delete(name)
+  const codec = codecsByName.get(name)
+  if (codec) codecsByPrototype.delete(codec.class.prototype as object)
+  return codecsByName.delete(name)
 }
 
 /** Returns the codec for values with this prototype. */
 export function codecFor(prototype: object): AnyCodec | undefined {
-  return byPrototype.get(prototype)
+  return codecsByPrototype.get(prototype)
 }
 
 /** Returns the codec that is registered under a name. */
-export function codecNamed(name: string): AnyCodec | undefined {
-  return byName.get(name)
+export function codecForName(name: string): AnyCodec | undefined {
+  return codecsByName.get(name)
 }

@@ -1,8 +1,8 @@
 import type { TlsOptions } from 'node:tls'
 import { onAbort } from '../common/abort-signals.ts'
 import { ConfigurationError, ServiceNotFound } from '../common/errors.ts'
-import { CallContext, runAs } from '../interface/call-context.ts'
-import { newStore, release, type Store } from '../interface/session-store.ts'
+import { CallContext, runInCall } from '../interface/call-context.ts'
+import { createSessionState, releaseResources, type SessionState } from '../interface/session-store.ts'
 import type { BatchOptions } from '../session/route.ts'
 import { closed } from './calling/call-queue.ts'
 import type { Connection } from './calling/connection.ts'
@@ -89,13 +89,13 @@ export class Callbacks {
   #admit({ object, location, isRemote }: Greeting): Access {
     const value = this.original(object)
     if (!value) throw new ServiceNotFound(UNKNOWN_OBJECT)
-    const store = newStore()
+    const store = createSessionState()
     return {
       open: () => referenceTarget(value),
       exporter: (each) => this.#references.export(each, location),
       importer: this.#options.importerFor({ isRemote }),
       around: (run, options) => withContext(run, options, store),
-      release: () => void release(store.resources),
+      release: () => void releaseResources(store.resources),
     }
   }
 
@@ -107,13 +107,13 @@ export class Callbacks {
 }
 
 /** Gives a callback `current()`. A connection is a session. */
-async function withContext(run: () => unknown, options: BatchOptions, store: Store): Promise<unknown> {
+async function withContext(run: () => unknown, options: BatchOptions, store: SessionState): Promise<unknown> {
   const { annotations, correlationId, signal, annotated, trace } = options
   const caller = { key: null, token: null, address: null }
   const context = new CallContext({ caller, store, annotations, correlationId, trace })
   const unlisten = signal && onAbort(signal, () => context.abort())
   try {
-    return await runAs(context, run)
+    return await runInCall(context, run)
   } finally {
     unlisten?.()
     if (context.replyAnnotations) annotated?.(context.replyAnnotations)

@@ -5,7 +5,7 @@ import {
   FUNCTION,
   NUMBER,
   OBJECT,
-  type OptionNames,
+  type OptionSchema,
   oneOf,
   TEXT,
   TIME,
@@ -77,7 +77,7 @@ export interface PyroNameserver {
   set_metadata(name: string, metadata: readonly string[]): null
 }
 
-const OPTIONS: OptionNames<PyroClientOptions> = {
+const OPTIONS: OptionSchema<PyroClientOptions> = {
   callbacks: withFields({ host: TEXT, port: NUMBER, advertise: ADDRESS, tls: OBJECT }),
   connectTimeout: TIME,
   handshake: withFields({ data: true, check: FUNCTION }),

@@ -3,10 +3,10 @@ import type { ConnectionOptions, TlsOptions } from 'node:tls'
 import type { Context } from '../client/context.ts'
 import { ConfigurationError } from '../common/errors.ts'
 import { checkFactory, FROM_FACTORY } from '../common/factory.ts'
-import { checkOptions, NUMBER, OBJECT, type OptionNames, TEXT, TIME } from '../common/options.ts'
+import { checkOptions, NUMBER, OBJECT, type OptionSchema, TEXT, TIME } from '../common/options.ts'
 import { checkFindsServices, checkPort, GatewayKey, isPublic } from '../gateway/access.ts'
 import { Services } from '../gateway/services.ts'
-import { interfaceName } from '../interface/expose.ts'
+import { checkInterfaceName } from '../interface/expose.ts'
 import { admit } from './gateway-access.ts'
 import type { Sessions } from './gateway-session.ts'
 import { ADDRESS, LIMIT } from './options.ts'
@@ -39,7 +39,7 @@ export interface PyroGatewayOptions {
   maxConnections?: number
 }
 
-const OPTIONS: OptionNames<PyroGatewayOptions> = {
+const OPTIONS: OptionSchema<PyroGatewayOptions> = {
   advertise: ADDRESS,
   context: OBJECT,
   grace: TIME,
@@ -127,7 +127,7 @@ export class PyroGateway {
 
   /** The Pyro URI of an interface: `PYRO:com.foo.stock@127.0.0.1:9090`. */
   uri(name: string): string {
-    return uriAt(interfaceName(name), this.#location)
+    return uriAt(checkInterfaceName(name), this.#location)
   }
 
   /** Stops accepting connections, gives calls and streams the time of `grace` to finish, and ends all sessions. */

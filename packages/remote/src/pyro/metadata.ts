@@ -1,6 +1,6 @@
 // Pyro's metadata, and our introspection, as the members that `findMember` checks names against.
 import { type Introspection, parametersOf } from '../interface/introspection.ts'
-import { attribute, callable, type Member, type Members } from '../interface/members.ts'
+import { createAttributeMember, createMethodMember, type Member, type Members } from '../interface/members.ts'
 import { malformed, namesIn } from './values/builder.ts'
 import { type Dict, dict, isRecord, Tuple } from './values/python.ts'
 
@@ -10,11 +10,11 @@ export const CALL = 'call'
 export const HELLO = 'hello'
 
 const method = (name: string, oneway: boolean): Member =>
-  callable(name, () => undefined, { oneway, args: [] })
+  createMethodMember(name, () => undefined, { oneway, args: [] })
 
 /** The peer decides whether an attribute can be set. */
 function membersWith(methods: readonly Member[], attributes: readonly string[]): Members {
-  const all = [...methods, ...attributes.map((each) => attribute(each, {}, true))]
+  const all = [...methods, ...attributes.map((each) => createAttributeMember(each, {}, true))]
   return new Map(all.map((each) => [each.name, each]))
 }
 

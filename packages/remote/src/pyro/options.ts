@@ -1,13 +1,13 @@
-import type { Kind } from '../common/options.ts'
+import type { OptionType } from '../common/options.ts'
 import { tcpLocationOf } from './uri.ts'
 
 /** A size or a count; `Infinity` means no limit. */
-export const LIMIT: Kind = {
+export const LIMIT: OptionType = {
   is: 'a number from 1',
   accepts: (value) => typeof value === 'number' && value >= 1,
 }
 
-export const ADDRESS: Kind = {
+export const ADDRESS: OptionType = {
   is: 'host or host:port',
   accepts: (value) => typeof value === 'string' && tcpLocationOf(value, 1) !== null,
 }

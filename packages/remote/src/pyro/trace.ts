@@ -1,6 +1,6 @@
 // Pyro has no field for a trace, so it is sent in annotations, whose names have four characters.
 import { isBytes } from '../common/realms.ts'
-import { type TraceContext, traceIn } from '../interface/trace-context.ts'
+import { readTraceContext, type TraceContext } from '../interface/trace-context.ts'
 
 type Annotations = Readonly<Record<string, unknown>> | undefined
 
@@ -14,7 +14,7 @@ export function withTrace(annotations: Annotations, trace: TraceContext | undefi
 export function traceOf(annotations: Annotations): TraceContext | undefined {
   if (!annotations) return undefined
   const { TRCP, TRCS, BAGG } = annotations
-  return traceIn({ traceparent: textOf(TRCP), tracestate: textOf(TRCS), baggage: textOf(BAGG) })
+  return readTraceContext({ traceparent: textOf(TRCP), tracestate: textOf(TRCS), baggage: textOf(BAGG) })
 }
 
 function textOf(value: unknown): string | undefined {

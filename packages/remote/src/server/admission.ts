@@ -1,17 +1,17 @@
 import { Busy } from '../common/errors.ts'
-import { CallContext, runAs } from '../interface/call-context.ts'
+import { CallContext, runInCall } from '../interface/call-context.ts'
 import { packFailure } from '../protocol/error-message.ts'
-import { NONE, packed, type ServerHandshake, valueIn } from '../protocol/handshake.ts'
+import { decodeHandshake, NO_REFERENCES, packHandshake, type ServerHandshake } from '../protocol/handshake.ts'
 import type { Frame, Header, Packet } from '../protocol/messages.ts'
-import type { Load } from '../session/connection-load.ts'
-import type { Incoming } from '../transport/server-socket.ts'
-import { addressKey, type Session } from './client-sessions.ts'
+import type { ConnectionLoad } from '../session/connection-load.ts'
+import type { IncomingMessage } from '../transport/server-socket.ts'
+import { type Session, toAddressKey } from './client-sessions.ts'
 
 /** A message that arrived before its sender was accepted. */
 export interface HeldMessage {
-  readonly message: Incoming
+  readonly message: IncomingMessage
   /** The time of arrival, from `performance.now()`. */
-  readonly arrived: number
+  readonly arrivedAt: number
 }
 
 /** The options of an {@link Admission}. */
@@ -19,7 +19,7 @@ interface AdmissionOptions {
   handshake: ServerHandshake
   stacks: boolean
   /** The maximum number of held messages and running calls of one connection. */
-  most: number
+  maxHeld: number
   /** Handles the messages of a client that was accepted. */
   release: (held: readonly HeldMessage[]) => void
 }
@@ -31,15 +31,15 @@ interface AdmissionOptions {
 export class Admission {
   readonly #handshake: ServerHandshake
   readonly #stacks: boolean
-  readonly #most: number
+  readonly #maxHeld: number
   readonly #release: AdmissionOptions['release']
-  readonly #waiting = new Map<string | number, HeldMessage[]>()
+  readonly #heldByAddress = new Map<string | number, HeldMessage[]>()
 
-  constructor({ handshake, stacks, most, release }: AdmissionOptions) {
+  constructor({ handshake, stacks, maxHeld, release }: AdmissionOptions) {
     this.#release = release
     this.#handshake = handshake
     this.#stacks = stacks
-    this.#most = most
+    this.#maxHeld = maxHeld
   }
 
   /**
@@ -47,13 +47,14 @@ export class Admission {
    *
    * @throws {@link Busy} if too many messages are held.
    */
-  holds(address: readonly Buffer[], load: () => Load, message: Incoming): boolean {
-    const waiting = this.#waiting.size > 0 ? this.#waiting.get(addressKey(address)) : undefined
+  holdIfPending(address: readonly Buffer[], load: () => ConnectionLoad, message: IncomingMessage): boolean {
+    const waiting = this.#heldByAddress.size > 0 ? this.#heldByAddress.get(toAddressKey(address)) : undefined
     if (waiting === undefined) return false
     const held = load()
-    if (held.running >= this.#most) throw new Busy(`More than ${this.#most} messages wait for the handshake`)
+    if (held.running >= this.#maxHeld)
+      throw new Busy(`More than ${this.#maxHeld} messages wait for the handshake`)
     held.running++
-    waiting.push({ message, arrived: performance.now() })
+    waiting.push({ message, arrivedAt: performance.now() })
     return true
   }
 
@@ -70,21 +71,21 @@ export class Admission {
     answer: (frames: Frame[], isAccepted: boolean) => void,
   ): Promise<void> {
     const held: HeldMessage[] = []
-    const id = addressKey(address)
-    this.#waiting.set(id, held)
+    const id = toAddressKey(address)
+    this.#heldByAddress.set(id, held)
     const context = new CallContext({ caller, store: link.store })
     let isAccepted = false
     try {
-      const value = await runAs(context, async () => this.#handshake(valueIn(packet)))
-      const frames = packed('OK', header, value)
+      const value = await runInCall(context, async () => this.#handshake(decodeHandshake(packet)))
+      const frames = packHandshake('OK', header, value)
       isAccepted = true
       answer(frames, true)
     } catch (error) {
-      const telling = { stacks: this.#stacks, references: NONE }
-      answer(packFailure('FAIL', { refused: true }, error, telling), false)
+      const failureOptions = { stacks: this.#stacks, references: NO_REFERENCES }
+      answer(packFailure('FAIL', { refused: true }, error, failureOptions), false)
     }
     context.end()
-    this.#waiting.delete(id)
+    this.#heldByAddress.delete(id)
     load.running -= held.length
     if (isAccepted && held.length > 0) this.#release(held)
   }

@@ -1,12 +1,12 @@
-import { commandOf, headerOrEmpty, type Packet, splitAddress } from '../protocol/messages.ts'
-import type { Incoming } from '../transport/server-socket.ts'
-import { addressKey } from './client-sessions.ts'
+import { findCommand, headerOrEmpty, type Packet, splitAddress } from '../protocol/messages.ts'
+import type { IncomingMessage } from '../transport/server-socket.ts'
+import { toAddressKey } from './client-sessions.ts'
 
-const callKey = (address: readonly Buffer[], id: unknown): string => `${id} ${addressKey(address)}`
+const callKey = (address: readonly Buffer[], id: unknown): string => `${id} ${toAddressKey(address)}`
 
 /** Returns the key of the call that a message cancels, or null if it is not a CANCEL. */
-function cancelledBy({ frames }: Incoming): string | null {
-  const parts = commandOf(frames) === 'CANCEL' ? splitAddress(frames) : null
+function getCancelledCall({ frames }: IncomingMessage): string | null {
+  const parts = findCommand(frames) === 'CANCEL' ? splitAddress(frames) : null
   const id = parts && headerOrEmpty(parts.body[1]).id
   return parts && typeof id === 'number' ? callKey(parts.address, id) : null
 }
@@ -19,9 +19,9 @@ export class Cancellations {
   readonly #calls = new Set<string>()
 
   /** Records the CANCELs among these messages. */
-  note(messages: readonly Incoming[]): void {
+  recordCancels(messages: readonly IncomingMessage[]): void {
     for (const each of messages) {
-      const call = cancelledBy(each)
+      const call = getCancelledCall(each)
       if (call !== null) this.#calls.add(call)
     }
   }
@@ -33,8 +33,8 @@ export class Cancellations {
   }
 
   /** Forgets a CANCEL that has been handled. Returns whether the message was a recorded CANCEL. */
-  forget(message: Incoming): boolean {
-    const call = this.#calls.size > 0 ? cancelledBy(message) : null
+  forget(message: IncomingMessage): boolean {
+    const call = this.#calls.size > 0 ? getCancelledCall(message) : null
     return call !== null && this.#calls.delete(call)
   }
 

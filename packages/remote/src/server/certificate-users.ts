@@ -10,20 +10,20 @@ import type { ServerSecurity } from '../transport/curve.ts'
 type Users = Map<string, User | null>
 
 /** How long the contents of a directory are cached. */
-const CACHE = 5000
+const CACHE_MS = 5000
 
 /**
  * Copies an iterable of clients into an array. They are read twice, for keys and for names, and an iterator
  * can be read only once.
  */
-export function listed(clients: CurveClients | undefined): CurveClients | undefined {
+export function toClientList(clients: CurveClients | undefined): CurveClients | undefined {
   return typeof clients === 'object' && clients !== null && Symbol.iterator in clients
     ? [...clients]
     : clients
 }
 
 /** Whether the daemon may have certificates of its clients. */
-export function knowsClients({ certificate, clients = '*' }: ServerSecurity): boolean {
+export function hasClientCertificates({ certificate, clients = '*' }: ServerSecurity): boolean {
   return certificate !== undefined && clients !== '*'
 }
 
@@ -41,12 +41,12 @@ export class CertificateUsers {
   /** Returns null if the daemon has no certificates of its clients. */
   static of(security: ServerSecurity): CertificateUsers | null {
     const { clients = '*' } = security
-    if (!knowsClients(security) || clients === '*') return null
+    if (!hasClientCertificates(security) || clients === '*') return null
     if (typeof clients === 'string' || clients instanceof CertificateStore) {
-      const directory = new Directory(clients)
+      const directory = new CertificateDirectory(clients)
       return new CertificateUsers((key) => directory.find(key))
     }
-    const users = usersOf(clients)
+    const users = indexUsers(clients)
     return new CertificateUsers((key) => users.get(key) ?? null)
   }
 
@@ -57,7 +57,7 @@ export class CertificateUsers {
   }
 
   /** Wraps a handshake, so that it runs after the client's user has been identified. */
-  identifying(handshake: ServerHandshake): ServerHandshake {
+  wrapHandshake(handshake: ServerHandshake): ServerHandshake {
     return async (data) => {
       await this.#identify(current())
       return handshake(data)
@@ -74,10 +74,10 @@ export class CertificateUsers {
 }
 
 /** The certificates in a directory, which may change at any time. */
-class Directory {
+class CertificateDirectory {
   readonly #store: CertificateStore
   #users: Promise<Users> = Promise.resolve(new Map())
-  #until = 0
+  #expiresAt = 0
 
   constructor(place: string | CertificateStore) {
     this.#store = typeof place === 'string' ? new CertificateStore(resolve(place)) : place
@@ -85,7 +85,7 @@ class Directory {
 
   async find(key: string): Promise<User | null> {
     try {
-      const users = await this.#lately()
+      const users = await this.#getCachedUsers()
       // An accepted client has a certificate. If it is not in the cache, it is new
       if (!users.has(key)) users.set(key, (await this.#read()).get(key) ?? null)
       return users.get(key) ?? null
@@ -94,31 +94,31 @@ class Directory {
     }
   }
 
-  #lately(): Promise<Users> {
-    if (performance.now() < this.#until) return this.#users
-    this.#until = performance.now() + CACHE
+  #getCachedUsers(): Promise<Users> {
+    if (performance.now() < this.#expiresAt) return this.#users
+    this.#expiresAt = performance.now() + CACHE_MS
     this.#users = this.#read()
     this.#users.catch(() => {
-      this.#until = 0
+      this.#expiresAt = 0
     })
     return this.#users
   }
 
   async #read(): Promise<Users> {
-    return usersOf(await this.#store.list())
+    return indexUsers(await this.#store.list())
   }
 }
 
-function usersOf(clients: Exclude<CurveClients, string | CertificateStore>): Users {
+function indexUsers(clients: Exclude<CurveClients, string | CertificateStore>): Users {
   return new Map(
     [...clients].map((each) =>
-      typeof each === 'string' ? [each, null] : [each.publicKey, userIn(each.metadata)],
+      typeof each === 'string' ? [each, null] : [each.publicKey, readUser(each.metadata)],
     ),
   )
 }
 
 /** Reads the user from a certificate's metadata. The field `name` follows CZMQ's own examples. */
-function userIn(metadata: Iterable<readonly [string, string]> = []): User | null {
+function readUser(metadata: Iterable<readonly [string, string]> = []): User | null {
   const known = new Map(metadata)
   const [name, roles] = [known.get('name'), known.get('roles')]
   if (name === undefined && roles === undefined) return null

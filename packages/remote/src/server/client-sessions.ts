@@ -1,12 +1,12 @@
 import { randomBytes } from 'node:crypto'
 import { ConnectionLost, SessionExpired } from '../common/errors.ts'
 import type { Caller } from '../interface/call-context.ts'
-import { disposeOf } from '../interface/dispose.ts'
-import { newStore, release, type Store } from '../interface/session-store.ts'
-import { type Load, Loads } from '../session/connection-load.ts'
+import { disposeInstance } from '../interface/dispose.ts'
+import { createSessionState, releaseResources, type SessionState } from '../interface/session-store.ts'
+import { type ConnectionLoad, ConnectionLoads } from '../session/connection-load.ts'
 import { Link, type LinkOptions } from '../session/link.ts'
-import { keyOf } from '../transport/server-socket.ts'
-import type { Instances } from './provider.ts'
+import { toRoutingKey } from '../transport/server-socket.ts'
+import type { InstanceMap } from './provider.ts'
 
 /** The session of a ZeroJSON 2.0 client. It outlives its connection. */
 export class Session {
@@ -17,11 +17,11 @@ export class Session {
   /** The client's return address; null while it is disconnected. */
   address: Buffer[] | null
   /** The load of the session's connection. */
-  load: Load
+  load: ConnectionLoad
   /** Whether the client sends its calls elsewhere when it learns that the daemon is shutting down. */
-  moves = false
+  canRedirect = false
   /** Whether a message has arrived since the last sweep. */
-  heard = true
+  wasActive = true
   /** The PING interval in milliseconds that the client has requested, and when the last PING was sent. */
   readonly pings = { interval: 0, sentAt: 0 }
   /** When the connection was lost, from `performance.now()`. */
@@ -38,12 +38,12 @@ export class Session {
     this.link = new Link(options)
   }
 
-  get instances(): Instances {
+  get instances(): InstanceMap {
     return this.link.store.instances
   }
 
   /** Moves the session to the client's new connection. */
-  moveTo(address: Buffer[], load: Load): void {
+  moveTo(address: Buffer[], load: ConnectionLoad): void {
     if (this.address !== null) this.load.sessions--
     load.sessions++
     this.link.running.moveTo(load)
@@ -52,20 +52,20 @@ export class Session {
   }
 
   /** Marks the session as disconnected. */
-  park(): void {
+  markDisconnected(): void {
     if (this.address === null) return
     this.address = null
     this.load.sessions--
     this.lostAt = performance.now()
-    this.link.lost()
+    this.link.markDisconnected()
   }
 
   /** Ends the session, and disposes of its instances. */
   end(): void {
-    this.park()
+    this.markDisconnected()
     const error = this.link.pending > 0 ? new ConnectionLost('The client has disconnected') : undefined
     this.link.end(error, error)
-    for (const each of this.instances.values()) void disposeOf(each).catch(() => undefined)
+    for (const each of this.instances.values()) void disposeInstance(each).catch(() => undefined)
     this.instances.clear()
   }
 }
@@ -74,11 +74,11 @@ export class Session {
  * Converts a return address to a map key. Routing ids that libzmq generates, which begin with 0, become
  * numbers.
  */
-export function addressKey(address: readonly Buffer[]): string | number {
+export function toAddressKey(address: readonly Buffer[]): string | number {
   const [first] = address
   if (!first || address.length !== 2)
     return address.map((each) => `${each.length}:${each.toString('latin1')}`).join()
-  const key = keyOf(first)
+  const key = toRoutingKey(first)
   // Clients choose their own ids, so the prefix keeps an id from imitating the address of a client behind a
   // proxy
   return typeof key === 'number' ? key : `#${key}`
@@ -91,7 +91,7 @@ export function addressKey(address: readonly Buffer[]): string | number {
  * over inproc.
  */
 export class SessionTable {
-  readonly loads: Loads = new Loads()
+  readonly loads: ConnectionLoads = new ConnectionLoads()
   readonly #byId = new Map<string, Session>()
   readonly #byAddress = new Map<string | number, Session>()
   readonly #probe: (session: Session) => boolean
@@ -115,14 +115,14 @@ export class SessionTable {
    * Returns the session at an address, if it has this key. Clients choose their ids, so another client may
    * have taken the address.
    */
-  at(address: readonly Buffer[], key: string | null): Session | undefined {
-    const session = this.#byAddress.get(addressKey(address))
+  findByAddress(address: readonly Buffer[], key: string | null): Session | undefined {
+    const session = this.#byAddress.get(toAddressKey(address))
     if (!session) return undefined
     if (session.key !== key) {
-      this.park(session)
+      this.markDisconnected(session)
       return undefined
     }
-    session.heard = true
+    session.wasActive = true
     return session
   }
 
@@ -130,7 +130,7 @@ export class SessionTable {
    * Returns the id for a new session. The client's own id is used if it is valid and free, so that the client
    * can resume the session even if the welcome is lost.
    */
-  idFor(wanted: unknown): string {
+  chooseId(wanted: unknown): string {
     const isFree = typeof wanted === 'string' && /^[\da-f]{32}$/.test(wanted) && !this.#byId.has(wanted)
     return isFree ? wanted : randomBytes(16).toString('hex')
   }
@@ -143,28 +143,28 @@ export class SessionTable {
     const earlier = this.#byId.get(session.id)
     if (earlier) this.end(earlier)
     this.#byId.set(session.id, session)
-    if (session.address) this.#byAddress.set(addressKey(session.address), session)
+    if (session.address) this.#byAddress.set(toAddressKey(session.address), session)
   }
 
   /** Resumes a session on a new connection, if the session still exists and has the client's key. */
   resume(id: unknown, key: string | null, address: Buffer[]): Session | undefined {
     const session = this.#byId.get(String(id))
     if (!session || session.key !== key) return undefined
-    if (session.address) this.#byAddress.delete(addressKey(session.address))
-    session.moveTo(address, this.loads.of(address))
-    session.heard = true
-    this.#byAddress.set(addressKey(address), session)
+    if (session.address) this.#byAddress.delete(toAddressKey(session.address))
+    session.moveTo(address, this.loads.forAddress(address))
+    session.wasActive = true
+    this.#byAddress.set(toAddressKey(address), session)
     return session
   }
 
   /** Marks a session as disconnected, but keeps it for the client to resume. */
-  park(session: Session): void {
-    if (session.address) this.#byAddress.delete(addressKey(session.address))
-    session.park()
+  markDisconnected(session: Session): void {
+    if (session.address) this.#byAddress.delete(toAddressKey(session.address))
+    session.markDisconnected()
   }
 
   end(session: Session): void {
-    this.park(session)
+    this.markDisconnected(session)
     this.#byId.delete(session.id)
     session.end()
   }
@@ -173,9 +173,9 @@ export class SessionTable {
   sweep(): void {
     this.loads.sweep()
     for (const session of [...this.#byId.values()]) {
-      if (session.address && !session.heard && !this.#probe(session)) this.park(session)
+      if (session.address && !session.wasActive && !this.#probe(session)) this.markDisconnected(session)
       if (!session.address && performance.now() - session.lostAt >= this.#linger) this.end(session)
-      session.heard = false
+      session.wasActive = false
     }
   }
 }
@@ -183,14 +183,14 @@ export class SessionTable {
 /** The session of a ZeroJSON 1.0 client that uses an interface with sessions. */
 export interface Session10 {
   readonly id: string
-  readonly store: Store
-  readonly instances: Instances
+  readonly store: SessionState
+  readonly instances: InstanceMap
   readonly caller: Caller
   usedAt: number
 }
 
-const IDLE = 3_600_000
-const MOST_SESSIONS = 20_000
+const IDLE_TIMEOUT_MS = 3_600_000
+const MAX_SESSIONS = 20_000
 
 /**
  * The sessions of ZeroJSON 1.0, by id. A session ends after an hour without use. Each request without an id
@@ -199,12 +199,12 @@ const MOST_SESSIONS = 20_000
 export class SessionTable10 {
   /** The sessions, least recently used first. */
   readonly #sessions = new Map<string, Session10>()
-  readonly #idle: number
-  readonly #most: number
+  readonly #idleTimeout: number
+  readonly #maxSessions: number
 
-  constructor(idle: number = IDLE, most: number = MOST_SESSIONS) {
-    this.#idle = idle
-    this.#most = most
+  constructor(idleTimeout: number = IDLE_TIMEOUT_MS, maxSessions: number = MAX_SESSIONS) {
+    this.#idleTimeout = idleTimeout
+    this.#maxSessions = maxSessions
   }
 
   [Symbol.iterator](): IterableIterator<Session10> {
@@ -214,7 +214,7 @@ export class SessionTable10 {
   /** @throws {@link SessionExpired} if the id is unknown, or belongs to another caller. */
   find(id: string, caller: Caller): Session10 {
     const session = this.#sessions.get(id)
-    if (!session || session.caller.key !== caller.key || this.#isOver(session))
+    if (!session || session.caller.key !== caller.key || this.#isExpired(session))
       throw new SessionExpired('Session expired')
     session.usedAt = performance.now()
     this.#sessions.delete(id)
@@ -224,26 +224,26 @@ export class SessionTable10 {
 
   create(caller: Caller): Session10 {
     const id = randomBytes(16).toString('hex')
-    const store = newStore()
+    const store = createSessionState()
     const session = { id, store, instances: store.instances, caller, usedAt: performance.now() }
     this.#sessions.set(id, session)
     const [oldest] = this.#sessions.values()
-    if (oldest && this.#sessions.size > this.#most) this.#end(oldest)
+    if (oldest && this.#sessions.size > this.#maxSessions) this.#end(oldest)
     return session
   }
 
-  #isOver({ usedAt }: Session10): boolean {
-    return performance.now() - usedAt > this.#idle
+  #isExpired({ usedAt }: Session10): boolean {
+    return performance.now() - usedAt > this.#idleTimeout
   }
 
   sweep(): void {
-    for (const each of this.#sessions.values()) if (this.#isOver(each)) this.#end(each)
+    for (const each of this.#sessions.values()) if (this.#isExpired(each)) this.#end(each)
   }
 
   #end({ id, store, instances }: Session10): void {
     this.#sessions.delete(id)
-    void release(store.resources)
-    for (const each of instances.values()) void disposeOf(each).catch(() => undefined)
+    void releaseResources(store.resources)
+    for (const each of instances.values()) void disposeInstance(each).catch(() => undefined)
   }
 
   clear(): void {

@@ -1,10 +1,10 @@
-import type { Incoming } from '../transport/server-socket.ts'
+import type { IncomingMessage } from '../transport/server-socket.ts'
 
 /** A queued message. */
-export interface Waiting {
-  readonly message: Incoming
+export interface QueuedMessage {
+  readonly message: IncomingMessage
   /** The time of arrival, from `performance.now()`. */
-  readonly arrived: number
+  readonly arrivedAt: number
   readonly size: number
 }
 
@@ -34,10 +34,10 @@ class Fifo<Item> {
 export class ConnectionQueues {
   length = 0
   bytes = 0
-  readonly #byId = new Map<string, Fifo<Waiting>>()
-  readonly #turns = new Fifo<{ id: string; queue: Fifo<Waiting> }>()
+  readonly #byId = new Map<string, Fifo<QueuedMessage>>()
+  readonly #turns = new Fifo<{ id: string; queue: Fifo<QueuedMessage> }>()
 
-  push(waiting: Waiting): void {
+  push(waiting: QueuedMessage): void {
     const id = waiting.message.frames[0]?.toString('latin1') ?? ''
     const queue = this.#byId.get(id) ?? new Fifo()
     if (queue.length === 0) {
@@ -49,7 +49,7 @@ export class ConnectionQueues {
     this.bytes += waiting.size
   }
 
-  shift(): Waiting | undefined {
+  shift(): QueuedMessage | undefined {
     const turn = this.#turns.shift()
     const waiting = turn?.queue.shift()
     if (!turn || !waiting) return undefined

@@ -1,10 +1,10 @@
 // Checks the addresses in a daemon's options, and chooses the address for its URIs.
 
 import { ConfigurationError } from '../common/errors.ts'
-import { checkForms } from '../transport/curve.ts'
-import { allAddresses } from '../transport/server-socket.ts'
+import { checkAddressSyntax } from '../transport/curve.ts'
+import { listAllAddresses } from '../transport/server-socket.ts'
 import type { DaemonOptions } from './daemon-options.ts'
-import { withPortOf } from './registration.ts'
+import { resolveWildcardPort } from './registration.ts'
 
 /**
  * Returns the option `address` as an array. Throws if an address to listen on or to advertise is invalid or
@@ -15,9 +15,9 @@ export function checkAddresses(options: DaemonOptions): readonly string[] {
   if (!Array.isArray(addresses) || addresses.length === 0)
     throw new ConfigurationError('A daemon needs an address')
   const { legacyAddress, legacyAdvertise, advertise = [] } = options
-  checkForms('address', addresses)
-  checkForms('legacyAddress', legacyAddress === undefined ? [] : [legacyAddress])
-  checkForms('advertise', [advertise, legacyAdvertise ?? []].flat())
+  checkAddressSyntax('address', addresses)
+  checkAddressSyntax('legacyAddress', legacyAddress === undefined ? [] : [legacyAddress])
+  checkAddressSyntax('advertise', [advertise, legacyAdvertise ?? []].flat())
   if (options.nameserver !== undefined) checkAdvertised(addresses, options)
   return addresses
 }
@@ -26,27 +26,27 @@ export function checkAddresses(options: DaemonOptions): readonly string[] {
  * Returns the first advertised address, or else the first bound address that clients can connect to. Throws
  * if there is none.
  */
-export function advertisedAddress(bound: readonly string[], { advertise = [] }: DaemonOptions): string {
-  const [first = bound.find((each) => !isWide(each))] = [advertise].flat()
-  if (first === undefined) throw nowhere(bound[0] ?? '')
-  return withPortOf(bound, first)
+export function getAdvertisedAddress(bound: readonly string[], { advertise = [] }: DaemonOptions): string {
+  const [first = bound.find((each) => !isWildcard(each))] = [advertise].flat()
+  if (first === undefined) throw createWildcardError(bound[0] ?? '')
+  return resolveWildcardPort(bound, first)
 }
 
 /** Whether an address means "all interfaces". Clients cannot connect to such an address. */
-const isWide = (address: string): boolean => /^tcp:\/\/(\*|0\.0\.0\.0|\[::\]):/.test(address)
+const isWildcard = (address: string): boolean => /^tcp:\/\/(\*|0\.0\.0\.0|\[::\]):/.test(address)
 
-function nowhere(wide: string): ConfigurationError {
+function createWildcardError(wildcard: string): ConfigurationError {
   return new ConfigurationError(
-    `Clients cannot connect to ${wide}, which means all interfaces. Set advertise to an address that they can reach`,
+    `Clients cannot connect to ${wildcard}, which means all interfaces. Set advertise to an address that they can reach`,
   )
 }
 
 /** Throws if the daemon would register an address that clients cannot connect to. */
 function checkAdvertised(addresses: readonly string[], options: DaemonOptions): void {
   const { advertise, legacyAddress, legacyAdvertise } = options
-  const wide = allAddresses({ addresses, legacyAddress }).find(isWide)
-  if (wide !== undefined && advertise === undefined) throw nowhere(wide)
-  for (const each of [advertise ?? []].flat()) withPortOf(addresses, each)
+  const wildcard = listAllAddresses({ addresses, legacyAddress }).find(isWildcard)
+  if (wildcard !== undefined && advertise === undefined) throw createWildcardError(wildcard)
+  for (const each of [advertise ?? []].flat()) resolveWildcardPort(addresses, each)
   if (legacyAddress !== undefined && legacyAdvertise !== undefined)
-    withPortOf([legacyAddress], legacyAdvertise)
+    resolveWildcardPort([legacyAddress], legacyAdvertise)
 }

@@ -1,12 +1,12 @@
 import type { Context as SocketContext } from 'czmq'
-import { DISCOVERY, HEARTBEAT_OPTIONS, SPIN } from '../client/context-options.ts'
+import { DISCOVERY_OPTIONS, HEARTBEAT_OPTIONS, SPIN_OPTION } from '../client/context-options.ts'
 import {
   FLAG,
   FUNCTION,
   IDENTITY,
   NUMBER,
   OBJECT,
-  type OptionNames,
+  type OptionSchema,
   TEXT,
   TEXT_OR_TEXTS,
   TEXTS,
@@ -18,7 +18,7 @@ import type { ServerSecurity } from '../transport/curve.ts'
 import type { Heartbeat } from '../transport/heartbeat.ts'
 import type { RegistrationOptions } from './registration.ts'
 import type { RuleOptions } from './rules.ts'
-import { AUTHENTICATION, type AuthenticationOptions } from './token-authentication.ts'
+import { AUTHENTICATION_OPTIONS, type AuthenticationOptions } from './token-authentication.ts'
 
 /** Options of a {@link Daemon}. Times are in milliseconds. */
 export interface DaemonOptions extends ServerSecurity, RegistrationOptions, RuleOptions<'call'> {
@@ -80,15 +80,15 @@ export interface DaemonOptions extends ServerSecurity, RegistrationOptions, Rule
 }
 
 /** The schema of a daemon's options. Nameservers are daemons, and use it too. */
-export const DAEMON_OPTIONS: OptionNames<DaemonOptions> = {
+export const DAEMON_OPTIONS: OptionSchema<DaemonOptions> = {
   address: true,
   advertise: TEXT_OR_TEXTS,
-  authentication: AUTHENTICATION,
+  authentication: AUTHENTICATION_OPTIONS,
   certificate: IDENTITY,
   clients: true,
   context: OBJECT,
   data: OBJECT,
-  discovery: DISCOVERY,
+  discovery: DISCOVERY_OPTIONS,
   grace: TIME,
   handshake: FUNCTION,
   heartbeat: HEARTBEAT_OPTIONS,
@@ -106,6 +106,6 @@ export const DAEMON_OPTIONS: OptionNames<DaemonOptions> = {
   otherwise: true,
   rules: true,
   service: TEXT,
-  spin: SPIN,
+  spin: SPIN_OPTION,
   stacks: true,
 }

@@ -1,37 +1,42 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { randomUUID } from 'node:crypto'
 import { Context } from '../client/context.ts'
-import { CONNECT_TIMEOUT, Introductions } from '../client/introductions.ts'
-import { detached } from '../common/async-scope.ts'
+import { INTRODUCTION_CONNECT_TIMEOUT_MS, Introductions } from '../client/introductions.ts'
+import { runDetached } from '../common/async-scope.ts'
 import { ConfigurationError } from '../common/errors.ts'
 import { checkFactory, FROM_FACTORY } from '../common/factory.ts'
 import { checkOptions } from '../common/options.ts'
 import { type CallContext, currentOrNone, outsideCalls } from '../interface/call-context.ts'
-import { disposeOf } from '../interface/dispose.ts'
+import { disposeInstance } from '../interface/dispose.ts'
 import type { Hook } from '../interface/invocation.ts'
 import { About } from '../services/about.ts'
 import { type MethodMetrics, Metrics, type WorkMetrics } from '../services/metrics.ts'
 import { resolveKeys } from '../transport/address-key.ts'
-import { checkNameservers, checkReachable, isLocal, publicKeyOf } from '../transport/curve.ts'
-import { LARGEST_FRAME, MOST_VALUES } from '../transport/fragmentation.ts'
-import { HEARTBEAT, heartbeatOf } from '../transport/heartbeat.ts'
+import {
+  checkCertificateForNameservers,
+  checkNameservers,
+  isLocal,
+  loadPublicKey,
+} from '../transport/curve.ts'
+import { DEFAULT_MAX_JSON_BYTES, MAX_FRAME_BYTES } from '../transport/fragmentation.ts'
+import { DEFAULT_HEARTBEAT, resolveHeartbeat } from '../transport/heartbeat.ts'
 import type { NetworkScope } from '../transport/network-scope.ts'
 import type { ServerSocket, Transport } from '../transport/server-socket.ts'
 import { bindServerSocket } from '../transport/sockets.ts'
-import { uriAt } from '../transport/uri.ts'
-import { CertificateUsers, listed } from './certificate-users.ts'
-import { advertisedAddress, checkAddresses } from './daemon-addresses.ts'
+import { formatAddressUri } from '../transport/uri.ts'
+import { CertificateUsers, toClientList } from './certificate-users.ts'
+import { checkAddresses, getAdvertisedAddress } from './daemon-addresses.ts'
 import { DAEMON_OPTIONS, type DaemonOptions } from './daemon-options.ts'
 import type { ProvideOptions } from './provided.ts'
 import { Provider } from './provider.ts'
-import { Reception } from './reception.ts'
+import { MessageRouter } from './reception.ts'
 import { Registration } from './registration.ts'
-import { checkDenied, Rules, ruling } from './rules.ts'
+import { checkDeniedKeys, createRulesHook, Rules } from './rules.ts'
 import { watchVariables } from './stack-variables.ts'
-import { authentication } from './token-authentication.ts'
+import { createAuthenticationHook } from './token-authentication.ts'
 
 /** The daemon that is currently disposing of its instances. */
-const disposing = new AsyncLocalStorage<Daemon>()
+const disposingDaemon = new AsyncLocalStorage<Daemon>()
 
 export type { DaemonOptions } from './daemon-options.ts'
 
@@ -53,15 +58,15 @@ export class Daemon {
   readonly service: string
   readonly #socket: ServerSocket
   readonly #provider = new Provider()
-  readonly #reception: Reception
+  readonly #router: MessageRouter
   readonly #introductions: Introductions
   readonly #registration: Registration | null
   readonly #options: DaemonOptions
-  readonly #sweeper: NodeJS.Timeout
-  readonly #served: Promise<void>
+  readonly #sweepTimer: NodeJS.Timeout
+  readonly #serving: Promise<void>
   readonly #metrics: Metrics | null
   readonly #key: string | null
-  readonly #forgetVariables: () => void
+  readonly #stopWatchingVariables: () => void
   #closing: Promise<void> | null = null
 
   private constructor(
@@ -74,40 +79,48 @@ export class Daemon {
     const { rules, key, forgetVariables } = parts
     this.#socket = socket
     this.#key = key
-    this.#forgetVariables = forgetVariables
+    this.#stopWatchingVariables = forgetVariables
     this.#options = options
     this.service = options.service ?? `/auto/${this.boot}`
     const { linger = 30_000, maxInFlight = 16_384 } = options
-    const { stacks = socket.places.every(isLocal) } = options
+    const { stacks = socket.boundAddresses.every(isLocal) } = options
     const { boot, service } = this
     const provider = this.#provider
     const introductions = new Introductions(options.certificate !== undefined, (reach) =>
-      clientFor(options, reach),
+      createIntroductionClient(options, reach),
     )
     this.#introductions = introductions
     const { maxMessageSize = -1, maxUnread = 64 * 2 ** 20 } = options
     const users = CertificateUsers.of(options)
-    const handshake = options.handshake && (users?.identifying(options.handshake) ?? options.handshake)
-    const mostValues = options.maxMessageSize ?? MOST_VALUES
+    const handshake = options.handshake && (users?.wrapHandshake(options.handshake) ?? options.handshake)
+    const maxJsonBytes = options.maxMessageSize ?? DEFAULT_MAX_JSON_BYTES
     const limits = {
       stacks,
       maxInFlight,
       maxMessageSize,
-      mostValues: mostValues < 0 ? -1 : Math.max(mostValues, LARGEST_FRAME),
+      maxJsonBytes: maxJsonBytes < 0 ? -1 : Math.max(maxJsonBytes, MAX_FRAME_BYTES),
       maxUnread,
       linger,
       handshake,
     }
     provider.provide(undefined, new About(this), {})
-    this.#metrics = options.metrics === true ? this.#counted() : null
+    this.#metrics = options.metrics === true ? this.#enableMetrics() : null
     const refused = this.#metrics?.refused
-    this.#reception = new Reception({ socket, provider, refused, boot, service, introductions, ...limits })
+    this.#router = new MessageRouter({
+      socket,
+      provider,
+      refused,
+      boot,
+      service,
+      introductions,
+      ...limits,
+    })
     if (users) provider.use(users.hook)
-    if (options.authentication) provider.use(authentication(options.authentication, provider))
-    if (rules.given) provider.use(ruling(rules))
-    const interval = heartbeatOf(options.heartbeat).interval || HEARTBEAT.interval
-    this.#sweeper = setInterval(() => this.#reception.sweep(), interval).unref()
-    this.#served = socket.serve(this.#reception.receive)
+    if (options.authentication) provider.use(createAuthenticationHook(options.authentication, provider))
+    if (rules.hasRules) provider.use(createRulesHook(rules))
+    const interval = resolveHeartbeat(options.heartbeat).interval || DEFAULT_HEARTBEAT.interval
+    this.#sweepTimer = setInterval(() => this.#router.sweep(), interval).unref()
+    this.#serving = socket.serve(this.#router.receiveMessages)
     this.#registration = options.nameserver === undefined ? null : new Registration(this, options)
   }
 
@@ -121,20 +134,20 @@ export class Daemon {
   static async start(given: DaemonOptions): Promise<Daemon> {
     const checked = checkOptions('A daemon', given, DAEMON_OPTIONS)
     const nameservers = resolveKeys(checked.nameserver ?? [])
-    const options = { ...checked, clients: listed(checked.clients) }
+    const options = { ...checked, clients: toClientList(checked.clients) }
     if (options.nameserver !== undefined) options.nameserver = nameservers
     const addresses = checkAddresses(options)
     const { certificate } = options
     checkNameservers(nameservers, certificate)
-    checkReachable(nameservers, certificate)
+    checkCertificateForNameservers(nameservers, certificate)
     const { legacyAddress, maxMessageSize = -1, context } = options
-    const heartbeat = heartbeatOf(options.heartbeat)
+    const heartbeat = resolveHeartbeat(options.heartbeat)
     const rules = new Rules(options, ['call'])
-    checkDenied(options.rules, certificate)
-    const key = await publicKeyOf(options.certificate)
-    const forgetVariables = await outsideCalls(() => variablesFor(options.stacks))
+    checkDeniedKeys(options.rules, certificate)
+    const key = await loadPublicKey(options.certificate)
+    const forgetVariables = await outsideCalls(() => watchVariablesIfRequested(options.stacks))
     try {
-      const socket = await detached(() =>
+      const socket = await runDetached(() =>
         bindServerSocket({
           ...options,
           addresses,
@@ -144,14 +157,14 @@ export class Daemon {
           context,
         }),
       )
-      return detached(() => new Daemon(FROM_FACTORY, socket, options, { rules, key, forgetVariables }))
+      return runDetached(() => new Daemon(FROM_FACTORY, socket, options, { rules, key, forgetVariables }))
     } catch (error) {
       forgetVariables()
       throw error
     }
   }
 
-  #counted(): Metrics {
+  #enableMetrics(): Metrics {
     const provider = this.#provider
     const metrics = new Metrics((name, method) => {
       const members = provider.get(name)?.members
@@ -205,7 +218,7 @@ export class Daemon {
 
   /** The numbers of sessions, running calls and malformed messages. */
   get statistics(): { sessions: number; running: number; malformed: number } {
-    return this.#reception.statistics
+    return this.#router.statistics
   }
 
   /**
@@ -237,8 +250,8 @@ export class Daemon {
       typeof first === 'string' ? [first, second as object, third] : [undefined, first, second ?? {}]
     const authenticates = this.#options.authentication !== undefined
     const provided = this.#provider.provide(name, target, options, authenticates)
-    this.#reception.tellOf(provided.name)
-    this.#registration?.changed()
+    this.#router.broadcastMeta(provided.name)
+    this.#registration?.schedule()
   }
 
   /**
@@ -252,9 +265,9 @@ export class Daemon {
   unprovide(target: string | object): boolean {
     const name = this.#provider.nameOf(target)
     if (name === undefined) return false
-    this.#provider.withdraw(name, this.#reception.instances)
-    this.#reception.tellOf(name)
-    this.#registration?.changed()
+    this.#provider.withdraw(name, this.#router.instances)
+    this.#router.broadcastMeta(name)
+    this.#registration?.schedule()
     return true
   }
 
@@ -269,7 +282,7 @@ export class Daemon {
     const name = this.#provider.nameOf(target)
     if (name === undefined)
       throw new ConfigurationError('This daemon does not provide that interface or object')
-    return uriAt(name, advertisedAddress(this.addresses, this.#options), this.#key ?? undefined)
+    return formatAddressUri(name, getAdvertisedAddress(this.addresses, this.#options), this.#key ?? undefined)
   }
 
   /** Adds a hook that wraps every call. The first hook is the outermost. */
@@ -289,30 +302,32 @@ export class Daemon {
   close(): Promise<void> {
     this.#closing ??= outsideCalls(() => this.#close())
     // An instance that closes the daemon while it is being disposed of must not wait for the shutdown
-    if (disposing.getStore() === this) return Promise.resolve()
+    if (disposingDaemon.getStore() === this) return Promise.resolve()
     const call = currentOrNone()
-    return !call || call.isOver ? this.#closing : this.#closeIn(call, this.#closing)
+    return !call || call.isOver ? this.#closing : this.#closeFromCall(call, this.#closing)
   }
 
-  async #closeIn({ correlationId }: CallContext, closing: Promise<void>): Promise<void> {
+  async #closeFromCall({ correlationId }: CallContext, closing: Promise<void>): Promise<void> {
     // A method that has not returned its promise yet does not count as running
     await Promise.resolve()
-    const { closers } = this.#reception.shutdown
-    await (closers.runs(correlationId) ? Promise.race([closing, closers.wait(correlationId)]) : closing)
+    const { closingCalls } = this.#router.shutdown
+    await (closingCalls.isRunning(correlationId)
+      ? Promise.race([closing, closingCalls.waitForOthers(correlationId)])
+      : closing)
   }
 
   async #close(): Promise<void> {
-    this.#reception.shutdown.begin()
+    this.#router.shutdown.begin()
     await this.#registration?.end()
-    await this.#reception.shutdown.finish(this.#options.grace ?? 5000)
-    clearInterval(this.#sweeper)
+    await this.#router.shutdown.finish(this.#options.grace ?? 5000)
+    clearInterval(this.#sweepTimer)
     await this.#introductions.close()
-    this.#reception.end()
+    this.#router.end()
     this.#socket.close()
-    await this.#served
-    this.#forgetVariables()
-    await disposing.run(this, async () => {
-      for (const each of this.#provider.instances) await disposeOf(each)
+    await this.#serving
+    this.#stopWatchingVariables()
+    await disposingDaemon.run(this, async () => {
+      for (const each of this.#provider.instances) await disposeInstance(each)
     })
   }
 
@@ -323,14 +338,14 @@ export class Daemon {
 }
 
 /** Creates the client with which a daemon calls the services whose proxies it receives. */
-function clientFor(
-  { certificate, context, heartbeat = HEARTBEAT }: DaemonOptions,
+function createIntroductionClient(
+  { certificate, context, heartbeat = DEFAULT_HEARTBEAT }: DaemonOptions,
   reach: NetworkScope,
 ): Context {
   const security = certificate === undefined ? {} : { certificate }
   return new Context({
     heartbeat,
-    connectTimeout: CONNECT_TIMEOUT,
+    connectTimeout: INTRODUCTION_CONNECT_TIMEOUT_MS,
     reach,
     ...security,
     ...(context && { context }),
@@ -338,7 +353,7 @@ function clientFor(
 }
 
 /** Starts to add variables to stacks if `stacks` asks for that. Resolves to a function that stops it. */
-async function variablesFor(stacks: unknown): Promise<() => void> {
+async function watchVariablesIfRequested(stacks: unknown): Promise<() => void> {
   if (stacks === 'variables') return watchVariables()
   if (stacks !== undefined && typeof stacks !== 'boolean')
     throw new ConfigurationError(`stacks must be true, false or 'variables'`)

@@ -3,21 +3,21 @@
  * to the product of their lengths.
  */
 export function matchesGlob(pattern: string, text: string): boolean {
-  let [at, position] = [0, 0]
+  let [patternIndex, textIndex] = [0, 0]
   /** The pattern position after the last star, and the text position up to which that star has matched. */
-  let [star, taken] = [-1, 0]
-  while (position < text.length) {
-    if (pattern[at] === '*') {
-      star = ++at
-      taken = position
-    } else if (at < pattern.length && pattern[at] === text[position]) {
-      at++
-      position++
-    } else if (star >= 0) {
-      at = star
-      position = ++taken
+  let [afterStar, starEnd] = [-1, 0]
+  while (textIndex < text.length) {
+    if (pattern[patternIndex] === '*') {
+      afterStar = ++patternIndex
+      starEnd = textIndex
+    } else if (patternIndex < pattern.length && pattern[patternIndex] === text[textIndex]) {
+      patternIndex++
+      textIndex++
+    } else if (afterStar >= 0) {
+      patternIndex = afterStar
+      textIndex = ++starEnd
     } else return false
   }
-  while (pattern[at] === '*') at++
-  return at === pattern.length
+  while (pattern[patternIndex] === '*') patternIndex++
+  return patternIndex === pattern.length
 }

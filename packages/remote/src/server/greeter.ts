@@ -1,10 +1,10 @@
 import type { Introductions } from '../client/introductions.ts'
-import { listenerFor } from '../client/stubs.ts'
+import { createCallbackStub } from '../client/stubs.ts'
 import { BadRequest, Busy } from '../common/errors.ts'
 import type { Stacks } from '../protocol/error-codec.ts'
-import { type Frame, type Packet, pack, VERSION } from '../protocol/messages.ts'
-import type { Host } from '../session/incoming-call.ts'
-import { requestedInterval } from '../transport/heartbeat.ts'
+import { type Frame, type Packet, PROTOCOL_VERSION, pack } from '../protocol/messages.ts'
+import type { CallHost } from '../session/incoming-call.ts'
+import { parseRequestedInterval } from '../transport/heartbeat.ts'
 import { type NetworkScope, scopeOf } from '../transport/network-scope.ts'
 import type { ServerSocket } from '../transport/server-socket.ts'
 import type { Admission } from './admission.ts'
@@ -17,7 +17,7 @@ import type { Shutdown } from './shutdown.ts'
 export interface SessionOptions {
   socket: ServerSocket
   provider: Provider
-  refused: Host['refused']
+  refused: CallHost['onRefused']
   boot: string
   service: string
   stacks: Stacks
@@ -25,7 +25,7 @@ export interface SessionOptions {
   /** The maximum size of an attachment in bytes; -1 means no limit. */
   maxMessageSize: number
   /** The maximum size in bytes of the JSON of a call's values; -1 means no limit. */
-  mostValues: number
+  maxJsonBytes: number
   /** The maximum number of bytes that a client may leave unread. */
   maxUnread: number
   /** Connects to the services whose proxies clients pass. */
@@ -33,7 +33,7 @@ export interface SessionOptions {
 }
 
 /** The parts of the daemon that a {@link Greeter} works with. */
-interface Parts {
+interface GreeterParts {
   sessions: SessionTable
   traffic: SessionlessTraffic
   admission: Admission | null
@@ -48,35 +48,36 @@ export class Greeter {
   readonly #traffic: SessionlessTraffic
   readonly #admission: Admission | null
   readonly #shutdown: Shutdown
-  readonly #send: Parts['send']
+  readonly #send: GreeterParts['send']
   /** The widest scope in which clients may be. */
-  readonly #where: NetworkScope
+  readonly #scope: NetworkScope
 
-  constructor(options: SessionOptions, { sessions, traffic, admission, shutdown, send }: Parts) {
+  constructor(options: SessionOptions, { sessions, traffic, admission, shutdown, send }: GreeterParts) {
     this.#options = options
     this.#sessions = sessions
     this.#traffic = traffic
     this.#admission = admission
     this.#shutdown = shutdown
     this.#send = send
-    this.#where = scopeOf(options.socket.places)
+    this.#scope = scopeOf(options.socket.boundAddresses)
   }
 
   /** Handles a HELLO. If it throws, the error is sent to the client. */
-  hello(address: Buffer[], packet: Packet, key: string | null): void {
+  handleHello(address: Buffer[], packet: Packet, key: string | null): void {
     const { header } = packet
-    if (header.version !== VERSION) throw new BadRequest(`HELLO requires version ${VERSION}`)
-    const known = this.#sessions.at(address, key)
+    if (header.version !== PROTOCOL_VERSION)
+      throw new BadRequest(`HELLO requires version ${PROTOCOL_VERSION}`)
+    const known = this.#sessions.findByAddress(address, key)
     const resumed = known ?? this.#sessions.resume(header.session_id, key, address)
     const { boot, service, maxInFlight } = this.#options
-    if (!resumed && this.#sessions.loads.of(address).sessions >= maxInFlight) {
+    if (!resumed && this.#sessions.loads.forAddress(address).sessions >= maxInFlight) {
       const { code, message } = new Busy(`More than ${maxInFlight} clients have the same connection`)
-      this.#traffic.tell(address, pack('FAIL', { code, error: message, refused: true }))
+      this.#traffic.sendIfRoom(address, pack('FAIL', { code, error: message, refused: true }))
       return
     }
-    const session = resumed ?? this.#newSession(header.session_id, address, key)
+    const session = resumed ?? this.#createSession(header.session_id, address, key)
     const { draining } = this.#shutdown
-    const answer = {
+    const welcome = {
       code: 0,
       session_id: session.id,
       boot,
@@ -84,50 +85,50 @@ export class Greeter {
       resumed: resumed !== undefined,
       meta: this.#options.provider.meta(),
       smallParts: true,
-      draining: draining.begun ? true : undefined,
+      draining: draining.hasBegun ? true : undefined,
     }
-    session.moves = header.moves === true
-    session.pings.interval = requestedInterval(header.heartbeat)
+    session.canRedirect = header.moves === true
+    session.pings.interval = parseRequestedInterval(header.heartbeat)
     this.#options.socket.slowHeartbeat(address, session.pings.interval)
-    session.link.greeted(header)
+    session.link.readPeerFeatures(header)
     if (!resumed && this.#admission) {
-      void this.#admission.admit(session, address, packet, answer, (frames, isAccepted) => {
+      void this.#admission.admit(session, address, packet, welcome, (frames, isAccepted) => {
         if (isAccepted) this.#sessions.add(session)
-        this.#traffic.tell(address, frames)
+        this.#traffic.sendIfRoom(address, frames)
         if (!isAccepted) session.end()
-        else if (draining.begun) this.#shutdown.tell(session)
+        else if (draining.hasBegun) this.#shutdown.notifyClient(session)
       })
       return
     }
     if (!resumed) this.#sessions.add(session)
-    if (!this.#traffic.tell(address, pack('OK', answer))) this.#sessions.park(session)
+    if (!this.#traffic.sendIfRoom(address, pack('OK', welcome))) this.#sessions.markDisconnected(session)
     if (resumed) session.link.resume()
-    if (draining.begun) this.#shutdown.tell(session)
+    if (draining.hasBegun) this.#shutdown.notifyClient(session)
   }
 
-  #newSession(id: unknown, address: Buffer[], key: string | null): Session {
-    return new Session(this.#sessions.idFor(id), address, key, (made) => ({
-      send: (frames) => this.#send(made, frames),
-      host: this.#hostFor(made),
-      caller: { key, token: null, address: this.#options.socket.peerOf(address) },
-      stub: listenerFor,
-      where: this.#where,
-      reach: this.#options.socket.whereIs(address),
+  #createSession(id: unknown, address: Buffer[], key: string | null): Session {
+    return new Session(this.#sessions.chooseId(id), address, key, (session) => ({
+      send: (frames) => this.#send(session, frames),
+      host: this.#createHost(session),
+      caller: { key, token: null, address: this.#options.socket.getPeerAddress(address) },
+      stub: createCallbackStub,
+      peerScope: this.#scope,
+      reach: this.#options.socket.getPeerScope(address),
       introductions: this.#options.introductions,
-      largest: this.#options.maxMessageSize,
-      mostValues: this.#options.mostValues,
-      mostUnread: this.#options.maxUnread,
-      load: this.#sessions.loads.of(address),
+      maxAttachmentBytes: this.#options.maxMessageSize,
+      maxJsonBytes: this.#options.maxJsonBytes,
+      maxUnreadBytes: this.#options.maxUnread,
+      load: this.#sessions.loads.forAddress(address),
     }))
   }
 
-  #hostFor(session: Session): Host {
+  #createHost(session: Session): CallHost {
     const provider = this.#options.provider
     return {
-      invoke: (invocation) => provider.invoke(invocation, session.instances),
-      around: (invocation, next) => provider.around(invocation, next),
+      invokeInterface: (invocation) => provider.invokeInterface(invocation, session.instances),
+      runHooks: (invocation, next) => provider.runHooks(invocation, next),
       hasHooks: () => provider.hasHooks,
-      refused: this.#options.refused,
+      onRefused: this.#options.refused,
       traits: (name, method) => provider.traits(name, method),
       stacks: this.#options.stacks,
       maxInFlight: this.#options.maxInFlight,

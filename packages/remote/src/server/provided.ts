@@ -1,40 +1,40 @@
 import { ConfigurationError } from '../common/errors.ts'
-import { checkOptions, FUNCTION, OBJECT, type OptionNames, TEXT } from '../common/options.ts'
+import { checkOptions, FUNCTION, OBJECT, type OptionSchema, TEXT } from '../common/options.ts'
 import { isPromise } from '../common/realms.ts'
 import { isThenable } from '../common/thenable.ts'
 import {
   type BehaviorOptions,
   type ClassOptions,
-  chainOf,
   classOptionsOf,
+  getPrototypeChain,
   type InstanceMode,
   type InterfaceOptions,
-  nearestOf,
+  mergeOptions,
   ownClassOptions,
 } from '../interface/declarations.ts'
 import {
+  checkInterfaceName,
   expose,
   exposeProvided,
-  interfaceName,
-  membersExposed,
-  membersNamed,
-  membersProvided,
+  getExposedMembers,
+  getNamedMembers,
+  getProvidedMembers,
   type ObjectOptions,
 } from '../interface/expose.ts'
 import type { Members, NamedOptions } from '../interface/members.ts'
-import { isElsewhere } from '../session/references/forwarding.ts'
+import { isRemoteProxy } from '../session/references/forwarding.ts'
 
 /** An interface that a daemon provides. */
-export interface Provided {
+export interface ProvidedInterface {
   readonly name: string
   /** The class or object. */
   readonly target: object
   readonly members: Members
   readonly mode: InstanceMode
   /** Creates an instance, or a promise of one. */
-  readonly make: () => object | Promise<object>
+  readonly createInstance: () => object | Promise<object>
   /** Whether the daemon creates the instances, and so disposes of them. */
-  readonly own: boolean
+  readonly ownsInstances: boolean
   readonly doc: string
   readonly version: string | null
   readonly data: Readonly<Record<string, unknown>>
@@ -54,7 +54,7 @@ export interface ProvideOptions<T extends object = object> extends BehaviorOptio
 
 type AnyClass = new (...args: unknown[]) => object
 
-const PROVIDE_OPTIONS: OptionNames<ProvideOptions> = {
+const PROVIDE_OPTIONS: OptionSchema<ProvideOptions> = {
   authentication: true,
   create: FUNCTION,
   data: OBJECT,
@@ -65,35 +65,39 @@ const PROVIDE_OPTIONS: OptionNames<ProvideOptions> = {
 }
 
 /** The placeholder for the members of a provided proxy, which only the other service knows. */
-export const ELSEWHERE: Members = new Map()
+export const FORWARDED_MEMBERS: Members = new Map()
 
 /**
  * Creates the interface for a class or object that is passed to a daemon.
  *
  * @throws {@link ConfigurationError} if the target cannot be provided.
  */
-export function providedOf(name: unknown, target: unknown, given: ProvideOptions): Provided {
+export function createProvidedInterface(
+  name: unknown,
+  target: unknown,
+  given: ProvideOptions,
+): ProvidedInterface {
   const options = checkOptions('An interface', given, PROVIDE_OPTIONS)
-  if (typeof target === 'function') return ofClass(name, target as AnyClass, options)
+  if (typeof target === 'function') return provideClass(name, target as AnyClass, options)
   if (typeof target !== 'object' || target === null)
     throw new ConfigurationError(`${String(target)} cannot be provided: give a class or an object`)
   if (isPromise(target)) throw new ConfigurationError('A promise cannot be provided: await it')
-  return isElsewhere(target) ? ofProxy(name, target, options) : ofObject(name, target, options)
+  return isRemoteProxy(target) ? provideProxy(name, target, options) : provideObject(name, target, options)
 }
 
-function ofClass(name: unknown, target: AnyClass, options: ProvideOptions): Provided {
+function provideClass(name: unknown, target: AnyClass, options: ProvideOptions): ProvidedInterface {
   // Arrow functions and methods have no prototype
   const prototype = (target.prototype ?? {}) as object
-  const members = membersNamed(target, (options.methods ?? {}) as NamedOptions)
-  if (members.size === 0) throw nothingOf(target)
-  const declared = optionsFor(prototype, options)
+  const members = getNamedMembers(target, (options.methods ?? {}) as NamedOptions)
+  if (members.size === 0) throw createNothingExposedError(target)
+  const declared = resolveOptions(prototype, options)
   return {
-    ...describedBy(name, declared),
+    ...createDescription(name, declared),
     target,
     members,
     mode: declared.instance ?? 'single',
-    make: makerOf(target, declared, options.methods && members),
-    own: true,
+    createInstance: createInstanceFactory(target, declared, options.methods && members),
+    ownsInstances: true,
   }
 }
 
@@ -101,20 +105,20 @@ function ofClass(name: unknown, target: AnyClass, options: ProvideOptions): Prov
  * Returns a factory for instances of a class. If an instance is sent by reference, it exposes `named`, the
  * members from the option `methods`.
  */
-function makerOf(
+function createInstanceFactory(
   target: AnyClass,
   { create }: BehaviorOptions,
   named: Members | undefined,
 ): () => object | Promise<object> {
   if (!create && !named) return () => new target()
-  const finish = (made: object): object => {
-    checkMade(made, target)
-    if (named) exposeProvided(made, named)
-    return made
+  const finish = (instance: object): object => {
+    checkCreatedInstance(instance, target)
+    if (named) exposeProvided(instance, named)
+    return instance
   }
   return () => {
-    const made = create ? create(target) : new target()
-    return isThenable(made) ? Promise.resolve<object>(made).then(finish) : finish(made)
+    const instance = create ? create(target) : new target()
+    return isThenable(instance) ? Promise.resolve<object>(instance).then(finish) : finish(instance)
   }
 }
 
@@ -122,9 +126,9 @@ function makerOf(
  * Throws if an inherited `create` has returned an instance of a base class, which would lack the subclass's
  * overrides.
  */
-function checkMade(made: object, { name, prototype }: AnyClass): void {
-  const chain = chainOf(prototype as object)
-  const shared = chain.findIndex((each) => Object.prototype.isPrototypeOf.call(each, made))
+function checkCreatedInstance(instance: object, { name, prototype }: AnyClass): void {
+  const chain = getPrototypeChain(prototype as object)
+  const shared = chain.findIndex((each) => Object.prototype.isPrototypeOf.call(each, instance))
   if (shared < 1 || ownClassOptions(chain[0] as object).create) return
   const own = chain.slice(0, shared).flatMap((each) => Object.getOwnPropertyNames(each))
   const lost = own.find((each) => each !== 'constructor' && each in (chain[shared] ?? {}))
@@ -134,7 +138,7 @@ function checkMade(made: object, { name, prototype }: AnyClass): void {
     )
 }
 
-function nothingOf(target: AnyClass): ConfigurationError {
+function createNothingExposedError(target: AnyClass): ConfigurationError {
   const { name } = target
   return new ConfigurationError(
     /^class\b/.test(Function.prototype.toString.call(target))
@@ -143,39 +147,40 @@ function nothingOf(target: AnyClass): ConfigurationError {
   )
 }
 
-function ofObject(name: unknown, target: object, options: ProvideOptions): Provided {
+function provideObject(name: unknown, target: object, options: ProvideOptions): ProvidedInterface {
   if (options.instance !== undefined && options.instance !== 'single')
     throw new ConfigurationError(
       'An object is shared by all callers. For an instance per session or call, provide a class',
     )
   return {
-    ...describedBy(name, optionsFor(Object.getPrototypeOf(target) as object | null, options)),
+    ...createDescription(name, resolveOptions(Object.getPrototypeOf(target) as object | null, options)),
     target,
     members: membersOfObject(target, options.methods as NamedOptions | undefined),
     mode: 'single',
-    make: () => target,
-    own: false,
+    createInstance: () => target,
+    ownsInstances: false,
   }
 }
 
 function membersOfObject(target: object, methods: NamedOptions | undefined): Members {
-  if (methods === undefined) return membersExposed(target) ?? membersExposed(expose(target)) ?? new Map()
-  const members = membersProvided(target, methods)
+  if (methods === undefined)
+    return getExposedMembers(target) ?? getExposedMembers(expose(target)) ?? new Map()
+  const members = getProvidedMembers(target, methods)
   exposeProvided(target, members)
   return members
 }
 
 /** Creates the interface for a proxy. The other service determines its members and access rules. */
-function ofProxy(name: unknown, target: object, options: ProvideOptions): Provided {
+function provideProxy(name: unknown, target: object, options: ProvideOptions): ProvidedInterface {
   return {
-    ...describedBy(name, optionsFor(null, options)),
+    ...createDescription(name, resolveOptions(null, options)),
     version: null,
     data: {},
     target,
-    members: ELSEWHERE,
+    members: FORWARDED_MEMBERS,
     mode: 'single',
-    make: () => target,
-    own: false,
+    createInstance: () => target,
+    ownsInstances: false,
   }
 }
 
@@ -184,8 +189,8 @@ type DeclaredOptions = ClassOptions & Pick<ProvideOptions, 'doc'>
 /**
  * Merges the options of `provide` with those that the class declares or inherits. The former take precedence.
  */
-function optionsFor(prototype: object | null, options: ProvideOptions): DeclaredOptions {
-  const declared = nearestOf<DeclaredOptions>([options, classOptionsOf(prototype)])
+function resolveOptions(prototype: object | null, options: ProvideOptions): DeclaredOptions {
+  const declared = mergeOptions<DeclaredOptions>([options, classOptionsOf(prototype)])
   checkChoice('authentication', declared.authentication, ['required', 'never'])
   checkChoice('instance', declared.instance, ['single', 'session', 'percall'])
   return declared
@@ -199,9 +204,9 @@ function checkChoice(name: string, value: unknown, choices: readonly string[]): 
   )
 }
 
-type Description = Pick<Provided, 'name' | 'doc' | 'version' | 'data' | 'authentication'>
+type Description = Pick<ProvidedInterface, 'name' | 'doc' | 'version' | 'data' | 'authentication'>
 
-function describedBy(name: unknown, declared: DeclaredOptions): Description {
+function createDescription(name: unknown, declared: DeclaredOptions): Description {
   const { doc = '', version = null, data = {}, authentication } = declared
-  return { name: interfaceName(name ?? declared.name), doc, version, data, authentication }
+  return { name: checkInterfaceName(name ?? declared.name), doc, version, data, authentication }
 }

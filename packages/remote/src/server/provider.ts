@@ -1,20 +1,25 @@
 import { BadRequest, ConfigurationError, Moved } from '../common/errors.ts'
-import { nearest } from '../common/suggestions.ts'
+import { findNearestName } from '../common/suggestions.ts'
 import { isThenable } from '../common/thenable.ts'
-import { type CallContext, runAs } from '../interface/call-context.ts'
-import { disposeOf } from '../interface/dispose.ts'
-import { retire, use } from '../interface/instance-lifetime.ts'
+import { type CallContext, runInCall } from '../interface/call-context.ts'
+import { disposeInstance } from '../interface/dispose.ts'
+import { retainInstance, retireInstance } from '../interface/instance-lifetime.ts'
 import { checkVersion } from '../interface/interface-version.ts'
 import { describeMembers, type Introspection } from '../interface/introspection.ts'
 import type { Hook, Invocation } from '../interface/invocation.ts'
 import { findMember, invokeMember } from '../interface/invoke.ts'
 import { DAEMON } from '../services/about.ts'
-import { goesByReference } from '../session/references/by-reference.ts'
-import { passOn } from '../session/references/forwarding.ts'
-import { ELSEWHERE, type Provided, type ProvideOptions, providedOf } from './provided.ts'
+import { containsReference } from '../session/references/by-reference.ts'
+import { forwardCall } from '../session/references/forwarding.ts'
+import {
+  createProvidedInterface,
+  FORWARDED_MEMBERS,
+  type ProvidedInterface,
+  type ProvideOptions,
+} from './provided.ts'
 
 /** The properties of an interface that clients receive before they call it. */
-interface Special {
+interface InterfaceMeta {
   readonly idempotent: readonly string[]
   readonly session: boolean
 }
@@ -23,19 +28,19 @@ interface Special {
  * The instances that serve more than one call, by interface. An instance that is still being created is a
  * promise.
  */
-export type Instances = Map<string, object>
+export type InstanceMap = Map<string, object>
 
 const NO_TRAITS = { oneway: false, idempotent: false }
 
 /** The interfaces of a daemon. */
 export class Provider {
-  readonly #interfaces = new Map<string, Provided>()
-  readonly #singles: Instances = new Map()
+  readonly #interfaces = new Map<string, ProvidedInterface>()
+  readonly #sharedInstances: InstanceMap = new Map()
   /** The names of withdrawn interfaces. */
   readonly #withdrawn = new Set<string>()
   readonly #hooks: Hook[] = []
   /** Cached until the interfaces change, because every connecting client receives it. */
-  #meta: Record<string, Special> | null = null
+  #meta: Record<string, InterfaceMeta> | null = null
 
   /** The names of all interfaces, except the built-in one that every daemon has. */
   get names(): string[] {
@@ -44,7 +49,9 @@ export class Provider {
 
   /** The shared instances that the daemon has created. */
   get instances(): object[] {
-    return [...this.#singles].filter(([name]) => this.#interfaces.get(name)?.own).map(([, each]) => each)
+    return [...this.#sharedInstances]
+      .filter(([name]) => this.#interfaces.get(name)?.ownsInstances)
+      .map(([, each]) => each)
   }
 
   /** Adds a hook that wraps every call. The first hook is the outermost. */
@@ -53,8 +60,13 @@ export class Provider {
   }
 
   /** Provides an interface. `authenticates` is whether the daemon can validate tokens. */
-  provide(name: unknown, target: object, options: ProvideOptions, authenticates: boolean = false): Provided {
-    const provided = providedOf(name, target, options)
+  provide(
+    name: unknown,
+    target: object,
+    options: ProvideOptions,
+    authenticates: boolean = false,
+  ): ProvidedInterface {
+    const provided = createProvidedInterface(name, target, options)
     if (this.#interfaces.has(provided.name))
       throw new ConfigurationError(`The interface ${provided.name} is provided already`)
     if (provided.authentication === 'required' && !authenticates)
@@ -74,15 +86,15 @@ export class Provider {
   }
 
   /** Withdraws an interface; running calls still finish. `sessions` holds the instances of each client. */
-  withdraw(name: string, sessions: Iterable<Instances>): void {
-    const own = this.#interfaces.get(name)?.own === true
+  withdraw(name: string, sessions: Iterable<InstanceMap>): void {
+    const own = this.#interfaces.get(name)?.ownsInstances === true
     this.#interfaces.delete(name)
     this.#meta = null
     this.#withdrawn.add(name)
-    for (const instances of [this.#singles, ...sessions]) {
+    for (const instances of [this.#sharedInstances, ...sessions]) {
       const instance = instances.get(name)
       instances.delete(name)
-      if (instance && own) retire(instance)
+      if (instance && own) retireInstance(instance)
     }
   }
 
@@ -97,22 +109,22 @@ export class Provider {
    * @throws {@link Moved} if it was withdrawn, so that callers try other instances; {@link BadRequest} if it
    *   never existed.
    */
-  find(name: string): Provided {
+  find(name: string): ProvidedInterface {
     const provided = this.#interfaces.get(name)
     if (provided) return provided
     if (this.#withdrawn.has(name)) throw new Moved(`The interface ${name} is not provided here any more`)
-    throw this.unsupported(name)
+    throw this.createUnsupportedError(name)
   }
 
   /** Returns the error that ZeroJSON 1.0 prescribes for an unknown interface. */
-  unsupported(name: string): BadRequest {
-    const near = nearest(name, this.#interfaces.keys())
+  createUnsupportedError(name: string): BadRequest {
+    const near = findNearestName(name, this.#interfaces.keys())
     const hint = near === undefined || near === name ? '' : `; did you mean ${near}?`
     return new BadRequest(`Unsupported interface: ${name}${hint}`)
   }
 
   /** Returns the interface with this name, if it is provided. */
-  get(name: string): Provided | undefined {
+  get(name: string): ProvidedInterface | undefined {
     return this.#interfaces.get(name)
   }
 
@@ -121,46 +133,46 @@ export class Provider {
   }
 
   /** Runs the hooks around `next`. */
-  around(invocation: Invocation, next: () => unknown): unknown {
+  runHooks(invocation: Invocation, next: () => unknown): unknown {
     if (this.#hooks.length === 0) return next()
     return this.#hooks.reduceRight<() => unknown>((inner, hook) => () => hook(invocation, inner), next)()
   }
 
   /** Executes a call on the instance that serves it. */
-  invoke(invocation: Invocation, sessionInstances: Instances): unknown {
+  invokeInterface(invocation: Invocation, sessionInstances: InstanceMap): unknown {
     const provided = this.find(invocation.interface ?? '')
     const { method, wants, ahead } = invocation
-    if (provided.members === ELSEWHERE)
-      return passOn(provided.target, method, invocation.args, {
+    if (provided.members === FORWARDED_MEMBERS)
+      return forwardCall(provided.target, method, invocation.args, {
         ahead,
         ...(wants !== undefined && { wants }),
       })
     if (wants !== undefined) checkVersion(provided, wants)
-    if (method === 'introspect') return describe(provided)
+    if (method === 'introspect') return describeInterface(provided)
     const member = findMember(provided.members, method, `interface ${provided.name}`)
     if (provided.mode === 'percall')
-      return oneCall(provided, invocation, (instance) =>
+      return invokeOnNewInstance(provided, invocation, (instance) =>
         invokeMember(instance, member, method, invocation.args),
       )
-    const instances = provided.mode === 'single' ? this.#singles : sessionInstances
+    const instances = provided.mode === 'single' ? this.#sharedInstances : sessionInstances
     const call = (instance: object): unknown => {
-      if (provided.own) use(instance, invocation.context)
+      if (provided.ownsInstances) retainInstance(instance, invocation.context)
       return invokeMember(instance, member, method, invocation.args)
     }
-    const instance = instanceOf(provided, instances, invocation.context)
+    const instance = getOrCreateInstance(provided, instances, invocation.context)
     if (!(instance instanceof Promise)) return call(instance)
-    return instance.then((made: object) => {
+    return instance.then((created: object) => {
       invocation.context.checkWanted()
-      return call(made)
+      return call(created)
     })
   }
 
   /**
    * Returns the metadata for the welcome: which methods are idempotent, and which interfaces have sessions.
    */
-  meta(): Record<string, Special> {
+  meta(): Record<string, InterfaceMeta> {
     if (this.#meta) return this.#meta
-    const all = this.names.map((name): [string, Special] => [name, this.special(name)])
+    const all = this.names.map((name): [string, InterfaceMeta] => [name, this.metaFor(name)])
     this.#meta = Object.fromEntries(
       all.filter(([, { idempotent, session }]) => idempotent.length > 0 || session),
     )
@@ -168,7 +180,7 @@ export class Provider {
   }
 
   /** Returns the metadata of one interface. */
-  special(name: string): Special {
+  metaFor(name: string): InterfaceMeta {
     const { members = [], mode } = this.#interfaces.get(name) ?? {}
     const safe = [...members].filter(([, each]) => each.kind === 'method' && each.idempotent)
     return { idempotent: safe.map(([each]) => each), session: mode === 'session' }
@@ -176,22 +188,26 @@ export class Provider {
 }
 
 /** Returns the instance, or a promise of it that concurrent calls share. */
-function instanceOf({ name, make }: Provided, instances: Instances, context: CallContext): object {
+function getOrCreateInstance(
+  { name, createInstance }: ProvidedInterface,
+  instances: InstanceMap,
+  context: CallContext,
+): object {
   const known = instances.get(name)
   if (known) return known
   // The factory sees the first caller, but is not cancelled with that call, because other calls may need the
   // instance
-  const made = runAs(context.derived(), make)
-  const instance = isThenable(made) ? Promise.resolve<object>(made) : made
+  const created = runInCall(context.derived(), createInstance)
+  const instance = isThenable(created) ? Promise.resolve<object>(created) : created
   instances.set(name, instance)
-  if (instance instanceof Promise) keepWhenMade(name, instance, instances)
+  if (instance instanceof Promise) storeWhenCreated(name, instance, instances)
   return instance
 }
 
 /** Stores an instance once it has been created. If that fails, the next call tries again. */
-function keepWhenMade(name: string, making: Promise<object>, instances: Instances): void {
-  const isWanted = (): boolean => instances.get(name) === making
-  making.then(
+function storeWhenCreated(name: string, pending: Promise<object>, instances: InstanceMap): void {
+  const isWanted = (): boolean => instances.get(name) === pending
+  pending.then(
     (instance) => isWanted() && instances.set(name, instance),
     () => isWanted() && instances.delete(name),
   )
@@ -201,25 +217,31 @@ function keepWhenMade(name: string, making: Promise<object>, instances: Instance
  * Executes a call on a new instance, and disposes of the instance afterwards. If the call returns a
  * reference, such as a stream, the instance lives until that is released.
  */
-async function oneCall(
-  { make }: Provided,
+async function invokeOnNewInstance(
+  { createInstance }: ProvidedInterface,
   { context }: Invocation,
   call: (instance: object) => unknown,
 ): Promise<unknown> {
-  const instance = await make()
+  const instance = await createInstance()
   let isNeeded = false
   try {
     context.checkWanted()
     const result = await call(instance)
-    isNeeded = goesByReference(result)
+    isNeeded = containsReference(result)
     return result
   } finally {
-    if (isNeeded) context.afterwards(() => void disposeOf(instance).catch(() => undefined))
-    else await disposeOf(instance)
+    if (isNeeded) context.afterwards(() => void disposeInstance(instance).catch(() => undefined))
+    else await disposeInstance(instance)
   }
 }
 
 /** Returns the result of `introspect` for an interface. */
-export async function describe({ name, members, doc, version, data }: Provided): Promise<Introspection> {
+export async function describeInterface({
+  name,
+  members,
+  doc,
+  version,
+  data,
+}: ProvidedInterface): Promise<Introspection> {
   return { ...(await describeMembers(name, members)), version, docstring: doc, data }
 }

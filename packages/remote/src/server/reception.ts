@@ -3,29 +3,29 @@ import type { Activity } from '../common/closers.ts'
 import { AccessDenied, Busy, Moved, SessionExpired } from '../common/errors.ts'
 import type { ServerHandshake } from '../protocol/handshake.ts'
 import {
-  addressed,
-  commandIn,
   type Delay,
+  estimateSize,
   headerOrEmpty,
   type Packet,
   pack,
-  reply10,
-  sizeOf,
+  packReply10,
+  parseCommand,
+  prependAddress,
   splitAddress,
   unpack,
 } from '../protocol/messages.ts'
-import type { Incoming, Received, ServerSocket } from '../transport/server-socket.ts'
+import type { IncomingMessage, MessageListener, ServerSocket } from '../transport/server-socket.ts'
 import { Admission, type HeldMessage } from './admission.ts'
 import { Backlog } from './backlog.ts'
 import { type Session, SessionTable, SessionTable10 } from './client-sessions.ts'
 import { Greeter, type SessionOptions } from './greeter.ts'
-import type { Instances, Provider } from './provider.ts'
+import type { InstanceMap, Provider } from './provider.ts'
 import { SessionlessTraffic } from './sessionless.ts'
 import { Shutdown } from './shutdown.ts'
 import { ZeroJson10Calls } from './zerojson10-calls.ts'
 
-/** The options of a {@link Reception}. */
-export interface ReceptionOptions extends SessionOptions {
+/** The options of a {@link MessageRouter}. */
+export interface MessageRouterOptions extends SessionOptions {
   /** Accepts a client, or rejects it by throwing. */
   handshake: ServerHandshake | undefined
   /** Milliseconds within which a client whose connection broke can reconnect. */
@@ -36,8 +36,8 @@ export interface ReceptionOptions extends SessionOptions {
  * Routes the messages that a daemon receives. ZeroJSON 2.0 messages go to their session; 1.0 requests are
  * handled individually.
  */
-export class Reception {
-  readonly #options: ReceptionOptions
+export class MessageRouter {
+  readonly #options: MessageRouterOptions
   readonly #socket: ServerSocket
   readonly #provider: Provider
   readonly #sessions: SessionTable
@@ -48,24 +48,24 @@ export class Reception {
   readonly #running10 = new Map<Promise<void>, string>()
   readonly #greeter: Greeter
   readonly #traffic: SessionlessTraffic
-  readonly #backlog = new Backlog((message, delay) => this.#receive(message, delay))
+  readonly #backlog = new Backlog((message, delay) => this.#handleMessage(message, delay))
   readonly shutdown: Shutdown
-  #malformed = 0
+  #malformedCount = 0
 
-  constructor(options: ReceptionOptions) {
+  constructor(options: MessageRouterOptions) {
     this.#options = options
     this.#socket = options.socket
     this.#provider = options.provider
     const { handshake, stacks, maxInFlight } = options
-    const release = (held: readonly HeldMessage[]): void => this.#receiveHeld(held)
+    const release = (held: readonly HeldMessage[]): void => this.#handleHeldMessages(held)
     this.#admission = handshake
-      ? new Admission({ handshake, stacks: stacks !== false, most: maxInFlight, release })
+      ? new Admission({ handshake, stacks: stacks !== false, maxHeld: maxInFlight, release })
       : null
     this.#sessions = new SessionTable(options.linger, (session) => this.#probe(session))
     this.#traffic = new SessionlessTraffic(options.socket, this.#sessions.loads, options.maxUnread)
-    const others = (): Activity[] =>
-      [...this.#running10].map(([over, correlationId]) => ({ correlationId, over }))
-    this.shutdown = new Shutdown({ socket: options.socket, sessions: this.#sessions, others })
+    const getLegacyCalls = (): Activity[] =>
+      [...this.#running10].map(([ended, correlationId]) => ({ correlationId, ended }))
+    this.shutdown = new Shutdown({ socket: options.socket, sessions: this.#sessions, getLegacyCalls })
     this.#greeter = new Greeter(options, {
       sessions: this.#sessions,
       traffic: this.#traffic,
@@ -75,23 +75,23 @@ export class Reception {
     })
     const limits = {
       draining: this.shutdown.draining,
-      largest: options.maxMessageSize,
-      mostValues: options.mostValues,
+      maxAttachmentBytes: options.maxMessageSize,
+      maxJsonBytes: options.maxJsonBytes,
     }
     this.#calls10 = new ZeroJson10Calls(options.provider, this.#sessions10, limits)
   }
 
   /** The numbers of sessions, running calls and malformed messages. */
   get statistics(): { sessions: number; running: number; malformed: number } {
-    return { sessions: this.#sessions.size, running: this.#running, malformed: this.#malformed }
+    return { sessions: this.#sessions.size, running: this.#runningCount, malformed: this.#malformedCount }
   }
 
-  get #running(): number {
+  get #runningCount(): number {
     return [...this.#sessions].reduce((sum, { link }) => sum + link.running.size, this.#running10.size)
   }
 
   /** The instances of each session. */
-  get instances(): Iterable<Instances> {
+  get instances(): Iterable<InstanceMap> {
     return [...this.#sessions, ...this.#sessions10].map((each) => each.instances)
   }
 
@@ -99,70 +99,74 @@ export class Reception {
    * Sends an interface's current metadata to all connected clients. Other clients receive it when they
    * connect.
    */
-  tellOf(name: string): void {
-    const meta = { [name]: this.#provider.special(name) }
+  broadcastMeta(name: string): void {
+    const meta = { [name]: this.#provider.metaFor(name) }
     for (const each of this.#sessions) if (each.address) this.#send(each, pack('HELLO', { meta }))
   }
 
   /** Receives the messages of one read. */
-  readonly receive: Received = (messages, hasMore, waited) => {
-    const heard = this.#traffic.heard(messages, hasMore)
-    this.#malformed += messages.length - heard.length
-    this.#backlog.add(heard, hasMore, waited)
+  readonly receiveMessages: MessageListener = (messages, hasMore, waited) => {
+    const accepted = this.#traffic.filterFlooder(messages, hasMore)
+    this.#malformedCount += messages.length - accepted.length
+    this.#backlog.add(accepted, hasMore, waited)
   }
 
-  #receive(message: Incoming, delay: Delay | undefined): void {
+  #handleMessage(message: IncomingMessage, delay: Delay | undefined): void {
     const { frames, key } = message
     const parts = splitAddress(frames)
     if (!parts || parts.body.length === 0) {
-      this.#malformed++
+      this.#malformedCount++
       return
     }
     try {
       if (this.#isHeld(parts.address, message)) return
-      this.#dispatch(parts.address, parts.body, key, delay)
+      this.#routeMessage(parts.address, parts.body, key, delay)
     } catch (error) {
-      this.#malformed++
+      this.#malformedCount++
       this.#traffic.refuse(parts.address, parts.body, error)
     }
   }
 
-  #isHeld(address: Buffer[], message: Incoming): boolean {
-    return this.#admission?.holds(address, () => this.#sessions.loads.of(address), message) === true
+  #isHeld(address: Buffer[], message: IncomingMessage): boolean {
+    return (
+      this.#admission?.holdIfPending(address, () => this.#sessions.loads.forAddress(address), message) ===
+      true
+    )
   }
 
   /**
    * Handles the messages that were held during a handshake. Their calls may have timed out or been cancelled
    * meanwhile.
    */
-  #receiveHeld(held: readonly HeldMessage[]): void {
+  #handleHeldMessages(held: readonly HeldMessage[]): void {
     const { cancellations } = this.#backlog
-    cancellations.note(held.map((each) => each.message))
-    for (const { message, arrived } of held) {
-      this.#receive(message, { waited: performance.now() - arrived, backlog: 0, isSkipped: false })
+    cancellations.recordCancels(held.map((each) => each.message))
+    for (const { message, arrivedAt } of held) {
+      this.#handleMessage(message, { waited: performance.now() - arrivedAt, backlog: 0, isSkipped: false })
       cancellations.forget(message)
     }
   }
 
-  #dispatch(address: Buffer[], body: Buffer[], key: string | null, delay: Delay | undefined): void {
-    const session = this.#sessions.at(address, key)
+  #routeMessage(address: Buffer[], body: Buffer[], key: string | null, delay: Delay | undefined): void {
+    const session = this.#sessions.findByAddress(address, key)
     if (!session) {
-      const isHello = commandIn(body[0]) === 'HELLO'
-      if (isHello ? this.#traffic.isIgnored(address) : this.#traffic.floods(address)) this.#malformed++
-      else if (isHello) this.#greeter.hello(address, unpack(body), key)
-      else this.#withoutSession(address, body, key)
+      const isHello = parseCommand(body[0]) === 'HELLO'
+      if (isHello ? this.#traffic.isIgnored(address) : this.#traffic.countAndCheckFlood(address))
+        this.#malformedCount++
+      else if (isHello) this.#greeter.handleHello(address, unpack(body), key)
+      else this.#handleSessionless(address, body, key)
       return
     }
     const packet = unpack(body)
-    if (packet.command === 'HELLO' && this.#traffic.isIgnored(address)) this.#malformed++
-    else if (packet.command === 'HELLO') this.#greeter.hello(address, packet, key)
+    if (packet.command === 'HELLO' && this.#traffic.isIgnored(address)) this.#malformedCount++
+    else if (packet.command === 'HELLO') this.#greeter.handleHello(address, packet, key)
     else if (packet.command === 'BYE') this.#sessions.end(session)
-    else if (this.#backlog.cancellations.has(address, packet)) this.#passOver(session, packet, delay)
-    else session.link.receive(packet, delay)
+    else if (this.#backlog.cancellations.has(address, packet)) this.#skipCancelledCall(session, packet, delay)
+    else session.link.receivePacket(packet, delay)
   }
 
-  #passOver({ link }: Session, packet: Packet, delay: Delay | undefined): void {
-    link.passOver(packet)
+  #skipCancelledCall({ link }: Session, packet: Packet, delay: Delay | undefined): void {
+    link.skipCall(packet)
     if (delay) delay.isSkipped = true
   }
 
@@ -170,63 +174,63 @@ export class Reception {
    * Handles a message without a session. It is a ZeroJSON 1.0 request, or from a 2.0 client whose session has
    * expired.
    */
-  #withoutSession(address: Buffer[], body: Buffer[], key: string | null): void {
-    const command = commandIn(body[0])
+  #handleSessionless(address: Buffer[], body: Buffer[], key: string | null): void {
+    const command = parseCommand(body[0])
     if (command !== undefined && command !== 'CALL') {
-      this.#expired(address, body)
+      this.#refuseExpired(address, body)
       return
     }
     if (command === 'CALL' && 'id' in headerOrEmpty(body[1])) {
-      this.#expired(address, body)
+      this.#refuseExpired(address, body)
       return
     }
-    if (this.shutdown.draining.begun) {
+    if (this.shutdown.draining.hasBegun) {
       this.#traffic.refuse(address, body, new Moved('The daemon is shutting down'))
       return
     }
-    this.#answer10(address, body, key)
+    this.#serveRequest10(address, body, key)
   }
 
-  #answer10(address: Buffer[], body: Buffer[], key: string | null): void {
+  #serveRequest10(address: Buffer[], body: Buffer[], key: string | null): void {
     if (this.#admission) {
       const { code, message } = new AccessDenied(
         'This daemon requires a handshake, which ZeroJSON 1.0 does not support',
       )
-      this.#traffic.tell(address, ['', ...reply10({ code, error: message })])
+      this.#traffic.sendIfRoom(address, ['', ...packReply10({ code, error: message })])
       return
     }
     const { maxInFlight } = this.#options
-    const load = this.#sessions.loads.of(address)
+    const load = this.#sessions.loads.forAddress(address)
     if (load.running >= maxInFlight) {
       this.#traffic.refuse(address, body, new Busy(`More than ${maxInFlight} calls are in flight`))
       return
     }
-    const turn = load.sessionless.turn(sizeOf(body), this.#options.maxUnread)
+    const turn = load.sessionless.waitForTurn(estimateSize(body), this.#options.maxUnread)
     if (!turn) {
-      this.#malformed++
+      this.#malformedCount++
       return
     }
     load.running++
     const id = randomUUID()
-    const answering = turn
-      .then(() => this.#calls10.answer(body, key, id))
+    const serving = turn
+      .then(() => this.#calls10.serve(body, key, id))
       .then((frames) => {
-        this.#running10.delete(answering)
+        this.#running10.delete(serving)
         load.running--
         this.#traffic.send(address, ['', ...frames])
       })
-    this.#running10.set(answering, id)
+    this.#running10.set(serving, id)
   }
 
-  #expired(address: Buffer[], body: Buffer[]): void {
+  #refuseExpired(address: Buffer[], body: Buffer[]): void {
     this.#traffic.refuse(address, body, new SessionExpired('The session has expired'))
   }
 
   /** Sends a message to a client. If that fails, the session is marked as disconnected. */
   #send(session: Session, frames: (Uint8Array | string)[]): boolean {
     if (!session.address) return false
-    const sent = this.#socket.send(addressed(session.address, frames))
-    if (!sent) this.#sessions.park(session)
+    const sent = this.#socket.send(prependAddress(session.address, frames))
+    if (!sent) this.#sessions.markDisconnected(session)
     return sent
   }
 
@@ -248,7 +252,7 @@ export class Reception {
   end(): void {
     this.#backlog.flush()
     for (const session of [...this.#sessions]) {
-      this.#send(session, pack('BYE', { latest: session.link.running.latest }))
+      this.#send(session, pack('BYE', { latest: session.link.running.latestId }))
       this.#sessions.end(session)
     }
     this.#sessions10.clear()

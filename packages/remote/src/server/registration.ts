@@ -11,11 +11,11 @@ import {
   ServiceNotAvailable,
   Timeout,
 } from '../common/errors.ts'
-import { limited } from '../common/waiting.ts'
+import { withTimeout } from '../common/waiting.ts'
 import { LEASE, LONGEST_LEASE, type NameData, type NameserverApi } from '../services/nameserver-api.ts'
-import { publicKeyOf } from '../transport/curve.ts'
+import { loadPublicKey } from '../transport/curve.ts'
 import type { DiscoveryOptions } from '../transport/discovery.ts'
-import { HEARTBEAT } from '../transport/heartbeat.ts'
+import { DEFAULT_HEARTBEAT } from '../transport/heartbeat.ts'
 
 /** The options for registering a daemon. Times are in milliseconds. */
 export interface RegistrationOptions {
@@ -54,7 +54,7 @@ export interface RegistrationOptions {
 }
 
 /** The properties of a daemon that are registered. */
-interface Registered {
+interface RegisteredDaemon {
   readonly service: string
   readonly boot: string
   readonly addresses: readonly string[]
@@ -62,58 +62,58 @@ interface Registered {
   readonly interfaces: readonly string[]
 }
 
-const CONNECT_TIMEOUT = 5000
+const CONNECT_TIMEOUT_MS = 5000
 /**
  * The maximum interval between heartbeats. The lease keeps a name, so heartbeats only have to detect a silent
  * nameserver. At one per second, they would be most of the work of an idle daemon and its nameserver.
  */
-const HEARTBEAT_INTERVAL = 5000
+const MAX_HEARTBEAT_INTERVAL_MS = 5000
 /** The delay before the first retry. It doubles after each failure, up to the renewal interval. */
-const FIRST_PAUSE = 100
+const FIRST_RETRY_MS = 100
 /**
  * The maximum retry delay while another service has the name. That service may be a predecessor, and clients
  * have to wait from the moment it exits.
  */
-const WHILE_TAKEN = 500
+const MAX_NAME_TAKEN_RETRY_MS = 500
 /** How long a daemon that shuts down waits for a registration in flight, and then for its removal. */
-const AT_END = 500
+const SHUTDOWN_TIMEOUT_MS = 500
 
 /** Keeps a daemon registered at its nameservers until it shuts down. */
 export class Registration {
-  readonly #daemon: Registered
+  readonly #daemon: RegisteredDaemon
   readonly #options: RegistrationOptions
   readonly #context: Context
   readonly #lease: number
-  readonly #timer: NodeJS.Timeout
-  #scheduled = false
-  #pause = FIRST_PAUSE
-  #again: NodeJS.Timeout | undefined
+  readonly #renewTimer: NodeJS.Timeout
+  #isScheduled = false
+  #retryDelay = FIRST_RETRY_MS
+  #retryTimer: NodeJS.Timeout | undefined
   /** The failures that have been reported in warnings since the last success. */
   readonly #warned = new Set<string>()
-  #last: Promise<void> = Promise.resolve()
+  #lastAttempt: Promise<void> = Promise.resolve()
   /** The callbacks that wait for the next attempt, or for the shutdown. */
   readonly #waiting: (() => void)[] = []
-  readonly #ended = new AbortController()
+  readonly #shutdownController = new AbortController()
 
-  constructor(daemon: Registered, options: RegistrationOptions) {
+  constructor(daemon: RegisteredDaemon, options: RegistrationOptions) {
     this.#daemon = daemon
     this.#options = options
     const { certificate, context, nameserver = [], discovery, lease: wanted = LEASE } = options
     const lease = Math.min(wanted, LONGEST_LEASE)
     this.#lease = lease
-    const interval = Math.max(HEARTBEAT.interval, Math.min(HEARTBEAT_INTERVAL, lease / 3))
+    const interval = Math.max(DEFAULT_HEARTBEAT.interval, Math.min(MAX_HEARTBEAT_INTERVAL_MS, lease / 3))
     this.#context = new Context({
       nameserver,
       heartbeat: { interval },
       peerInterval: interval,
-      connectTimeout: Math.min(CONNECT_TIMEOUT, lease),
+      connectTimeout: Math.min(CONNECT_TIMEOUT_MS, lease),
       // The nameserver's successor may have no records, so register again
-      lost: () => this.changed(),
+      lost: () => this.schedule(),
       ...(discovery && { discovery }),
       ...(certificate !== undefined && { certificate }),
       ...(context && { context }),
     })
-    this.#timer = setInterval(() => this.changed(), lease / 3).unref()
+    this.#renewTimer = setInterval(() => this.schedule(), lease / 3).unref()
   }
 
   /**
@@ -121,15 +121,15 @@ export class Registration {
    * closed before it has reached one.
    */
   get registered(): Promise<void> {
-    const known = this.#known()
+    const known = this.#waitUntilRegistered()
     // The program need not handle the rejection, because a warning reports it
     known.catch(() => undefined)
     return known
   }
 
-  async #known(): Promise<void> {
+  async #waitUntilRegistered(): Promise<void> {
     for (;;) {
-      const attempt = this.#last
+      const attempt = this.#lastAttempt
       try {
         await attempt
         return
@@ -137,8 +137,8 @@ export class Registration {
         // Closing the daemon cancels the attempt in flight
         if (error instanceof Cancelled)
           throw new ServiceNotAvailable('The daemon was closed before it reached a nameserver')
-        if (!isUnreachable(error) || this.#ended.signal.aborted) throw error
-        if (this.#last === attempt) await new Promise<void>((resolve) => this.#waiting.push(resolve))
+        if (!isUnreachable(error) || this.#shutdownController.signal.aborted) throw error
+        if (this.#lastAttempt === attempt) await new Promise<void>((resolve) => this.#waiting.push(resolve))
       }
     }
   }
@@ -151,14 +151,14 @@ export class Registration {
    * Schedules a registration, because interfaces have changed or the lease is due for renewal. Synchronous
    * changes are sent together.
    */
-  changed(): void {
-    if (this.#scheduled || this.#ended.signal.aborted) return
-    this.#scheduled = true
-    this.#last = Promise.resolve().then(() => {
-      this.#scheduled = false
+  schedule(): void {
+    if (this.#isScheduled || this.#shutdownController.signal.aborted) return
+    this.#isScheduled = true
+    this.#lastAttempt = Promise.resolve().then(() => {
+      this.#isScheduled = false
       return this.#register()
     })
-    this.#last.catch(() => undefined)
+    this.#lastAttempt.catch(() => undefined)
     this.#wake()
   }
 
@@ -166,29 +166,29 @@ export class Registration {
    * Schedules a retry, and emits warnings. Unreachable nameservers cause a warning only if all nameservers
    * have failed.
    */
-  #failed(problems: readonly unknown[], areAll: boolean): void {
-    if (this.#ended.signal.aborted) return
-    for (const each of problems) if (areAll || !isUnreachable(each)) this.#warn(each)
-    clearTimeout(this.#again)
-    this.#again = setTimeout(() => this.changed(), this.#pause).unref()
+  #handleFailure(problems: readonly unknown[], haveAllFailed: boolean): void {
+    if (this.#shutdownController.signal.aborted) return
+    for (const each of problems) if (haveAllFailed || !isUnreachable(each)) this.#warn(each)
+    clearTimeout(this.#retryTimer)
+    this.#retryTimer = setTimeout(() => this.schedule(), this.#retryDelay).unref()
     const longest = problems.some((each) => each instanceof NameTaken)
-      ? WHILE_TAKEN
+      ? MAX_NAME_TAKEN_RETRY_MS
       : Number.POSITIVE_INFINITY
-    this.#pause = Math.min(2 * this.#pause, longest, this.#lease / 3)
+    this.#retryDelay = Math.min(2 * this.#retryDelay, longest, this.#lease / 3)
   }
 
   #warn(problem: unknown): void {
-    const why = problem instanceof Error ? `${problem.name}: ${problem.message}` : String(problem)
-    if (this.#warned.has(why)) return
-    this.#warned.add(why)
-    process.emitWarning(`${this.#daemon.service} could not be registered, and will try again: ${why}`, {
+    const reason = problem instanceof Error ? `${problem.name}: ${problem.message}` : String(problem)
+    if (this.#warned.has(reason)) return
+    this.#warned.add(reason)
+    process.emitWarning(`${this.#daemon.service} could not be registered, and will try again: ${reason}`, {
       type: 'RegistrationWarning',
     })
   }
 
-  #succeeded(): void {
-    clearTimeout(this.#again)
-    this.#pause = FIRST_PAUSE
+  #handleSuccess(): void {
+    clearTimeout(this.#retryTimer)
+    this.#retryDelay = FIRST_RETRY_MS
     this.#warned.clear()
   }
 
@@ -196,13 +196,14 @@ export class Registration {
     const { service, boot, addresses, legacyAddress, interfaces } = this.#daemon
     const { advertise = addresses, metadata = [], data } = this.#options
     const wanted = typeof advertise === 'string' ? [advertise] : advertise
-    const list = wanted.map((each) => withPortOf(addresses, each))
-    const legacy = legacyAddress === null ? {} : { legacyAddress: legacyOf(legacyAddress, this.#options) }
-    const key = await publicKeyOf(this.#options.certificate)
+    const list = wanted.map((each) => resolveWildcardPort(addresses, each))
+    const legacy =
+      legacyAddress === null ? {} : { legacyAddress: getLegacyAddress(legacyAddress, this.#options) }
+    const key = await loadPublicKey(this.#options.certificate)
     const about = { boot, metadata: [...metadata], key, lease: this.#lease, ...(data && { data }), ...legacy }
     // A shutdown does not wait for a nameserver whose connection is lost
     const results = await this.#context.tellAll((each, isLost) =>
-      call(each, { idempotent: true, signal: isLost ? this.#ended.signal : undefined }).register(
+      call(each, { idempotent: true, signal: isLost ? this.#shutdownController.signal : undefined }).register(
         list,
         [...interfaces],
         service,
@@ -210,24 +211,27 @@ export class Registration {
       ),
     )
     const problems = results.flatMap((each) => (each.status === 'rejected' ? [each.reason as unknown] : []))
-    const areAll = problems.length === results.length
-    if (problems.length === 0) this.#succeeded()
-    else this.#failed(problems, areAll)
-    if (areAll && problems.length > 0) throw problems.find((each) => !isUnreachable(each)) ?? problems[0]
+    const haveAllFailed = problems.length === results.length
+    if (problems.length === 0) this.#handleSuccess()
+    else this.#handleFailure(problems, haveAllFailed)
+    if (haveAllFailed && problems.length > 0)
+      throw problems.find((each) => !isUnreachable(each)) ?? problems[0]
   }
 
   /** Unregisters the daemon, and closes the connections to the nameservers. */
   async end(): Promise<void> {
-    this.#ended.abort()
+    this.#shutdownController.abort()
     this.#wake()
-    clearInterval(this.#timer)
-    clearTimeout(this.#again)
-    await limited(this.#last, AT_END, undefined).catch(() => undefined)
+    clearInterval(this.#renewTimer)
+    clearTimeout(this.#retryTimer)
+    await withTimeout(this.#lastAttempt, SHUTDOWN_TIMEOUT_MS, undefined).catch(() => undefined)
     const { service, boot } = this.#daemon
     const about = (each: Remote<NameserverApi>): PromiseLike<boolean> =>
-      call(each, { timeout: AT_END, retries: 0 }).unregister(service, boot)
+      call(each, { timeout: SHUTDOWN_TIMEOUT_MS, retries: 0 }).unregister(service, boot)
     // The timeout of a call does not include the discovery of its nameserver
-    await limited(this.#context.tellAll(about, true), AT_END, undefined).catch(() => undefined)
+    await withTimeout(this.#context.tellAll(about, true), SHUTDOWN_TIMEOUT_MS, undefined).catch(
+      () => undefined,
+    )
     await this.#context.close()
   }
 }
@@ -236,7 +240,7 @@ export class Registration {
  * Replaces the port `*` of an advertised address by the port of the first bound TCP address. Throws if there
  * is none.
  */
-export function withPortOf(bound: readonly string[], advertised: string): string {
+export function resolveWildcardPort(bound: readonly string[], advertised: string): string {
   if (!advertised.endsWith(':*')) return advertised
   const tcp = bound.find((each) => each.startsWith('tcp://'))
   if (tcp === undefined)
@@ -250,11 +254,11 @@ export function withPortOf(bound: readonly string[], advertised: string): string
  * Returns the advertised address for ZeroJSON 1.0 peers. By default, it has the host of `advertise` and the
  * bound port.
  */
-function legacyOf(bound: string, { advertise = [], legacyAdvertise }: RegistrationOptions): string {
-  if (legacyAdvertise !== undefined) return withPortOf([bound], legacyAdvertise)
+function getLegacyAddress(bound: string, { advertise = [], legacyAdvertise }: RegistrationOptions): string {
+  if (legacyAdvertise !== undefined) return resolveWildcardPort([bound], legacyAdvertise)
   const host = [advertise].flat().find((each) => each.startsWith('tcp://'))
   if (host === undefined || !bound.startsWith('tcp://')) return bound
-  return withPortOf([bound], host.replace(/:[^:]*$/, ':*'))
+  return resolveWildcardPort([bound], host.replace(/:[^:]*$/, ':*'))
 }
 
 /** Whether an error means that a nameserver could not be reached. */

@@ -29,7 +29,7 @@ export interface Rule<Action extends string = string> {
 }
 
 /** The caller that a rule is checked against. */
-export interface Asker {
+export interface RuleSubject {
   readonly key: string | null
   readonly user: User | null
 }
@@ -42,12 +42,12 @@ export interface RuleOptions<Action extends string> {
   otherwise?: 'allow' | 'deny'
 }
 
-const FIELDS = new Set(['allow', 'deny', 'keys', 'users', 'roles', 'names'])
+const RULE_FIELDS = new Set(['allow', 'deny', 'keys', 'users', 'roles', 'names'])
 
 /** Decides whether a caller may perform an action. */
 export class Rules<Action extends string> {
   readonly #rules: readonly Rule<Action>[] | null
-  readonly #otherwise: boolean
+  readonly #allowsByDefault: boolean
 
   /**
    * @throws {@link ConfigurationError} for an invalid rule, because a misspelt rule must not grant access.
@@ -55,30 +55,33 @@ export class Rules<Action extends string> {
   constructor({ rules, otherwise = 'deny' }: RuleOptions<Action>, actions: readonly Action[]) {
     if (!['allow', 'deny'].includes(otherwise))
       throw new ConfigurationError(`otherwise must be 'allow' or 'deny'`)
-    for (const [index, each] of rules?.entries() ?? []) check(each, index, actions)
+    for (const [index, each] of rules?.entries() ?? []) checkRule(each, index, actions)
     this.#rules = rules ? structuredClone(rules) : null
-    this.#otherwise = rules === undefined || otherwise === 'allow'
+    this.#allowsByDefault = rules === undefined || otherwise === 'allow'
   }
 
   /** Whether rules are configured. */
-  get given(): boolean {
+  get hasRules(): boolean {
     return this.#rules !== null
   }
 
   /** Whether a caller may perform an action on a name. */
-  allows(action: Action, name: string, asker: Asker): boolean {
-    const rule = this.#rules?.find((each) => isAbout(each, action, name) && isMeant(each, asker))
-    return rule ? rule.allow !== undefined : this.#otherwise
+  allows(action: Action, name: string, subject: RuleSubject): boolean {
+    const rule = this.#rules?.find(
+      (each) => matchesAction(each, action, name) && matchesCaller(each, subject),
+    )
+    return rule ? rule.allow !== undefined : this.#allowsByDefault
   }
 }
 
-function check(rule: Rule, index: number, actions: readonly string[]): void {
+function checkRule(rule: Rule, index: number, actions: readonly string[]): void {
   const complain = (text: string): never => {
     throw new ConfigurationError(`The rule ${index}, ${JSON.stringify(rule)}, ${text}`)
   }
   if (typeof rule !== 'object' || rule === null) complain('is not an object')
-  const strange = Object.keys(rule).find((each) => !FIELDS.has(each))
-  if (strange !== undefined) complain(`has ${strange}, which is not one of ${[...FIELDS].join(', ')}`)
+  const unknownField = Object.keys(rule).find((each) => !RULE_FIELDS.has(each))
+  if (unknownField !== undefined)
+    complain(`has ${unknownField}, which is not one of ${[...RULE_FIELDS].join(', ')}`)
   if ((rule.allow === undefined) === (rule.deny === undefined)) complain('must either allow or deny')
   for (const each of actionsOf(rule))
     if (each !== '*' && !actions.includes(each))
@@ -96,7 +99,7 @@ function check(rule: Rule, index: number, actions: readonly string[]): void {
  *
  * @throws {@link ConfigurationError} if a rule denies keys, but there is no certificate.
  */
-export function checkDenied(rules: readonly Rule[] = [], certificate: unknown): void {
+export function checkDeniedKeys(rules: readonly Rule[] = [], certificate: unknown): void {
   if (certificate === undefined && rules.some(({ deny, keys }) => deny !== undefined && keys !== undefined))
     throw new ConfigurationError(
       'Rules that deny keys need a certificate: without CURVE, callers have no keys',
@@ -108,20 +111,20 @@ function actionsOf({ allow, deny }: Rule): readonly string[] {
   return typeof actions === 'string' ? [actions] : actions
 }
 
-function isAbout(rule: Rule, action: string, name: string): boolean {
+function matchesAction(rule: Rule, action: string, name: string): boolean {
   const actions = actionsOf(rule)
   if (!actions.includes('*') && !actions.includes(action)) return false
   return rule.names?.some((each) => matchesGlob(each, name)) ?? true
 }
 
-function isMeant({ keys, users, roles }: Rule, { key, user }: Asker): boolean {
+function matchesCaller({ keys, users, roles }: Rule, { key, user }: RuleSubject): boolean {
   if (!keys && !users && !roles) return true
   // Keys are not patterns, because Z85 contains `*`
   if (key !== null && keys?.includes(key)) return true
   if (user === null) return false
-  const isOne = (patterns: readonly string[] | undefined, text: string): boolean =>
+  const matchesAny = (patterns: readonly string[] | undefined, text: string): boolean =>
     patterns?.some((each) => matchesGlob(each, text)) === true
-  return isOne(users, user.name) || user.roles.some((each) => isOne(roles, each))
+  return matchesAny(users, user.name) || user.roles.some((each) => matchesAny(roles, each))
 }
 
 /**
@@ -130,10 +133,10 @@ function isMeant({ keys, users, roles }: Rule, { key, user }: Asker): boolean {
  * batches and one-way calls. Arguments may be decoded earlier, but their size is limited. Objects by
  * reference are not checked, because they result from allowed calls.
  */
-export function ruling(rules: Rules<'call'>): Hook {
+export function createRulesHook(rules: Rules<'call'>): Hook {
   return ({ interface: name, method, context }, next) => {
-    const asker = { key: context.caller.key, user: context.user }
-    if (name !== null && !rules.allows('call', `${name}.${method.replace(/^[.=]/, '')}`, asker))
+    const subject = { key: context.caller.key, user: context.user }
+    if (name !== null && !rules.allows('call', `${name}.${method.replace(/^[.=]/, '')}`, subject))
       throw new AccessDenied(`The caller may not call ${name}.${method}`)
     return next()
   }

@@ -1,15 +1,15 @@
 import { BadRequest, RemoteError } from '../common/errors.ts'
-import { addressed, type Frame, type Header, headerOrEmpty, pack } from '../protocol/messages.ts'
-import type { Loads } from '../session/connection-load.ts'
-import { AT_ONCE, type Incoming, type ServerSocket } from '../transport/server-socket.ts'
+import { type Frame, type Header, headerOrEmpty, pack, prependAddress } from '../protocol/messages.ts'
+import type { ConnectionLoads } from '../session/connection-load.ts'
+import { type IncomingMessage, MESSAGES_PER_READ, type ServerSocket } from '../transport/server-socket.ts'
 
 /**
  * The maximum number of sessionless messages from one connection in a burst. No honest client has this many
  * calls in flight.
  */
-const MOST_BEHIND = 20_000
+const MAX_BURST_MESSAGES = 20_000
 /** A connection counts as flooding only if it has also sent more than an eighth of the burst. */
-const LARGE_PART = 8
+const FLOOD_SHARE_DIVISOR = 8
 
 /**
  * Limits the traffic outside of sessions. Peers without a session cannot be asked how much they have read, so
@@ -17,7 +17,7 @@ const LARGE_PART = 8
  */
 export class SessionlessTraffic {
   readonly #socket: ServerSocket
-  readonly #loads: Loads
+  readonly #loads: ConnectionLoads
   readonly #maxUnread: number
   /** The current burst. It ends when all messages that have arrived have been read. */
   #burst = { number: 0, messages: 0 }
@@ -27,15 +27,15 @@ export class SessionlessTraffic {
    */
   #flooder: Buffer | null = null
 
-  constructor(socket: ServerSocket, loads: Loads, maxUnread: number) {
+  constructor(socket: ServerSocket, loads: ConnectionLoads, maxUnread: number) {
     this.#socket = socket
     this.#loads = loads
     this.#maxUnread = maxUnread
   }
 
   /** Returns the messages of one read, without those from a connection that floods the daemon. */
-  heard(messages: readonly Incoming[], hasMore: boolean): readonly Incoming[] {
-    if (messages.length < AT_ONCE && !hasMore) {
+  filterFlooder(messages: readonly IncomingMessage[], hasMore: boolean): readonly IncomingMessage[] {
+    if (messages.length < MESSAGES_PER_READ && !hasMore) {
       this.#burst = { number: this.#burst.number + 1, messages: 0 }
       this.#flooder = null
     }
@@ -49,20 +49,20 @@ export class SessionlessTraffic {
     const { id } = headerOrEmpty(body[1])
     const known = error instanceof RemoteError ? error : new BadRequest('The message is malformed')
     const header: Header = { ...(typeof id === 'number' && { id }), code: known.code, error: known.message }
-    this.tell(address, pack('FAIL', header))
+    this.sendIfRoom(address, pack('FAIL', header))
   }
 
   /** Sends a message that is not the result of an executed call, unless the peer has too much unread data. */
-  tell(address: Buffer[], frames: Frame[]): boolean {
-    return !this.#loads.of(address).sessionless.isOver(this.#maxUnread) && this.send(address, frames)
+  sendIfRoom(address: Buffer[], frames: Frame[]): boolean {
+    return !this.#loads.forAddress(address).sessionless.exceeds(this.#maxUnread) && this.send(address, frames)
   }
 
   send(address: Buffer[], frames: Frame[]): boolean {
-    const { sessionless } = this.#loads.of(address)
+    const { sessionless } = this.#loads.forAddress(address)
     const { wantsMarker } = sessionless
     const marker = wantsMarker ? this.#socket.sendMarked(address, frames) : null
-    const sent = wantsMarker ? marker !== null : this.#socket.send(addressed(address, frames))
-    if (sent) sessionless.sent(frames, marker)
+    const sent = wantsMarker ? marker !== null : this.#socket.send(prependAddress(address, frames))
+    if (sent) sessionless.recordSent(frames, marker)
     return sent
   }
 
@@ -71,14 +71,17 @@ export class SessionlessTraffic {
    * reads. libzmq queues everything that arrives, so the excess must be discarded quickly.
    */
   isIgnored(address: Buffer[]): boolean {
-    return this.floods(address) || this.#loads.of(address).sessionless.isOver(this.#maxUnread)
+    return (
+      this.countAndCheckFlood(address) || this.#loads.forAddress(address).sessionless.exceeds(this.#maxUnread)
+    )
   }
 
   /** Counts a message, and returns whether its connection has sent too many. */
-  floods(address: Buffer[]): boolean {
-    const load = this.#loads.of(address)
+  countAndCheckFlood(address: Buffer[]): boolean {
+    const load = this.#loads.forAddress(address)
     const { number, messages } = this.#burst
-    if (!load.floods(number, Math.max(MOST_BEHIND, messages / LARGE_PART))) return false
+    if (!load.countAndCheckFlood(number, Math.max(MAX_BURST_MESSAGES, messages / FLOOD_SHARE_DIVISOR)))
+      return false
     if (load.sessions === 0) this.#flooder = address[0] ?? null
     return true
   }

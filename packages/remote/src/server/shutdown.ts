@@ -1,28 +1,28 @@
 import { setImmediate, setTimeout } from 'node:timers/promises'
-import { type Activity, Closers } from '../common/closers.ts'
-import { after } from '../common/timer.ts'
-import { Draining } from '../interface/draining.ts'
+import { type Activity, ClosingCalls } from '../common/closers.ts'
+import { setLongTimeout } from '../common/timer.ts'
+import { DrainState } from '../interface/draining.ts'
 import type { ServerSocket } from '../transport/server-socket.ts'
 import type { Session } from './client-sessions.ts'
 
 /** The extra time after the grace period in which calls that awaited `close()` can send their replies. */
-const LAST_ANSWERS = 250
+const LAST_REPLIES_MS = 250
 /** The time that a client has to confirm that it makes no more calls. */
-const CONFIRMATION = 1000
+const CONFIRMATION_TIMEOUT_MS = 1000
 
 /** The parts of the daemon that a {@link Shutdown} uses. */
 interface ShutdownOptions {
   socket: ServerSocket
   sessions: Iterable<Session>
   /** Returns the running ZeroJSON 1.0 calls. */
-  others: () => Activity[]
+  getLegacyCalls: () => Activity[]
 }
 
 /** Resolves to true if `time` milliseconds pass before the promise settles. */
-async function isLate(promise: Promise<unknown>, time: number): Promise<boolean> {
+async function timesOut(promise: Promise<unknown>, time: number): Promise<boolean> {
   let timer: NodeJS.Timeout | undefined
   const late = new Promise<boolean>((resolve) => {
-    timer = after(time, () => resolve(true))
+    timer = setLongTimeout(time, () => resolve(true))
   })
   const settled = (): boolean => false
   return Promise.race([promise.then(settled, settled), late]).finally(() => clearTimeout(timer))
@@ -32,11 +32,11 @@ async function isLate(promise: Promise<unknown>, time: number): Promise<boolean>
  * Resolves when a client has replied to a PING, or has stayed silent. The reply may be queued after large
  * one-way calls, so the timeout restarts while parts arrive.
  */
-async function confirmation({ link }: Session): Promise<void> {
-  const reply = link.allRead()
+async function waitForConfirmation({ link }: Session): Promise<void> {
+  const reply = link.waitUntilRead()
   let parts: number
-  do parts = link.parts.received
-  while ((await isLate(reply, CONFIRMATION)) && link.parts.received > parts)
+  do parts = link.parts.receivedCount
+  while ((await timesOut(reply, CONFIRMATION_TIMEOUT_MS)) && link.parts.receivedCount > parts)
 }
 
 /**
@@ -45,20 +45,22 @@ async function confirmation({ link }: Session): Promise<void> {
  * caller could not know that it was not executed.
  */
 export class Shutdown {
-  readonly draining: Draining = new Draining()
+  readonly draining: DrainState = new DrainState()
   /** The calls that await the daemon's `close()`. */
-  readonly closers: Closers = new Closers(() => this.#activities, this.draining.closing)
+  readonly closingCalls: ClosingCalls = new ClosingCalls(() => this.#activities, this.draining.closingIds)
   readonly #options: ShutdownOptions
   /** The promises that must resolve before the daemon has received all messages that clients will send. */
-  readonly #awaited: Promise<unknown>[] = []
+  readonly #pendingSteps: Promise<unknown>[] = []
 
   constructor(options: ShutdownOptions) {
     this.#options = options
   }
 
   get #activities(): Activity[] {
-    const { sessions, others } = this.#options
-    return [...sessions].flatMap(({ link, address }) => link.activities(address !== null)).concat(others())
+    const { sessions, getLegacyCalls } = this.#options
+    return [...sessions]
+      .flatMap(({ link, address }) => link.activities(address !== null))
+      .concat(getLegacyCalls())
   }
 
   /**
@@ -67,17 +69,17 @@ export class Shutdown {
    */
   begin(): void {
     // Notify clients first, because aborting a call may cause a refusal immediately
-    for (const each of this.#options.sessions) this.tell(each)
+    for (const each of this.#options.sessions) this.notifyClient(each)
     this.draining.begin()
-    this.#awaited.push(this.#options.socket.stopListening())
+    this.#pendingSteps.push(this.#options.socket.stopListening())
   }
 
   /** Asks a client to send its calls elsewhere. Clients of earlier versions learn that from refusals. */
-  tell(session: Session): void {
+  notifyClient(session: Session): void {
     session.link.running.drain()
-    if (!session.moves) return
+    if (!session.canRedirect) return
     session.link.emit('HELLO', { draining: true })
-    if (session.address) this.#awaited.push(confirmation(session))
+    if (session.address) this.#pendingSteps.push(waitForConfirmation(session))
   }
 
   /**
@@ -86,22 +88,22 @@ export class Shutdown {
    */
   async finish(grace: number): Promise<void> {
     // After the grace period, let the calls that awaited `close()` continue and reply
-    if (await isLate(this.#drained(), grace))
-      await Promise.race([this.closers.late(), setTimeout(LAST_ANSWERS)])
+    if (await timesOut(this.#waitUntilDrained(), grace))
+      await Promise.race([this.closingCalls.expireGrace(), setTimeout(LAST_REPLIES_MS)])
     // A reply is sent in the event loop iteration after its call
     await setImmediate()
   }
 
-  async #drained(): Promise<void> {
-    const { sessions, others } = this.#options
+  async #waitUntilDrained(): Promise<void> {
+    const { sessions, getLegacyCalls } = this.#options
     do {
-      await Promise.all(this.#awaited.splice(0))
+      await Promise.all(this.#pendingSteps.splice(0))
       await Promise.all([
         // A disconnected client does not read its streams
-        ...[...sessions].map((each) => each.link.running.settled(() => each.address !== null)),
-        ...others().map((each) => each.over),
+        ...[...sessions].map((each) => each.link.running.waitUntilIdle(() => each.address !== null)),
+        ...getLegacyCalls().map((each) => each.ended),
       ])
-      await Promise.all([...sessions].flatMap(({ link, address }) => (address ? [link.sent()] : [])))
-    } while (this.#awaited.length > 0)
+      await Promise.all([...sessions].flatMap(({ link, address }) => (address ? [link.waitUntilSent()] : [])))
+    } while (this.#pendingSteps.length > 0)
   }
 }

@@ -1,26 +1,26 @@
 import type { Debugger, Session } from 'node:inspector'
 import { types } from 'node:util'
 import { ConfigurationError } from '../common/errors.ts'
-import { viewName } from '../common/realms.ts'
-import { fieldsOf, HIDDEN, isSecretName, Secrets, withoutUsers } from '../common/redaction.ts'
+import { getViewName } from '../common/realms.ts'
+import { HIDDEN, hideUrlCredentials, isSecretName, readOwnFields, Secrets } from '../common/redaction.ts'
 import { noteVariables } from '../protocol/error-codec.ts'
 
-const MOST_FRAMES = 10
-const MOST_VARIABLES = 20
-const MOST_FIELDS = 5
-const LONGEST_TEXT = 60
-const DEEPEST = 2
+const MAX_FRAMES = 10
+const MAX_VARIABLES = 20
+const MAX_FIELDS = 5
+const MAX_STRING_LENGTH = 60
+const MAX_DEPTH = 2
 /** The interval at which the inspector's console entries are discarded. */
-const FORGET_PRINTED = 1000
+const DISCARD_CONSOLE_INTERVAL_MS = 1000
 /** The scope types that hold a function's own variables. Outer scopes belong to whole modules. */
-const OWN: ReadonlySet<string> = new Set(['local', 'block', 'catch'])
+const LOCAL_SCOPE_TYPES: ReadonlySet<string> = new Set(['local', 'block', 'catch'])
 
 /** A stack frame at the moment an error is thrown: a function, its `this` and its variables. */
-interface Frame {
+interface StackFrame {
   readonly name: string
   readonly self: unknown
   /** The private fields of `self`. */
-  readonly hidden: Readonly<Record<string, unknown>>
+  readonly privateFields: Readonly<Record<string, unknown>>
   readonly scopes: readonly { isOwn: boolean; variables: object }[]
 }
 
@@ -33,34 +33,34 @@ interface PrivateField {
  * A session with V8's debugger (`node:inspector`) in this thread. The debugger provides the live objects, so
  * they are read before the function continues, without running getters or proxy traps.
  */
-class Watcher {
+class ExceptionWatcher {
   readonly #session: Session
   /**
    * The script ids of Node and of this library. Frames below them on the stack do not belong to the service.
    */
-  readonly #inner = new Set<string>()
+  readonly #internalScripts = new Set<string>()
   /** The id of a function through which the inspector passes us the objects for its ids. */
-  readonly #receiver: string
+  readonly #receiverId: string
   readonly #isDebugged: () => boolean
-  readonly #forgetting: NodeJS.Timeout
+  readonly #discardTimer: NodeJS.Timeout
   #received: readonly unknown[] = []
 
   /** @param isDebugged - Whether a debugger may be attached to this process. */
   constructor(session: Session, isDebugged: () => boolean) {
     this.#session = session
     this.#isDebugged = isDebugged
-    this.#forgetting = setInterval(() => this.#forgetPrinted(), FORGET_PRINTED).unref()
+    this.#discardTimer = setInterval(() => this.#discardConsoleEntries(), DISCARD_CONSOLE_INTERVAL_MS).unref()
     // In a program's bundle, the library's functions cannot be distinguished from others
     const own =
       /^(.*\/)(?:server\/stack-variables\.ts|(?<=\/dist\/)bundle\/[\w-]+\.js)$/.exec(
         String(import.meta.url),
       )?.[1] ?? 'node:'
     session.on('Debugger.scriptParsed', ({ params: { scriptId, url } }) => {
-      if (url.startsWith('node:') || url.startsWith(own)) this.#inner.add(scriptId)
+      if (url.startsWith('node:') || url.startsWith(own)) this.#internalScripts.add(scriptId)
     })
-    session.on('Debugger.paused', ({ params }) => this.#thrown(params))
+    session.on('Debugger.paused', ({ params }) => this.#handlePause(params))
     session.connect()
-    this.#receiver = this.#idOf((...values: unknown[]) => {
+    this.#receiverId = this.#getObjectId((...values: unknown[]) => {
       this.#received = values
     })
     this.#post('Debugger.enable')
@@ -80,7 +80,7 @@ class Watcher {
   }
 
   /** Returns the inspector's id for a function, by briefly making the function a global. */
-  #idOf(value: (...values: unknown[]) => void): string {
+  #getObjectId(value: (...values: unknown[]) => void): string {
     const name = `czmq-remote-${Math.random()}`
     Reflect.set(globalThis, name, value)
     const found = this.#post<{ result: { objectId?: string } }>('Runtime.evaluate', {
@@ -91,10 +91,10 @@ class Watcher {
   }
 
   /** Returns the objects for the inspector's ids. */
-  #objects(ids: readonly (string | undefined)[]): readonly unknown[] {
+  #resolveObjects(ids: readonly (string | undefined)[]): readonly unknown[] {
     this.#received = []
     this.#post('Runtime.callFunctionOn', {
-      objectId: this.#receiver,
+      objectId: this.#receiverId,
       functionDeclaration: 'function (...values) { this(...values) }',
       arguments: ids.map((objectId) => (objectId === undefined ? {} : { objectId })),
     })
@@ -105,51 +105,54 @@ class Watcher {
    * Records the variables for a thrown error. Execution resumes when this returns, and a failure here must
    * not affect the paused code.
    */
-  #thrown({ reason, data, callFrames }: Debugger.PausedEventDataType): void {
+  #handlePause({ reason, data, callFrames }: Debugger.PausedEventDataType): void {
     if (reason !== 'exception' && reason !== 'promiseRejection') return
     try {
       const { objectId } = data as { objectId?: string }
-      const [error] = objectId === undefined ? [] : this.#objects([objectId])
-      if (types.isNativeError(error)) noteVariables(error, () => describe(this.#frames(callFrames)))
+      const [error] = objectId === undefined ? [] : this.#resolveObjects([objectId])
+      if (types.isNativeError(error))
+        noteVariables(error, () => formatFrames(this.#readServiceFrames(callFrames)))
     } finally {
       this.#received = []
     }
   }
 
   /** Returns the stack frames that belong to the service. */
-  #frames(all: readonly Debugger.CallFrame[]): Frame[] {
-    const first = all.findIndex((each) => !this.#inner.has(each.location.scriptId))
+  #readServiceFrames(all: readonly Debugger.CallFrame[]): StackFrame[] {
+    const first = all.findIndex((each) => !this.#internalScripts.has(each.location.scriptId))
     if (first === -1) return []
-    const end = all.findIndex((each, index) => index > first && this.#inner.has(each.location.scriptId))
-    const ours = all.slice(first, end === -1 ? undefined : end).slice(0, MOST_FRAMES)
-    return ours.map((each) => this.#frame(each))
+    const end = all.findIndex(
+      (each, index) => index > first && this.#internalScripts.has(each.location.scriptId),
+    )
+    const ours = all.slice(first, end === -1 ? undefined : end).slice(0, MAX_FRAMES)
+    return ours.map((each) => this.#readFrame(each))
   }
 
-  #frame({ functionName, this: self, scopeChain }: Debugger.CallFrame): Frame {
+  #readFrame({ functionName, this: self, scopeChain }: Debugger.CallFrame): StackFrame {
     const scopes = scopeChain.filter(({ type }) => type !== 'global')
-    const [object, ...variables] = this.#objects([
+    const [object, ...variables] = this.#resolveObjects([
       self.objectId,
       ...scopes.map((each) => each.object.objectId),
     ])
     return {
       name: functionName || '(anonymous)',
       self: object,
-      hidden: this.#privateFields(self.objectId),
+      privateFields: this.#readPrivateFields(self.objectId),
       scopes: variables.map((each, index) => ({
-        isOwn: OWN.has(scopes[index]?.type ?? ''),
+        isOwn: LOCAL_SCOPE_TYPES.has(scopes[index]?.type ?? ''),
         variables: Object(each) as object,
       })),
     }
   }
 
-  #privateFields(objectId: string | undefined): Readonly<Record<string, unknown>> {
+  #readPrivateFields(objectId: string | undefined): Readonly<Record<string, unknown>> {
     if (objectId === undefined) return {}
     const found = this.#post<{ privateProperties?: PrivateField[] }>('Runtime.getProperties', {
       objectId,
       ownProperties: true,
     })
     const fields = found?.privateProperties ?? []
-    const objects = this.#objects(fields.map(({ value }) => value?.objectId))
+    const objects = this.#resolveObjects(fields.map(({ value }) => value?.objectId))
     return Object.fromEntries(fields.map(({ name, value }, at) => [name, value?.value ?? objects[at]]))
   }
 
@@ -157,69 +160,70 @@ class Watcher {
    * Discards the console entries. While a session is open, V8 keeps the last 1000 values printed with
    * `console`, for a debugger that may attach later.
    */
-  #forgetPrinted(): void {
+  #discardConsoleEntries(): void {
     if (!this.#isDebugged()) this.#post('Runtime.discardConsoleEntries')
   }
 
   end(): void {
-    clearInterval(this.#forgetting)
-    this.#forgetPrinted()
+    clearInterval(this.#discardTimer)
+    this.#discardConsoleEntries()
     this.#session.disconnect()
   }
 }
 
 /** Formats a line for each function that has variables. A secret from any frame is hidden in all of them. */
-function describe(frames: readonly Frame[]): string {
+function formatFrames(frames: readonly StackFrame[]): string {
   const secrets = new Secrets()
   secrets.addEnvironment()
-  for (const { self, hidden, scopes } of frames)
-    for (const each of [self, hidden, ...scopes.map(({ variables }) => variables)]) secrets.add(each, self)
+  for (const { self, privateFields, scopes } of frames)
+    for (const each of [self, privateFields, ...scopes.map(({ variables }) => variables)])
+      secrets.add(each, self)
   const lines = frames.flatMap(({ name, scopes }) => {
     const variables = scopes.flatMap((each) =>
-      each.isOwn ? [...fieldsOf(each.variables, MOST_VARIABLES)] : [],
+      each.isOwn ? [...readOwnFields(each.variables, MAX_VARIABLES)] : [],
     )
     const texts = variables
       .filter(([, value]) => typeof value !== 'function')
-      .map(([variable, value]) => `${variable} = ${shown(variable, value, secrets)}`)
+      .map(([variable, value]) => `${variable} = ${formatValue(variable, value, secrets)}`)
     return texts.length === 0 ? [] : [`    ${name}: ${texts.join(', ')}`]
   })
   return lines.length === 0 ? '' : `\n  variables:\n${lines.join('\n')}`
 }
 
-function shown(name: string, value: unknown, secrets: Secrets, depth: number = 0): string {
+function formatValue(name: string, value: unknown, secrets: Secrets, depth: number = 0): string {
   if (isSecretName(name)) return HIDDEN
   if (typeof value === 'string') {
-    const text = withoutUsers(value)
-    return secrets.isTold(text) ? HIDDEN : quoted(text)
+    const text = hideUrlCredentials(value)
+    return secrets.isRevealedBy(text) ? HIDDEN : quoteString(text)
   }
-  if ((typeof value === 'number' || typeof value === 'bigint') && secrets.isTold(value)) return HIDDEN
+  if ((typeof value === 'number' || typeof value === 'bigint') && secrets.isRevealedBy(value)) return HIDDEN
   if (typeof value !== 'object' || value === null)
     return typeof value === 'function' ? '(function)' : String(value)
   if (types.isProxy(value)) return '(proxy)'
-  if (ArrayBuffer.isView(value)) return `${viewName(value)}(${value.byteLength})`
+  if (ArrayBuffer.isView(value)) return `${getViewName(value)}(${value.byteLength})`
   if (types.isDate(value)) return String(value.getTime())
-  if (depth === DEEPEST) return Array.isArray(value) ? '[…]' : '{…}'
-  return fieldsShown(value, secrets, depth + 1)
+  if (depth === MAX_DEPTH) return Array.isArray(value) ? '[…]' : '{…}'
+  return formatFields(value, secrets, depth + 1)
 }
 
-function fieldsShown(value: object, secrets: Secrets, depth: number): string {
+function formatFields(value: object, secrets: Secrets, depth: number): string {
   const isList = Array.isArray(value)
-  const fields = [...fieldsOf(value, MOST_FIELDS + 1)]
-  const texts = fields.slice(0, MOST_FIELDS).map(([name, each]) => {
-    const text = shown(name, each, secrets, depth)
+  const fields = [...readOwnFields(value, MAX_FIELDS + 1)]
+  const texts = fields.slice(0, MAX_FIELDS).map(([name, each]) => {
+    const text = formatValue(name, each, secrets, depth)
     if (isList) return text
-    return `${secrets.isIn(name) ? HIDDEN : name}: ${text}`
+    return `${secrets.occursIn(name) ? HIDDEN : name}: ${text}`
   })
-  const all = [...texts, ...(fields.length > MOST_FIELDS ? ['…'] : [])].join(', ')
+  const all = [...texts, ...(fields.length > MAX_FIELDS ? ['…'] : [])].join(', ')
   return isList ? `[${all}]` : `{${all}}`
 }
 
-function quoted(text: string): string {
-  return JSON.stringify(text.length > LONGEST_TEXT ? `${text.slice(0, LONGEST_TEXT)}…` : text)
+function quoteString(text: string): string {
+  return JSON.stringify(text.length > MAX_STRING_LENGTH ? `${text.slice(0, MAX_STRING_LENGTH)}…` : text)
 }
 
-let watcher: Watcher | null = null
-let users = 0
+let watcher: ExceptionWatcher | null = null
+let watcherUsers = 0
 
 /**
  * Starts to add the variables of the throwing functions to the stacks of errors. Resolves to a function that
@@ -235,10 +239,10 @@ export async function watchVariables(): Promise<() => void> {
       { cause },
     )
   })
-  watcher ??= new Watcher(new inspector.Session(), () => inspector.url() !== undefined)
-  users++
+  watcher ??= new ExceptionWatcher(new inspector.Session(), () => inspector.url() !== undefined)
+  watcherUsers++
   return () => {
-    if (--users > 0) return
+    if (--watcherUsers > 0) return
     watcher?.end()
     watcher = null
   }

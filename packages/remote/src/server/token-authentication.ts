@@ -1,5 +1,5 @@
 import { AccessDenied } from '../common/errors.ts'
-import { FUNCTION, type Kind, type OptionNames, oneOf, TIME, withFields } from '../common/options.ts'
+import { FUNCTION, type OptionSchema, type OptionType, oneOf, TIME, withFields } from '../common/options.ts'
 import { outsideCalls, type User } from '../interface/call-context.ts'
 import type { Hook, Invocation } from '../interface/invocation.ts'
 import { digest } from '../services/authenticator.ts'
@@ -22,23 +22,23 @@ export interface AuthenticationOptions {
 }
 
 /** The schema of the option `authentication`. */
-export const AUTHENTICATION: Kind = withFields({
+export const AUTHENTICATION_OPTIONS: OptionType = withFields({
   cache: TIME,
   policy: oneOf('required', 'optional'),
   validate: FUNCTION,
-} satisfies OptionNames<AuthenticationOptions>)
+} satisfies OptionSchema<AuthenticationOptions>)
 
-interface Known {
+interface CachedValidation {
   readonly user: Promise<User>
-  readonly until: number
+  readonly expiresAt: number
 }
 
-const CACHE = 5000
-const MOST_KNOWN = 10_000
+const DEFAULT_CACHE_MS = 5000
+const MAX_CACHED_TOKENS = 10_000
 
 /** Returns the hook that validates the token of each call. */
-export function authentication(options: AuthenticationOptions, provider: Provider): Hook {
-  const tokens = new Tokens(options)
+export function createAuthenticationHook(options: AuthenticationOptions, provider: Provider): Hook {
+  const tokens = new TokenCache(options)
   return (call, next) => {
     const policy = policyOf(call, provider, options)
     const { token } = call.context.caller
@@ -60,30 +60,30 @@ function policyOf(
 }
 
 /** A cache of recently validated tokens. */
-class Tokens {
+class TokenCache {
   readonly #validate: AuthenticationOptions['validate']
-  readonly #cache: number
-  readonly #known = new Map<string, Known>()
+  readonly #cacheMs: number
+  readonly #validations = new Map<string, CachedValidation>()
 
-  constructor({ validate, cache = CACHE }: AuthenticationOptions) {
+  constructor({ validate, cache = DEFAULT_CACHE_MS }: AuthenticationOptions) {
     this.#validate = validate
-    this.#cache = cache
+    this.#cacheMs = cache
   }
 
   userOf(token: string): Promise<User> {
     const id = digest(token)
-    const known = this.#known.get(id)
-    if (known && known.until > performance.now()) return known.user
-    const user = this.#ask(token)
-    this.#known.delete(id)
-    this.#known.set(id, { user, until: performance.now() + this.#cache })
-    this.#forgetOldest()
-    user.catch(() => this.#known.delete(id))
+    const known = this.#validations.get(id)
+    if (known && known.expiresAt > performance.now()) return known.user
+    const user = this.#validateToken(token)
+    this.#validations.delete(id)
+    this.#validations.set(id, { user, expiresAt: performance.now() + this.#cacheMs })
+    this.#evictOldest()
+    user.catch(() => this.#validations.delete(id))
     return user
   }
 
   /** Validates a token. Other calls may share the result, so it is not cancelled with the first call. */
-  async #ask(token: string): Promise<User> {
+  async #validateToken(token: string): Promise<User> {
     const user = await outsideCalls(async () => this.#validate(token)).catch((cause: unknown) => {
       throw new AccessDenied('The token could not be validated', { cause })
     })
@@ -92,10 +92,10 @@ class Tokens {
     return { name: String(user.name), roles: [...user.roles].map(String) }
   }
 
-  #forgetOldest(): void {
-    for (const id of this.#known.keys()) {
-      if (this.#known.size <= MOST_KNOWN) return
-      this.#known.delete(id)
+  #evictOldest(): void {
+    for (const id of this.#validations.keys()) {
+      if (this.#validations.size <= MAX_CACHED_TOKENS) return
+      this.#validations.delete(id)
     }
   }
 }

@@ -1,6 +1,6 @@
 import { createHash, randomBytes } from 'node:crypto'
 import { AccessDenied } from '../common/errors.ts'
-import { checkKnownOptions, FUNCTION, type OptionNames, TIME } from '../common/options.ts'
+import { checkKnownOptions, FUNCTION, type OptionSchema, TIME } from '../common/options.ts'
 import type { User } from '../interface/call-context.ts'
 import { method, provides } from '../interface/expose.ts'
 
@@ -23,7 +23,7 @@ export interface TokenAuthenticatorOptions {
   lifetime?: number
 }
 
-const OPTIONS: OptionNames<TokenAuthenticatorOptions> = { lifetime: TIME, verify: FUNCTION }
+const OPTIONS: OptionSchema<TokenAuthenticatorOptions> = { lifetime: TIME, verify: FUNCTION }
 const HOUR = 3_600_000
 const MOST_TOKENS = 100_000
 

@@ -1,6 +1,6 @@
 import { isError } from '../common/realms.ts'
 import type { Hook } from '../interface/invocation.ts'
-import { textOf } from '../protocol/error-codec.ts'
+import { safeToString } from '../protocol/error-codec.ts'
 
 /** The log entry for a completed call. */
 export interface CallLogEntry {
@@ -30,7 +30,7 @@ function writeAside(write: (entry: CallLogEntry) => void, entry: CallLogEntry): 
   try {
     write(entry)
   } catch (error) {
-    process.emitWarning(`callLog could not write an entry: ${textOf(error)}`)
+    process.emitWarning(`callLog could not write an entry: ${safeToString(error)}`)
   }
 }
 
@@ -42,7 +42,7 @@ function stackOf(thrown: unknown): string | undefined {
   try {
     const stacks: string[] = []
     for (let each = thrown; isError(each) && stacks.length <= MOST_CAUSES; each = each.cause)
-      stacks.push(textOf(each.stack ?? each))
+      stacks.push(safeToString(each.stack ?? each))
     return stacks.length > 0 ? stacks.join('\ncaused by: ') : undefined
   } catch {
     return undefined
@@ -65,7 +65,7 @@ export function callLog(write: (entry: CallLogEntry) => void): Hook {
       method,
       caller: context.user?.name || context.caller.key,
       milliseconds: Math.round((performance.now() - begin) * 1000) / 1000,
-      ...(error !== undefined && { error: textOf(error) }),
+      ...(error !== undefined && { error: safeToString(error) }),
       ...(stack !== undefined && { stack }),
     })
     context.whenStreamFails((error) => writeAside(write, entry(error, stackOf(error))))

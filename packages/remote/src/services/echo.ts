@@ -1,6 +1,6 @@
 import { RemoteError } from '../common/errors.ts'
-import { checkKnownOptions, FUNCTION, type OptionNames } from '../common/options.ts'
-import { after } from '../common/timer.ts'
+import { checkKnownOptions, FUNCTION, type OptionSchema } from '../common/options.ts'
+import { setLongTimeout } from '../common/timer.ts'
 import { current } from '../interface/call-context.ts'
 import { method, provides } from '../interface/expose.ts'
 
@@ -36,7 +36,7 @@ export interface EchoOptions {
   shutdown?: () => void
 }
 
-const ECHO_OPTIONS: OptionNames<EchoOptions> = { note: FUNCTION, shutdown: FUNCTION }
+const ECHO_OPTIONS: OptionSchema<EchoOptions> = { note: FUNCTION, shutdown: FUNCTION }
 
 /**
  * A service for experiments with values, errors, streams and slow calls.
@@ -148,7 +148,7 @@ function pause(milliseconds: number, signal: AbortSignal): Promise<void> {
       clearTimeout(timer)
       reject(signal.reason as Error)
     }
-    const timer = after(Number(milliseconds), () => {
+    const timer = setLongTimeout(Number(milliseconds), () => {
       signal.removeEventListener('abort', stop)
       resolve()
     })

@@ -1,6 +1,6 @@
 // Notifies the readers of metrics when calls begin to fail, so that they need not poll often.
 
-import { detached } from '../common/async-scope.ts'
+import { runDetached } from '../common/async-scope.ts'
 import type { CallContext } from '../interface/call-context.ts'
 import { warnOfDelivery } from '../protocol/delivery-warning.ts'
 
@@ -61,7 +61,7 @@ export class FailureWatch {
       if (this.#failed - waiting.failed < FAILING * (this.#calls - waiting.calls)) continue
       this.#waiting.delete(reader)
       // The listener must not inherit the deadline, token or trace of the failed call
-      detached(async () => waiting.listener()).catch((error: unknown) => {
+      runDetached(async () => waiting.listener()).catch((error: unknown) => {
         // No warning is needed if the reader has disconnected, or has read the metrics again
         if (reader.latest === waiting) warnOfDelivery(this, NOT_NOTIFIED, error)
       })

@@ -1,11 +1,11 @@
-import { type Frame, sizeOf } from '../protocol/messages.ts'
-import { type FlushMarker, keyOf } from '../transport/server-socket.ts'
+import { estimateSize, type Frame } from '../protocol/messages.ts'
+import { type FlushMarker, toRoutingKey } from '../transport/server-socket.ts'
 
 /**
  * The work that one connection causes at a daemon. Limits apply per connection, because a peer can forge the
  * return addresses after its own routing id, but not that id.
  */
-export class Load {
+export class ConnectionLoad {
   /** The number of sessions that use the connection. */
   sessions = 0
   /** The number of calls that are running, or held until their client is accepted. */
@@ -13,28 +13,28 @@ export class Load {
   /** The data sent to the connection outside of sessions. */
   readonly sessionless: SessionlessOutput = new SessionlessOutput()
   /** The last burst in which the connection sent sessionless messages, and their number. */
-  #backlog = { number: 0, messages: 0 }
+  #burst = { number: 0, messages: 0 }
 
   /**
    * Counts a sessionless message, and returns whether the connection has exceeded the limit in this burst.
    */
-  floods(backlog: number, most: number): boolean {
-    if (this.#backlog.number !== backlog) this.#backlog = { number: backlog, messages: 0 }
-    return ++this.#backlog.messages > most
+  countAndCheckFlood(burst: number, limit: number): boolean {
+    if (this.#burst.number !== burst) this.#burst = { number: burst, messages: 0 }
+    return ++this.#burst.messages > limit
   }
 }
 
 /** The number of bytes after which the next message gets a marker. */
-const UNMARKED = 64 * 1024
+const MARKER_INTERVAL_BYTES = 64 * 1024
 /** The number of bytes that each sweep forgets for a silent peer. */
-const FORGOTTEN = 256
+const FORGOTTEN_BYTES_PER_SWEEP = 256
 /**
  * The number of sweeps after which a silent peer is forgotten in any case. In that time, it could also have
  * reconnected.
  */
-const MOST_SWEEPS = 600
+const MAX_IDLE_SWEEPS = 600
 /** The delay before a marker is checked again. The socket has no event for a passed marker. */
-const PAUSE = 10
+const MARKER_POLL_MS = 10
 
 /**
  * Tracks the data sent to a connection outside of sessions. Such a peer cannot be asked how much it has read,
@@ -47,43 +47,43 @@ export class SessionlessOutput {
   #sweeps = 0
   /** The calls that wait until there is room for their replies, with their sizes in bytes. */
   #waiting: { begin: () => void; size: number }[] = []
-  #held = 0
-  #isBeginning = false
+  #heldBytes = 0
+  #isStartingCalls = false
 
   /**
    * Resolves when a call may start, because its caller has read enough. Calls start one at a time, because
    * each reply may reach the limit again. Returns null if the waiting calls already exceed the limit.
    */
-  turn(size: number, most: number): Promise<void> | null {
-    if (!this.#isBeginning && !this.isOver(most)) {
-      this.#nextSoon(most)
+  waitForTurn(size: number, limit: number): Promise<void> | null {
+    if (!this.#isStartingCalls && !this.exceeds(limit)) {
+      this.#scheduleNext(limit)
       return Promise.resolve()
     }
-    if (most >= 0 && this.#held > most) return null
-    this.#held += size
+    if (limit >= 0 && this.#heldBytes > limit) return null
+    this.#heldBytes += size
     return new Promise((begin) => {
       this.#waiting.push({ begin, size })
-      if (!this.#isBeginning) this.#next(most)
+      if (!this.#isStartingCalls) this.#startNext(limit)
     })
   }
 
-  #nextSoon(most: number): void {
-    this.#isBeginning = true
-    setImmediate(() => this.#next(most))
+  #scheduleNext(limit: number): void {
+    this.#isStartingCalls = true
+    setImmediate(() => this.#startNext(limit))
   }
 
-  #next(most: number): void {
+  #startNext(limit: number): void {
     const [first] = this.#waiting
-    this.#isBeginning = first !== undefined
+    this.#isStartingCalls = first !== undefined
     if (!first) return
-    if (this.isOver(most)) {
-      setTimeout(() => this.#next(most), PAUSE).unref()
+    if (this.exceeds(limit)) {
+      setTimeout(() => this.#startNext(limit), MARKER_POLL_MS).unref()
       return
     }
     this.#waiting.shift()
-    this.#held -= first.size
+    this.#heldBytes -= first.size
     first.begin()
-    this.#nextSoon(most)
+    this.#scheduleNext(limit)
   }
 
   /** Discards the waiting calls. */
@@ -95,12 +95,12 @@ export class SessionlessOutput {
    * Whether the unread bytes exceed the limit; -1 means no limit. Without a marker, that is unknown, and the
    * result is false.
    */
-  isOver(most: number): boolean {
-    this.#look()
-    return this.#marker !== null && most >= 0 && this.#bytes > most
+  exceeds(limit: number): boolean {
+    this.#checkMarker()
+    return this.#marker !== null && limit >= 0 && this.#bytes > limit
   }
 
-  #look(): void {
+  #checkMarker(): void {
     if (!this.#marker?.isPassed) return
     this.#marker = null
     this.#bytes = 0
@@ -108,35 +108,38 @@ export class SessionlessOutput {
 
   /** Whether the next message should have a marker. */
   get wantsMarker(): boolean {
-    return this.#marker === null && this.#bytes > UNMARKED
+    return this.#marker === null && this.#bytes > MARKER_INTERVAL_BYTES
   }
 
   /** Counts a message that was sent, and keeps its marker if it has one. */
-  sent(frames: readonly Frame[], marker: FlushMarker | null): void {
-    this.#bytes += sizeOf(frames)
+  recordSent(frames: readonly Frame[], marker: FlushMarker | null): void {
+    this.#bytes += estimateSize(frames)
     this.#marker ??= marker
     this.#sweeps = 0
   }
 
   /** Counts a sweep, and returns whether this record can be discarded. */
-  isOld(): boolean {
-    this.#look()
-    return this.#marker === null && ++this.#sweeps > Math.min(this.#bytes / FORGOTTEN, MOST_SWEEPS)
+  sweep(): boolean {
+    this.#checkMarker()
+    return (
+      this.#marker === null &&
+      ++this.#sweeps > Math.min(this.#bytes / FORGOTTEN_BYTES_PER_SWEEP, MAX_IDLE_SWEEPS)
+    )
   }
 }
 
 /** The loads of all connections of a daemon. */
-export class Loads {
-  readonly #byId = new Map<string | number, Load>()
+export class ConnectionLoads {
+  readonly #byId = new Map<string | number, ConnectionLoad>()
 
   /** Returns the load of the connection that a return address belongs to. */
-  of([first]: readonly Buffer[]): Load {
-    const id = first ? keyOf(first) : ''
+  forAddress([first]: readonly Buffer[]): ConnectionLoad {
+    const id = first ? toRoutingKey(first) : ''
     const known = this.#byId.get(id)
     if (known) return known
-    const made = new Load()
-    this.#byId.set(id, made)
-    return made
+    const load = new ConnectionLoad()
+    this.#byId.set(id, load)
+    return load
   }
 
   /** Discards the waiting calls of all connections. */
@@ -147,6 +150,6 @@ export class Loads {
   /** Forgets idle connections. */
   sweep(): void {
     for (const [id, { sessions, running, sessionless }] of this.#byId)
-      if (sessions === 0 && running === 0 && sessionless.isOld()) this.#byId.delete(id)
+      if (sessions === 0 && running === 0 && sessionless.sweep()) this.#byId.delete(id)
   }
 }

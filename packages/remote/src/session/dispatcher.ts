@@ -20,7 +20,7 @@ interface LinkParts {
   sendFirst: Send
   emit(command: Command, header: Header): void
   /** Handles a response. */
-  answered(packet: Packet): void
+  handleResponse(packet: Packet): void
 }
 
 /** Passes each incoming message of a session to the part of the link that handles it. */
@@ -34,9 +34,9 @@ export class Dispatcher {
   }
 
   /** Dispatches a message. If it throws, the error is meant for the sender. */
-  receive(message: Packet, delay?: Delay): void {
+  dispatch(message: Packet, delay?: Delay): void {
     try {
-      this.#take(this.#link.incoming.complete(message), delay)
+      this.#dispatchByCommand(this.#link.incoming.complete(message), delay)
     } catch (error) {
       if (!this.#failWaiting(message, error)) throw error
     }
@@ -54,46 +54,46 @@ export class Dispatcher {
     return true
   }
 
-  #take(packet: Packet, delay: Delay | undefined): void {
+  #dispatchByCommand(packet: Packet, delay: Delay | undefined): void {
     const { command, header } = packet
     switch (command) {
       case 'PART':
         if (header.taken === true) {
-          this.#link.outgoing.taken()
+          this.#link.outgoing.confirmPart()
           return
         }
         this.#link.incoming.add(packet)
-        if (typeof header.answers === 'number') this.#link.calls.progressed(header.answers)
+        if (typeof header.answers === 'number') this.#link.calls.restartTimeout(header.answers)
         this.#link.sendFirst(pack('PART', { taken: true }))
         return
       case 'CALL':
       case 'CAST':
       case 'BATCH':
-        this.#link.running.receive(packet, delay)
+        this.#link.running.acceptCall(packet, delay)
         return
       case 'OK':
       case 'FAIL':
-        this.#link.answered(packet)
+        this.#link.handleResponse(packet)
         return
       case 'CANCEL':
-        this.#cancelled(header)
+        this.#handleCancel(header)
         return
       case 'NEXT':
-        this.#next(header)
+        this.#handleNext(header)
         return
       case 'ITEM':
-        this.#items(packet)
+        this.#handleItems(packet)
         return
       case 'END':
-        this.#link.table.inflows.get(header.id as number)?.ended(header, this.#decoder(packet))
+        this.#link.table.inflows.get(header.id as number)?.receiveEnd(header, this.#createDecoder(packet))
         return
       case 'PING':
         this.#link.running.acknowledge(header)
         if (typeof header.id === 'number')
-          this.#whenRead(() => this.#link.emit('OK', { id: header.id, code: 0, result: null }))
+          this.#whenWindowHasRoom(() => this.#link.emit('OK', { id: header.id, code: 0, result: null }))
         return
       case 'DROP':
-        this.#dropped(header)
+        this.#handleDrop(header)
         return
       case 'HELLO':
       case 'BYE':
@@ -101,7 +101,7 @@ export class Dispatcher {
     }
   }
 
-  #cancelled({ id, stream }: Header): void {
+  #handleCancel({ id, stream }: Header): void {
     if (stream === undefined) this.#link.running.cancel(id)
     else this.#link.table.outflows.get(stream as number)?.cancel()
   }
@@ -110,39 +110,41 @@ export class Dispatcher {
    * Handles a DROP. It may be repeated after a reconnection, and references are counted, so duplicates are
    * ignored.
    */
-  #dropped({ refs, seq }: Header): void {
+  #handleDrop({ refs, seq }: Header): void {
     if (typeof seq === 'number') {
       if (seq <= this.lastDrop) return
       this.lastDrop = seq
     }
-    this.#link.table.dropped(refs)
+    this.#link.table.handleDrop(refs)
   }
 
   /**
    * Handles a request for more items. If the stream no longer exists, the reader gets an error instead of
    * waiting forever.
    */
-  #next(header: Header): void {
+  #handleNext(header: Header): void {
     const outflow = this.#link.table.outflows.get(header.id as number)
-    this.#whenRead(() => {
+    this.#whenWindowHasRoom(() => {
       if (outflow) outflow.next(header)
       else this.#link.emit('END', { id: header.id, code: CODES.GONE, error: 'The stream has ended' })
     })
   }
 
   /** Runs `answer` as soon as the send window has room. */
-  #whenRead(answer: () => void): void {
-    if (this.#link.window.isFull) this.#link.window.wait(answer)
+  #whenWindowHasRoom(answer: () => void): void {
+    if (this.#link.window.isFull) this.#link.window.enqueue(answer)
     else answer()
   }
 
-  #items(packet: Packet): void {
+  #handleItems(packet: Packet): void {
     const { id, values } = packet.header
     if (!Array.isArray(values)) throw new BadRequest('The items of a stream are not an array')
-    this.#link.table.inflows.get(id as number)?.items(packet.header, values, this.#decoder(packet))
+    this.#link.table.inflows
+      .get(id as number)
+      ?.receiveItems(packet.header, values, this.#createDecoder(packet))
   }
 
-  #decoder({ attachments }: Packet): (json: unknown) => unknown {
+  #createDecoder({ attachments }: Packet): (json: unknown) => unknown {
     const decoder = new Decoder(attachments, this.#link.table)
     return (json) => decoder.decode(json)
   }

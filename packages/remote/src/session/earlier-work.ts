@@ -1,14 +1,14 @@
 import type { ReferenceTable } from './references/reference-table.ts'
 
 /** A running call. The ids of one-way calls count down from -1. */
-interface Running {
+interface RunningCall {
   readonly id: number
   readonly context: { readonly correlationId: string }
 }
 
 /** The state of a session at the start of the shutdown. */
-interface EarlierOptions {
-  running: () => readonly Running[]
+interface EarlierWorkOptions {
+  running: () => readonly RunningCall[]
   streams: ReferenceTable['outflows']
   /** The ids of the last call and of the last one-way call. */
   lastCall: number
@@ -22,11 +22,11 @@ interface EarlierOptions {
  * they may need further calls of their objects to finish.
  */
 export class EarlierWork {
-  readonly #options: EarlierOptions
+  readonly #options: EarlierWorkOptions
   /** The correlation ids of these calls, which also identify the streams that they return later. */
   readonly #ids: ReadonlySet<string>
 
-  constructor(options: EarlierOptions) {
+  constructor(options: EarlierWorkOptions) {
     this.#options = options
     const all = [...options.running().map((each) => each.context), ...options.streams.values()]
     this.#ids = new Set(all.map((each) => each.correlationId))

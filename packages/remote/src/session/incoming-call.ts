@@ -1,6 +1,6 @@
 import { BadRequest } from '../common/errors.ts'
 import type { CallContext } from '../interface/call-context.ts'
-import type { Draining } from '../interface/draining.ts'
+import type { DrainState } from '../interface/draining.ts'
 import { membersOf } from '../interface/expose.ts'
 import { describeMembers } from '../interface/introspection.ts'
 import type { Invocation } from '../interface/invocation.ts'
@@ -8,36 +8,36 @@ import { type Arguments, findMember, invokeMember } from '../interface/invoke.ts
 import { Decoder } from '../protocol/decoder.ts'
 import type { Stacks } from '../protocol/error-codec.ts'
 import type { Header } from '../protocol/messages.ts'
-import { passOn } from './references/forwarding.ts'
+import { forwardCall } from './references/forwarding.ts'
 import type { ReferenceTable } from './references/reference-table.ts'
 
 /** The side of a link that serves calls of interfaces. */
-export interface Host {
+export interface CallHost {
   /** Executes a call of an interface. */
-  invoke(invocation: Invocation): unknown
+  invokeInterface(invocation: Invocation): unknown
   /** Runs the hooks around a call; `next` executes the call. */
-  around(invocation: Invocation, next: () => unknown): unknown
-  /** Whether {@link around} does more than call `next`. */
+  runHooks(invocation: Invocation, next: () => unknown): unknown
+  /** Whether {@link runHooks} does more than call `next`. */
   hasHooks(): boolean
   /**
    * Reports a call that was refused for overload after `waited` milliseconds. Hooks do not see such calls.
    */
-  refused?: ((header: Header, error: Error, waited: number) => void) | undefined
+  onRefused?: ((header: Header, error: Error, waited: number) => void) | undefined
   /** Returns whether a method is one-way, and whether it is idempotent. */
-  traits(interfaceName: string, method: string): Traits
+  traits(interfaceName: string, method: string): MethodTraits
   readonly stacks: Stacks
   readonly maxInFlight: number
   /** The shutdown state. Once the shutdown has begun, new calls are refused. */
-  readonly draining: Draining
+  readonly draining: DrainState
 }
 
 /** A received call whose header has been parsed. */
-export interface Task {
+export interface ReceivedCall {
   readonly header: Header
   readonly attachments: Buffer[]
   readonly context: CallContext
   /** Whether its arguments have been decoded. */
-  isRead: boolean
+  isDecoded: boolean
 }
 
 /** An incoming call whose arguments are decoded on first access, usually after the hooks have accepted it. */
@@ -47,25 +47,25 @@ export class IncomingCall implements Invocation {
   readonly context: CallContext
   readonly wants: string | undefined
   readonly ahead: number | undefined
-  readonly #task: Task
+  readonly #received: ReceivedCall
   readonly #table: ReferenceTable
   #args: Arguments | undefined
 
-  constructor(task: Task, target: object | null, table: ReferenceTable) {
-    const { header, context } = task
+  constructor(received: ReceivedCall, target: object | null, table: ReferenceTable) {
+    const { header, context } = received
     this.interface = target === null ? String(header.interface) : null
     this.method = String(header.method ?? '')
     this.context = context
-    this.wants = wantsIn(header)
-    this.ahead = aheadIn(header)
-    this.#task = task
+    this.wants = readWants(header)
+    this.ahead = readAhead(header)
+    this.#received = received
     this.#table = table
   }
 
   get args(): Arguments {
-    const { header, attachments, isRead } = this.#task
-    if (!isRead) {
-      this.#task.isRead = true
+    const { header, attachments, isDecoded } = this.#received
+    if (!isDecoded) {
+      this.#received.isDecoded = true
       const args = new Decoder(attachments, this.#table).decode(header.args ?? [])
       if (typeof args === 'object' && args !== null) this.#args = args as Arguments
     }
@@ -75,25 +75,25 @@ export class IncomingCall implements Invocation {
 }
 
 /** The properties of a method that determine how its reply is handled. */
-export interface Traits {
+export interface MethodTraits {
   oneway: boolean
   idempotent: boolean
 }
 
-function wantsIn({ extensions }: Header): string | undefined {
+function readWants({ extensions }: Header): string | undefined {
   const { wants } = (extensions ?? {}) as Header
   return typeof wants === 'string' ? wants : undefined
 }
 
-function aheadIn({ extensions }: Header): number | undefined {
+function readAhead({ extensions }: Header): number | undefined {
   const { ahead } = (extensions ?? {}) as Header
   return Number.isInteger(ahead) && Number(ahead) >= 0 ? Number(ahead) : undefined
 }
 
 /** Calls a function, or a method of an object, that was sent by reference. */
 export function invokeObject(target: object, { method, args, ahead }: Invocation): unknown {
-  const passedOn = passOn(target, method, args, { ahead })
-  if (passedOn) return passedOn
+  const forwarded = forwardCall(target, method, args, { ahead })
+  if (forwarded) return forwarded
   if (typeof target === 'function')
     return Reflect.apply(target, undefined, Array.isArray(args) ? args : [args])
   const members = membersOf(target)

@@ -1,29 +1,29 @@
-import { captureScope, type Scope } from '../common/async-scope.ts'
-import { runAs, timedOutEarly } from '../interface/call-context.ts'
+import { type AsyncScope, captureScope } from '../common/async-scope.ts'
+import { createEarlyTimeout, runInCall } from '../interface/call-context.ts'
 import { isServingTraced, traceServing } from '../interface/tracing.ts'
 import { warnOfDelivery } from '../protocol/delivery-warning.ts'
 import type { Header } from '../protocol/messages.ts'
-import type { Maker } from './batch.ts'
-import { type Host, IncomingCall, invokeObject, type Task } from './incoming-call.ts'
+import type { CallExecutor } from './batch.ts'
+import { type CallHost, IncomingCall, invokeObject, type ReceivedCall } from './incoming-call.ts'
 import type { ReferenceTable } from './references/reference-table.ts'
 
 /** The parts of a link that an {@link Invoker} uses. */
 export interface InvokerOptions {
-  host: Host
+  host: CallHost
   table: ReferenceTable
   /** Returns the async context of the code that sent the function or object being called. */
-  scopeOf: (header: Header) => Scope | undefined
+  scopeOf: (header: Header) => AsyncScope | undefined
   /** Resolves to the result of another call, for use as a call's target. */
   resultOf: (id: unknown) => Promise<object>
-  cast: Maker['cast']
+  cast: CallExecutor['cast']
 }
 
 /**
  * Finds the target of an incoming call, and invokes its method inside hooks and tracing. It sends no reply.
  */
-export class Invoker implements Maker {
-  readonly host: Host
-  readonly cast: Maker['cast']
+export class Invoker implements CallExecutor {
+  readonly host: CallHost
+  readonly cast: CallExecutor['cast']
   readonly #table: ReferenceTable
   readonly #scopeOf: InvokerOptions['scopeOf']
   readonly #resultOf: InvokerOptions['resultOf']
@@ -37,47 +37,48 @@ export class Invoker implements Maker {
   }
 
   /** Executes a call, and returns its result or a promise of it. It must run in the call's context. */
-  make(task: Task): unknown {
-    const { header, context } = task
-    if (typeof header.ttl === 'number' && header.ttl <= 0 && context.isAwaited) throw timedOutEarly()
-    if (header.on !== undefined) return this.#invokeOnResult(task)
-    if (header.object === undefined) return this.#invoke(task, null)
-    const target = this.#table.object(header.object)
-    const invoke = (): unknown => runAs(context, () => this.#invoke(task, target))
+  execute(received: ReceivedCall): unknown {
+    const { header, context } = received
+    if (typeof header.ttl === 'number' && header.ttl <= 0 && context.isAwaited) throw createEarlyTimeout()
+    if (header.on !== undefined) return this.#invokeOnResult(received)
+    if (header.object === undefined) return this.#invokeTarget(received, null)
+    const target = this.#table.getExported(header.object)
+    const invoke = (): unknown => runInCall(context, () => this.#invokeTarget(received, target))
     const scope = this.#scopeOf(header)
     return scope ? scope.runInAsyncScope(invoke) : invoke()
   }
 
-  async #invokeOnResult(task: Task): Promise<unknown> {
-    const target = await this.#resultOf(task.header.on)
-    task.context.checkWanted()
-    return this.#invoke(task, target)
+  async #invokeOnResult(received: ReceivedCall): Promise<unknown> {
+    const target = await this.#resultOf(received.header.on)
+    received.context.checkWanted()
+    return this.#invokeTarget(received, target)
   }
 
-  #invoke(task: Task, target: object | null): unknown {
-    const invocation = new IncomingCall(task, target, this.#table)
+  #invokeTarget(received: ReceivedCall, target: object | null): unknown {
+    const invocation = new IncomingCall(received, target, this.#table)
     const isWrapped = target !== null || this.host.hasHooks() || isServingTraced()
-    return isWrapped ? this.#invokeWrapped(invocation, target) : this.host.invoke(invocation)
+    return isWrapped ? this.#invokeWrapped(invocation, target) : this.host.invokeInterface(invocation)
   }
 
   #invokeWrapped(invocation: IncomingCall, target: object | null): unknown {
     const { context } = invocation
     let isDeferred = false
-    const carryOut = (): unknown => {
+    const execute = (): unknown => {
       if (isDeferred) context.checkWanted()
-      const result = target === null ? this.host.invoke(invocation) : invokeObject(target, invocation)
+      const result =
+        target === null ? this.host.invokeInterface(invocation) : invokeObject(target, invocation)
       // Keep the async context that hooks have set, because the result is encoded outside it
       if (Object(result) === result) context.scope = captureScope()
       return result
     }
-    const outcome = traceServing(invocation, () => this.host.around(invocation, carryOut))
+    const outcome = traceServing(invocation, () => this.host.runHooks(invocation, execute))
     isDeferred = true
     return outcome
   }
 
-  notMade({ header, context, isRead }: Task, error?: unknown): void {
-    if (isRead) return
-    this.#table.decline(header.args)
+  cleanUpFailedCall({ header, context, isDecoded }: ReceivedCall, error?: unknown): void {
+    if (isDecoded) return
+    this.#table.releaseUnread(header.args)
     if (!context.isAwaited) this.warnOfDroppedCast(error)
   }
 
@@ -87,7 +88,7 @@ export class Invoker implements Maker {
     warnOfDelivery(this.host.draining, 'A one-way call was not made', reason)
   }
 
-  decline(calls: unknown): void {
-    this.#table.decline(calls)
+  releaseUnread(calls: unknown): void {
+    this.#table.releaseUnread(calls)
   }
 }

@@ -1,36 +1,36 @@
 import type { Activity } from '../common/closers.ts'
 import { Busy, ConnectionLost, type RemoteError } from '../common/errors.ts'
 import { type CallContext, type Caller, currentOrNone } from '../interface/call-context.ts'
-import { newStore, release, type Store } from '../interface/session-store.ts'
+import { createSessionState, releaseResources, type SessionState } from '../interface/session-store.ts'
 import { warnOfLostCast } from '../protocol/delivery-warning.ts'
 import { Encoder } from '../protocol/encoder.ts'
-import { ofOwnCall } from '../protocol/error-codec.ts'
+import { markAsNested } from '../protocol/error-codec.ts'
 import { packFailure } from '../protocol/error-message.ts'
 import {
   type Command,
   type Delay,
+  estimateSize,
   type Frame,
   type Header,
   type Packet,
   pack,
   type Send,
-  sizeOf,
 } from '../protocol/messages.ts'
 import { FragmentReceiver } from '../transport/fragment-receiver.ts'
 import { FragmentSender } from '../transport/fragment-sender.ts'
 import type { NetworkScope } from '../transport/network-scope.ts'
-import { CallWriter, markAgain } from './call-writer.ts'
-import type { Load } from './connection-load.ts'
+import { CallWriter, markAsRepeated } from './call-writer.ts'
+import type { ConnectionLoad } from './connection-load.ts'
 import { Dispatcher } from './dispatcher.ts'
-import type { Host } from './incoming-call.ts'
-import type { Batch, Call, Made, Target } from './outgoing-call.ts'
-import { type CallLimits, connectionClosed, PendingCalls } from './pending-calls.ts'
-import { introductionOf } from './references/forwarding.ts'
+import type { CallHost } from './incoming-call.ts'
+import type { Batch, CallTarget, LinkCall, StartedCall } from './outgoing-call.ts'
+import { type CallPolicy, createClosedError, PendingCalls } from './pending-calls.ts'
+import { createIntroduction } from './references/forwarding.ts'
 import { type ReferencePort, ReferenceTable } from './references/reference-table.ts'
 import { Releases } from './references/releases.ts'
 import { RunningCalls } from './running-calls.ts'
 import { SendWindow } from './send-window.ts'
-import { settle } from './settle.ts'
+import { settleCall } from './settle.ts'
 
 /** Creates proxies of services that the peer has introduced. */
 export interface ProxyFactory {
@@ -41,16 +41,16 @@ export interface ProxyFactory {
 /** The options of a {@link Link}. */
 export interface LinkOptions {
   send: Send
-  host: Host
+  host: CallHost
   caller: Caller
   /** The address that a client has connected to. */
   endpoint?: string | undefined
   /** Creates the local function or object for a peer's reference. */
   stub: (link: Link, id: number, kind: 'function' | 'object') => object
   /** Returns the token for calls that have none of their own. */
-  token?: ((target: Target) => string | undefined) | undefined
+  token?: ((target: CallTarget) => string | undefined) | undefined
   /** The widest scope in which the peer may be. */
-  where: NetworkScope
+  peerScope: NetworkScope
   /**
    * The scope in which the peer is known to be. It can make this end connect only to addresses reachable from
    * there.
@@ -59,23 +59,24 @@ export interface LinkOptions {
   /** Creates the proxies that the peer passes. */
   introductions: ProxyFactory
   /** The maximum size of an attachment in bytes; -1 means no limit. */
-  largest: number
+  maxAttachmentBytes: number
   /** The maximum size in bytes of the JSON of a message's values; -1 means no limit. */
-  mostValues: number
+  maxJsonBytes: number
   /** The maximum number of bytes that the peer may leave unread before its calls wait; -1 means no limit. */
-  mostUnread: number
+  maxUnreadBytes: number
   /** The load of the link's connection. */
-  load: Load
+  load: ConnectionLoad
 }
 
 /**
  * Returns the error for a full send window. It is marked as nested, because our own caller's call was
  * executed.
  */
-const unread = (): RemoteError => ofOwnCall(new Busy('Too much data is waiting for the peer to read it'))
+const createWindowFullError = (): RemoteError =>
+  markAsNested(new Busy('Too much data is waiting for the peer to read it'))
 
 /** The delay after a response until it is acknowledged by a PING, in case no further call follows. */
-const QUIET = 500
+const ACK_DELAY_MS = 500
 
 /**
  * One end of a session, in which both ends can call each other. It outlives the connection, and continues
@@ -83,7 +84,7 @@ const QUIET = 500
  */
 export class Link implements ReferencePort {
   readonly table: ReferenceTable
-  readonly store: Store = newStore()
+  readonly store: SessionState = createSessionState()
   readonly running: RunningCalls
   /** The outgoing calls that wait for replies. */
   readonly calls: PendingCalls
@@ -99,7 +100,7 @@ export class Link implements ReferencePort {
   /** The sequence number of our last DROP. */
   #lastDrop = 0
   /** The timer that acknowledges all responses received since the last acknowledgement. */
-  #telling: NodeJS.Timeout | undefined
+  #ackTimer: NodeJS.Timeout | undefined
   /**
    * The id of the first call after the last one-way call; 0 once a response has shown that the peer has read
    * the one-way call.
@@ -107,16 +108,16 @@ export class Link implements ReferencePort {
   #lastCast = 0
   /** Whether the connection was lost, and has not been restored. */
   #isLost = false
-  #ended = false
+  #hasEnded = false
 
   constructor(options: LinkOptions) {
     const { host, caller, token } = options
     this.#outgoing = new FragmentSender(
       options.send,
-      (id) => this.calls.notDone(id),
-      (id) => this.calls.progressed(id),
+      (id) => this.calls.markUnsent(id),
+      (id) => this.calls.restartTimeout(id),
     )
-    this.#window = new SendWindow(options.mostUnread, () => this.allRead())
+    this.#window = new SendWindow(options.maxUnreadBytes, () => this.waitUntilRead())
     const send: Send = (frames) => {
       const sent = this.#outgoing.send(frames)
       if (sent) this.#window.add(frames)
@@ -124,14 +125,14 @@ export class Link implements ReferencePort {
     }
     this.#options = options
     this.#send = send
-    this.parts = new FragmentReceiver(options.largest, options.mostValues)
+    this.parts = new FragmentReceiver(options.maxAttachmentBytes, options.maxJsonBytes)
     this.table = new ReferenceTable(this)
     this.calls = new PendingCalls(send, (id) => this.emit('CANCEL', { id }))
     this.#writer = new CallWriter({ table: this.table, calls: this.calls, store: this.store, token })
     this.#releases = new Releases(
       send,
       () => this.calls.nextId,
-      () => this.allRead(),
+      () => this.waitUntilRead(),
     )
     this.running = new RunningCalls({
       host,
@@ -152,7 +153,7 @@ export class Link implements ReferencePort {
       window: this.#window,
       sendFirst: options.send,
       emit: (command, header) => this.emit(command, header),
-      answered: (packet) => this.#answered(packet),
+      handleResponse: (packet) => this.#handleResponse(packet),
     })
   }
 
@@ -172,36 +173,36 @@ export class Link implements ReferencePort {
   }
 
   /** Reads the peer's features from its HELLO, or from its reply to ours. */
-  greeted({ smallParts, pythonTypes }: Header): void {
+  readPeerFeatures({ smallParts, pythonTypes }: Header): void {
     this.table.pythonTypes.peer = pythonTypes === true
     this.#outgoing.line.takesSmallParts = smallParts === true
   }
 
-  get ended(): boolean {
-    return this.#ended
+  get hasEnded(): boolean {
+    return this.#hasEnded
   }
 
   /** Starts a call of the peer, or with `batch`, many calls in one message. */
-  call(call: Call, batch?: Batch): Made {
+  startCall(call: LinkCall, batch?: Batch): StartedCall {
     const id = this.calls.nextId
     try {
-      return this.start(call, batch)
+      return this.startCallOrThrow(call, batch)
     } catch (error) {
       return { id, result: call.recover?.(error) ?? Promise.reject(error as Error) }
     }
   }
 
   /** Like {@link call}, but throws synchronously for arguments that cannot be sent. */
-  start(call: Call, batch?: Batch): Made {
+  startCallOrThrow(call: LinkCall, batch?: Batch): StartedCall {
     const id = this.calls.newId()
-    return { id, result: this.#startInTurn(id, this.#write(id, call, batch), call) }
+    return { id, result: this.#sendOrHold(id, this.#encodeCall(id, call, batch), call) }
   }
 
-  #write(id: number, call: Call, batch: Batch | undefined): Frame[] {
+  #encodeCall(id: number, call: LinkCall, batch: Batch | undefined): Frame[] {
     this.#checkOpen()
     this.table.collect()
     try {
-      return batch ? this.#writer.batch(call, id, batch) : this.#writer.call(call, id)
+      return batch ? this.#writer.encodeBatch(call, id, batch) : this.#writer.encodeCall(call, id)
     } finally {
       call.references = this.table.takeCollected()
     }
@@ -209,85 +210,90 @@ export class Link implements ReferencePort {
 
   /** Throws if the link has ended, because a call would then wait forever. */
   #checkOpen(): void {
-    if (this.#ended) throw connectionClosed()
+    if (this.#hasEnded) throw createClosedError()
   }
 
   /** Sends a call, or holds it until the send window has room. */
-  #startInTurn(id: number, frames: Frame[], call: Call): Promise<unknown> {
-    if (!this.#window.isAwaited) return this.calls.start(id, frames, call)
-    const result = this.calls.start(id, frames, { ...call, isHeld: true })
-    if (!this.#window.wait(() => this.calls.sendHeld(id), sizeOf(frames))) this.calls.refuse(id, unread())
+  #sendOrHold(id: number, frames: Frame[], call: LinkCall): Promise<unknown> {
+    if (!this.#window.mustWait) return this.calls.sendAndTrack(id, frames, call)
+    const result = this.calls.sendAndTrack(id, frames, { ...call, isHeld: true })
+    if (!this.#window.enqueue(() => this.calls.sendHeld(id), estimateSize(frames)))
+      this.calls.refuse(id, createWindowFullError())
     return result
   }
 
-  #tellSoon(): NodeJS.Timeout {
+  #scheduleAck(): NodeJS.Timeout {
     return setTimeout(() => {
-      this.#telling = undefined
-      this.emit('PING', this.calls.settled)
-    }, QUIET).unref()
+      this.#ackTimer = undefined
+      this.emit('PING', this.calls.acknowledgement)
+    }, ACK_DELAY_MS).unref()
   }
 
   /** Pings the peer, and resolves to the round trip in milliseconds. */
-  async ping(timeout: number, { hurried }: Pick<CallLimits, 'hurried'> = {}): Promise<number> {
+  async ping(timeout: number, { shouldRedirect }: Pick<CallPolicy, 'shouldRedirect'> = {}): Promise<number> {
     this.#checkOpen()
     const start = performance.now()
     const id = this.calls.newId()
-    await this.calls.start(id, pack('PING', { id }), { timeout, idempotent: true, hurried })
+    await this.calls.sendAndTrack(id, pack('PING', { id }), {
+      timeout,
+      idempotent: true,
+      shouldRedirect,
+    })
     return performance.now() - start
   }
 
   /** Resolves when the peer has read everything sent so far. */
-  allRead(): Promise<unknown> {
+  waitUntilRead(): Promise<unknown> {
     const id = this.calls.newId()
     // Not idempotent, so it fails if the connection stays lost. The result is no longer needed then
     const limits = { timeout: Number.POSITIVE_INFINITY, idempotent: false }
-    const answer = this.calls.start(id, pack('PING', { id, last: true }), limits)
-    return answer.then(() => this.#releases.answered(id))
+    const answer = this.calls.sendAndTrack(id, pack('PING', { id, last: true }), limits)
+    return answer.then(() => this.#releases.confirmBefore(id))
   }
 
   /** Sends a one-way call. Returns false if there is no connection. */
-  cast(call: Call): boolean {
+  cast(call: LinkCall): boolean {
     // Encoding would export the callbacks among the arguments, and take their streams
     if (this.#isLost) return false
-    const frames = this.#writer.call(call, undefined)
+    const frames = this.#writer.encodeCall(call, undefined)
     this.#lastCast = this.calls.nextId
-    if (!this.#window.isAwaited) return this.#send(frames)
-    if (!this.#window.wait(() => this.#send(frames), sizeOf(frames)))
-      warnOfLostCast(this.#options.host.draining, unread())
+    if (!this.#window.mustWait) return this.#send(frames)
+    if (!this.#window.enqueue(() => this.#send(frames), estimateSize(frames)))
+      warnOfLostCast(this.#options.host.draining, createWindowFullError())
     return true
   }
 
   /** Handles an incoming message. If it throws, the error is meant for the sender. */
-  receive(message: Packet, delay?: Delay): void {
-    this.#dispatcher.receive(message, delay)
+  receivePacket(message: Packet, delay?: Delay): void {
+    this.#dispatcher.dispatch(message, delay)
   }
 
   /** Discards a call that was cancelled before it could start. */
-  passOver({ header }: Packet): void {
+  skipCall({ header }: Packet): void {
     if (header.parts !== undefined) this.parts.clear()
-    this.running.decline(header)
+    this.running.releaseUnread(header)
   }
 
-  #answered(packet: Packet): void {
+  #handleResponse(packet: Packet): void {
     const pending = this.calls.take(packet.header.id)
     if (!pending) return
-    this.#telling ??= this.#tellSoon()
+    this.#ackTimer ??= this.#scheduleAck()
     if (pending.id >= this.#lastCast && this.#outgoing.isIdle) this.#lastCast = 0
-    settle(pending, packet, this.table)
+    settleCall(pending, packet, this.table)
   }
 
   /** Sends a control message. CANCEL and DROP are repeated after a reconnection. */
   emit(command: Command, header: Header): void {
     const frames = pack(command, header)
-    if (command === 'CANCEL' || command === 'DROP') this.#releases.say(frames)
+    if (command === 'CANCEL' || command === 'DROP') this.#releases.send(frames)
     else this.#send(frames)
   }
 
-  sendOn(frames: Frame[]): void {
+  sendFrames(frames: Frame[]): void {
     this.#send(frames)
   }
 
-  encoder(): Encoder {
+  createEncoder(): Encoder {
     return new Encoder(this.table)
   }
 
@@ -296,23 +302,23 @@ export class Link implements ReferencePort {
   }
 
   drop(id: number, count: number): void {
-    if (!this.#ended) this.emit('DROP', { refs: [[id, count]], seq: ++this.#lastDrop })
+    if (!this.#hasEnded) this.emit('DROP', { refs: [[id, count]], seq: ++this.#lastDrop })
   }
 
-  stub(id: number, kind: 'function' | 'object'): object {
+  createStub(id: number, kind: 'function' | 'object'): object {
     return this.#options.stub(this, id, kind)
   }
 
   introduce(proxy: object): object | null {
-    return introductionOf(proxy, this.#options.where)
+    return createIntroduction(proxy, this.#options.peerScope)
   }
 
-  introduced(introduction: Readonly<Record<string, unknown>>): object {
+  resolveIntroduction(introduction: Readonly<Record<string, unknown>>): object {
     return this.#options.introductions.proxyFor(introduction, this.#options.reach)
   }
 
-  streamContext(): CallContext {
-    return currentOrNone()?.derived() ?? this.running.contextOf()
+  createStreamContext(): CallContext {
+    return currentOrNone()?.derived() ?? this.running.createEmptyContext()
   }
 
   /** Returns the peer's running calls, and its streams if it is reading them. */
@@ -322,12 +328,12 @@ export class Link implements ReferencePort {
   }
 
   /** Resolves when the peer has confirmed all parts of large messages. */
-  sent(): Promise<void> {
-    return this.#outgoing.idle()
+  waitUntilSent(): Promise<void> {
+    return this.#outgoing.waitUntilIdle()
   }
 
   /** Handles a lost connection. Messages that were queued after a large one count as unsent. */
-  lost(): void {
+  markDisconnected(): void {
     this.#isLost = true
     this.#outgoing.reset()
     this.#window.clear()
@@ -338,14 +344,14 @@ export class Link implements ReferencePort {
   flush(): void {
     this.#isLost = false
     this.#outgoing.reset()
-    this.calls.resend(markAgain)
+    this.calls.resend(markAsRepeated)
   }
 
   /** Continues after reconnecting to the same session. */
   resume(): void {
     this.flush()
-    this.#telling ??= this.#tellSoon()
-    this.#releases.repeat()
+    this.#ackTimer ??= this.#scheduleAck()
+    this.#releases.resend()
     for (const each of this.table.inflows.values()) each.resume()
   }
 
@@ -361,14 +367,14 @@ export class Link implements ReferencePort {
 
   /** Ends the link. Pending calls fail with `unsent` or `sent`, depending on whether they were sent. */
   end(unsent?: RemoteError, sent?: RemoteError): void {
-    if (this.#ended) return
-    this.#ended = true
-    clearTimeout(this.#telling)
+    if (this.#hasEnded) return
+    this.#hasEnded = true
+    clearTimeout(this.#ackTimer)
     this.#outgoing.reset()
     this.calls.end((wasSent) =>
       wasSent
         ? (sent ?? new ConnectionLost('The connection was lost while the call was in flight'))
-        : (unsent ?? connectionClosed()),
+        : (unsent ?? createClosedError()),
     )
     this.running.end()
     this.table.end()
@@ -376,6 +382,6 @@ export class Link implements ReferencePort {
     if (this.store.resources.size === 0) return
     const resources = [...this.store.resources]
     this.store.resources.clear()
-    void release(resources)
+    void releaseResources(resources)
   }
 }

@@ -1,14 +1,14 @@
 import type { CallContext } from '../interface/call-context.ts'
 import type { Along } from '../interface/call-extensions.ts'
 import type { Arguments } from '../interface/invoke.ts'
-import type { CallLimits } from './pending-calls.ts'
+import type { CallPolicy } from './pending-calls.ts'
 
 /** The target of a call: an interface, an object by reference, or the result of another call. */
-export type Target = { interface: string } | { object: number } | { on: number }
+export type CallTarget = { interface: string } | { object: number } | { on: number }
 
 /** An outgoing call. */
-export interface Call extends Along, CallLimits {
-  target: Target
+export interface LinkCall extends Along, CallPolicy {
+  target: CallTarget
   method: string
   args: Arguments
   /** The incoming call during which it is made. */
@@ -25,7 +25,7 @@ export interface Batch {
 }
 
 /** A call that has started. Other calls can refer to its result by its id. */
-export interface Made {
+export interface StartedCall {
   id: number
   result: Promise<unknown>
 }

@@ -1,12 +1,12 @@
 import { Busy, type RemoteError, type Timeout } from '../common/errors.ts'
-import { timedOutEarly } from '../interface/call-context.ts'
+import { createEarlyTimeout } from '../interface/call-context.ts'
 import type { Delay } from '../protocol/messages.ts'
 
 /**
  * The errors are created once, because an overloaded daemon refuses most calls, and a stack for each would
  * take much of its time.
  */
-let errors: { late: Timeout; overloaded: Busy } | undefined
+let refusalErrors: { late: Timeout; overloaded: Busy } | undefined
 
 /**
  * Returns the error with which a delayed call is refused, or undefined if it should run.
@@ -17,13 +17,13 @@ let errors: { late: Timeout; overloaded: Busy } | undefined
  *
  * @param ttl - The caller's timeout in milliseconds.
  */
-export function refusalAfter(delay: Delay, ttl: unknown): RemoteError | undefined {
+export function refuseIfLate(delay: Delay, ttl: unknown): RemoteError | undefined {
   const { waited, backlog } = delay
   if (typeof ttl !== 'number' || waited < ttl / 2 || (waited < ttl && backlog <= ttl)) return undefined
   delay.isSkipped = true
-  errors ??= {
-    late: timedOutEarly(),
+  refusalErrors ??= {
+    late: createEarlyTimeout(),
     overloaded: new Busy('The service is overloaded: more calls wait than it can make in time'),
   }
-  return waited < ttl ? errors.overloaded : errors.late
+  return waited < ttl ? refusalErrors.overloaded : refusalErrors.late
 }

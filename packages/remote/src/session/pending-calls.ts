@@ -1,5 +1,5 @@
-import { abortedBy, onAbort } from '../common/abort-signals.ts'
-import type { Scope } from '../common/async-scope.ts'
+import { createAbortError, onAbort } from '../common/abort-signals.ts'
+import type { AsyncScope } from '../common/async-scope.ts'
 import {
   ConnectionLost,
   type RemoteError,
@@ -8,8 +8,8 @@ import {
   Timeout,
 } from '../common/errors.ts'
 import { NumberedTable } from '../common/numbered-table.ts'
-import { after, isForEver } from '../common/timer.ts'
-import { asCalled, copyOf } from '../protocol/error-codec.ts'
+import { isUnlimited, setLongTimeout } from '../common/timer.ts'
+import { copyError, rejectWithCallerStack } from '../protocol/error-codec.ts'
 import type { Frame, Send } from '../protocol/messages.ts'
 import { withTimeLeft } from './call-header.ts'
 import { markInterrupted } from './interruption.ts'
@@ -17,28 +17,28 @@ import type { SentReferences } from './references/sent-references.ts'
 import { Reply } from './reply.ts'
 
 /** The maximum number of pending calls that an acknowledgement lists as exceptions. */
-const MOST_EXCEPT = 64
+const MAX_ACK_EXCEPTIONS = 64
 
 /** If a call has waited no longer than this for a connection, its `ttl` is not updated. */
-const SHORT_WAIT = 10
+const TTL_TOLERANCE_MS = 10
 
 /** Receives the named values that were sent with a reply. */
 export type Annotated = (annotations: Readonly<Record<string, unknown>>) => void
 
 /** An outgoing call that waits for its reply. */
-export interface Pending {
+export interface PendingCall {
   readonly id: number
   /** The call's message, kept for resending. */
   readonly frames: Frame[]
   readonly idempotent: boolean
-  readonly elsewhere: boolean
-  readonly hurried: (() => boolean) | undefined
+  readonly canUseOthers: boolean
+  readonly shouldRedirect: (() => boolean) | undefined
   /** Whether the call is valid only in the session in which it was made. */
   readonly inSession: boolean
   readonly isCast: boolean
-  sent: boolean
+  isSent: boolean
   /** When the call was made, from `performance.now()`. */
-  readonly since: number
+  readonly createdAt: number
   /** When the call times out, from `performance.now()`. */
   deadline: number
   readonly timeout: number
@@ -49,22 +49,22 @@ export interface Pending {
   readonly signal: AbortSignal | undefined
   readonly references: SentReferences | undefined
   /** Stops listening to the signal. */
-  forget: (() => void) | undefined
+  removeAbortListener: (() => void) | undefined
 }
 
 /** The options that control how a call waits, fails and is retried. */
-export interface CallLimits {
+export interface CallPolicy {
   /** The timeout in milliseconds; Infinity means no limit. */
   timeout: number
   signal?: AbortSignal | undefined
   idempotent: boolean
   /** Whether other instances can be called instead, so that the call need not wait for a lost connection. */
-  elsewhere?: boolean | undefined
+  canUseOthers?: boolean | undefined
   /**
    * Polled while no connection can be made. Returns whether the call should fail now, because another
    * instance can serve it.
    */
-  hurried?: (() => boolean) | undefined
+  shouldRedirect?: (() => boolean) | undefined
   /** Whether the call is valid only in the session in which it is made. */
   inSession?: boolean | undefined
   /** Handles a failure, for example by retrying. Its result replaces the error. */
@@ -89,19 +89,19 @@ export class PendingCalls {
   isRetired = false
   /** Returns the reason why there is no connection, if it is known. */
   reason: () => Error | undefined = () => undefined
-  readonly #calls = new NumberedTable<Pending>()
+  readonly #calls = new NumberedTable<PendingCall>()
   /** All calls up to this id are settled. */
-  #settled = 0
+  #settledUpTo = 0
   readonly #send: Send
-  readonly #cancel: (id: number) => void
+  readonly #sendCancel: (id: number) => void
   #nextId = 1
   #timer: NodeJS.Timeout | undefined
   /** When the timer fires. */
-  #due = Number.POSITIVE_INFINITY
+  #timerDue = Number.POSITIVE_INFINITY
 
   constructor(send: Send, cancel: (id: number) => void) {
     this.#send = send
-    this.#cancel = cancel
+    this.#sendCancel = cancel
   }
 
   get size(): number {
@@ -116,7 +116,7 @@ export class PendingCalls {
   /**
    * Returns the async context in which a call was made, if that call is pending and has sent this reference.
    */
-  scopeOf(call: unknown, reference: unknown): Scope | undefined {
+  scopeOf(call: unknown, reference: unknown): AsyncScope | undefined {
     const references = typeof call === 'number' ? this.#calls.get(call)?.references : undefined
     return references?.ids.has(reference as number) ? references.scope : undefined
   }
@@ -138,23 +138,23 @@ export class PendingCalls {
 
   /** Returns the highest id below `id` up to which all calls are settled. */
   settledBefore(id: number): number {
-    while (this.#settled + 1 < id && !this.#calls.get(this.#settled + 1)) this.#settled++
-    return this.#settled
+    while (this.#settledUpTo + 1 < id && !this.#calls.get(this.#settledUpTo + 1)) this.#settledUpTo++
+    return this.#settledUpTo
   }
 
   /** The acknowledgement to send: all calls up to `ack` are settled, except those in `except`. */
-  get settled(): { ack: number; except?: number[] } {
-    if (this.size > MOST_EXCEPT) return { ack: this.settledBefore(this.#nextId) }
+  get acknowledgement(): { ack: number; except?: number[] } {
+    if (this.size > MAX_ACK_EXCEPTIONS) return { ack: this.settledBefore(this.#nextId) }
     return { ack: this.#nextId - 1, except: this.#calls.items().map((each) => each.id) }
   }
 
   /** Sends a call, now or as soon as there is a connection. */
-  start(id: number, frames: Frame[], limits: CallLimits): Reply<unknown> {
+  sendAndTrack(id: number, frames: Frame[], policy: CallPolicy): Reply<unknown> {
     return new Reply((resolve) => {
       const {
         idempotent,
-        elsewhere = false,
-        hurried,
+        canUseOthers = false,
+        shouldRedirect,
         inSession = false,
         timeout,
         signal,
@@ -164,40 +164,44 @@ export class PendingCalls {
         references,
         isHeld = false,
         isCast = false,
-      } = limits
-      const since = performance.now()
-      const pending: Pending = {
+      } = policy
+      const createdAt = performance.now()
+      const pending: PendingCall = {
         id,
         frames,
         idempotent,
-        elsewhere,
-        hurried,
+        canUseOthers,
+        shouldRedirect,
         inSession,
         isCast,
-        sent: false,
-        since,
-        deadline: isForEver(timeout) ? Number.POSITIVE_INFINITY : since + timeout,
+        isSent: false,
+        createdAt,
+        deadline: isUnlimited(timeout) ? Number.POSITIVE_INFINITY : createdAt + timeout,
         timeout,
-        resolve: references && recover ? holding(references, resolve) : resolve,
+        resolve: references && recover ? holdStreams(references, resolve) : resolve,
         reject: (error) => {
           if (this.isRetired) markInterrupted(error)
-          resolve(recover ? (references?.recover(() => recover(error)) ?? recover(error)) : asCalled(error))
+          resolve(
+            recover
+              ? (references?.recover(() => recover(error)) ?? recover(error))
+              : rejectWithCallerStack(error),
+          )
         },
         annotated,
         ahead,
         signal,
         references,
-        forget: undefined,
+        removeAbortListener: undefined,
       }
       this.#calls.set(pending)
-      if (pending.deadline < this.#due) this.#schedule(pending.deadline)
-      if (signal) this.#heed(pending, signal)
-      if (!isHeld && this.#calls.get(id)) pending.sent = this.#send(frames)
+      if (pending.deadline < this.#timerDue) this.#schedule(pending.deadline)
+      if (signal) this.#listenForAbort(pending, signal)
+      if (!isHeld && this.#calls.get(id)) pending.isSent = this.#send(frames)
     })
   }
 
   /** Restarts a call's timeout, because a part of the call or of its reply has been transferred. */
-  progressed(id: number): void {
+  restartTimeout(id: number): void {
     const pending = this.#calls.get(id)
     if (pending && pending.deadline !== Number.POSITIVE_INFINITY)
       pending.deadline = Math.max(pending.deadline, performance.now() + pending.timeout)
@@ -206,7 +210,7 @@ export class PendingCalls {
   /** Sends a held call, unless it has settled or was already sent on a new connection. */
   sendHeld(id: number): void {
     const pending = this.#calls.get(id)
-    if (pending && !pending.sent) pending.sent = this.#send(framesNow(pending))
+    if (pending && !pending.isSent) pending.isSent = this.#send(withCurrentTtl(pending))
   }
 
   /** Fails a call that will not be sent. */
@@ -220,10 +224,10 @@ export class PendingCalls {
    */
   #schedule(due: number): void {
     clearTimeout(this.#timer)
-    this.#due = due
+    this.#timerDue = due
     if (due === Number.POSITIVE_INFINITY) return
     const time = Math.max(1, Math.ceil(due - performance.now()))
-    this.#timer = after(time, () => this.#expire()).unref()
+    this.#timer = setLongTimeout(time, () => this.#expire()).unref()
   }
 
   #expire(): void {
@@ -233,70 +237,71 @@ export class PendingCalls {
     for (const each of this.#calls.items()) {
       // A sent one-way call does not time out. Check it again later, because it becomes unsent if the peer
       // refuses it
-      if (each.isCast && each.sent && each.deadline <= now) each.deadline = now + Math.max(1000, each.timeout)
-      if (each.deadline <= now) this.#late(each)
+      if (each.isCast && each.isSent && each.deadline <= now)
+        each.deadline = now + Math.max(1000, each.timeout)
+      if (each.deadline <= now) this.#failWithTimeout(each)
       else next = Math.min(next, each.deadline)
     }
     this.#schedule(next)
   }
 
-  #heed(pending: Pending, signal: AbortSignal): void {
-    const abort = (): void => this.#giveUp(pending, abortedBy(signal.reason))
+  #listenForAbort(pending: PendingCall, signal: AbortSignal): void {
+    const abort = (): void => this.#cancelAndReject(pending, createAbortError(signal.reason))
     if (signal.aborted) abort()
-    else pending.forget = onAbort(signal, abort)
+    else pending.removeAbortListener = onAbort(signal, abort)
   }
 
-  #late(pending: Pending): void {
+  #failWithTimeout(pending: PendingCall): void {
     const text = `within ${Math.round(pending.timeout)} ms`
-    const error = pending.sent
+    const error = pending.isSent
       ? new Timeout(`There was no reply ${text}`)
-      : unavailable(`No service responds ${text}`, this.reason())
-    this.#giveUp(pending, error)
+      : createUnavailableError(`No service responds ${text}`, this.reason())
+    this.#cancelAndReject(pending, error)
   }
 
-  #giveUp(pending: Pending, error: RemoteError): void {
-    if (this.take(pending.id) && pending.sent) this.#cancel(pending.id)
+  #cancelAndReject(pending: PendingCall, error: RemoteError): void {
+    if (this.take(pending.id) && pending.isSent) this.#sendCancel(pending.id)
     pending.reject(error)
   }
 
   /** Removes and returns the pending call with this id. */
-  take(id: unknown): Pending | undefined {
+  take(id: unknown): PendingCall | undefined {
     const pending = this.#calls.get(id as number)
     if (!pending) return undefined
     this.#calls.delete(pending.id)
-    pending.forget?.()
+    pending.removeAbortListener?.()
     return pending
   }
 
   /** Sends the unsent calls on a new connection, and repeats those that may have been lost. */
   resend(again: (frames: Frame[]) => Frame[]): void {
-    for (const each of this.#calls.inOrder()) {
-      const frames = framesNow(each)
-      const sent = this.#send(each.sent ? again(frames) : frames)
-      each.sent ||= sent
+    for (const each of this.#calls.sortedItems()) {
+      const frames = withCurrentTtl(each)
+      const sent = this.#send(each.isSent ? again(frames) : frames)
+      each.isSent ||= sent
     }
   }
 
   /** Marks a call as unsent, because the peer has not executed it. It will be sent again. */
-  notDone(id: unknown): void {
+  markUnsent(id: unknown): void {
     const pending = this.#calls.get(id as number)
-    if (pending) pending.sent = false
+    if (pending) pending.isSent = false
   }
 
   /** Marks the calls after `latest` as unsent, because the peer has shut down without receiving them. */
-  notDoneAfter(latest: number): void {
-    for (const each of this.#calls.inOrder()) if (each.id > latest) each.sent = false
+  markUnsentAfter(latest: number): void {
+    for (const each of this.#calls.sortedItems()) if (each.id > latest) each.isSent = false
   }
 
   /**
    * Fails the calls that should not wait any longer for a lost connection: those that can use another
    * instance, and those that were sent and are not idempotent.
    */
-  giveUp(): void {
-    for (const each of this.#calls.inOrder()) {
-      if (!each.sent && each.elsewhere)
+  failInterrupted(): void {
+    for (const each of this.#calls.sortedItems()) {
+      if (!each.isSent && each.canUseOthers)
         this.#fail(each, markInterrupted(new ServiceNotAvailable('The connection was lost')))
-      if (each.sent && (each.elsewhere || !each.idempotent))
+      if (each.isSent && (each.canUseOthers || !each.idempotent))
         this.#fail(
           each,
           markInterrupted(new ConnectionLost('The connection was lost while the call was in flight')),
@@ -305,15 +310,15 @@ export class PendingCalls {
   }
 
   /** Fails the unsent calls that another instance can serve sooner. */
-  giveUpHurried(error: () => RemoteError): void {
-    for (const each of this.#calls.inOrder())
-      if (!each.sent && each.hurried?.()) this.#fail(each, markInterrupted(error()))
+  failRedirectable(error: () => RemoteError): void {
+    for (const each of this.#calls.sortedItems())
+      if (!each.isSent && each.shouldRedirect?.()) this.#fail(each, markInterrupted(error()))
   }
 
   /** Fails the unsent calls that were made before this time. */
-  giveUpUnsent(before: number, error: () => RemoteError): void {
-    for (const each of this.#calls.inOrder())
-      if (!each.sent && each.since <= before) this.#fail(each, error())
+  failUnsentBefore(before: number, error: () => RemoteError): void {
+    for (const each of this.#calls.sortedItems())
+      if (!each.isSent && each.createdAt <= before) this.#fail(each, error())
   }
 
   /**
@@ -321,27 +326,27 @@ export class PendingCalls {
    * fail.
    */
   restart(): void {
-    for (const each of this.#calls.inOrder()) {
-      const isRepeatable = !each.sent || (each.idempotent && each.references?.isIntact !== false)
-      if (isRepeatable && each.inSession) this.#fail(each, sessionExpired())
-      else if (isRepeatable) each.sent = false
+    for (const each of this.#calls.sortedItems()) {
+      const isRepeatable = !each.isSent || (each.idempotent && each.references?.isIntact !== false)
+      if (isRepeatable && each.inSession) this.#fail(each, createSessionExpiredError())
+      else if (isRepeatable) each.isSent = false
       else this.#fail(each, new ConnectionLost('The service was restarted while the call was in flight'))
     }
   }
 
   /** Fails all calls, because the connection will not be restored. */
   end(errorFor: (wasSent: boolean) => RemoteError): void {
-    for (const each of this.#calls.inOrder()) this.#fail(each, copyOf(errorFor(each.sent)))
+    for (const each of this.#calls.sortedItems()) this.#fail(each, copyError(errorFor(each.isSent)))
     this.#schedule(Number.POSITIVE_INFINITY)
   }
 
-  #fail(pending: Pending, error: RemoteError): void {
+  #fail(pending: PendingCall, error: RemoteError): void {
     if (this.take(pending.id)) pending.reject(error)
   }
 }
 
 /** Holds the streams of a call that may be retried. Returns a `resolve` that releases them. */
-function holding(references: SentReferences, resolve: Pending['resolve']): Pending['resolve'] {
+function holdStreams(references: SentReferences, resolve: PendingCall['resolve']): PendingCall['resolve'] {
   references.hold()
   return (value) => {
     references.release()
@@ -353,25 +358,25 @@ function holding(references: SentReferences, resolve: Pending['resolve']): Pendi
  * Returns a call's message with its `ttl` reduced by the time it has waited, so that the daemon's deadline
  * matches the caller's.
  */
-function framesNow({ frames, deadline, timeout, isCast }: Pending): Frame[] {
+function withCurrentTtl({ frames, deadline, timeout, isCast }: PendingCall): Frame[] {
   const left = deadline - performance.now()
-  return !isCast && timeout - left > SHORT_WAIT ? withTimeLeft(frames, left) : frames
+  return !isCast && timeout - left > TTL_TOLERANCE_MS ? withTimeLeft(frames, left) : frames
 }
 
 /** Returns the error for a call that was not sent because its connection was closed. */
-export function connectionClosed(): RemoteError {
+export function createClosedError(): RemoteError {
   return new ServiceNotAvailable('The connection was closed')
 }
 
 /** Returns the error for an unsent call, with the reason why there is no connection. */
-export function unavailable(text: string, cause: Error | undefined): ServiceNotAvailable {
+export function createUnavailableError(text: string, cause: Error | undefined): ServiceNotAvailable {
   return cause
     ? new ServiceNotAvailable(`${text}: ${cause.message}`, { cause })
     : new ServiceNotAvailable(text)
 }
 
 /** Returns the error for a call whose session state the service has lost. */
-export function sessionExpired(): SessionExpired {
+export function createSessionExpiredError(): SessionExpired {
   return new SessionExpired(
     'The session has ended, and its state in the service is lost; the next call starts a new session',
   )

@@ -1,10 +1,10 @@
-import { scoped } from '../common/async-scope.ts'
+import { bindToScope } from '../common/async-scope.ts'
 
 /** Calls a method of a result that has not arrived yet. Returns null if it has arrived. */
-export type Pipe = (method: string, args: readonly unknown[]) => Promise<unknown> | null
+export type PipelinedCall = (method: string, args: readonly unknown[]) => Promise<unknown> | null
 
 /** Names that other code probes to find out what kind of value it has. */
-const NEVER = new Set(['toJSON', 'inspect', 'nodeType', 'asymmetricMatch'])
+const PROBED_NAMES = new Set(['toJSON', 'inspect', 'nodeType', 'asymmetricMatch'])
 
 /**
  * The promise that a call returns. Before the result has arrived, it can already be iterated as a stream, and
@@ -16,13 +16,13 @@ export class Reply<T> extends Promise<T> implements AsyncIterable<unknown> {
     return Promise
   }
 
-  #pipe: Pipe | undefined
+  #pipe: PipelinedCall | undefined
   #isOptional = false
 
   /** Wraps a promise in a reply, unless it already is one. */
-  static of(result: Promise<unknown>, pipe: Pipe | null): Reply<unknown> {
+  static of(result: Promise<unknown>, pipe: PipelinedCall | null): Reply<unknown> {
     const reply = result instanceof Reply ? result : new Reply<unknown>((resolve) => resolve(result))
-    reply.#pipe = pipe ?? nothing
+    reply.#pipe = pipe ?? noPipelining
     return reply
   }
 
@@ -35,25 +35,25 @@ export class Reply<T> extends Promise<T> implements AsyncIterable<unknown> {
   }
 
   /** Returns the reply for a call on `reply`. It is optional if `reply` is. */
-  static after(reply: Reply<unknown>, result: Promise<unknown>): Reply<unknown> {
+  static chain(reply: Reply<unknown>, result: Promise<unknown>): Reply<unknown> {
     return reply.#isOptional ? Reply.optional(result) : Reply.of(result, null)
   }
 
   /** Returns the function that calls methods of a reply's result before it has arrived. */
-  static pipeOf(value: object): Pipe | undefined {
+  static pipeOf(value: object): PipelinedCall | undefined {
     return #pipe in value ? value.#pipe : undefined
   }
 
   [Symbol.asyncIterator](): AsyncIterator<unknown> {
-    return new Late(this)
+    return new PendingStreamIterator(this)
   }
 }
 
 /** Handles only properties that promises do not have, so an ordinary `await` costs nothing extra. */
-const fallback = new Proxy(Promise.prototype, {
+const pipeliningPrototype = new Proxy(Promise.prototype, {
   get(target, name, receiver) {
     const pipe = Reply.pipeOf(receiver as object)
-    if (typeof name === 'symbol' || name in target || NEVER.has(name) || !pipe)
+    if (typeof name === 'symbol' || name in target || PROBED_NAMES.has(name) || !pipe)
       return Reflect.get(target, name, receiver)
     return (...args: unknown[]) => {
       const reply = receiver as Reply<unknown>
@@ -61,22 +61,22 @@ const fallback = new Proxy(Promise.prototype, {
       // This call reports a failure of the first one, so the first need not be awaited
       reply.catch(() => undefined)
       const result = pipe(name, args)
-      if (result) retries.set(result, scoped<void, Promise<unknown>>(later))
-      return Reply.after(reply, result ?? later())
+      if (result) retries.set(result, bindToScope<void, Promise<unknown>>(later))
+      return Reply.chain(reply, result ?? later())
     }
   },
 })
-Object.setPrototypeOf(Reply.prototype, fallback)
+Object.setPrototypeOf(Reply.prototype, pipeliningPrototype)
 // `await` uses an object whose constructor is Promise directly. It wraps other objects in a new promise,
 // which is slower
 Reflect.defineProperty(Reply.prototype, 'constructor', { value: Promise })
 
-const nothing: Pipe = () => null
+const noPipelining: PipelinedCall = () => null
 
 const retries = new WeakMap<Promise<unknown>, () => Promise<unknown>>()
 
 /**
- * Returns the function that repeats a call made through a {@link Pipe}, once the result that it was called on
+ * Returns the function that repeats a call made through a {@link PipelinedCall}, once the result that it was called on
  * has arrived.
  */
 export function retryOf(piped: Promise<unknown>): (() => Promise<unknown>) | undefined {
@@ -96,7 +96,7 @@ async function callMember(
 }
 
 /** Iterates a stream that has not arrived yet. */
-class Late implements AsyncIterator<unknown> {
+class PendingStreamIterator implements AsyncIterator<unknown> {
   readonly #reply: Promise<unknown>
   #iterator: AsyncIterator<unknown> | null = null
 
@@ -105,12 +105,12 @@ class Late implements AsyncIterator<unknown> {
   }
 
   next(): Promise<IteratorResult<unknown>> {
-    return this.#iterator?.next() ?? this.#first()
+    return this.#iterator?.next() ?? this.#readFirst()
   }
 
-  async #first(): Promise<IteratorResult<unknown>> {
+  async #readFirst(): Promise<IteratorResult<unknown>> {
     const value = await this.#reply
-    this.#iterator = iteratorOf(value)
+    this.#iterator = getResultIterator(value)
     return this.#iterator.next()
   }
 
@@ -130,14 +130,14 @@ class Late implements AsyncIterator<unknown> {
  * Returns an async iterator for a result. A method typed as returning an `Iterable` may also return an array,
  * set or map.
  */
-function iteratorOf(value: unknown): AsyncIterator<unknown> {
+function getResultIterator(value: unknown): AsyncIterator<unknown> {
   if (typeof value === 'object' && value !== null) {
     if (Symbol.asyncIterator in value) return (value as AsyncIterable<unknown>)[Symbol.asyncIterator]()
-    if (Array.isArray(value) || value instanceof Set || value instanceof Map) return each(value)
+    if (Array.isArray(value) || value instanceof Set || value instanceof Map) return toAsyncIterator(value)
   }
   throw new TypeError('The result is not a stream')
 }
 
-async function* each(values: Iterable<unknown>): AsyncGenerator<unknown> {
+async function* toAsyncIterator(values: Iterable<unknown>): AsyncGenerator<unknown> {
   yield* values
 }

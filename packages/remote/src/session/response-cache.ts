@@ -1,18 +1,18 @@
 import { NumberedTable } from '../common/numbered-table.ts'
 import type { Frame } from '../protocol/messages.ts'
 
-const MOST = 20_000
-const MOST_BYTES = 16 * 1024 * 1024
+const MAX_REPLIES = 20_000
+const MAX_TOTAL_BYTES = 16 * 1024 * 1024
 /**
  * The factor by which the limits may be exceeded before the oldest replies are evicted. Eviction scans all
  * replies, so it should be rare.
  */
-const SLACK = 1.25
+const EVICTION_FACTOR = 1.25
 /** Larger replies are not kept. */
-const LARGEST = 64 * 1024
+const MAX_REPLY_BYTES = 64 * 1024
 
 /** A reply as it was sent. Its frames are null if it was too large to keep. */
-interface Kept {
+interface CachedResponse {
   readonly id: number
   readonly frames: readonly Frame[] | null
   readonly bytes: number
@@ -23,32 +23,33 @@ interface Kept {
  * gets the same reply, and is not executed twice.
  */
 export class ResponseCache {
-  readonly #replies = new NumberedTable<Kept>()
+  readonly #replies = new NumberedTable<CachedResponse>()
   #bytes = 0
   /** Replies up to this id were forgotten without being acknowledged. */
-  #floor = 0
+  #evictedUpTo = 0
 
   /** Keeps a copy of a reply. */
-  keep(id: number, frames: readonly Frame[]): void {
+  store(id: number, frames: readonly Frame[]): void {
     let bytes = 0
     for (const each of frames) bytes += each.length
-    if (bytes > LARGEST) this.#replies.set({ id, frames: null, bytes: 0 })
+    if (bytes > MAX_REPLY_BYTES) this.#replies.set({ id, frames: null, bytes: 0 })
     else {
-      this.#replies.set({ id, frames: frames.every(isText) ? frames : frames.map(copied), bytes })
+      this.#replies.set({ id, frames: frames.every(isString) ? frames : frames.map(copyFrame), bytes })
       this.#bytes += bytes
     }
-    if (this.#replies.size > MOST * SLACK || this.#bytes > MOST_BYTES * SLACK) this.#evict()
+    if (this.#replies.size > MAX_REPLIES * EVICTION_FACTOR || this.#bytes > MAX_TOTAL_BYTES * EVICTION_FACTOR)
+      this.#evict()
   }
 
   #evict(): void {
-    for (const each of this.#replies.inOrder()) {
-      if (this.#replies.size <= MOST && this.#bytes <= MOST_BYTES) return
+    for (const each of this.#replies.sortedItems()) {
+      if (this.#replies.size <= MAX_REPLIES && this.#bytes <= MAX_TOTAL_BYTES) return
       this.#forget(each)
-      this.#floor = Math.max(this.#floor, each.id)
+      this.#evictedUpTo = Math.max(this.#evictedUpTo, each.id)
     }
   }
 
-  #forget({ id, bytes }: Kept): void {
+  #forget({ id, bytes }: CachedResponse): void {
     this.#replies.delete(id)
     this.#bytes -= bytes
   }
@@ -60,7 +61,7 @@ export class ResponseCache {
   find(id: number): readonly Frame[] | 'lost' | undefined {
     const known = this.#replies.get(id)
     if (known) return known.frames ?? 'lost'
-    return id <= this.#floor ? 'lost' : undefined
+    return id <= this.#evictedUpTo ? 'lost' : undefined
   }
 
   /** Forgets the replies up to `id`, which the caller has received, apart from those in `except`. */
@@ -69,8 +70,8 @@ export class ResponseCache {
   }
 }
 
-const isText = (frame: Frame): boolean => typeof frame === 'string'
+const isString = (frame: Frame): boolean => typeof frame === 'string'
 
-function copied(frame: Frame): Frame {
+function copyFrame(frame: Frame): Frame {
   return typeof frame === 'string' ? frame : Buffer.from(frame)
 }

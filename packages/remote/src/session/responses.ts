@@ -4,28 +4,28 @@ import { membersOf } from '../interface/expose.ts'
 import { Encoder } from '../protocol/encoder.ts'
 import { packFailure } from '../protocol/error-message.ts'
 import type { Send } from '../protocol/messages.ts'
-import { type Frame, type Header, packText, quoted } from '../protocol/messages.ts'
-import { jsonOf } from '../protocol/small-json.ts'
-import type { Host } from './incoming-call.ts'
-import { isElsewhere } from './references/forwarding.ts'
+import { type Frame, type Header, packText, quoteName } from '../protocol/messages.ts'
+import { stringifyJson } from '../protocol/small-json.ts'
+import type { CallHost } from './incoming-call.ts'
+import { isRemoteProxy } from './references/forwarding.ts'
 import type { ReferenceTable } from './references/reference-table.ts'
 import { ResponseCache } from './response-cache.ts'
 import type { SendWindow } from './send-window.ts'
 
-/** The parts of a link that {@link Responses} uses. */
-interface ResponsesOptions {
-  host: Pick<Host, 'stacks'>
+/** The parts of a link that {@link Responder} uses. */
+interface ResponderOptions {
+  host: Pick<CallHost, 'stacks'>
   send: Send
   table: ReferenceTable
   /** Tracks the data that the caller has not read yet. */
   window: SendWindow
 }
 
-const MOST_OBJECTS = 20_000
+const MAX_RESULT_OBJECTS = 20_000
 
 /** Sends the responses to the peer's calls, and keeps them until they have arrived. */
-export class Responses {
-  readonly #host: ResponsesOptions['host']
+export class Responder {
+  readonly #host: ResponderOptions['host']
   readonly #send: Send
   readonly #table: ReferenceTable
   readonly #window: SendWindow
@@ -34,9 +34,9 @@ export class Responses {
    * The objects that finished calls have returned. Another call may refer to one before the caller has
    * received the reply.
    */
-  readonly #objects = new Map<number, object>()
+  readonly #resultObjects = new Map<number, object>()
 
-  constructor({ host, send, table, window }: ResponsesOptions) {
+  constructor({ host, send, table, window }: ResponderOptions) {
     this.#host = host
     this.#send = send
     this.#table = table
@@ -44,27 +44,28 @@ export class Responses {
   }
 
   /** Returns the object that a finished call has returned. */
-  object(id: number): object | undefined {
-    return this.#objects.get(id)
+  getResultObject(id: number): object | undefined {
+    return this.#resultObjects.get(id)
   }
 
   /** Forgets the replies up to `id`, which the caller has received, apart from those in `except`. */
   acknowledge(id: number, except: readonly unknown[]): void {
     const waiting = new Set(except)
     this.#replies.acknowledge(id, waiting)
-    for (const each of this.#objects.keys()) if (each <= id && !waiting.has(each)) this.#objects.delete(each)
+    for (const each of this.#resultObjects.keys())
+      if (each <= id && !waiting.has(each)) this.#resultObjects.delete(each)
   }
 
   /**
    * Handles a repeated call, and returns whether it has run before or is running. A stored reply is sent
    * again, even for a running call, because one-way calls are confirmed before they finish.
    */
-  again(id: number, isRunning: boolean): boolean {
+  replayReply(id: number, isRunning: boolean): boolean {
     const reply = this.#replies.find(id)
-    if (typeof reply === 'object') this.#sendInTurn(reply)
+    if (typeof reply === 'object') this.#sendWhenRoom(reply)
     else if (isRunning) return true
     else if (reply === undefined) return false
-    else this.fail(id, new Gone('The call has already run, and its reply is no longer stored'))
+    else this.sendError(id, new Gone('The call has already run, and its reply is no longer stored'))
     return true
   }
 
@@ -72,8 +73,8 @@ export class Responses {
    * Sends an existing reply as soon as the send window has room. Returns false if too many replies are
    * already waiting.
    */
-  #sendInTurn(reply: readonly Frame[]): boolean {
-    if (this.#window.isFull) return this.#window.wait(() => this.#send([...reply]))
+  #sendWhenRoom(reply: readonly Frame[]): boolean {
+    if (this.#window.isFull) return this.#window.enqueue(() => this.#send([...reply]))
     this.#send([...reply])
     return true
   }
@@ -83,35 +84,36 @@ export class Responses {
    * caller to read. The confirmation is stored even for idempotent methods, because the caller may repeat the
    * call while it runs.
    */
-  accept(id: number): boolean {
+  confirmOneway(id: number): boolean {
     const answer = packText('OK', `{"id":${id},"code":0,"result":{"$":"undefined"}}`, [])
-    if (!this.#sendInTurn(answer)) return false
-    this.#replies.keep(id, answer)
+    if (!this.#sendWhenRoom(answer)) return false
+    this.#replies.store(id, answer)
     return true
   }
 
   /** Sends the result of a call. With `keep`, the reply is stored, so that the call is not executed twice. */
-  succeed(id: number, value: unknown, keep: boolean, context: CallContext): void {
+  sendResult(id: number, value: unknown, keep: boolean, context: CallContext): void {
     const encoder = new Encoder(this.#table)
     const afterwards = context.takeAfterwards()
-    const make = (): Frame[] => {
-      if (typeof value === 'object' && value !== null && hasMethods(value)) this.#remember(id, value)
-      const extensions = packReply(context, (each) => encoder.encode(each))
+    const encodeReply = (): Frame[] => {
+      if (typeof value === 'object' && value !== null && hasRemoteMethods(value))
+        this.#storeResultObject(id, value)
+      const extensions = packReplyExtensions(context, (each) => encoder.encode(each))
       const more = extensions === undefined ? '' : `,"extensions":${JSON.stringify(extensions)}`
-      const result = jsonOf(encoder.encode(value))
+      const result = stringifyJson(encoder.encode(value))
       return packText('OK', `{"id":${id},"code":0,"result":${result}${more}}`, encoder.frames)
     }
     let frames: Frame[]
     try {
       const { scope } = context
-      frames = this.#table.lend(scope ? () => scope.runInAsyncScope(make) : make, () => {
+      frames = this.#table.trackReply(scope ? () => scope.runInAsyncScope(encodeReply) : encodeReply, () => {
         for (const each of afterwards) each()
       })
     } catch (error) {
-      this.fail(id, error, keep, context)
+      this.sendError(id, error, keep, context)
       return
     }
-    if (keep) this.#replies.keep(id, frames)
+    if (keep) this.#replies.store(id, frames)
     this.#send(frames)
   }
 
@@ -119,42 +121,49 @@ export class Responses {
    * Stores a returned object. Their number is limited, because a caller may acknowledge nothing while an
    * earlier call is pending.
    */
-  #remember(id: number, value: object): void {
-    this.#objects.set(id, value)
-    if (this.#objects.size <= MOST_OBJECTS) return
-    const [oldest] = this.#objects.keys()
-    if (oldest !== undefined) this.#objects.delete(oldest)
+  #storeResultObject(id: number, value: object): void {
+    this.#resultObjects.set(id, value)
+    if (this.#resultObjects.size <= MAX_RESULT_OBJECTS) return
+    const [oldest] = this.#resultObjects.keys()
+    if (oldest !== undefined) this.#resultObjects.delete(oldest)
   }
 
   /**
    * Replies that a call was not executed. The error has no stack or fields, because an overloaded daemon
    * sends this for most calls.
    */
-  refuse(id: number, { code, message, type }: RemoteError): void {
+  sendRefusal(id: number, { code, message, type }: RemoteError): void {
     this.#send(
-      packText('OK', `{"id":${id},"code":${code},"error":${quoted(message)},"type":${quoted(type)}}`, []),
+      packText(
+        'OK',
+        `{"id":${id},"code":${code},"error":${quoteName(message)},"type":${quoteName(type)}}`,
+        [],
+      ),
     )
   }
 
   /** Sends the error of a call. With `keep`, the reply is stored, so that the call is not executed twice. */
-  fail(id: number, error: unknown, keep: boolean = false, context: CallContext | null = null): void {
+  sendError(id: number, error: unknown, keep: boolean = false, context: CallContext | null = null): void {
     const frames = packFailure('OK', { id }, error, {
       stacks: this.#host.stacks,
       references: this.#table,
-      along: (encode) => ({ extensions: packReply(context, encode) }),
+      extraFields: (encode) => ({ extensions: packReplyExtensions(context, encode) }),
     })
-    if (keep) this.#replies.keep(id, frames)
+    if (keep) this.#replies.store(id, frames)
     this.#send(frames)
   }
 }
 
 /** Returns the `extensions` field of a reply. */
-function packReply(context: CallContext | null, encode: (value: unknown) => unknown): Header | undefined {
+function packReplyExtensions(
+  context: CallContext | null,
+  encode: (value: unknown) => unknown,
+): Header | undefined {
   const annotations = context?.replyAnnotations
   return annotations && { annotations: encode(annotations) }
 }
 
 /** Whether an object has methods that can be called remotely. */
-export function hasMethods(value: object): boolean {
-  return membersOf(value) !== null || isElsewhere(value)
+export function hasRemoteMethods(value: object): boolean {
+  return membersOf(value) !== null || isRemoteProxy(value)
 }

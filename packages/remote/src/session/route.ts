@@ -41,7 +41,7 @@ export interface BatchOptions extends CallOptions {
 }
 
 /** A call's result, and a route for calling methods of that result before it has arrived. */
-export interface Sent {
+export interface RoutedCall {
   result: Promise<unknown>
   /** Null if it is not yet known which connection takes the call. */
   pipe: Route | null
@@ -59,7 +59,7 @@ export interface Callee {
 export interface Route {
   /** Null if the route only passes its calls to another route. */
   readonly callee: Callee | null
-  call(method: string, args: Arguments, options: CallOptions): Sent
+  call(method: string, args: Arguments, options: CallOptions): RoutedCall
   batch(
     calls: readonly { method: string; args: Arguments }[],
     options: BatchOptions,
@@ -83,5 +83,5 @@ export interface Route {
    * Whether the route leads to a result that has already arrived. The peer no longer keeps that result for
    * such calls.
    */
-  readonly isOver?: boolean
+  readonly hasResult?: boolean
 }

@@ -2,39 +2,39 @@ import type { Activity } from '../common/closers.ts'
 import { BadRequest, Busy, Moved } from '../common/errors.ts'
 import { NumberedTable } from '../common/numbered-table.ts'
 import { isThenable } from '../common/thenable.ts'
-import { CallContext, type Caller, runAs } from '../interface/call-context.ts'
-import { AUTH } from '../interface/call-extensions.ts'
-import type { Store } from '../interface/session-store.ts'
-import { traceIn } from '../interface/trace-context.ts'
+import { CallContext, type Caller, runInCall } from '../interface/call-context.ts'
+import { AUTH_EXTENSION } from '../interface/call-extensions.ts'
+import type { SessionState } from '../interface/session-store.ts'
+import { readTraceContext } from '../interface/trace-context.ts'
 import { Decoder } from '../protocol/decoder.ts'
 import type { Delay, Header, Packet, Send } from '../protocol/messages.ts'
-import { makeBatch } from './batch.ts'
-import type { Load } from './connection-load.ts'
+import { executeBatch } from './batch.ts'
+import type { ConnectionLoad } from './connection-load.ts'
 import { EarlierWork } from './earlier-work.ts'
-import type { Host, Task, Traits } from './incoming-call.ts'
+import type { CallHost, MethodTraits, ReceivedCall } from './incoming-call.ts'
 import { Invoker, type InvokerOptions } from './invoker.ts'
-import { refusalAfter } from './overload.ts'
+import { refuseIfLate } from './overload.ts'
 import type { ReferenceTable } from './references/reference-table.ts'
-import { hasMethods, Responses } from './responses.ts'
+import { hasRemoteMethods, Responder } from './responses.ts'
 import type { SendWindow } from './send-window.ts'
 
-interface Running {
+interface RunningCall {
   readonly id: number
   readonly context: CallContext
   readonly result: Promise<unknown>
 }
 
 /** The parts of a link that {@link RunningCalls} uses. */
-interface RunningOptions {
-  host: Host
+interface RunningCallsOptions {
+  host: CallHost
   send: Send
   table: ReferenceTable
   caller: Caller
-  store: Store
+  store: SessionState
   /** Tracks the data that the caller has not read yet. */
   window: SendWindow
   /** The load of the connection, which other callers may share. */
-  load: Load
+  load: ConnectionLoad
   scopeOf: InvokerOptions['scopeOf']
 }
 
@@ -43,38 +43,38 @@ interface RunningOptions {
  * iteration. Promises are created only if the method returns one.
  */
 export class RunningCalls {
-  readonly #host: Host
+  readonly #host: CallHost
   readonly #table: ReferenceTable
   readonly #caller: Caller
-  readonly #store: Store
+  readonly #store: SessionState
   readonly #window: SendWindow
-  #load: Load
+  #load: ConnectionLoad
   /** The number of consecutive refusals while the send window is full. */
-  #refused = 0
-  readonly #running = new NumberedTable<Running>()
+  #refusalCount = 0
+  readonly #running = new NumberedTable<RunningCall>()
   /** The id of the last running one-way call. These ids count down from -1. */
   #lastCast = 0
   /** The highest call id received, even if that call was refused. */
-  #latest = 0
+  #latestId = 0
   /** Undefined until the daemon drains. */
-  #earlier: EarlierWork | undefined
-  readonly #responses: Responses
+  #earlierWork: EarlierWork | undefined
+  readonly #responder: Responder
   readonly #invoker: Invoker
 
-  constructor({ host, send, table, caller, store, window, load, scopeOf }: RunningOptions) {
+  constructor({ host, send, table, caller, store, window, load, scopeOf }: RunningCallsOptions) {
     this.#host = host
     this.#table = table
     this.#caller = caller
     this.#store = store
     this.#window = window
     this.#load = load
-    this.#responses = new Responses({ host, send, table, window })
+    this.#responder = new Responder({ host, send, table, window })
     this.#invoker = new Invoker({
       host,
       table,
       scopeOf,
-      resultOf: (id) => this.#result(id),
-      cast: (header, attachments) => this.#cast(header, attachments),
+      resultOf: (id) => this.#getResultObject(id),
+      cast: (header, attachments) => this.#executeCast(header, attachments),
     })
   }
 
@@ -86,16 +86,16 @@ export class RunningCalls {
   get activities(): Activity[] {
     return this.#running.items().map(({ context, result }) => ({
       correlationId: context.correlationId,
-      over: result,
+      ended: result,
     }))
   }
 
-  get latest(): number {
-    return this.#latest
+  get latestId(): number {
+    return this.#latestId
   }
 
   /** Moves the running calls to the load of the caller's new connection. */
-  moveTo(load: Load): void {
+  moveTo(load: ConnectionLoad): void {
     this.#load.running -= this.size
     load.running += this.size
     this.#load = load
@@ -103,12 +103,12 @@ export class RunningCalls {
 
   /** Records which calls and streams are running when the daemon begins to drain. */
   drain(): void {
-    this.#earlier ??= new EarlierWork({
+    this.#earlierWork ??= new EarlierWork({
       running: () => this.#running.items(),
       streams: this.#table.outflows,
-      lastCall: this.#latest,
+      lastCall: this.#latestId,
       lastCast: this.#lastCast,
-      closing: this.#host.draining.closing,
+      closing: this.#host.draining.closingIds,
     })
   }
 
@@ -116,59 +116,59 @@ export class RunningCalls {
    * Resolves when no call is running. If `isRead` returns true, it also waits until their streams have been
    * read.
    */
-  async settled(isRead: () => boolean): Promise<void> {
+  async waitUntilIdle(isRead: () => boolean): Promise<void> {
     do {
       await Promise.allSettled(this.#running.items().map((each) => each.result))
-      if (this.#running.size === 0 && isRead()) await this.#table.read()
+      if (this.#running.size === 0 && isRead()) await this.#table.waitForStreams()
     } while (this.#running.size > 0)
   }
 
   /** Handles the acknowledgement in a header, if there is one. */
   acknowledge({ ack, except }: Header): void {
-    if (typeof ack === 'number') this.#responses.acknowledge(ack, Array.isArray(except) ? except : [])
+    if (typeof ack === 'number') this.#responder.acknowledge(ack, Array.isArray(except) ? except : [])
   }
 
   /** Handles a CALL, CAST or BATCH. */
-  receive({ command, header, attachments }: Packet, delay?: Delay): void {
+  acceptCall({ command, header, attachments }: Packet, delay?: Delay): void {
     const { id } = header
     this.acknowledge(header)
     if (command === 'CAST') {
-      this.#cast(header, attachments)
+      this.#executeCast(header, attachments)
       return
     }
     if (!isId(id)) throw new BadRequest('The call has no id')
-    this.#latest = Math.max(this.#latest, id)
+    this.#latestId = Math.max(this.#latestId, id)
     const isRunning = this.#running.get(id) !== undefined
-    if (header.again === true ? this.#responses.again(id, isRunning) : isRunning) return
+    if (header.again === true ? this.#responder.replayReply(id, isRunning) : isRunning) return
     // Earlier versions send one-way calls with a time to live
-    const late = header.oneway === true ? undefined : delay && refusalAfter(delay, header.ttl)
-    const refusal = late ?? this.#refusal(header)
+    const late = header.oneway === true ? undefined : delay && refuseIfLate(delay, header.ttl)
+    const refusal = late ?? this.#findRefusal(header)
     if (refusal) {
       // Callers of a daemon that shuts down use other instances, so this is not a failure
-      if (!(refusal instanceof Moved)) this.#host.refused?.(header, refusal, delay?.waited ?? 0)
-      if (this.#isUnheard()) return
-      this.decline(header)
-      if (late) this.#responses.refuse(id, late)
-      else this.#responses.fail(id, refusal)
+      if (!(refusal instanceof Moved)) this.#host.onRefused?.(header, refusal, delay?.waited ?? 0)
+      if (this.#shouldOmitRefusal()) return
+      this.releaseUnread(header)
+      if (late) this.#responder.sendRefusal(id, late)
+      else this.#responder.sendError(id, refusal)
       return
     }
-    const context = this.#context(header, attachments, delay?.waited)
-    this.#start(id, { header, attachments, context, isRead: false }, command === 'BATCH')
+    const context = this.#createContext(header, attachments, delay?.waited)
+    this.#beginExecution(id, { header, attachments, context, isDecoded: false }, command === 'BATCH')
   }
 
   /** Releases the references in the arguments of a call that is not executed. */
-  decline({ args, calls }: Header): void {
-    this.#table.decline([args, calls])
+  releaseUnread({ args, calls }: Header): void {
+    this.#table.releaseUnread([args, calls])
   }
 
-  #refusal(header: Header): Error | null {
-    if (this.#host.draining.begun && !this.#isFollowUp(header))
+  #findRefusal(header: Header): Error | null {
+    if (this.#host.draining.hasBegun && !this.#isFollowUp(header))
       return new Moved('The daemon is shutting down')
-    return this.#load.running < this.#host.maxInFlight ? null : this.#busy()
+    return this.#load.running < this.#host.maxInFlight ? null : this.#createBusyError()
   }
 
-  #busy(): Busy {
-    return new Busy(`More than ${this.#host.maxInFlight} calls are in flight`, { retry: RETRY })
+  #createBusyError(): Busy {
+    return new Busy(`More than ${this.#host.maxInFlight} calls are in flight`, { retry: BUSY_RETRY_MS })
   }
 
   /**
@@ -179,25 +179,29 @@ export class RunningCalls {
   #isFollowUp({ on, object, extensions }: Header): boolean {
     if (on !== undefined) return true
     const { trace } = (extensions ?? {}) as Header
-    return object !== undefined && this.#earlier?.mayInclude(trace) === true
+    return object !== undefined && this.#earlierWork?.mayInclude(trace) === true
   }
 
   /**
    * Counts a refusal, and returns whether to omit it. A caller that reads nothing must not cause unlimited
    * refusals.
    */
-  #isUnheard(): boolean {
-    this.#refused = this.#window.isFull ? this.#refused + 1 : 0
-    return this.#refused > MOST_REFUSED
+  #shouldOmitRefusal(): boolean {
+    this.#refusalCount = this.#window.isFull ? this.#refusalCount + 1 : 0
+    return this.#refusalCount > MAX_UNREAD_REFUSALS
   }
 
-  #context({ id: given, ttl, extensions }: Header, attachments: Buffer[], waited: number = 0): CallContext {
+  #createContext(
+    { id: given, ttl, extensions }: Header,
+    attachments: Buffer[],
+    waited: number = 0,
+  ): CallContext {
     const id = isId(given) ? given : undefined
     const timeLeft = typeof ttl === 'number' ? ttl - waited : undefined
     const [caller, store, { draining }] = [this.#caller, this.#store, this.#host]
     if (extensions === undefined) return new CallContext({ id, caller, store, draining, timeLeft })
     const along = (extensions ?? {}) as Header
-    const { annotations, trace, [AUTH]: token } = along
+    const { annotations, trace, [AUTH_EXTENSION]: token } = along
     const decoder = new Decoder(attachments, this.#table)
     return new CallContext({
       id,
@@ -208,36 +212,36 @@ export class RunningCalls {
       correlationId: typeof trace === 'string' ? trace : undefined,
       annotations:
         annotations === undefined ? undefined : (decoder.decode(annotations) as Record<string, unknown>),
-      trace: traceIn(along),
+      trace: readTraceContext(along),
     })
   }
 
-  #cast(header: Header, attachments: Buffer[]): void {
+  #executeCast(header: Header, attachments: Buffer[]): void {
     // Run it even while the daemon drains, because the caller would not learn of a refusal
     if (this.#load.running >= this.#host.maxInFlight) {
-      const refusal = this.#busy()
-      this.#host.refused?.(header, refusal, 0)
+      const refusal = this.#createBusyError()
+      this.#host.onRefused?.(header, refusal, 0)
       this.#invoker.warnOfDroppedCast(refusal)
-      this.decline(header)
+      this.releaseUnread(header)
       return
     }
-    const context = this.#context({ id: header.id, extensions: header.extensions }, attachments)
+    const context = this.#createContext({ id: header.id, extensions: header.extensions }, attachments)
     markOneway(context)
-    const task: Task = { header, attachments, context, isRead: false }
+    const received: ReceivedCall = { header, attachments, context, isDecoded: false }
     try {
-      const result = runAs(context, () => this.#invoker.make(task))
+      const result = runInCall(context, () => this.#invoker.execute(received))
       if (isThenable(result)) {
-        const failed = (error: unknown): void => this.#invoker.notMade(task, error)
-        this.#runs(--this.#lastCast, context, Promise.resolve(result), nothing, failed)
+        const failed = (error: unknown): void => this.#invoker.cleanUpFailedCall(received, error)
+        this.#trackRunning(--this.#lastCast, context, Promise.resolve(result), noop, failed)
         return
       }
     } catch (error) {
-      this.#invoker.notMade(task, error)
+      this.#invoker.cleanUpFailedCall(received, error)
     }
     context.end()
   }
 
-  #runs(
+  #trackRunning(
     id: number,
     context: CallContext,
     result: Promise<unknown>,
@@ -253,67 +257,72 @@ export class RunningCalls {
     })
   }
 
-  #start(id: number, task: Task, isBatch: boolean): void {
-    const { interface: name, method } = task.header
-    const batch = task.header.oneway === true ? ONEWAY_BATCH : BATCH
+  #beginExecution(id: number, received: ReceivedCall, isBatch: boolean): void {
+    const { interface: name, method } = received.header
+    const batch = received.header.oneway === true ? ONEWAY_BATCH_TRAITS : BATCH_TRAITS
     const traits = isBatch ? batch : this.#host.traits(String(name), String(method))
-    if (traits.oneway && !this.#responses.accept(id)) {
-      this.#invoker.notMade(task)
+    if (traits.oneway && !this.#responder.confirmOneway(id)) {
+      this.#invoker.cleanUpFailedCall(received)
       return
     }
-    if (traits.oneway) markOneway(task.context)
-    runAs(task.context, () => this.#carryOut(id, task, isBatch, traits))
+    if (traits.oneway) markOneway(received.context)
+    runInCall(received.context, () => this.#executeAndReply(id, received, isBatch, traits))
   }
 
   /**
    * Executes a call and sends its reply. A synchronous result is sent immediately, because a promise would
    * only cost time.
    */
-  #carryOut(id: number, task: Task, isBatch: boolean, traits: Traits): void {
+  #executeAndReply(id: number, received: ReceivedCall, isBatch: boolean, traits: MethodTraits): void {
     try {
       // A one-way call has no result, so it need not wait for the send window
-      const isHeld = !traits.oneway && this.#window.isAwaited
-      const result = isHeld ? this.#whenRead(task, isBatch) : this.#make(task, isBatch)
+      const isHeld = !traits.oneway && this.#window.mustWait
+      const result = isHeld ? this.#executeWhenRoom(received, isBatch) : this.#execute(received, isBatch)
       if (isThenable(result)) {
-        this.#answerLater(id, task, Promise.resolve(result), traits)
+        this.#replyWhenSettled(id, received, Promise.resolve(result), traits)
         return
       }
-      this.#answer(id, result, task.context, traits)
+      this.#reply(id, result, received.context, traits)
     } catch (error) {
-      if (!isBatch) this.#invoker.notMade(task, error)
-      if (!traits.oneway) this.#responses.fail(id, error, !traits.idempotent, task.context)
+      if (!isBatch) this.#invoker.cleanUpFailedCall(received, error)
+      if (!traits.oneway) this.#responder.sendError(id, error, !traits.idempotent, received.context)
     }
-    task.context.end()
+    received.context.end()
   }
 
-  #make(task: Task, isBatch: boolean): unknown {
-    return isBatch ? makeBatch(task, this.#invoker) : this.#invoker.make(task)
+  #execute(received: ReceivedCall, isBatch: boolean): unknown {
+    return isBatch ? executeBatch(received, this.#invoker) : this.#invoker.execute(received)
   }
 
   /** Executes a call once the send window has room, if its caller is still waiting then. */
-  #whenRead(task: Task, isBatch: boolean): Promise<unknown> {
-    const { context } = task
+  #executeWhenRoom(received: ReceivedCall, isBatch: boolean): Promise<unknown> {
+    const { context } = received
     return new Promise((resolve, reject) => {
-      const make = async (): Promise<unknown> => {
+      const execute = async (): Promise<unknown> => {
         context.checkWanted()
-        return this.#make(task, isBatch)
+        return this.#execute(received, isBatch)
       }
-      const begin = (): void => resolve(runAs(context, make))
-      if (!this.#window.wait(begin))
-        reject(new Busy('Too much data is waiting for the caller to read it', { retry: RETRY }))
+      const begin = (): void => resolve(runInCall(context, execute))
+      if (!this.#window.enqueue(begin))
+        reject(new Busy('Too much data is waiting for the caller to read it', { retry: BUSY_RETRY_MS }))
     })
   }
 
-  #answerLater(id: number, task: Task, result: Promise<unknown>, traits: Traits): void {
-    const { context } = task
+  #replyWhenSettled(
+    id: number,
+    received: ReceivedCall,
+    result: Promise<unknown>,
+    traits: MethodTraits,
+  ): void {
+    const { context } = received
     const resolved = (value: unknown): void => {
       this.#reportTimeout(id, context, traits)
-      this.#answer(id, value, context, traits)
+      this.#reply(id, value, context, traits)
     }
-    this.#runs(id, context, result, resolved, (error) => {
-      this.#invoker.notMade(task, error)
+    this.#trackRunning(id, context, result, resolved, (error) => {
+      this.#invoker.cleanUpFailedCall(received, error)
       this.#reportTimeout(id, context, traits)
-      if (!traits.oneway) this.#responses.fail(id, error, !traits.idempotent, context)
+      if (!traits.oneway) this.#responder.sendError(id, error, !traits.idempotent, context)
     })
   }
 
@@ -322,26 +331,26 @@ export class RunningCalls {
    * and the caller must not mistake the outcome of an aborted method for a complete one. It ignores the reply
    * that follows, like any late reply.
    */
-  #reportTimeout(id: number, { timeout }: CallContext, { oneway }: Traits): void {
-    if (timeout && !oneway) this.#responses.fail(id, timeout)
+  #reportTimeout(id: number, { timeout }: CallContext, { oneway }: MethodTraits): void {
+    if (timeout && !oneway) this.#responder.sendError(id, timeout)
   }
 
-  #answer(id: number, value: unknown, context: CallContext, { oneway, idempotent }: Traits): void {
-    if (!oneway) this.#responses.succeed(id, value, !idempotent, context)
+  #reply(id: number, value: unknown, context: CallContext, { oneway, idempotent }: MethodTraits): void {
+    if (!oneway) this.#responder.sendResult(id, value, !idempotent, context)
   }
 
   /** Resolves to the object that another call has returned, or will return. */
-  async #result(id: unknown): Promise<object> {
+  async #getResultObject(id: unknown): Promise<object> {
     const running = this.#running.get(id as number)
-    const value: unknown = running ? await running.result : this.#responses.object(id as number)
+    const value: unknown = running ? await running.result : this.#responder.getResultObject(id as number)
     if (value === undefined && !running) throw new Moved('The call refers to a result that is not available')
-    if (typeof value === 'object' && value !== null && hasMethods(value)) return value
+    if (typeof value === 'object' && value !== null && hasRemoteMethods(value)) return value
     throw new BadRequest('The call refers to a result that has no remote methods')
   }
 
   /** Creates a context for a stream that is sent outside any call. */
-  contextOf(): CallContext {
-    return this.#context({}, [])
+  createEmptyContext(): CallContext {
+    return this.#createContext({}, [])
   }
 
   cancel(id: unknown): void {
@@ -354,12 +363,12 @@ export class RunningCalls {
   }
 }
 
-const MOST_REFUSED = 10_000
+const MAX_UNREAD_REFUSALS = 10_000
 /** The retry delay that is suggested to a caller whose call was refused. */
-const RETRY = 100
-const BATCH: Traits = { oneway: false, idempotent: false }
-const ONEWAY_BATCH: Traits = { oneway: true, idempotent: false }
-const nothing = (): void => undefined
+const BUSY_RETRY_MS = 100
+const BATCH_TRAITS: MethodTraits = { oneway: false, idempotent: false }
+const ONEWAY_BATCH_TRAITS: MethodTraits = { oneway: true, idempotent: false }
+const noop = (): void => undefined
 
 function markOneway(context: CallContext): void {
   context.isOneway = true

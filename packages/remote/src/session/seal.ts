@@ -1,4 +1,4 @@
-import { openFrames } from '../protocol/decoder.ts'
+import { decodeSealed } from '../protocol/decoder.ts'
 import { Encoder } from '../protocol/encoder.ts'
 import { Sealed } from '../protocol/sealed.ts'
 import { isReference } from './references/by-reference.ts'
@@ -11,12 +11,12 @@ import { isReference } from './references/by-reference.ts'
  *   which belong to one connection.
  */
 export function seal<T>(value: T): Sealed<T> {
-  const encoder = new Encoder({ send: refuse, receive: () => undefined })
+  const encoder = new Encoder({ send: rejectReference, receive: () => undefined })
   const json = JSON.stringify(encoder.encode(value))
-  return new Sealed<T>([Buffer.from(json), ...encoder.frames], openFrames)
+  return new Sealed<T>([Buffer.from(json), ...encoder.frames], decodeSealed)
 }
 
-function refuse(value: object): undefined {
+function rejectReference(value: object): undefined {
   if (isReference(value))
     throw new TypeError(
       'A value that is passed by reference cannot be sealed. For a proxy, seal its URI instead',

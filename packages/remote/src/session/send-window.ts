@@ -1,11 +1,11 @@
-import { type Frame, sizeOf } from '../protocol/messages.ts'
+import { estimateSize, type Frame } from '../protocol/messages.ts'
 
 /** How many times the peer is asked for confirmation while one window of data is sent. */
-const STEPS = 8
+const CONFIRMATIONS_PER_WINDOW = 8
 /** The maximum number of waiting actions. A correct program never has this many. */
-const MOST_WAITING = 100_000
+const MAX_WAITING_ACTIONS = 100_000
 
-interface Waiting {
+interface WaitingAction {
   readonly action: () => void
   readonly bytes: number
 }
@@ -15,58 +15,63 @@ interface Waiting {
  * that would send more have to wait.
  */
 export class SendWindow {
-  readonly #most: number
-  readonly #ask: () => Promise<unknown>
+  readonly #maxBytes: number
+  readonly #requestConfirmation: () => Promise<unknown>
   /** The bytes sent before the pending request for confirmation. */
-  #before = 0
+  #confirmingBytes = 0
   /** The bytes sent since the last request for confirmation. */
-  #since = 0
-  #asking = false
-  #releasing = false
-  readonly #waiting: Waiting[] = []
+  #newBytes = 0
+  #isConfirming = false
+  #isReleasing = false
+  readonly #waiting: WaitingAction[] = []
   /** The bytes that wait to be sent. */
-  #held = 0
+  #heldBytes = 0
 
   /**
-   * @param most - The maximum number of unread bytes; -1 means no limit.
-   * @param ask - Resolves when the peer has read everything sent until now; rejects if it never will.
+   * @param maxBytes - The maximum number of unread bytes; -1 means no limit.
+   * @param requestConfirmation - Resolves when the peer has read everything sent until now; rejects if it never will.
    */
-  constructor(most: number, ask: () => Promise<unknown>) {
-    this.#most = most < 0 ? Number.POSITIVE_INFINITY : most
-    this.#ask = ask
+  constructor(maxBytes: number, requestConfirmation: () => Promise<unknown>) {
+    this.#maxBytes = maxBytes < 0 ? Number.POSITIVE_INFINITY : maxBytes
+    this.#requestConfirmation = requestConfirmation
   }
 
   get isFull(): boolean {
-    return this.#before + this.#since > this.#most
+    return this.#confirmingBytes + this.#newBytes > this.#maxBytes
   }
 
   /** Whether a new call has to wait, because the window is full or it would overtake waiting calls. */
-  get isAwaited(): boolean {
+  get mustWait(): boolean {
     return this.isFull || this.#waiting.length > 0
   }
 
   /** Counts a message that was sent. */
   add(frames: readonly Frame[]): void {
-    if (this.#most === Number.POSITIVE_INFINITY) return
-    this.#since += sizeOf(frames)
-    this.#askIfMuch()
+    if (this.#maxBytes === Number.POSITIVE_INFINITY) return
+    this.#newBytes += estimateSize(frames)
+    this.#confirmIfDue()
   }
 
-  #askIfMuch(): void {
-    if (this.#asking || this.#since === 0 || this.#since * STEPS < this.#most) return
-    this.#asking = true
-    this.#before = this.#since
-    const over = (): void => {
-      this.#asking = false
-      this.#before = 0
-      this.#askIfMuch()
-      this.#release()
+  #confirmIfDue(): void {
+    if (
+      this.#isConfirming ||
+      this.#newBytes === 0 ||
+      this.#newBytes * CONFIRMATIONS_PER_WINDOW < this.#maxBytes
+    )
+      return
+    this.#isConfirming = true
+    this.#confirmingBytes = this.#newBytes
+    const onConfirmed = (): void => {
+      this.#isConfirming = false
+      this.#confirmingBytes = 0
+      this.#confirmIfDue()
+      this.#runNext()
     }
-    const answer = this.#ask()
+    const answer = this.#requestConfirmation()
     // The request itself does not count, or each would cause another one
-    this.#since = 0
-    answer.then(over, () => {
-      this.#asking = false
+    this.#newBytes = 0
+    answer.then(onConfirmed, () => {
+      this.#isConfirming = false
       this.clear()
     })
   }
@@ -75,31 +80,32 @@ export class SendWindow {
    * Queues an action until there is room; it holds `bytes` of memory until then. Returns false if too much is
    * already queued.
    */
-  wait(action: () => void, bytes: number = 0): boolean {
-    if (this.#waiting.length >= MOST_WAITING || (bytes > 0 && this.#held > this.#most)) return false
+  enqueue(action: () => void, bytes: number = 0): boolean {
+    if (this.#waiting.length >= MAX_WAITING_ACTIONS || (bytes > 0 && this.#heldBytes > this.#maxBytes))
+      return false
     this.#waiting.push({ action, bytes })
-    this.#held += bytes
+    this.#heldBytes += bytes
     return true
   }
 
   /** Runs the queued actions one at a time, because each may fill the window again. */
-  #release(): void {
-    if (this.#releasing || this.isFull) return
+  #runNext(): void {
+    if (this.#isReleasing || this.isFull) return
     const next = this.#waiting.shift()
     if (!next) return
-    this.#releasing = true
-    this.#held -= next.bytes
+    this.#isReleasing = true
+    this.#heldBytes -= next.bytes
     next.action()
     setImmediate(() => {
-      this.#releasing = false
-      this.#release()
+      this.#isReleasing = false
+      this.#runNext()
     })
   }
 
   /** Resets the count, because the data in flight was lost with the connection. */
   clear(): void {
-    this.#before = 0
-    this.#since = 0
-    this.#release()
+    this.#confirmingBytes = 0
+    this.#newBytes = 0
+    this.#runNext()
   }
 }

@@ -2,12 +2,16 @@ import { Decoder } from '../protocol/decoder.ts'
 import { thrownFromJson } from '../protocol/error-codec.ts'
 import type { Packet } from '../protocol/messages.ts'
 import type { References } from '../protocol/type-codecs.ts'
-import type { Pending } from './pending-calls.ts'
-import { annotationsIn } from './reply-annotations.ts'
+import type { PendingCall } from './pending-calls.ts'
+import { decodeAnnotations } from './reply-annotations.ts'
 import { Inflow } from './streams/inflow.ts'
 
 /** Settles a call with its response. */
-export function settle(pending: Pending, { header, attachments }: Packet, references: References): void {
+export function settleCall(
+  pending: PendingCall,
+  { header, attachments }: Packet,
+  references: References,
+): void {
   const { result } = header
   if (header.code === 0 && header.extensions === undefined && typeof result !== 'object') {
     pending.resolve(result)
@@ -16,9 +20,9 @@ export function settle(pending: Pending, { header, attachments }: Packet, refere
   try {
     const decoder = new Decoder(attachments, references)
     const decode = (data: unknown): unknown => decoder.decode(data)
-    const annotations = pending.annotated && annotationsIn(header, decode)
+    const annotations = pending.annotated && decodeAnnotations(header, decode)
     if (annotations) pending.annotated?.(annotations)
-    if (header.code === 0) pending.resolve(asWanted(decode(result), pending))
+    if (header.code === 0) pending.resolve(applyStreamOptions(decode(result), pending))
     else pending.reject(thrownFromJson(header, decode))
   } catch (error) {
     pending.reject(error)
@@ -26,10 +30,10 @@ export function settle(pending: Pending, { header, attachments }: Packet, refere
 }
 
 /** Applies a call's options to the stream that it returns. */
-function asWanted(value: unknown, { ahead, signal, annotated }: Pending): unknown {
+function applyStreamOptions(value: unknown, { ahead, signal, annotated }: PendingCall): unknown {
   if (!(value instanceof Inflow)) return value
-  if (ahead !== undefined) value.limit(ahead)
-  if (signal) value.heed(signal)
+  if (ahead !== undefined) value.limitPrefetch(ahead)
+  if (signal) value.setSignal(signal)
   value.annotated = annotated
   return value
 }

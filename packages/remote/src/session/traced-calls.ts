@@ -6,20 +6,20 @@ import type { Arguments } from '../interface/invoke.ts'
 import { type CallEvent, isCallingTraced, traceCall } from '../interface/tracing.ts'
 import type { Batch } from './outgoing-call.ts'
 import { Reply } from './reply.ts'
-import type { BatchOptions, CallOptions, Route, Sent } from './route.ts'
+import type { BatchOptions, CallOptions, Route, RoutedCall } from './route.ts'
 
 /** Makes a call. While calls are traced, a call on its result waits for that result. */
-export function sendCall(route: Route, method: string, args: Arguments, options: CallOptions): Sent {
+export function sendCall(route: Route, method: string, args: Arguments, options: CallOptions): RoutedCall {
   if (!isCallingTraced()) return route.call(method, args, options)
   const send = (all: CallOptions): Promise<unknown> => route.call(method, args, all).result
-  return { result: traced(route, { kind: 'call', method, args }, options, send), pipe: null }
+  return { result: sendTraced(route, { kind: 'call', method, args }, options, send), pipe: null }
 }
 
 /** Makes the calls of a batch. */
 export function sendBatch(route: Route, { calls, stop }: Batch, options: BatchOptions): Promise<unknown> {
   if (!isCallingTraced()) return route.batch(calls, options, stop)
-  const about = { kind: 'batch', method: '', args: calls } as const
-  return traced(route, about, options, (all) => route.batch(calls, all, stop))
+  const details = { kind: 'batch', method: '', args: calls } as const
+  return sendTraced(route, details, options, (all) => route.batch(calls, all, stop))
 }
 
 /** Makes a one-way call. It throws only for arguments that cannot be sent. */
@@ -37,25 +37,25 @@ export function sendCast(route: Route, method: string, args: Arguments, options:
     }
     await delivery
   }
-  traced(route, { kind: 'oneway', method, args }, options, send).catch(() => undefined)
+  sendTraced(route, { kind: 'oneway', method, args }, options, send).catch(() => undefined)
   if (thrown) throw thrown.error
 }
 
 /** Requests the description of the route's target. */
 export function sendIntrospect(route: Route, options: CallOptions): Promise<Introspection> {
-  const about = { kind: 'call', method: 'introspect', args: [] } as const
-  return traced(route, about, options, (all) => route.introspect(all)) as Promise<Introspection>
+  const details = { kind: 'call', method: 'introspect', args: [] } as const
+  return sendTraced(route, details, options, (all) => route.introspect(all)) as Promise<Introspection>
 }
 
-function traced(
+function sendTraced(
   route: Route,
-  about: Pick<CallEvent, 'kind' | 'method' | 'args'>,
+  details: Pick<CallEvent, 'kind' | 'method' | 'args'>,
   options: BatchOptions,
   send: (options: BatchOptions) => Promise<unknown>,
 ): Promise<unknown> {
   const callee = isCallingTraced() ? route.callee : null
   if (!callee) return send(options)
-  const event: CallEvent = { ...callee, ...about, trace: options.trace ?? currentOrNone()?.trace }
+  const event: CallEvent = { ...callee, ...details, trace: options.trace ?? currentOrNone()?.trace }
   const sentTo = (address: string): void => {
     event.address = address
   }
@@ -64,5 +64,5 @@ function traced(
     sent = send({ ...options, trace: event.trace, sentTo })
     return sent
   })
-  return sent instanceof Reply ? Reply.after(sent, result) : result
+  return sent instanceof Reply ? Reply.chain(sent, result) : result
 }

@@ -5,9 +5,9 @@ import { existsSync, readFileSync, statSync } from 'node:fs'
 import { zcert } from 'czmq'
 import { ConfigurationError } from '../common/errors.ts'
 
-const KEY = /^[\da-zA-Z.\-:+=^!/*?&<>()[\]{}@%$#]{40}$/
+const KEY_PATTERN = /^[\da-zA-Z.\-:+=^!/*?&<>()[\]{}@%$#]{40}$/
 /** Matches text that looks like a path. Random keys nearly always contain other characters. */
-const PATH = /^(?:[a-z]:)?[\w.\-/\\~ ]+$/i
+const PATH_PATTERN = /^(?:[a-z]:)?[\w.\-/\\~ ]+$/i
 /** The maximum size of a file that contains only a key. A certificate is larger. */
 const MAX_KEY_FILE_BYTES = 48
 
@@ -21,11 +21,11 @@ export function resolveKey(given: string): string {
   if (before === undefined) return /^\s*(?:ipc|inproc):/.test(given) ? given : given.trim()
   const [endpoint, text] = [before.trim(), after.trim()]
   // As in curveClient, a file takes precedence, because a path can look like a key
-  if (existsSync(text) && statSync(text).isFile()) return `${endpoint}#${keyInFile(endpoint, text)}`
-  if (KEY.test(text)) return `${endpoint}#${text}`
+  if (existsSync(text) && statSync(text).isFile()) return `${endpoint}#${readKeyFile(endpoint, text)}`
+  if (KEY_PATTERN.test(text)) return `${endpoint}#${text}`
   // IPC and inproc names can contain a # themselves
   if (/^(?:ipc|inproc):/.test(endpoint)) return given
-  throw new ConfigurationError(`The key in the address ${endpoint}#… ${problemOf(text)}`)
+  throw new ConfigurationError(`The key in the address ${endpoint}#… ${describeKeyProblem(text)}`)
 }
 
 /** Applies {@link resolveKey} to an option with one or more addresses. */
@@ -34,18 +34,19 @@ export function resolveKeys(addresses: string | readonly string[]): string[] {
 }
 
 /** Describes why a key is invalid. Text that may be a damaged secret key is not shown. */
-function problemOf(text: string): string {
+function describeKeyProblem(text: string): string {
   if (text === '')
     return 'is missing. Write the public key after the #, or the path of the public certificate'
-  if (PATH.test(text)) return `is not 40 characters of Z85, and there is no certificate file '${text}'`
+  if (PATH_PATTERN.test(text))
+    return `is not 40 characters of Z85, and there is no certificate file '${text}'`
   const found = text.length === 40 ? 'it has other characters' : `it has ${text.length}`
   return `is not 40 characters of Z85: ${found}. Shells and files of settings can change $, % and # in a key. Put the address in single quotes, or write the path of the public certificate after the #`
 }
 
-function keyInFile(endpoint: string, path: string): string {
+function readKeyFile(endpoint: string, path: string): string {
   try {
-    const alone = statSync(path).size <= MAX_KEY_FILE_BYTES ? readFileSync(path, 'utf8').trim() : ''
-    if (KEY.test(alone)) return alone
+    const bareKey = statSync(path).size <= MAX_KEY_FILE_BYTES ? readFileSync(path, 'utf8').trim() : ''
+    if (KEY_PATTERN.test(bareKey)) return bareKey
     const certificate = zcert.load(path, { secret: false })
     const key = zcert.publicTxt(certificate)
     zcert.destroy(certificate)

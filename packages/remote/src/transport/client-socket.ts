@@ -19,7 +19,7 @@ export interface ClientSocketOptions {
 }
 
 /** One attempt to connect. */
-export interface Attempt {
+export interface ConnectAttempt {
   /** The endpoint, with its host name replaced by an IP address. */
   target: string
   /** Whether an earlier attempt has failed. The socket then takes more time, to find out why. */
@@ -50,25 +50,25 @@ export interface ClientSocket {
   /** Returns whether the message was accepted for sending. */
   send(frames: Frame[]): boolean
   /** Sends a last message, and closes. */
-  endWith(frames: Frame[]): void
+  sendAndClose(frames: Frame[]): void
   /** Closes at once. Calling it again does nothing. */
   close(): void
 }
 
 /** How long a closed socket still sends its last messages. */
-export const LINGER = 250
+export const LINGER_MS = 250
 /** The error codes of a process that cannot open more files or sockets. */
-export const FULL: ReadonlySet<unknown> = new Set(['EMFILE', 'ENFILE', 'ENOBUFS', 'ENOMEM'])
+export const SOCKET_LIMIT_CODES: ReadonlySet<unknown> = new Set(['EMFILE', 'ENFILE', 'ENOBUFS', 'ENOMEM'])
 
 /** Returns the error for a client that the daemon has rejected. */
-export function rejectedKey({ endpoint }: ClientSocketOptions): RemoteError {
+export function createRejectedKeyError({ endpoint }: ClientSocketOptions): RemoteError {
   return new AccessDenied(
     `${endpoint} rejected this client's key. Use a certificate that is among the clients of that service`,
   )
 }
 
 /** Returns the error for a connection on which only one end uses CURVE. */
-export function mechanismMismatch({ endpoint, key }: ClientSocketOptions): RemoteError {
+export function createMechanismError({ endpoint, key }: ClientSocketOptions): RemoteError {
   return new ServiceNotAvailable(
     key === undefined
       ? `${endpoint} has a certificate, so its key is needed: ${endpoint}#<key>`
@@ -77,12 +77,12 @@ export function mechanismMismatch({ endpoint, key }: ClientSocketOptions): Remot
 }
 
 /** Returns the error for an attempt that has failed with a system error code. */
-export function systemFailure(code: string, target: string): Error {
+export function createConnectError(code: string, target: string): Error {
   return Object.assign(new Error(`connect ${code} ${target}`), { code })
 }
 
 /** Returns the error for a connection that ended before the daemon replied. A wrong key has this effect. */
-export function handshakeFailure({ key }: ClientSocketOptions): Error {
+export function createHandshakeError({ key }: ClientSocketOptions): Error {
   const hint =
     key === undefined
       ? 'Another kind of server may listen there, or a forwarder without a service behind it'

@@ -6,29 +6,29 @@ import {
   type ClientSocket,
   type ClientSocketEvents,
   type ClientSocketOptions,
-  FULL,
-  systemFailure,
+  createConnectError,
+  SOCKET_LIMIT_CODES,
 } from './client-socket.ts'
-import { isResolved, resolve } from './network-scope.ts'
+import { isResolved, resolveEndpoint } from './network-scope.ts'
 import { createClientSocket } from './sockets.ts'
 
 /** The time that an address has before the next address of the same host name is tried, too. */
-const HEAD_START = 250
+const HEAD_START_MS = 250
 /**
  * The time without a result after which the host name is looked up again. The attempts continue, because the
  * network may be slow.
  */
-export const ROUND = 2000
+export const ROUND_MS = 2000
 /** The time after which an attempt is abandoned. */
-const ATTEMPT = 10_000
-const [FIRST_PAUSE, LONGEST_PAUSE] = [100, 1000]
+const ATTEMPT_TIMEOUT_MS = 10_000
+const [FIRST_RETRY_MS, MAX_RETRY_MS] = [100, 1000]
 
 /**
  * Returns the delay in milliseconds after a number of failed rounds. It has jitter, so that a daemon's
  * clients do not all connect at once.
  */
-export function pauseAfter(failures: number): number {
-  return Math.min(FIRST_PAUSE * 1.5 ** (failures - 1), LONGEST_PAUSE) * (0.8 + 0.4 * Math.random())
+export function getRetryDelay(failures: number): number {
+  return Math.min(FIRST_RETRY_MS * 1.5 ** (failures - 1), MAX_RETRY_MS) * (0.8 + 0.4 * Math.random())
 }
 
 /** The events of a {@link Connector}. */
@@ -52,7 +52,7 @@ export class Connector {
   readonly #events: ConnectorEvents
   /** The running attempts, with their start times. */
   readonly #attempts = new Map<ClientSocket, number>()
-  #latest: ClientSocket | null = null
+  #latestAttempt: ClientSocket | null = null
   #connection: ClientSocket | null = null
   /** The addresses of this round that were not tried yet. */
   #targets: string[] = []
@@ -104,29 +104,31 @@ export class Connector {
     this.stop()
     this.#isActive = true
     this.#reason = reason
-    this.#later(pauseAfter(++this.#failures), () => this.#beginRound())
+    this.#schedule(getRetryDelay(++this.#failures), () => this.#beginRound())
   }
 
-  #later(time: number, action: () => void): void {
+  #schedule(time: number, action: () => void): void {
     clearTimeout(this.#timer)
-    this.#timer = setTimeout(() => this.#guarded(action), time)
+    this.#timer = setTimeout(() => this.#runGuarded(action), time)
   }
 
   /** Runs an action from a timer or callback, and handles its errors, which no caller could catch. */
-  #guarded(action: () => void): void {
+  #runGuarded(action: () => void): void {
     try {
       action()
     } catch (error) {
-      if (FULL.has((error as NodeJS.ErrnoException).code)) this.#roundFailed(error as Error)
+      if (SOCKET_LIMIT_CODES.has((error as NodeJS.ErrnoException).code))
+        this.#handleRoundFailure(error as Error)
       else this.#refuse(error as Error)
     }
   }
 
   #beginRound(): void {
     const { endpoint, reach } = this.#options
-    for (const [each, since] of this.#attempts) if (performance.now() - since > ATTEMPT) this.#drop(each)
+    for (const [each, since] of this.#attempts)
+      if (performance.now() - since > ATTEMPT_TIMEOUT_MS) this.#drop(each)
     this.#hasRoundReason = false
-    if (isResolved(endpoint, reach)) this.#try([endpoint])
+    if (isResolved(endpoint, reach)) this.#tryTargets([endpoint])
     else this.#lookUp()
   }
 
@@ -135,42 +137,45 @@ export class Connector {
    * is awaited and not repeated.
    */
   #lookUp(): void {
-    const lookup: Promise<unknown> = resolve(this.#options.endpoint, this.#options.reach).then(
-      (targets) => lookup === this.#lookup && this.#guarded(() => this.#try(targets)),
+    const lookup: Promise<unknown> = resolveEndpoint(this.#options.endpoint, this.#options.reach).then(
+      (targets) => lookup === this.#lookup && this.#runGuarded(() => this.#tryTargets(targets)),
       (error: Error) => {
         if (lookup !== this.#lookup) return
         if (error instanceof AccessDenied) this.#refuse(error)
-        else this.#roundFailed(error)
+        else this.#handleRoundFailure(error)
       },
     )
     this.#lookup = lookup
   }
 
-  #try([target = '', ...others]: readonly string[]): void {
+  #tryTargets([target = '', ...others]: readonly string[]): void {
     this.#lookup = null
     this.#targets = others
-    if (others.length > 0) this.#later(HEAD_START, () => this.#try(others))
+    if (others.length > 0) this.#schedule(HEAD_START_MS, () => this.#tryTargets(others))
     // Use two timers, so that a result is read first if this thread was busy
-    else this.#later(ROUND - HEAD_START, () => this.#later(HEAD_START, () => this.#silent(target)))
+    else
+      this.#schedule(ROUND_MS - HEAD_START_MS, () =>
+        this.#schedule(HEAD_START_MS, () => this.#handleRoundTimeout(target)),
+      )
     const socket: ClientSocket = createClientSocket(
       { target, isRetry: this.#failures > 0, reason: this.reason },
       this.#options,
       {
-        ready: (isProven) => this.#won(socket, isProven),
-        received: (frames) => this.#received(frames),
-        ended: (reason) => this.#ended(socket, reason),
+        ready: (isProven) => this.#handleReady(socket, isProven),
+        received: (frames) => this.#handleMessage(frames),
+        ended: (reason) => this.#handleEnd(socket, reason),
         refused: (error) => this.#refuse(error),
       },
     )
     this.#attempts.set(socket, performance.now())
-    this.#latest = socket
+    this.#latestAttempt = socket
     try {
       socket.begin()
     } catch (error) {
       const { code, syscall } = error as NodeJS.ErrnoException
-      if (syscall === 'connect' && !FULL.has(code)) {
+      if (syscall === 'connect' && !SOCKET_LIMIT_CODES.has(code)) {
         // The call that needs this connection is not pending yet
-        this.#later(0, () => this.#ended(socket, error as Error))
+        this.#schedule(0, () => this.#handleEnd(socket, error as Error))
         return
       }
       this.#drop(socket)
@@ -178,13 +183,13 @@ export class Connector {
     }
   }
 
-  #silent(target: string): void {
-    if (!this.#hasRoundReason) this.#reason = systemFailure('ETIMEDOUT', target)
+  #handleRoundTimeout(target: string): void {
+    if (!this.#hasRoundReason) this.#reason = createConnectError('ETIMEDOUT', target)
     this.#events.failed()
     if (this.#isActive) this.#beginRound()
   }
 
-  #won(socket: ClientSocket, isProven: boolean): void {
+  #handleReady(socket: ClientSocket, isProven: boolean): void {
     this.#attempts.delete(socket)
     this.#stopTrying()
     this.#connection = socket
@@ -197,37 +202,37 @@ export class Connector {
    * Handles a message, and detects a socket that has connected to itself. libzmq does not notice that,
    * because a DEALER accepts a DEALER.
    */
-  #received(frames: Buffer[]): void {
+  #handleMessage(frames: Buffer[]): void {
     const greeting = this.#greeting
     this.#greeting = null
     if (typeof greeting !== 'string' || greeting !== frames[2]?.toString()) this.#events.received(frames)
-    else this.#lose(systemFailure('ECONNREFUSED', this.#options.endpoint), true)
+    else this.#handleLoss(createConnectError('ECONNREFUSED', this.#options.endpoint), true)
   }
 
-  #lose(reason: Error, wasEcho: boolean): void {
+  #handleLoss(reason: Error, wasEcho: boolean): void {
     this.stop()
     this.#reason = reason
     this.#events.lost(wasEcho)
   }
 
-  #ended(socket: ClientSocket, reason: Error): void {
+  #handleEnd(socket: ClientSocket, reason: Error): void {
     if (socket === this.#connection) {
-      this.#lose(reason, false)
+      this.#handleLoss(reason, false)
       return
     }
     this.#drop(socket)
     // Keep the first reason. Later addresses, such as IPv6 ones, often fail for a less helpful reason
     if (!this.#hasRoundReason) this.#reason = reason
     this.#hasRoundReason = true
-    if (socket !== this.#latest) return
-    if (this.#targets.length > 0) this.#guarded(() => this.#try(this.#targets))
-    else this.#roundFailed(this.#reason)
+    if (socket !== this.#latestAttempt) return
+    if (this.#targets.length > 0) this.#runGuarded(() => this.#tryTargets(this.#targets))
+    else this.#handleRoundFailure(this.#reason)
   }
 
-  #roundFailed(reason: Error | undefined): void {
+  #handleRoundFailure(reason: Error | undefined): void {
     this.#reason = reason
-    this.#latest = null
-    this.#later(pauseAfter(++this.#failures), () => this.#beginRound())
+    this.#latestAttempt = null
+    this.#schedule(getRetryDelay(++this.#failures), () => this.#beginRound())
     this.#events.failed()
   }
 
@@ -248,15 +253,15 @@ export class Connector {
   }
 
   /** Sends a last message if there is a connection, and stops. */
-  endWith(frames: Frame[]): void {
-    this.#connection?.endWith(frames)
+  sendAndStop(frames: Frame[]): void {
+    this.#connection?.sendAndClose(frames)
     this.stop()
   }
 
   #stopTrying(): void {
     clearTimeout(this.#timer)
     this.#lookup = null
-    this.#latest = null
+    this.#latestAttempt = null
     for (const each of this.#attempts.keys()) this.#drop(each)
   }
 

@@ -18,11 +18,11 @@ export interface ServerSecurity {
 }
 
 /** A public key is 40 characters of Z85, which can include `#` itself. */
-const WITH_KEY = /^(.+?)#(.{40})$/s
+const ADDRESS_WITH_KEY = /^(.+?)#(.{40})$/s
 
 /** Splits an address such as `tcp://10.0.0.2:2012#<key>` into its endpoint and its public key. */
 export function splitKey(address: string): { endpoint: string; key: string | undefined } {
-  const match = WITH_KEY.exec(address)
+  const match = ADDRESS_WITH_KEY.exec(address)
   return match ? { endpoint: match[1] ?? '', key: match[2] } : { endpoint: address, key: undefined }
 }
 
@@ -62,10 +62,10 @@ export function checkUnsecured(
     throw new ConfigurationError(
       'The option clients needs a certificate. Without one, the daemon would accept every client',
     )
-  const open = addresses.find((each) => !isLocal(each))
-  if (open !== undefined && insecure !== true)
+  const unsecured = addresses.find((each) => !isLocal(each))
+  if (unsecured !== undefined && insecure !== true)
     throw new ConfigurationError(
-      `${open} can be reached from other machines: give the daemon a certificate, or set insecure: true`,
+      `${unsecured} can be reached from other machines: give the daemon a certificate, or set insecure: true`,
     )
 }
 
@@ -81,16 +81,17 @@ const PORT = /:(\d+|[*!].*)$/
  * @throws {@link ConfigurationError} for an address without a scheme such as `tcp://`, or a TCP address
  *   without a port.
  */
-export function checkForms(option: string, addresses: readonly string[]): void {
+export function checkAddressSyntax(option: string, addresses: readonly string[]): void {
   for (const address of addresses) {
     const { endpoint } = splitKey(address)
-    if (!SCHEME.test(endpoint)) throw new ConfigurationError(notAnAddress(option, address, endpoint))
+    if (!SCHEME.test(endpoint))
+      throw new ConfigurationError(describeInvalidAddress(option, address, endpoint))
     if (endpoint.startsWith('tcp://') && !PORT.test(endpoint))
       throw new ConfigurationError(`'${address}' in ${option} has no port: write ${endpoint}:PORT`)
   }
 }
 
-function notAnAddress(option: string, address: string, endpoint: string): string {
+function describeInvalidAddress(option: string, address: string, endpoint: string): string {
   const form = HOST_AND_PORT.test(endpoint)
     ? `tcp://${address}`
     : 'tcp://HOST:PORT, ipc://PATH or inproc://NAME'
@@ -105,14 +106,14 @@ function notAnAddress(option: string, address: string, endpoint: string): string
  */
 export function checkNameservers(addresses: readonly string[], certificate: Identity | undefined): void {
   // Some programs have an empty setting, and never ask a nameserver
-  checkForms(
+  checkAddressSyntax(
     'nameserver',
     addresses.filter((each) => each !== '' && splitKey(each).endpoint !== 'lan'),
   )
-  const open = addresses.find((each) => !isLocal(each) && splitKey(each).key === undefined)
-  if (certificate !== undefined && open !== undefined)
+  const unsecured = addresses.find((each) => !isLocal(each) && splitKey(each).key === undefined)
+  if (certificate !== undefined && unsecured !== undefined)
     throw new ConfigurationError(
-      `The nameserver ${open} has no key. It needs one when you use a certificate: write ${open}#<key>`,
+      `The nameserver ${unsecured} has no key. It needs one when you use a certificate: write ${unsecured}#<key>`,
     )
 }
 
@@ -122,7 +123,10 @@ export function checkNameservers(addresses: readonly string[], certificate: Iden
  *
  * @throws {@link ConfigurationError} for a nameserver with a key, and no certificate.
  */
-export function checkReachable(nameservers: readonly string[], certificate: Identity | undefined): void {
+export function checkCertificateForNameservers(
+  nameservers: readonly string[],
+  certificate: Identity | undefined,
+): void {
   const keyed = nameservers.find((each) => splitKey(each).key !== undefined)
   if (certificate === undefined && keyed !== undefined)
     throw new ConfigurationError(
@@ -141,7 +145,7 @@ export function secureClient(
 }
 
 /** Resolves to the public key of a certificate or its files, or to null without a certificate. */
-export async function publicKeyOf(identity: Identity | undefined): Promise<string | null> {
+export async function loadPublicKey(identity: Identity | undefined): Promise<string | null> {
   if (identity === undefined) return null
   return typeof identity === 'string' ? (await Certificate.load(identity)).publicKey : identity.publicKey
 }

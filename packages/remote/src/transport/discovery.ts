@@ -13,18 +13,18 @@ export interface DiscoveryOptions extends Partial<BeaconOptions> {
 }
 
 /** The default UDP port of announcements. */
-const PORT = 9092
-const TIMEOUT = 5000
-const MARK = 'czmq-names 1 '
-const WITHOUT_KEY = '-'
+const DEFAULT_PORT = 9092
+const DEFAULT_TIMEOUT_MS = 5000
+const ANNOUNCEMENT_PREFIX = 'czmq-names 1 '
+const NO_KEY_FINGERPRINT = '-'
 /**
  * The maximum number of announcements that are verified at once, so that forged ones cannot make us connect
  * to countless addresses.
  */
-const MOST_AT_ONCE = 16
+const MAX_CONCURRENT_CHECKS = 16
 /** The delay before an address that failed verification is tried again. */
-const AGAIN = 1000
-const RECEIVE = 500
+const RECHECK_DELAY_MS = 1000
+const RECEIVE_TIMEOUT_MS = 500
 
 /**
  * Returns a hash that identifies a key to peers that already have it. Beacons carry this hash and not the
@@ -34,7 +34,7 @@ function fingerprint(key: string): string {
   return createHash('sha256').update(key).digest('hex').slice(0, 32)
 }
 
-function beaconOf({ port = PORT, interface: name, group }: DiscoveryOptions): Beacon {
+function createBeacon({ port = DEFAULT_PORT, interface: name, group }: DiscoveryOptions): Beacon {
   return new Beacon({ port, interface: name, group })
 }
 
@@ -44,11 +44,14 @@ function beaconOf({ port = PORT, interface: name, group }: DiscoveryOptions): Be
  * @returns The beacon, which announces until it is closed.
  */
 export function announce(address: string, key: string | null, options: DiscoveryOptions): Beacon {
-  const beacon = beaconOf(options)
+  const beacon = createBeacon(options)
   try {
-    beacon.publish(`${MARK}${key === null ? WITHOUT_KEY : fingerprint(key)} ${address}`, {
-      interval: options.interval,
-    })
+    beacon.publish(
+      `${ANNOUNCEMENT_PREFIX}${key === null ? NO_KEY_FINGERPRINT : fingerprint(key)} ${address}`,
+      {
+        interval: options.interval,
+      },
+    )
     return beacon
   } catch (error) {
     beacon.close()
@@ -57,7 +60,7 @@ export function announce(address: string, key: string | null, options: Discovery
 }
 
 /** Verifies an announced address. Rejects if the verification fails, and stops when the signal is aborted. */
-export type Prove = (address: string, signal: AbortSignal) => Promise<unknown>
+export type VerifyNameserver = (address: string, signal: AbortSignal) => Promise<unknown>
 
 /**
  * Discovers a nameserver. With `keys`, it accepts only a nameserver that proves to have one of them, because
@@ -65,74 +68,79 @@ export type Prove = (address: string, signal: AbortSignal) => Promise<unknown>
  *
  * @throws {@link ServiceNotAvailable} (rejects with) if none is found in time.
  */
-export async function search(
+export async function discoverNameserver(
   keys: readonly string[],
   options: DiscoveryOptions & { signal: AbortSignal },
-  prove: Prove,
+  verify: VerifyNameserver,
 ): Promise<string> {
-  const beacon = beaconOf(options)
-  const over = new AbortController()
-  const end = (): void => over.abort()
+  const beacon = createBeacon(options)
+  const controller = new AbortController()
+  const end = (): void => controller.abort()
   options.signal.addEventListener('abort', end)
   try {
-    beacon.subscribe(MARK)
-    const one = new Search(beacon, keys, (address) => prove(address, over.signal))
-    return await one.found(options.timeout ?? TIMEOUT, options.signal)
+    beacon.subscribe(ANNOUNCEMENT_PREFIX)
+    const nameserverSearch = new NameserverSearch(beacon, keys, (address) =>
+      verify(address, controller.signal),
+    )
+    return await nameserverSearch.run(options.timeout ?? DEFAULT_TIMEOUT_MS, options.signal)
   } finally {
-    over.abort()
+    controller.abort()
     options.signal.removeEventListener('abort', end)
     beacon.close()
   }
 }
 
-class Search {
+class NameserverSearch {
   readonly #beacon: Beacon
   readonly #keys: ReadonlyMap<string, string>
-  readonly #prove: (address: string) => Promise<unknown>
-  readonly #trying = new Set<string>()
-  readonly #others = new Set<string>()
+  readonly #verify: (address: string) => Promise<unknown>
+  readonly #verifying = new Set<string>()
+  readonly #otherNameservers = new Set<string>()
   #found: string | null = null
-  #problem: unknown
+  #lastError: unknown
 
-  constructor(beacon: Beacon, keys: readonly string[], prove: (address: string) => Promise<unknown>) {
+  constructor(beacon: Beacon, keys: readonly string[], verify: (address: string) => Promise<unknown>) {
     this.#beacon = beacon
     this.#keys = new Map(keys.map((each) => [fingerprint(each), each]))
-    this.#prove = prove
+    this.#verify = verify
   }
 
-  async found(timeout: number, signal: AbortSignal): Promise<string> {
+  async run(timeout: number, signal: AbortSignal): Promise<string> {
     const end = performance.now() + timeout
     while (this.#found === null) {
       const left = end - performance.now()
-      if (left <= 0 || signal.aborted) throw this.#nobody(timeout)
+      if (left <= 0 || signal.aborted) throw this.#createNotFoundError(timeout)
       // Use a short timeout, so that a completed verification is noticed between announcements
       const received = await this.#beacon
-        .receive({ timeout: Math.ceil(Math.min(left, RECEIVE)) })
+        .receive({ timeout: Math.ceil(Math.min(left, RECEIVE_TIMEOUT_MS)) })
         .catch(() => null)
-      if (received) this.#hear(String(received.data), received.address)
+      if (received) this.#handleAnnouncement(String(received.data), received.address)
     }
     return this.#found
   }
 
-  #nobody(timeout: number): ServiceNotAvailable {
+  #createNotFoundError(timeout: number): ServiceNotAvailable {
     const others =
-      this.#others.size > 0 ? `; others announce themselves: ${[...this.#others].join(', ')}` : ''
+      this.#otherNameservers.size > 0
+        ? `; others announce themselves: ${[...this.#otherNameservers].join(', ')}`
+        : ''
     return new ServiceNotAvailable(`No nameserver was found within ${timeout} ms${others}`, {
-      cause: this.#problem,
+      cause: this.#lastError,
     })
   }
 
-  #hear(announcement: string, sender: string): void {
-    const address = this.#addressIn(announcement, sender)
-    if (address === null || this.#trying.has(address) || this.#trying.size >= MOST_AT_ONCE) return
-    this.#trying.add(address)
-    this.#prove(address).then(
+  #handleAnnouncement(announcement: string, sender: string): void {
+    const address = this.#parseAnnouncement(announcement, sender)
+    if (address === null || this.#verifying.has(address) || this.#verifying.size >= MAX_CONCURRENT_CHECKS)
+      return
+    this.#verifying.add(address)
+    this.#verify(address).then(
       () => {
         this.#found ??= address
       },
       (error) => {
-        this.#problem = error
-        setTimeout(() => this.#trying.delete(address), AGAIN).unref()
+        this.#lastError = error
+        setTimeout(() => this.#verifying.delete(address), RECHECK_DELAY_MS).unref()
       },
     )
   }
@@ -141,28 +149,30 @@ class Search {
    * Returns the address to verify, with the key that it must prove; null if the announcement does not
    * qualify.
    */
-  #addressIn(announcement: string, sender: string): string | null {
-    const [print = '', announced = '', ...more] = announcement.slice(MARK.length).split(' ')
-    const address = addressFor(announced, sender)
+  #parseAnnouncement(announcement: string, sender: string): string | null {
+    const [print = '', announced = '', ...more] = announcement.slice(ANNOUNCEMENT_PREFIX.length).split(' ')
+    const address = getReachableAddress(announced, sender)
     if (more.length > 0 || address === null) return null
     const key = this.#keys.get(print)
     if (key !== undefined) return `${address}#${key}`
-    if (print === WITHOUT_KEY && this.#keys.size === 0) return address
-    if (this.#others.size < MOST_AT_ONCE) this.#others.add(address)
+    if (print === NO_KEY_FINGERPRINT && this.#keys.size === 0) return address
+    if (this.#otherNameservers.size < MAX_CONCURRENT_CHECKS) this.#otherNameservers.add(address)
     return null
   }
 }
 
 /** Returns the address at which an announced nameserver can be reached from here, or null if it cannot. */
-function addressFor(announced: string, sender: string): string | null {
+function getReachableAddress(announced: string, sender: string): string | null {
   const [, port] = /^tcp:\/\/(?:\*|0\.0\.0\.0|\[::\]):(\d+)$/.exec(announced) ?? []
   if (port !== undefined) return `tcp://${sender.includes(':') ? `[${sender}]` : sender}:${port}`
   if (!/^tcp:\/\/[\w.%:[\]-]+:\d+$/.test(announced)) return null
-  return isLocal(announced) && !isHere(sender) ? null : announced
+  return isLocal(announced) && !isOwnAddress(sender) ? null : announced
 }
 
-function isHere(address: string): boolean {
+function isOwnAddress(address: string): boolean {
   if (address.startsWith('127.')) return true
   const [plain] = address.split('%')
-  return Object.values(networkInterfaces()).some((each) => each?.some((one) => one.address === plain))
+  return Object.values(networkInterfaces()).some((each) =>
+    each?.some((nameserverSearch) => nameserverSearch.address === plain),
+  )
 }

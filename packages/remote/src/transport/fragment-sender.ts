@@ -1,9 +1,18 @@
 import { type Frame, pack, type Send } from '../protocol/messages.ts'
-import { LARGE } from './fragmentation.ts'
-import { hasLarger, idIn, isLast, isUntold, keepsOrder, nameOf, predecessorOf, split } from './fragments.ts'
+import { LARGE_FRAME_BYTES } from './fragmentation.ts'
+import {
+  blocksLaterMessages,
+  hasFrameLargerThan,
+  needsCopy,
+  orderKeyOf,
+  predecessorOf,
+  readId,
+  splitMessage,
+  waitsForAllEarlier,
+} from './fragments.ts'
 import { LineSpeed } from './line-speed.ts'
 
-const copyOf = (frame: Frame): Frame => (typeof frame === 'string' ? frame : Buffer.from(frame))
+const copyFrame = (frame: Frame): Frame => (typeof frame === 'string' ? frame : Buffer.from(frame))
 
 /**
  * Sends messages, splitting large ones into parts that are sent as the peer confirms them. Only one large
@@ -18,22 +27,22 @@ const copyOf = (frame: Frame): Frame => (typeof frame === 'string' ? frame : Buf
  */
 export class FragmentSender {
   readonly #send: Send
-  readonly #unsent: (id: number) => void
-  readonly #progressed: (id: number) => void
+  readonly #onUnsent: (id: number) => void
+  readonly #onProgress: (id: number) => void
   /** The remaining parts of the current large message. */
-  #large: Generator<Frame[]> | null = null
+  #remainingParts: Generator<Frame[]> | null = null
   /** The current large message. */
   #message: readonly Frame[] = []
   /** The last message that was split. Some of its parts may still be unconfirmed. */
-  #last: readonly Frame[] = []
+  #lastSplit: readonly Frame[] = []
   /** The messages that wait for the current large message. */
   readonly #waiting: Frame[][] = []
   /** The ordering keys of the current and the waiting messages. */
-  readonly #names = new Set<string>()
+  readonly #orderKeys = new Set<string>()
   /** Whether one of these messages makes all later ones wait. */
   #isOrdered = false
   readonly line: LineSpeed = new LineSpeed()
-  readonly #idle: (() => void)[] = []
+  readonly #idleCallbacks: (() => void)[] = []
 
   /**
    * @param unsent - Receives the id of each call that was not sent completely when the connection was lost.
@@ -46,118 +55,126 @@ export class FragmentSender {
     progressed: (id: number) => void = () => undefined,
   ) {
     this.#send = send
-    this.#progressed = progressed
-    this.#unsent = unsent
+    this.#onProgress = progressed
+    this.#onUnsent = unsent
   }
 
   /** Sends a message now, or after a large one. Returns false if there is no connection. */
   readonly send: Send = (frames) =>
-    this.#isFree(frames) ? this.#send(frames) : this.#defer(isUntold(frames) ? frames.map(copyOf) : frames)
+    this.#canSendNow(frames)
+      ? this.#send(frames)
+      : this.#defer(needsCopy(frames) ? frames.map(copyFrame) : frames)
 
-  #isFree(frames: readonly Frame[]): boolean {
-    if (hasLarger(frames, this.line.frame)) return false
-    if (!this.#large) return true
-    return !this.#isOrdered && !isLast(frames) && !this.#names.has(predecessorOf(frames))
+  #canSendNow(frames: readonly Frame[]): boolean {
+    if (hasFrameLargerThan(frames, this.line.frameBytes)) return false
+    if (!this.#remainingParts) return true
+    return !this.#isOrdered && !waitsForAllEarlier(frames) && !this.#orderKeys.has(predecessorOf(frames))
   }
 
   #defer(frames: Frame[]): boolean {
-    if (this.#large && frames[1] === 'CANCEL' && predecessorOf(frames) === nameOf(this.#message)) {
-      this.#giveUp()
+    if (
+      this.#remainingParts &&
+      frames[1] === 'CANCEL' &&
+      predecessorOf(frames) === orderKeyOf(this.#message)
+    ) {
+      this.#cancelLarge()
       return this.#send(frames)
     }
-    if (!this.#large && !hasLarger(frames, LARGE)) return this.#sendAtOnce(frames)
-    const name = nameOf(frames)
-    if (name !== undefined) this.#names.add(name)
+    if (!this.#remainingParts && !hasFrameLargerThan(frames, LARGE_FRAME_BYTES))
+      return this.#sendAtOnce(frames)
+    const name = orderKeyOf(frames)
+    if (name !== undefined) this.#orderKeys.add(name)
     this.#isOrdered ||=
-      keepsOrder(frames) || (hasLarger(frames, this.line.frame) && !hasLarger(frames, LARGE))
-    if (!this.#large) return this.#begin(frames)
+      blocksLaterMessages(frames) ||
+      (hasFrameLargerThan(frames, this.line.frameBytes) && !hasFrameLargerThan(frames, LARGE_FRAME_BYTES))
+    if (!this.#remainingParts) return this.#begin(frames)
     this.#waiting.push(frames)
     return true
   }
 
   #sendAtOnce(frames: readonly Frame[]): boolean {
-    this.#last = frames
-    for (const each of split(frames, this.line)) if (!this.#sendPart(each)) return this.reset()
+    this.#lastSplit = frames
+    for (const each of splitMessage(frames, this.line)) if (!this.#sendPart(each)) return this.reset()
     return true
   }
 
   #begin(frames: readonly Frame[]): boolean {
-    this.#large = split(frames, this.line)
+    this.#remainingParts = splitMessage(frames, this.line)
     this.#message = frames
-    this.#last = frames
-    return this.#goOn()
+    this.#lastSplit = frames
+    return this.#sendMoreParts()
   }
 
   /** Stops sending a message whose call was cancelled, and makes the peer discard its parts. */
-  #giveUp(): void {
-    this.#large = null
+  #cancelLarge(): void {
+    this.#remainingParts = null
     this.#sendPart(pack('PART', { first: true }))
-    this.#goOn()
+    this.#sendMoreParts()
   }
 
   /** Handles the peer's confirmation of a part. */
-  taken(): void {
+  confirmPart(): void {
     this.line.confirm()
-    for (const each of [this.#last, ...this.#waiting])
-      if (nameOf(each)?.startsWith('call')) this.#progressed(Number(idIn(each)))
-    if (this.#large) this.#goOn()
-    if (this.isIdle) this.#settle()
+    for (const each of [this.#lastSplit, ...this.#waiting])
+      if (orderKeyOf(each)?.startsWith('call')) this.#onProgress(Number(readId(each)))
+    if (this.#remainingParts) this.#sendMoreParts()
+    if (this.isIdle) this.#notifyIdle()
   }
 
   /** Whether the peer has confirmed all parts. */
   get isIdle(): boolean {
-    return this.#large === null && this.line.isIdle
+    return this.#remainingParts === null && this.line.isIdle
   }
 
-  #settle(): void {
-    this.#last = []
-    for (const resolve of this.#idle.splice(0)) resolve()
+  #notifyIdle(): void {
+    this.#lastSplit = []
+    for (const resolve of this.#idleCallbacks.splice(0)) resolve()
   }
 
-  #goOn(): boolean {
-    while (this.#large && this.line.hasRoom) {
-      const { value, done } = this.#large.next()
-      if (done) this.#large = null
+  #sendMoreParts(): boolean {
+    while (this.#remainingParts && this.line.hasRoom) {
+      const { value, done } = this.#remainingParts.next()
+      if (done) this.#remainingParts = null
       else if (!this.#sendPart(value)) return this.reset()
     }
-    if (!this.#large) this.#sendWaiting()
+    if (!this.#remainingParts) this.#sendWaiting()
     return true
   }
 
   #sendPart(frames: Frame[]): boolean {
-    if (frames[1] === 'PART') this.line.sent(frames[3]?.length ?? 0)
+    if (frames[1] === 'PART') this.line.recordSent(frames[3]?.length ?? 0)
     return this.#send(frames)
   }
 
   #sendWaiting(): void {
-    this.#forget()
+    this.#clearOrdering()
     for (const each of this.#waiting.splice(0)) {
-      if (this.#isFree(each)) this.#send(each)
+      if (this.#canSendNow(each)) this.#send(each)
       else this.#defer(each)
     }
   }
 
-  #forget(): void {
+  #clearOrdering(): void {
     this.#message = []
-    this.#names.clear()
+    this.#orderKeys.clear()
     this.#isOrdered = false
   }
 
   /** Resolves when the peer has confirmed all parts. */
-  async idle(): Promise<void> {
-    if (!this.isIdle) await new Promise<void>((resolve) => this.#idle.push(resolve))
+  async waitUntilIdle(): Promise<void> {
+    if (!this.isIdle) await new Promise<void>((resolve) => this.#idleCallbacks.push(resolve))
   }
 
   /** Discards the unsent messages, because the connection was lost or replaced. */
   reset(): false {
     this.line.reset()
     // No message was split since the last time that all parts were confirmed
-    if (this.#last.length === 0) return false
+    if (this.#lastSplit.length === 0) return false
     const lost = [this.#message, ...this.#waiting.splice(0)]
-    this.#large = null
-    this.#forget()
-    for (const each of lost) if (nameOf(each)?.startsWith('call')) this.#unsent(Number(idIn(each)))
-    this.#settle()
+    this.#remainingParts = null
+    this.#clearOrdering()
+    for (const each of lost) if (orderKeyOf(each)?.startsWith('call')) this.#onUnsent(Number(readId(each)))
+    this.#notifyIdle()
     return false
   }
 }

@@ -4,77 +4,77 @@ import { type Frame, pack } from '../protocol/messages.ts'
 import type { LineSpeed } from './line-speed.ts'
 
 /** The frames of a message are the delimiter, the command, the header, and then the attachments. */
-const HEADER = 2
-const FIRST = 3
+const HEADER_INDEX = 2
+const FIRST_ATTACHMENT_INDEX = 3
 
 /** Whether any frame of a message exceeds a size in bytes. */
-export function hasLarger(frames: readonly Frame[], most: number): boolean {
-  for (let index = HEADER; index < frames.length; index++)
-    if ((frames[index] as Frame).length > most) return true
+export function hasFrameLargerThan(frames: readonly Frame[], maxBytes: number): boolean {
+  for (let index = HEADER_INDEX; index < frames.length; index++)
+    if ((frames[index] as Frame).length > maxBytes) return true
   return false
 }
 
 /** Yields the parts of a message's large frames, and then the rest of the message. */
-export function* split(
+export function* splitMessage(
   frames: readonly Frame[],
-  line: Pick<LineSpeed, 'frame' | 'part'>,
+  line: Pick<LineSpeed, 'frameBytes' | 'partBytes'>,
 ): Generator<Frame[]> {
   const rest = [...frames]
-  const most = line.frame
+  const maxBytes = line.frameBytes
   // The parts of a reply name their call, so that the caller can restart its timeout
-  const answers = frames[1] === 'OK' ? { answers: Number(idIn(frames)) } : {}
+  const answers = frames[1] === 'OK' ? { answers: Number(readId(frames)) } : {}
   /** The indexes of the split attachments; -1 stands for the header. */
   const large: number[] = []
   for (const [index, frame] of frames.entries()) {
-    if (frame.length <= most) continue
+    if (frame.length <= maxBytes) continue
     const bytes = typeof frame === 'string' ? Buffer.from(frame) : frame
     for (let at = 0; at < bytes.length; ) {
       const header = { first: large.length === 0 && at === 0, at, size: bytes.length, ...answers }
-      const part = bytes.subarray(at, at + line.part)
+      const part = bytes.subarray(at, at + line.partBytes)
       at += part.length
       yield pack('PART', header, [part])
     }
-    large.push(index - FIRST)
+    large.push(index - FIRST_ATTACHMENT_INDEX)
     rest[index] = ''
   }
-  const json = String(frames[HEADER])
+  const json = String(frames[HEADER_INDEX])
   // Keep the id, which the peer needs to refuse or skip the message
-  const short = large[0] === -1 ? `{"id":${idIn(frames)}}` : json
-  rest[HEADER] = `${short.slice(0, -1)},"parts":${JSON.stringify(large)}}`
+  const short = large[0] === -1 ? `{"id":${readId(frames)}}` : json
+  rest[HEADER_INDEX] = `${short.slice(0, -1)},"parts":${JSON.stringify(large)}}`
   yield rest
 }
 
-const beginning = (frames: readonly Frame[]): string => String(frames[HEADER]).slice(0, 64)
+const getHeaderPrefix = (frames: readonly Frame[]): string => String(frames[HEADER_INDEX]).slice(0, 64)
 
-export function idIn(frames: readonly Frame[]): string {
-  return /^\{"id":(\d+)/.exec(beginning(frames))?.[1] ?? 'null'
+export function readId(frames: readonly Frame[]): string {
+  return /^\{"id":(\d+)/.exec(getHeaderPrefix(frames))?.[1] ?? 'null'
 }
 
 /** Returns the key by which later messages can depend on this one, or undefined if none can. */
-export function nameOf(frames: readonly Frame[]): string | undefined {
+export function orderKeyOf(frames: readonly Frame[]): string | undefined {
   const [, command] = frames
-  if (command === 'ITEM') return `stream ${idIn(frames)}`
-  return command === 'CALL' || command === 'BATCH' ? `call ${idIn(frames)}` : undefined
+  if (command === 'ITEM') return `stream ${readId(frames)}`
+  return command === 'CALL' || command === 'BATCH' ? `call ${readId(frames)}` : undefined
 }
 
 /**
- * Returns the {@link nameOf} the message that this one must not overtake: earlier items of its stream, or the
+ * Returns the {@link orderKeyOf} the message that this one must not overtake: earlier items of its stream, or the
  * call that it cancels or whose result it calls.
  */
 export function predecessorOf(frames: readonly Frame[]): string {
   const [, command] = frames
-  if (command === 'ITEM' || command === 'END') return `stream ${idIn(frames)}`
-  if (command === 'CANCEL') return `call ${idIn(frames)}`
-  return `call ${/^\{(?:"id":\d+,)?"on":(\d+)/.exec(beginning(frames))?.[1]}`
+  if (command === 'ITEM' || command === 'END') return `stream ${readId(frames)}`
+  if (command === 'CANCEL') return `call ${readId(frames)}`
+  return `call ${/^\{(?:"id":\d+,)?"on":(\d+)/.exec(getHeaderPrefix(frames))?.[1]}`
 }
 
 /**
  * Whether no later message may overtake this one. Callers often do not await one-way calls, batches and calls
  * of references, so they rely on their order. The caller of an interface can await the reply instead.
  */
-export function keepsOrder(frames: readonly Frame[]): boolean {
+export function blocksLaterMessages(frames: readonly Frame[]): boolean {
   const [, command] = frames
-  if (command === 'CALL') return !/^\{"id":\d+,"interface":/.test(beginning(frames))
+  if (command === 'CALL') return !/^\{"id":\d+,"interface":/.test(getHeaderPrefix(frames))
   return command === 'CAST' || command === 'BATCH'
 }
 
@@ -82,9 +82,9 @@ export function keepsOrder(frames: readonly Frame[]): boolean {
  * Whether a message refers to all earlier messages, and so must not overtake any. That applies to a DROP, and
  * to a PING that asks whether everything was read.
  */
-export function isLast(frames: readonly Frame[]): boolean {
+export function waitsForAllEarlier(frames: readonly Frame[]): boolean {
   const [, command] = frames
-  return command === 'DROP' || (command === 'PING' && beginning(frames).includes('"last":true'))
+  return command === 'DROP' || (command === 'PING' && getHeaderPrefix(frames).includes('"last":true'))
 }
 
 /**
@@ -92,6 +92,6 @@ export function isLast(frames: readonly Frame[]): boolean {
  * For example, a method may change the buffer that it returned. A call's arguments are not copied, because
  * the caller knows when the call has settled. Items of streams are already copies.
  */
-export function isUntold([, command]: readonly Frame[]): boolean {
+export function needsCopy([, command]: readonly Frame[]): boolean {
   return command === 'OK' || command === 'CAST'
 }

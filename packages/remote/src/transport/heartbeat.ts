@@ -10,31 +10,31 @@ export interface Heartbeat {
 }
 
 /** The defaults. A native thread sends the heartbeats, so a busy program still counts as connected. */
-export const HEARTBEAT: Heartbeat = { interval: 1000, timeout: 3000 }
+export const DEFAULT_HEARTBEAT: Heartbeat = { interval: 1000, timeout: 3000 }
 /** The maximum time to live of a ping. libzmq stores it in 16 bits. */
-const LONGEST_TIME_TO_LIVE = 65_000
-const LARGEST_INT = 2 ** 31 - 1
+const MAX_TIME_TO_LIVE_MS = 65_000
+const MAX_INT32 = 2 ** 31 - 1
 
-const wholeOrNone = (time: number): number => (time > LARGEST_INT ? 0 : Math.ceil(time))
+const roundUpOrDisable = (time: number): number => (time > MAX_INT32 ? 0 : Math.ceil(time))
 
 /** Applies the defaults to the option `heartbeat`, and rounds up to whole milliseconds; 0 means none. */
-export function heartbeatOf(given: Partial<Heartbeat> = {}): Heartbeat {
-  const { interval = HEARTBEAT.interval, timeout = HEARTBEAT.timeout } = given
-  return { interval: wholeOrNone(interval), timeout: wholeOrNone(timeout) }
+export function resolveHeartbeat(given: Partial<Heartbeat> = {}): Heartbeat {
+  const { interval = DEFAULT_HEARTBEAT.interval, timeout = DEFAULT_HEARTBEAT.timeout } = given
+  return { interval: roundUpOrDisable(interval), timeout: roundUpOrDisable(timeout) }
 }
 
 /**
  * The longest interval that a client can ask of a daemon, which must still notice when the client has
  * vanished.
  */
-const LONGEST_REQUESTED = 10_000
+const MAX_REQUESTED_INTERVAL_MS = 10_000
 
 /**
  * Returns the interval that a client requests in the field `heartbeat` of its HELLO, or 0 if it requests
  * none.
  */
-export function requestedInterval(value: unknown): number {
-  return typeof value === 'number' && value > 0 ? Math.min(Math.ceil(value), LONGEST_REQUESTED) : 0
+export function parseRequestedInterval(value: unknown): number {
+  return typeof value === 'number' && value > 0 ? Math.min(Math.ceil(value), MAX_REQUESTED_INTERVAL_MS) : 0
 }
 
 /** The socket options for heartbeats, in milliseconds. */
@@ -45,12 +45,12 @@ export interface HeartbeatOptions {
 }
 
 /** Returns the socket options with which a socket monitors its peers, and asks them to monitor it. */
-export function heartbeatOptions({ interval, timeout }: Heartbeat): HeartbeatOptions {
+export function toHeartbeatOptions({ interval, timeout }: Heartbeat): HeartbeatOptions {
   // ZMTP counts the time to live in tenths of a second, from one PING to the next
   const timeToLive = Math.ceil((interval + timeout) / 100) * 100
   return {
     heartbeatInterval: interval,
     heartbeatTimeout: timeout,
-    heartbeatTimeToLive: timeout > 0 && timeToLive <= LONGEST_TIME_TO_LIVE ? timeToLive : 0,
+    heartbeatTimeToLive: timeout > 0 && timeToLive <= MAX_TIME_TO_LIVE_MS ? timeToLive : 0,
   }
 }

@@ -9,13 +9,13 @@ import { createServer, type Server } from 'node:net'
 import { basename, dirname, join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { CzmqError, type ErrorCode } from 'czmq'
-import { pathOf, probe } from './probe.ts'
+import { getIpcPath, probe } from './probe.ts'
 
-const PAUSE = 20
+const RETRY_DELAY_MS = 20
 /** How many times a path that is in use is checked. libzmq closes a listener a moment after its socket. */
-const CHECKS = 10
+const MAX_PATH_CHECKS = 10
 /** How many times the lock of a path is requested. */
-const REQUESTS = 250
+const MAX_LOCK_ATTEMPTS = 250
 
 /**
  * Removes stale socket files at the addresses, and calls `bind`. On Linux, a lock keeps other daemons from
@@ -28,13 +28,13 @@ export async function withFreePaths<Bound>(
   addresses: readonly string[],
   bind: () => Promise<Bound>,
 ): Promise<Bound> {
-  const paths = [...new Set(addresses.flatMap((each) => pathOf(each) ?? []))].sort()
+  const paths = [...new Set(addresses.flatMap((each) => getIpcPath(each) ?? []))].sort()
   const locks: Server[] = []
   try {
     for (const path of paths) {
-      const held = await lock(path)
+      const held = await lockPath(path)
       if (held) locks.push(held)
-      await removeStale(path)
+      await removeStaleSocket(path)
     }
     return await bind()
   } finally {
@@ -46,13 +46,13 @@ export async function withFreePaths<Bound>(
  * Locks a path by binding an abstract socket name, which is released when the process exits. Resolves to null
  * if no lock is available; the path is still checked then.
  */
-async function lock(path: string): Promise<Server | null> {
+async function lockPath(path: string): Promise<Server | null> {
   const folder = process.platform === 'linux' ? await realpath(dirname(path)).catch(() => null) : null
   if (folder === null) return null
   const digest = createHash('sha256')
     .update(join(folder, basename(path)))
     .digest('hex')
-  for (let left = REQUESTS; left > 0; left--) {
+  for (let left = MAX_LOCK_ATTEMPTS; left > 0; left--) {
     const server = createServer((peer) => peer.destroy())
     const error = await new Promise<NodeJS.ErrnoException | null>((resolve) => {
       server
@@ -60,19 +60,19 @@ async function lock(path: string): Promise<Server | null> {
         .listen({ path: `\0czmq-remote:${digest}`, exclusive: true }, () => resolve(null))
     })
     if (error?.code !== 'EADDRINUSE') return error ? null : server
-    await setTimeout(PAUSE)
+    await setTimeout(RETRY_DELAY_MS)
   }
   return null
 }
 
-async function removeStale(path: string): Promise<void> {
+async function removeStaleSocket(path: string): Promise<void> {
   const address = `ipc://${path}`
   const refusal = (code: string, why: string): CzmqError =>
     new CzmqError(code as ErrorCode, `Cannot listen at ${address}: ${why} (${code})`, {
       syscall: 'bind',
       address,
     })
-  for (let left = CHECKS; left > 0; left--) {
+  for (let left = MAX_PATH_CHECKS; left > 0; left--) {
     const file = await lstat(path).catch(() => null)
     if (!file) return
     if (!file.isSocket()) throw refusal('EADDRINUSE', 'a file that is not a socket has this path')
@@ -83,7 +83,7 @@ async function removeStale(path: string): Promise<void> {
     if (code === 'ECONNREFUSED' || code === 'ENOENT') return unlink(path).catch(() => undefined)
     if (code !== undefined && code !== 'EAGAIN')
       throw refusal(code, 'it is unknown whether a process listens there')
-    await setTimeout(PAUSE)
+    await setTimeout(RETRY_DELAY_MS)
   }
   throw refusal('EADDRINUSE', 'a process listens there')
 }

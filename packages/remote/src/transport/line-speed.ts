@@ -1,25 +1,25 @@
-import { LARGE } from './fragmentation.ts'
+import { LARGE_FRAME_BYTES } from './fragmentation.ts'
 
 /**
  * The frame size until the connection has proved to be faster. With the default heartbeats, this size needs
  * 44 kbit/s.
  */
-export const SMALLEST = 16_384
-const LARGEST_PART = LARGE / 4
+export const MIN_FRAME_BYTES = 16_384
+const MAX_PART_BYTES = LARGE_FRAME_BYTES / 4
 /** The longest time that sending one frame should take. */
-const FRAME_TIME = 500
+const MAX_FRAME_MS = 500
 /**
  * A network may let a short burst pass quickly. So a frame is at most this many times as large as the
  * measured data.
  */
-const TRUST = 4
+const MAX_GROWTH_FACTOR = 4
 /**
  * The range for the number of parts in flight. It limits the memory that each end needs besides the frame
  * itself.
  */
-const [LEAST, MOST] = [2, 32]
+const [MIN_PARTS_IN_FLIGHT, MAX_PARTS_IN_FLIGHT] = [2, 32]
 /** If a part takes longer than this, it delays other messages too much, so fewer parts are sent at once. */
-const LONG = 400
+const SLOW_PART_MS = 400
 
 /**
  * Measures a connection's speed from the parts that its peer confirms. libzmq notices a live peer only
@@ -29,51 +29,54 @@ const LONG = 400
 export class LineSpeed {
   /** Whether the peer also accepts parts of frames that are not large. */
   takesSmallParts = true
-  #frame = SMALLEST
+  #frameBytes = MIN_FRAME_BYTES
   /** The unconfirmed parts, each with the total of confirmed bytes at the time it was sent. */
-  readonly #ahead: { at: number; size: number; confirmed: number }[] = []
-  #confirmed = 0
-  #most = 4
+  readonly #inFlight: { at: number; size: number; confirmed: number }[] = []
+  #confirmedBytes = 0
+  #maxInFlight = 4
 
   /** The size in bytes above which frames are sent in parts. */
-  get frame(): number {
-    return this.takesSmallParts ? this.#frame : LARGE
+  get frameBytes(): number {
+    return this.takesSmallParts ? this.#frameBytes : LARGE_FRAME_BYTES
   }
 
   /** The size of a part in bytes. */
-  get part(): number {
-    return Math.min(this.#frame, LARGEST_PART)
+  get partBytes(): number {
+    return Math.min(this.#frameBytes, MAX_PART_BYTES)
   }
 
   get hasRoom(): boolean {
-    return this.#ahead.length < this.#most
+    return this.#inFlight.length < this.#maxInFlight
   }
 
   get isIdle(): boolean {
-    return this.#ahead.length === 0
+    return this.#inFlight.length === 0
   }
 
   /** Records a part that was sent. */
-  sent(size: number): void {
-    this.#ahead.push({ at: performance.now(), size, confirmed: this.#confirmed })
+  recordSent(size: number): void {
+    this.#inFlight.push({ at: performance.now(), size, confirmed: this.#confirmedBytes })
   }
 
   /** Records the peer's confirmation of the oldest part. */
   confirm(): void {
-    const part = this.#ahead.shift()
+    const part = this.#inFlight.shift()
     if (!part) return
-    this.#confirmed += part.size
+    this.#confirmedBytes += part.size
     const time = performance.now() - part.at
-    this.#most = time > LONG ? Math.max(LEAST, this.#most - 1) : Math.min(MOST, this.#most + 1)
-    const fitting = (this.#confirmed - part.confirmed) * Math.min(TRUST, FRAME_TIME / time)
-    this.#frame = Math.min(LARGE, Math.max(this.#frame, Math.floor(fitting)))
+    this.#maxInFlight =
+      time > SLOW_PART_MS
+        ? Math.max(MIN_PARTS_IN_FLIGHT, this.#maxInFlight - 1)
+        : Math.min(MAX_PARTS_IN_FLIGHT, this.#maxInFlight + 1)
+    const fitting = (this.#confirmedBytes - part.confirmed) * Math.min(MAX_GROWTH_FACTOR, MAX_FRAME_MS / time)
+    this.#frameBytes = Math.min(LARGE_FRAME_BYTES, Math.max(this.#frameBytes, Math.floor(fitting)))
   }
 
   /**
    * Returns to the smallest frames. The connection has ended, perhaps because the network has become slow.
    */
   reset(): void {
-    this.#ahead.length = 0
-    this.#frame = SMALLEST
+    this.#inFlight.length = 0
+    this.#frameBytes = MIN_FRAME_BYTES
   }
 }

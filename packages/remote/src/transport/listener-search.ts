@@ -1,8 +1,8 @@
 import type { Socket } from 'node:net'
 import { pause } from '../common/waiting.ts'
-import { pauseAfter, ROUND } from './connector.ts'
+import { getRetryDelay, ROUND_MS } from './connector.ts'
 import { isIpv6 } from './curve.ts'
-import { resolve } from './network-scope.ts'
+import { resolveEndpoint } from './network-scope.ts'
 import { probe } from './probe.ts'
 
 /**
@@ -28,16 +28,16 @@ export class ListenerSearch {
   async find(): Promise<string | null> {
     const { signal } = this.#stopped
     for (let failures = 1; !signal.aborted; failures++) {
-      const found = await Promise.race([this.#round(), pause(ROUND, signal)])
+      const found = await Promise.race([this.#runRound(), pause(ROUND_MS, signal)])
       if (found) return found
-      await pause(pauseAfter(failures), signal)
+      await pause(getRetryDelay(failures), signal)
     }
     return null
   }
 
-  async #round(): Promise<string | null> {
+  async #runRound(): Promise<string | null> {
     try {
-      const targets = await resolve(this.#endpoint, 'process')
+      const targets = await resolveEndpoint(this.#endpoint, 'process')
       if (this.#stopped.signal.aborted) return null
       const found = await Promise.any(targets.map((each) => this.#probe(each)))
       this.reason = undefined

@@ -6,42 +6,42 @@ import { isLocal } from './curve.ts'
 /** Where the peer of a connection may be: in this process, on this machine, or anywhere. */
 export type NetworkScope = 'process' | 'machine' | 'anywhere'
 
-const isInside = (endpoint: string): boolean => endpoint.startsWith('inproc:')
+const isInproc = (endpoint: string): boolean => endpoint.startsWith('inproc:')
 
 /** Returns the widest scope of a peer that is connected through one of these endpoints. */
 export function scopeOf(endpoints: readonly string[]): NetworkScope {
-  if (endpoints.every(isInside)) return 'process'
+  if (endpoints.every(isInproc)) return 'process'
   return endpoints.every(isLocal) ? 'machine' : 'anywhere'
 }
 
 /** Whether an endpoint means the same to a peer in this scope as it does here. */
-export function reaches(where: NetworkScope, endpoint: string): boolean {
-  if (isInside(endpoint)) return where === 'process'
-  return where !== 'anywhere' || !isLocal(endpoint)
+export function canReach(scope: NetworkScope, endpoint: string): boolean {
+  if (isInproc(endpoint)) return scope === 'process'
+  return scope !== 'anywhere' || !isLocal(endpoint)
 }
 
 /** Returns the error for a peer that names an endpoint which it cannot reach itself. */
-export function outOfReach(endpoint: string): AccessDenied {
+export function createOutOfReachError(endpoint: string): AccessDenied {
   return new AccessDenied(
     `Refused to connect to ${endpoint}: the peer that sent this address cannot reach it itself. Send an address that both sides can reach`,
   )
 }
 
 /** The addresses by which a machine reaches itself. IPv4-mapped IPv6 addresses match, too. */
-const own = new BlockList()
-own.addSubnet('127.0.0.0', 8)
-own.addSubnet('0.0.0.0', 8)
-own.addAddress('::1', 'ipv6')
-own.addAddress('::', 'ipv6')
+const loopbackAddresses = new BlockList()
+loopbackAddresses.addSubnet('127.0.0.0', 8)
+loopbackAddresses.addSubnet('0.0.0.0', 8)
+loopbackAddresses.addAddress('::1', 'ipv6')
+loopbackAddresses.addAddress('::', 'ipv6')
 
 /** Whether a network address leads to the machine itself. */
 export function isLoopback(address: string): boolean {
-  return isIP(address) !== 0 && own.check(address, isIP(address) === 6 ? 'ipv6' : 'ipv4')
+  return isIP(address) !== 0 && loopbackAddresses.check(address, isIP(address) === 6 ? 'ipv6' : 'ipv4')
 }
 
 const TCP = /^tcp:\/\/(?:\[([^\]]+)\]|([^[\]:]+)):(\d+)$/
 
-/** Whether {@link resolve} would return the endpoint as it is. libzmq interprets unusual forms itself. */
+/** Whether {@link resolveEndpoint} would return the endpoint as it is. libzmq interprets unusual forms itself. */
 export function isResolved(endpoint: string, reach: NetworkScope): boolean {
   const [, , name] = TCP.exec(endpoint) ?? []
   return reach !== 'anywhere' && (name === undefined || isIP(name) !== 0 || !/^[a-z\d][\w.-]*$/i.test(name))
@@ -55,9 +55,9 @@ export function isResolved(endpoint: string, reach: NetworkScope): boolean {
  * @throws {@link AccessDenied} (rejects with) if a peer on another machine has named this machine; the errors
  *   of `lookup` in `node:dns`.
  */
-export async function resolve(endpoint: string, reach: NetworkScope): Promise<string[]> {
+export async function resolveEndpoint(endpoint: string, reach: NetworkScope): Promise<string[]> {
   if (isResolved(endpoint, reach)) return [endpoint]
-  const [, six, name = six, port] = TCP.exec(endpoint) ?? []
+  const [, ipv6Host, name = ipv6Host, port] = TCP.exec(endpoint) ?? []
   const found = name === undefined ? [] : await lookup(name, { all: true })
   if (name === undefined || (reach === 'anywhere' && found.some(({ address }) => isLoopback(address))))
     throw new AccessDenied(`${endpoint} leads to this machine, and was named by a peer on another one`)

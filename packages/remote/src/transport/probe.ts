@@ -1,12 +1,12 @@
 import { connect, type Socket } from 'node:net'
-import { systemFailure } from './client-socket.ts'
+import { createConnectError } from './client-socket.ts'
 
 const TCP = /^tcp:\/\/(?:\[([^\]]+)\]|([\d.]+)):(\d+)$/
 /** Matches IPC endpoints, except abstract names and wildcards. */
 const IPC = /^ipc:\/\/([^@*].*)$/s
 
 /** Returns the path of an `ipc://` endpoint, if it names a file. */
-export function pathOf(endpoint: string): string | undefined {
+export function getIpcPath(endpoint: string): string | undefined {
   return process.platform === 'win32' ? undefined : IPC.exec(endpoint)?.[1]
 }
 
@@ -18,21 +18,21 @@ export function pathOf(endpoint: string): string | undefined {
  * @returns The socket, to abort the probe; null if Node cannot connect to this kind of endpoint.
  */
 export function probe(endpoint: string, done: (reason: NodeJS.ErrnoException | null) => void): Socket | null {
-  const [, six, host = six, port] = TCP.exec(endpoint) ?? []
-  const path = pathOf(endpoint)
+  const [, ipv6Host, host = ipv6Host, port] = TCP.exec(endpoint) ?? []
+  const path = getIpcPath(endpoint)
   const place = host === undefined ? path !== undefined && { path } : { host, port: Number(port) }
   if (!place || Number(port) > 0xffff) return null
   const socket = connect(place)
-  socket.on('error', ({ code = 'EIO' }: NodeJS.ErrnoException) => done(systemFailure(code, endpoint)))
+  socket.on('error', ({ code = 'EIO' }: NodeJS.ErrnoException) => done(createConnectError(code, endpoint)))
   socket.once('connect', () => {
-    const isOwn =
+    const isSelfConnection =
       path === undefined &&
       socket.localPort === socket.remotePort &&
       socket.localAddress === socket.remoteAddress
     // A reset frees the port at once
-    if (isOwn) socket.resetAndDestroy()
+    if (isSelfConnection) socket.resetAndDestroy()
     else socket.destroy()
-    done(isOwn ? systemFailure('ECONNREFUSED', endpoint) : null)
+    done(isSelfConnection ? createConnectError('ECONNREFUSED', endpoint) : null)
   })
   return socket
 }

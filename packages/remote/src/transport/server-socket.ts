@@ -1,18 +1,18 @@
 import type { Context } from 'czmq'
 import type { Frame } from '../protocol/messages.ts'
 import type { ServerSecurity } from './curve.ts'
-import { LARGEST_FRAME } from './fragmentation.ts'
+import { MAX_FRAME_BYTES } from './fragmentation.ts'
 import type { Heartbeat } from './heartbeat.ts'
 import { isLoopback, type NetworkScope, scopeOf } from './network-scope.ts'
 
 /** How long a closed socket still sends its messages. */
-export const LINGER = 1000
+export const LINGER_MS = 1000
 
 /** The size of a full read. A read with fewer messages means that there is no backlog. */
-export const AT_ONCE = 256
+export const MESSAGES_PER_READ = 256
 
 /** A message, and the public key of its sender. */
-export interface Incoming {
+export interface IncomingMessage {
   frames: Buffer[]
   key: string | null
 }
@@ -23,7 +23,7 @@ export interface Incoming {
  * @param hasMore - Whether more messages may have arrived, which are read next.
  * @param waited - A lower bound for the milliseconds that the messages waited before they were read.
  */
-export type Received = (messages: readonly Incoming[], hasMore: boolean, waited: number) => void
+export type MessageListener = (messages: readonly IncomingMessage[], hasMore: boolean, waited: number) => void
 
 /**
  * The implementation that carries the messages: direct sockets, or libzmq's I/O thread. Both speak ZeroMQ's
@@ -50,7 +50,7 @@ export interface FlushMarker {
 }
 
 /** Returns all addresses on which a daemon listens. */
-export function allAddresses({
+export function listAllAddresses({
   addresses,
   legacyAddress,
 }: Pick<ServerSocketOptions, 'addresses' | 'legacyAddress'>): readonly string[] {
@@ -61,39 +61,39 @@ export function allAddresses({
  * Returns the frame size beyond which a connection is closed; -1 means no limit. The daemon itself refuses
  * smaller oversized frames, with an error.
  */
-export function largestFrame({ maxMessageSize }: ServerSocketOptions): number {
-  return maxMessageSize < 0 ? -1 : Math.max(maxMessageSize, LARGEST_FRAME)
+export function getMaxFrameBytes({ maxMessageSize }: ServerSocketOptions): number {
+  return maxMessageSize < 0 ? -1 : Math.max(maxMessageSize, MAX_FRAME_BYTES)
 }
 
 /** Returns the scope of all clients of these addresses, or null if it depends on the client. */
-export function commonScope(addresses: readonly string[]): NetworkScope | null {
-  const [where = null, ...others] = new Set(addresses.map((each) => scopeOf([each])))
-  return others.length > 0 || where === 'anywhere' ? null : where
+export function getCommonScope(addresses: readonly string[]): NetworkScope | null {
+  const [scope = null, ...others] = new Set(addresses.map((each) => scopeOf([each])))
+  return others.length > 0 || scope === 'anywhere' ? null : scope
 }
 
 /**
  * Converts a routing id to a map key. Generated ids, which are a zero and four bytes, become numbers, because
  * those are faster.
  */
-export function keyOf(id: Buffer): string | number {
+export function toRoutingKey(id: Buffer): string | number {
   return id.length === 5 && id[0] === 0 ? id.readUInt32BE(1) : id.toString('latin1')
 }
 
 /** The socket of a daemon. */
 export abstract class ServerSocket {
   /** All bound addresses with their actual ports, including `legacyAddress`. */
-  readonly places: readonly string[]
+  readonly boundAddresses: readonly string[]
   /** The address without heartbeats, for ZeroJSON 1.0 peers. */
   readonly legacyAddress: string | null
   /** The scope of all clients; null if it depends on the client. */
-  readonly #where: NetworkScope | null
+  readonly #scope: NetworkScope | null
   /** The network addresses of clients that have sent HELLO, by the first frame of their messages. */
-  protected readonly peers: WeakMap<Buffer, string> = new WeakMap()
+  protected readonly peerAddresses: WeakMap<Buffer, string> = new WeakMap()
 
   protected constructor(places: readonly string[], legacyAddress: string | null) {
     this.legacyAddress = legacyAddress
-    this.places = places
-    this.#where = commonScope(places)
+    this.boundAddresses = places
+    this.#scope = getCommonScope(places)
   }
 
   abstract readonly transport: Transport
@@ -105,7 +105,7 @@ export abstract class ServerSocket {
   abstract stopListening(): Promise<void>
 
   /** Receives messages until the socket is closed. */
-  abstract serve(received: Received): Promise<void>
+  abstract serve(received: MessageListener): Promise<void>
 
   /** Sends a message whose first frame is a routing id. Returns false if that client is not connected. */
   abstract send(frames: Frame[]): boolean
@@ -128,27 +128,28 @@ export abstract class ServerSocket {
   abstract close(): void
 
   /** Whether a client's scope can be determined only from its network address. */
-  protected get needsPeers(): boolean {
-    return this.#where === null
+  protected get needsPeerAddresses(): boolean {
+    return this.#scope === null
   }
 
   /** The bound addresses, without `legacyAddress`. */
   get addresses(): readonly string[] {
-    return this.places.filter((each) => each !== this.legacyAddress)
+    return this.boundAddresses.filter((each) => each !== this.legacyAddress)
   }
 
   /** Returns the network address from which a client has sent HELLO, or null if it is unknown. */
-  peerOf([first]: readonly Buffer[]): string | null {
-    return (first && this.peers.get(first)) || null
+  getPeerAddress([first]: readonly Buffer[]): string | null {
+    return (first && this.peerAddresses.get(first)) || null
   }
 
   /** Returns the scope of a client that has sent HELLO. */
-  whereIs(address: readonly Buffer[]): NetworkScope {
+  getPeerScope(address: readonly Buffer[]): NetworkScope {
     // A client behind a proxy can be anywhere
     if (address.length > 2) return 'anywhere'
-    if (this.#where !== null) return this.#where
-    const peer = this.peerOf(address)
-    if (peer === null) return this.places.some((each) => each.startsWith('inproc:')) ? 'process' : 'anywhere'
+    if (this.#scope !== null) return this.#scope
+    const peer = this.getPeerAddress(address)
+    if (peer === null)
+      return this.boundAddresses.some((each) => each.startsWith('inproc:')) ? 'process' : 'anywhere'
     // libzmq reports the peer of an IPC connection as localhost
     return isLoopback(peer) || peer.startsWith('localhost') ? 'machine' : 'anywhere'
   }

@@ -1,10 +1,10 @@
 import { ConfigurationError } from '../common/errors.ts'
 
 /** A parsed URI. */
-export type Place = AddressPlace | NamePlace
+export type ParsedUri = AddressUri | NameUri
 
 /** A URI with an address, such as `com.foo.stock@tcp://10.0.0.2:2013`. */
-export interface AddressPlace {
+export interface AddressUri {
   readonly interface: string
   readonly address: string
 }
@@ -13,7 +13,7 @@ export interface AddressPlace {
  * A URI that needs a lookup: `name:com.foo.stock`, `com.foo.stock@name:/com/foo/stock/1`, `meta:fast,gpu` or
  * `com.foo.stock@meta:fast,gpu`.
  */
-export interface NamePlace {
+export interface NameUri {
   /** Undefined if the interface follows from the services that are found. */
   readonly interface: string | undefined
   /** The name of an interface or a service. */
@@ -23,17 +23,17 @@ export interface NamePlace {
   readonly nameservers: readonly string[]
 }
 
-const AT_ADDRESS = /^([^@:]+)@((?:tcp|ipc|inproc):\/\/.+)$/s
-const BY_NAME = /^(?:([^@:]+)@)?(name|meta):([^@]+)(?:@(.+))?$/s
+const ADDRESS_URI = /^([^@:]+)@((?:tcp|ipc|inproc):\/\/.+)$/s
+const NAME_URI = /^(?:([^@:]+)@)?(name|meta):([^@]+)(?:@(.+))?$/s
 
 /** @throws {@link ConfigurationError} for an invalid URI. */
-export function parseUri(uri: string): Place {
-  const [, at, address] = AT_ADDRESS.exec(uri) ?? []
+export function parseUri(uri: string): ParsedUri {
+  const [, at, address] = ADDRESS_URI.exec(uri) ?? []
   if (at !== undefined && address !== undefined) return { interface: at, address }
-  const [, name, kind, value = '', nameservers] = BY_NAME.exec(uri) ?? []
+  const [, name, kind, value = '', nameservers] = NAME_URI.exec(uri) ?? []
   if (kind === undefined)
     throw new ConfigurationError(`'${uri}' is not interface@address, name:interface or meta:tag,tag`)
-  const texts = value.split(',').map((each) => decoded(each, uri))
+  const texts = value.split(',').map((each) => decodeComponent(each, uri))
   if (kind === 'name' && texts.length > 1) throw new ConfigurationError(`'${uri}' has more than one name`)
   return {
     interface: name,
@@ -43,7 +43,7 @@ export function parseUri(uri: string): Place {
   }
 }
 
-function decoded(text: string, uri: string): string {
+function decodeComponent(text: string, uri: string): string {
   try {
     return decodeURIComponent(text)
   } catch {
@@ -52,26 +52,26 @@ function decoded(text: string, uri: string): string {
 }
 
 /** Escapes the characters that have a meaning in a URI. */
-const encoded = (text: string): string => text.replace(/[%@,]/g, encodeURIComponent)
+const encodeComponent = (text: string): string => text.replace(/[%@,]/g, encodeURIComponent)
 
 /** Returns the URI of an interface at an address. */
-export function uriAt(name: string, endpoint: string, key: string | undefined): string {
+export function formatAddressUri(name: string, endpoint: string, key: string | undefined): string {
   return `${name}@${endpoint}${key === undefined ? '' : `#${key}`}`
 }
 
 /** Returns the URI of an interface that is located by name. */
-export function uriOfName(
+export function formatNameUri(
   name: string,
   { service, tags = [] }: { service?: string | undefined; tags?: readonly string[] | undefined },
   nameservers: readonly string[],
 ): string {
   const at = nameservers.length === 0 ? '' : `@${nameservers.join(',')}`
-  if (service !== undefined) return `${name}@name:${encoded(service)}${at}`
-  return tags.length === 0 ? `name:${name}${at}` : `${name}@meta:${tags.map(encoded).join(',')}${at}`
+  if (service !== undefined) return `${name}@name:${encodeComponent(service)}${at}`
+  return tags.length === 0 ? `name:${name}${at}` : `${name}@meta:${tags.map(encodeComponent).join(',')}${at}`
 }
 
 /** Returns the addresses that a client of this URI connects to first: the service's, or the nameservers'. */
-export function addressesOf(uri: string): readonly string[] {
+export function getUriAddresses(uri: string): readonly string[] {
   const place = parseUri(uri)
   return 'address' in place ? [place.address] : place.nameservers
 }

@@ -22,7 +22,7 @@ describe('a table of numbered things', () => {
         const gone = ids[random.below(ids.length)] ?? 0
         assert.equal(table.delete(gone), map.delete(gone))
       }
-      if (id % 100 === 0) assert.deepEqual(table.inOrder(), [...map.values()])
+      if (id % 100 === 0) assert.deepEqual(table.sortedItems(), [...map.values()])
       assert.equal(table.size, map.size)
     }
     for (let id = 0; id <= 5001; id++) assert.equal(table.get(id), map.get(id))
@@ -43,8 +43,8 @@ describe('kept replies', () => {
   it('are there until they are acknowledged', () => {
     const replies = new ResponseCache()
     const memory = Buffer.from('one')
-    replies.keep(1, ['', 'OK', '{}', memory])
-    replies.keep(2, ['', 'OK', '{}'])
+    replies.store(1, ['', 'OK', '{}', memory])
+    replies.store(2, ['', 'OK', '{}'])
     memory.fill(0)
     assert.deepEqual(replies.find(1), ['', 'OK', '{}', Buffer.from('one')])
     replies.acknowledge(1)
@@ -54,12 +54,12 @@ describe('kept replies', () => {
 
   it('are lost, and not unknown, when there were too many or one is too large', () => {
     const replies = new ResponseCache()
-    for (let id = 1; id <= 25_001; id++) replies.keep(id, ['', 'OK', '{}'])
+    for (let id = 1; id <= 25_001; id++) replies.store(id, ['', 'OK', '{}'])
     assert.equal(replies.find(1), 'lost')
     assert.equal(replies.find(5001), 'lost')
     assert.deepEqual(replies.find(5002), ['', 'OK', '{}'])
     assert.equal(replies.find(25_002), undefined)
-    replies.keep(25_002, ['', 'OK', '{}', new Uint8Array(65_536)])
+    replies.store(25_002, ['', 'OK', '{}', new Uint8Array(65_536)])
     assert.equal(replies.find(25_002), 'lost')
   })
 })

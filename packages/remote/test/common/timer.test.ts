@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { after } from '../../src/common/timer.ts'
+import { setLongTimeout } from '../../src/common/timer.ts'
 import { MemoryStore } from '../../src/index.ts'
 import { record } from '../helpers/records.ts'
 
@@ -34,13 +34,13 @@ describe('a timer', () => {
     for (const time of [0, 5, 2 ** 31 - 1, 2 ** 31, 100 * DAY]) {
       let done = false
       waited = []
-      after(time, () => {
+      setLongTimeout(time, () => {
         done = true
       })
       while (!done) fire()
       assert.equal(Math.round(waited.reduce((sum, each) => sum + each)), time)
     }
-    after(Number.POSITIVE_INFINITY, () => assert.fail('it has ended'))
+    setLongTimeout(Number.POSITIVE_INFINITY, () => assert.fail('it has ended'))
     for (let step = 0; step < 100; step++) fire()
   })
 

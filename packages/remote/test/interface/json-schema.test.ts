@@ -3,7 +3,7 @@ import { PassThrough } from 'node:stream'
 import { execute } from '../../src/cli/execute.ts'
 import { HttpGateway } from '../../src/http.ts'
 import { type Context, type Daemon, introspect, Nameserver, type Schema } from '../../src/index.ts'
-import { typeText } from '../../src/interface/json-schema.ts'
+import { formatType } from '../../src/interface/json-schema.ts'
 import { opened } from '../helpers/opened.ts'
 
 /** A schema as libraries make them that follow Standard JSON Schema, zod 4 for instance. */
@@ -122,6 +122,6 @@ describe('what methods take and answer', () => {
       [{ type: 'array' }, 'unknown[]'],
       [true, 'unknown'],
     ]
-    for (const [schema, text] of texts) assert.equal(typeText(schema), text)
+    for (const [schema, text] of texts) assert.equal(formatType(schema), text)
   })
 })

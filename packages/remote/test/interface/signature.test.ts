@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { runInThisContext } from 'node:vm'
 import fc from 'fast-check'
-import { argumentsOf } from '../../src/interface/signature.ts'
+import { readFunctionArguments } from '../../src/interface/signature.ts'
 
 describe('the arguments of a function', () => {
   /** As text, because what runs the tests takes comments out. */
@@ -26,14 +26,14 @@ describe('the arguments of a function', () => {
   ]
   for (const [source, args] of functions)
     it(`are told of ${source.replaceAll('\n', ' ')}`, () => {
-      const found = argumentsOf(runInThisContext(`(${source})`) as () => void)
+      const found = readFunctionArguments(runInThisContext(`(${source})`) as () => void)
       const told = found?.map(({ name, optional }) => `${name}${optional ? '?' : ''}`)
       assert.equal(told?.join(' '), args)
     })
 
   it('are not told of what is bound, or native', () => {
-    assert.equal(argumentsOf(((a: number) => a).bind(null)), null)
-    assert.equal(argumentsOf(Math.max), null)
+    assert.equal(readFunctionArguments(((a: number) => a).bind(null)), null)
+    assert.equal(readFunctionArguments(Math.max), null)
   })
 })
 
@@ -105,7 +105,7 @@ describe('the arguments of any function', () => {
           name: pattern === undefined ? name : `arg${index}`,
           optional: initial !== undefined,
         }))
-        assert.deepEqual(argumentsOf(body), wanted)
+        assert.deepEqual(readFunctionArguments(body), wanted)
       }),
       { seed: 2012, numRuns: 2000 },
     )

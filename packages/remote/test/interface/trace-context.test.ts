@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict'
-import { traceIn } from '../../src/interface/trace-context.ts'
+import { readTraceContext } from '../../src/interface/trace-context.ts'
 
 const IDS = '0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331'
 const traceparent = `00-${IDS}-01`
-const stateOf = (tracestate: unknown): string | undefined => traceIn({ traceparent, tracestate })?.tracestate
+const stateOf = (tracestate: unknown): string | undefined =>
+  readTraceContext({ traceparent, tracestate })?.tracestate
 
 /** Entries of so many characters each, with a name of their own. */
 const entries = (count: number, length: number, name: string = 'k'): string[] =>
@@ -11,11 +12,14 @@ const entries = (count: number, length: number, name: string = 'k'): string[] =>
 
 describe('W3C Trace Context', () => {
   it('forwards a traceparent of version 00 as it is, and one of a later version as version 00', () => {
-    assert.deepEqual(traceIn({ traceparent }), { traceparent })
-    assert.deepEqual(traceIn({ traceparent: `00-${IDS}-03` }), { traceparent: `00-${IDS}-03` })
+    assert.deepEqual(readTraceContext({ traceparent }), { traceparent })
+    assert.deepEqual(readTraceContext({ traceparent: `00-${IDS}-03` }), { traceparent: `00-${IDS}-03` })
     for (const later of [`01-${IDS}-01`, `cc-${IDS}-01-what-comes-later`, `fe-${IDS}-ff-`])
-      assert.deepEqual(traceIn({ traceparent: later, tracestate: 'a=1' }), { traceparent, tracestate: 'a=1' })
-    assert.deepEqual(traceIn({ traceparent: `01-${IDS}-02` }), { traceparent: `00-${IDS}-00` })
+      assert.deepEqual(readTraceContext({ traceparent: later, tracestate: 'a=1' }), {
+        traceparent,
+        tracestate: 'a=1',
+      })
+    assert.deepEqual(readTraceContext({ traceparent: `01-${IDS}-02` }), { traceparent: `00-${IDS}-00` })
   })
 
   it('ignores a traceparent that is invalid, and the tracestate with it', () => {
@@ -33,7 +37,7 @@ describe('W3C Trace Context', () => {
       `${traceparent}, ${traceparent}`,
     ]
     for (const each of invalid)
-      assert.equal(traceIn({ traceparent: each, tracestate: 'a=1' }), undefined, String(each))
+      assert.equal(readTraceContext({ traceparent: each, tracestate: 'a=1' }), undefined, String(each))
   })
 
   it('forwards a tracestate of up to 512 characters as it is', () => {
@@ -53,7 +57,8 @@ describe('W3C Trace Context', () => {
   })
 
   it('forwards the whole entries of baggage that fit, and that can be in a header', () => {
-    const baggageOf = (baggage: unknown): string | undefined => traceIn({ traceparent, baggage })?.baggage
+    const baggageOf = (baggage: unknown): string | undefined =>
+      readTraceContext({ traceparent, baggage })?.baggage
     assert.equal(baggageOf('a=1;x, b=%20,c=\n'), 'a=1;x, b=%20')
     assert.equal(baggageOf(entries(3, 4000).join()), entries(2, 4000).join())
     assert.equal(baggageOf(entries(200, 6).join()), entries(180, 6).join())

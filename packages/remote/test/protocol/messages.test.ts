@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict'
 import { BadRequest } from '../../src/common/errors.ts'
-import { COMMANDS, commandIn, quoted, unpack } from '../../src/protocol/messages.ts'
-import { addressKey } from '../../src/server/client-sessions.ts'
+import { COMMANDS, parseCommand, quoteName, unpack } from '../../src/protocol/messages.ts'
+import { toAddressKey } from '../../src/server/client-sessions.ts'
 
 describe('frames', () => {
   it('are commands when they are these bytes and no others', () => {
-    for (const each of COMMANDS) assert.equal(commandIn(Buffer.from(each)), each)
+    for (const each of COMMANDS) assert.equal(parseCommand(Buffer.from(each)), each)
     for (const each of ['', 'call', 'CAL', 'CALLS', '\0CALL', 'CALL\0', '\0\0OK', 'CANCELL', 'ÿÿÿÿ'])
-      assert.equal(commandIn(Buffer.from(each, 'latin1')), undefined, JSON.stringify(each))
+      assert.equal(parseCommand(Buffer.from(each, 'latin1')), undefined, JSON.stringify(each))
     assert.throws(() => unpack([Buffer.from('\0CALL'), Buffer.from('{}')]), BadRequest)
   })
 
@@ -20,7 +20,7 @@ describe('frames', () => {
       '',
       ...Array.from({ length: 2000 }, (_, each) => `m${each}`),
     ]
-    for (const each of [...names, ...names]) assert.equal(quoted(each), JSON.stringify(each))
+    for (const each of [...names, ...names]) assert.equal(quoteName(each), JSON.stringify(each))
   })
 
   it('tell clients apart, whatever ids they choose', () => {
@@ -34,6 +34,6 @@ describe('frames', () => {
       [Buffer.from([0, 1, 2, 3, 4]), Buffer.from([0, 1, 2, 3, 4]), empty],
       [Buffer.from([0, 1, 2, 3, 4]), Buffer.from([0, 1, 2, 3, 5]), empty],
     ]
-    assert.equal(new Set(addresses.map(addressKey)).size, addresses.length)
+    assert.equal(new Set(addresses.map(toAddressKey)).size, addresses.length)
   })
 })

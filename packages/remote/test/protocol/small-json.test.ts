@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
-import { jsonOf, readSmallJson } from '../../src/protocol/small-json.ts'
+import { readSmallJson, stringifyJson } from '../../src/protocol/small-json.ts'
 
 const read = (json: string): unknown => readSmallJson(Buffer.from(json))
 
@@ -78,9 +78,11 @@ describe('small JSON', () => {
 
   it('is written as JSON.stringify writes it', () => {
     const json = fc.jsonValue().filter((value) => !JSON.stringify(value).includes('-0'))
-    fc.assert(fc.property(json, (value) => assert.equal(jsonOf(value), JSON.stringify(value))))
+    fc.assert(fc.property(json, (value) => assert.equal(stringifyJson(value), JSON.stringify(value))))
     fc.assert(
-      fc.property(fc.array(fc.integer()), (value) => assert.equal(jsonOf(value), JSON.stringify(value))),
+      fc.property(fc.array(fc.integer()), (value) =>
+        assert.equal(stringifyJson(value), JSON.stringify(value)),
+      ),
     )
   })
 })

@@ -20,7 +20,7 @@ describe('what is said to be used no more', () => {
     )
   const again = (releases: Releases): string[] => {
     sent.length = 0
-    releases.repeat()
+    releases.resend()
     return [...sent]
   }
 
@@ -33,29 +33,29 @@ describe('what is said to be used no more', () => {
 
   it('is said again until something is answered that was sent later', () => {
     const releases = made()
-    releases.say(['a'])
+    releases.send(['a'])
     nextId = 2
     isConnected = false
-    releases.say(['b'])
+    releases.send(['b'])
     isConnected = true
-    releases.answered(0)
+    releases.confirmBefore(0)
     assert.deepEqual(again(releases), ['a', 'b'])
     // The answer to a call that was sent before it was said again tells nothing
-    releases.answered(1)
+    releases.confirmBefore(1)
     assert.deepEqual(again(releases), ['a', 'b'])
-    releases.answered(2)
+    releases.confirmBefore(2)
     assert.deepEqual(again(releases), [])
   })
 
   it('does not pile up where nobody calls: the other side is asked, once at a time', async () => {
     const releases = made()
-    for (let each = 0; each < 100; each++) releases.say([`${each}`])
+    for (let each = 0; each < 100; each++) releases.send([`${each}`])
     assert.equal(asked, 1)
-    releases.answered(1)
+    releases.confirmBefore(1)
     answer.resolve()
     await answer.promise
     assert.equal(again(releases).length, 36)
-    for (let each = 0; each < 28; each++) releases.say([`${each}`])
+    for (let each = 0; each < 28; each++) releases.send([`${each}`])
     assert.equal(asked, 2)
   })
 })

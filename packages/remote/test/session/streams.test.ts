@@ -116,15 +116,15 @@ describe('streams', () => {
     const events = {
       correlationId: '',
       run: <Result>(body: () => Result) => body(),
-      failed: () => assert.fail(),
-      over: () => undefined,
-      closed: () => undefined,
+      onError: () => assert.fail(),
+      onReaderLeft: () => undefined,
+      onClose: () => undefined,
       takeAnnotations: () => undefined,
     }
     const port: StreamPort = {
       emit: () => assert.fail(),
-      sendOn: (frames) => void ends.push(String(frames[2])),
-      encoder: () => new Encoder({ send: () => assert.fail(), receive: () => assert.fail() }),
+      sendFrames: (frames) => void ends.push(String(frames[2])),
+      createEncoder: () => new Encoder({ send: () => assert.fail(), receive: () => assert.fail() }),
       packFailure: () => assert.fail(),
     }
     for (const result of [undefined, true]) {
@@ -224,41 +224,41 @@ describe('streams', () => {
     const decode = (json: unknown): unknown => json
     const port: StreamPort = {
       emit: (command) => void sent.push(command),
-      sendOn: () => assert.fail(),
-      encoder: () => assert.fail(),
+      sendFrames: () => assert.fail(),
+      createEncoder: () => assert.fail(),
       packFailure: () => assert.fail(),
     }
 
     beforeEach(() => {
       sent = []
-      inflow = new Inflow(1, port, { begun: () => undefined, over: () => undefined })
+      inflow = new Inflow(1, port, { onStart: () => undefined, onEnd: () => undefined })
     })
 
     it('do not end as if nothing were missing', async () => {
       const first = inflow.next()
-      inflow.items({ seq: 0 }, ['a'], decode)
+      inflow.receiveItems({ seq: 0 }, ['a'], decode)
       assert.equal((await first).value, 'a')
-      assert.throws(() => inflow.ended({ seq: 3 }, decode), /missing/)
-      assert.throws(() => inflow.items({ seq: 2 }, ['c'], decode), /missing/)
+      assert.throws(() => inflow.receiveEnd({ seq: 3 }, decode), /missing/)
+      assert.throws(() => inflow.receiveItems({ seq: 2 }, ['c'], decode), /missing/)
     })
 
     it('take no more items than they have room for', () => {
       void inflow.next()
       const items = (length: number): unknown[] => Array.from({ length }, () => 0)
-      inflow.items({ seq: 0 }, items(256), decode)
-      assert.throws(() => inflow.items({ seq: 256 }, items(1024), decode), /than were requested/)
+      inflow.receiveItems({ seq: 0 }, items(256), decode)
+      assert.throws(() => inflow.receiveItems({ seq: 256 }, items(1024), decode), /than were requested/)
     })
 
     it('wait for what is missing when the connection was lost', async () => {
       const all = collect(inflow)
-      inflow.items({ seq: 0 }, ['a'], decode)
+      inflow.receiveItems({ seq: 0 }, ['a'], decode)
       inflow.resume()
       // Sent before the other end has heard what is missing
-      inflow.items({ seq: 2 }, ['c'], decode)
-      inflow.ended({ seq: 3 }, decode)
-      inflow.items({ seq: 0 }, ['a', 'b'], decode)
-      inflow.items({ seq: 2 }, ['c'], decode)
-      inflow.ended({ seq: 3 }, decode)
+      inflow.receiveItems({ seq: 2 }, ['c'], decode)
+      inflow.receiveEnd({ seq: 3 }, decode)
+      inflow.receiveItems({ seq: 0 }, ['a', 'b'], decode)
+      inflow.receiveItems({ seq: 2 }, ['c'], decode)
+      inflow.receiveEnd({ seq: 3 }, decode)
       assert.deepEqual(await all, ['a', 'b', 'c'])
       assert.equal(sent.at(-1), 'CANCEL')
     })

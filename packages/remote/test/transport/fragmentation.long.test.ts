@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { Forwarder, mapChunks } from '../../../../test/helpers/forwarder.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { Cancelled, call, NAMESERVER, Nameserver, type NameserverApi, TooLarge } from '../../src/index.ts'
-import { type Frame, MOST_ATTACHMENTS, type Packet, pack, unpack } from '../../src/protocol/messages.ts'
+import { type Frame, MAX_ATTACHMENTS, type Packet, pack, unpack } from '../../src/protocol/messages.ts'
 import { FragmentReceiver } from '../../src/transport/fragment-receiver.ts'
 import { FragmentSender } from '../../src/transport/fragment-sender.ts'
 import { deferred, opened } from '../helpers/opened.ts'
@@ -49,21 +49,21 @@ describe('messages with many attachments', function () {
       daemon.address,
       'com.foo.store',
     )
-    assert.equal(await store.count(attachments(MOST_ATTACHMENTS)), MOST_ATTACHMENTS)
-    await assert.rejects(async () => store.count(attachments(MOST_ATTACHMENTS + 1)), TooLarge)
-    await assert.rejects(async () => store.make(MOST_ATTACHMENTS + 1), TooLarge)
+    assert.equal(await store.count(attachments(MAX_ATTACHMENTS)), MAX_ATTACHMENTS)
+    await assert.rejects(async () => store.count(attachments(MAX_ATTACHMENTS + 1)), TooLarge)
+    await assert.rejects(async () => store.make(MAX_ATTACHMENTS + 1), TooLarge)
   })
 
   it('do not have too many because items of a stream go together', async () => {
     const daemon = await start()
     const make = function* (): Generator<Uint8Array[]> {
-      for (let item = 0; item < 64; item++) yield attachments(MOST_ATTACHMENTS / 50)
+      for (let item = 0; item < 64; item++) yield attachments(MAX_ATTACHMENTS / 50)
     }
     daemon.provide('com.foo.store', { make })
     const store = context().connect<{ make(): Generator<Uint8Array[]> }>(daemon.address, 'com.foo.store')
     let count = 0
     for await (const item of store.make()) count += item.length
-    assert.equal(count, (64 * MOST_ATTACHMENTS) / 50)
+    assert.equal(count, (64 * MAX_ATTACHMENTS) / 50)
   })
 })
 
@@ -106,7 +106,7 @@ describe('large frames', function () {
       const outgoing = new FragmentSender((frames) => messages.push(frames) > 0)
       outgoing.send(pack('CALL', header, attachments))
       outgoing.send(pack('PING', { last: true }))
-      while (messages.at(-1)?.[1] !== 'PING') outgoing.taken()
+      while (messages.at(-1)?.[1] !== 'PING') outgoing.confirmPart()
       messages.pop()
       assert(
         messages.every((each) => each.every((frame) => Buffer.byteLength(frame as string) <= 2 * MEGABYTE)),
@@ -127,7 +127,7 @@ describe('large frames', function () {
     for (const each of others) outgoing.send(each)
     const first = sent
     sent = []
-    for (let part = 0; part < 100; part++) outgoing.taken()
+    for (let part = 0; part < 100; part++) outgoing.confirmPart()
     assert(String(sent[0]?.[2]).includes('"parts"'), 'the large one comes to its end first')
     return [first, sent.slice(1)]
   }
@@ -173,7 +173,7 @@ describe('large frames', function () {
     const picture = Buffer.alloc(3 * MEGABYTE, 1)
     outgoing.send(pack('OK', { id: 1, code: 0 }, [picture]))
     picture.fill(2)
-    for (let part = 0; part < 100; part++) outgoing.taken()
+    for (let part = 0; part < 100; part++) outgoing.confirmPart()
     assert(received(messages)?.attachments[0]?.equals(Buffer.alloc(3 * MEGABYTE, 1)))
   })
 
@@ -201,7 +201,7 @@ describe('large frames', function () {
       const outgoing = new FragmentSender((frames) => messages.push(frames) > 0)
       outgoing.send(message)
       outgoing.send(pack('CANCEL', givenUp))
-      for (let part = 0; part < 100; part++) outgoing.taken()
+      for (let part = 0; part < 100; part++) outgoing.confirmPart()
       assert.equal(received(messages)?.attachments[0]?.length, 3 * MEGABYTE)
     }
   })

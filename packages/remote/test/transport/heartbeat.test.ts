@@ -4,8 +4,12 @@ import { Dealer, Router } from 'czmq'
 import { portOf } from '../../../../test/helpers/port.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { DEALER, encodeParts } from '../../../../test/helpers/zmtp.ts'
-import { pack, splitAddress, unpack, VERSION } from '../../src/protocol/messages.ts'
-import { heartbeatOf, heartbeatOptions, requestedInterval } from '../../src/transport/heartbeat.ts'
+import { PROTOCOL_VERSION, pack, splitAddress, unpack } from '../../src/protocol/messages.ts'
+import {
+  parseRequestedInterval,
+  resolveHeartbeat,
+  toHeartbeatOptions,
+} from '../../src/transport/heartbeat.ts'
 import { opened } from '../helpers/opened.ts'
 import { TRANSPORTS } from '../helpers/transports.ts'
 
@@ -18,7 +22,7 @@ describe('the heartbeat of a socket', () => {
     ['without limit if there is no timeout', { interval: 1000, timeout: 0 }, 0],
   ] as const) {
     it(`gives peers a time to live that is ${what}`, () => {
-      using socket = new Dealer(heartbeatOptions(heartbeat))
+      using socket = new Dealer(toHeartbeatOptions(heartbeat))
       assert.equal(socket.heartbeatTimeToLive, timeToLive)
       assert.deepEqual(
         [socket.heartbeatInterval, socket.heartbeatTimeout],
@@ -38,7 +42,7 @@ describe('the option heartbeat', () => {
     [{ interval: Number.POSITIVE_INFINITY }, { interval: 0, timeout: 3000 }],
   ] as const)
     it(`is completed by the defaults: ${Object.entries(given)}`, async () => {
-      assert.deepEqual(heartbeatOf(given), complete)
+      assert.deepEqual(resolveHeartbeat(given), complete)
       const service = await daemon({ heartbeat: given })
       service.provide('test.one', { get: () => 1 })
       const proxy = context({ heartbeat: given }).connect<{ get(): number }>(service.address, 'test.one')
@@ -57,7 +61,7 @@ describe("a client's request for rare heartbeats", () => {
   const { also, daemon } = opened()
 
   it('is limited, and ignored unless it is a positive number', () => {
-    const asked = [5000, 0.5, 1e9, -1, '5000', null, undefined].map(requestedInterval)
+    const asked = [5000, 0.5, 1e9, -1, '5000', null, undefined].map(parseRequestedInterval)
     assert.deepEqual(asked, [5000, 1, 10_000, 0, 0, 0, 0])
   })
 
@@ -76,7 +80,7 @@ describe("a client's request for rare heartbeats", () => {
 
   /** A client that has sent HELLO and replies to nothing, with all the bytes that it has received. */
   async function client(address: string, header: object): Promise<{ bytes: Buffer }> {
-    const hello = pack('HELLO', { version: VERSION, ...header })
+    const hello = pack('HELLO', { version: PROTOCOL_VERSION, ...header })
     const socket = connect(portOf(address), '127.0.0.1')
     also({ close: () => socket.destroy() })
     const peer = { bytes: Buffer.alloc(0) }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { Dealer } from 'czmq'
-import { HEARTBEAT } from '../../src/transport/heartbeat.ts'
+import { DEFAULT_HEARTBEAT } from '../../src/transport/heartbeat.ts'
 import { LibzmqServerSocket } from '../../src/transport/libzmq/server.ts'
 import { opened } from '../helpers/opened.ts'
 
@@ -13,7 +13,7 @@ describe("a daemon's socket of libzmq", () => {
       await LibzmqServerSocket.listen({
         addresses: ['tcp://127.0.0.1:*'],
         legacyAddress: undefined,
-        heartbeat: HEARTBEAT,
+        heartbeat: DEFAULT_HEARTBEAT,
         maxMessageSize: -1,
         context: undefined,
       }),

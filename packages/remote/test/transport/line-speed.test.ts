@@ -22,7 +22,7 @@ describe('frames of less than 1 MiB', () => {
       ['PART', 'CALL', 'CALL'],
     )
     assert.equal(largest(), 16_384)
-    while (!sender.isIdle) sender.taken()
+    while (!sender.isIdle) sender.confirmPart()
     sender.send(photo)
     assert.ok(largest() > 100_000)
     sender.reset()

@@ -12,7 +12,7 @@ import {
   ServiceNotFound,
   uriOf,
 } from '../../src/index.ts'
-import { parseUri, uriAt, uriOfName } from '../../src/transport/uri.ts'
+import { formatAddressUri, formatNameUri, parseUri } from '../../src/transport/uri.ts'
 import { opened } from '../helpers/opened.ts'
 
 interface Who {
@@ -147,13 +147,13 @@ describe('URIs', () => {
   it('mean what they were made of, whatever names and keys are', () => {
     for (let each = 0; each < 100; each++) {
       const { publicKey } = Certificate.generate()
-      assert.deepEqual(parseUri(uriAt('com.a', 'tcp://[::1]:1', publicKey)), {
+      assert.deepEqual(parseUri(formatAddressUri('com.a', 'tcp://[::1]:1', publicKey)), {
         interface: 'com.a',
         address: `tcp://[::1]:1#${publicKey}`,
       })
       const nameservers = [`tcp://10.0.0.1:2012#${publicKey}`, `lan#${publicKey}`, 'ipc:///run/names']
       const tags = ['50%', 'a@b', 'c,d']
-      assert.deepEqual(parseUri(uriOfName('com.a', { tags }, nameservers)), {
+      assert.deepEqual(parseUri(formatNameUri('com.a', { tags }, nameservers)), {
         interface: 'com.a',
         name: undefined,
         tags,

@@ -1,4 +1,4 @@
-import { LONGEST_TIMER } from '../../common/timer.ts'
+import { MAX_TIMER_MS } from '../../common/timer.ts'
 import { StoreError } from './store-error.ts'
 
 /** What etcd says of itself in each answer. */
@@ -58,7 +58,7 @@ export class EtcdClient {
   constructor(endpoints: readonly string[], timeout: number) {
     if (endpoints.length === 0) throw new StoreError('etcd needs an endpoint', 'EINVAL')
     this.endpoints = endpoints.map((each) => each.replace(/\/$/, ''))
-    this.#timeout = Math.min(timeout, LONGEST_TIMER)
+    this.#timeout = Math.min(timeout, MAX_TIMER_MS)
   }
 
   /**

@@ -2,7 +2,7 @@ import { constants } from 'node:fs'
 import { type FileHandle, open, rename, rm } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { crc32 } from 'node:zlib'
-import { LONGEST_TIMER } from '../../common/timer.ts'
+import { MAX_TIMER_MS } from '../../common/timer.ts'
 import { StoreError } from './store-error.ts'
 
 const HEADER = 'czmq-names 1\n'
@@ -58,7 +58,7 @@ export class JournalFile {
     if (typeof sync === 'number')
       this.#timer = setInterval(
         () => void this.#handle.datasync().catch(() => undefined),
-        Math.min(sync, LONGEST_TIMER),
+        Math.min(sync, MAX_TIMER_MS),
       ).unref()
   }
 

@@ -1,7 +1,7 @@
 import { realpath } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { checkFactory, FROM_FACTORY } from '../../common/factory.ts'
-import { checkKnownOptions, either, NUMBER, type OptionNames, oneOf, TIME } from '../../common/options.ts'
+import { checkKnownOptions, either, NUMBER, type OptionSchema, oneOf, TIME } from '../../common/options.ts'
 import type { NameChange, NameRecord } from '../../services/nameserver-api.ts'
 import { JournalFile, lineOf, type SyncPolicy } from './journal-file.ts'
 import { FileLock } from './lock.ts'
@@ -22,7 +22,7 @@ export interface JournalOptions {
 
 type Line = { put: NameRecord } | { gone: string }
 
-const OPTIONS: OptionNames<JournalOptions> = { slack: NUMBER, sync: either(oneOf('always', 'never'), TIME) }
+const OPTIONS: OptionSchema<JournalOptions> = { slack: NUMBER, sync: either(oneOf('always', 'never'), TIME) }
 const SLACK = 1000
 
 /**

@@ -1,4 +1,4 @@
-import { LONGEST_TIMER } from '../../common/timer.ts'
+import { MAX_TIMER_MS } from '../../common/timer.ts'
 import type { NameChange, NameRecord } from '../../services/nameserver-api.ts'
 import { isSameVersion } from '../record-versions.ts'
 
@@ -67,7 +67,7 @@ export class Records {
   #schedule(at: number): void {
     clearTimeout(this.#timer)
     this.#next = at
-    const delay = Math.min(Math.max(1, at - Date.now()), LONGEST_TIMER)
+    const delay = Math.min(Math.max(1, at - Date.now()), MAX_TIMER_MS)
     this.#timer = setTimeout(() => this.#expire(), delay).unref()
   }
 

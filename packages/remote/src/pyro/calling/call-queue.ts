@@ -1,8 +1,8 @@
-import { abortedBy, onAbort } from '../../common/abort-signals.ts'
+import { createAbortError, onAbort } from '../../common/abort-signals.ts'
 import { ServiceNotAvailable, SessionExpired, Timeout } from '../../common/errors.ts'
-import { after } from '../../common/timer.ts'
+import { setLongTimeout } from '../../common/timer.ts'
 import type { Members } from '../../interface/members.ts'
-import { asCalled, copyOf } from '../../protocol/error-codec.ts'
+import { copyError, rejectWithCallerStack } from '../../protocol/error-codec.ts'
 import { Reply } from '../../session/reply.ts'
 import type { Connection } from './connection.ts'
 
@@ -71,8 +71,8 @@ export class CallQueue {
     return new Reply((resolve) => {
       const { timeout = NEVER, signal } = task
       if (this.#isClosed) throw closed()
-      if (signal?.aborted) throw abortedBy(signal.reason)
-      const unlisten = signal && onAbort(signal, () => this.#stop(entry, abortedBy(signal.reason)))
+      if (signal?.aborted) throw createAbortError(signal.reason)
+      const unlisten = signal && onAbort(signal, () => this.#stop(entry, createAbortError(signal.reason)))
       const entry: Entry = { task, resolve, unlisten, deadline: performance.now() + timeout }
       this.#entries.add(entry)
       this.#schedule(entry.deadline)
@@ -114,7 +114,7 @@ export class CallQueue {
     const { connect, connectTimeout } = this.#options
     const attempt = new AbortController()
     this.#attempt = attempt
-    const timer = after(connectTimeout, () => attempt.abort(this.#late(connectTimeout)))
+    const timer = setLongTimeout(connectTimeout, () => attempt.abort(this.#late(connectTimeout)))
     try {
       this.#connection = await connect(attempt.signal)
       return this.#connection
@@ -122,7 +122,7 @@ export class CallQueue {
       const error: unknown = attempt.signal.aborted ? attempt.signal.reason : cause
       // Each of the calls that wait would take as long to fail
       if (this.#running && this.#entries.has(this.#running) && error instanceof ServiceNotAvailable)
-        for (const each of this.#entries) this.#fail(each, copyOf(error))
+        for (const each of this.#entries) this.#fail(each, copyError(error))
       throw error
     } finally {
       clearTimeout(timer)
@@ -136,7 +136,7 @@ export class CallQueue {
     clearTimeout(this.#timer)
     this.#due = due
     const time = Math.min(LONGEST_WAIT, Math.ceil(due - performance.now()))
-    this.#timer = after(Math.max(1, time), () => this.#expire()).unref()
+    this.#timer = setLongTimeout(Math.max(1, time), () => this.#expire()).unref()
   }
 
   #expire(): void {
@@ -159,7 +159,7 @@ export class CallQueue {
   }
 
   #fail(entry: Entry, error: unknown): void {
-    if (this.#entries.has(entry)) this.#settle(entry, asCalled(error))
+    if (this.#entries.has(entry)) this.#settle(entry, rejectWithCallerStack(error))
   }
 
   /** Pyro cannot cancel, so a call that runs ends the connection. */
@@ -193,7 +193,7 @@ export class CallQueue {
     const running = this.#running
     const skip = (): void =>
       void (running && running === this.#running && !mayBeOneway(running) && this.#connection?.close())
-    const timers = [after(FLUSH / 2, skip), after(FLUSH, end)]
+    const timers = [setLongTimeout(FLUSH / 2, skip), setLongTimeout(FLUSH, end)]
     await this.#drained
     for (const each of [...timers, this.#timer]) clearTimeout(each)
     end()

@@ -1,4 +1,4 @@
-import { callOf } from '../../client/link-route.ts'
+import { createLinkCall } from '../../client/link-route.ts'
 import { ConnectionLost, RemoteError } from '../../common/errors.ts'
 import { currentOrNone } from '../../interface/call-context.ts'
 import { describeMembers, type Introspection } from '../../interface/introspection.ts'
@@ -6,8 +6,8 @@ import { type Arguments, findMember } from '../../interface/invoke.ts'
 import type { Members } from '../../interface/members.ts'
 import { warnOfLostCast } from '../../protocol/delivery-warning.ts'
 import { errorToJson } from '../../protocol/error-codec.ts'
-import { boundIfAny } from '../../session/references/forwarding.ts'
-import type { BatchOptions, Callee, CallOptions, Route, Sent } from '../../session/route.ts'
+import { findBinding } from '../../session/references/forwarding.ts'
+import type { BatchOptions, Callee, CallOptions, Route, RoutedCall } from '../../session/route.ts'
 import { failureOf, WRAPPER } from '../errors.ts'
 import { FLAG, type Message } from '../message.ts'
 import { CALL, proxyObject } from '../metadata.ts'
@@ -41,7 +41,7 @@ type Outcome = { value: unknown } | { failure: object }
 
 /** The proxy for Python if a value is one of our proxies of a Pyro object. */
 export function asPyroProxy(value: object): Dict | undefined {
-  const route = boundIfAny(value)?.route
+  const route = findBinding(value)?.route
   return route instanceof PyroRoute ? proxyObject(route.uri, route.queue.members) : undefined
 }
 
@@ -64,7 +64,7 @@ export class PyroRoute implements Route {
     return { interface: uri.object, address: uri.protocol === 'PYRO' ? endpointOf(uri.location) : undefined }
   }
 
-  call(method: string, args: Arguments, options: CallOptions): Sent {
+  call(method: string, args: Arguments, options: CallOptions): RoutedCall {
     try {
       return { result: this.#call(method, args, options), pipe: null }
     } catch (error) {
@@ -105,7 +105,7 @@ export class PyroRoute implements Route {
 
   /** Adds a task with the timeout and signal of the options, and of the call in which it is made. */
   #add(options: CallOptions, run: Task['run'], isOneway?: Task['isOneway']): Promise<unknown> {
-    const { timeout, signal } = callOf({ object: 0 }, '', [], options)
+    const { timeout, signal } = createLinkCall({ object: 0 }, '', [], options)
     return this.queue.add({ run, isOneway, timeout, signal })
   }
 

@@ -1,7 +1,7 @@
 import { AccessDenied, BadRequest, Busy, Gone, MethodNotFound } from '../../common/errors.ts'
 import type { BatchOptions } from '../../session/route.ts'
 import type { AnyIterator } from '../../session/streams/outflow.ts'
-import { iteratorOf } from '../../session/streams/stream-sources.ts'
+import { getStreamIterator } from '../../session/streams/stream-sources.ts'
 import { exception, exceptionOf, isUndelivered, WRAPPER } from '../errors.ts'
 import { DAEMON, dataOf, FLAG, type Header, type Message, pack, TYPE } from '../message.ts'
 import { metadataOf } from '../metadata.ts'
@@ -93,7 +93,7 @@ export class Dispatcher {
     try {
       const run = (): unknown => this.#run(this.#read(message, serializer), reply, options)
       const result = await (access.around ? access.around(run, options) : run())
-      const iterator = typeof result === 'object' && result !== null ? iteratorOf(result) : null
+      const iterator = typeof result === 'object' && result !== null ? getStreamIterator(result) : null
       if (iterator && oneway) close(iterator)
       if (oneway) return null
       const value = iterator ? this.#openStream(iterator, reply) : converter.convert(result)

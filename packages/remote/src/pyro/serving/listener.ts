@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net'
 import { createServer as createTlsServer, type TlsOptions } from 'node:tls'
 import { Busy } from '../../common/errors.ts'
-import { after } from '../../common/timer.ts'
+import { setLongTimeout } from '../../common/timer.ts'
 import { outsideCalls } from '../../interface/call-context.ts'
 import { isRemote } from '../calling/dial.ts'
 import { NO_WORKERS } from '../errors.ts'
@@ -137,7 +137,7 @@ export class Listener {
     const peers = [...this.#anonymous, ...this.#admitted]
     for (const each of peers) each.drain()
     await new Promise<void>((resolve) => {
-      const timer = after(grace, resolve)
+      const timer = setLongTimeout(grace, resolve)
       void Promise.all(peers.map((each) => each.finished)).then(() => resolve(clearTimeout(timer)))
     })
     for (const each of [...peers, ...this.#sockets]) each.destroy()

@@ -2,7 +2,7 @@ import type { Context } from '../../client/context.ts'
 import { AccessDenied, ServiceNotFound } from '../../common/errors.ts'
 import { LinearRegExp } from '../../common/linear-regexp.ts'
 import type { Exposure } from '../../gateway/exposure.ts'
-import { callable } from '../../interface/members.ts'
+import { createMethodMember } from '../../interface/members.ts'
 import { METRICS } from '../../services/metrics.ts'
 import { NAMESERVER } from '../message.ts'
 import { type TcpLocation, uriAt } from '../uri.ts'
@@ -35,7 +35,7 @@ const METHODS = {
 }
 
 const MEMBERS = new Map(
-  Object.entries(METHODS).map(([name, args]) => [name, callable(name, () => null, { args })]),
+  Object.entries(METHODS).map(([name, args]) => [name, createMethodMember(name, () => null, { args })]),
 )
 
 /** The object `Pyro.NameServer`: a read-only view of the interfaces that a gateway shows. */

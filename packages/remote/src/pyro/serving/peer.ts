@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net'
 import { AccessDenied, BadRequest } from '../../common/errors.ts'
-import { textOf } from '../../protocol/error-codec.ts'
+import { safeToString } from '../../protocol/error-codec.ts'
 import {
   dataOf,
   FLAG,
@@ -163,7 +163,7 @@ export class Peer {
       const meta = target instanceof Error ? null : dict(metadataOf(target.members))
       return reply(TYPE.ACCEPTED, dict({ handshake: HELLO, meta }))
     } catch (error) {
-      const reason = textOf(error instanceof Error ? error.message : error)
+      const reason = safeToString(error instanceof Error ? error.message : error)
       this.#options.refused?.(reason)
       this.#refuse(reply(TYPE.REFUSED, reason))
       return null

@@ -5,9 +5,9 @@ import { BadRequest, Busy, MethodNotFound } from '../../common/errors.ts'
 import { membersOf } from '../../interface/expose.ts'
 import type { Introspection } from '../../interface/introspection.ts'
 import { type Arguments, invokeMember } from '../../interface/invoke.ts'
-import { callable, type Member, type Members } from '../../interface/members.ts'
+import { createMethodMember, type Member, type Members } from '../../interface/members.ts'
 import { thrownFromJson } from '../../protocol/error-codec.ts'
-import { type Bound, boundIfAny } from '../../session/references/forwarding.ts'
+import { findBinding, type ProxyBinding } from '../../session/references/forwarding.ts'
 import type { BatchOptions } from '../../session/route.ts'
 import { sendBatch, sendCall } from '../../session/traced-calls.ts'
 import { CALL, FUNCTION_MEMBERS, membersOfIntrospection } from '../metadata.ts'
@@ -41,7 +41,7 @@ export function localTarget(name: string, object: object, members: Members): Tar
 
 /** The target for a proxy of an interface, or of an object by reference. */
 export function proxyTarget(proxy: object, about: Introspection, name: string): Target {
-  const { route, options: own } = boundIfAny(proxy) as Bound
+  const { route, options: own } = findBinding(proxy) as ProxyBinding
   const batch = (calls: readonly TargetCall[], options: BatchOptions): Promise<unknown> => {
     const send = (): Promise<unknown> =>
       sendBatch(
@@ -89,14 +89,18 @@ async function untilAccepted(send: () => Promise<unknown>): Promise<unknown> {
 
 /** The target for anything that is sent by reference. A function becomes an object with the method `call`. */
 export async function referenceTarget(value: object): Promise<Target> {
-  const bound = boundIfAny(value)
+  const bound = findBinding(value)
   if (typeof value !== 'function') {
     if (!bound) return localTarget('the object', value, membersOf(value) ?? new Map())
     return proxyTarget(value, await introspect(value).catch(explainOld), 'the object')
   }
   const name = 'the function'
   if (!bound)
-    return localTarget(name, { [CALL]: value }, new Map([[CALL, callable(CALL, value as () => void, {})]]))
+    return localTarget(
+      name,
+      { [CALL]: value },
+      new Map([[CALL, createMethodMember(CALL, value as () => void, {})]]),
+    )
   return {
     name,
     members: FUNCTION_MEMBERS,

@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer'
 import { BadRequest, TooLarge } from '../../common/errors.ts'
-import { mayBeIndex, sparseObject } from '../../common/sparse-object.ts'
-import { codecNamed, DEEPEST, isForbidden } from '../../protocol/type-codecs.ts'
+import { createSparseObject, mayBeIndex } from '../../common/sparse-object.ts'
+import { codecForName, isForbidden, MAX_VALUE_DEPTH } from '../../protocol/type-codecs.ts'
 import { locationText } from '../uri.ts'
 import { MOST_DIGITS } from './python.ts'
 
@@ -64,7 +64,8 @@ export class Builder {
 
   /** Counts a value that becomes an object, inside `depth` others. */
   enter(depth: number): void {
-    if (depth >= DEEPEST + ENVELOPE) throw new BadRequest(`A value has more than ${DEEPEST} levels`)
+    if (depth >= MAX_VALUE_DEPTH + ENVELOPE)
+      throw new BadRequest(`A value has more than ${MAX_VALUE_DEPTH} levels`)
     this.count(CONTAINER - 1)
   }
 
@@ -95,7 +96,7 @@ export class Builder {
   dict(keys: readonly unknown[], values: readonly unknown[]): unknown {
     const isSparse = keys.some(mayBeIndex)
     if (isSparse) this.count(LARGE_CONTAINER - CONTAINER)
-    const fields: Record<string, unknown> = isSparse ? sparseObject() : {}
+    const fields: Record<string, unknown> = isSparse ? createSparseObject() : {}
     for (let index = 0; index < keys.length; index++) {
       const key = keys[index]
       if (typeof key !== 'string' || isForbidden(key, values[index])) return this.#map(keys, values)
@@ -128,7 +129,7 @@ export class Builder {
     if (name === 'Pyro5.core.URI') return uriOf(fields.state)
     if (name === 'Pyro5.client.Proxy') return this.#proxy(fields.state)
     if (name === 'collections.OrderedDict' && Array.isArray(fields.items)) return this.#ordered(fields.items)
-    const codec = fields.__exception__ === true ? undefined : codecNamed(name)
+    const codec = fields.__exception__ === true ? undefined : codecForName(name)
     if (!codec) return fields
     delete fields.__class__
     return codec.decode(fields)

@@ -1,6 +1,6 @@
 import { types } from 'node:util'
 import { isBytes, isUrl } from '../../common/realms.ts'
-import { codecFor, DEEPEST } from '../../protocol/type-codecs.ts'
+import { codecFor, MAX_VALUE_DEPTH } from '../../protocol/type-codecs.ts'
 import { isReference } from '../../session/references/by-reference.ts'
 import { isStream } from '../../session/streams/stream-sources.ts'
 import {
@@ -58,8 +58,10 @@ export class Converter {
 
   #object(value: object, depth: number): Python {
     if (value instanceof Float) return value
-    if (depth > DEEPEST)
-      throw new TypeError(`A value that is circular, or has more than ${DEEPEST} levels, cannot be sent`)
+    if (depth > MAX_VALUE_DEPTH)
+      throw new TypeError(
+        `A value that is circular, or has more than ${MAX_VALUE_DEPTH} levels, cannot be sent`,
+      )
     if (Array.isArray(value)) return this.#list(value, depth)
     if (value instanceof Tuple) return new Tuple(this.#list(value.value, depth))
     if (value instanceof Converted) return value.value

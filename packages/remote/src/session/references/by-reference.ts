@@ -3,51 +3,51 @@
 
 import { membersOf } from '../../interface/expose.ts'
 import { Encoder } from '../../protocol/encoder.ts'
-import { DEEPEST, type References } from '../../protocol/type-codecs.ts'
+import { MAX_VALUE_DEPTH, type References } from '../../protocol/type-codecs.ts'
 import { isStream } from '../streams/stream-sources.ts'
 
 /** The table and id of the reference that a stub stands for. */
-interface Origin {
+interface StubOrigin {
   /** Null for a proxy of an interface. */
   table: References | null
   id: number
 }
 
-export const origins = new WeakMap<object, Origin>()
+export const stubOrigins = new WeakMap<object, StubOrigin>()
 
 /** Yields the references in an encoded value. */
-export function* referencesIn(json: unknown, depth: number = 0): Generator<Record<string, unknown>> {
-  if (typeof json !== 'object' || json === null || depth > DEEPEST) return
+export function* findReferences(json: unknown, depth: number = 0): Generator<Record<string, unknown>> {
+  if (typeof json !== 'object' || json === null || depth > MAX_VALUE_DEPTH) return
   const { $: tag, v } = json as { $?: unknown; v?: unknown }
   if (tag === 'ref') yield (v ?? {}) as Record<string, unknown>
   // The tag "object" wraps an object that has its own key "$"
   else
     for (const each of Object.values(tag === 'object' ? (v ?? {}) : json))
-      yield* referencesIn(each, depth + 1)
+      yield* findReferences(each, depth + 1)
 }
 
 /** Whether a value itself is sent by reference. */
 export function isReference(value: object): boolean {
-  return typeof value === 'function' || origins.has(value) || isStream(value) || membersOf(value) !== null
+  return typeof value === 'function' || stubOrigins.has(value) || isStream(value) || membersOf(value) !== null
 }
 
 /** Whether any part of a value is sent by reference. */
-export function goesByReference(value: unknown): boolean {
+export function containsReference(value: unknown): boolean {
   let found = false
   const send = (each: object): object | undefined => {
     if (!isReference(each)) return undefined
     found = true
     return {}
   }
-  return isEncoded(value, send) && found
+  return canEncode(value, send) && found
 }
 
 /** Whether a value can be sent. */
-export function canTravel(value: unknown): boolean {
-  return isEncoded(value, (each) => (isReference(each) ? {} : undefined))
+export function isSendable(value: unknown): boolean {
+  return canEncode(value, (each) => (isReference(each) ? {} : undefined))
 }
 
-function isEncoded(value: unknown, send: References['send']): boolean {
+function canEncode(value: unknown, send: References['send']): boolean {
   try {
     new Encoder({ send, receive: () => undefined }).encode(value)
     return true
@@ -57,6 +57,6 @@ function isEncoded(value: unknown, send: References['send']): boolean {
 }
 
 /** Marks a proxy as standing for an interface, and not for a reference of one connection. */
-export function belongsElsewhere(proxy: object): void {
-  origins.set(proxy, { table: null, id: 0 })
+export function markInterfaceProxy(proxy: object): void {
+  stubOrigins.set(proxy, { table: null, id: 0 })
 }

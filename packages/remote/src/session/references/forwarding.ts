@@ -1,39 +1,45 @@
 import { currentOrNone } from '../../interface/call-context.ts'
 import type { Arguments } from '../../interface/invoke.ts'
 import { splitKey } from '../../transport/curve.ts'
-import { type NetworkScope, reaches } from '../../transport/network-scope.ts'
-import { addressesOf, isPyroUri } from '../../transport/uri.ts'
+import { canReach, type NetworkScope } from '../../transport/network-scope.ts'
+import { getUriAddresses, isPyroUri } from '../../transport/uri.ts'
 import type { CallOptions, Route } from '../route.ts'
 import { sendCall, sendIntrospect } from '../traced-calls.ts'
 
 /** Whether a value is a proxy, so that its calls are forwarded. */
-export function isElsewhere(value: object): boolean {
-  return boundIfAny(value) !== undefined
+export function isRemoteProxy(value: object): boolean {
+  return findBinding(value) !== undefined
 }
 
 /**
  * Forwards a call if its target is a proxy, and returns undefined otherwise. The forwarded call shares the
  * deadline of the incoming call, and annotations are passed in both directions.
  */
-export function passOn(
+export function forwardCall(
   target: object,
   method: string,
   args: Arguments,
   options: CallOptions = {},
 ): Promise<unknown> | undefined {
-  const way = boundIfAny(target)
-  if (!way) return undefined
-  const ahead = options.ahead ?? way.options.ahead
-  const all = { ...way.options, ...options, ...annotations(), ahead, timeout: Number.POSITIVE_INFINITY }
+  const binding = findBinding(target)
+  if (!binding) return undefined
+  const ahead = options.ahead ?? binding.options.ahead
+  const all = {
+    ...binding.options,
+    ...options,
+    ...forwardAnnotations(),
+    ahead,
+    timeout: Number.POSITIVE_INFINITY,
+  }
   // A Pyro object can have a method of this name
-  if (method === 'introspect') return sendIntrospect(way.route, all)
-  return sendCall(way.route, method, args, all).result
+  if (method === 'introspect') return sendIntrospect(binding.route, all)
+  return sendCall(binding.route, method, args, all).result
 }
 
 /**
  * Returns the options that forward the incoming call's annotations, and copy the reply's annotations back.
  */
-function annotations(): CallOptions {
+function forwardAnnotations(): CallOptions {
   const outer = currentOrNone()
   if (!outer) return {}
   const given = Object.keys(outer.annotations).length > 0 ? { annotations: outer.annotations } : {}
@@ -41,7 +47,7 @@ function annotations(): CallOptions {
 }
 
 /** The route and options of a proxy. */
-export interface Bound {
+export interface ProxyBinding {
   readonly route: Route
   readonly options: CallOptions
   /**
@@ -50,11 +56,11 @@ export interface Bound {
    */
   readonly origin?: object
 }
-export const bound = new WeakMap<object, Bound>()
+export const proxyBindings = new WeakMap<object, ProxyBinding>()
 
 /** Returns the route and options of a value, if it is a proxy. */
-export function boundIfAny(value: object): Bound | undefined {
-  return bound.get(value)
+export function findBinding(value: object): ProxyBinding | undefined {
+  return proxyBindings.get(value)
 }
 
 /** The wire format of a proxy of an interface. With it, the peer connects to the service itself. */
@@ -67,10 +73,10 @@ export interface Introduction {
  * Returns the introduction for a proxy, or null if the peer could not reach the service, so that its calls
  * must be forwarded.
  */
-export function introductionOf(proxy: object, where: NetworkScope): Introduction | null {
-  const { route, options } = boundIfAny(proxy) ?? {}
+export function createIntroduction(proxy: object, scope: NetworkScope): Introduction | null {
+  const { route, options } = findBinding(proxy) ?? {}
   const uri = route?.uri
   if (uri === undefined || isPyroUri(uri)) return null
-  if (!addressesOf(uri).every((each) => reaches(where, splitKey(each).endpoint))) return null
+  if (!getUriAddresses(uri).every((each) => canReach(scope, splitKey(each).endpoint))) return null
   return { proxy: uri, wants: options?.wants }
 }

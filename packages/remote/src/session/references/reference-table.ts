@@ -1,15 +1,15 @@
 import { randomInt } from 'node:crypto'
-import { captureScope, type Scope } from '../../common/async-scope.ts'
+import { type AsyncScope, captureScope } from '../../common/async-scope.ts'
 import { BadRequest, Gone } from '../../common/errors.ts'
-import { type CallContext, runAs } from '../../interface/call-context.ts'
+import { type CallContext, runInCall } from '../../interface/call-context.ts'
 import { membersOf } from '../../interface/expose.ts'
 import type { References } from '../../protocol/type-codecs.ts'
 import { Inflow } from '../streams/inflow.ts'
 import { type AnyIterator, Outflow, type OutflowEvents } from '../streams/outflow.ts'
 import type { StreamPort } from '../streams/stream-port.ts'
-import { iteratorOf } from '../streams/stream-sources.ts'
+import { getStreamIterator } from '../streams/stream-sources.ts'
 import { Upload } from '../streams/upload.ts'
-import { origins, referencesIn } from './by-reference.ts'
+import { findReferences, stubOrigins } from './by-reference.ts'
 import { SentReferences } from './sent-references.ts'
 
 /** The parts of a link that a {@link ReferenceTable} uses. */
@@ -19,35 +19,35 @@ export interface ReferencePort extends StreamPort {
   /** Informs the peer that a reference is no longer used. */
   drop(id: number, count: number): void
   /** Creates the local function or object for the peer's reference `id`. */
-  stub(id: number, kind: 'function' | 'object'): object
+  createStub(id: number, kind: 'function' | 'object'): object
   /**
    * Returns the introduction for a proxy of another connection, or null if the peer could not connect to that
    * service itself.
    */
   introduce(proxy: object): object | null
   /** Returns the proxy for an introduction from the peer. */
-  introduced(introduction: Readonly<Record<string, unknown>>): object
+  resolveIntroduction(introduction: Readonly<Record<string, unknown>>): object
   /**
    * Creates the call context for a stream. Its signal is aborted when the stream ends, and it has no
    * deadline.
    */
-  streamContext(): CallContext
+  createStreamContext(): CallContext
 }
 
-interface Exported {
+interface ExportEntry {
   value: object
   count: number
   /** The async context of the code that last sent the value. */
-  scope: Scope
+  scope: AsyncScope
 }
 
 /** The references in one reply that are still in use, and the callback for when all have been released. */
-interface Loan {
+interface ReplyReferences {
   readonly ids: Set<number>
-  readonly returned: () => void
+  readonly onReleased: () => void
 }
 
-interface Imported {
+interface ImportEntry {
   stub: WeakRef<object>
   count: number
 }
@@ -56,10 +56,10 @@ interface Imported {
  * The async context of each result that has not been sent yet. It is kept per result, because the reply to a
  * batch contains the results of many calls.
  */
-const resultScopes = new WeakMap<object, Scope>()
+const resultScopes = new WeakMap<object, AsyncScope>()
 
 /** Makes a result keep this async context if it is sent by reference. */
-export function keepScope(result: unknown, scope: Scope | undefined): void {
+export function keepScope(result: unknown, scope: AsyncScope | undefined): void {
   if (scope && Object(result) === result) resultScopes.set(result as object, scope)
 }
 
@@ -69,22 +69,22 @@ export class ReferenceTable implements References {
   readonly inflows: Map<number, Inflow> = new Map()
   readonly pythonTypes = { here: false, peer: false }
   readonly #port: ReferencePort
-  readonly #exported = new Map<number, Exported>()
+  readonly #exported = new Map<number, ExportEntry>()
   readonly #ids = new Map<object, number>()
-  readonly #imported = new Map<number, Imported>()
-  readonly #collected = new FinalizationRegistry<number>((id) => this.#forgetCollected(id))
+  readonly #imported = new Map<number, ImportEntry>()
+  readonly #stubFinalizer = new FinalizationRegistry<number>((id) => this.#forgetCollected(id))
   /** Cancels streams that were garbage-collected without being read, so that the peer can free them. */
-  readonly #unread = new FinalizationRegistry<number>((id) => {
-    if (!this.#ended) this.#port.emit('CANCEL', { stream: id })
+  readonly #unreadStreamFinalizer = new FinalizationRegistry<number>((id) => {
+    if (!this.#hasEnded) this.#port.emit('CANCEL', { stream: id })
   })
-  readonly #loans = new Map<number, Loan[]>()
+  readonly #repliesById = new Map<number, ReplyReferences[]>()
   readonly #waiting: (() => void)[] = []
   /** The ids that the current reply exports, while it is being encoded. */
-  #lent: number[] | null = null
+  #replyIds: number[] | null = null
   #isCollecting = false
   #sent: SentReferences | undefined
   #lastId: number | undefined
-  #ended = false
+  #hasEnded = false
 
   constructor(port: ReferencePort) {
     this.#port = port
@@ -102,69 +102,69 @@ export class ReferenceTable implements References {
   }
 
   /** Resolves when the peer has read or cancelled all streams. */
-  async read(): Promise<void> {
+  async waitForStreams(): Promise<void> {
     if (this.outflows.size > 0) await new Promise<void>((resolve) => this.#waiting.push(resolve))
   }
 
-  /** Makes {@link read} resolve now, for example because the peer has disconnected. */
+  /** Makes {@link waitForStreams} resolve now, for example because the peer has disconnected. */
   stopWaiting(): void {
     for (const resolve of this.#waiting.splice(0)) resolve()
   }
 
   /**
-   * Runs `make` to encode a reply, and calls `returned` once the peer has released all references in it. If
+   * Runs `make` to encode a reply, and calls `onReleased` once the peer has released all references in it. If
    * `make` throws, its references are released immediately.
    */
-  lend<Made>(make: () => Made, returned: () => void): Made {
-    const lent: number[] = []
-    this.#lent = lent
+  trackReply<Result>(make: () => Result, onReleased: () => void): Result {
+    const replyIds: number[] = []
+    this.#replyIds = replyIds
     try {
-      const made = make()
-      this.#lent = null
-      if (lent.length === 0) returned()
-      else this.#remember({ ids: new Set(lent), returned })
-      return made
+      const created = make()
+      this.#replyIds = null
+      if (replyIds.length === 0) onReleased()
+      else this.#remember({ ids: new Set(replyIds), onReleased })
+      return created
     } catch (error) {
-      this.#lent = null
-      this.#takeBack(lent)
-      returned()
+      this.#replyIds = null
+      this.#revoke(replyIds)
+      onReleased()
       throw error
     }
   }
 
-  #remember(loan: Loan): void {
-    if (this.#ended) loan.returned()
-    else for (const id of loan.ids) this.#loans.set(id, [...(this.#loans.get(id) ?? []), loan])
+  #remember(reply: ReplyReferences): void {
+    if (this.#hasEnded) reply.onReleased()
+    else for (const id of reply.ids) this.#repliesById.set(id, [...(this.#repliesById.get(id) ?? []), reply])
   }
 
-  #takeBack(lent: readonly number[]): void {
-    for (const id of lent) this.outflows.get(id)?.cancel()
-    this.dropped(lent.map((id) => [id, 1]))
+  #revoke(replyIds: readonly number[]): void {
+    for (const id of replyIds) this.outflows.get(id)?.cancel()
+    this.handleDrop(replyIds.map((id) => [id, 1]))
   }
 
-  #returned(id: number): void {
-    const loans = this.#loans.get(id)
-    if (!loans) return
-    this.#loans.delete(id)
-    for (const { ids, returned } of loans) if (ids.delete(id) && ids.size === 0) returned()
+  #notifyReleased(id: number): void {
+    const replies = this.#repliesById.get(id)
+    if (!replies) return
+    this.#repliesById.delete(id)
+    for (const { ids, onReleased } of replies) if (ids.delete(id) && ids.size === 0) onReleased()
   }
 
   send(value: object): unknown {
-    const scope = this.#lent ? resultScopes.get(value) : undefined
-    if (!scope) return this.#reference(value)
+    const scope = this.#replyIds ? resultScopes.get(value) : undefined
+    if (!scope) return this.#toReference(value)
     resultScopes.delete(value)
-    return scope.runInAsyncScope(() => this.#reference(value))
+    return scope.runInAsyncScope(() => this.#toReference(value))
   }
 
-  #reference(value: object): unknown {
-    const origin = origins.get(value)
+  #toReference(value: object): unknown {
+    const origin = stubOrigins.get(value)
     if (origin?.table === this) return { yours: origin.id }
     if (typeof value === 'function') return { function: this.export(value) }
     // If the peer cannot reach the proxy's service itself, export the proxy and forward its calls
     if (origin)
       return (origin.table === null && this.#port.introduce(value)) || { object: this.export(value) }
-    const iterator = this.#isCollecting ? Upload.of(value) : iteratorOf(value)
-    if (iterator) return { stream: this.#stream(iterator) }
+    const iterator = this.#isCollecting ? Upload.of(value) : getStreamIterator(value)
+    if (iterator) return { stream: this.#exportStream(iterator) }
     return membersOf(value) ? { object: this.export(value) } : undefined
   }
 
@@ -173,7 +173,7 @@ export class ReferenceTable implements References {
     const known = this.#ids.get(value)
     const entry = known === undefined ? undefined : this.#exported.get(known)
     if (known !== undefined && entry) {
-      this.#lent?.push(known)
+      this.#replyIds?.push(known)
       entry.count++
       entry.scope = this.#noteSent(known)
       return known
@@ -181,11 +181,11 @@ export class ReferenceTable implements References {
     const id = this.#newId()
     this.#ids.set(value, id)
     this.#exported.set(id, { value, count: 1, scope: this.#noteSent(id) })
-    this.#lent?.push(id)
+    this.#replyIds?.push(id)
     return id
   }
 
-  #noteSent(id: number): Scope {
+  #noteSent(id: number): AsyncScope {
     if (!this.#isCollecting) return captureScope()
     this.#sent ??= new SentReferences()
     this.#sent.add(id)
@@ -205,63 +205,63 @@ export class ReferenceTable implements References {
     return sent
   }
 
-  #stream(iterator: AnyIterator): number {
+  #exportStream(iterator: AnyIterator): number {
     const id = this.#newId()
-    const context = this.#port.streamContext()
+    const context = this.#port.createStreamContext()
     const scope = this.#noteSent(id)
     if (iterator instanceof Upload) this.#sent?.uploads.push(iterator)
     const all: OutflowEvents = {
       correlationId: context.correlationId,
-      run: (body) => scope.runInAsyncScope(() => runAs(context, body)),
+      run: (body) => scope.runInAsyncScope(() => runInCall(context, body)),
       takeAnnotations: () => context.takeReplyAnnotations(),
-      failed: (error) => context.streamFailed(error),
-      over: () => {
+      onError: (error) => context.streamFailed(error),
+      onReaderLeft: () => {
         this.outflows.delete(id)
         context.abort()
         if (this.outflows.size === 0) this.stopWaiting()
       },
-      closed: () => {
+      onClose: () => {
         context.end()
-        this.#returned(id)
+        this.#notifyReleased(id)
       },
     }
     this.outflows.set(id, new Outflow(id, iterator, this.#port, all))
-    this.#lent?.push(id)
+    this.#replyIds?.push(id)
     return id
   }
 
   receive(reference: unknown): unknown {
     const { yours, function: callable, object, stream, proxy } = (reference ?? {}) as Record<string, unknown>
-    if (typeof yours === 'number') return this.object(yours)
-    if (typeof stream === 'number') return this.#inflow(stream)
+    if (typeof yours === 'number') return this.getExported(yours)
+    if (typeof stream === 'number') return this.#importStream(stream)
     if (typeof callable === 'number') return this.#import(callable, 'function')
     if (typeof object === 'number') return this.#import(object, 'object')
-    if (proxy !== undefined) return this.#port.introduced(reference as Record<string, unknown>)
+    if (proxy !== undefined) return this.#port.resolveIntroduction(reference as Record<string, unknown>)
     throw new BadRequest('The reference is malformed')
   }
 
   /** Releases the references in a received value that will not be decoded, so that the peer can free them. */
-  decline(json: unknown): void {
-    for (const { function: callable, object, stream } of referencesIn(json)) {
+  releaseUnread(json: unknown): void {
+    for (const { function: callable, object, stream } of findReferences(json)) {
       const id = callable ?? object
       if (typeof id === 'number') this.#port.drop(id, 1)
       if (typeof stream === 'number') this.#port.emit('CANCEL', { stream })
     }
   }
 
-  #inflow(id: number): Inflow {
+  #importStream(id: number): Inflow {
     const inflow = new Inflow(id, this.#port, {
-      begun: (self) => {
-        this.#unread.unregister(self)
+      onStart: (self) => {
+        this.#unreadStreamFinalizer.unregister(self)
         this.inflows.set(id, self)
-        if (this.#ended) self.fail()
+        if (this.#hasEnded) self.fail()
       },
-      over: (self) => {
-        this.#unread.unregister(self)
+      onEnd: (self) => {
+        this.#unreadStreamFinalizer.unregister(self)
         this.inflows.delete(id)
       },
     })
-    this.#unread.register(inflow, id, inflow)
+    this.#unreadStreamFinalizer.register(inflow, id, inflow)
     return inflow
   }
 
@@ -270,12 +270,12 @@ export class ReferenceTable implements References {
     const stub = known?.stub.deref()
     if (known) known.count++
     if (stub) return stub
-    const made = this.#port.stub(id, kind)
-    origins.set(made, { table: this, id })
-    if (known) known.stub = new WeakRef(made)
-    else this.#imported.set(id, { stub: new WeakRef(made), count: 1 })
-    this.#collected.register(made, id, made)
-    return made
+    const created = this.#port.createStub(id, kind)
+    stubOrigins.set(created, { table: this, id })
+    if (known) known.stub = new WeakRef(created)
+    else this.#imported.set(id, { stub: new WeakRef(created), count: 1 })
+    this.#stubFinalizer.register(created, id, created)
+    return created
   }
 
   #forgetCollected(id: number): void {
@@ -291,27 +291,27 @@ export class ReferenceTable implements References {
 
   /** Informs the peer that a stub is no longer used. Returns whether the stub belongs to this table. */
   releaseStub(stub: object): boolean {
-    const origin = origins.get(stub)
+    const origin = stubOrigins.get(stub)
     if (origin?.table !== this) return false
-    this.#collected.unregister(stub)
+    this.#stubFinalizer.unregister(stub)
     this.#release(origin.id)
     return true
   }
 
   /** Returns the exported function or object with this id. Throws {@link Gone} if it was released. */
-  object(id: unknown): object {
+  getExported(id: unknown): object {
     const entry = this.#exported.get(id as number)
     if (!entry) throw new Gone('The object was released')
     return entry.value
   }
 
   /** Returns the async context of the code that last sent the function or object with this id. */
-  scopeOf(id: unknown): Scope | undefined {
+  scopeOf(id: unknown): AsyncScope | undefined {
     return this.#exported.get(id as number)?.scope
   }
 
   /** Decrements the counts of references that the peer has released. */
-  dropped(refs: unknown): void {
+  handleDrop(refs: unknown): void {
     if (!Array.isArray(refs)) return
     for (const [id, count] of refs.filter(Array.isArray)) {
       const entry = this.#exported.get(id)
@@ -320,7 +320,7 @@ export class ReferenceTable implements References {
       if (entry.count > 0) continue
       this.#exported.delete(id)
       this.#ids.delete(entry.value)
-      this.#returned(id)
+      this.#notifyReleased(id)
     }
   }
 
@@ -333,14 +333,14 @@ export class ReferenceTable implements References {
     for (const { ids } of this.#port.calls.references)
       for (const [id, count] of ids) kept.set(id, (kept.get(id) ?? 0) + count)
     this.#imported.clear()
-    this.dropped([...this.#exported].map(([id, { count }]) => [id, count - (kept.get(id) ?? 0)]))
+    this.handleDrop([...this.#exported].map(([id, { count }]) => [id, count - (kept.get(id) ?? 0)]))
     for (const each of [...this.outflows.values()]) if (!kept.has(each.id)) each.cancel()
     for (const each of [...this.inflows.values()]) each.fail()
   }
 
   /** Like {@link clear}, but permanent. */
   end(): void {
-    this.#ended = true
+    this.#hasEnded = true
     this.clear()
   }
 }

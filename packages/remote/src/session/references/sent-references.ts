@@ -1,4 +1,4 @@
-import { captureScope, type Scope } from '../../common/async-scope.ts'
+import { type AsyncScope, captureScope } from '../../common/async-scope.ts'
 import type { Upload } from '../streams/upload.ts'
 
 /** The functions, objects and streams that one call has sent by reference. */
@@ -7,7 +7,7 @@ export class SentReferences {
   readonly ids: Map<number, number> = new Map()
   readonly uploads: Upload[] = []
   /** The async context of the code that made the call. */
-  readonly scope: Scope = captureScope()
+  readonly scope: AsyncScope = captureScope()
 
   /**
    * Whether the call can be repeated with the same arguments. That is impossible once one of its streams has

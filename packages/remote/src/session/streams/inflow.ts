@@ -1,18 +1,18 @@
-import { abortedBy, onAbort } from '../../common/abort-signals.ts'
+import { createAbortError, onAbort } from '../../common/abort-signals.ts'
 import { BadRequest, ConnectionLost, type RemoteError } from '../../common/errors.ts'
-import { asCalled, thrownFromJson } from '../../protocol/error-codec.ts'
+import { rejectWithCallerStack, thrownFromJson } from '../../protocol/error-codec.ts'
 import type { Header } from '../../protocol/messages.ts'
-import { type Annotations, annotationsIn } from '../reply-annotations.ts'
-import { type StreamPort, WIDEST, WINDOW, WINDOW_BYTES } from './stream-port.ts'
+import { type Annotations, decodeAnnotations } from '../reply-annotations.ts'
+import { INITIAL_WINDOW_ITEMS, MAX_WINDOW_ITEMS, type StreamPort, WINDOW_BYTES } from './stream-port.ts'
 
 /**
  * If a waiting reader receives this many items at once, it reads faster than they arrive, and the window
  * grows.
  */
-const MANY = 64
+const LARGE_BATCH_ITEMS = 64
 
 /** The items of one message. */
-interface Received {
+interface ItemBatch {
   readonly values: unknown[]
   next: number
   readonly bytes: number
@@ -20,14 +20,14 @@ interface Received {
   readonly annotations: Annotations | undefined
 }
 
-interface Waiting {
+interface WaitingRead {
   resolve: (result: IteratorResult<unknown> | Promise<never>) => void
 }
 
 /** Keeps a stream alive while it is read. Until its first item is requested, it can be garbage-collected. */
-export interface ReaderState {
-  begun(inflow: Inflow): void
-  over(inflow: Inflow): void
+export interface InflowEvents {
+  onStart(inflow: Inflow): void
+  onEnd(inflow: Inflow): void
 }
 
 /**
@@ -43,11 +43,11 @@ export class Inflow implements AsyncIterableIterator<unknown> {
   annotated: ((annotations: Annotations) => void) | undefined
   readonly #id: number
   readonly #port: StreamPort
-  readonly #state: ReaderState
-  readonly #waiting: Waiting[] = []
-  #batches: Received[] = []
+  readonly #events: InflowEvents
+  readonly #waiting: WaitingRead[] = []
+  #batches: ItemBatch[] = []
   /** The number of items to prefetch. */
-  #ahead = WINDOW
+  #ahead = INITIAL_WINDOW_ITEMS
   #isLimited = false
   #received = 0
   #consumed = 0
@@ -59,14 +59,14 @@ export class Inflow implements AsyncIterableIterator<unknown> {
   #lastAnnotations: Annotations | undefined
   #signal: AbortSignal | undefined
   /** Stops listening to the signal. */
-  #unheed: (() => void) | undefined
+  #removeAbortListener: (() => void) | undefined
   /** Whether items lost with a connection have been requested again, and have not arrived yet. */
-  #isRepeated = false
+  #isAwaitingResend = false
 
-  constructor(id: number, port: StreamPort, state: ReaderState) {
+  constructor(id: number, port: StreamPort, events: InflowEvents) {
     this.#id = id
     this.#port = port
-    this.#state = state
+    this.#events = events
   }
 
   [Symbol.asyncIterator](): this {
@@ -78,10 +78,10 @@ export class Inflow implements AsyncIterableIterator<unknown> {
    *
    * @throws RangeError unless `ahead` is a non-negative integer.
    */
-  limit(ahead: number): void {
+  limitPrefetch(ahead: number): void {
     if (!Number.isInteger(ahead) || ahead < 0)
       throw new RangeError(`ahead must be a number of items, not ${ahead}`)
-    this.#ahead = Math.min(ahead, WINDOW)
+    this.#ahead = Math.min(ahead, INITIAL_WINDOW_ITEMS)
     this.#isLimited = true
   }
 
@@ -89,7 +89,7 @@ export class Inflow implements AsyncIterableIterator<unknown> {
    * Sets the signal that ends the stream at both ends. The listener is added on the first read, so the signal
    * does not keep an unread stream alive.
    */
-  heed(signal: AbortSignal): void {
+  setSignal(signal: AbortSignal): void {
     this.#signal = signal
   }
 
@@ -100,17 +100,17 @@ export class Inflow implements AsyncIterableIterator<unknown> {
     if (this.#end) {
       const error = this.#end
       this.#end = 'done'
-      return asCalled(error)
+      return rejectWithCallerStack(error)
     }
     const result = new Promise<IteratorResult<unknown>>((resolve) => this.#waiting.push({ resolve }))
     if (this.#granted === 0) this.#begin()
-    if (this.#granted < this.#consumed + this.#waiting.length) this.#grant(false)
+    if (this.#granted < this.#consumed + this.#waiting.length) this.#grantCredit(false)
     return result
   }
 
-  #takeItem(batch: Received): IteratorResult<unknown> | Promise<never> {
+  #takeItem(batch: ItemBatch): IteratorResult<unknown> | Promise<never> {
     const annotations = batch.next === 0 ? batch.annotations : undefined
-    const result = { value: this.#take(batch), done: false }
+    const result = { value: this.#takeValue(batch), done: false }
     return annotations ? this.#annotate(result, annotations) : result
   }
 
@@ -136,37 +136,38 @@ export class Inflow implements AsyncIterableIterator<unknown> {
   }
 
   #begin(): void {
-    this.#state.begun(this)
+    this.#events.onStart(this)
     const signal = this.#signal
     if (!signal) return
     const abort = (): void => {
       this.#batches = []
-      this.leave(abortedBy(signal.reason))
+      this.leave(createAbortError(signal.reason))
     }
     if (signal.aborted) abort()
-    else this.#unheed = onAbort(signal, abort)
+    else this.#removeAbortListener = onAbort(signal, abort)
   }
 
-  #take(batch: Received): unknown {
+  #takeValue(batch: ItemBatch): unknown {
     const value = batch.values[batch.next++]
     this.#consumed++
     if (batch.next === batch.values.length) {
       this.#bytes += batch.bytes
       this.#batches.shift()
     }
-    if (this.#granted - this.#consumed < this.#ahead / 2 || this.#bytes > WINDOW_BYTES / 4) this.#grant(false)
+    if (this.#granted - this.#consumed < this.#ahead / 2 || this.#bytes > WINDOW_BYTES / 4)
+      this.#grantCredit(false)
     return value
   }
 
-  #grant(resume: boolean): void {
+  #grantCredit(resume: boolean): void {
     if (this.#end) return
     const isFirst = this.#granted === 0
     this.#granted = this.#consumed + Math.max(this.#waiting.length, this.#ahead)
     this.#bytes = 0
     const credit = this.#granted - this.#received
     const header = { id: this.#id, from: this.#received, credit }
-    const wishes = { ...(isFirst && { result: true }), ...(this.annotated && { annotations: true }) }
-    this.#port.emit('NEXT', { ...header, ...(resume && { resume }), ...wishes })
+    const features = { ...(isFirst && { result: true }), ...(this.annotated && { annotations: true }) }
+    this.#port.emit('NEXT', { ...header, ...(resume && { resume }), ...features })
   }
 
   /**
@@ -174,33 +175,33 @@ export class Inflow implements AsyncIterableIterator<unknown> {
    *
    * @throws The error of `decode`. The items before the failing one are still delivered.
    */
-  items(header: Header, values: unknown[], decode: (json: unknown) => unknown): void {
+  receiveItems(header: Header, values: unknown[], decode: (json: unknown) => unknown): void {
     const { seq, bytes } = header
-    if (this.#end || this.#isEarly(seq)) return
+    if (this.#end || this.#isAfterGap(seq)) return
     const fresh = values.slice(this.#received - Number(seq))
     this.#received += fresh.length
     if (this.#received > this.#granted) throw new BadRequest('More items arrived than were requested')
-    const annotations = fresh.length === values.length ? annotationsIn(header, decode) : undefined
-    const undecoded = decodeAll(fresh, decode)
+    const annotations = fresh.length === values.length ? decodeAnnotations(header, decode) : undefined
+    const failure = decodeAll(fresh, decode)
     // Use the sender's byte count. If the two ends counted differently, each would wait for the other
     if (fresh.length > 0) this.#deliver({ values: fresh, next: 0, bytes: Number(bytes) || 0, annotations })
-    if (undecoded) throw undecoded.error
+    if (failure) throw failure.error
   }
 
   /**
    * Whether earlier items are missing after a reconnection, so that this message will be resent in order. Any
    * other gap is an error.
    */
-  #isEarly(seq: unknown): boolean {
-    if (Number(seq) <= this.#received) this.#isRepeated = false
-    else if (!this.#isRepeated) throw new BadRequest('Items of the stream are missing')
-    return this.#isRepeated
+  #isAfterGap(seq: unknown): boolean {
+    if (Number(seq) <= this.#received) this.#isAwaitingResend = false
+    else if (!this.#isAwaitingResend) throw new BadRequest('Items of the stream are missing')
+    return this.#isAwaitingResend
   }
 
-  #deliver(batch: Received): void {
+  #deliver(batch: ItemBatch): void {
     const { length } = batch.values
-    if (this.#waiting.length > 0 && length >= MANY && !this.#isLimited)
-      this.#ahead = Math.min(2 * this.#ahead, WIDEST)
+    if (this.#waiting.length > 0 && length >= LARGE_BATCH_ITEMS && !this.#isLimited)
+      this.#ahead = Math.min(2 * this.#ahead, MAX_WINDOW_ITEMS)
     this.#batches.push(batch)
     while (this.#waiting.length > 0 && batch.next < length)
       this.#waiting.shift()?.resolve(this.#takeItem(batch))
@@ -211,12 +212,12 @@ export class Inflow implements AsyncIterableIterator<unknown> {
    *
    * @throws The error of `decode`.
    */
-  ended(header: Header, decode: (data: unknown) => unknown): void {
+  receiveEnd(header: Header, decode: (data: unknown) => unknown): void {
     // A peer that no longer knows the stream cannot send its item count
-    if (header.seq !== undefined && this.#isEarly(header.seq)) return
+    if (header.seq !== undefined && this.#isAfterGap(header.seq)) return
     const isFailure = typeof header.code === 'number'
     if (!isFailure && header.result !== undefined) this.#result = decode(header.result)
-    if (!isFailure) this.#lastAnnotations = annotationsIn(header, decode)
+    if (!isFailure) this.#lastAnnotations = decodeAnnotations(header, decode)
     this.leave(isFailure ? thrownFromJson(header, decode) : null)
   }
 
@@ -235,19 +236,19 @@ export class Inflow implements AsyncIterableIterator<unknown> {
   /** Requests the missing items after a reconnection. */
   resume(): void {
     if (this.#granted === 0) return
-    this.#isRepeated = true
-    this.#grant(true)
+    this.#isAwaitingResend = true
+    this.#grantCredit(true)
   }
 
   #settle(error: Error | null): void {
     if (this.#end) return
-    this.#unheed?.()
+    this.#removeAbortListener?.()
     const [first, ...others] = this.#waiting.splice(0)
     this.#end = error !== null && !first ? error : 'done'
-    if (error) first?.resolve(asCalled(error))
+    if (error) first?.resolve(rejectWithCallerStack(error))
     else first?.resolve(this.#takeEnd())
     for (const each of others) each.resolve({ value: undefined, done: true })
-    this.#state.over(this)
+    this.#events.onEnd(this)
   }
 
   return(): Promise<IteratorResult<unknown>> {

@@ -1,7 +1,7 @@
 import type { Activity } from '../../common/closers.ts'
 import { type Frame, type Header, pack } from '../../protocol/messages.ts'
-import { Items } from './stream-items.ts'
-import { type StreamPort, WIDEST, WINDOW_BYTES } from './stream-port.ts'
+import { ItemMessage } from './stream-items.ts'
+import { MAX_WINDOW_ITEMS, type StreamPort, WINDOW_BYTES } from './stream-port.ts'
 
 /** A synchronous or asynchronous iterator. */
 export interface AnyIterator {
@@ -18,15 +18,15 @@ export interface OutflowEvents {
   /** Returns the annotations that the iterator has set since this was last called. */
   takeAnnotations(): object | undefined
   /** Called when the stream fails. */
-  failed(error: unknown): void
+  onError(error: unknown): void
   /** Called when the reader has left the stream. */
-  over(): void
+  onReaderLeft(): void
   /** Called after the reader has left, once the iterator has ended. */
-  closed(): void
+  onClose(): void
 }
 
 /** A message of items that was sent, and may have to be resent. */
-interface Kept {
+interface SentBatch {
   /** The sequence number of the first item after this message. */
   readonly next: number
   readonly bytes: number
@@ -43,26 +43,26 @@ export class Outflow {
   readonly #iterator: AnyIterator
   readonly #port: StreamPort
   readonly #events: OutflowEvents
-  #kept: Kept[] = []
-  #keptBytes = 0
+  #unconfirmed: SentBatch[] = []
+  #unconfirmedBytes = 0
   /** The items that have not been sent yet. */
-  #items: Items | null = null
+  #items: ItemMessage | null = null
   /** The sequence number of the iterator's next item. */
   #seq = 0
   #limit = 0
-  #pumping = false
-  #flushing = false
+  #isPumping = false
+  #isFlushScheduled = false
   /** Whether the iterator has ended by itself. */
-  #exhausted = false
-  #end: Frame[] | null = null
+  #isExhausted = false
+  #endFrames: Frame[] | null = null
   /**
    * Whether the reader has asked for the iterator's return value. Readers that do not know this feature would
    * never release the references in it.
    */
   #isResultWanted = false
   #areAnnotationsWanted = false
-  #cancelled = false
-  readonly #leaving: (() => void)[] = []
+  #isCancelled = false
+  readonly #leaveCallbacks: (() => void)[] = []
 
   constructor(id: number, iterator: AnyIterator, port: StreamPort, events: OutflowEvents) {
     this.id = id
@@ -77,8 +77,8 @@ export class Outflow {
 
   /** The stream as an activity of the daemon, which lasts until its reader has left. */
   get activity(): Activity {
-    const over = new Promise<void>((resolve) => this.#leaving.push(resolve))
-    return { correlationId: this.#events.correlationId, over }
+    const ended = new Promise<void>((resolve) => this.#leaveCallbacks.push(resolve))
+    return { correlationId: this.#events.correlationId, ended }
   }
 
   /** Handles a NEXT, by which the reader confirms all items before `from` and requests `credit` more. */
@@ -87,48 +87,49 @@ export class Outflow {
     if (!Number.isSafeInteger(first) || first > this.#seq || !(Number(credit) >= 0)) return
     this.#isResultWanted ||= result === true
     this.#areAnnotationsWanted ||= annotations === true
-    this.#forget(first)
-    this.#limit = Math.max(this.#limit, first + Math.min(Number(credit), WIDEST))
-    if (resume === true) this.#repeat()
+    this.#confirmBefore(first)
+    this.#limit = Math.max(this.#limit, first + Math.min(Number(credit), MAX_WINDOW_ITEMS))
+    if (resume === true) this.#resend()
     void this.#events.run(() => this.#pump())
   }
 
-  #forget(before: number): void {
-    while (this.#kept[0] && this.#kept[0].next <= before) this.#keptBytes -= this.#kept.shift()?.bytes ?? 0
+  #confirmBefore(before: number): void {
+    while (this.#unconfirmed[0] && this.#unconfirmed[0].next <= before)
+      this.#unconfirmedBytes -= this.#unconfirmed.shift()?.bytes ?? 0
   }
 
-  #repeat(): void {
-    for (const { frames } of this.#kept) this.#port.sendOn(frames)
-    if (this.#end) this.#port.sendOn(this.#end)
+  #resend(): void {
+    for (const { frames } of this.#unconfirmed) this.#port.sendFrames(frames)
+    if (this.#endFrames) this.#port.sendFrames(this.#endFrames)
   }
 
   get #isOver(): boolean {
-    return this.#end !== null || this.#cancelled
+    return this.#endFrames !== null || this.#isCancelled
   }
 
   async #pump(): Promise<void> {
-    if (this.#pumping) return
-    this.#pumping = true
+    if (this.#isPumping) return
+    this.#isPumping = true
     try {
-      while (!this.#isOver && this.#seq < this.#limit && this.#keptBytes < WINDOW_BYTES) {
+      while (!this.#isOver && this.#seq < this.#limit && this.#unconfirmedBytes < WINDOW_BYTES) {
         const next = this.#iterator.next()
         // Await only promises. For a synchronous generator, awaiting each item would take longer than
         // everything else
-        this.#take('then' in next ? await next : next)
+        this.#handleResult('then' in next ? await next : next)
       }
     } catch (error) {
-      this.#exhausted = true
+      this.#isExhausted = true
       this.#fail(error)
     } finally {
-      this.#pumping = false
+      this.#isPumping = false
     }
   }
 
-  #take({ value, done }: IteratorResult<unknown>): void {
-    if (done) this.#exhausted = true
-    if (this.#cancelled) return
+  #handleResult({ value, done }: IteratorResult<unknown>): void {
+    if (done) this.#isExhausted = true
+    if (this.#isCancelled) return
     const annotations = this.#areAnnotationsWanted ? this.#events.takeAnnotations() : undefined
-    if (done) this.#finish(this.#endWith(this.#isResultWanted ? value : undefined, annotations))
+    if (done) this.#finish(this.#packEnd(this.#isResultWanted ? value : undefined, annotations))
     else this.#push(value, annotations)
   }
 
@@ -136,11 +137,11 @@ export class Outflow {
    * Creates the END message. A return value that cannot be sent is reported locally and left out, so that
    * readers that use only the items do not fail.
    */
-  #endWith(value: unknown, annotations: object | undefined): Frame[] {
+  #packEnd(value: unknown, annotations: object | undefined): Frame[] {
     const header = { id: this.id, seq: this.#seq }
     if (value === undefined && !annotations) return pack('END', header)
     try {
-      const encoder = this.#port.encoder()
+      const encoder = this.#port.createEncoder()
       const result = value === undefined ? undefined : encoder.encode(value)
       const extensions = annotations && { annotations: encoder.encode(annotations) }
       return pack(
@@ -149,7 +150,7 @@ export class Outflow {
         encoder.frames.map((each) => Buffer.from(each)),
       )
     } catch (error) {
-      this.#events.failed(error)
+      this.#events.onError(error)
       return pack('END', header)
     }
   }
@@ -157,7 +158,7 @@ export class Outflow {
   #push(value: unknown, annotations: object | undefined): void {
     // The annotations of a message are those of its first item
     if (annotations) this.#flush()
-    this.#items ??= new Items(this.id, this.#seq, this.#port.encoder())
+    this.#items ??= new ItemMessage(this.id, this.#seq, this.#port.createEncoder())
     try {
       if (annotations) this.#items.annotate(annotations)
       this.#items.add(value)
@@ -167,14 +168,14 @@ export class Outflow {
     }
     this.#seq++
     if (this.#items.isFull) this.#flush()
-    else if (!this.#flushing) this.#flushSoon()
+    else if (!this.#isFlushScheduled) this.#flushSoon()
   }
 
   /** Schedules a flush, so that the items of one event loop iteration share a message. */
   #flushSoon(): void {
-    this.#flushing = true
+    this.#isFlushScheduled = true
     setImmediate(() => {
-      this.#flushing = false
+      this.#isFlushScheduled = false
       this.#flush()
     })
   }
@@ -182,44 +183,44 @@ export class Outflow {
   #flush(): void {
     const items = this.#items
     this.#items = null
-    if (!items || items.next === items.seq || this.#cancelled) return
+    if (!items || items.next === items.seq || this.#isCancelled) return
     const { next, bytes } = items
     const frames = items.pack()
-    this.#kept.push({ next, bytes, frames })
-    this.#keptBytes += bytes
-    this.#port.sendOn(frames)
+    this.#unconfirmed.push({ next, bytes, frames })
+    this.#unconfirmedBytes += bytes
+    this.#port.sendFrames(frames)
   }
 
   #fail(error: unknown): void {
     if (this.#isOver) return
-    this.#events.failed(error)
+    this.#events.onError(error)
     this.#finish(this.#port.packFailure({ id: this.id, seq: this.#seq }, error))
   }
 
   #finish(end: Frame[]): void {
     if (this.#isOver) return
     this.#flush()
-    this.#end = end
-    this.#port.sendOn(end)
+    this.#endFrames = end
+    this.#port.sendFrames(end)
   }
 
   /** Ends the iterator, because the reader has left or disconnected. */
   cancel(): void {
-    if (this.#cancelled) return
-    this.#cancelled = true
-    this.#kept = []
+    if (this.#isCancelled) return
+    this.#isCancelled = true
+    this.#unconfirmed = []
     this.#items = null
-    this.#events.over()
-    for (const resolve of this.#leaving) resolve()
+    this.#events.onReaderLeft()
+    for (const resolve of this.#leaveCallbacks) resolve()
     void this.#close()
   }
 
   async #close(): Promise<void> {
     try {
-      if (!this.#exhausted) await this.#events.run(() => this.#iterator.return?.())
+      if (!this.#isExhausted) await this.#events.run(() => this.#iterator.return?.())
     } catch {
       // There is no reader to report the error to
     }
-    this.#events.closed()
+    this.#events.onClose()
   }
 }

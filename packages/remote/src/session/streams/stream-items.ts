@@ -3,13 +3,13 @@ import type { Encoder } from '../../protocol/encoder.ts'
 import { type Frame, packText } from '../../protocol/messages.ts'
 
 /** The limits of one message: the number of items, and roughly its bytes and attachments. */
-const [BATCH, BATCH_BYTES, BATCH_FRAMES] = [64, 128 * 1024, 100]
+const [MAX_BATCH_ITEMS, MAX_BATCH_BYTES, MAX_BATCH_FRAMES] = [64, 128 * 1024, 100]
 
 /**
  * The items of a stream that are sent in one message. Each item is encoded and copied when it is added,
  * because a generator may change an object or buffer and yield it again.
  */
-export class Items {
+export class ItemMessage {
   /** The sequence number of the first item. */
   readonly seq: number
   readonly #id: number
@@ -37,7 +37,7 @@ export class Items {
 
   get isFull(): boolean {
     const { length } = this.#encoder.frames
-    return this.#count >= BATCH || this.#bytes >= BATCH_BYTES || length >= BATCH_FRAMES
+    return this.#count >= MAX_BATCH_ITEMS || this.#bytes >= MAX_BATCH_BYTES || length >= MAX_BATCH_FRAMES
   }
 
   /** @throws TypeError for a value that cannot be sent; {@link TooLarge}. The other items are unaffected. */
@@ -56,14 +56,14 @@ export class Items {
   #include(value: unknown): string {
     const { frames } = this.#encoder
     const known = frames.length
-    const json = this.#encoded(value)
-    if (frames.length > known) for (const each of frames.splice(known)) this.#own(each)
+    const json = this.#encode(value)
+    if (frames.length > known) for (const each of frames.splice(known)) this.#attachCopy(each)
     this.#bytes += json.length
     return json
   }
 
   /** Encodes a value. If that fails, it removes the attachments that the value has added. */
-  #encoded(value: unknown): string {
+  #encode(value: unknown): string {
     const { frames } = this.#encoder
     const known = frames.length
     try {
@@ -74,7 +74,7 @@ export class Items {
     }
   }
 
-  #own(bytes: Uint8Array): void {
+  #attachCopy(bytes: Uint8Array): void {
     this.#encoder.frames.push(Buffer.from(bytes))
     this.#bytes += bytes.length
   }

@@ -5,8 +5,8 @@ import type { Frame, Header } from '../../protocol/messages.ts'
  * The initial and the maximum number of items in flight. The window grows if the reader has to wait for
  * items.
  */
-export const WINDOW = 256
-export const WIDEST = 1024
+export const INITIAL_WINDOW_ITEMS = 256
+export const MAX_WINDOW_ITEMS = 1024
 /** The maximum number of bytes in flight. */
 export const WINDOW_BYTES: number = 1024 * 1024
 
@@ -14,9 +14,9 @@ export const WINDOW_BYTES: number = 1024 * 1024
 export interface StreamPort {
   emit(command: 'NEXT' | 'CANCEL', header: Header): void
   /** Sends an ITEM or END message, which may be sent again later. */
-  sendOn(frames: Frame[]): void
+  sendFrames(frames: Frame[]): void
   /** Creates an encoder for the items of one message. */
-  encoder(): Encoder
+  createEncoder(): Encoder
   /** Creates the END message of a stream that has failed. */
   packFailure(header: Header, error: unknown): Frame[]
 }

@@ -33,7 +33,7 @@ export function isStream(value: object): boolean {
 }
 
 /** Returns the iterator of a value that {@link isStream}, or null for other values. */
-export function iteratorOf(value: object): AnyIterator | null {
+export function getStreamIterator(value: object): AnyIterator | null {
   if (!isStream(value)) return null
   if (value instanceof Readable) return new ReadableIterator(value)
   if (Symbol.asyncIterator in value) return (value as AsyncIterable<unknown>)[Symbol.asyncIterator]()

@@ -1,9 +1,9 @@
 import { Gone } from '../../common/errors.ts'
 import type { AnyIterator } from './outflow.ts'
-import { iteratorOf } from './stream-sources.ts'
+import { getStreamIterator } from './stream-sources.ts'
 
 /** The uploads of failed calls, by their source streams. */
-const offered = new WeakMap<object, Upload>()
+const offeredUploads = new WeakMap<object, Upload>()
 
 /**
  * A stream that is an argument of a call. A daemon that refuses the call cancels the stream, but the call may
@@ -26,13 +26,13 @@ export class Upload implements AnyIterator {
 
   /** Returns null if the value is not a stream. */
   static of(source: object): Upload | null {
-    const earlier = offered.get(source)
-    const iterator = (earlier ? earlier.#handOver() : null) ?? iteratorOf(source)
+    const earlier = offeredUploads.get(source)
+    const iterator = (earlier ? earlier.#handOver() : null) ?? getStreamIterator(source)
     return iterator && new Upload(source, iterator)
   }
 
   #handOver(): AnyIterator | null {
-    offered.delete(this.#source)
+    offeredUploads.delete(this.#source)
     if (this.isRead) return null
     const iterator = this.#iterator
     this.#iterator = null
@@ -48,12 +48,12 @@ export class Upload implements AnyIterator {
 
   /** Offers the stream to the next attempt of its failed call. */
   offer(): void {
-    offered.set(this.#source, this)
+    offeredUploads.set(this.#source, this)
   }
 
   /** Lets the stream close, because the last attempt of its call has ended. */
   release(): void {
-    if (offered.get(this.#source) === this) offered.delete(this.#source)
+    if (offeredUploads.get(this.#source) === this) offeredUploads.delete(this.#source)
     this.#release?.()
   }
 

@@ -2,17 +2,17 @@ import { getSystemErrorName } from 'node:util'
 import { type Connection, connect, type Endpoint, type Peer, type ProtocolError } from 'czmq/direct'
 import type { Frame } from '../../protocol/messages.ts'
 import {
-  type Attempt,
   type ClientSocket,
   type ClientSocketEvents,
   type ClientSocketOptions,
-  handshakeFailure,
-  LINGER,
-  mechanismMismatch,
-  rejectedKey,
-  systemFailure,
+  type ConnectAttempt,
+  createConnectError,
+  createHandshakeError,
+  createMechanismError,
+  createRejectedKeyError,
+  LINGER_MS,
 } from '../client-socket.ts'
-import { directOptions } from './options.ts'
+import { createDirectOptions } from './options.ts'
 
 /** The errors of a connection that the peer has accepted and closed. */
 const CLOSED_BY_PEER = ['EPIPE', 'ECONNRESET']
@@ -28,11 +28,11 @@ export class DirectClientSocket implements ClientSocket {
   readonly #events: ClientSocketEvents
   #connection: Connection | null = null
   #isEager: boolean
-  #ready = false
-  #closed = false
+  #isReady = false
+  #isClosed = false
 
   constructor(
-    attempt: Attempt & { endpoint: Endpoint },
+    attempt: ConnectAttempt & { endpoint: Endpoint },
     options: ClientSocketOptions,
     events: ClientSocketEvents,
   ) {
@@ -44,39 +44,39 @@ export class DirectClientSocket implements ClientSocket {
   }
 
   begin(): void {
-    const options = directOptions(this.#options, LINGER, -1)
+    const options = createDirectOptions(this.#options, LINGER_MS, -1)
     this.#connection = connect(this.#endpoint, options, this.#isEager ? 'eager' : 'stepwise')
     this.#connection.start({
-      ready: (peer) => this.#greeted(peer),
+      ready: (peer) => this.#handleGreeting(peer),
       received: (messages) => {
-        for (const frames of messages) if (!this.#closed) this.#events.received(frames)
+        for (const frames of messages) if (!this.#isClosed) this.#events.received(frames)
       },
-      ended: (reason) => this.#ended(reason),
+      ended: (reason) => this.#handleEnd(reason),
     })
   }
 
-  #greeted({ version }: Peer): void {
+  #handleGreeting({ version }: Peer): void {
     if (version < 3 && this.#isEager) {
-      this.#handshakeFailed()
+      this.#handleHandshakeFailure()
       return
     }
-    this.#ready = true
+    this.#isReady = true
     this.#events.ready(version > 1)
   }
 
-  #ended(reason: ProtocolError | number): void {
+  #handleEnd(reason: ProtocolError | number): void {
     const kind = typeof reason === 'number' ? getSystemErrorName(-reason) : reason.kind
-    if (this.#ready) this.#events.ended(handshakeFailure(this.#options))
-    else if (kind === 'mechanism') this.#events.refused(mechanismMismatch(this.#options))
-    else if (kind === 'denied') this.#events.refused(rejectedKey(this.#options))
-    else if (kind === 'malformed' || CLOSED_BY_PEER.includes(kind)) this.#handshakeFailed()
-    else this.#events.ended(systemFailure(kind, this.#target))
+    if (this.#isReady) this.#events.ended(createHandshakeError(this.#options))
+    else if (kind === 'mechanism') this.#events.refused(createMechanismError(this.#options))
+    else if (kind === 'denied') this.#events.refused(createRejectedKeyError(this.#options))
+    else if (kind === 'malformed' || CLOSED_BY_PEER.includes(kind)) this.#handleHandshakeFailure()
+    else this.#events.ended(createConnectError(kind, this.#target))
   }
 
-  #handshakeFailed(): void {
+  #handleHandshakeFailure(): void {
     this.#connection?.close()
     if (!this.#isEager) {
-      this.#events.ended(handshakeFailure(this.#options))
+      this.#events.ended(createHandshakeError(this.#options))
       return
     }
     this.#isEager = false
@@ -91,13 +91,13 @@ export class DirectClientSocket implements ClientSocket {
     return this.#connection?.send(frames) === true
   }
 
-  endWith(frames: Frame[]): void {
-    if (this.send(frames)) this.#connection?.close(LINGER)
+  sendAndClose(frames: Frame[]): void {
+    if (this.send(frames)) this.#connection?.close(LINGER_MS)
     this.close()
   }
 
   close(): void {
-    this.#closed = true
+    this.#isClosed = true
     this.#connection?.close()
   }
 }

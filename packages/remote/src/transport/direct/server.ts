@@ -2,29 +2,29 @@ import { randomInt } from 'node:crypto'
 import { clearTimeout, setTimeout } from 'node:timers'
 import { setTimeout as pause } from 'node:timers/promises'
 import { type Connection, type Endpoint, type Listener, listen, type Peer } from 'czmq/direct'
-import { addressed, commandOf, type Frame } from '../../protocol/messages.ts'
-import { type Heartbeat, heartbeatOptions } from '../heartbeat.ts'
+import { type Frame, findCommand, prependAddress } from '../../protocol/messages.ts'
+import { type Heartbeat, toHeartbeatOptions } from '../heartbeat.ts'
 import {
   type FlushMarker,
-  keyOf,
-  LINGER,
-  largestFrame,
-  type Received,
+  getMaxFrameBytes,
+  LINGER_MS,
+  type MessageListener,
   ServerSocket,
   type ServerSocketOptions,
+  toRoutingKey,
 } from '../server-socket.ts'
-import { directOptions } from './options.ts'
+import { createDirectOptions } from './options.ts'
 
 /**
  * How long a peer waits for an earlier connection with the same identity to end. Its disconnection may not
  * have arrived or been read yet.
  */
-const IDENTITY_WAIT = 500
+const IDENTITY_WAIT_MS = 500
 /** The time within which a newly connected peer is expected to send its first message. */
-const FIRST_MESSAGE = 250
+const FIRST_MESSAGE_WAIT_MS = 250
 
 /** A connection that has completed its handshake. */
-interface Route {
+interface PeerRoute {
   readonly connection: Connection
   readonly id: Buffer
   readonly isRequester: boolean
@@ -32,7 +32,7 @@ interface Route {
   /** The messages that are held while an earlier connection has the same identity. */
   held: Buffer[][] | null
   /** The connection that waits to take over this identity. */
-  successor: { route: Route; timer: NodeJS.Timeout } | null
+  successor: { route: PeerRoute; timer: NodeJS.Timeout } | null
 }
 
 /** A daemon's direct sockets. Like a ROUTER, it puts the routing id of the peer before each message. */
@@ -43,9 +43,9 @@ export class DirectServerSocket extends ServerSocket {
   /** All connections, including those still in their handshake. */
   readonly #connections = new Set<Connection>()
   /** The connections that have sent no message yet, with the times at which they were accepted. */
-  readonly #silent = new Map<Connection, number>()
-  readonly #routes = new Map<string | number, Route>()
-  #received: Received = () => undefined
+  readonly #silentSince = new Map<Connection, number>()
+  readonly #routes = new Map<string | number, PeerRoute>()
+  #onMessages: MessageListener = () => undefined
   #onClose: (() => void) | undefined
   #lastId = randomInt(2 ** 30)
 
@@ -60,8 +60,8 @@ export class DirectServerSocket extends ServerSocket {
 
   /** Listens on all endpoints. If one fails, it closes the others and throws. */
   static listen(endpoints: readonly Endpoint[], options: ServerSocketOptions): DirectServerSocket {
-    const isValid = (frames: readonly Buffer[]): boolean => commandOf(frames) !== undefined
-    const settings = { ...directOptions(options, LINGER, largestFrame(options)), isValid }
+    const isValid = (frames: readonly Buffer[]): boolean => findCommand(frames) !== undefined
+    const settings = { ...createDirectOptions(options, LINGER_MS, getMaxFrameBytes(options)), isValid }
     const listeners = new Map<Endpoint, Listener>()
     try {
       // Bind TCP ports first. An IPC path stays in the file system, and would make another attempt fail
@@ -77,8 +77,8 @@ export class DirectServerSocket extends ServerSocket {
     )
   }
 
-  serve(received: Received): Promise<void> {
-    this.#received = received
+  serve(received: MessageListener): Promise<void> {
+    this.#onMessages = received
     for (const each of this.#listeners) each.serve((connection) => this.#open(connection))
     return new Promise((resolve) => {
       this.#onClose = resolve
@@ -87,12 +87,12 @@ export class DirectServerSocket extends ServerSocket {
 
   async stopListening(): Promise<void> {
     for (const each of this.#listeners) each.finish()
-    while ([...this.#silent.values()].some((since) => performance.now() - since < FIRST_MESSAGE))
+    while ([...this.#silentSince.values()].some((since) => performance.now() - since < FIRST_MESSAGE_WAIT_MS))
       await pause(2)
   }
 
   #open(connection: Connection): void {
-    let route: Route | null = null
+    let route: PeerRoute | null = null
     connection.start({
       ready: (peer) => {
         route = this.#addRoute(connection, peer)
@@ -101,26 +101,26 @@ export class DirectServerSocket extends ServerSocket {
       ended: () => this.#remove(connection, route),
     })
     this.#connections.add(connection)
-    this.#silent.set(connection, performance.now())
+    this.#silentSince.set(connection, performance.now())
     connection.receive()
   }
 
-  #deliver(route: Route, messages: Buffer[][], waited: number): void {
+  #deliver(route: PeerRoute, messages: Buffer[][], waited: number): void {
     if (route.held) {
       for (const each of messages) route.held.push(each)
       return
     }
     if (!route.hasSent && messages.length > 0) {
       route.hasSent = true
-      this.#silent.delete(route.connection)
+      this.#silentSince.delete(route.connection)
     }
-    const incoming = messages.map((frames) => ({ frames: withSender(route.id, frames), key: null }))
-    this.#received(incoming, waited > 0, waited)
+    const incoming = messages.map((frames) => ({ frames: prependSender(route.id, frames), key: null }))
+    this.#onMessages(incoming, waited > 0, waited)
   }
 
-  #addRoute(connection: Connection, { identity, type }: Peer): Route {
+  #addRoute(connection: Connection, { identity, type }: Peer): PeerRoute {
     const id = identity === '' ? this.#newId() : Buffer.from(identity, 'latin1')
-    const route: Route = {
+    const route: PeerRoute = {
       connection,
       id,
       isRequester: type === 'REQ',
@@ -128,19 +128,19 @@ export class DirectServerSocket extends ServerSocket {
       held: null,
       successor: null,
     }
-    if (this.needsPeers) this.peers.set(id, connection.peerAddress)
-    const earlier = this.#routes.get(keyOf(id))
+    if (this.needsPeerAddresses) this.peerAddresses.set(id, connection.peerAddress)
+    const earlier = this.#routes.get(toRoutingKey(id))
     if (!earlier) {
-      this.#routes.set(keyOf(id), route)
+      this.#routes.set(toRoutingKey(id), route)
       return route
     }
     this.#refuseSuccessor(earlier)
     route.held = []
-    earlier.successor = { route, timer: setTimeout(() => this.#refuseIfAlive(earlier), IDENTITY_WAIT) }
+    earlier.successor = { route, timer: setTimeout(() => this.#refuseIfAlive(earlier), IDENTITY_WAIT_MS) }
     return route
   }
 
-  #refuseIfAlive(route: Route): void {
+  #refuseIfAlive(route: PeerRoute): void {
     // This thread may have been busy. The first read may get the last messages, and the second the
     // disconnection
     route.connection.receive()
@@ -148,22 +148,22 @@ export class DirectServerSocket extends ServerSocket {
     this.#refuseSuccessor(route)
   }
 
-  #refuseSuccessor(earlier: Route): void {
+  #refuseSuccessor(earlier: PeerRoute): void {
     const route = takeSuccessor(earlier)
     route?.connection.close()
     if (route) this.#remove(route.connection, route)
   }
 
-  #remove(connection: Connection, route: Route | null): void {
+  #remove(connection: Connection, route: PeerRoute | null): void {
     this.#connections.delete(connection)
-    this.#silent.delete(connection)
+    this.#silentSince.delete(connection)
     if (!route || route.held) return
-    this.#routes.delete(keyOf(route.id))
+    this.#routes.delete(toRoutingKey(route.id))
     const next = takeSuccessor(route)
     if (!next) return
     const messages = next.held ?? []
     next.held = null
-    if (this.#connections.has(next.connection)) this.#routes.set(keyOf(next.id), next)
+    if (this.#connections.has(next.connection)) this.#routes.set(toRoutingKey(next.id), next)
     this.#deliver(next, messages, 0)
   }
 
@@ -180,18 +180,18 @@ export class DirectServerSocket extends ServerSocket {
    * Returns the connection for a routing id. A reconnected REQ that has sent a new request gets no replies
    * meant for its earlier connection, because it would mistake them for the new reply.
    */
-  #routeTo(id: Frame | undefined): Connection | undefined {
-    const route = Buffer.isBuffer(id) ? this.#routes.get(keyOf(id)) : undefined
+  #findConnection(id: Frame | undefined): Connection | undefined {
+    const route = Buffer.isBuffer(id) ? this.#routes.get(toRoutingKey(id)) : undefined
     return route?.isRequester && route.hasSent && route.id !== id ? undefined : route?.connection
   }
 
   send(frames: Frame[]): boolean {
-    return this.#routeTo(frames[0])?.send(frames, 1) === true
+    return this.#findConnection(frames[0])?.send(frames, 1) === true
   }
 
   sendMarked(address: readonly Buffer[], frames: readonly Frame[]): FlushMarker | null {
-    const marker = this.#routeTo(address[0])?.mark()
-    return marker && this.send(addressed(address, frames)) ? marker : null
+    const marker = this.#findConnection(address[0])?.mark()
+    return marker && this.send(prependAddress(address, frames)) ? marker : null
   }
 
   /**
@@ -199,28 +199,28 @@ export class DirectServerSocket extends ServerSocket {
    * something is sent.
    */
   isConnected([id]: readonly Buffer[]): boolean {
-    return this.#heartbeat.interval > 0 && this.#routeTo(id) !== undefined
+    return this.#heartbeat.interval > 0 && this.#findConnection(id) !== undefined
   }
 
   slowHeartbeat(address: readonly Buffer[], interval: number): void {
     // Clients behind a proxy share their connection
     if (address.length > 2 || this.#heartbeat.interval === 0 || interval <= this.#heartbeat.interval) return
-    const { heartbeatTimeToLive } = heartbeatOptions({ ...this.#heartbeat, interval })
-    this.#routeTo(address[0])?.setHeartbeat(interval, heartbeatTimeToLive)
+    const { heartbeatTimeToLive } = toHeartbeatOptions({ ...this.#heartbeat, interval })
+    this.#findConnection(address[0])?.setHeartbeat(interval, heartbeatTimeToLive)
   }
 
   close(): void {
     this.#onClose?.()
     for (const each of this.#listeners) each.close()
     for (const each of this.#routes.values()) takeSuccessor(each)
-    for (const each of this.#connections) each.close(LINGER)
+    for (const each of this.#connections) each.close(LINGER_MS)
     this.#connections.clear()
-    this.#silent.clear()
+    this.#silentSince.clear()
     this.#routes.clear()
   }
 }
 
-function takeSuccessor(route: Route): Route | undefined {
+function takeSuccessor(route: PeerRoute): PeerRoute | undefined {
   const { successor } = route
   route.successor = null
   clearTimeout(successor?.timer)
@@ -228,7 +228,7 @@ function takeSuccessor(route: Route): Route | undefined {
 }
 
 /** Prepends the routing id in place. Spreading would allocate a second, larger array for each message. */
-function withSender(id: Buffer, frames: Buffer[]): Buffer[] {
+function prependSender(id: Buffer, frames: Buffer[]): Buffer[] {
   let moved = id
   for (let index = 0; index < frames.length; index++) {
     const next = frames[index] as Buffer

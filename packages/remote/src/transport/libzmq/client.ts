@@ -3,24 +3,24 @@ import { setImmediate } from 'node:timers'
 import { Dealer, type Observer } from 'czmq'
 import type { Frame } from '../../protocol/messages.ts'
 import {
-  type Attempt,
   type ClientSocket,
   type ClientSocketEvents,
   type ClientSocketOptions,
-  handshakeFailure,
-  LINGER,
-  mechanismMismatch,
-  rejectedKey,
+  type ConnectAttempt,
+  createHandshakeError,
+  createMechanismError,
+  createRejectedKeyError,
+  LINGER_MS,
 } from '../client-socket.ts'
 import { isIpv6, secureClient } from '../curve.ts'
-import { heartbeatOptions } from '../heartbeat.ts'
+import { toHeartbeatOptions } from '../heartbeat.ts'
 import { probe } from '../probe.ts'
 
 /**
  * A reconnect interval that never elapses, because the connector makes the next attempt. With -1, libzmq
  * would not report the failure, and would drop unread messages.
  */
-const NEVER = 2 ** 29
+const NO_RECONNECT_MS = 2 ** 29
 const LOOPBACK = /^tcp:\/\/(127\.0\.0\.1|\[::1\]):\d+$/
 
 /**
@@ -34,16 +34,16 @@ const LOOPBACK = /^tcp:\/\/(127\.0\.0\.1|\[::1\]):\d+$/
  * balancer with two backends would send each probe to the healthy one, and each connection to the other.
  */
 export class LibzmqClientSocket implements ClientSocket {
-  readonly #attempt: Attempt
+  readonly #attempt: ConnectAttempt
   readonly #options: ClientSocketOptions
   readonly #events: ClientSocketEvents
   #probe: Socket | null = null
   #dealer: Dealer | null = null
   #observer: Observer | null = null
-  #ready = false
-  #closed = false
+  #isReady = false
+  #isClosed = false
 
-  constructor(attempt: Attempt, options: ClientSocketOptions, events: ClientSocketEvents) {
+  constructor(attempt: ConnectAttempt, options: ClientSocketOptions, events: ClientSocketEvents) {
     this.#attempt = attempt
     this.#options = options
     this.#events = events
@@ -53,12 +53,12 @@ export class LibzmqClientSocket implements ClientSocket {
     const { target, isRetry, reason: last } = this.#attempt
     if (isRetry && wasUnreachable(last))
       this.#probe = probe(target, (reason) => (reason ? this.#end(reason) : this.#connectProbed()))
-    if (!this.#probe) this.#connect(withSource(target))
+    if (!this.#probe) this.#connect(withSourceAddress(target))
   }
 
   #connectProbed(): void {
     try {
-      if (!this.#closed) this.#connect(this.#attempt.target)
+      if (!this.#isClosed) this.#connect(this.#attempt.target)
     } catch (error) {
       this.#end(error as Error)
     }
@@ -71,19 +71,19 @@ export class LibzmqClientSocket implements ClientSocket {
       ...(isIpv6(endpoint) && { ipv6: true }),
       linger: 0,
       spin,
-      reconnectInterval: NEVER,
+      reconnectInterval: NO_RECONNECT_MS,
       sendHighWaterMark: 0,
       receiveHighWaterMark: 0,
-      ...heartbeatOptions(heartbeat),
+      ...toHeartbeatOptions(heartbeat),
     })
     this.#dealer = dealer
     secureClient(dealer, key, certificate)
-    const isInside = endpoint.startsWith('inproc:')
-    if (!isInside) this.#observe(dealer.events)
+    const isInproc = endpoint.startsWith('inproc:')
+    if (!isInproc) this.#observe(dealer.events)
     dealer.connect(endpoint)
     void this.#receiveAll(dealer)
     // inproc connections have no events
-    if (isInside) this.#becomeReady()
+    if (isInproc) this.#becomeReady()
   }
 
   #observe(observer: Observer): void {
@@ -93,49 +93,49 @@ export class LibzmqClientSocket implements ClientSocket {
       isAccepted = true
     })
     observer.on('handshake', () => this.#becomeReady())
-    observer.on('disconnect', () => setImmediate(() => this.#drained()))
+    observer.on('disconnect', () => setImmediate(() => this.#endWhenDrained()))
     observer.on('connect:retry', () => {
-      if (!isAccepted) this.#explain()
+      if (!isAccepted) this.#probeFailure()
     })
-    observer.on('handshake:error:auth', () => this.#refused(rejectedKey(this.#options)))
+    observer.on('handshake:error:auth', () => this.#refuse(createRejectedKeyError(this.#options)))
     observer.on('handshake:error:protocol', ({ error }) => {
-      if (error.code === 'ERR_ZMTP_MECHANISM_MISMATCH') this.#refused(mechanismMismatch(this.#options))
+      if (error.code === 'ERR_ZMTP_MECHANISM_MISMATCH') this.#refuse(createMechanismError(this.#options))
     })
   }
 
-  #explain(): void {
+  #probeFailure(): void {
     const { target } = this.#attempt
     const end = (reason: Error | null): void =>
       this.#end(reason ?? new Error(`libzmq could not connect to ${target}`))
-    this.#probe = this.#closed ? null : probe(target, end)
+    this.#probe = this.#isClosed ? null : probe(target, end)
     if (!this.#probe) end(null)
   }
 
   #end(reason: Error): void {
-    if (!this.#closed) this.#events.ended(reason)
+    if (!this.#isClosed) this.#events.ended(reason)
   }
 
-  #refused(error: Error): void {
-    if (!this.#closed) this.#events.refused(error)
+  #refuse(error: Error): void {
+    if (!this.#isClosed) this.#events.refused(error)
   }
 
   #becomeReady(): void {
-    if (this.#ready || this.#closed) return
-    this.#ready = true
+    if (this.#isReady || this.#isClosed) return
+    this.#isReady = true
     this.#events.ready(true)
   }
 
   /** Reports the disconnection once all messages that arrived before it have been read. */
-  #drained(): void {
-    if (this.#closed) return
-    if (this.#dealer?.readable) setImmediate(() => this.#drained())
-    else this.#end(handshakeFailure(this.#options))
+  #endWhenDrained(): void {
+    if (this.#isClosed) return
+    if (this.#dealer?.readable) setImmediate(() => this.#endWhenDrained())
+    else this.#end(createHandshakeError(this.#options))
   }
 
   async #receiveAll(dealer: Dealer): Promise<void> {
     try {
       await dealer.consume((messages) => {
-        for (const frames of messages) if (this.#ready && !this.#closed) this.#events.received(frames)
+        for (const frames of messages) if (this.#isReady && !this.#isClosed) this.#events.received(frames)
       })
     } catch (error) {
       this.#end(error as Error)
@@ -144,20 +144,20 @@ export class LibzmqClientSocket implements ClientSocket {
 
   send(frames: Frame[]): boolean {
     try {
-      return !this.#closed && this.#dealer?.trySend(frames) === true
+      return !this.#isClosed && this.#dealer?.trySend(frames) === true
     } catch {
       return false
     }
   }
 
-  endWith(frames: Frame[]): void {
-    if (this.#dealer && this.send(frames)) this.#dealer.linger = LINGER
+  sendAndClose(frames: Frame[]): void {
+    if (this.#dealer && this.send(frames)) this.#dealer.linger = LINGER_MS
     this.close()
   }
 
   close(): void {
-    if (this.#closed) return
-    this.#closed = true
+    if (this.#isClosed) return
+    this.#isClosed = true
     this.#probe?.destroy()
     this.#observer?.close()
     this.#dealer?.close()
@@ -174,7 +174,7 @@ function wasUnreachable(reason: NodeJS.ErrnoException | undefined): boolean {
  * minute after it is closed, so the daemon could not start. With a source address, libzmq sets SO_REUSEADDR,
  * and on Linux the port stays free for the daemon.
  */
-function withSource(target: string): string {
+function withSourceAddress(target: string): string {
   const host = process.platform === 'linux' ? LOOPBACK.exec(target)?.[1] : undefined
   return host === undefined ? target : target.replace('//', `//${host}:0;`)
 }

@@ -4,7 +4,7 @@ import type { FlushMarker } from '../server-socket.ts'
 type Counter = ReturnType<typeof C.zmq_atomic_counter_new>
 
 /** The counters of passed markers, kept for reuse. */
-const free: Counter[] = []
+const freeCounters: Counter[] = []
 /** A reusable `zmq_msg_t`. libzmq takes over its content when it is sent. */
 const message = Buffer.alloc(zmq.MSG_T_SIZE)
 
@@ -15,13 +15,13 @@ const message = Buffer.alloc(zmq.MSG_T_SIZE)
  */
 export class MarkerFrame implements FlushMarker {
   /** libzmq's thread increments this counter when it frees the frame, which owns no other memory. */
-  readonly #counter: Counter = free.pop() ?? C.zmq_atomic_counter_new()
+  readonly #counter: Counter = freeCounters.pop() ?? C.zmq_atomic_counter_new()
   #isPassed = false
 
   get isPassed(): boolean {
     if (this.#isPassed || C.zmq_atomic_counter_value(this.#counter) === 0) return this.#isPassed
     C.zmq_atomic_counter_set(this.#counter, 0)
-    free.push(this.#counter)
+    freeCounters.push(this.#counter)
     this.#isPassed = true
     return true
   }
@@ -32,13 +32,13 @@ export class MarkerFrame implements FlushMarker {
    */
   send(router: Router, address: readonly Uint8Array[]): boolean {
     const { pointer } = router.handle
-    const isThere = address.every((each) => C.zmq_send(pointer, each, each.length, FLAGS) >= 0)
+    const isConnected = address.every((each) => C.zmq_send(pointer, each, each.length, SEND_FLAGS) >= 0)
     C.zmq_msg_init_data(message, this.#counter, 0, C.zmq_atomic_counter_inc, null)
-    if (isThere && C.zmq_msg_send(message, pointer, FLAGS) === 0) return true
+    if (isConnected && C.zmq_msg_send(message, pointer, SEND_FLAGS) === 0) return true
     C.zmq_msg_close(message)
     // Reading `isPassed` frees the counter for reuse
     return !this.isPassed
   }
 }
 
-const FLAGS = zmq.DONTWAIT | zmq.SNDMORE
+const SEND_FLAGS = zmq.DONTWAIT | zmq.SNDMORE

@@ -1,24 +1,24 @@
 import { Context, Router, zsocket } from 'czmq'
-import { commandIn, type Frame } from '../../protocol/messages.ts'
+import { type Frame, parseCommand } from '../../protocol/messages.ts'
 import { isIpv6, secureServer } from '../curve.ts'
-import { heartbeatOptions } from '../heartbeat.ts'
+import { toHeartbeatOptions } from '../heartbeat.ts'
 import {
-  AT_ONCE,
-  allAddresses,
-  commonScope,
   type FlushMarker,
-  type Incoming,
-  LINGER,
-  largestFrame,
-  type Received,
+  getCommonScope,
+  getMaxFrameBytes,
+  type IncomingMessage,
+  LINGER_MS,
+  listAllAddresses,
+  MESSAGES_PER_READ,
+  type MessageListener,
   ServerSocket,
   type ServerSocketOptions,
 } from '../server-socket.ts'
 import { MarkerFrame } from './marker-frame.ts'
-import { refusal } from './unauthenticated.ts'
+import { packNoKeyRefusal } from './unauthenticated.ts'
 
 /** The index of the command frame, after the client's id and the delimiter. */
-const HELLO_AT = 2
+const COMMAND_INDEX = 2
 /** The libzmq properties that identify the sender of a message. */
 const METADATA = ['User-Id', 'Peer-Address']
 
@@ -26,37 +26,40 @@ const METADATA = ['User-Id', 'Peer-Address']
 export class LibzmqServerSocket extends ServerSocket {
   readonly transport = 'libzmq'
   readonly #router: Router
-  readonly #own: Context | null
+  readonly #ownContext: Context | null
   readonly #hasKeys: boolean
 
   private constructor(
     router: Router,
-    own: Context | null,
+    ownContext: Context | null,
     hasKeys: boolean,
     { places, legacyAddress }: { places: readonly string[]; legacyAddress: string | null },
   ) {
     super(places, legacyAddress)
     this.#router = router
-    this.#own = own
+    this.#ownContext = ownContext
     this.#hasKeys = hasKeys
   }
 
   /** Creates and binds the socket. If that fails, it closes everything that it has created. */
   static async listen(options: ServerSocketOptions): Promise<ServerSocket> {
     // Authentication applies to a whole context, so a daemon with a certificate gets its own
-    const own = options.certificate !== undefined && !options.context ? new Context() : null
-    const router = routerOf(options, own ?? options.context)
+    const ownContext = options.certificate !== undefined && !options.context ? new Context() : null
+    const router = createRouter(options, ownContext ?? options.context)
     try {
       const { addresses, legacyAddress, certificate } = options
-      secureServer(router, allAddresses(options), options)
+      secureServer(router, listAllAddresses(options), options)
       const places: string[] = []
-      for (const each of addresses) places.push(plainly(await router.bind(each)))
-      const legacy = legacyAddress === undefined ? null : await bindPatiently(router, legacyAddress)
+      for (const each of addresses) places.push(unmapIpv4(await router.bind(each)))
+      const legacy = legacyAddress === undefined ? null : await bindWithoutHeartbeats(router, legacyAddress)
       if (legacy !== null) places.push(legacy)
-      return new LibzmqServerSocket(router, own, certificate !== undefined, { places, legacyAddress: legacy })
+      return new LibzmqServerSocket(router, ownContext, certificate !== undefined, {
+        places,
+        legacyAddress: legacy,
+      })
     } catch (error) {
       router.close()
-      own?.close()
+      ownContext?.close()
       throw error
     }
   }
@@ -73,29 +76,30 @@ export class LibzmqServerSocket extends ServerSocket {
    * Passes messages to `received` until the socket is closed. If the socket fails, it is closed, so that
    * clients use other instances, and the process emits a warning.
    */
-  async serve(received: Received): Promise<void> {
+  async serve(received: MessageListener): Promise<void> {
     const hasMetadata = this.#router.metadataFrames.length > 0
     try {
       await this.#router.consume((messages) => {
         const incoming = hasMetadata
-          ? this.#identified(messages)
+          ? this.#extractMetadata(messages)
           : messages.map((frames) => ({ frames, key: null }))
-        received(incoming, messages.length >= AT_ONCE, 0)
+        received(incoming, messages.length >= MESSAGES_PER_READ, 0)
       })
     } catch (cause) {
-      const text = `The daemon at ${this.places.join(', ')} has stopped receiving, and has closed its socket: ${String(cause)}`
+      const text = `The daemon at ${this.boundAddresses.join(', ')} has stopped receiving, and has closed its socket: ${String(cause)}`
       process.emitWarning(Object.assign(new Error(text, { cause }), { name: 'DaemonWarning' }))
       if (!this.#router.closed) this.close()
     }
   }
 
   /** Removes the {@link METADATA} frames from messages, and records their senders. */
-  #identified(messages: Buffer[][]): Incoming[] {
-    const incoming: Incoming[] = []
+  #extractMetadata(messages: Buffer[][]): IncomingMessage[] {
+    const incoming: IncomingMessage[] = []
     for (const frames of messages) {
       const address = frames.pop()
       const key = frames.pop()
-      if (frames[0] && commandIn(frames[HELLO_AT]) === 'HELLO') this.peers.set(frames[0], String(address))
+      if (frames[0] && parseCommand(frames[COMMAND_INDEX]) === 'HELLO')
+        this.peerAddresses.set(frames[0], String(address))
       if (this.#hasKeys) this.#admit(frames, key?.toString() || null, incoming)
       else incoming.push({ frames, key: null })
     }
@@ -103,12 +107,12 @@ export class LibzmqServerSocket extends ServerSocket {
   }
 
   /** Accepts a message only if its sender has a key, and replies with an error otherwise. */
-  #admit(frames: Buffer[], key: string | null, messages: Incoming[]): void {
+  #admit(frames: Buffer[], key: string | null, messages: IncomingMessage[]): void {
     if (key !== null) {
       messages.push({ frames, key })
       return
     }
-    const answer = refusal(frames)
+    const answer = packNoKeyRefusal(frames)
     if (answer) this.send(answer)
   }
 
@@ -139,9 +143,9 @@ export class LibzmqServerSocket extends ServerSocket {
   close(): void {
     // Unbind inproc names now. Closing frees them only later, and a restarted service binds them immediately
     if (!this.#router.closed)
-      for (const each of this.places) if (each.startsWith('inproc:')) this.#router.unbindSync(each)
+      for (const each of this.boundAddresses) if (each.startsWith('inproc:')) this.#router.unbindSync(each)
     this.#router.close()
-    this.#own?.close()
+    this.#ownContext?.close()
   }
 }
 
@@ -152,27 +156,27 @@ export class LibzmqServerSocket extends ServerSocket {
  * Relying only on the clients' own heartbeats (`ZMQ_HEARTBEAT_TTL`) would not work. Any message cancels that
  * timer, so a client that stops right after a message would never be detected.
  */
-async function bindPatiently(router: Router, address: string): Promise<string> {
+async function bindWithoutHeartbeats(router: Router, address: string): Promise<string> {
   // Bypass the socket's property, which would warn that bound endpoints are unaffected. That is intended here
   zsocket.setHeartbeatIvl(router.handle, 0)
-  return plainly(await router.bind(address))
+  return unmapIpv4(await router.bind(address))
 }
 
 /** Converts an IPv4-mapped address, which an IPv6 socket reports, to plain IPv4. */
-function plainly(address: string): string {
+function unmapIpv4(address: string): string {
   return address.replace(/^tcp:\/\/\[::ffff:([\d.]+)\]/, 'tcp://$1')
 }
 
-function routerOf(options: ServerSocketOptions, context: Context | undefined): Router {
+function createRouter(options: ServerSocketOptions, context: Context | undefined): Router {
   const { certificate, heartbeat, spin } = options
-  const all = allAddresses(options)
+  const all = listAllAddresses(options)
   return new Router({
     context,
     ...(all.some(isIpv6) && { ipv6: true }),
-    linger: LINGER,
+    linger: LINGER_MS,
     mandatory: true,
     spin,
-    metadataFrames: certificate !== undefined || commonScope(all) === null ? METADATA : [],
+    metadataFrames: certificate !== undefined || getCommonScope(all) === null ? METADATA : [],
     // Without this, a peer that reconnects with its identity is ignored until its old connection has been
     // read. With keys, no peer may take another's place
     handover: certificate === undefined,
@@ -182,7 +186,7 @@ function routerOf(options: ServerSocketOptions, context: Context | undefined): R
     // others
     sendHighWaterMark: 0,
     receiveHighWaterMark: 0,
-    maxMessageSize: largestFrame(options),
-    ...heartbeatOptions(heartbeat),
+    maxMessageSize: getMaxFrameBytes(options),
+    ...toHeartbeatOptions(heartbeat),
   })
 }

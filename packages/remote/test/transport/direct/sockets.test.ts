@@ -21,7 +21,7 @@ import {
   ROUTER,
 } from '../../../../../test/helpers/zmtp.ts'
 import { Connector } from '../../../src/transport/connector.ts'
-import { heartbeatOptions } from '../../../src/transport/heartbeat.ts'
+import { toHeartbeatOptions } from '../../../src/transport/heartbeat.ts'
 import type { ServerSocketOptions } from '../../../src/transport/server-socket.ts'
 import { bindServerSocket, transportTo } from '../../../src/transport/sockets.ts'
 import { block } from '../../helpers/block.ts'
@@ -194,7 +194,7 @@ suite('direct sockets', () => {
   })
 
   it("reply to libzmq's heartbeats while JavaScript is busy from the handshake on", async () => {
-    const dealer = also(new Dealer({ ...LIBZMQ, ...heartbeatOptions(QUICK), reconnectInterval: -1 }))
+    const dealer = also(new Dealer({ ...LIBZMQ, ...toHeartbeatOptions(QUICK), reconnectInterval: -1 }))
     const [ours, theirs] = [await echoServer(), await echoServer(TCP, { context: shared, heartbeat: QUICK })]
     dealer.connect(ours)
     const { socket, messages, events, ready } = client(theirs)

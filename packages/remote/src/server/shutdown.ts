@@ -1,5 +1,5 @@
 import { setImmediate, setTimeout } from 'node:timers/promises'
-import { type Activity, ClosingCalls } from '../common/closers.ts'
+import { type Activity, ClosingCalls } from '../common/closing-calls.ts'
 import { setLongTimeout } from '../common/timer.ts'
 import { DrainState } from '../interface/draining.ts'
 import type { ServerSocket } from '../transport/server-socket.ts'

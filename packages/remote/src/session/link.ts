@@ -1,4 +1,4 @@
-import type { Activity } from '../common/closers.ts'
+import type { Activity } from '../common/closing-calls.ts'
 import { Busy, ConnectionLost, type RemoteError } from '../common/errors.ts'
 import { type CallContext, type Caller, currentOrNone } from '../interface/call-context.ts'
 import { createSessionState, releaseResources, type SessionState } from '../interface/session-store.ts'

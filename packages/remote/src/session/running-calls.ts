@@ -1,4 +1,4 @@
-import type { Activity } from '../common/closers.ts'
+import type { Activity } from '../common/closing-calls.ts'
 import { BadRequest, Busy, Moved } from '../common/errors.ts'
 import { NumberedTable } from '../common/numbered-table.ts'
 import { isThenable } from '../common/thenable.ts'
@@ -15,7 +15,7 @@ import type { CallHost, MethodTraits, ReceivedCall } from './incoming-call.ts'
 import { Invoker, type InvokerOptions } from './invoker.ts'
 import { refuseIfLate } from './overload.ts'
 import type { ReferenceTable } from './references/reference-table.ts'
-import { hasRemoteMethods, Responder } from './responses.ts'
+import { hasRemoteMethods, Responder } from './responder.ts'
 import type { SendWindow } from './send-window.ts'
 
 interface RunningCall {

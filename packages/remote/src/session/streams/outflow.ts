@@ -1,4 +1,4 @@
-import type { Activity } from '../../common/closers.ts'
+import type { Activity } from '../../common/closing-calls.ts'
 import { type Frame, type Header, pack } from '../../protocol/messages.ts'
 import { ItemMessage } from './stream-items.ts'
 import { MAX_WINDOW_ITEMS, type StreamPort, WINDOW_BYTES } from './stream-port.ts'

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import type { Activity } from '../common/closers.ts'
+import type { Activity } from '../common/closing-calls.ts'
 import { AccessDenied, Busy, Moved, SessionExpired } from '../common/errors.ts'
 import type { ServerHandshake } from '../protocol/handshake.ts'
 import {

@@ -1,6 +1,6 @@
 import type { VNode } from 'preact'
 import type { MethodDescription } from '../../src/interface/introspection.ts'
-import { type JsonSchema, typeText } from '../../src/interface/json-schema.ts'
+import { formatType, type JsonSchema } from '../../src/interface/json-schema.ts'
 import { Text } from '../components/text.tsx'
 import { visible } from '../format.ts'
 
@@ -22,7 +22,7 @@ export function Fields({ method, values, change }: FieldsProps): VNode {
         const type = types.get(name) ?? {}
         const choices = choicesOf(type)
         const hints = [
-          !choices && Object.keys(type).length > 0 && typeText(type),
+          !choices && Object.keys(type).length > 0 && formatType(type),
           optional.includes(name) && 'optional',
         ]
         const value = values.get(name) ?? ''

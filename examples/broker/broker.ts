@@ -4,10 +4,10 @@
  *
  *     node build/examples/broker/broker.js [ADDRESS-FOR-CLIENTS [ADDRESS-FOR-WORKERS]]
  */
-import { Dealer, Proxy as Passage, Router } from 'czmq'
+import { Dealer, Router, Proxy as SocketProxy } from 'czmq'
 
 const [clients = 'tcp://127.0.0.1:5559', workers = 'tcp://127.0.0.1:5560'] = process.argv.slice(2)
-const broker = new Passage(new Router(), new Dealer())
+const broker = new SocketProxy(new Router(), new Dealer())
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => broker.terminate())
 console.log(`broker: clients at ${await broker.frontEnd.bind(clients)}`)
 console.log(`broker: workers at ${await broker.backEnd.bind(workers)}`)

@@ -1,6 +1,6 @@
 import { boundedText, text } from '../common/arguments.ts'
 import { invalidValue, outOfRange } from '../common/errors.ts'
-import { quoted } from '../common/zpl.ts'
+import { quoteValue } from '../common/zpl.ts'
 
 /**
  * Names and values that describe the owner of a certificate. Authentication passes them to the application.
@@ -51,7 +51,7 @@ export function checkMetadataValue(value: unknown): string {
     throw invalidValue('value', 'must not contain line breaks or other control characters')
   if (Buffer.from(checked).toString() !== checked)
     throw invalidValue('value', 'must not contain half of a surrogate pair')
-  if (quoted(checked) === null)
+  if (quoteValue(checked) === null)
     throw invalidValue(
       'value',
       'must not contain both " and \' if it needs quotes, for example because it has a # or outer spaces',

@@ -1,4 +1,4 @@
-import { parseZpl, quoted, type ZplItem } from '../common/zpl.ts'
+import { parseZpl, quoteValue, type ZplItem } from '../common/zpl.ts'
 import { isKey, NO_KEY } from './curve-keys.ts'
 import { checkMetadataName, checkMetadataSize, checkMetadataValue, type Metadata } from './metadata.ts'
 
@@ -91,6 +91,6 @@ function formatLocalTime(now: Date): string {
 }
 
 function formatMetadata(metadata: Metadata): string {
-  const lines = [...metadata].map(([name, value]) => `    ${name} = ${quoted(value)}\n`)
+  const lines = [...metadata].map(([name, value]) => `    ${name} = ${quoteValue(value)}\n`)
   return `metadata\n${lines.join('')}`
 }

@@ -1,10 +1,10 @@
 import { escapeControls } from '../common/text.ts'
 import { Beacon } from '../index.ts'
 import { catchSignals, interruption } from './ending.ts'
-import { jsonFrame, visible } from './formats.ts'
+import { escapeFrame, frameToJson } from './formats.ts'
 import { print } from './output.ts'
-import { LONGEST } from './parsing.ts'
-import { inTimeOf } from './transfer.ts'
+import { MAX_TIMER_MS } from './parsing.ts'
+import { explainTimeoutWith } from './transfer.ts'
 
 /** The options of `czmq beacon`. */
 export interface BeaconCommandOptions {
@@ -21,38 +21,38 @@ export interface BeaconCommandOptions {
 }
 
 /** Broadcasts an announcement on the local network, and prints the announcements that it receives. */
-export async function beacon(options: BeaconCommandOptions): Promise<void> {
+export async function runBeacon(options: BeaconCommandOptions): Promise<void> {
   catchSignals()
   const { port, interface: name, group, publish, interval, subscribe } = options
-  const one = new Beacon({ port, interface: name, group })
-  interruption.addEventListener('abort', () => one.close())
+  const beacon = new Beacon({ port, interface: name, group })
+  interruption.addEventListener('abort', () => beacon.close())
   try {
-    if (publish !== undefined) one.publish(publish, { interval })
-    if (publish !== undefined && subscribe === undefined) await silence(options.timeout)
-    else await listen(one, options)
+    if (publish !== undefined) beacon.publish(publish, { interval })
+    if (publish !== undefined && subscribe === undefined) await keepAlive(options.timeout)
+    else await printAnnouncements(beacon, options)
   } finally {
-    one.close()
+    beacon.close()
   }
 }
 
 /** Keeps the process alive for `time` milliseconds, or indefinitely if `time` is undefined. */
-function silence(time: number | undefined): Promise<void> {
+function keepAlive(time: number | undefined): Promise<void> {
   return new Promise((resolve) => {
     // A timeout is limited to 24.8 days, so use an interval to wait indefinitely
-    if (time === undefined) setInterval(() => undefined, LONGEST)
+    if (time === undefined) setInterval(() => undefined, MAX_TIMER_MS)
     else setTimeout(resolve, time)
   })
 }
 
-async function listen(one: Beacon, options: BeaconCommandOptions): Promise<void> {
+async function printAnnouncements(beacon: Beacon, options: BeaconCommandOptions): Promise<void> {
   const { subscribe = '', json, hex, count = Number.POSITIVE_INFINITY, timeout = -1 } = options
-  one.subscribe(subscribe)
+  beacon.subscribe(subscribe)
   for (let heard = 0; heard < count; heard++) {
-    const call = one.receive({ timeout, signal: interruption })
-    const { address, data } = await inTimeOf(call, 'no announcement was received')
+    const call = beacon.receive({ timeout, signal: interruption })
+    const { address, data } = await explainTimeoutWith(call, 'no announcement was received')
     const start = Buffer.from(`${address}\t`)
-    const text = hex ? Buffer.from(data.toString('hex')) : process.stdout.isTTY ? visible(data) : data
-    const object = { address, data: jsonFrame(data) }
+    const text = hex ? Buffer.from(data.toString('hex')) : process.stdout.isTTY ? escapeFrame(data) : data
+    const object = { address, data: frameToJson(data) }
     const line = json ? escapeControls(JSON.stringify(object)) : Buffer.concat([start, text])
     await print(Buffer.concat([Buffer.from(line), Buffer.from('\n')]))
   }

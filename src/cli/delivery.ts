@@ -1,14 +1,14 @@
 import { releaseSignals } from './ending.ts'
-import type { Opened } from './opening.ts'
-import { note } from './output.ts'
+import type { OpenedSocket } from './opening.ts'
+import { printNotice } from './output.ts'
 import { Failure } from './problems.ts'
 
 /** Checks that queued messages were sent. A closed socket emits `end` once its queue is empty. */
 
 /** How much too early a libzmq timer may fire. */
-const EARLY = 5
+const TIMER_TOLERANCE_MS = 5
 /** The delay before the user is told that the command is waiting. */
-const NOTE_AFTER = 5000
+const WAIT_NOTICE_DELAY_MS = 5000
 
 /**
  * Closes a socket and waits until its messages have been handed to the operating system. libzmq does not
@@ -16,25 +16,25 @@ const NOTE_AFTER = 5000
  *
  * @throws {@link Failure} If messages may have been lost.
  */
-export async function delivered({ socket, peers, sent }: Opened): Promise<void> {
+export async function flushAndClose({ socket, peers, sent }: OpenedSocket): Promise<void> {
   const { linger } = socket
   if (!('send' in socket) || linger === 0) return socket.close()
   const start = performance.now()
-  const waits = setTimeout(
-    note,
-    NOTE_AFTER,
+  const noticeTimer = setTimeout(
+    printNotice,
+    WAIT_NOTICE_DELAY_MS,
     'waiting until all messages are sent; use --linger to limit the time',
   )
-  waits.unref()
+  noticeTimer.unref()
   // No cleanup is left once the socket is closed, so a signal may kill the process immediately
   releaseSignals()
   socket.close()
   await peers.ended
-  clearTimeout(waits)
+  clearTimeout(noticeTimer)
   if (sent.messages === 0) return
-  const most = sent.messages
-  const stake = most === 1 ? 'the message may be lost' : `up to ${most} messages may be lost`
-  if (linger > 0 && performance.now() - start >= linger - EARLY)
-    throw new Failure(`timed out: ${peers.reason}; ${stake}`)
-  if (peers.isRefused) throw new Failure(`${peers.reason}; ${stake}`)
+  const sentCount = sent.messages
+  const risk = sentCount === 1 ? 'the message may be lost' : `up to ${sentCount} messages may be lost`
+  if (linger > 0 && performance.now() - start >= linger - TIMER_TOLERANCE_MS)
+    throw new Failure(`timed out: ${peers.reason}; ${risk}`)
+  if (peers.isRefused) throw new Failure(`${peers.reason}; ${risk}`)
 }

@@ -1,5 +1,5 @@
 import { escapeLines } from '../common/text.ts'
-import { Interrupted, judged } from './problems.ts'
+import { classifyError, Interrupted } from './problems.ts'
 
 /**
  * The signals that stop the command. It closes its sockets, dropping unsent messages, and raises the signal
@@ -7,7 +7,7 @@ import { Interrupted, judged } from './problems.ts'
  * immediately.
  */
 
-const CAUGHT = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
+const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 const controller = new AbortController()
 
 /** Aborted with an `Interrupted` error when the first signal arrives. */
@@ -20,12 +20,12 @@ export const interrupted: Promise<never> = new Promise((_, reject) => {
 
 /** Installs the signal handlers, for commands that need to clean up. */
 export function catchSignals(): void {
-  for (const name of CAUGHT) process.once(name, interrupt)
+  for (const name of STOP_SIGNALS) process.once(name, interrupt)
 }
 
 /** Removes the signal handlers, so that a signal kills the process immediately. */
 export function releaseSignals(): void {
-  for (const each of CAUGHT) process.removeListener(each, interrupt)
+  for (const each of STOP_SIGNALS) process.removeListener(each, interrupt)
 }
 
 function interrupt(name: NodeJS.Signals): void {
@@ -34,8 +34,8 @@ function interrupt(name: NodeJS.Signals): void {
 }
 
 /** Prints an error and returns the exit code. */
-export function reportedCode(error: unknown): number {
-  const { code, message } = judged(interruption.aborted ? interruption.reason : error)
+export function reportError(error: unknown): number {
+  const { code, message } = classifyError(interruption.aborted ? interruption.reason : error)
   if (message !== null) process.stderr.write(`czmq: ${escapeLines(message)}\n`)
   return code
 }
@@ -43,10 +43,10 @@ export function reportedCode(error: unknown): number {
 /**
  * Flushes stdout and exits, even if stdin has unread input. After a signal, raises it again without flushing.
  */
-export async function finish(code: number): Promise<void> {
+export async function exitProcess(code: number): Promise<void> {
   const { reason } = interruption
   const caught = reason instanceof Interrupted ? reason.caught : null
-  if (caught === null) await flushed()
+  if (caught === null) await flushStdout()
   releaseSignals()
   if (caught !== null) {
     // Emitting `exit` runs its listeners and then closes the sockets
@@ -56,7 +56,7 @@ export async function finish(code: number): Promise<void> {
   process.exit(code)
 }
 
-async function flushed(): Promise<void> {
+async function flushStdout(): Promise<void> {
   await new Promise<void>((resolve) => {
     if (process.stdout.destroyed || process.stdout.writableEnded) resolve()
     else process.stdout.write('', () => resolve())

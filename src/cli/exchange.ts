@@ -1,12 +1,12 @@
 import { XPublisher } from '../index.ts'
-import { delivered } from './delivery.ts'
+import { flushAndClose } from './delivery.ts'
 import { catchSignals } from './ending.ts'
-import { formatOf } from './formats.ts'
-import { type InputOptions, messagesOf, repeated } from './input.ts'
-import { abandon, type EndpointOptions, type Opened, opened } from './opening.ts'
+import { selectFormat } from './formats.ts'
+import { type InputOptions, readMessages, repeatMessages } from './input.ts'
+import { closeImmediately, createSocket, type EndpointOptions, type OpenedSocket } from './opening.ts'
 import type { TypeName } from './socket-types.ts'
-import { ignoreSubscriptions, subscribed } from './subscriptions.ts'
-import { Tally } from './tally.ts'
+import { ignoreSubscriptions, waitForSubscriptions } from './subscriptions.ts'
+import { ProgressCounter } from './tally.ts'
 import { receiveAll, sendAll, type TransferOptions } from './transfer.ts'
 
 /** The options of the commands that send or receive messages. */
@@ -23,10 +23,10 @@ export async function send(
 ): Promise<void> {
   catchSignals()
   const publishes = type === 'pub' || type === 'xpub'
-  const one = await opened(publishes && options.wait ? 'xpub' : type, endpoints, options)
-  await withSocket(one, process.stdin, options, async (tally) => {
-    await awaitPeers(one, options)
-    await sendAll(one, inputOf(type, options), options, tally)
+  const opened = await createSocket(publishes && options.wait ? 'xpub' : type, endpoints, options)
+  await withSocket(opened, process.stdin, options, async (tally) => {
+    await awaitPeers(opened, options)
+    await sendAll(opened, readInput(type, options), options, tally)
   })
 }
 
@@ -37,43 +37,46 @@ export async function receive(
   options: ExchangeOptions,
 ): Promise<void> {
   catchSignals()
-  const one = await opened(type, endpoints, options)
-  const format = formatOf(options, type === 'router')
-  await withSocket(one, process.stdout, options, (tally) => receiveAll(one, format, options, tally))
+  const opened = await createSocket(type, endpoints, options)
+  const format = selectFormat(options, type === 'router')
+  await withSocket(opened, process.stdout, options, (tally) => receiveAll(opened, format, options, tally))
 }
 
 /** Sends and receives concurrently until `count` messages have arrived, or indefinitely without `count`. */
-export async function converse(
+export async function sendAndReceive(
   type: TypeName,
   endpoints: readonly string[],
   options: ExchangeOptions,
 ): Promise<void> {
   catchSignals()
-  const one = await opened(type, endpoints, options)
+  const opened = await createSocket(type, endpoints, options)
   const routed = type === 'router'
-  const { rate, ...slow } = options
-  await withSocket(one, process.stdout, options, async (tally) => {
-    await awaitPeers(one, options)
-    const sent = sendAll(one, messagesOf(options, routed), { rate }, new Tally())
-    const received = receiveAll(one, formatOf(options, routed), slow, tally)
+  const { rate, ...receiveOptions } = options
+  await withSocket(opened, process.stdout, options, async (tally) => {
+    await awaitPeers(opened, options)
+    const sent = sendAll(opened, readMessages(options, routed), { rate }, new ProgressCounter())
+    const received = receiveAll(opened, selectFormat(options, routed), receiveOptions, tally)
     // Stop once enough messages have arrived, even if input remains. A failure in either direction ends both
     await Promise.race([received, sent.then(() => received)])
     if (options.count === 0) await sent
   })
 }
 
-function inputOf(type: TypeName, options: ExchangeOptions): AsyncIterable<Buffer[]> {
+function readInput(type: TypeName, options: ExchangeOptions): AsyncIterable<Buffer[]> {
   const { count, message, file } = options
-  const messages = messagesOf(options, type === 'router')
+  const messages = readMessages(options, type === 'router')
   const isGiven = message !== undefined || file !== undefined
-  return isGiven && count !== undefined ? repeated(messages, count) : messages
+  return isGiven && count !== undefined ? repeatMessages(messages, count) : messages
 }
 
-async function awaitPeers({ socket, peers }: Opened, { wait, timeout }: ExchangeOptions): Promise<void> {
+async function awaitPeers(
+  { socket, peers }: OpenedSocket,
+  { wait, timeout }: ExchangeOptions,
+): Promise<void> {
   if (wait === undefined) return
-  if (!(socket instanceof XPublisher)) return peers.arrived(wait, timeout)
+  if (!(socket instanceof XPublisher)) return peers.waitFor(wait, timeout)
   if (wait > 1) socket.verbosity = 'allSubs'
-  await subscribed(socket, wait, timeout)
+  await waitForSubscriptions(socket, wait, timeout)
   void ignoreSubscriptions(socket)
 }
 
@@ -81,19 +84,19 @@ async function awaitPeers({ socket, peers }: Opened, { wait, timeout }: Exchange
  * Runs `work`, then closes the socket. Queued messages are sent if `work` succeeds, and dropped if it fails.
  */
 export async function withSocket(
-  one: Opened,
-  data: { isTTY?: boolean },
+  opened: OpenedSocket,
+  dataStream: { isTTY?: boolean },
   { quiet }: { quiet?: boolean | undefined },
-  work: (tally: Tally) => Promise<void>,
+  work: (tally: ProgressCounter) => Promise<void>,
 ): Promise<void> {
-  const tally = new Tally()
-  tally.show(data, quiet)
+  const tally = new ProgressCounter()
+  tally.show(dataStream, quiet)
   try {
     await work(tally)
     tally.hide()
-    await delivered(one)
+    await flushAndClose(opened)
   } catch (error) {
-    abandon(one.socket)
+    closeImmediately(opened.socket)
     throw error
   } finally {
     tally.hide()

@@ -1,25 +1,25 @@
 import { library } from '../index.ts'
 import { printLine } from './output.ts'
-import { ownVersion } from './own-version.ts'
+import { findPackageVersion } from './own-version.ts'
 
 /** Returns the information that is available without loading libczmq. */
-function surroundings() {
+function describeEnvironment() {
   return {
-    czmq: ownVersion(),
+    czmq: findPackageVersion(),
     node: process.versions.node,
     platform: `${process.platform} ${process.arch}`,
   }
 }
 
 /** Describes the loaded library and addon, for bug reports. */
-function facts() {
+function describeLibrary() {
   const { path, origin, versions, capabilities, addon } = library
   return {
     libczmq: versions.czmq,
     libzmq: versions.zmq,
     library: { path, origin },
     addon: addon && { path: addon.path, origin: addon.origin },
-    capabilities: Object.entries(capabilities).flatMap(([name, isThere]) => (isThere ? [name] : [])),
+    capabilities: Object.entries(capabilities).flatMap(([name, isSupported]) => (isSupported ? [name] : [])),
   }
 }
 
@@ -27,29 +27,35 @@ function facts() {
  * Prints versions, and the library's path and capabilities. If loading fails, prints the rest and then
  * throws.
  */
-export async function info({ json }: { json?: boolean | undefined }): Promise<void> {
-  const around = surroundings()
-  if (!json) for (const [name, value] of Object.entries(around)) await printFact(name, value)
+export async function printInfo({ json }: { json?: boolean | undefined }): Promise<void> {
+  const environment = describeEnvironment()
+  if (!json) for (const [name, value] of Object.entries(environment)) await printField(name, value)
   try {
-    const found = facts()
-    await (json ? printLine(JSON.stringify({ ...around, ...found })) : printFacts(found))
+    const found = describeLibrary()
+    await (json ? printLine(JSON.stringify({ ...environment, ...found })) : printLibrary(found))
   } catch (error) {
-    if (json) await printLine(JSON.stringify({ ...around, library: null }))
+    if (json) await printLine(JSON.stringify({ ...environment, library: null }))
     throw error
   }
 }
 
-async function printFacts({ libczmq, libzmq, library, addon, capabilities }: ReturnType<typeof facts>) {
-  await printFact('libczmq', libczmq)
-  await printFact('libzmq', libzmq)
-  await printFact('library', `${library.path} (${library.origin})`)
-  await printFact(
+async function printLibrary({
+  libczmq,
+  libzmq,
+  library,
+  addon,
+  capabilities,
+}: ReturnType<typeof describeLibrary>) {
+  await printField('libczmq', libczmq)
+  await printField('libzmq', libzmq)
+  await printField('library', `${library.path} (${library.origin})`)
+  await printField(
     'addon',
     addon === null ? 'none: sockets work by poll(2)' : `${addon.path} (${addon.origin})`,
   )
-  await printFact('capabilities', capabilities.join(' '))
+  await printField('capabilities', capabilities.join(' '))
 }
 
-async function printFact(name: string, value: string): Promise<void> {
+async function printField(name: string, value: string): Promise<void> {
   await printLine(`${name.padEnd(14)}${value}`)
 }

@@ -13,7 +13,7 @@ export interface KeygenOptions {
  * created with O_EXCL, because checking for them first would race with another `keygen`.
  */
 export async function keygen(file: string, { meta = [], json }: KeygenOptions): Promise<void> {
-  const metadata = Object.fromEntries(meta.map(pairOf))
+  const metadata = Object.fromEntries(meta.map(parseMetadata))
   const certificate = Certificate.generate({ metadata })
   await certificate.save(file, { overwrite: false }).catch((error: unknown) => {
     if (!(error instanceof CzmqError) || error.code !== 'EEXIST') throw error
@@ -23,7 +23,7 @@ export async function keygen(file: string, { meta = [], json }: KeygenOptions): 
   await printLine(json ? JSON.stringify({ publicKey, file, secretFile: `${file}_secret` }) : publicKey)
 }
 
-function pairOf(text: string): [string, string] {
+function parseMetadata(text: string): [string, string] {
   const [, name, value] = /^([^=]+)=(.*)$/s.exec(text) ?? []
   if (name === undefined || value === undefined)
     throw new UsageError(`--meta needs the form name=value, not "${text}"`)

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
-import { finish, interrupted, reportedCode } from './ending.ts'
+import { exitProcess, interrupted, reportError } from './ending.ts'
 import { watchOutput } from './output.ts'
-import { program } from './program.ts'
+import { createProgram } from './program.ts'
 
 /**
  * The entry point of the `czmq` command. It lives in this package because `npx --no czmq` runs the command of
@@ -10,8 +10,8 @@ import { program } from './program.ts'
 watchOutput()
 let code = 0
 try {
-  await Promise.race([program().parseAsync(), interrupted])
+  await Promise.race([createProgram().parseAsync(), interrupted])
 } catch (error) {
-  code = reportedCode(error)
+  code = reportError(error)
 }
-await finish(code)
+await exitProcess(code)

@@ -1,13 +1,13 @@
 import { escapeControls } from '../common/text.ts'
 import type { Event } from '../index.ts'
 import { catchSignals, interruption } from './ending.ts'
-import { type EndpointOptions, type Places, placesOf } from './opening.ts'
-import { note, printLine } from './output.ts'
-import { describedEvent } from './peers.ts'
+import { type EndpointOptions, type Endpoints, resolveEndpoints } from './opening.ts'
+import { printLine, printNotice } from './output.ts'
+import { describeEvent } from './peers.ts'
 import { UsageError } from './problems.ts'
-import { secure } from './security.ts'
-import { TYPES, type TypeName } from './socket-types.ts'
-import { inTimeOf } from './transfer.ts'
+import { applySecurity } from './security.ts'
+import { SOCKET_TYPES, type TypeName } from './socket-types.ts'
+import { explainTimeoutWith } from './transfer.ts'
 
 /** The options of `czmq monitor`. */
 export interface MonitorOptions extends EndpointOptions {
@@ -21,26 +21,29 @@ export interface MonitorOptions extends EndpointOptions {
  * The socket types that may take messages meant for other peers. SUB is absent because it subscribes to
  * nothing here.
  */
-const TAKERS: ReadonlySet<TypeName> = new Set(['pull', 'req', 'rep', 'dealer', 'router', 'pair'])
+const CONSUMING_TYPES: ReadonlySet<TypeName> = new Set(['pull', 'req', 'rep', 'dealer', 'router', 'pair'])
 
 /** Binds or connects an ordinary socket, and prints its events as they occur. */
 export async function monitor(endpoints: readonly string[], options: MonitorOptions): Promise<void> {
   catchSignals()
   const { type, take, json, count = Number.POSITIVE_INFINITY, timeout = -1 } = options
-  if (TAKERS.has(type) && !take)
+  if (CONSUMING_TYPES.has(type) && !take)
     throw new UsageError(
       `a ${type} receives messages that other peers should get, and they are lost; use --take to allow that`,
     )
-  const places = placesOf(endpoints, options, false)
-  const socket = TYPES[type].make()
+  const targets = resolveEndpoints(endpoints, options, false)
+  const socket = SOCKET_TYPES[type].make()
   const { events } = socket
   try {
     socket.linger = 0
-    await secure(socket, options)
-    await attach(socket, places)
+    await applySecurity(socket, options)
+    await attach(socket, targets)
     for (let seen = 0; seen < count; seen++) {
-      const event = await inTimeOf(events.receive({ timeout, signal: interruption }), 'nothing happened')
-      const line = json ? jsonOf(event) : `${new Date().toISOString()} ${describedEvent(event)}`
+      const event = await explainTimeoutWith(
+        events.receive({ timeout, signal: interruption }),
+        'nothing happened',
+      )
+      const line = json ? eventToJson(event) : `${new Date().toISOString()} ${describeEvent(event)}`
       await printLine(escapeControls(line))
     }
   } finally {
@@ -50,16 +53,16 @@ export async function monitor(endpoints: readonly string[], options: MonitorOpti
 
 async function attach(
   socket: { bind(address: string): Promise<string>; connect(address: string): void },
-  places: Places,
+  targets: Endpoints,
 ): Promise<void> {
-  for (const each of places.bind) {
+  for (const each of targets.bind) {
     const real = await socket.bind(each)
-    if (real !== each) note(`bound to ${real}`)
+    if (real !== each) printNotice(`bound to ${real}`)
   }
-  for (const each of places.connect) socket.connect(each)
+  for (const each of targets.connect) socket.connect(each)
 }
 
-function jsonOf(event: Event): string {
+function eventToJson(event: Event): string {
   if (!('error' in event)) return JSON.stringify({ time: new Date().toISOString(), ...event })
   const { error, ...rest } = event
   const described = Object.assign({}, error, { message: error.message })

@@ -1,11 +1,11 @@
 import { Router, type Socket, Subscriber } from '../index.ts'
 import { interruption } from './ending.ts'
-import { note } from './output.ts'
+import { printNotice } from './output.ts'
 import { Peers } from './peers.ts'
 import { UsageError } from './problems.ts'
-import { type SecurityOptions, secure } from './security.ts'
-import { TYPES, type TypeName } from './socket-types.ts'
-import type { Counted } from './tally.ts'
+import { applySecurity, type SecurityOptions } from './security.ts'
+import { SOCKET_TYPES, type TypeName } from './socket-types.ts'
+import type { Totals } from './tally.ts'
 
 /** The options for a socket's endpoints, timeouts and settings. */
 export interface EndpointOptions extends SecurityOptions {
@@ -20,26 +20,26 @@ export interface EndpointOptions extends SecurityOptions {
 }
 
 /** A bound or connected socket, with the state of its peers. */
-export interface Opened<S extends Socket = Socket> {
+export interface OpenedSocket<S extends Socket = Socket> {
   socket: S
   peers: Peers
   /** Counts the messages that have been queued for sending. */
-  sent: Counted
+  sent: Totals
 }
 
 /** Creates a socket, and binds or connects it to the endpoints in the arguments and options. */
-export async function opened(
+export async function createSocket(
   type: TypeName,
   marked: readonly string[],
   options: EndpointOptions,
-): Promise<Opened> {
-  const { binds, make } = TYPES[type]
-  const places = placesOf(marked, options, binds)
-  return open(make(), places, options)
+): Promise<OpenedSocket> {
+  const { binds, make } = SOCKET_TYPES[type]
+  const endpoints = resolveEndpoints(marked, options, binds)
+  return setUpSocket(make(), endpoints, options)
 }
 
 /** The endpoints to bind and to connect. */
-export interface Places {
+export interface Endpoints {
   bind: string[]
   connect: string[]
 }
@@ -48,53 +48,57 @@ export interface Places {
  * Sorts endpoints into those to bind and those to connect. Without `@` or `>`, the socket type decides, as in
  * CZMQ's `zsock_new_…`.
  */
-export function placesOf(marked: readonly string[], options: EndpointOptions, binds: boolean): Places {
+export function resolveEndpoints(
+  marked: readonly string[],
+  options: EndpointOptions,
+  binds: boolean,
+): Endpoints {
   const bound = marked.filter((each) => each.startsWith('@') || (binds && !each.startsWith('>')))
   const connected = marked.filter((each) => !bound.includes(each))
-  const bare = (each: string) => each.replace(/^[@>]/, '')
-  const places = {
-    bind: [...(options.bind ?? []), ...bound.map(bare)],
-    connect: [...(options.connect ?? []), ...connected.map(bare)],
+  const stripPrefix = (each: string) => each.replace(/^[@>]/, '')
+  const endpoints = {
+    bind: [...(options.bind ?? []), ...bound.map(stripPrefix)],
+    connect: [...(options.connect ?? []), ...connected.map(stripPrefix)],
   }
-  if (places.bind.length + places.connect.length === 0)
+  if (endpoints.bind.length + endpoints.connect.length === 0)
     throw new UsageError('no endpoint was given: add one, such as tcp://127.0.0.1:5555')
-  return places
+  return endpoints
 }
 
 /** Configures, binds and connects a socket. Closes it on failure. */
-export async function open<S extends Socket>(
+export async function setUpSocket<S extends Socket>(
   socket: S,
-  places: Places,
+  endpoints: Endpoints,
   options: EndpointOptions,
-): Promise<Opened<S>> {
+): Promise<OpenedSocket<S>> {
   try {
-    const isOnly = places.bind.length === 0 && places.connect.length === 1
-    const peers = new Peers(socket, { isOnly, verbose: options.verbose ?? false })
-    await prepare(socket, options)
-    for (const each of places.bind) await bind(socket, each, options)
-    for (const each of places.connect) socket.connect(each)
+    const hasSinglePeer = endpoints.bind.length === 0 && endpoints.connect.length === 1
+    const peers = new Peers(socket, { hasSinglePeer, verbose: options.verbose ?? false })
+    await applyOptions(socket, options)
+    for (const each of endpoints.bind) await bind(socket, each, options)
+    for (const each of endpoints.connect) socket.connect(each)
     return { socket, peers, sent: { messages: 0, bytes: 0 } }
   } catch (error) {
-    abandon(socket)
+    closeImmediately(socket)
     throw error
   }
 }
 
-async function prepare(socket: Socket, options: EndpointOptions): Promise<void> {
+async function applyOptions(socket: Socket, options: EndpointOptions): Promise<void> {
   // A subscriber must not linger: it would wait for a publisher to accept its subscriptions
   socket.linger = 'send' in socket ? (options.linger ?? options.timeout ?? -1) : 0
   if (options.ipv6) socket.ipv6 = true
-  if (options.identity !== undefined) name(socket, options.identity)
+  if (options.identity !== undefined) setIdentity(socket, options.identity)
   if (options.subscribe && !(socket instanceof Subscriber))
     throw new UsageError('--subscribe needs the socket type sub')
   if (socket instanceof Subscriber) socket.subscribe(...(options.subscribe ?? ['']))
   // Fail on an unroutable message instead of dropping it silently
   if (socket instanceof Router) socket.mandatory = true
-  await secure(socket, options)
-  interruption.addEventListener('abort', () => abandon(socket), { once: true })
+  await applySecurity(socket, options)
+  interruption.addEventListener('abort', () => closeImmediately(socket), { once: true })
 }
 
-function name(socket: Socket, identity: string): void {
+function setIdentity(socket: Socket, identity: string): void {
   if (!('routingId' in socket))
     throw new UsageError('--identity needs the socket type dealer, router, req or rep')
   Object.assign(socket, { routingId: identity })
@@ -103,11 +107,11 @@ function name(socket: Socket, identity: string): void {
 /** Binds, and prints the actual endpoint if it differs, for example because the system chose the port. */
 async function bind(socket: Socket, endpoint: string, { verbose }: EndpointOptions): Promise<void> {
   const real = await socket.bind(endpoint)
-  if (verbose || real !== endpoint) note(`bound to ${real}`)
+  if (verbose || real !== endpoint) printNotice(`bound to ${real}`)
 }
 
 /** Closes a socket and drops its unsent messages. */
-export function abandon(socket: Socket): void {
+export function closeImmediately(socket: Socket): void {
   if (socket.closed) return
   socket.linger = 0
   socket.close()

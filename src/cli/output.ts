@@ -4,14 +4,14 @@ import { ReaderGone } from './problems.ts'
 
 /** The error that ended stdout, if any. EPIPE becomes `ReaderGone`, which is not reported as a failure. */
 
-let gone: Error | null = null
+let stdoutError: Error | null = null
 /** Resumes the pending call of `print`. */
 let wake: () => void = () => undefined
 
 /** Listens for errors and `drain` on stdout. Call it at startup, because commander writes to stdout too. */
 export function watchOutput(): void {
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-    gone = error.code === 'EPIPE' ? new ReaderGone() : error
+    stdoutError = error.code === 'EPIPE' ? new ReaderGone() : error
     wake()
   })
   process.stdout.on('drain', () => wake())
@@ -25,13 +25,13 @@ export function watchOutput(): void {
  * reader slows down the sender.
  */
 export async function print(chunk: Buffer | string): Promise<void> {
-  if (gone !== null) throw gone
+  if (stdoutError !== null) throw stdoutError
   if (chunk.length === 0 || process.stdout.write(chunk)) return
   await new Promise<void>((resolve) => {
     wake = resolve
   })
   interruption.throwIfAborted()
-  if (gone !== null) throw gone
+  if (stdoutError !== null) throw stdoutError
 }
 
 /** Like {@link print}, but appends a newline. */
@@ -40,6 +40,6 @@ export async function printLine(line: string): Promise<void> {
 }
 
 /** Prints a status message on stderr. */
-export function note(text: string): void {
+export function printNotice(text: string): void {
   process.stderr.write(`czmq: ${escapeLines(text)}\n`)
 }

@@ -1,15 +1,15 @@
 import { readFileSync } from 'node:fs'
 
 /** Returns this package's version, from the nearest package.json that has the name `czmq`. */
-export function ownVersion(): string {
+export function findPackageVersion(): string {
   for (let folder = new URL('.', import.meta.url); ; folder = new URL('..', folder)) {
-    const found = versionIn(new URL('package.json', folder))
+    const found = readVersion(new URL('package.json', folder))
     if (found !== null) return found
     if (folder.pathname === new URL('..', folder).pathname) return 'unknown'
   }
 }
 
-function versionIn(file: URL): string | null {
+function readVersion(file: URL): string | null {
   try {
     const { name, version } = JSON.parse(readFileSync(file, 'utf8'))
     return name === 'czmq' ? version : null

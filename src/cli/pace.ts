@@ -1,23 +1,23 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { interruption } from './ending.ts'
-import { LONGEST } from './parsing.ts'
+import { MAX_TIMER_MS } from './parsing.ts'
 
 /** How far the limiter may catch up when the interval is shorter than the resolution of timers. */
-const SLACK = 2
+const MAX_CATCH_UP_MS = 2
 
 /**
  * Returns a function to await before each message, which enforces `rate` messages per second. Returns null if
  * there is no rate.
  */
-export function pace(rate: number | undefined): (() => Promise<void>) | null {
+export function createRateLimiter(rate: number | undefined): (() => Promise<void>) | null {
   if (rate === undefined) return null
   const interval = 1000 / rate
-  const slack = interval < 1 ? SLACK : 0
+  const slack = interval < 1 ? MAX_CATCH_UP_MS : 0
   let due = performance.now()
   return async () => {
     // A timer can wait at least 1 ms and at most 24.8 days
     for (let early = due - performance.now(); early >= 1; early = due - performance.now())
-      await sleep(Math.min(Math.ceil(early), LONGEST), undefined, { signal: interruption })
+      await sleep(Math.min(Math.ceil(early), MAX_TIMER_MS), undefined, { signal: interruption })
     // Idle time does not allow a burst later
     due = Math.max(due, performance.now() - slack) + interval
   }

@@ -21,41 +21,43 @@ export class Interrupted extends Error {
 export class ReaderGone extends Error {}
 
 /** Exit codes. */
-export const FAILURE = 1
-export const USAGE = 2
+export const EXIT_FAILURE = 1
+export const EXIT_USAGE = 2
 
 /**
  * Returns the exit code and the message for an error. The message is null if there is nothing more to print.
  */
-export function judged(error: unknown): { code: number; message: string | null } {
-  if (error instanceof CommanderError) return { code: error.exitCode === 0 ? 0 : USAGE, message: null }
+export function classifyError(error: unknown): { code: number; message: string | null } {
+  if (error instanceof CommanderError) return { code: error.exitCode === 0 ? 0 : EXIT_USAGE, message: null }
   if (error instanceof ReaderGone || error instanceof Interrupted) return { code: 0, message: null }
-  if (error instanceof UsageError) return { code: USAGE, message: error.message }
-  if (error instanceof Failure) return { code: FAILURE, message: error.message }
-  const usage = usageOf(error)
-  return usage === null ? { code: FAILURE, message: described(error) } : { code: USAGE, message: usage }
+  if (error instanceof UsageError) return { code: EXIT_USAGE, message: error.message }
+  if (error instanceof Failure) return { code: EXIT_FAILURE, message: error.message }
+  const usage = toUsageMessage(error)
+  return usage === null
+    ? { code: EXIT_FAILURE, message: describeError(error) }
+    : { code: EXIT_USAGE, message: usage }
 }
 
 /** The library's options that have a different name on the command line. */
-const RENAMED: Record<string, string> = { routingId: 'identity' }
+const RENAMED_OPTIONS: Record<string, string> = { routingId: 'identity' }
 
 /** Returns the command-line flag for an option of the library. */
-function optionFor(name: string): string {
-  return `--${(RENAMED[name] ?? name).replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`
+function toFlag(name: string): string {
+  return `--${(RENAMED_OPTIONS[name] ?? name).replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`
 }
 
 /** Rewrites an argument error of the library to name the command-line flag. Returns null for other errors. */
-function usageOf(error: unknown): string | null {
+function toUsageMessage(error: unknown): string | null {
   if (!(error instanceof TypeError || error instanceof RangeError) || !('code' in error)) return null
   const [, name, rest] =
     /^The "(?:options\.)?(\w+|address's port)" (?:argument|property) (.*)$/s.exec(error.message) ?? []
   if (name === undefined) return null
-  return `${name.startsWith('address') ? `the ${name}` : optionFor(name)} ${rest}`
+  return `${name.startsWith('address') ? `the ${name}` : toFlag(name)} ${rest}`
 }
 
 /** Returns the message of a library or system error. Any other error is a bug, so its stack is returned. */
-function described(error: unknown): string {
+function describeError(error: unknown): string {
   if (!(error instanceof Error)) return String(error)
   if (!(error instanceof CzmqError || 'code' in error)) return error.stack ?? error.message
-  return error.message.replace(/\boptions\.(\w+)/g, (_, name: string) => optionFor(name))
+  return error.message.replace(/\boptions\.(\w+)/g, (_, name: string) => toFlag(name))
 }

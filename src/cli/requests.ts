@@ -1,13 +1,13 @@
 import { catchSignals, interruption } from './ending.ts'
 import { type ExchangeOptions, withSocket } from './exchange.ts'
-import { type Format, formatOf } from './formats.ts'
-import { messagesOf, repeated } from './input.ts'
-import { type Opened, opened } from './opening.ts'
+import { type Format, selectFormat } from './formats.ts'
+import { readMessages, repeatMessages } from './input.ts'
+import { createSocket, type OpenedSocket } from './opening.ts'
 import { print } from './output.ts'
-import { pace } from './pace.ts'
+import { createRateLimiter } from './pace.ts'
 import { UsageError } from './problems.ts'
-import type { Tally } from './tally.ts'
-import { inTime, receiving, sending } from './transfer.ts'
+import type { ProgressCounter } from './tally.ts'
+import { asReceiver, asSender, explainTimeout } from './transfer.ts'
 
 /** The options of `czmq rep`. */
 export interface ReplyOptions extends ExchangeOptions {
@@ -17,32 +17,32 @@ export interface ReplyOptions extends ExchangeOptions {
 /** Sends each input message as a request, and prints the reply. */
 export async function request(endpoints: readonly string[], options: ExchangeOptions): Promise<void> {
   catchSignals()
-  const one = await opened('req', endpoints, options)
-  const format = formatOf(options)
+  const opened = await createSocket('req', endpoints, options)
+  const format = selectFormat(options)
   const { count, message, file } = options
-  const given = messagesOf(options)
+  const given = readMessages(options)
   const isGiven = message !== undefined || file !== undefined
-  const messages = isGiven && count !== undefined ? repeated(given, count) : given
-  await withSocket(one, process.stdout, options, async (tally) => {
-    if (options.wait !== undefined) await one.peers.arrived(options.wait, options.timeout)
-    await askAll(one, messages, format, options, tally)
+  const messages = isGiven && count !== undefined ? repeatMessages(given, count) : given
+  await withSocket(opened, process.stdout, options, async (tally) => {
+    if (options.wait !== undefined) await opened.peers.waitFor(options.wait, options.timeout)
+    await requestAll(opened, messages, format, options, tally)
   })
 }
 
-async function askAll(
-  one: Opened,
+async function requestAll(
+  opened: OpenedSocket,
   messages: AsyncIterable<Buffer[]>,
   format: Format,
   { count = Number.POSITIVE_INFINITY, rate, timeout = -1 }: ExchangeOptions,
-  tally: Tally,
+  tally: ProgressCounter,
 ): Promise<void> {
   if (count === 0) return
-  const [socket, turn] = [sending(one), pace(rate)]
-  const waiting = { timeout, signal: interruption }
+  const [socket, throttle] = [asSender(opened), createRateLimiter(rate)]
+  const waitOptions = { timeout, signal: interruption }
   for await (const message of messages) {
-    if (turn) await turn()
-    await inTime(one, socket.send(message, waiting))
-    const answer = await inTime(one, receiving(one).receive(waiting))
+    if (throttle) await throttle()
+    await explainTimeout(opened, socket.send(message, waitOptions))
+    const answer = await explainTimeout(opened, asReceiver(opened).receive(waitOptions))
     tally.add(answer)
     await print(format.encode(answer))
     if (tally.messages >= count) return
@@ -56,37 +56,44 @@ export async function reply(endpoints: readonly string[], options: ReplyOptions)
   if (options.echo && (options.message ?? options.file))
     throw new UsageError('--echo sends each request back, so it cannot be used with --message or --file')
   catchSignals()
-  const one = await opened('rep', endpoints, options)
-  await withSocket(one, process.stdout, options, (tally) => answerAll(one, options, tally))
+  const opened = await createSocket('rep', endpoints, options)
+  await withSocket(opened, process.stdout, options, (tally) => replyToAll(opened, options, tally))
 }
 
-async function answerAll(one: Opened, options: ReplyOptions, tally: Tally): Promise<void> {
+async function replyToAll(
+  opened: OpenedSocket,
+  options: ReplyOptions,
+  tally: ProgressCounter,
+): Promise<void> {
   const { count = Number.POSITIVE_INFINITY, timeout = -1, rate } = options
-  const format = formatOf(options)
-  const answers = answersOf(options)
-  const turn = pace(rate)
+  const format = selectFormat(options)
+  const nextReply = createReplySource(options)
+  const throttle = createRateLimiter(rate)
   while (tally.messages < count) {
-    const asked = await inTime(one, receiving(one).receive({ timeout, signal: interruption }))
-    tally.add(asked)
-    await print(format.encode(asked))
-    if (turn) await turn()
-    const answer = await answers(asked)
+    const received = await explainTimeout(
+      opened,
+      asReceiver(opened).receive({ timeout, signal: interruption }),
+    )
+    tally.add(received)
+    await print(format.encode(received))
+    if (throttle) await throttle()
+    const answer = await nextReply(received)
     if (answer === null) return
-    await inTime(one, sending(one).send(answer, { timeout, signal: interruption }))
-    one.sent.messages++
+    await explainTimeout(opened, asSender(opened).send(answer, { timeout, signal: interruption }))
+    opened.sent.messages++
   }
 }
 
 /** Returns a function that resolves to the reply for a request, or to null at the end of the input. */
-function answersOf(options: ReplyOptions): (asked: Buffer[]) => Promise<Buffer[] | null> {
-  if (options.echo) return async (asked) => asked
-  const messages = messagesOf(options)
-  if (options.message === undefined && options.file === undefined) return nextOf(messages)
-  const again = nextOf(repeated(messages, Number.POSITIVE_INFINITY))
+function createReplySource(options: ReplyOptions): (received: Buffer[]) => Promise<Buffer[] | null> {
+  if (options.echo) return async (received) => received
+  const messages = readMessages(options)
+  if (options.message === undefined && options.file === undefined) return createReader(messages)
+  const again = createReader(repeatMessages(messages, Number.POSITIVE_INFINITY))
   return () => again()
 }
 
-function nextOf(messages: AsyncIterable<Buffer[]>): () => Promise<Buffer[] | null> {
+function createReader(messages: AsyncIterable<Buffer[]>): () => Promise<Buffer[] | null> {
   const iterator = messages[Symbol.asyncIterator]()
   return async () => {
     const { value, done } = await iterator.next()

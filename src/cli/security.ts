@@ -11,7 +11,7 @@ export interface SecurityOptions {
 }
 
 /** Configures the socket as a CURVE client or server, if the options ask for it. */
-export async function secure(socket: Socket, options: SecurityOptions): Promise<void> {
+export async function applySecurity(socket: Socket, options: SecurityOptions): Promise<void> {
   const { certificate: path, allowExposed, serverKey, allow } = options
   const certificate = allowExposed && path ? await Certificate.load(path, { allowExposed }) : path
   if (serverKey !== undefined && allow !== undefined)

@@ -14,7 +14,7 @@ import {
 } from '../index.ts'
 
 /** The socket types by short name. `binds` says whether the type binds or connects by default, as in CZMQ. */
-export const TYPES = {
+export const SOCKET_TYPES = {
   push: { make: (): Socket => new Push(), binds: false },
   pull: { make: (): Socket => new Pull(), binds: true },
   pub: { make: (): Socket => new Publisher(), binds: true },
@@ -29,4 +29,4 @@ export const TYPES = {
 } as const
 
 /** The short name of a socket type. */
-export type TypeName = keyof typeof TYPES
+export type TypeName = keyof typeof SOCKET_TYPES

@@ -4,24 +4,24 @@ import { interruption } from './ending.ts'
 import { Failure } from './problems.ts'
 
 /** The first byte of a subscription message. */
-const SUBSCRIBES = 1
+const SUBSCRIBE_BYTE = 1
 
 /**
  * Waits for `min` subscriptions, because anything published earlier is lost. This needs an XPUB, since a PUB
  * does not report subscriptions. Subscribers see no difference.
  */
-export async function subscribed(
+export async function waitForSubscriptions(
   socket: XPublisher,
-  least: number,
+  min: number,
   timeout: number | undefined,
 ): Promise<void> {
   let found = 0
-  const late = timeout === undefined ? null : sleep(timeout, null, { ref: false })
-  while (found < least) {
+  const deadline = timeout === undefined ? null : sleep(timeout, null, { ref: false })
+  while (found < min) {
     const next = socket.receive({ signal: interruption })
-    const message = await (late ? Promise.race([next, late]) : next)
-    if (message === null) throw new Failure(`timed out: ${found} of ${least} peers have subscribed`)
-    if (message[0]?.[0] === SUBSCRIBES) found++
+    const message = await (deadline ? Promise.race([next, deadline]) : next)
+    if (message === null) throw new Failure(`timed out: ${found} of ${min} peers have subscribed`)
+    if (message[0]?.[0] === SUBSCRIBE_BYTE) found++
   }
 }
 

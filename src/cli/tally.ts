@@ -2,18 +2,18 @@ import { readFileSync } from 'node:fs'
 import { interruption } from './ending.ts'
 
 /** The totals of transferred messages and bytes. */
-export interface Counted {
+export interface Totals {
   messages: number
   bytes: number
 }
 
 /** Counts messages and bytes, and can show the progress on a terminal once a second. */
-export class Tally implements Counted {
+export class ProgressCounter implements Totals {
   messages = 0
   bytes = 0
   readonly #start = performance.now()
   #timer: NodeJS.Timeout | null = null
-  #shown = false
+  #isShown = false
 
   add(frames: readonly Uint8Array[]): void {
     this.messages++
@@ -24,8 +24,8 @@ export class Tally implements Counted {
    * Starts showing progress if stderr is a terminal. Does nothing if `dataStream` is a terminal too, because
    * the output would mix. `count` supplies totals that are kept elsewhere.
    */
-  show(beside: { isTTY?: boolean }, quiet: boolean | undefined, count?: () => Counted): void {
-    if (quiet || beside.isTTY || !process.stderr.isTTY) return
+  show(dataStream: { isTTY?: boolean }, quiet: boolean | undefined, count?: () => Totals): void {
+    if (quiet || dataStream.isTTY || !process.stderr.isTTY) return
     this.#timer = setInterval(() => this.#draw(count?.() ?? this), 1000)
     this.#timer.unref()
     interruption.addEventListener('abort', () => this.hide(), { once: true })
@@ -34,11 +34,11 @@ export class Tally implements Counted {
   /** Stops showing progress and erases the line. */
   hide(): void {
     if (this.#timer !== null) clearInterval(this.#timer)
-    if (this.#shown) process.stderr.write(`\r\x1b[K`)
-    this.#shown = false
+    if (this.#isShown) process.stderr.write(`\r\x1b[K`)
+    this.#isShown = false
   }
 
-  #draw({ messages, bytes }: Counted): void {
+  #draw({ messages, bytes }: Totals): void {
     if (isInBackground()) return
     const seconds = (performance.now() - this.#start) / 1000
     const parts = [
@@ -47,7 +47,7 @@ export class Tally implements Counted {
       `${Math.round(messages / seconds)} messages/s`,
     ]
     process.stderr.write(`\r\x1b[K${parts.join(', ')}`)
-    this.#shown = true
+    this.#isShown = true
   }
 }
 

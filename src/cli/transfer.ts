@@ -1,16 +1,16 @@
 import { CzmqError, type Readable, type Socket, type Writable } from '../index.ts'
 import { interruption } from './ending.ts'
 import type { Format } from './formats.ts'
-import type { Opened } from './opening.ts'
+import type { OpenedSocket } from './opening.ts'
 import { print } from './output.ts'
-import { pace } from './pace.ts'
+import { createRateLimiter } from './pace.ts'
 import { Failure } from './problems.ts'
-import type { Tally } from './tally.ts'
+import type { ProgressCounter } from './tally.ts'
 
 /** A socket that can send. */
-export type Sending = Socket & Writable
+export type SendingSocket = Socket & Writable
 /** A socket that can receive. */
-export type Receiving = Socket & Readable
+export type ReceivingSocket = Socket & Readable
 
 /** The limits of a transfer: number of messages, messages per second, and timeout in milliseconds. */
 export interface TransferOptions {
@@ -20,37 +20,37 @@ export interface TransferOptions {
 }
 
 /** The maximum number of messages printed in one write. */
-const BATCH = 256
+const MAX_BATCH_MESSAGES = 256
 
 /** Returns the socket, after checking that it can send. */
-export function sending({ socket }: Opened): Sending {
+export function asSender({ socket }: OpenedSocket): SendingSocket {
   if (!('send' in socket)) throw new TypeError('a socket that cannot send')
-  return socket as Sending
+  return socket as SendingSocket
 }
 
 /** Returns the socket, after checking that it can receive. */
-export function receiving({ socket }: Opened): Receiving {
+export function asReceiver({ socket }: OpenedSocket): ReceivingSocket {
   if (!('receive' in socket)) throw new TypeError('a socket that cannot receive')
-  return socket as Receiving
+  return socket as ReceivingSocket
 }
 
 /**
  * Sends the messages in order. Reads the next message only after the socket has accepted the previous one.
  */
 export async function sendAll(
-  opened: Opened,
+  opened: OpenedSocket,
   messages: AsyncIterable<Buffer[]>,
   { count = Number.POSITIVE_INFINITY, rate, timeout = -1 }: TransferOptions,
-  tally: Tally,
+  tally: ProgressCounter,
 ): Promise<void> {
   if (count === 0) return
-  const socket = sending(opened)
-  const turn = pace(rate)
+  const socket = asSender(opened)
+  const throttle = createRateLimiter(rate)
   for await (const message of messages) {
-    if (turn) await turn()
-    opened.peers.check()
+    if (throttle) await throttle()
+    opened.peers.throwIfRejected()
     if (!socket.trySend(message))
-      await inTime(opened, socket.send(message, { timeout, signal: interruption }))
+      await explainTimeout(opened, socket.send(message, { timeout, signal: interruption }))
     tally.add(message)
     if (++opened.sent.messages >= count) return
   }
@@ -58,34 +58,34 @@ export async function sendAll(
 
 /** Receives and prints up to `count` messages. */
 export async function receiveAll(
-  opened: Opened,
+  opened: OpenedSocket,
   format: Format,
   { count = Number.POSITIVE_INFINITY, rate, timeout = -1 }: TransferOptions,
-  tally: Tally,
+  tally: ProgressCounter,
 ): Promise<void> {
-  const socket = receiving(opened)
-  const turn = pace(rate)
-  const most = turn ? 1 : BATCH
+  const socket = asReceiver(opened)
+  const throttle = createRateLimiter(rate)
+  const batchSize = throttle ? 1 : MAX_BATCH_MESSAGES
   for (let left = count; left > 0; ) {
     const options = { timeout, signal: interruption }
-    const batch = await inTime(opened, socket.receiveMany(Math.min(most, left), options))
+    const batch = await explainTimeout(opened, socket.receiveMany(Math.min(batchSize, left), options))
     left -= batch.length
     for (const message of batch) tally.add(message)
     await print(Buffer.concat(batch.map((message) => format.encode(message))))
-    if (turn) await turn()
+    if (throttle) await throttle()
   }
 }
 
 /** Awaits a socket call. Turns a timeout into a `Failure` that describes the state of the peers. */
-export async function inTime<T>({ peers }: Opened, call: Promise<T>): Promise<T> {
-  return inTimeOf(call, () => {
-    peers.check()
+export async function explainTimeout<T>({ peers }: OpenedSocket, call: Promise<T>): Promise<T> {
+  return explainTimeoutWith(call, () => {
+    peers.throwIfRejected()
     return peers.reason
   })
 }
 
-/** Like {@link inTime}, but the caller supplies the reason. */
-export async function inTimeOf<T>(call: Promise<T>, reason: string | (() => string)): Promise<T> {
+/** Like {@link explainTimeout}, but the caller supplies the reason. */
+export async function explainTimeoutWith<T>(call: Promise<T>, reason: string | (() => string)): Promise<T> {
   try {
     return await call
   } catch (error) {

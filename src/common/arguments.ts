@@ -21,15 +21,10 @@ const byteOffsetOf = Object.getOwnPropertyDescriptor(
 )?.get as (this: Uint8Array) => number
 
 /** Checks for an integer from `min` to `max`. The default range is that of a C `int`. */
-export function integer(
-  name: string,
-  value: unknown,
-  least: number = INT_MIN,
-  most: number = INT_MAX,
-): number {
+export function integer(name: string, value: unknown, min: number = INT_MIN, max: number = INT_MAX): number {
   if (typeof value !== 'number') throw invalidType(name, 'a number', value)
-  if (!Number.isInteger(value) || value < least || value > most) {
-    throw outOfRange(name, `an integer from ${least} to ${most}`, value)
+  if (!Number.isInteger(value) || value < min || value > max) {
+    throw outOfRange(name, `an integer from ${min} to ${max}`, value)
   }
   return value
 }
@@ -43,11 +38,11 @@ export function text(name: string, value: unknown): string {
 }
 
 /** Like {@link text}, but also requires 1 to `max` bytes of UTF-8. */
-export function boundedText(name: string, value: unknown, most: number): string {
+export function boundedText(name: string, value: unknown, max: number): string {
   const checked = text(name, value)
   const size = Buffer.byteLength(checked)
-  if (size === 0 || size > most)
-    throw invalidValue(name, `must have 1 to ${most} bytes of UTF-8; it has ${size}`)
+  if (size === 0 || size > max)
+    throw invalidValue(name, `must have 1 to ${max} bytes of UTF-8; it has ${size}`)
   return checked
 }
 

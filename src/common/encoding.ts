@@ -7,7 +7,7 @@ import { TextDecoder } from 'node:util'
  * default is UTF-8.
  */
 
-const MARKS = [
+const BYTE_ORDER_MARKS = [
   { mark: [0xff, 0xfe, 0, 0], encoding: 'utf-32' },
   { mark: [0, 0, 0xfe, 0xff], encoding: 'utf-32' },
   { mark: [0xef, 0xbb, 0xbf], encoding: 'utf-8' },
@@ -16,12 +16,12 @@ const MARKS = [
 ] as const
 
 /** An encoding that a byte order mark can indicate. */
-export type Encoding = (typeof MARKS)[number]['encoding']
+export type Encoding = (typeof BYTE_ORDER_MARKS)[number]['encoding']
 
 const LF = 0x0a
 const CR = 0x0d
 /** The character that a decoder substitutes for invalid bytes. */
-const REPLACEMENT = '\ufffd'
+const REPLACEMENT_CHARACTER = '\ufffd'
 
 /**
  * Creates an `EILSEQ` error. The message should start with the line number, so that callers can prepend the
@@ -32,8 +32,8 @@ export function encodingError(message: string): Error & { code: 'EILSEQ' } {
 }
 
 /** Detects a byte order mark, and returns its encoding and size. Returns null if there is none. */
-export function markOf(bytes: Uint8Array): { encoding: Encoding; size: number } | null {
-  const found = MARKS.find(({ mark }) => mark.every((byte, index) => bytes[index] === byte))
+export function detectByteOrderMark(bytes: Uint8Array): { encoding: Encoding; size: number } | null {
+  const found = BYTE_ORDER_MARKS.find(({ mark }) => mark.every((byte, index) => bytes[index] === byte))
   return found ? { encoding: found.encoding, size: found.mark.length } : null
 }
 
@@ -45,10 +45,10 @@ export function markOf(bytes: Uint8Array): { encoding: Encoding; size: number } 
  */
 export function normalizeText(content: Uint8Array): Buffer {
   const bytes = Buffer.from(content.buffer, content.byteOffset, content.byteLength)
-  const { encoding, size } = markOf(bytes) ?? { encoding: unmarked(bytes), size: 0 }
-  if (encoding === 'utf-8') return withNewlines(bytes.subarray(size))
+  const { encoding, size } = detectByteOrderMark(bytes) ?? { encoding: checkUnmarkedText(bytes), size: 0 }
+  if (encoding === 'utf-8') return normalizeNewlines(bytes.subarray(size))
   if (encoding === 'utf-32') throw encodingError('line 1 is UTF-32; save the file as UTF-8')
-  return withNewlines(Buffer.from(fromUtf16(bytes, encoding)))
+  return normalizeNewlines(Buffer.from(decodeUtf16(bytes, encoding)))
 }
 
 /**
@@ -58,7 +58,8 @@ export function normalizeText(content: Uint8Array): Buffer {
  */
 export function decodeText(content: Uint8Array): string {
   const bytes = normalizeText(content)
-  if (!isUtf8(bytes)) throw encodingError(`line ${firstBadLine(bytes)} is not UTF-8; save the file as UTF-8`)
+  if (!isUtf8(bytes))
+    throw encodingError(`line ${findInvalidLine(bytes)} is not UTF-8; save the file as UTF-8`)
   return bytes.toString()
 }
 
@@ -66,7 +67,7 @@ export function decodeText(content: Uint8Array): string {
  * Returns the encoding of text without a byte order mark. Throws if alternating zero bytes at the start
  * indicate UTF-16.
  */
-function unmarked(bytes: Buffer): 'utf-8' {
+function checkUnmarkedText(bytes: Buffer): 'utf-8' {
   const [first, second, third, fourth] = bytes
   const isLittle = first !== 0 && second === 0 && third !== 0 && fourth === 0
   const isBig = first === 0 && second !== 0 && third === 0 && fourth !== 0
@@ -75,12 +76,12 @@ function unmarked(bytes: Buffer): 'utf-8' {
   return 'utf-8'
 }
 
-function fromUtf16(bytes: Buffer, encoding: 'utf-16le' | 'utf-16be'): string {
+function decodeUtf16(bytes: Buffer, encoding: 'utf-16le' | 'utf-16be'): string {
   try {
     return new TextDecoder(encoding, { fatal: true }).decode(bytes)
   } catch {
     const text = new TextDecoder(encoding).decode(bytes)
-    const before = text.slice(0, text.indexOf(REPLACEMENT))
+    const before = text.slice(0, text.indexOf(REPLACEMENT_CHARACTER))
     throw encodingError(`line ${before.split('\n').length} is damaged UTF-16; save the file as UTF-8`)
   }
 }
@@ -89,7 +90,7 @@ function fromUtf16(bytes: Buffer, encoding: 'utf-16le' | 'utf-16be'): string {
  * Returns the number of the first line with invalid UTF-8. Splitting at LF is safe: no multi-byte character
  * contains it.
  */
-function firstBadLine(bytes: Buffer): number {
+function findInvalidLine(bytes: Buffer): number {
   let number = 1
   for (let start = 0; ; number++) {
     const end = bytes.indexOf(LF, start)
@@ -99,18 +100,18 @@ function firstBadLine(bytes: Buffer): number {
 }
 
 /** Converts line endings to `\n`. A lone `\r` counts as a line ending only if the text has no `\n`. */
-function withNewlines(bytes: Buffer): Buffer {
+function normalizeNewlines(bytes: Buffer): Buffer {
   if (!bytes.includes(CR)) return bytes
   if (!bytes.includes(LF)) return bytes.map((byte) => (byte === CR ? LF : byte)) as Buffer
-  const made = Buffer.allocUnsafe(bytes.length)
+  const result = Buffer.allocUnsafe(bytes.length)
   let size = 0
   for (let start = 0; start < bytes.length; ) {
     const end = bytes.indexOf(LF, start)
     const next = end < 0 ? bytes.length : end + 1
     const isWindows = end > start && bytes[end - 1] === CR
-    size += bytes.copy(made, size, start, isWindows ? end - 1 : next)
-    if (isWindows) made[size++] = LF
+    size += bytes.copy(result, size, start, isWindows ? end - 1 : next)
+    if (isWindows) result[size++] = LF
     start = next
   }
-  return made.subarray(0, size)
+  return result.subarray(0, size)
 }

@@ -9,7 +9,7 @@ import { CzmqError, type ErrorCode, errnoOf } from './errors.ts'
 
 /** Prevents blocking on a pipe or terminal. Windows lacks this flag. */
 const { O_NONBLOCK = 0 } = constants
-const PIECE = 1 << 16
+const READ_CHUNK_BYTES = 1 << 16
 
 /**
  * Opens a file, passes its descriptor to `use`, and closes it.
@@ -50,13 +50,13 @@ export function fileFailure(cause: NodeJS.ErrnoException, syscall: string, path:
  *
  * @throws {@link CzmqError} `EINVAL` for a device or a pipe, which may never end; `EISDIR`.
  */
-export function readUpTo(descriptor: number, position: number, most: number, syscall: string): Buffer {
+export function readUpTo(descriptor: number, position: number, max: number, syscall: string): Buffer {
   const kind = fstatSync(descriptor)
   if (!kind.isFile() && !kind.isDirectory())
     throw new CzmqError('EINVAL', `EINVAL: neither a device nor a pipe can be read, ${syscall}`, { syscall })
   const pieces: Buffer[] = []
-  for (let total = 0; total < most; ) {
-    const piece = Buffer.allocUnsafe(Math.min(PIECE, most - total))
+  for (let total = 0; total < max; ) {
+    const piece = Buffer.allocUnsafe(Math.min(READ_CHUNK_BYTES, max - total))
     const size = readSync(descriptor, piece, 0, piece.length, position + total)
     if (size === 0) break
     pieces.push(piece.subarray(0, size))

@@ -5,7 +5,7 @@
 
 type Expected = 'value' | 'first value' | 'name' | 'first name' | 'colon' | 'next'
 
-const BLANKS = /[ \t\n\r]*/y
+const WHITESPACE = /[ \t\n\r]*/y
 // biome-ignore lint/suspicious/noControlCharactersInRegex: JSON allows none of these in text
 const STRING = /"(?:[^"\\\u0000-\u001f]|\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4}))*"/y
 const LITERAL = /(?:-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|true|false|null)(?![\w.+-])/y
@@ -27,7 +27,7 @@ export function parseJson(text: string): unknown {
   try {
     return JSON.parse(text)
   } catch {
-    const { at, expected } = faultIn(text)
+    const { at, expected } = findSyntaxError(text)
     const lines = text.slice(0, at).split('\n')
     const column = (lines.at(-1) ?? '').length + 1
     throw new SyntaxError(`line ${lines.length}, column ${column} is not JSON: ${MESSAGES[expected]}`)
@@ -35,34 +35,34 @@ export function parseJson(text: string): unknown {
 }
 
 /** Finds the position of the first syntax error. */
-function faultIn(text: string): { at: number; expected: Expected } {
+function findSyntaxError(text: string): { at: number; expected: Expected } {
   /** The closing brackets of the objects and arrays that are still open. */
   const open: string[] = []
   let expected: Expected = 'value'
-  for (let at = after(BLANKS, text, 0); ; at = after(BLANKS, text, at)) {
+  for (let at = skipPattern(WHITESPACE, text, 0); ; at = skipPattern(WHITESPACE, text, at)) {
     const found = text.charAt(at)
     const isEnd: boolean = found !== '' && found === open.at(-1) && /^(?:first|next)/.test(expected)
-    const next = isEnd ? at + 1 : tokenEnd(text, at, expected, open.length > 0)
+    const next = isEnd ? at + 1 : skipToken(text, at, expected, open.length > 0)
     if (next <= at) return { at, expected }
     if (isEnd) open.pop()
     const opens: boolean = !isEnd && expected.endsWith('value') && (found === '{' || found === '[')
     if (opens) open.push(found === '{' ? '}' : ']')
-    expected = isEnd ? 'next' : following(expected, opens ? found : '', open.at(-1))
+    expected = isEnd ? 'next' : nextExpected(expected, opens ? found : '', open.at(-1))
     at = next
   }
 }
 
 /** Returns the position after the expected token, or `at` if the token is not there. */
-function tokenEnd(text: string, at: number, expected: Expected, isInside: boolean): number {
+function skipToken(text: string, at: number, expected: Expected, isInside: boolean): number {
   const found = text.charAt(at)
   if (expected === 'colon') return found === ':' ? at + 1 : at
   if (expected === 'next') return found === ',' && isInside ? at + 1 : at
-  if (expected.endsWith('name')) return after(STRING, text, at)
+  if (expected.endsWith('name')) return skipPattern(STRING, text, at)
   if (found === '{' || found === '[') return at + 1
-  return Math.max(after(STRING, text, at), after(LITERAL, text, at))
+  return Math.max(skipPattern(STRING, text, at), skipPattern(LITERAL, text, at))
 }
 
-function following(expected: Expected, opened: string, closing: string | undefined): Expected {
+function nextExpected(expected: Expected, opened: string, closing: string | undefined): Expected {
   if (opened !== '') return opened === '{' ? 'first name' : 'first value'
   if (expected.endsWith('name')) return 'colon'
   if (expected === 'colon') return 'value'
@@ -70,7 +70,7 @@ function following(expected: Expected, opened: string, closing: string | undefin
   return 'next'
 }
 
-function after(pattern: RegExp, text: string, at: number): number {
+function skipPattern(pattern: RegExp, text: string, at: number): number {
   pattern.lastIndex = at
   return pattern.test(text) ? pattern.lastIndex : at
 }

@@ -1,14 +1,14 @@
 import { TextDecoder } from 'node:util'
-import { encodingError, markOf } from './encoding.ts'
+import { detectByteOrderMark, encodingError } from './encoding.ts'
 
 /** Splits a byte stream, such as stdin, into lines. Bytes that are not valid UTF-8 are left unchanged. */
 
 const LF = 0x0a
 const CR = 0x0d
 /** The size of the longest byte order mark, apart from UTF-32, which is not supported. */
-const LONGEST_MARK = 3
+const MAX_MARK_BYTES = 3
 /** The incomplete prefixes of byte order marks. */
-const STARTS = [[0xef], [0xef, 0xbb], [0xff], [0xfe]]
+const MARK_PREFIXES = [[0xef], [0xef, 0xbb], [0xff], [0xfe]]
 
 /**
  * Yields the lines without their `\n` or `\r\n`. The last line needs no line ending. A byte order mark is
@@ -18,13 +18,13 @@ const STARTS = [[0xef], [0xef, 0xbb], [0xff], [0xfe]]
  */
 export async function* linesOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer, void> {
   let parts: Uint8Array[] = []
-  for await (const chunk of unmarkedChunks(chunks)) {
+  for await (const chunk of decodeChunks(chunks)) {
     let start = 0
     for (;;) {
       const end = chunk.indexOf(LF, start)
       if (end === -1) break
       const rest = chunk.subarray(start, end)
-      yield withoutReturn(parts.length === 0 ? view(rest) : Buffer.concat([...parts, rest]))
+      yield stripCarriageReturn(parts.length === 0 ? toBuffer(rest) : Buffer.concat([...parts, rest]))
       parts = []
       start = end + 1
     }
@@ -33,11 +33,11 @@ export async function* linesOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerato
   if (parts.length > 0) yield Buffer.concat(parts)
 }
 
-function withoutReturn(line: Buffer): Buffer {
+function stripCarriageReturn(line: Buffer): Buffer {
   return line.at(-1) === CR ? line.subarray(0, -1) : line
 }
 
-function view(bytes: Uint8Array): Buffer {
+function toBuffer(bytes: Uint8Array): Buffer {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
 }
 
@@ -45,15 +45,15 @@ function view(bytes: Uint8Array): Buffer {
  * Removes a byte order mark and converts UTF-16. Holds back only bytes that could start a mark, so typed
  * input is not delayed.
  */
-async function* unmarkedChunks(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void> {
+async function* decodeChunks(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void> {
   let head: Buffer | null = Buffer.alloc(0)
-  let decoder: Utf16 | null = null
+  let decoder: Utf16Decoder | null = null
   for await (let chunk of chunks) {
     if (head !== null) {
       head = Buffer.concat([head, chunk])
-      if (mayBecomeMark(head)) continue
-      const mark = markOf(head.subarray(0, LONGEST_MARK))
-      if (mark?.encoding.startsWith('utf-16')) decoder = new Utf16(mark.encoding)
+      if (isMarkPrefix(head)) continue
+      const mark = detectByteOrderMark(head.subarray(0, MAX_MARK_BYTES))
+      if (mark?.encoding.startsWith('utf-16')) decoder = new Utf16Decoder(mark.encoding)
       chunk = head.subarray(mark?.size ?? 0)
       head = null
     }
@@ -63,12 +63,12 @@ async function* unmarkedChunks(chunks: AsyncIterable<Uint8Array>): AsyncGenerato
   if (decoder) yield decoder.end()
 }
 
-function mayBecomeMark(head: Buffer): boolean {
-  return head.length === 0 || STARTS.some((start) => head.equals(Uint8Array.from(start)))
+function isMarkPrefix(head: Buffer): boolean {
+  return head.length === 0 || MARK_PREFIXES.some((start) => head.equals(Uint8Array.from(start)))
 }
 
 /** Converts UTF-16 to UTF-8 incrementally. A chunk may end in the middle of a character. */
-class Utf16 {
+class Utf16Decoder {
   readonly #decoder: TextDecoder
 
   constructor(encoding: string) {
@@ -76,14 +76,14 @@ class Utf16 {
   }
 
   decode(chunk: Uint8Array): Buffer {
-    return this.#guarded(() => this.#decoder.decode(chunk, { stream: true }))
+    return this.#decodeOrThrow(() => this.#decoder.decode(chunk, { stream: true }))
   }
 
   end(): Buffer {
-    return this.#guarded(() => this.#decoder.decode())
+    return this.#decodeOrThrow(() => this.#decoder.decode())
   }
 
-  #guarded(decode: () => string): Buffer {
+  #decodeOrThrow(decode: () => string): Buffer {
     try {
       return Buffer.from(decode())
     } catch {

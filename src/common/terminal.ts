@@ -3,8 +3,8 @@
  * cursor or set the window title. Bidirectional controls can disguise one name as another.
  */
 
-const HIDDEN = /[\p{Cc}\p{Bidi_Control}\u2028\u2029]/gu
-const SHORT: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t' }
+const UNSAFE_CHARACTERS = /[\p{Cc}\p{Bidi_Control}\u2028\u2029]/gu
+const SHORT_ESCAPES: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t' }
 
 /**
  * Replaces control and bidirectional characters, including newlines, with JSON escapes. Compact JSON stays
@@ -12,8 +12,8 @@ const SHORT: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t'
  */
 export function escapeControls(text: string): string {
   return text.replace(
-    HIDDEN,
-    (each) => SHORT[each] ?? `\\u${each.charCodeAt(0).toString(16).padStart(4, '0')}`,
+    UNSAFE_CHARACTERS,
+    (each) => SHORT_ESCAPES[each] ?? `\\u${each.charCodeAt(0).toString(16).padStart(4, '0')}`,
   )
 }
 

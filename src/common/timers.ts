@@ -9,7 +9,7 @@ import timers from 'node:timers'
  * Returns the original of a function that @sinonjs/fake-timers, which Jest and Vitest use, may already have
  * replaced.
  */
-function real<Owner extends object, Name extends keyof Owner & string>(
+function getOriginal<Owner extends object, Name extends keyof Owner & string>(
   owner: Owner,
   name: Name,
 ): Owner[Name] {
@@ -17,12 +17,12 @@ function real<Owner extends object, Name extends keyof Owner & string>(
   return clock?.[`_${name}`] ?? owner[name]
 }
 
-export const setTimeout: typeof timers.setTimeout = real(timers, 'setTimeout')
-export const clearTimeout: typeof timers.clearTimeout = real(timers, 'clearTimeout')
-export const setInterval: typeof timers.setInterval = real(timers, 'setInterval')
-export const clearInterval: typeof timers.clearInterval = real(timers, 'clearInterval')
-export const setImmediate: typeof timers.setImmediate = real(timers, 'setImmediate')
-export const queueMicrotask: (callback: () => void) => void = real(globalThis, 'queueMicrotask')
+export const setTimeout: typeof timers.setTimeout = getOriginal(timers, 'setTimeout')
+export const clearTimeout: typeof timers.clearTimeout = getOriginal(timers, 'clearTimeout')
+export const setInterval: typeof timers.setInterval = getOriginal(timers, 'setInterval')
+export const clearInterval: typeof timers.clearInterval = getOriginal(timers, 'clearInterval')
+export const setImmediate: typeof timers.setImmediate = getOriginal(timers, 'setImmediate')
+export const queueMicrotask: (callback: () => void) => void = getOriginal(globalThis, 'queueMicrotask')
 
 /** Returns a monotonic time in milliseconds. Unlike `performance.now`, fake timers do not replace it. */
 export function monotonicTime(): number {

@@ -15,19 +15,19 @@ export interface ZplItem {
 }
 
 /** The number of spaces per level. */
-const INDENT = 4
+const INDENT_SPACES = 4
 /** Splits a line into indentation, name and the rest. */
 const LINE = /^( *)([A-Za-z0-9$\-_@.&+/]*)(.*)$/s
-const NOTHING = /^[ \t\v\f\r]*(?:#.*)?$/s
+const BLANK_OR_COMMENT = /^[ \t\v\f\r]*(?:#.*)?$/s
 const VALUE = /^[ \t\v\f\r]*=([ \t\v\f\r]*)(.*)$/s
 const QUOTED = /^(?:"([^"]*)"|'([^']*)')(.*)$/s
 /** Matches a value in curly quotes, as word processors write them. */
-const TYPOGRAPHIC = /^[\u2018-\u201f].*[\u2018-\u201f]$/s
-const SPACES_AT_END = /[ \t\v\f\r]+$/
+const CURLY_QUOTED = /^[\u2018-\u201f].*[\u2018-\u201f]$/s
+const TRAILING_SPACE = /[ \t\v\f\r]+$/
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
 /** Matches a value that can be written without quotes. */
-const PLAIN = /^[^\s"'#](?:[^#]*[^\s#])?$/
+const BARE_VALUE = /^[^\s"'#](?:[^#]*[^\s#])?$/
 
 /**
  * Parses ZPL. A single invalid line fails the whole file.
@@ -37,11 +37,11 @@ const PLAIN = /^[^\s"'#](?:[^#]*[^\s#])?$/
 export function parseZpl(file: Uint8Array): ZplItem[] {
   const root: ZplItem = { name: '', value: '', line: 0, items: [] }
   const path = [root]
-  for (const [index, line] of linesOf(file).entries()) {
+  for (const [index, line] of splitLines(file).entries()) {
     const found = parseLine(line, index + 1)
     if (found === null) continue
     const parent = path[found.depth]
-    if (parent === undefined) throw invalid(index + 1, 'is indented too far')
+    if (parent === undefined) throw syntaxError(index + 1, 'is indented too far')
     parent.items.push(found.item)
     path.splice(found.depth + 1, path.length, found.item)
   }
@@ -52,68 +52,69 @@ export function parseZpl(file: Uint8Array): ZplItem[] {
  * Splits the file into Latin-1 lines, because ZPL is defined on bytes; values are decoded later. As in C, NUL
  * ends a line.
  */
-function linesOf(file: Uint8Array): string[] {
+function splitLines(file: Uint8Array): string[] {
   const text = normalizeText(file).toString('latin1')
-  return text.split('\n').map((line) => line.replace(/\0.*$/s, '').replace(SPACES_AT_END, ''))
+  return text.split('\n').map((line) => line.replace(/\0.*$/s, '').replace(TRAILING_SPACE, ''))
 }
 
 function parseLine(line: string, number: number): { depth: number; item: ZplItem } | null {
   const [, spaces = '', name = '', rest = ''] = LINE.exec(line) ?? []
-  if (spaces.length % INDENT !== 0) throw invalid(number, 'is not indented by four spaces a level')
+  if (spaces.length % INDENT_SPACES !== 0) throw syntaxError(number, 'is not indented by four spaces a level')
   if (name.startsWith('/') || name.endsWith('/'))
-    throw invalid(number, 'has a name with / at its start or end')
+    throw syntaxError(number, 'has a name with / at its start or end')
   if (name !== '') {
-    const item = { name, value: valueIn(rest, number), line: number, items: [] }
-    return { depth: spaces.length / INDENT, item }
+    const item = { name, value: parseValue(rest, number), line: number, items: [] }
+    return { depth: spaces.length / INDENT_SPACES, item }
   }
-  if (NOTHING.test(rest)) return null
-  if (rest.startsWith('\t')) throw invalid(number, 'is indented with a tab; ZPL has four spaces a level')
-  throw invalid(number, 'has no name')
+  if (BLANK_OR_COMMENT.test(rest)) return null
+  if (rest.startsWith('\t')) throw syntaxError(number, 'is indented with a tab; ZPL has four spaces a level')
+  throw syntaxError(number, 'has no name')
 }
 
-function valueIn(rest: string, number: number): string {
+function parseValue(rest: string, number: number): string {
   const [, spaces = '', given] = VALUE.exec(rest) ?? []
   if (given === undefined) {
-    if (NOTHING.test(rest)) return ''
-    throw invalid(number, 'has something other than a value after its name')
+    if (BLANK_OR_COMMENT.test(rest)) return ''
+    throw syntaxError(number, 'has something other than a value after its name')
   }
-  if (/^["']/.test(given)) return quotedIn(given, number)
-  const value = decoded(unquoted(spaces, given), number)
-  if (TYPOGRAPHIC.test(value)) throw invalid(number, 'has typographic quotes around its value; use " or \'')
+  if (/^["']/.test(given)) return parseQuoted(given, number)
+  const value = decodeValue(stripComment(spaces, given), number)
+  if (CURLY_QUOTED.test(value))
+    throw syntaxError(number, 'has typographic quotes around its value; use " or \'')
   return value
 }
 
 /**
  * Removes a trailing comment. As in C, a `#` directly after the spaces that follow `=` is part of the value.
  */
-function unquoted(spaces: string, given: string): string {
+function stripComment(spaces: string, given: string): string {
   const isWhole = spaces !== '' && given.startsWith('#')
-  return isWhole ? given : given.replace(/#.*$/s, '').replace(SPACES_AT_END, '')
+  return isWhole ? given : given.replace(/#.*$/s, '').replace(TRAILING_SPACE, '')
 }
 
-function quotedIn(given: string, number: number): string {
+function parseQuoted(given: string, number: number): string {
   const [, double, single, after = ''] = QUOTED.exec(given) ?? []
   const value = double ?? single
-  if (value === undefined) throw invalid(number, 'lacks a closing quote')
-  if (!NOTHING.test(after)) throw invalid(number, 'has extra text after its value')
-  return decoded(value, number)
+  if (value === undefined) throw syntaxError(number, 'lacks a closing quote')
+  if (!BLANK_OR_COMMENT.test(after)) throw syntaxError(number, 'has extra text after its value')
+  return decodeValue(value, number)
 }
 
-function decoded(value: string, number: number): string {
+function decodeValue(value: string, number: number): string {
   try {
     return decoder.decode(Buffer.from(value, 'latin1'))
   } catch {
-    throw invalid(number, 'is not UTF-8; save the file as UTF-8')
+    throw syntaxError(number, 'is not UTF-8; save the file as UTF-8')
   }
 }
 
-function invalid(line: number, what: string): Error {
-  return new Error(`line ${line} ${what}`)
+function syntaxError(line: number, problem: string): Error {
+  return new Error(`line ${line} ${problem}`)
 }
 
 /** Quotes a value for writing after `name = `. Returns `null` if ZPL cannot represent it. */
-export function quoted(value: string): string | null {
+export function quoteValue(value: string): string | null {
   if (!value.includes('"')) return `"${value}"`
   if (!value.includes("'")) return `'${value}'`
-  return PLAIN.test(value) && !TYPOGRAPHIC.test(value) ? value : null
+  return BARE_VALUE.test(value) && !CURLY_QUOTED.test(value) ? value : null
 }

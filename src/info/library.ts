@@ -47,7 +47,7 @@ export const library: LoadedLibrary = Object.freeze({
     return load().origin
   },
   get versions() {
-    return { czmq: numbers(C.zsys_version), zmq: numbers(C.zmq_version) }
+    return { czmq: readVersion(C.zsys_version), zmq: readVersion(C.zmq_version) }
   },
   get capabilities() {
     return Object.freeze({ ...capability })
@@ -57,8 +57,10 @@ export const library: LoadedLibrary = Object.freeze({
   },
 })
 
-function numbers(ask: (major: Ref<number>, minor: Ref<number>, patch: Ref<number>) => void): string {
+function readVersion(
+  getVersion: (major: Ref<number>, minor: Ref<number>, patch: Ref<number>) => void,
+): string {
   const parts: [Ref<number>, Ref<number>, Ref<number>] = [[0], [0], [0]]
-  ask(...parts)
+  getVersion(...parts)
   return parts.map(([part]) => part).join('.')
 }

@@ -22,16 +22,16 @@ interface Alphabet {
   /** The number of digits in a full group. A shorter final group is padded. */
   readonly group: number
   /** The valid lengths of an unpadded final group. */
-  readonly rests: readonly number[]
+  readonly remainders: readonly number[]
 }
 
-const base32 = { bits: 5, group: 8, rests: [0, 2, 4, 5, 7] }
-const base64 = { bits: 6, group: 4, rests: [0, 2, 3] }
+const base32 = { bits: 5, group: 8, remainders: [0, 2, 4, 5, 7] }
+const base64 = { bits: 6, group: 4, remainders: [0, 2, 3] }
 
 export const ALPHABETS: Readonly<Record<number, Alphabet>> = {
   [MODE_BASE64_STD]: { digits: /^[A-Za-z0-9+/]*$/, ...base64 },
   [MODE_BASE64_URL]: { digits: /^[A-Za-z0-9_-]*$/, ...base64 },
   [MODE_BASE32_STD]: { digits: /^[A-Za-z2-7]*$/, ...base32 },
   [MODE_BASE32_HEX]: { digits: /^[A-Va-v0-9]*$/, ...base32 },
-  [MODE_BASE16]: { digits: /^[A-Fa-f0-9]*$/, bits: 4, group: 2, rests: [0] },
+  [MODE_BASE16]: { digits: /^[A-Fa-f0-9]*$/, bits: 4, group: 2, remainders: [0] },
 }

@@ -5,10 +5,10 @@ import { invalidValue, outOfRange } from '../common/errors.ts'
 import { failure } from '../guards/failure.ts'
 import { C } from '../raw/index.ts'
 import type { Pointer } from '../raw/types.ts'
-import { contentOf, newChunk } from '../zchunk/content.ts'
+import { newChunk, readContent } from '../zchunk/content.ts'
 import type { Zchunk } from '../zchunk/kind.ts'
-import { reserve } from '../zframe/content.ts'
-import { z85 } from '../zmq/z85.ts'
+import { requireMemory } from '../zframe/content.ts'
+import { checkZ85 } from '../zmq/z85.ts'
 import { ALPHABETS, MODE_Z85 } from './alphabets.ts'
 import type { Zarmour } from './kind.ts'
 import { pointer } from './settings.ts'
@@ -16,7 +16,7 @@ import { pointer } from './settings.ts'
 type Armour = Pointer<'zarmour_t'>
 
 /** A placeholder to pass to C for empty data. */
-const NOTHING = Buffer.alloc(1)
+const EMPTY_PLACEHOLDER = Buffer.alloc(1)
 
 /**
  * Encodes binary data as a string.
@@ -33,17 +33,17 @@ export function encode(self: Zarmour, data: Uint8Array | string, ...extra: unkno
   const armour = pointer(self)
   const bytes = bytesOrText('data', data)
   const size = sizeOf(bytes)
-  const length = encodedLength(armour, size)
+  const length = maxEncodedLength(armour, size)
   if (length > constants.MAX_STRING_LENGTH)
     throw outOfRange('data', 'small enough for the result to fit into a string', size)
-  reserve(2 * length)
-  const encoded = C.zarmour_encode(armour, size === 0 ? NOTHING : bytes, size)
+  requireMemory(2 * length)
+  const encoded = C.zarmour_encode(armour, size === 0 ? EMPTY_PLACEHOLDER : bytes, size)
   if (encoded === null) throw failure('zarmour_encode')
   return encoded
 }
 
 /** Returns an upper bound on the encoded length of `size` bytes. */
-function encodedLength(armour: Armour, size: number): number {
+function maxEncodedLength(armour: Armour, size: number): number {
   const alphabet = ALPHABETS[C.zarmour_mode(armour)]
   if (!alphabet) {
     if (size % 4 !== 0) throw invalidValue('data', `must have a multiple of 4 bytes for Z85; it has ${size}`)
@@ -66,21 +66,22 @@ function encodedLength(armour: Armour, size: number): number {
 export function decode(self: Zarmour, data: string): Zchunk {
   const armour = pointer(self)
   const checked = text('data', data)
-  const digits = C.zarmour_mode(armour) === MODE_Z85 ? z85('data', checked) : digitsOf(armour, checked)
-  return digits === '' ? newChunk(Buffer.alloc(0)) : decoded(armour, digits)
+  const digits =
+    C.zarmour_mode(armour) === MODE_Z85 ? checkZ85('data', checked) : extractDigits(armour, checked)
+  return digits === '' ? newChunk(Buffer.alloc(0)) : decodeDigits(armour, digits)
 }
 
 /**
  * Validates the text and removes line breaks and padding. C aborts on base 32 of an invalid length, and
  * silently stops at an unknown character.
  */
-function digitsOf(armour: Armour, data: string): string {
+function extractDigits(armour: Armour, data: string): string {
   const alphabet = ALPHABETS[C.zarmour_mode(armour)]
   if (!alphabet) throw invalidValue('self', 'has an unknown mode')
   const padded = data.replaceAll(/\r?\n/g, '')
-  const digits = unpadded(padded, String.fromCharCode(C.zarmour_pad_char(armour)))
+  const digits = stripPadding(padded, String.fromCharCode(C.zarmour_pad_char(armour)))
   if (!alphabet.digits.test(digits)) throw invalidValue('data', `is not ${C.zarmour_mode_str(armour)}`)
-  if (!alphabet.rests.includes(digits.length % alphabet.group))
+  if (!alphabet.remainders.includes(digits.length % alphabet.group))
     throw invalidValue(
       'data',
       `has a length that ${C.zarmour_mode_str(armour)} cannot have: ${digits.length}`,
@@ -91,20 +92,20 @@ function digitsOf(armour: Armour, data: string): string {
   return digits
 }
 
-function unpadded(text: string, pad: string): string {
+function stripPadding(text: string, pad: string): string {
   let end = text.length
   while (end > 0 && text[end - 1] === pad) end--
   return text.slice(0, end)
 }
 
-function decoded(armour: Armour, digits: string): Zchunk {
-  reserve(2 * digits.length)
+function decodeDigits(armour: Armour, digits: string): Zchunk {
+  requireMemory(2 * digits.length)
   const lineBreaks = C.zarmour_line_breaks(armour)
   C.zarmour_set_line_breaks(armour, false)
   const chunk = C.zarmour_decode(armour, digits)
   C.zarmour_set_line_breaks(armour, lineBreaks)
   if (chunk === null) throw failure('zarmour_decode')
-  const content = contentOf(chunk).subarray(0, -1)
+  const content = readContent(chunk).subarray(0, -1)
   C.zchunk_destroy([chunk])
   return newChunk(content)
 }

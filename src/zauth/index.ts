@@ -35,7 +35,7 @@ import type { Zcertstore } from '../zcertstore/kind.ts'
 import type { Zctx } from '../zctx/kind.ts'
 import { type Zauth, zauthKind } from './kind.ts'
 import { open } from './open.ts'
-import { clientsIn, isStore } from './store.ts'
+import { isStore, listClients } from './store.ts'
 
 export type { Clients, KnownClient, PasswordOptions, Passwords } from '../zap/sources.ts'
 export type { Zauth } from './kind.ts'
@@ -47,9 +47,9 @@ export { create as new }
 export const CURVE_ALLOW_ANY = '*'
 
 /** The maximum size of a socket's ZAP domain. */
-const LONGEST_DOMAIN = 255
+const MAX_DOMAIN_BYTES = 255
 
-function agent(self: Zauth): ZapAgent {
+function getAgent(self: Zauth): ZapAgent {
   return agentOf(pointerOf(zauthKind, self))
 }
 
@@ -89,7 +89,7 @@ export function destroy(self: Zauth | null): void {
  * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`.
  */
 export function allow(self: Zauth, address: string): void {
-  agent(self).execute({ do: 'allow', address: checkRange(address) })
+  getAgent(self).execute({ do: 'allow', address: checkRange(address) })
 }
 
 /**
@@ -101,7 +101,7 @@ export function allow(self: Zauth, address: string): void {
  * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`.
  */
 export function deny(self: Zauth, address: string): void {
-  agent(self).execute({ do: 'deny', address: checkRange(address) })
+  getAgent(self).execute({ do: 'deny', address: checkRange(address) })
 }
 
 /**
@@ -123,12 +123,12 @@ export function configurePlain(
 ): void {
   if (typeof options !== 'object')
     checkFormat('zauth.configurePlain(auth, domain, file)', passwords, [options])
-  const source = passwordSource(passwords, passwordOptions(options))
-  agent(self).execute({ do: 'plain', domain: zapDomain(domain), source })
+  const source = passwordSource(passwords, checkPasswordOptions(options))
+  getAgent(self).execute({ do: 'plain', domain: checkDomain(domain), source })
 }
 
 /** Rejects unknown options, so that a typo cannot weaken security. */
-function passwordOptions(value: unknown): PasswordOptions {
+function checkPasswordOptions(value: unknown): PasswordOptions {
   if (typeof value !== 'object' || value === null) throw invalidType('options', 'an object', value)
   if (Object.keys(value).some((each) => each !== 'refuseExposed'))
     throw invalidValue('options', 'has an unknown option; the only option is refuseExposed')
@@ -155,13 +155,13 @@ export function configureCurve(
   ...extra: unknown[]
 ): void {
   checkFormat('zauth.configureCurve(auth, domain, location)', location, extra)
-  const clients = isStore(location) ? clientsIn(location) : location
+  const clients = isStore(location) ? listClients(location) : location
   const source = clients === CURVE_ALLOW_ANY ? 'any' : keySource('location', clients)
-  agent(self).execute({ do: 'curve', domain: zapDomain(domain), source })
+  getAgent(self).execute({ do: 'curve', domain: checkDomain(domain), source })
 }
 
-function zapDomain(domain: unknown): string {
-  return domain === '' ? domain : boundedText('domain', domain, LONGEST_DOMAIN)
+function checkDomain(domain: unknown): string {
+  return domain === '' ? domain : boundedText('domain', domain, MAX_DOMAIN_BYTES)
 }
 
 /**
@@ -171,5 +171,5 @@ function zapDomain(domain: unknown): string {
  * C: `zauth_set_verbose`
  */
 export function setVerbose(self: Zauth, verbose: boolean): void {
-  agent(self).execute({ do: 'verbose', verbose: flag('verbose', verbose) === 1 })
+  getAgent(self).execute({ do: 'verbose', verbose: flag('verbose', verbose) === 1 })
 }

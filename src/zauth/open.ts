@@ -11,7 +11,7 @@ import { type Zauth, zauthKind } from './kind.ts'
  * The authenticator of CZMQ's global context lives as long as the process.
  */
 const byContext = new WeakMap<Zctx, Zauth>()
-const global = new Set<Zauth>()
+const globalAuthenticators = new Set<Zauth>()
 
 /** Starts the authenticator of a context. Fresh. */
 export function open(context: Zctx, setup?: AgentSetup): Zauth {
@@ -19,12 +19,12 @@ export function open(context: Zctx, setup?: AgentSetup): Zauth {
   const pointer = newZauth(owner, setup)
   if (!pointer) throw failure('zauth_new')
   const self = adopt(zauthKind, pointer, context)
-  if (owner === globalZctx()) keep(self)
+  if (owner === globalZctx()) keepUntilDestroyed(self)
   else byContext.set(context, self)
   return self
 }
 
-function keep(self: Zauth): void {
-  global.add(self)
-  onDestroy(self, () => global.delete(self))
+function keepUntilDestroyed(self: Zauth): void {
+  globalAuthenticators.add(self)
+  onDestroy(self, () => globalAuthenticators.delete(self))
 }

@@ -9,12 +9,12 @@ export function isStore(value: unknown): value is Zcertstore {
 }
 
 /** Returns a snapshot of the clients whose certificates are in a store. */
-export function clientsIn(store: Zcertstore): KnownClient[] {
-  return certs(store).map(clientOf)
+export function listClients(store: Zcertstore): KnownClient[] {
+  return certs(store).map(toClient)
 }
 
 /** Converts a certificate to a client entry, and destroys the certificate. */
-function clientOf(certificate: Zcert): KnownClient {
+function toClient(certificate: Zcert): KnownClient {
   const metadata = metaKeys(certificate).map((key): [string, string] => [key, meta(certificate, key) ?? ''])
   const client = { publicKey: publicTxt(certificate), metadata }
   destroy(certificate)

@@ -32,7 +32,7 @@ import { DONTWAIT } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
 import { cast, type Pointer } from '../raw/types.ts'
 import { type Zctx, zctxKind } from '../zctx/kind.ts'
-import { filterBytes, transmitBytes } from './data.ts'
+import { checkAnnouncement, checkFilter } from './data.ts'
 import { ownContext, type Zbeacon, zbeaconKind } from './kind.ts'
 
 export type { Zbeacon } from './kind.ts'
@@ -46,8 +46,8 @@ export interface ReceivedBeacon {
   data: Buffer
 }
 
-const MOST_PORT = 65_535
-const NOT_ON_WINDOWS =
+const MAX_PORT = 65_535
+const WINDOWS_MESSAGE =
   'zbeacon does not work on Windows. Use the class Beacon, which sends and receives the same.'
 const sockets = new WeakMap<Zbeacon, Zsocket>()
 
@@ -70,11 +70,11 @@ function create(ctx: Zctx, port: number): Zbeacon
 function create(...args: [port: number] | [ctx: Zctx, port: number]): Zbeacon {
   const [ctx, port] = args.length > 1 || isHandle(zctxKind, args[0]) ? args : [null, args[0]]
   const context = ctx === null ? null : cast<'zctx_t'>(pointerOf(zctxKind, ctx, 'ctx'))
-  const checked = integer('port', port, 1, MOST_PORT)
-  return context ? adopt(zbeaconKind, start(context, checked), ctx as Zctx) : createAlone(checked)
+  const checked = integer('port', port, 1, MAX_PORT)
+  return context ? adopt(zbeaconKind, start(context, checked), ctx as Zctx) : createWithOwnContext(checked)
 }
 
-function createAlone(port: number): Zbeacon {
+function createWithOwnContext(port: number): Zbeacon {
   const context = C.zctx_new()
   try {
     const self = start(context, port)
@@ -94,7 +94,7 @@ function start(context: Pointer<'zctx_t'>, port: number): Pointer<'zbeacon_t'> {
   })
   const self = C.zbeacon_new(context, port)
   if (self) return self
-  if (platform.isWindows) throw new CzmqError('ENOTSUP', NOT_ON_WINDOWS)
+  if (platform.isWindows) throw new CzmqError('ENOTSUP', WINDOWS_MESSAGE)
   const name = C.zsys_interface() || 'any interface'
   throw failureOf(startFailureErrno(port), 'zbeacon_new', { address: `${name}, port ${port}` })
 }
@@ -151,7 +151,7 @@ export function publish(self: Zbeacon, transmit: Uint8Array | string): void
 export function publish(self: Zbeacon, transmit: Uint8Array | string, ...extra: unknown[]): void {
   checkSize('zbeacon.publish(beacon, data)', transmit, extra)
   const beacon = pointer(self)
-  const data = transmitBytes(transmit)
+  const data = checkAnnouncement(transmit)
   C.zbeacon_publish(beacon, data, data.length)
 }
 
@@ -178,7 +178,7 @@ export function subscribe(self: Zbeacon, filter?: Uint8Array | string): void
 export function subscribe(self: Zbeacon, filter: Uint8Array | string = '', ...extra: unknown[]): void {
   checkSize('zbeacon.subscribe(beacon, data)', filter, extra)
   const beacon = pointer(self)
-  const data = filterBytes(filter)
+  const data = checkFilter(filter)
   C.zbeacon_subscribe(beacon, data, data.length)
 }
 
@@ -203,9 +203,9 @@ export function socket(self: Zbeacon): Zsocket {
   const beacon = pointer(self)
   const known = sockets.get(self)
   if (known && !known.destroyed) return known
-  const made = borrow(zsocketKind, C.zbeacon_socket(beacon), self)
-  sockets.set(self, made)
-  return made
+  const handle = borrow(zsocketKind, C.zbeacon_socket(beacon), self)
+  sockets.set(self, handle)
+  return handle
 }
 
 /**

@@ -14,21 +14,21 @@ export function pointer(self: Zcert): Pointer<'zcert_t'> {
 }
 
 /** Reads the keys and metadata of a certificate. The metadata keeps CZMQ's order. */
-export function contentOf(certificate: Pointer<'zcert_t'>): CertificateContent {
+export function readContent(certificate: Pointer<'zcert_t'>): CertificateContent {
   const secretKey = C.zcert_secret_txt(certificate)
   return {
     publicKey: C.zcert_public_txt(certificate),
     secretKey: secretKey === NO_KEY ? null : secretKey,
-    metadata: metadataOf(certificate),
+    metadata: readMetadata(certificate),
   }
 }
 
-export function metadataOf(certificate: Pointer<'zcert_t'>): Map<string, string> {
-  const names = metadataNames(certificate)
+export function readMetadata(certificate: Pointer<'zcert_t'>): Map<string, string> {
+  const names = readMetadataNames(certificate)
   return new Map(names.map((name) => [name, C.zcert_meta(certificate, name) ?? '']))
 }
 
-export function metadataNames(certificate: Pointer<'zcert_t'>): string[] {
+export function readMetadataNames(certificate: Pointer<'zcert_t'>): string[] {
   const list = C.zcert_meta_keys(certificate)
   const names: string[] = []
   for (let item = C.zlist_first(list); item !== null; item = C.zlist_next(list)) names.push(copyString(item))
@@ -37,7 +37,11 @@ export function metadataNames(certificate: Pointer<'zcert_t'>): string[] {
 }
 
 /** Creates a `zcert_t` with this content. Fresh. */
-export function certificateOf({ publicKey, secretKey, metadata }: CertificateContent): Pointer<'zcert_t'> {
+export function createCertificate({
+  publicKey,
+  secretKey,
+  metadata,
+}: CertificateContent): Pointer<'zcert_t'> {
   const secret = secretKey === null ? Buffer.alloc(KEY_BYTES) : decodeKey(secretKey)
   const certificate = C.zcert_new_from(decodeKey(publicKey), secret)
   secret.fill(0)

@@ -1,7 +1,7 @@
 import { adopt } from '../handles/handle.ts'
 import { C } from '../raw/index.ts'
 import type { Pointer } from '../raw/types.ts'
-import { contentOf, pointer } from './content.ts'
+import { pointer, readContent } from './content.ts'
 import { type Zcert, zcertKind } from './kind.ts'
 
 /**
@@ -10,11 +10,11 @@ import { type Zcert, zcertKind } from './kind.ts'
  * C: `zcert_dup`
  */
 export function dup(self: Zcert): Zcert {
-  return copyOf(pointer(self))
+  return copyCertificate(pointer(self))
 }
 
 /** Copies a borrowed certificate and returns a handle for the copy. */
-export function copyOf(certificate: Pointer<'zcert_t'>): Zcert {
+export function copyCertificate(certificate: Pointer<'zcert_t'>): Zcert {
   return adopt(zcertKind, C.zcert_dup(certificate) as Pointer<'zcert_t'>)
 }
 
@@ -35,14 +35,14 @@ export function eq(self: Zcert, compare: Zcert): boolean {
  * @returns The logged text, with one line per item.
  */
 export function print(self: Zcert): string {
-  const lines = linesOf(pointer(self))
+  const lines = formatCertificate(pointer(self))
   for (const line of lines) C.zsys_info('%s', `zcert: ${line}`)
   return lines.join('\n')
 }
 
 /** Formats a certificate as lines in the order of CZMQ's files, without the secret key. */
-export function linesOf(certificate: Pointer<'zcert_t'>): string[] {
-  const { publicKey, secretKey, metadata } = contentOf(certificate)
+export function formatCertificate(certificate: Pointer<'zcert_t'>): string[] {
+  const { publicKey, secretKey, metadata } = readContent(certificate)
   const items = [...metadata].map(([name, value]) => `    ${name} = "${value}"`)
   const secret = secretKey === null ? 'none' : 'not shown'
   return ['metadata', ...items, 'curve', `    public-key = "${publicKey}"`, `    secret-key: ${secret}`]

@@ -9,7 +9,7 @@ import {
 import { formatPublicFile, formatSecretFile } from '../certificates/text.ts'
 import { checkFormat } from '../common/c-arguments.ts'
 import { adopt } from '../handles/handle.ts'
-import { certificateOf, contentOf, pointer } from './content.ts'
+import { createCertificate, pointer, readContent } from './content.ts'
 import { requireSecret } from './keys.ts'
 import { type Zcert, zcertKind } from './kind.ts'
 
@@ -28,7 +28,7 @@ export function load(file: string, options: LoadOptions = {}): Zcert {
   if (typeof options !== 'object') checkFormat('zcert.load(file)', file, [options])
   return adopt(
     zcertKind,
-    certificateOf(loadCertificate(checkCertificatePath('file', file), checkLoadOptions(options))),
+    createCertificate(loadCertificate(checkCertificatePath('file', file), checkLoadOptions(options))),
   )
 }
 
@@ -46,7 +46,7 @@ export function save(self: Zcert, file: string): void
 export function save(self: Zcert, file: string, ...extra: unknown[]): void {
   checkFormat('zcert.save(certificate, file)', file, extra)
   const path = checkCertificatePath('file', file)
-  writeFiles([secretFile(self, path + SECRET_SUFFIX), publicFile(self, path)])
+  writeFiles([prepareSecretFile(self, path + SECRET_SUFFIX), preparePublicFile(self, path)])
 }
 
 /**
@@ -58,7 +58,7 @@ export function save(self: Zcert, file: string, ...extra: unknown[]): void {
 export function savePublic(self: Zcert, file: string): void
 export function savePublic(self: Zcert, file: string, ...extra: unknown[]): void {
   checkFormat('zcert.savePublic(certificate, file)', file, extra)
-  writeFiles([publicFile(self, checkCertificatePath('file', file))])
+  writeFiles([preparePublicFile(self, checkCertificatePath('file', file))])
 }
 
 /**
@@ -69,13 +69,13 @@ export function savePublic(self: Zcert, file: string, ...extra: unknown[]): void
  * @throws As {@link save}.
  */
 export function saveSecret(self: Zcert, file: string): void {
-  writeFiles([secretFile(self, checkCertificatePath('file', file))])
+  writeFiles([prepareSecretFile(self, checkCertificatePath('file', file))])
 }
 
-function publicFile(self: Zcert, path: string): NewFile {
-  return { path, text: formatPublicFile(contentOf(pointer(self))), mode: PUBLIC_MODE }
+function preparePublicFile(self: Zcert, path: string): NewFile {
+  return { path, text: formatPublicFile(readContent(pointer(self))), mode: PUBLIC_MODE }
 }
 
-function secretFile(self: Zcert, path: string): NewFile {
-  return { path, text: formatSecretFile(contentOf(requireSecret(pointer(self)))), mode: SECRET_MODE }
+function prepareSecretFile(self: Zcert, path: string): NewFile {
+  return { path, text: formatSecretFile(readContent(requireSecret(pointer(self)))), mode: SECRET_MODE }
 }

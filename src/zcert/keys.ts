@@ -32,7 +32,7 @@ export function create(): Zcert {
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for a key of another size.
  */
 export function newFrom(publicKey: Uint8Array, secretKey: Uint8Array): Zcert {
-  const checked = [binaryKey('publicKey', publicKey), binaryKey('secretKey', secretKey)] as const
+  const checked = [checkBinaryKey('publicKey', publicKey), checkBinaryKey('secretKey', secretKey)] as const
   return adopt(zcertKind, C.zcert_new_from(...checked))
 }
 
@@ -44,10 +44,13 @@ export function newFrom(publicKey: Uint8Array, secretKey: Uint8Array): Zcert {
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for an invalid key.
  */
 export function newFromTxt(publicTxt: string, secretTxt: string): Zcert {
-  return newFrom(decodeKey(textKey('publicTxt', publicTxt)), decodeKey(textKey('secretTxt', secretTxt)))
+  return newFrom(
+    decodeKey(checkTextKey('publicTxt', publicTxt)),
+    decodeKey(checkTextKey('secretTxt', secretTxt)),
+  )
 }
 
-function binaryKey(name: string, value: unknown): Uint8Array {
+function checkBinaryKey(name: string, value: unknown): Uint8Array {
   const checked = bytes(name, value)
   if (sizeOf(checked) !== KEY_BYTES)
     throw invalidValue(name, `must have ${KEY_BYTES} bytes; it has ${sizeOf(checked)}`)
@@ -55,7 +58,7 @@ function binaryKey(name: string, value: unknown): Uint8Array {
 }
 
 /** Checks for a key in Z85. The error does not include the value, which may be secret. */
-export function textKey(name: string, value: unknown): string {
+export function checkTextKey(name: string, value: unknown): string {
   if (typeof value !== 'string') throw invalidType(name, 'a string', value)
   if (!isKey(value)) throw invalidValue(name, 'must have 40 characters of Z85')
   return value
@@ -130,9 +133,9 @@ function hasSecret(certificate: Pointer<'zcert_t'>): boolean {
 }
 
 function requireCurve(syscall: string): void {
-  if (C.zmq_has('curve') !== 1) throw withoutCurve(syscall)
+  if (C.zmq_has('curve') !== 1) throw curveUnsupportedError(syscall)
 }
 
-function withoutCurve(syscall: string): CzmqError {
+function curveUnsupportedError(syscall: string): CzmqError {
   return failureOf(os.constants.errno.ENOTSUP, syscall)
 }

@@ -4,7 +4,14 @@ import { checkFormat } from '../common/c-arguments.ts'
 import { replacePointer } from '../handles/handle.ts'
 import { C } from '../raw/index.ts'
 import { cast } from '../raw/types.ts'
-import { addMetadata, certificateOf, contentOf, metadataNames, metadataOf, pointer } from './content.ts'
+import {
+  addMetadata,
+  createCertificate,
+  pointer,
+  readContent,
+  readMetadata,
+  readMetadataNames,
+} from './content.ts'
 import type { Zcert } from './kind.ts'
 
 /**
@@ -24,7 +31,7 @@ export function setMeta(self: Zcert, name: string, value: string, ...extra: unkn
   checkFormat('zcert.setMeta(certificate, name, value)', value, extra)
   const certificate = pointer(self)
   const item = [checkMetadataName(name), checkMetadataValue(value)] as const
-  const before = metadataOf(certificate)
+  const before = readMetadata(certificate)
   checkMetadataSize(new Map([...before, item]))
   if (before.get(name) === value) return
   if (before.has(name)) unsetMeta(self, name)
@@ -40,19 +47,19 @@ export function unsetMeta(self: Zcert, name: string): void {
   const certificate = pointer(self)
   const checked = text('name', name)
   if (C.zcert_meta(certificate, checked) === null) return
-  if (DRAFT in C) C.zcert_unset_meta(certificate, checked)
+  if (UNSET_META_SYMBOL in C) C.zcert_unset_meta(certificate, checked)
   else rebuildWithout(self, checked)
 }
 
-const DRAFT: string = 'zcert_unset_meta'
+const UNSET_META_SYMBOL: string = 'zcert_unset_meta'
 
 /**
  * Recreates the certificate without one item, for libraries that lack the draft function `zcert_unset_meta`.
  */
 function rebuildWithout(self: Zcert, name: string): void {
-  const { metadata, ...keys } = contentOf(pointer(self))
+  const { metadata, ...keys } = readContent(pointer(self))
   const rest = new Map([...metadata].filter(([each]) => each !== name))
-  const before = replacePointer(self, certificateOf({ ...keys, metadata: rest }))
+  const before = replacePointer(self, createCertificate({ ...keys, metadata: rest }))
   C.zcert_destroy([cast<'zcert_t'>(before)])
 }
 
@@ -72,5 +79,5 @@ export function meta(self: Zcert, name: string): string | null {
  * C: `zcert_meta_keys`
  */
 export function metaKeys(self: Zcert): string[] {
-  return metadataNames(pointer(self))
+  return readMetadataNames(pointer(self))
 }

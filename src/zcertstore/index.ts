@@ -20,8 +20,8 @@ import { invalidType, invalidValue } from '../common/errors.ts'
 import { adopt, destroyHandle, markTaken, ownedPointerOf } from '../handles/handle.ts'
 import { C } from '../raw/index.ts'
 import { cast } from '../raw/types.ts'
-import { copyOf, linesOf } from '../zcert/copies.ts'
-import { textKey } from '../zcert/keys.ts'
+import { copyCertificate, formatCertificate } from '../zcert/copies.ts'
+import { checkTextKey } from '../zcert/keys.ts'
 import { type Zcert, zcertKind } from '../zcert/kind.ts'
 import { type Zcertstore, zcertstoreKind } from './kind.ts'
 import * as source from './source.ts'
@@ -69,10 +69,10 @@ export function destroy(self: Zcertstore | null): void {
  */
 export function lookup(self: Zcertstore, publicKey: string): Zcert | null {
   source.pointer(self)
-  const key = textKey('publicKey', publicKey)
+  const key = checkTextKey('publicKey', publicKey)
   source.refresh(self)
   const found = C.zcertstore_lookup(source.pointer(self), key)
-  return found && copyOf(found)
+  return found && copyCertificate(found)
 }
 
 /**
@@ -107,7 +107,7 @@ export function empty(self: Zcertstore): void {
  * @throws Any error that the loader throws.
  */
 export function certs(self: Zcertstore): Zcert[] {
-  return pointersIn(self).map(copyOf)
+  return listPointers(self).map(copyCertificate)
 }
 
 /**
@@ -136,13 +136,13 @@ export function setLoader(self: Zcertstore, loader: source.Loader, ...extra: unk
  * @throws Any error that the loader throws.
  */
 export function print(self: Zcertstore): string {
-  const lines = ['certificates in store', ...pointersIn(self).flatMap(linesOf)]
+  const lines = ['certificates in store', ...listPointers(self).flatMap(formatCertificate)]
   for (const line of lines) C.zsys_info('%s', `zcertstore: ${line}`)
   return lines.join('\n')
 }
 
 /** Returns pointers to the store's certificates, which are valid until the store changes. */
-function pointersIn(self: Zcertstore): Parameters<typeof copyOf>[0][] {
+function listPointers(self: Zcertstore): Parameters<typeof copyCertificate>[0][] {
   source.pointer(self)
   source.refresh(self)
   const store = source.pointer(self)

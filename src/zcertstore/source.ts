@@ -4,7 +4,7 @@ import type { CertificateContent } from '../certificates/text.ts'
 import { pointerOf, replacePointer } from '../handles/handle.ts'
 import { C } from '../raw/index.ts'
 import { cast, type Pointer } from '../raw/types.ts'
-import { certificateOf } from '../zcert/content.ts'
+import { createCertificate } from '../zcert/content.ts'
 import { type Zcertstore, zcertstoreKind } from './kind.ts'
 
 /**
@@ -22,7 +22,7 @@ interface Source {
   state: string | null
   text: string | null
   loader: Loader | null
-  loading: boolean
+  isLoading: boolean
   /** The public keys, in insertion order. */
   readonly keys: Set<string>
 }
@@ -31,7 +31,7 @@ const sources = new WeakMap<Zcertstore, Source>()
 
 /** Registers a new store and its directory, without reading it yet. */
 export function open(self: Zcertstore, directory: string | null): void {
-  sources.set(self, { directory, state: null, text: null, loader: null, loading: false, keys: new Set() })
+  sources.set(self, { directory, state: null, text: null, loader: null, isLoading: false, keys: new Set() })
 }
 
 export function pointer(self: Zcertstore): Pointer<'zcertstore_t'> {
@@ -54,13 +54,13 @@ export function setLoader(self: Zcertstore, loader: Loader): void {
 /** Brings the store up to date. If a loader accesses its own store, it is not called recursively. */
 export function refresh(self: Zcertstore): void {
   const source = sourceOf(self)
-  if (source.loading) return
-  source.loading = true
+  if (source.isLoading) return
+  source.isLoading = true
   try {
     if (source.loader) source.loader(self)
-    else if (source.directory !== null) readAnew(self, source, source.directory)
+    else if (source.directory !== null) reloadDirectory(self, source, source.directory)
   } finally {
-    source.loading = false
+    source.isLoading = false
   }
 }
 
@@ -68,23 +68,23 @@ export function refresh(self: Zcertstore): void {
  * Reloads the directory if it has changed. The state is read before the files, so a concurrent change is
  * noticed next time.
  */
-function readAnew(self: Zcertstore, source: Source, directory: string): void {
+function reloadDirectory(self: Zcertstore, source: Source, directory: string): void {
   const state = directoryFingerprint(directory)
   if (state === source.state) return
   source.state = state
-  const contents = listCertificateFiles(directory).flatMap((path) => readAny(path) ?? [])
-  const text = textOf(contents)
+  const contents = listCertificateFiles(directory).flatMap((path) => tryLoadCertificate(path) ?? [])
+  const text = serializeContents(contents)
   if (text === source.text) return
   source.text = text
   empty(self)
-  for (const each of contents) if (!source.keys.has(each.publicKey)) put(self, certificateOf(each))
+  for (const each of contents) if (!source.keys.has(each.publicKey)) put(self, createCertificate(each))
 }
 
 /**
  * Serialises certificates for comparison, so that merely touching a file does not discard inserted
  * certificates.
  */
-function textOf(contents: readonly CertificateContent[]): string {
+function serializeContents(contents: readonly CertificateContent[]): string {
   return JSON.stringify(contents.map(({ metadata, ...keys }) => [keys, ...metadata]))
 }
 
@@ -92,7 +92,7 @@ function textOf(contents: readonly CertificateContent[]): string {
  * Loads a certificate, with its secret key if that is readable, as CZMQ does. Returns `null` for an invalid
  * file.
  */
-function readAny(path: string): CertificateContent | null {
+function tryLoadCertificate(path: string): CertificateContent | null {
   for (const secret of [true, false]) {
     try {
       return loadCertificate(path, { secret })

@@ -1,6 +1,6 @@
 import { invalidValue } from '../common/errors.ts'
 import { C } from '../raw/index.ts'
-import { contentOf, pointer } from './content.ts'
+import { pointer, readContent } from './content.ts'
 import type { Zchunk } from './kind.ts'
 
 /**
@@ -10,13 +10,13 @@ import type { Zchunk } from './kind.ts'
 const consumed = new WeakMap<Zchunk, number>()
 
 /** Returns the number of consumed bytes of a chunk. If `count` is given, sets it first. */
-export function consumedOf(self: Zchunk, count?: number): number {
+export function consumedBytes(self: Zchunk, count?: number): number {
   if (count !== undefined) consumed.set(self, count)
   return consumed.get(self) ?? 0
 }
 
 /** Resets the counter. Call it when the chunk's content is replaced. */
-export function forgetConsumed(self: Zchunk): void {
+export function resetConsumed(self: Zchunk): void {
   consumed.delete(self)
 }
 
@@ -31,11 +31,11 @@ export function consume(self: Zchunk, source: Zchunk): number {
   const chunk = pointer(self)
   const from = pointer(source, 'source')
   if (chunk === from) throw invalidValue('source', 'must be another chunk')
-  const rest = contentOf(from).subarray(consumedOf(source))
+  const rest = readContent(from).subarray(consumedBytes(source))
   const before = C.zchunk_size(chunk)
   if (rest.length === 0) return before
   const after = C.zchunk_append(chunk, rest, rest.length)
-  consumedOf(source, consumedOf(source) + after - before)
+  consumedBytes(source, consumedBytes(source) + after - before)
   return after
 }
 
@@ -45,5 +45,5 @@ export function consume(self: Zchunk, source: Zchunk): number {
  * C: `zchunk_exhausted`
  */
 export function exhausted(self: Zchunk): boolean {
-  return C.zchunk_size(pointer(self)) === consumedOf(self)
+  return C.zchunk_size(pointer(self)) === consumedBytes(self)
 }

@@ -2,11 +2,11 @@ import { constants, writeSync } from 'node:fs'
 import { integer } from '../common/arguments.ts'
 import { CzmqError } from '../common/errors.ts'
 import { readUpTo, withFile } from '../common/files.ts'
-import { contentOf, LARGEST, newChunk, pointer } from './content.ts'
+import { MAX_CHUNK_BYTES, newChunk, pointer, readContent } from './content.ts'
 import type { Zchunk } from './kind.ts'
 
 const { O_RDONLY, O_WRONLY, O_CREAT, O_TRUNC } = constants
-const FARTHEST = Number.MAX_SAFE_INTEGER
+const MAX_FILE_OFFSET = Number.MAX_SAFE_INTEGER
 
 /**
  * Reads a chunk from a file. It is shorter than `bytes` if the file ends first, and empty past the end.
@@ -19,12 +19,12 @@ const FARTHEST = Number.MAX_SAFE_INTEGER
  * @throws {@link CzmqError} `ENOENT`, `EACCES`, `EISDIR`, …; `EINVAL` for a device or a pipe; `ENOMEM`.
  */
 export function read(file: string, bytes: number, offset = 0): Zchunk {
-  const most = integer('bytes', bytes, 0, LARGEST)
-  const start = integer('offset', offset, 0, FARTHEST)
+  const maxBytes = integer('bytes', bytes, 0, MAX_CHUNK_BYTES)
+  const start = integer('offset', offset, 0, MAX_FILE_OFFSET)
   const content = withFile('zchunk_read', file, O_RDONLY, (descriptor) =>
-    readUpTo(descriptor, start, most, 'zchunk_read'),
+    readUpTo(descriptor, start, maxBytes, 'zchunk_read'),
   )
-  return newChunk(content, most)
+  return newChunk(content, maxBytes)
 }
 
 /**
@@ -37,8 +37,8 @@ export function read(file: string, bytes: number, offset = 0): Zchunk {
  * @throws {@link CzmqError} `ENOENT`, `EACCES`, `EISDIR`, `ENOSPC`, …
  */
 export function write(self: Zchunk, file: string, offset?: number): void {
-  const content = contentOf(pointer(self))
-  const start = offset === undefined ? 0 : integer('offset', offset, 0, FARTHEST)
+  const content = readContent(pointer(self))
+  const start = offset === undefined ? 0 : integer('offset', offset, 0, MAX_FILE_OFFSET)
   const flags = O_WRONLY | O_CREAT | (offset === undefined ? O_TRUNC : 0)
   withFile('zchunk_write', file, flags, (descriptor) => {
     for (let at = 0; at < content.length; )
@@ -57,10 +57,10 @@ export function write(self: Zchunk, file: string, offset?: number): void {
  *   2147483647 bytes; `ENOMEM`.
  */
 export function slurp(filename: string, maxsize = 0): Zchunk {
-  const most = integer('maxsize', maxsize, 0, LARGEST)
+  const maxBytes = integer('maxsize', maxsize, 0, MAX_CHUNK_BYTES)
   const content = withFile('zchunk_slurp', filename, O_RDONLY, (descriptor) =>
-    readUpTo(descriptor, 0, most === 0 ? LARGEST + 1 : most, 'zchunk_slurp'),
+    readUpTo(descriptor, 0, maxBytes === 0 ? MAX_CHUNK_BYTES + 1 : maxBytes, 'zchunk_slurp'),
   )
-  if (content.length <= LARGEST) return newChunk(content)
+  if (content.length <= MAX_CHUNK_BYTES) return newChunk(content)
   throw new CzmqError('EFBIG', `EFBIG: zchunk_slurp '${filename}'`, { syscall: 'zchunk_slurp' })
 }

@@ -20,10 +20,10 @@ import { adopt, destroyHandle, isHandle, markTaken, pointerOf } from '../handles
 import { type Zframe, zframeKind } from '../handles/message-kinds.ts'
 import { C } from '../raw/index.ts'
 import { cast } from '../raw/types.ts'
-import { contentOf as frameContent, newFrame } from '../zframe/content.ts'
-import { describeContent, log, type Output, output } from '../zframe/print.ts'
-import { consumedOf, forgetConsumed } from './consumed.ts'
-import { contentOf, LARGEST, newChunk, pointer, setRoom } from './content.ts'
+import { readContent as frameContent, newFrame } from '../zframe/content.ts'
+import { checkOutput, describeContent, log, type Output } from '../zframe/print.ts'
+import { consumedBytes, resetConsumed } from './consumed.ts'
+import { MAX_CHUNK_BYTES, newChunk, pointer, readContent, setCapacity } from './content.ts'
 import { type Zchunk, zchunkKind } from './kind.ts'
 
 export { consume, exhausted } from './consumed.ts'
@@ -41,15 +41,15 @@ export { create as new }
 function create(data?: Uint8Array | string | number): Zchunk
 function create(data: Uint8Array | string | number = 0, ...extra: unknown[]): Zchunk {
   checkSize('zchunk.new(data)', data, extra)
-  if (typeof data === 'number') return newChunk(Buffer.alloc(0), integer('data', data, 0, LARGEST))
-  return newChunk(checked('data', data))
+  if (typeof data === 'number') return newChunk(Buffer.alloc(0), integer('data', data, 0, MAX_CHUNK_BYTES))
+  return newChunk(checkData('data', data))
 }
 
 /** Checks data for a chunk, and returns a plain view whose properties the caller cannot override. */
-function checked(name: string, value: Uint8Array | string): Uint8Array {
+function checkData(name: string, value: Uint8Array | string): Uint8Array {
   const bytes = bytesOrText(name, value)
   const size = sizeOf(bytes)
-  if (size > LARGEST) throw outOfRange(`${name}'s size`, `at most ${LARGEST}`, size)
+  if (size > MAX_CHUNK_BYTES) throw outOfRange(`${name}'s size`, `at most ${MAX_CHUNK_BYTES}`, size)
   return plainView(bytes)
 }
 
@@ -71,8 +71,8 @@ export function destroy(self: Zchunk | null): void {
  */
 export function resize(self: Zchunk, size: number): void {
   pointer(self)
-  setRoom(self, integer('size', size, 0, LARGEST))
-  forgetConsumed(self)
+  setCapacity(self, integer('size', size, 0, MAX_CHUNK_BYTES))
+  resetConsumed(self)
 }
 
 /**
@@ -99,7 +99,7 @@ export function maxSize(self: Zchunk): number {
  * C: `zchunk_data`
  */
 export function data(self: Zchunk): Buffer {
-  return contentOf(pointer(self))
+  return readContent(pointer(self))
 }
 
 /**
@@ -112,8 +112,8 @@ export function set(self: Zchunk, data: Uint8Array | string): number
 export function set(self: Zchunk, data: Uint8Array | string, ...extra: unknown[]): number {
   checkSize('zchunk.set(chunk, data)', data, extra)
   const chunk = pointer(self)
-  const bytes = checked('data', data)
-  forgetConsumed(self)
+  const bytes = checkData('data', data)
+  resetConsumed(self)
   return C.zchunk_set(chunk, bytes.length === 0 ? null : bytes, sizeOf(bytes))
 }
 
@@ -126,8 +126,8 @@ export function set(self: Zchunk, data: Uint8Array | string, ...extra: unknown[]
 export function fill(self: Zchunk, filler: number, size: number): number {
   const chunk = pointer(self)
   const byte = integer('filler', filler, 0, 255)
-  const times = integer('size', size, 0, LARGEST)
-  forgetConsumed(self)
+  const times = integer('size', size, 0, MAX_CHUNK_BYTES)
+  resetConsumed(self)
   return C.zchunk_fill(chunk, byte, times)
 }
 
@@ -141,7 +141,7 @@ export function append(self: Zchunk, data: Uint8Array | string): number
 export function append(self: Zchunk, data: Uint8Array | string, ...extra: unknown[]): number {
   checkSize('zchunk.append(chunk, data)', data, extra)
   const chunk = pointer(self)
-  const bytes = checked('data', data)
+  const bytes = checkData('data', data)
   return sizeOf(bytes) === 0 ? C.zchunk_size(chunk) : C.zchunk_append(chunk, bytes, sizeOf(bytes))
 }
 
@@ -158,13 +158,14 @@ export function extend(self: Zchunk, data: Uint8Array | string): number
 export function extend(self: Zchunk, data: Uint8Array | string, ...extra: unknown[]): number {
   checkSize('zchunk.extend(chunk, data)', data, extra)
   const chunk = pointer(self)
-  const bytes = checked('data', data)
+  const bytes = checkData('data', data)
   const added = sizeOf(bytes)
   const total = C.zchunk_size(chunk) + added
-  if (total > LARGEST) throw outOfRange('data', `small enough for ${LARGEST} bytes altogether`, added)
+  if (total > MAX_CHUNK_BYTES)
+    throw outOfRange('data', `small enough for ${MAX_CHUNK_BYTES} bytes altogether`, added)
   if (total <= C.zchunk_max_size(chunk)) return append(self, data)
-  const before = contentOf(chunk)
-  setRoom(self, 2 * total)
+  const before = readContent(chunk)
+  setCapacity(self, 2 * total)
   if (before.length > 0) C.zchunk_set(chunk, before, before.length)
   return C.zchunk_append(chunk, bytes, added)
 }
@@ -177,8 +178,8 @@ export function extend(self: Zchunk, data: Uint8Array | string, ...extra: unknow
  */
 export function dup(self: Zchunk): Zchunk {
   const chunk = pointer(self)
-  const copy = newChunk(contentOf(chunk), C.zchunk_max_size(chunk))
-  consumedOf(copy, consumedOf(self))
+  const copy = newChunk(readContent(chunk), C.zchunk_max_size(chunk))
+  consumedBytes(copy, consumedBytes(self))
   return copy
 }
 
@@ -208,7 +209,7 @@ export function strdup(self: Zchunk): string {
 export function streq(self: Zchunk, string: string): boolean {
   const chunk = pointer(self)
   const expected = utf8('string', string)
-  return C.zchunk_size(chunk) === expected.length && contentOf(chunk).equals(expected)
+  return C.zchunk_size(chunk) === expected.length && readContent(chunk).equals(expected)
 }
 
 /**
@@ -272,7 +273,7 @@ export function print(self: Zchunk): void {
  */
 export function fprint(self: Zchunk, file: Output): void {
   const line = describeContent(data(self))
-  output(file).write(`${line}\n`)
+  checkOutput(file).write(`${line}\n`)
 }
 
 /**

@@ -4,15 +4,15 @@ import { C } from '../raw/index.ts'
 import { type Zconfig, zconfigKind } from './kind.ts'
 import { checkCount, checkLine, checkPath, checkValue } from './rules.ts'
 import {
-  copy,
+  adoptTree,
+  appendItem,
+  copyTree,
   depthOf,
-  grow,
   type Item,
-  plant,
   pointer,
-  replant,
+  replaceTree,
   rootOf,
-  setValueOf,
+  setItemValue,
   treeOf,
 } from './tree.ts'
 
@@ -31,13 +31,14 @@ export function put(self: Zconfig, path: string, value: string | null): void {
   const checked = checkValue('value', value)
   for (const [index, name] of segments.entries())
     checkLine(depthOf(self) + index + 1, name, index === segments.length - 1 ? checked : null)
-  checkCount(treeOf(self).count + segments.length - existing(item, segments), 'zconfig_put')
-  for (const name of segments) item = C.zconfig_locate(item, name) ?? grow(self, item, name, 'zconfig_put')
-  setValueOf(item, checked)
+  checkCount(treeOf(self).count + segments.length - countExisting(item, segments), 'zconfig_put')
+  for (const name of segments)
+    item = C.zconfig_locate(item, name) ?? appendItem(self, item, name, 'zconfig_put')
+  setItemValue(item, checked)
 }
 
 /** Counts the leading segments of a path that already exist. */
-function existing(top: Item, segments: readonly string[]): number {
+function countExisting(top: Item, segments: readonly string[]): number {
   let item: Item | null = top
   for (const [index, name] of segments.entries()) {
     item = C.zconfig_locate(item, name)
@@ -53,8 +54,8 @@ function existing(top: Item, segments: readonly string[]): number {
  */
 export function dup(self: Zconfig): Zconfig {
   const top = pointer(self)
-  const became = copy(top)
-  return plant(became.get(top) as Item, became.size - 1)
+  const copies = copyTree(top)
+  return adoptTree(copies.get(top) as Item, copies.size - 1)
 }
 
 /**
@@ -91,12 +92,12 @@ export function removeSubtree(self: Zconfig): void {
 function rebuild(self: Zconfig, isRemoved: (item: Item) => boolean): void {
   const root = rootOf(self)
   const top = pointer(root)
-  const became = copy(top, isRemoved)
-  replant(root, became.get(top) as Item, became.size - 1, became)
+  const copies = copyTree(top, isRemoved)
+  replaceTree(root, copies.get(top) as Item, copies.size - 1, copies)
 }
 
 /** Throws if a new child would be too deep, or its line too long. */
-export function checkNew(parent: Zconfig, name: string): void {
+export function checkNewChild(parent: Zconfig, name: string): void {
   if (depthOf(parent) + 1 > 256) throw invalidValue('parent', 'is too deep')
   checkLine(depthOf(parent) + 1, name, null)
 }

@@ -3,35 +3,35 @@ import { text } from '../common/arguments.ts'
 import { CzmqError, invalidValue } from '../common/errors.ts'
 import { readUpTo, withFile } from '../common/files.ts'
 import type { Zconfig } from './kind.ts'
-import { build, parse, read, strSave } from './text.ts'
-import { type Origin, pointer, replant, treeOf } from './tree.ts'
+import { buildItems, parseTree, readZpl, strSave } from './text.ts'
+import { type Origin, pointer, replaceTree, treeOf } from './tree.ts'
 
 const { O_RDONLY, O_WRONLY, O_CREAT, O_TRUNC } = constants
 /** Large enough for the maximum number of items, each with a line of the maximum length. */
-const LARGEST_FILE = 1 << 25
+const MAX_FILE_BYTES = 1 << 25
 
-interface Loaded {
+interface LoadedFile {
   content: Buffer
   origin: Origin
 }
 
-function readFile(path: string, syscall: string): Loaded {
+function readFile(path: string, syscall: string): LoadedFile {
   return withFile(syscall, path, O_RDONLY, (descriptor) => {
     const status = fstatSync(descriptor, { bigint: true })
-    requireSize(Number(status.size), path, syscall)
-    const content = readUpTo(descriptor, 0, LARGEST_FILE + 1, syscall)
+    checkFileSize(Number(status.size), path, syscall)
+    const content = readUpTo(descriptor, 0, MAX_FILE_BYTES + 1, syscall)
     // The file may have grown meanwhile, and some system files report a size of 0
-    requireSize(content.length, path, syscall)
-    return { origin: { path, stamp: stampOf(status) }, content }
+    checkFileSize(content.length, path, syscall)
+    return { origin: { path, stamp: formatStamp(status) }, content }
   })
 }
 
-function requireSize(size: number, path: string, syscall: string): void {
-  if (size > LARGEST_FILE)
+function checkFileSize(size: number, path: string, syscall: string): void {
+  if (size > MAX_FILE_BYTES)
     throw new CzmqError('EFBIG', `EFBIG: '${path}' has more than 32 MiB, ${syscall}`, { syscall })
 }
 
-function stampOf(status: { ino: bigint; size: bigint; mtimeNs: bigint }): string {
+function formatStamp(status: { ino: bigint; size: bigint; mtimeNs: bigint }): string {
   return `${status.ino} ${status.size} ${status.mtimeNs}`
 }
 
@@ -47,7 +47,7 @@ function stampOf(status: { ino: bigint; size: bigint; mtimeNs: bigint }): string
  */
 export function load(filename: string): Zconfig {
   const { content, origin } = readFile(text('filename', filename), 'zconfig_load')
-  return parse(content, 'zconfig_load', origin)
+  return parseTree(content, 'zconfig_load', origin)
 }
 
 /**
@@ -66,7 +66,7 @@ export function save(self: Zconfig, filename: string): void {
   }
   const stamp = withFile('zconfig_save', path, O_WRONLY | O_CREAT | O_TRUNC, (descriptor) => {
     writeFileSync(descriptor, saved)
-    return stampOf(fstatSync(descriptor, { bigint: true }))
+    return formatStamp(fstatSync(descriptor, { bigint: true }))
   })
   const tree = treeOf(self)
   if (tree.origin?.path === path) tree.origin = { path, stamp }
@@ -93,7 +93,7 @@ export function hasChanged(self: Zconfig): boolean {
   const { origin } = treeOf(self)
   if (origin === null) return false
   try {
-    return stampOf(statSync(origin.path, { bigint: true })) !== origin.stamp
+    return formatStamp(statSync(origin.path, { bigint: true })) !== origin.stamp
   } catch {
     return true
   }
@@ -114,7 +114,7 @@ export function reload(self: Zconfig): void {
   if (self.owner !== null) throw invalidValue('self', 'must be the root of its tree')
   if (tree.origin === null) throw invalidValue('self', 'was not loaded from a file')
   const { content, origin } = readFile(tree.origin.path, 'zconfig_reload')
-  const source = read(content, 'zconfig_reload')
-  replant(self, build(source), source.count, new Map())
+  const source = readZpl(content, 'zconfig_reload')
+  replaceTree(self, buildItems(source), source.count, new Map())
   tree.origin = origin
 }

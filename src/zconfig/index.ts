@@ -19,10 +19,19 @@ import { integer, text } from '../common/arguments.ts'
 import { checkFormat } from '../common/c-arguments.ts'
 import { destroyHandle } from '../handles/handle.ts'
 import { C } from '../raw/index.ts'
-import { checkNew } from './edit.ts'
+import { checkNewChild } from './edit.ts'
 import { type Zconfig, zconfigKind } from './kind.ts'
 import { checkComment, checkLine, checkName, checkValue } from './rules.ts'
-import { commentsOf, depthOf, grow, lend, lendItem, plant, pointer, setValueOf } from './tree.ts'
+import {
+  adoptTree,
+  appendItem,
+  borrowItem,
+  borrowItemOrNull,
+  depthOf,
+  pointer,
+  readComments,
+  setItemValue,
+} from './tree.ts'
 
 export { dup, put, remove, removeSubtree } from './edit.ts'
 export { filename, hasChanged, load, reload, save } from './file.ts'
@@ -43,10 +52,10 @@ export { create as new }
  */
 function create(name: string, parent: Zconfig | null = null): Zconfig {
   const checked = checkName('name', name)
-  if (parent === null) return plant(C.zconfig_new(checked, null), 0)
+  if (parent === null) return adoptTree(C.zconfig_new(checked, null), 0)
   const item = pointer(parent, 'parent')
-  checkNew(parent, checked)
-  return lendItem(parent, grow(parent, item, checked, 'zconfig_new'), 1)
+  checkNewChild(parent, checked)
+  return borrowItem(parent, appendItem(parent, item, checked, 'zconfig_new'), 1)
 }
 
 /**
@@ -106,7 +115,7 @@ export function setValue(self: Zconfig, value: string | null, ...extra: unknown[
   const item = pointer(self)
   const checked = checkValue('value', value)
   if (depthOf(self) > 0) checkLine(depthOf(self), name(self), checked)
-  setValueOf(item, checked)
+  setItemValue(item, checked)
 }
 
 /**
@@ -120,7 +129,7 @@ export function locate(self: Zconfig, path: string): Zconfig | null {
   const item = pointer(self)
   const checked = text('path', path)
   const levels = checked.replace(/^\//, '').split('/').length
-  return lend(self, C.zconfig_locate(item, checked), levels)
+  return borrowItemOrNull(self, C.zconfig_locate(item, checked), levels)
 }
 
 /**
@@ -145,7 +154,7 @@ export function get(self: Zconfig, path: string, defaultValue: string | null = n
 export function atDepth(self: Zconfig, level: number): Zconfig | null {
   const item = pointer(self)
   const levels = integer('level', level, 0)
-  return lend(self, C.zconfig_at_depth(item, levels), levels)
+  return borrowItemOrNull(self, C.zconfig_at_depth(item, levels), levels)
 }
 
 /**
@@ -154,7 +163,7 @@ export function atDepth(self: Zconfig, level: number): Zconfig | null {
  * C: `zconfig_comments`
  */
 export function comments(self: Zconfig): string[] {
-  return commentsOf(pointer(self))
+  return readComments(pointer(self))
 }
 
 /**

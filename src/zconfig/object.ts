@@ -2,7 +2,7 @@ import { CzmqError, invalidType, invalidValue } from '../common/errors.ts'
 import { C } from '../raw/index.ts'
 import type { Zconfig } from './kind.ts'
 import { checkCount, checkLine, checkName, checkValue } from './rules.ts'
-import { below, type Item, plant, pointer, setValueOf } from './tree.ts'
+import { adoptTree, descendants, type Item, pointer, setItemValue } from './tree.ts'
 
 /**
  * A tree as a plain value. A leaf is its string value, or `null` if it has none. An item with children is an
@@ -22,12 +22,12 @@ export type ConfigInput =
   | { readonly [name: string]: ConfigInput }
 
 /** The key for the value of an item that has children. No item can have this name. */
-const OWN = ''
+const OWN_VALUE_KEY = ''
 
 /** An item that is being converted to a plain value. */
-interface Draft {
+interface PendingItem {
   value: string | null
-  items: Map<string, Draft[]> | null
+  items: Map<string, PendingItem[]> | null
 }
 
 /**
@@ -40,11 +40,11 @@ interface Draft {
  */
 export function toObject(self: Zconfig): ConfigValue {
   const top = pointer(self)
-  const drafts = new Map<Item, Draft>([[top, draftOf(top)]])
-  const order: Draft[] = [drafts.get(top) as Draft]
-  for (const { item, parent } of below(top)) {
-    const draft = draftOf(item)
-    const owner = drafts.get(parent) as Draft
+  const drafts = new Map<Item, PendingItem>([[top, createPendingItem(top)]])
+  const order: PendingItem[] = [drafts.get(top) as PendingItem]
+  for (const { item, parent } of descendants(top)) {
+    const draft = createPendingItem(item)
+    const owner = drafts.get(parent) as PendingItem
     owner.items ??= new Map()
     const name = C.zconfig_name(item) ?? ''
     const sameName = owner.items.get(name)
@@ -53,10 +53,10 @@ export function toObject(self: Zconfig): ConfigValue {
     drafts.set(item, draft)
     order.push(draft)
   }
-  return finished(order, self.owner === null)
+  return buildValues(order, self.owner === null)
 }
 
-function draftOf(item: Item): Draft {
+function createPendingItem(item: Item): PendingItem {
   return { value: C.zconfig_value(item), items: null }
 }
 
@@ -64,17 +64,20 @@ function draftOf(item: Item): Draft {
  * Builds the values from the leaves up, which avoids recursion. The root is an object even if it has no
  * children.
  */
-function finished(order: readonly Draft[], isRoot: boolean): ConfigValue {
-  const done = new Map<Draft, ConfigValue>()
+function buildValues(order: readonly PendingItem[], isRoot: boolean): ConfigValue {
+  const done = new Map<PendingItem, ConfigValue>()
   for (const draft of order.toReversed()) {
     const isTop = isRoot && draft === order[0]
-    done.set(draft, draft.items === null && !isTop ? draft.value : objectOf(draft, done))
+    done.set(draft, draft.items === null && !isTop ? draft.value : buildObject(draft, done))
   }
-  return done.get(order[0] as Draft) ?? null
+  return done.get(order[0] as PendingItem) ?? null
 }
 
-function objectOf({ value, items }: Draft, done: ReadonlyMap<Draft, ConfigValue>): ConfigValue {
-  const entries: [string, ConfigValue][] = value ? [[OWN, value]] : []
+function buildObject(
+  { value, items }: PendingItem,
+  done: ReadonlyMap<PendingItem, ConfigValue>,
+): ConfigValue {
+  const entries: [string, ConfigValue][] = value ? [[OWN_VALUE_KEY, value]] : []
   for (const [name, drafts] of items ?? []) {
     const values = drafts.map((each) => done.get(each) ?? null)
     entries.push([name, values.length === 1 ? (values[0] ?? null) : values])
@@ -92,52 +95,52 @@ function objectOf({ value, items }: Draft, done: ReadonlyMap<Draft, ConfigValue>
  * @throws {@link CzmqError} `EMSGSIZE` for more than 20000 items.
  */
 export function fromObject(object: { readonly [name: string]: ConfigInput }): Zconfig {
-  if (!isObject(object)) throw invalidType('object', 'an object', object)
-  const planned = plan(object)
+  if (!isPlainObject(object)) throw invalidType('object', 'an object', object)
+  const planned = planItems(object)
   const root = C.zconfig_new('root', null)
-  const made = new Map<Planned, Item>()
+  const made = new Map<PlannedItem, Item>()
   for (const each of planned) {
     const item = each.parent === null ? root : C.zconfig_new(each.name, made.get(each.parent) ?? root)
     made.set(each, item)
-    setValueOf(item, each.value)
+    setItemValue(item, each.value)
   }
-  return plant(root, planned.length - 1)
+  return adoptTree(root, planned.length - 1)
 }
 
 /** An item that has been validated but not yet created. */
-interface Planned {
+interface PlannedItem {
   readonly name: string
-  readonly parent: Planned | null
+  readonly parent: PlannedItem | null
   readonly depth: number
   readonly path: string
   value: string | null
 }
 
 /** Reads and validates the whole object before any C item is created, because a getter may throw. */
-function plan(object: object): Planned[] {
-  const root: Planned = { name: 'root', parent: null, depth: 0, path: 'object', value: null }
+function planItems(object: object): PlannedItem[] {
+  const root: PlannedItem = { name: 'root', parent: null, depth: 0, path: 'object', value: null }
   const planned = [root]
-  const waiting: [Planned, unknown][] = [[root, object]]
-  for (let next = waiting.pop(); next; next = waiting.pop()) {
+  const stack: [PlannedItem, unknown][] = [[root, object]]
+  for (let next = stack.pop(); next; next = stack.pop()) {
     const [owner, value] = next
-    if (!isObject(value)) owner.value = ownValue(owner, value)
+    if (!isPlainObject(value)) owner.value = checkItemValue(owner, value)
     else {
-      const items = itemsIn(owner, value)
+      const items = planChildren(owner, value)
       checkCount(planned.length + items.length - 1, 'zconfig_new')
       planned.push(...items.map(([item]) => item))
-      waiting.push(...items)
+      stack.push(...items)
     }
   }
   return planned
 }
 
-function isObject(value: unknown): value is object {
+function isPlainObject(value: unknown): value is object {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return false
   const prototype: unknown = Object.getPrototypeOf(value)
   return prototype === null || Object.getPrototypeOf(prototype) === null
 }
 
-function ownValue(owner: Planned, value: unknown): string | null {
+function checkItemValue(owner: PlannedItem, value: unknown): string | null {
   const isPlain = ['string', 'number', 'bigint', 'boolean'].includes(typeof value)
   if (!isPlain && value !== null)
     throw invalidType(owner.path, 'a string, a number, a boolean, null or an object', value)
@@ -146,17 +149,17 @@ function ownValue(owner: Planned, value: unknown): string | null {
   return checked
 }
 
-function itemsIn(owner: Planned, object: object): [Planned, unknown][] {
-  const items: [Planned, unknown][] = []
+function planChildren(owner: PlannedItem, object: object): [PlannedItem, unknown][] {
+  const items: [PlannedItem, unknown][] = []
   for (const [name, value] of Object.entries(object)) {
     const path = `${owner.path}.${name.slice(0, 100)}`
-    if (name === OWN) owner.value = ownValue({ ...owner, path }, value)
-    else for (const each of valuesIn(path, value)) items.push([item(owner, name, path), each])
+    if (name === OWN_VALUE_KEY) owner.value = checkItemValue({ ...owner, path }, value)
+    else for (const each of toValueList(path, value)) items.push([item(owner, name, path), each])
   }
   return items
 }
 
-function valuesIn(path: string, value: unknown): unknown[] {
+function toValueList(path: string, value: unknown): unknown[] {
   if (!Array.isArray(value)) return [value]
   if (value.length > 0xffff) throw new CzmqError('EMSGSIZE', 'EMSGSIZE: an array of too many items')
   const values = Array.from(value)
@@ -164,7 +167,7 @@ function valuesIn(path: string, value: unknown): unknown[] {
   return values
 }
 
-function item(parent: Planned, name: string, path: string): Planned {
+function item(parent: PlannedItem, name: string, path: string): PlannedItem {
   const made = { name: checkName(path, name), parent, depth: parent.depth + 1, path, value: null }
   checkLine(made.depth, name, null)
   return made

@@ -1,6 +1,6 @@
 import { text } from '../common/arguments.ts'
 import { CzmqError, invalidValue } from '../common/errors.ts'
-import { quoted } from '../common/zpl.ts'
+import { quoteValue } from '../common/zpl.ts'
 
 /**
  * The limits of ZPL. Content is checked when it enters a tree, so that every tree can be saved and loaded
@@ -8,17 +8,17 @@ import { quoted } from '../common/zpl.ts'
  */
 
 /** C truncates longer lines. */
-export const LONGEST_LINE = 1024
+export const MAX_LINE_BYTES = 1024
 /**
  * C destroys a tree recursively, and scans all siblings to add an item. 200,000 items overflow the stack of a
  * thread, and adding 100,000 siblings takes ten seconds.
  */
-export const MOST_ITEMS = 20_000
+export const MAX_ITEMS = 20_000
 
-const INDENT = 4
+const INDENT_SPACES = 4
 const NAME = /^[A-Za-z0-9$\-_@.&+/]+$/
 const LINE_BREAK = /[\n\r]/
-const HALF = /\p{Surrogate}/u
+const LONE_SURROGATE = /\p{Surrogate}/u
 
 /** Checks a name: letters, digits and `$-_@.&+/`, with no `/` at either end. */
 export function checkName(name: string, value: unknown): string {
@@ -37,8 +37,8 @@ export function checkValue(name: string, value: unknown): string | null {
   if (value === null) return null
   const checked = text(name, value)
   if (LINE_BREAK.test(checked)) throw invalidValue(name, 'must not contain a line break')
-  if (quoted(checked) === null) throw invalidValue(name, 'must not contain both kinds of quotes here')
-  if (HALF.test(checked)) throw invalidValue(name, 'must not contain half of a surrogate pair')
+  if (quoteValue(checked) === null) throw invalidValue(name, 'must not contain both kinds of quotes here')
+  if (LONE_SURROGATE.test(checked)) throw invalidValue(name, 'must not contain half of a surrogate pair')
   return checked
 }
 
@@ -47,8 +47,9 @@ export function checkComment(name: string, value: unknown): string | null {
   if (value === null) return null
   const checked = text(name, value)
   if (LINE_BREAK.test(checked)) throw invalidValue(name, 'must not contain a line break')
-  if (HALF.test(checked)) throw invalidValue(name, 'must not contain half of a surrogate pair')
-  if (Buffer.byteLength(checked) >= LONGEST_LINE) throw invalidValue(name, 'must be shorter than 1024 bytes')
+  if (LONE_SURROGATE.test(checked)) throw invalidValue(name, 'must not contain half of a surrogate pair')
+  if (Buffer.byteLength(checked) >= MAX_LINE_BYTES)
+    throw invalidValue(name, 'must be shorter than 1024 bytes')
   return checked
 }
 
@@ -64,22 +65,25 @@ export function checkPath(name: string, value: unknown): string[] {
  * Formats an item as a line. The root's children have depth 1. A value that cannot be quoted came from a
  * file, so it can be written unquoted: C reads `a = # it's "x"` as the value `# it's "x"`.
  */
-export function line(depth: number, name: string, value: string | null): string {
-  const indent = ' '.repeat(INDENT * (depth - 1))
-  return value === null ? `${indent}${name}\n` : `${indent}${name} = ${quoted(value) ?? value}\n`
+export function formatLine(depth: number, name: string, value: string | null): string {
+  const indent = ' '.repeat(INDENT_SPACES * (depth - 1))
+  return value === null ? `${indent}${name}\n` : `${indent}${name} = ${quoteValue(value) ?? value}\n`
 }
 
 /** Throws if C would truncate the item's line. */
 export function checkLine(depth: number, name: string, value: string | null): void {
-  if (depth > LONGEST_LINE / INDENT || Buffer.byteLength(line(depth, name, value)) > LONGEST_LINE + 1)
+  if (
+    depth > MAX_LINE_BYTES / INDENT_SPACES ||
+    Buffer.byteLength(formatLine(depth, name, value)) > MAX_LINE_BYTES + 1
+  )
     throw invalidValue(
       'value',
-      `needs a line of more than ${LONGEST_LINE} bytes, with its name and indentation`,
+      `needs a line of more than ${MAX_LINE_BYTES} bytes, with its name and indentation`,
     )
 }
 
 /** Throws if a tree would have more items than C can handle. */
 export function checkCount(count: number, syscall: string): void {
-  if (count > MOST_ITEMS)
-    throw new CzmqError('EMSGSIZE', `EMSGSIZE: more than ${MOST_ITEMS} items, ${syscall}`, { syscall })
+  if (count > MAX_ITEMS)
+    throw new CzmqError('EMSGSIZE', `EMSGSIZE: more than ${MAX_ITEMS} items, ${syscall}`, { syscall })
 }

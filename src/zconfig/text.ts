@@ -6,28 +6,36 @@ import { parseZpl, type ZplItem } from '../common/zpl.ts'
 import { pointerOf } from '../handles/handle.ts'
 import { C } from '../raw/index.ts'
 import { cast } from '../raw/types.ts'
-import { contentOf, newChunk } from '../zchunk/content.ts'
+import { newChunk, readContent } from '../zchunk/content.ts'
 import { type Zchunk, zchunkKind } from '../zchunk/kind.ts'
-import { log, type Output, output } from '../zframe/print.ts'
+import { checkOutput, log, type Output } from '../zframe/print.ts'
 import type { Zconfig } from './kind.ts'
-import { checkCount, LONGEST_LINE, line } from './rules.ts'
-import { below, commentsOf, type Item, type Origin, plant, pointer, setValueOf } from './tree.ts'
+import { checkCount, formatLine, MAX_LINE_BYTES } from './rules.ts'
+import {
+  adoptTree,
+  descendants,
+  type Item,
+  type Origin,
+  pointer,
+  readComments,
+  setItemValue,
+} from './tree.ts'
 
 /** Formats a tree without its root, as C does. Unlike in C, a value that contains `"` can be parsed again. */
-export function textOf(top: Item): string {
-  const lines = commentLines(top)
-  for (const { item, depth } of below(top))
-    lines.push(...commentLines(item), line(depth, C.zconfig_name(item) ?? '', C.zconfig_value(item)))
+export function formatTree(top: Item): string {
+  const lines = formatComments(top)
+  for (const { item, depth } of descendants(top))
+    lines.push(...formatComments(item), formatLine(depth, C.zconfig_name(item) ?? '', C.zconfig_value(item)))
   return lines.join('')
 }
 
-function commentLines(item: Item): string[] {
-  const comments = commentsOf(item)
+function formatComments(item: Item): string[] {
+  const comments = readComments(item)
   return comments.length === 0 ? [] : [...comments.map((each) => `#${each}\n`), '\n']
 }
 
 /** Parsed ZPL, from which no C items have been created yet. */
-export interface Source {
+export interface ParsedZpl {
   readonly items: readonly ZplItem[]
   /** The lines that begin with `#`. They all become comments of the root. */
   readonly comments: readonly string[]
@@ -41,32 +49,32 @@ export interface Source {
  *
  * @throws {@link CzmqError} `EBADMSG` for invalid ZPL, `EMSGSIZE` for too many items.
  */
-export function parse(content: Uint8Array, syscall: string, origin: Origin | null = null): Zconfig {
-  const source = read(content, syscall)
-  return plant(build(source), source.count, origin)
+export function parseTree(content: Uint8Array, syscall: string, origin: Origin | null = null): Zconfig {
+  const source = readZpl(content, syscall)
+  return adoptTree(buildItems(source), source.count, origin)
 }
 
 /** Creates the C items for parsed ZPL, and returns the root. Fresh. */
-export function build({ items, comments }: Source): Item {
+export function buildItems({ items, comments }: ParsedZpl): Item {
   const root = C.zconfig_new('root', null)
   for (const each of comments) C.zconfig_set_comment(root, '%s', each)
-  const waiting = items.toReversed().map((each) => ({ each, parent: root }))
-  for (let next = waiting.pop(); next; next = waiting.pop()) {
+  const stack = items.toReversed().map((each) => ({ each, parent: root }))
+  for (let next = stack.pop(); next; next = stack.pop()) {
     const made = C.zconfig_new(next.each.name, next.parent)
-    setValueOf(made, next.each.value)
-    for (const each of next.each.items.toReversed()) waiting.push({ each, parent: made })
+    setItemValue(made, next.each.value)
+    for (const each of next.each.items.toReversed()) stack.push({ each, parent: made })
   }
   return root
 }
 
 /** Parses and validates ZPL, without creating C items. */
-export function read(file: Uint8Array, syscall: string): Source {
+export function readZpl(file: Uint8Array, syscall: string): ParsedZpl {
   try {
     const content = normalizeText(file)
     checkLines(content)
     const items = parseZpl(content)
-    const comments = commentsIn(content)
-    const count = countOf(items)
+    const comments = extractComments(content)
+    const count = countItems(items)
     checkCount(count + comments.length, syscall)
     return { items, comments, count }
   } catch (cause) {
@@ -76,30 +84,30 @@ export function read(file: Uint8Array, syscall: string): Source {
   }
 }
 
-function countOf(items: readonly ZplItem[]): number {
+function countItems(items: readonly ZplItem[]): number {
   let count = 0
-  const waiting = [items]
-  for (let next = waiting.pop(); next; next = waiting.pop()) {
+  const stack = [items]
+  for (let next = stack.pop(); next; next = stack.pop()) {
     count += next.length
-    for (const each of next) if (each.items.length > 0) waiting.push(each.items)
+    for (const each of next) if (each.items.length > 0) stack.push(each.items)
   }
   return count
 }
 
-function commentsIn(content: Buffer): string[] {
+function extractComments(content: Buffer): string[] {
   const lines = content.toString().split('\n')
-  return lines.filter((each) => each.startsWith('#')).map((each) => each.slice(1).replace(SPACES_AT_END, ''))
+  return lines.filter((each) => each.startsWith('#')).map((each) => each.slice(1).replace(TRAILING_SPACE, ''))
 }
 
 /** Matches trailing whitespace, as defined by C's `isspace`. */
-const SPACES_AT_END = /[ \t\v\f\r]+$/
+const TRAILING_SPACE = /[ \t\v\f\r]+$/
 
 function checkLines(content: Uint8Array): void {
   let number = 1
   for (let at = 0; at < content.length; number++) {
     const found = content.indexOf(10, at)
     const end = found < 0 ? content.length : found
-    if (end - at > LONGEST_LINE) throw new Error(`line ${number} has more than ${LONGEST_LINE} bytes`)
+    if (end - at > MAX_LINE_BYTES) throw new Error(`line ${number} has more than ${MAX_LINE_BYTES} bytes`)
     if (content.subarray(at, end).includes(0)) throw new Error(`line ${number} has a NUL character`)
     at = end + 1
   }
@@ -113,7 +121,7 @@ function checkLines(content: Uint8Array): void {
  *   items and comments.
  */
 export function strLoad(string: string): Zconfig {
-  return parse(Buffer.from(text('string', string)), 'zconfig_str_load')
+  return parseTree(Buffer.from(text('string', string)), 'zconfig_str_load')
 }
 
 /**
@@ -122,7 +130,7 @@ export function strLoad(string: string): Zconfig {
  * C: `zconfig_str_save`
  */
 export function strSave(self: Zconfig): string {
-  return textOf(pointer(self))
+  return formatTree(pointer(self))
 }
 
 /**
@@ -132,11 +140,11 @@ export function strSave(self: Zconfig): string {
  * @throws {@link CzmqError} As {@link strLoad}.
  */
 export function chunkLoad(chunk: Zchunk | Uint8Array): Zconfig {
-  return parse(contentIn(chunk), 'zconfig_chunk_load')
+  return parseTree(copyInput(chunk), 'zconfig_chunk_load')
 }
 
-function contentIn(chunk: Zchunk | Uint8Array): Uint8Array {
-  if (!types.isUint8Array(chunk)) return contentOf(cast<'zchunk_t'>(pointerOf(zchunkKind, chunk, 'chunk')))
+function copyInput(chunk: Zchunk | Uint8Array): Uint8Array {
+  if (!types.isUint8Array(chunk)) return readContent(cast<'zchunk_t'>(pointerOf(zchunkKind, chunk, 'chunk')))
   const bytes = bytesOrText('chunk', chunk)
   return sizeOf(bytes) === 0 ? Buffer.alloc(0) : Uint8Array.prototype.slice.call(bytes)
 }
@@ -167,5 +175,5 @@ export function print(self: Zconfig): void {
  */
 export function fprint(self: Zconfig, file: Output): void {
   const saved = strSave(self)
-  output(file).write(saved)
+  checkOutput(file).write(saved)
 }

@@ -30,7 +30,7 @@ export interface Origin {
 }
 
 interface Tree {
-  lent: Map<Item, Zconfig>
+  handles: Map<Item, Zconfig>
   /** The number of items below the root. */
   count: number
   origin: Origin | null
@@ -44,9 +44,9 @@ export function pointer(self: Zconfig, name?: string): Item {
 }
 
 /** Registers a new tree and returns the handle of its root. */
-export function plant(root: Item, count: number, origin: Origin | null = null): Zconfig {
+export function adoptTree(root: Item, count: number, origin: Origin | null = null): Zconfig {
   const self = adopt(zconfigKind, root)
-  trees.set(self, { lent: new Map(), count, origin })
+  trees.set(self, { handles: new Map(), count, origin })
   noteContentBytes(self, count * ITEM_BYTES)
   return self
 }
@@ -59,7 +59,7 @@ export function treeOf(self: Zconfig): Tree {
   const root = rootOf(self)
   const known = trees.get(root)
   if (known) return known
-  const made = { lent: new Map(), count: 0, origin: null }
+  const made = { handles: new Map(), count: 0, origin: null }
   trees.set(root, made)
   return made
 }
@@ -70,23 +70,23 @@ export function depthOf(self: Zconfig): number {
 }
 
 /** Returns the handle of an item that is `levels` below `self` in the same tree. Borrowed. */
-export function lend(self: Zconfig, item: Item | null, levels: number): Zconfig | null {
-  return item === null ? null : lendItem(self, item, levels)
+export function borrowItemOrNull(self: Zconfig, item: Item | null, levels: number): Zconfig | null {
+  return item === null ? null : borrowItem(self, item, levels)
 }
 
-export function lendItem(self: Zconfig, item: Item, levels: number): Zconfig {
+export function borrowItem(self: Zconfig, item: Item, levels: number): Zconfig {
   if (item === pointer(self)) return self
-  const { lent } = treeOf(self)
-  const known = lent.get(item)
+  const { handles } = treeOf(self)
+  const known = handles.get(item)
   if (known) return known
   const handle = borrow(zconfigKind, item, rootOf(self))
-  lent.set(item, handle)
+  handles.set(item, handle)
   depths.set(handle, depthOf(self) + levels)
   return handle
 }
 
 /** Adds an item; the caller has checked name and value. */
-export function grow(self: Zconfig, parent: Item, name: string, syscall: string): Item {
+export function appendItem(self: Zconfig, parent: Item, name: string, syscall: string): Item {
   const tree = treeOf(self)
   checkCount(tree.count + 1, syscall)
   tree.count += 1
@@ -94,13 +94,13 @@ export function grow(self: Zconfig, parent: Item, name: string, syscall: string)
   return C.zconfig_new(name, parent)
 }
 
-export function setValueOf(item: Item, value: string | null): void {
+export function setItemValue(item: Item, value: string | null): void {
   if (value === null) C.zconfig_set_value(item, null)
   else C.zconfig_set_value(item, '%s', value)
 }
 
 /** Yields the descendants of `top` in pre-order. */
-export function* below(top: Item): Generator<{ item: Item; parent: Item; depth: number }, void> {
+export function* descendants(top: Item): Generator<{ item: Item; parent: Item; depth: number }, void> {
   const path: Item[] = [top]
   let item = C.zconfig_child(top)
   while (path.length > 0) {
@@ -117,7 +117,7 @@ export function* below(top: Item): Generator<{ item: Item; parent: Item; depth: 
 }
 
 /** Returns the comment lines of an item. */
-export function commentsOf(item: Item): string[] {
+export function readComments(item: Item): string[] {
   const list = C.zconfig_comments(item)
   if (list === null) return []
   const comments: string[] = []
@@ -129,19 +129,19 @@ export function commentsOf(item: Item): string[] {
 /**
  * Copies a tree or subtree, skipping the excluded items. Returns a map from each original item to its copy.
  */
-export function copy(top: Item, isLeftOut: (item: Item) => boolean = () => false): Map<Item, Item> {
+export function copyTree(top: Item, isExcluded: (item: Item) => boolean = () => false): Map<Item, Item> {
   const made = new Map([[top, copyItem(top, null)]])
-  for (const { item, parent } of below(top)) {
+  for (const { item, parent } of descendants(top)) {
     const to = made.get(parent)
-    if (to !== undefined && !isLeftOut(item)) made.set(item, copyItem(item, to))
+    if (to !== undefined && !isExcluded(item)) made.set(item, copyItem(item, to))
   }
   return made
 }
 
 function copyItem(item: Item, parent: Item | null): Item {
   const made = C.zconfig_new(C.zconfig_name(item), parent)
-  setValueOf(made, C.zconfig_value(item))
-  for (const each of commentsOf(item)) C.zconfig_set_comment(made, '%s', each)
+  setItemValue(made, C.zconfig_value(item))
+  for (const each of readComments(item)) C.zconfig_set_comment(made, '%s', each)
   return made
 }
 
@@ -150,16 +150,16 @@ function copyItem(item: Item, parent: Item | null): Item {
  *
  * @param copies - Maps old items to their replacements. The handles of all other items are invalidated.
  */
-export function replant(root: Zconfig, to: Item, count: number, became: ReadonlyMap<Item, Item>): void {
+export function replaceTree(root: Zconfig, to: Item, count: number, copies: ReadonlyMap<Item, Item>): void {
   const tree = treeOf(root)
-  const lent = new Map<Item, Zconfig>()
-  for (const [item, handle] of tree.lent) {
-    const now = became.get(item)
+  const handles = new Map<Item, Zconfig>()
+  for (const [item, handle] of tree.handles) {
+    const now = copies.get(item)
     if (now === undefined) invalidateBorrowed(handle)
-    else lent.set(now, handle)
+    else handles.set(now, handle)
     if (now !== undefined) replacePointer(handle, now)
   }
-  tree.lent = lent
+  tree.handles = handles
   tree.count = count
   noteContentBytes(root, count * ITEM_BYTES)
   C.zconfig_destroy([cast<'zconfig_t'>(replacePointer(root, to))])

@@ -2,7 +2,7 @@ import { checkAbsent } from '../common/c-arguments.ts'
 import { invalidType } from '../common/errors.ts'
 import { C } from '../raw/index.ts'
 import type { Zconfig } from './kind.ts'
-import { lend, pointer } from './tree.ts'
+import { borrowItemOrNull, pointer } from './tree.ts'
 
 /** An item that {@link walk} visits. */
 export interface Visit {
@@ -18,7 +18,7 @@ export interface Visit {
  * C: `zconfig_child`
  */
 export function child(self: Zconfig): Zconfig | null {
-  return lend(self, C.zconfig_child(pointer(self)), 1)
+  return borrowItemOrNull(self, C.zconfig_child(pointer(self)), 1)
 }
 
 /**
@@ -27,7 +27,7 @@ export function child(self: Zconfig): Zconfig | null {
  * C: `zconfig_next`
  */
 export function next(self: Zconfig): Zconfig | null {
-  return lend(self, C.zconfig_next(pointer(self)), 0)
+  return borrowItemOrNull(self, C.zconfig_next(pointer(self)), 0)
 }
 
 /**
@@ -39,10 +39,10 @@ export function next(self: Zconfig): Zconfig | null {
  */
 export function walk(self: Zconfig): Generator<Visit, void, void> {
   pointer(self)
-  return visits(self)
+  return walkItems(self)
 }
 
-function* visits(self: Zconfig): Generator<Visit, void, void> {
+function* walkItems(self: Zconfig): Generator<Visit, void, void> {
   const path: Zconfig[] = []
   for (let item: Zconfig | null = self; item !== null; ) {
     yield { item, depth: path.length }

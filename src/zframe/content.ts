@@ -5,18 +5,18 @@ import { copyBytes, copyBytesInto } from '../raw/binding/memory.ts'
 import { C } from '../raw/index.ts'
 import { MSG_T_SIZE, type Pointer } from '../raw/types.ts'
 
-/** The size from which `reserve` checks that memory is available. */
-const LARGE = 1 << 20
+/** The size from which `requireMemory` checks that memory is available. */
+const MIN_PROBE_BYTES = 1 << 20
 
 /** Returns a copy of a frame's content. */
-export function contentOf(frame: Pointer<'zframe_t'>): Buffer {
+export function readContent(frame: Pointer<'zframe_t'>): Buffer {
   const size = C.zframe_size(frame)
   const data = C.zframe_data(frame)
   return size === 0 || data === null ? Buffer.alloc(0) : copyBytes(data, size)
 }
 
 /** Copies a frame's content to the start of `target`, and returns its size. */
-export function copyContent(frame: Pointer<'zframe_t'>, target: Uint8Array): number {
+export function readContentInto(frame: Pointer<'zframe_t'>, target: Uint8Array): number {
   const size = C.zframe_size(frame)
   if (size > sizeOf(target))
     throw outOfRange('target', `at least as large as the frame, ${size} bytes`, sizeOf(target))
@@ -28,7 +28,7 @@ export function copyContent(frame: Pointer<'zframe_t'>, target: Uint8Array): num
 /** Creates a frame with a copy of `data`. Fresh. */
 export function newFrame(data: Uint8Array): Pointer<'zframe_t'> {
   const size = sizeOf(data)
-  reserve(size)
+  requireMemory(size)
   return C.zframe_new(size === 0 ? null : data, size)
 }
 
@@ -37,8 +37,8 @@ export function newFrame(data: Uint8Array): Pointer<'zframe_t'> {
  *
  * @throws {@link CzmqError} `ENOMEM`.
  */
-export function reserve(size: number): void {
-  if (size < LARGE) return
+export function requireMemory(size: number): void {
+  if (size < MIN_PROBE_BYTES) return
   const probe = Buffer.alloc(MSG_T_SIZE)
   if (C.zmq_msg_init_size(probe, size) === -1) throw failure('zmq_msg_init_size')
   C.zmq_msg_close(probe)

@@ -38,7 +38,7 @@ import { RCVTIMEO, SNDTIMEO } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
 import { callInterruptibly, prepareSend } from '../raw/io/interruptible.ts'
 import { cast, type Pointer } from '../raw/types.ts'
-import { contentOf, copyContent, newFrame, reserve } from './content.ts'
+import { newFrame, readContent, readContentInto, requireMemory } from './content.ts'
 
 export type { Zframe } from '../handles/message-kinds.ts'
 export { fprint, type Output, print } from './print.ts'
@@ -52,9 +52,9 @@ export const REUSE = 2
 export const DONTWAIT = 4
 
 const UINT32_MAX = 2 ** 32 - 1
-const LONGEST_GROUP = 255
+const MAX_GROUP_BYTES = 255
 /** A placeholder to pass to C for empty data. */
-const NOTHING = Buffer.alloc(1)
+const EMPTY_PLACEHOLDER = Buffer.alloc(1)
 
 function pointer(self: Zframe): Pointer<'zframe_t'> {
   return cast<'zframe_t'>(pointerOf(zframeKind, self))
@@ -166,7 +166,7 @@ export function size(self: Zframe): number {
  * C: `zframe_data`
  */
 export function data(self: Zframe): Buffer {
-  return contentOf(pointer(self))
+  return readContent(pointer(self))
 }
 
 /**
@@ -176,7 +176,7 @@ export function data(self: Zframe): Buffer {
  * @throws RangeError `ERR_OUT_OF_RANGE` if the frame is larger than `target`; then nothing is copied.
  */
 export function dataInto(self: Zframe, target: Uint8Array): number {
-  return copyContent(pointer(self), bytes('target', target))
+  return readContentInto(pointer(self), bytes('target', target))
 }
 
 /**
@@ -199,7 +199,7 @@ export function meta(self: Zframe, property: string): string | null {
 export function dup(self: Zframe): Zframe {
   const frame = pointer(self)
   const size = C.zframe_size(frame)
-  reserve(size)
+  requireMemory(size)
   return adopt(zframeKind, C.zframe_new(C.zframe_data(frame), size))
 }
 
@@ -229,7 +229,7 @@ export function strdup(self: Zframe): string {
 export function streq(self: Zframe, string: string): boolean {
   const frame = pointer(self)
   const expected = utf8('string', string)
-  return C.zframe_size(frame) === expected.length && contentOf(frame).equals(expected)
+  return C.zframe_size(frame) === expected.length && readContent(frame).equals(expected)
 }
 
 /**
@@ -273,8 +273,8 @@ export function reset(self: Zframe, data: Uint8Array, ...extra: unknown[]): void
   if (extra.length > 0) checkSize('zframe.reset(frame, data)', data, extra)
   const frame = cast<'zframe_t'>(ownedPointerOf(zframeKind, self))
   const size = sizeOf(bytes('data', data))
-  reserve(size)
-  C.zframe_reset(frame, size === 0 ? NOTHING : data, size)
+  requireMemory(size)
+  C.zframe_reset(frame, size === 0 ? EMPTY_PLACEHOLDER : data, size)
 }
 
 /**
@@ -330,6 +330,6 @@ export function group(self: Zframe): string | null {
  */
 export function setGroup(self: Zframe, group: string): void {
   const frame = pointer(self)
-  const checked = boundedText('group', group, LONGEST_GROUP)
+  const checked = boundedText('group', group, MAX_GROUP_BYTES)
   if (C.zframe_set_group(frame, checked) === -1) throw failure('zframe_set_group')
 }

@@ -4,7 +4,7 @@ import { pointerOf } from '../handles/handle.ts'
 import { type Zframe, zframeKind } from '../handles/message-kinds.ts'
 import { C } from '../raw/index.ts'
 import { cast, type Pointer } from '../raw/types.ts'
-import { contentOf } from './content.ts'
+import { readContent } from './content.ts'
 
 /** A destination for text: a stream such as `process.stderr`, or any object with a `write` method. */
 export interface Output {
@@ -13,8 +13,8 @@ export interface Output {
 }
 
 /** The maximum number of bytes to show, as text and as hexadecimal. */
-const TEXT_SHOWN = 70
-const BINARY_SHOWN = 35
+const MAX_TEXT_BYTES = 70
+const MAX_BINARY_BYTES = 35
 
 /**
  * Writes a frame to CZMQ's log: its size in brackets, then at most 70 characters of content. Content that is
@@ -25,7 +25,7 @@ const BINARY_SHOWN = 35
  * @param prefix - Shown before the frame.
  */
 export function print(self: Zframe, prefix = ''): void {
-  log(lineOf(self, prefix))
+  log(formatLine(self, prefix))
 }
 
 /**
@@ -36,24 +36,24 @@ export function print(self: Zframe, prefix = ''): void {
  * @param file - A stream, for example `process.stderr`.
  */
 export function fprint(self: Zframe, prefix: string, file: Output): void {
-  const line = lineOf(self, prefix)
-  output(file).write(`${line}\n`)
+  const line = formatLine(self, prefix)
+  checkOutput(file).write(`${line}\n`)
 }
 
-function lineOf(self: Zframe, prefix: string): string {
+function formatLine(self: Zframe, prefix: string): string {
   const pointer = cast<'zframe_t'>(pointerOf(zframeKind, self))
-  return text('prefix', prefix) + describe(pointer)
+  return text('prefix', prefix) + describeFrame(pointer)
 }
 
 /** Formats a frame as CZMQ's print functions do. */
-export function describe(frame: Pointer<'zframe_t'>): string {
-  return describeContent(contentOf(frame))
+export function describeFrame(frame: Pointer<'zframe_t'>): string {
+  return describeContent(readContent(frame))
 }
 
-/** Like {@link describe}, but for a Buffer. */
+/** Like {@link describeFrame}, but for a Buffer. */
 export function describeContent(content: Buffer): string {
   const binary = content.some((byte) => byte < 9 || byte > 127)
-  const shown = content.subarray(0, binary ? BINARY_SHOWN : TEXT_SHOWN)
+  const shown = content.subarray(0, binary ? MAX_BINARY_BYTES : MAX_TEXT_BYTES)
   const body = binary ? shown.toString('hex').toUpperCase() : shown.toString('latin1')
   const rest = shown.length < content.length ? '...' : ''
   return `[${String(content.length).padStart(3, '0')}] ${body}${rest}`
@@ -68,7 +68,7 @@ export function log(line: string): void {
 }
 
 /** Checks that text can be written to `file`. */
-export function output(file: Output): Output {
+export function checkOutput(file: Output): Output {
   if (typeof file?.write !== 'function') throw invalidType('file', 'an object with a write method', file)
   return file
 }

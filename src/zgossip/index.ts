@@ -46,7 +46,7 @@ export interface ZgossipTuple {
 }
 
 /** The security options for the sockets that each node creates next. */
-const security = new WeakMap<AnyHandle, AgentSecurityOptions>()
+const securityOptions = new WeakMap<AnyHandle, AgentSecurityOptions>()
 
 function pointer(self: Zgossip): ReturnType<typeof pointerOf> {
   return pointerOf(zgossipKind, self, 'self')
@@ -86,9 +86,9 @@ export function destroy(self: Zgossip | null): void {
  */
 export function bind(self: Zgossip, endpoint: string): number {
   const control = pointer(self)
-  const { publicKey, secretKey, zapDomain } = securityOf(self)
+  const { publicKey, secretKey, zapDomain } = getSecurityOptions(self)
   const checked = checkAgentEndpoint('endpoint', endpoint)
-  const keys = secretKey === undefined ? {} : { ...bothKeys(publicKey, secretKey), curveServer: true }
+  const keys = secretKey === undefined ? {} : { ...requireKeyPair(publicKey, secretKey), curveServer: true }
   return request(control, 'bind', checked, { ...keys, ...(zapDomain && { zapDomain }) }) as number
 }
 
@@ -104,17 +104,17 @@ export function bind(self: Zgossip, endpoint: string): number {
  */
 export function connect(self: Zgossip, endpoint: string, serverKey?: string): void {
   const control = pointer(self)
-  const { publicKey, secretKey } = securityOf(self)
+  const { publicKey, secretKey } = getSecurityOptions(self)
   const checked = checkAgentEndpoint('endpoint', endpoint)
   if (serverKey === undefined) {
     request(control, 'connect', checked, {})
     return
   }
-  const keys = { serverKey: checkCurveKey('serverKey', serverKey), ...bothKeys(publicKey, secretKey) }
+  const keys = { serverKey: checkCurveKey('serverKey', serverKey), ...requireKeyPair(publicKey, secretKey) }
   request(control, 'connect', checked, keys)
 }
 
-function bothKeys(publicKey: string | undefined, secretKey: string | undefined): AgentSecurityOptions {
+function requireKeyPair(publicKey: string | undefined, secretKey: string | undefined): AgentSecurityOptions {
   if (publicKey === undefined) throw invalidValue('self', 'has no public key: call setPublickey first')
   if (secretKey === undefined) throw invalidValue('self', 'has no secret key: call setSecretkey first')
   return { publicKey, secretKey }
@@ -199,7 +199,7 @@ function receive(self: Zgossip, flags: number): ZgossipTuple | null {
  */
 export function setPublickey(self: Zgossip, key: string): void {
   pointer(self)
-  securityOf(self).publicKey = withCurve(checkCurveKey('key', key))
+  getSecurityOptions(self).publicKey = requireCurve(checkCurveKey('key', key))
 }
 
 /**
@@ -212,7 +212,7 @@ export function setPublickey(self: Zgossip, key: string): void {
  */
 export function setSecretkey(self: Zgossip, key: string): void {
   pointer(self)
-  securityOf(self).secretKey = withCurve(checkCurveKey('key', key))
+  getSecurityOptions(self).secretKey = requireCurve(checkCurveKey('key', key))
 }
 
 /**
@@ -223,17 +223,17 @@ export function setSecretkey(self: Zgossip, key: string): void {
  */
 export function zapDomain(self: Zgossip, domain: string): void {
   pointer(self)
-  securityOf(self).zapDomain = boundedText('domain', domain, 255)
+  getSecurityOptions(self).zapDomain = boundedText('domain', domain, 255)
 }
 
-function withCurve(key: string): string {
+function requireCurve(key: string): string {
   if (C.zmq_has('curve') === 1) return key
   throw new CzmqError('ENOTSUP', 'This libzmq was built without CURVE')
 }
 
-function securityOf(self: Zgossip): AgentSecurityOptions {
-  const found = security.get(self) ?? {}
-  security.set(self, found)
+function getSecurityOptions(self: Zgossip): AgentSecurityOptions {
+  const found = securityOptions.get(self) ?? {}
+  securityOptions.set(self, found)
   return found
 }
 

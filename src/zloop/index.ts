@@ -24,7 +24,7 @@ import { adopt, destroyHandle } from '../handles/handle.ts'
 import { C } from '../raw/index.ts'
 import { type Zloop, zloopKind } from './kind.ts'
 
-import { reactorOf, rememberReactor } from './reactors.ts'
+import { createReactor, reactorOf } from './reactors.ts'
 
 export type { Zloop } from './kind.ts'
 export {
@@ -56,7 +56,7 @@ export { create as new }
  */
 function create(): Zloop {
   const self = adopt(zloopKind, C.zloop_new())
-  rememberReactor(self)
+  createReactor(self)
   return self
 }
 

@@ -3,7 +3,7 @@ import type { AnySocket } from '../handles/socket-kinds.ts'
 import { POLLIN } from '../raw/generated/constants.ts'
 import { type Pollable, type PollRequest, pollitem } from '../zmq/poll.ts'
 import type { Zloop } from './kind.ts'
-import { handler as checked, reactorOf } from './reactors.ts'
+import { checkHandler, reactorOf } from './reactors.ts'
 import type { Source } from './sources.ts'
 
 /**
@@ -37,9 +37,9 @@ export function reader<Socket extends AnySocket, Arg = void>(
 ): void {
   const reactor = reactorOf(self)
   const pointer = socketOf(socket, 'socket')
-  const call = checked(handler)
+  const call = checkHandler(handler)
   reactor.sources.add({
-    ...fresh,
+    ...INITIAL_STATE,
     socket,
     isReader: true,
     item: { socket: pointer, fd: 0, events: POLLIN, revents: 0 },
@@ -48,7 +48,7 @@ export function reader<Socket extends AnySocket, Arg = void>(
   reactor.log('register reader')
 }
 
-const fresh = { tolerant: false, errors: 0, ended: false }
+const INITIAL_STATE = { isTolerant: false, errorCount: 0, isRemoved: false }
 
 /**
  * Removes all handlers of this socket, if it has any.
@@ -57,7 +57,7 @@ const fresh = { tolerant: false, errors: 0, ended: false }
  */
 export function readerEnd(self: Zloop, socket: AnySocket): void {
   const reactor = reactorOf(self)
-  reactor.sources.end(isReader(socket))
+  reactor.sources.end(matchReader(socket))
   reactor.log('cancel reader')
 }
 
@@ -68,10 +68,10 @@ export function readerEnd(self: Zloop, socket: AnySocket): void {
  */
 export function readerSetTolerant(self: Zloop, socket: AnySocket): void {
   const { sources } = reactorOf(self)
-  for (const each of sources.filter(isReader(socket))) each.tolerant = true
+  for (const each of sources.filter(matchReader(socket))) each.isTolerant = true
 }
 
-function isReader(socket: AnySocket): (source: Source) => boolean {
+function matchReader(socket: AnySocket): (source: Source) => boolean {
   const pointer = socketOf(socket, 'socket')
   return (source) => source.isReader && source.item.socket === pointer
 }
@@ -95,9 +95,9 @@ export function poller<Arg = void>(
 ): void {
   const reactor = reactorOf(self)
   const { socket, fd, events } = pollitem(item as PollRequest)
-  const call = checked(handler)
+  const call = checkHandler(handler)
   reactor.sources.add({
-    ...fresh,
+    ...INITIAL_STATE,
     socket,
     isReader: false,
     item: { socket: socket && socketOf(socket, 'item.socket'), fd, events, revents: 0 },
@@ -113,7 +113,7 @@ export function poller<Arg = void>(
  */
 export function pollerEnd(self: Zloop, item: Pollable): void {
   const reactor = reactorOf(self)
-  reactor.sources.end(isPoller(item))
+  reactor.sources.end(matchPoller(item))
   reactor.log('cancel poller')
 }
 
@@ -124,10 +124,10 @@ export function pollerEnd(self: Zloop, item: Pollable): void {
  */
 export function pollerSetTolerant(self: Zloop, item: Pollable): void {
   const { sources } = reactorOf(self)
-  for (const each of sources.filter(isPoller(item))) each.tolerant = true
+  for (const each of sources.filter(matchPoller(item))) each.isTolerant = true
 }
 
-function isPoller(item: Pollable): (source: Source) => boolean {
+function matchPoller(item: Pollable): (source: Source) => boolean {
   const { socket, fd } = pollitem(item as PollRequest)
   const pointer = socket && socketOf(socket, 'item.socket')
   return ({ isReader, item }) => !isReader && item.socket === pointer && (pointer !== null || item.fd === fd)

@@ -6,14 +6,14 @@ import { C } from '../raw/index.ts'
 import { waitInterruptibly } from '../raw/io/interruptible.ts'
 import { poll } from '../raw/io/poll.ts'
 import { isCtrlCPending } from '../raw/io/signals.ts'
-import { isHopeless, type Source, Sources } from './sources.ts'
+import { hasFailedTwice, type Source, Sources } from './sources.ts'
 import { type ScheduledCall, TimerHeap } from './timer-heap.ts'
 
 /** The result of a run: -1 if a handler stopped it, or 0 if it was interrupted or had nothing left to do. */
 export type Outcome = -1 | 0
 
 /** The longest single wait. A much longer one would overflow when C converts it to microseconds. */
-const LONGEST_WAIT = 3_600_000
+const MAX_WAIT_MS = 3_600_000
 
 /**
  * The JavaScript implementation of a loop. `zloop_start` is not used, because C would call the handlers. A
@@ -28,54 +28,54 @@ export class Reactor {
   nonstop = false
   verbose = false
   #lastId = 0
-  #running = false
-  #ended = false
+  #isRunning = false
+  #hasEnded = false
 
   nextId(): number {
     this.#lastId += 1
     return this.#lastId
   }
 
-  log(what: string): void {
-    if (this.verbose) C.zsys_debug('%s', `zloop: ${what}`)
+  log(message: string): void {
+    if (this.verbose) C.zsys_debug('%s', `zloop: ${message}`)
   }
 
   /** Removes all timers and sources when the loop is destroyed, which may happen inside a handler. */
   end(): void {
-    this.#ended = true
+    this.#hasEnded = true
     this.schedule.clear()
     this.sources.end(() => true)
   }
 
   run(): Outcome {
-    if (this.#running) throw new CzmqError('ERR_CZMQ_BUSY', 'This zloop is already running')
-    this.#running = true
+    if (this.#isRunning) throw new CzmqError('ERR_CZMQ_BUSY', 'This zloop is already running')
+    this.#isRunning = true
     try {
-      this.#restart()
+      this.#restartTimers()
       let outcome: Outcome | null = null
-      while (outcome === null) outcome = this.#turn()
+      while (outcome === null) outcome = this.#runIteration()
       return outcome
     } finally {
-      this.#running = false
+      this.#isRunning = false
     }
   }
 
   /** Restarts the timers. Tickets are left alone, because their delay counts from their creation. */
-  #restart(): void {
+  #restartTimers(): void {
     const now = monotonicTime()
     for (const each of this.schedule.all) if (!each.isTicket) this.schedule.put(each, now + each.delay)
   }
 
-  get #interrupted(): boolean {
+  get #isInterrupted(): boolean {
     return !this.nonstop && C.zsys_interrupted !== 0
   }
 
   /** Polls once, and calls the handlers that are due. Returns null if the loop should continue. */
-  #turn(): Outcome | null {
-    if (this.#interrupted || (this.sources.empty && this.schedule.size === 0)) return 0
+  #runIteration(): Outcome | null {
+    if (this.#isInterrupted || (this.sources.isEmpty && this.schedule.size === 0)) return 0
     const sources = this.sources.all
-    if (this.#wait(sources) === -1) return stopped()
-    if (this.#interrupted || isCtrlCPending()) return 0
+    if (this.#wait(sources) === -1) return handlePollFailure()
+    if (this.#isInterrupted || isCtrlCPending()) return 0
     return this.#callTimers() ?? this.#callSources(sources)
   }
 
@@ -84,8 +84,8 @@ export class Reactor {
       Math.max(0, (this.schedule.first?.when ?? Number.POSITIVE_INFINITY) - monotonicTime()),
     )
     const items = sources.map((each) => each.item)
-    const isOver = (count: number) => count === 0 && !this.#interrupted
-    return waitInterruptibly(Math.min(left, LONGEST_WAIT), (slice) => poll(items, slice), isOver)
+    const hasTimedOut = (count: number) => count === 0 && !this.#isInterrupted
+    return waitInterruptibly(Math.min(left, MAX_WAIT_MS), (slice) => poll(items, slice), hasTimedOut)
   }
 
   /**
@@ -99,8 +99,8 @@ export class Reactor {
       if (each.when > now || each.order >= order) return null
       const { scheduled, when } = each
       this.log(`call ${scheduled.isTicket ? 'ticket' : 'timer'} handler id=${scheduled.id}`)
-      this.#advance(scheduled, when, now)
-      const outcome = this.#outcome(scheduled.call())
+      this.#reschedule(scheduled, when, now)
+      const outcome = this.#interpretResult(scheduled.call())
       if (outcome !== null) return outcome
     }
     return null
@@ -110,7 +110,7 @@ export class Reactor {
    * Reschedules or removes a timer. This must precede its handler, which may cancel or reset it. A timer with
    * no delay is rescheduled for `now`, so that it does not always come first.
    */
-  #advance(each: ScheduledCall, when: number, now: number): void {
+  #reschedule(each: ScheduledCall, when: number, now: number): void {
     if (each.left === 1) this.schedule.remove(each)
     else this.schedule.put(each, each.delay === 0 ? now : when + each.delay)
     if (each.left > 0) each.left -= 1
@@ -119,29 +119,29 @@ export class Reactor {
   #callSources(sources: readonly Source[]): Outcome | null {
     for (const each of sources) {
       const { revents } = each.item
-      if (revents === 0 || each.ended) continue
-      if (isHopeless(each, revents)) {
+      if (revents === 0 || each.isRemoved) continue
+      if (hasFailedTwice(each, revents)) {
         this.sources.end((other) => other === each)
         this.log("can't poll: removed after errors")
         continue
       }
       this.log(`call ${each.isReader ? 'reader' : 'poller'} handler`)
-      const outcome = this.#outcome(each.call(revents))
+      const outcome = this.#interpretResult(each.call(revents))
       if (outcome !== null) return outcome
     }
     return null
   }
 
-  #outcome(result: unknown): Outcome | null {
+  #interpretResult(result: unknown): Outcome | null {
     if (types.isPromise(result)) throw invalidType('handler', 'a function that is not async', result)
-    return result === -1 || result === false || this.#ended ? -1 : null
+    return result === -1 || result === false || this.#hasEnded ? -1 : null
   }
 }
 
 /**
  * Handles a failed poll. A signal or a terminating context ends the run normally; other errors are thrown.
  */
-function stopped(): Outcome {
+function handlePollFailure(): Outcome {
   const error = failure('zmq_poll')
   if (error.code === 'EINTR' || error.code === 'ETERM') return 0
   throw error

@@ -9,11 +9,11 @@ import { Reactor } from './reactor.ts'
 const reactors = new WeakMap<Zloop, Reactor>()
 
 /** Creates the reactor for a loop, and ends it when the loop is destroyed. */
-export function rememberReactor(self: Zloop): Reactor {
+export function createReactor(self: Zloop): Reactor {
   const made = new Reactor()
   reactors.set(self, made)
   const reactor = new WeakRef(made)
-  const forgetSockets = made.sources.ending
+  const forgetSockets = made.sources.cleanup
   onDestroy(self, () => {
     reactor.deref()?.end()
     forgetSockets()
@@ -24,11 +24,11 @@ export function rememberReactor(self: Zloop): Reactor {
 /** Returns the reactor of a loop. Throws if the loop was destroyed. */
 export function reactorOf(self: Zloop): Reactor {
   pointerOf(zloopKind, self)
-  return reactors.get(self) ?? rememberReactor(self)
+  return reactors.get(self) ?? createReactor(self)
 }
 
 /** Checks that a handler is a function. */
-export function handler<Handler>(value: Handler): Handler {
+export function checkHandler<Handler>(value: Handler): Handler {
   if (typeof value !== 'function') throw invalidType('handler', 'a function', value)
   return value
 }

@@ -13,10 +13,10 @@ export interface Source {
   /** The item that is passed to `zmq_poll`. */
   readonly item: PollItem
   /** Whether the source stays registered after poll errors. */
-  tolerant: boolean
+  isTolerant: boolean
   /** The number of consecutive poll errors. */
-  errors: number
-  ended: boolean
+  errorCount: number
+  isRemoved: boolean
   readonly call: (revents: number) => unknown
 }
 
@@ -28,19 +28,19 @@ export class Sources {
   #sources: Source[] = []
   readonly #watches = new Map<Pointer, () => void>()
 
-  get empty(): boolean {
+  get isEmpty(): boolean {
     return this.#sources.length === 0
   }
 
   /** Adds a source. Readers are kept ahead of pollers. */
   add(source: Source): void {
-    const most = openFilesLimit()
-    if (this.#sources.length >= most)
-      throw outOfRange('sources', `at most ${most}, the limit of open files`, most + 1)
+    const limit = openFilesLimit()
+    if (this.#sources.length >= limit)
+      throw outOfRange('sources', `at most ${limit}, the limit of open files`, limit + 1)
     const { socket } = source
     if (socket !== null) this.#watch(socket)
-    const place = this.#sources.findIndex((each) => !each.isReader)
-    if (source.isReader && place >= 0) this.#sources.splice(place, 0, source)
+    const firstPoller = this.#sources.findIndex((each) => !each.isReader)
+    if (source.isReader && firstPoller >= 0) this.#sources.splice(firstPoller, 0, source)
     else this.#sources.push(source)
   }
 
@@ -55,14 +55,14 @@ export class Sources {
     )
   }
 
-  filter(isMeant: (source: Source) => boolean): Source[] {
-    return this.#sources.filter(isMeant)
+  filter(predicate: (source: Source) => boolean): Source[] {
+    return this.#sources.filter(predicate)
   }
 
   /** Removes the matching sources. */
-  end(isMeant: (source: Source) => boolean): void {
-    for (const each of this.filter(isMeant)) each.ended = true
-    this.#sources = this.filter((each) => !each.ended)
+  end(predicate: (source: Source) => boolean): void {
+    for (const each of this.filter(predicate)) each.isRemoved = true
+    this.#sources = this.filter((each) => !each.isRemoved)
     const polled = new Set(this.#sources.map((each) => each.item.socket))
     for (const [pointer, unwatch] of this.#watches) {
       if (polled.has(pointer)) continue
@@ -77,7 +77,7 @@ export class Sources {
   }
 
   /** A function that unregisters the destroy callbacks. Call it when the loop is destroyed. */
-  get ending(): () => void {
+  get cleanup(): () => void {
     const watches = this.#watches
     return () => {
       for (const unwatch of watches.values()) unwatch()
@@ -89,7 +89,7 @@ export class Sources {
 /**
  * Counts consecutive errors, and returns true on the second. The first gives the handler a chance to recover.
  */
-export function isHopeless(source: Source, revents: number): boolean {
-  source.errors = revents & POLLERR && !source.tolerant ? source.errors + 1 : 0
-  return source.errors > 1
+export function hasFailedTwice(source: Source, revents: number): boolean {
+  source.errorCount = revents & POLLERR && !source.isTolerant ? source.errorCount + 1 : 0
+  return source.errorCount > 1
 }

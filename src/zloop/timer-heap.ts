@@ -11,7 +11,7 @@ export interface ScheduledCall {
   readonly call: () => unknown
 }
 
-interface Place {
+interface HeapEntry {
   /** The due time, as returned by `monotonicTime`. */
   readonly when: number
   /** A sequence number that breaks ties between equal due times. */
@@ -20,16 +20,16 @@ interface Place {
 }
 
 /** The number of extra stale entries to tolerate before compacting. */
-const FEW = 64
+const STALE_ENTRY_ALLOWANCE = 64
 
 /** A min-heap of timers and tickets, ordered by due time. Stale entries are removed lazily. */
 export class TimerHeap {
   readonly #byId = new Map<number, ScheduledCall>()
-  #heap: Place[] = []
+  #heap: HeapEntry[] = []
   /** The sequence number for the next entry. */
   order = 0
   /** The number of timers, excluding tickets. */
-  timers = 0
+  timerCount = 0
 
   get size(): number {
     return this.#byId.size
@@ -44,72 +44,76 @@ export class TimerHeap {
   }
 
   /** The entry that is due first, or undefined if there is none. */
-  get first(): Place | undefined {
+  get first(): HeapEntry | undefined {
     for (let top = this.#heap[0]; top; top = this.#heap[0]) {
       if (this.#isValid(top)) return top
-      this.#drop()
+      this.#removeTop()
     }
     return undefined
   }
 
-  #isValid({ scheduled, order }: Place): boolean {
+  #isValid({ scheduled, order }: HeapEntry): boolean {
     return scheduled.order === order && this.#byId.get(scheduled.id) === scheduled
   }
 
   /** Schedules or reschedules a call. */
   put(scheduled: ScheduledCall, when: number): void {
-    if (!this.#byId.has(scheduled.id) && !scheduled.isTicket) this.timers += 1
+    if (!this.#byId.has(scheduled.id) && !scheduled.isTicket) this.timerCount += 1
     this.#byId.set(scheduled.id, scheduled)
     scheduled.order = this.order++
-    this.#raise({ when, order: scheduled.order, scheduled }, this.#heap.length)
-    if (this.#heap.length > 2 * this.size + FEW) this.#clearAway()
+    this.#siftUp({ when, order: scheduled.order, scheduled }, this.#heap.length)
+    if (this.#heap.length > 2 * this.size + STALE_ENTRY_ALLOWANCE) this.#compact()
   }
 
   /** Cancels a call, if it is scheduled. */
   remove(scheduled: ScheduledCall): void {
-    if (this.#byId.delete(scheduled.id) && !scheduled.isTicket) this.timers -= 1
+    if (this.#byId.delete(scheduled.id) && !scheduled.isTicket) this.timerCount -= 1
   }
 
   clear(): void {
     this.#byId.clear()
     this.#heap = []
-    this.timers = 0
+    this.timerCount = 0
   }
 
   /** Removes the stale entries. A sorted array is a valid heap. */
-  #clearAway(): void {
+  #compact(): void {
     this.#heap = this.#heap
       .filter((each) => this.#isValid(each))
       .sort((one, other) => (isBefore(one, other) ? -1 : 1))
   }
 
-  #raise(place: Place, from: number): void {
+  #siftUp(entry: HeapEntry, from: number): void {
     let at = from
     while (at > 0) {
-      const above = (at - 1) >> 1
-      const parent = this.#heap[above] as Place
-      if (isBefore(parent, place)) break
+      const parentIndex = (at - 1) >> 1
+      const parent = this.#heap[parentIndex] as HeapEntry
+      if (isBefore(parent, entry)) break
       this.#heap[at] = parent
-      at = above
+      at = parentIndex
     }
-    this.#heap[at] = place
+    this.#heap[at] = entry
   }
 
   /** Removes the top entry, and sifts the last entry down from there. */
-  #drop(): void {
+  #removeTop(): void {
     const last = this.#heap.pop()
     if (last === undefined || this.#heap.length === 0) return
     let at = 0
-    for (let below = this.#lesserBelow(at); below !== null; below = this.#lesserBelow(at)) {
-      const child = this.#heap[below] as Place
+    for (
+      let childIndex = this.#findEarlierChild(at);
+      childIndex !== null;
+      childIndex = this.#findEarlierChild(at)
+    ) {
+      const child = this.#heap[childIndex] as HeapEntry
       if (isBefore(last, child)) break
       this.#heap[at] = child
-      at = below
+      at = childIndex
     }
     this.#heap[at] = last
   }
 
-  #lesserBelow(at: number): number | null {
+  #findEarlierChild(at: number): number | null {
     const left = this.#heap[2 * at + 1]
     const right = this.#heap[2 * at + 2]
     if (left === undefined) return null
@@ -117,6 +121,6 @@ export class TimerHeap {
   }
 }
 
-function isBefore(one: Place, other: Place): boolean {
+function isBefore(one: HeapEntry, other: HeapEntry): boolean {
   return one.when < other.when || (one.when === other.when && one.order < other.order)
 }

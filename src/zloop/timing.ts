@@ -3,7 +3,7 @@ import { CzmqError, invalidValue } from '../common/errors.ts'
 import { monotonicTime } from '../common/timers.ts'
 import type { Zloop } from './kind.ts'
 import type { Reactor } from './reactor.ts'
-import { handler as checked, reactorOf } from './reactors.ts'
+import { checkHandler, reactorOf } from './reactors.ts'
 
 /**
  * A handler for an expired timer or ticket. It receives the loop, the id and its `arg`. Returning -1 or
@@ -11,7 +11,7 @@ import { handler as checked, reactorOf } from './reactors.ts'
  */
 export type TimerHandler<Arg = void> = (loop: Zloop, id: number, arg: Arg) => unknown
 
-const FARTHEST_ID = Number.MAX_SAFE_INTEGER
+const MAX_TIMER_ID = Number.MAX_SAFE_INTEGER
 
 /**
  * Calls a handler every `delay` milliseconds, `times` times in total. The timer starts with `zloop.start`, or
@@ -33,26 +33,28 @@ export function timer<Arg = void>(
   const reactor = reactorOf(self)
   const milliseconds = integer('delay', delay, 0)
   const left = integer('times', times, 0)
-  const call = checked(handler)
-  if (reactor.maxTimers > 0 && reactor.schedule.timers >= reactor.maxTimers)
+  const call = checkHandler(handler)
+  if (reactor.maxTimers > 0 && reactor.schedule.timerCount >= reactor.maxTimers)
     throw new CzmqError('ENOBUFS', `ENOBUFS: there are ${reactor.maxTimers} timers already, zloop_timer`, {
       syscall: 'zloop_timer',
     })
-  const id = add(reactor, { delay: milliseconds, left, isTicket: false }, (id) => call(self, id, arg as Arg))
+  const id = scheduleCall(reactor, { delay: milliseconds, left, isTicket: false }, (id) =>
+    call(self, id, arg as Arg),
+  )
   reactor.log(`register timer id=${id} delay=${milliseconds} times=${left}`)
   return id
 }
 
-interface Plan {
+interface TimerSettings {
   delay: number
   left: number
   isTicket: boolean
 }
 
-function add(reactor: Reactor, plan: Plan, call: (id: number) => unknown): number {
+function scheduleCall(reactor: Reactor, settings: TimerSettings, call: (id: number) => unknown): number {
   const id = reactor.nextId()
-  const scheduled = { ...plan, id, order: 0, call: () => call(id) }
-  reactor.schedule.put(scheduled, monotonicTime() + plan.delay)
+  const scheduled = { ...settings, id, order: 0, call: () => call(id) }
+  reactor.schedule.put(scheduled, monotonicTime() + settings.delay)
   return id
 }
 
@@ -64,7 +66,7 @@ function add(reactor: Reactor, plan: Plan, call: (id: number) => unknown): numbe
  */
 export function timerEnd(self: Zloop, timer: number): void {
   const { schedule } = reactorOf(self)
-  const found = schedule.get(integer('timer', timer, 1, FARTHEST_ID))
+  const found = schedule.get(integer('timer', timer, 1, MAX_TIMER_ID))
   if (found?.isTicket) throw invalidValue('timer', 'is a ticket')
   if (found) schedule.remove(found)
 }
@@ -79,10 +81,10 @@ export function timerEnd(self: Zloop, timer: number): void {
  */
 export function ticket<Arg = void>(self: Zloop, handler: TimerHandler<Arg>, arg?: Arg): number {
   const reactor = reactorOf(self)
-  const call = checked(handler)
+  const call = checkHandler(handler)
   if (reactor.ticketDelay === 0)
     throw invalidValue('self', 'has no delay for tickets; call zloop.setTicketDelay first')
-  return add(reactor, { delay: reactor.ticketDelay, left: 1, isTicket: true }, (id) =>
+  return scheduleCall(reactor, { delay: reactor.ticketDelay, left: 1, isTicket: true }, (id) =>
     call(self, id, arg as Arg),
   )
 }
@@ -114,7 +116,7 @@ export function ticketDelete(self: Zloop, ticket: number): void {
 }
 
 function findTicket(reactor: Reactor, ticket: number): ReturnType<Reactor['schedule']['get']> {
-  const found = reactor.schedule.get(integer('ticket', ticket, 1, FARTHEST_ID))
+  const found = reactor.schedule.get(integer('ticket', ticket, 1, MAX_TIMER_ID))
   if (found && !found.isTicket) throw invalidValue('ticket', 'is a timer')
   return found
 }

@@ -21,7 +21,7 @@ export type ZmonitorEventName =
   | 'HANDSHAKE_FAILED_AUTH'
 
 /** libzmq's number for each event. */
-const NUMBERS: Readonly<Record<ZmonitorEventName, number>> = {
+const EVENT_NUMBERS: Readonly<Record<ZmonitorEventName, number>> = {
   CONNECTED: zmq.EVENT_CONNECTED,
   CONNECT_DELAYED: zmq.EVENT_CONNECT_DELAYED,
   CONNECT_RETRIED: zmq.EVENT_CONNECT_RETRIED,
@@ -52,23 +52,24 @@ export interface ZmonitorEvent {
   address: string
 }
 
-const NAMES = new Map<number, ZmonitorEventName>(
-  Object.entries(NUMBERS).map(([name, number]) => [number, name as ZmonitorEventName]),
+const EVENT_NAMES = new Map<number, ZmonitorEventName>(
+  Object.entries(EVENT_NUMBERS).map(([name, number]) => [number, name as ZmonitorEventName]),
 )
 
 /** Returns the bit mask for an event name, or for `'ALL'`. */
-export function maskOf(name: string, event: unknown): number {
+export function toEventMask(name: string, event: unknown): number {
   if (event === 'ALL') return zmq.EVENT_ALL
-  if (typeof event === 'string' && Object.hasOwn(NUMBERS, event)) return NUMBERS[event as ZmonitorEventName]
+  if (typeof event === 'string' && Object.hasOwn(EVENT_NUMBERS, event))
+    return EVENT_NUMBERS[event as ZmonitorEventName]
   throw invalidValue(name, "must be 'ALL' or the name of an event, like 'ACCEPTED'")
 }
 
 /** Decodes the two frames of a monitor event. */
-export function eventIn([first, address]: readonly Buffer[]): ZmonitorEvent {
+export function decodeEvent([first, address]: readonly Buffer[]): ZmonitorEvent {
   const header = decodeEventHeader(first)
   if (!header) return { event: 'UNKNOWN', value: 0, address: '' }
   return {
-    event: NAMES.get(header.event) ?? 'UNKNOWN',
+    event: EVENT_NAMES.get(header.event) ?? 'UNKNOWN',
     value: header.value,
     address: address?.toString() ?? '',
   }

@@ -28,7 +28,7 @@ import * as zmq from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
 import { hasMoreFrames, receiveBytes } from '../raw/io/messages.ts'
 import type { Pointer } from '../raw/types.ts'
-import { eventIn, maskOf, type ZmonitorEvent, type ZmonitorEventName } from './events.ts'
+import { decodeEvent, toEventMask, type ZmonitorEvent, type ZmonitorEventName } from './events.ts'
 import { sources, zmonitorKind } from './kind.ts'
 
 export type { Zmonitor } from '../handles/socket-kinds.ts'
@@ -36,7 +36,7 @@ export type { ZmonitorEvent, ZmonitorEventName } from './events.ts'
 export { create as new }
 
 /** The state of a monitor. Only the monitor's handle keeps it alive. */
-interface Progress {
+interface MonitorState {
   readonly socket: AnySocket
   /** The bit mask of the events to report. */
   mask: number
@@ -46,7 +46,7 @@ interface Progress {
   verbose: boolean
 }
 
-const progress = new WeakMap<AnyHandle, Progress>()
+const states = new WeakMap<AnyHandle, MonitorState>()
 /** The active monitor of each socket. libzmq supports only one at a time. */
 const monitors = new WeakMap<AnyHandle, WeakRef<Zmonitor>>()
 
@@ -54,9 +54,9 @@ function pointer(self: Zmonitor): Pointer {
   return pointerOf(zmonitorKind, self, 'self')
 }
 
-function progressOf(self: Zmonitor): Progress {
+function getState(self: Zmonitor): MonitorState {
   pointer(self)
-  return progress.get(self) as Progress
+  return states.get(self) as MonitorState
 }
 
 /**
@@ -80,7 +80,7 @@ function create(socket: AnySocket, ...extra: unknown[]): Zmonitor {
   const pair = openPair(source)
   sources.set(pair, source)
   const self = adopt(zmonitorKind, pair, socket.owner)
-  progress.set(self, { socket, mask: 0, started: false, ended: false, verbose: false })
+  states.set(self, { socket, mask: 0, started: false, ended: false, verbose: false })
   return self
 }
 
@@ -103,13 +103,14 @@ export function destroy(self: Zmonitor | null): void {
  * @throws {@link CzmqError} `EALREADY` if the monitor has already started.
  */
 export function listen(self: Zmonitor, ...events: (ZmonitorEventName | 'ALL')[]): void {
-  const mine = progressOf(self)
-  const masks = events.map((each, index) => maskOf(`events[${index}]`, each))
-  if (mine.started) throw already('The monitor has started, so its events can no longer be changed')
-  mine.mask = masks.reduce((sum, each) => sum | each, mine.mask)
+  const state = getState(self)
+  const masks = events.map((each, index) => toEventMask(`events[${index}]`, each))
+  if (state.started)
+    throw alreadyStartedError('The monitor has started, so its events can no longer be changed')
+  state.mask = masks.reduce((sum, each) => sum | each, state.mask)
 }
 
-function already(message: string): CzmqError {
+function alreadyStartedError(message: string): CzmqError {
   return new CzmqError('EALREADY', message)
 }
 
@@ -122,17 +123,17 @@ function already(message: string): CzmqError {
  *   destroyed.
  */
 export function start(self: Zmonitor): void {
-  const mine = progressOf(self)
-  socketOf(mine.socket, 'socket')
-  if (mine.started) throw already('The monitor was started already')
-  if (mine.mask === 0) throw new CzmqError('EINVAL', 'The monitor listens to no events')
-  if (monitorOf(mine.socket)) throw new CzmqError('EBUSY', 'This socket already has a monitor')
-  startOwnMonitor(sourceOf(mine.socket), pointer(self), mine.mask | zmq.EVENT_MONITOR_STOPPED)
-  mine.started = true
-  monitors.set(mine.socket, new WeakRef(self))
+  const state = getState(self)
+  socketOf(state.socket, 'socket')
+  if (state.started) throw alreadyStartedError('The monitor was started already')
+  if (state.mask === 0) throw new CzmqError('EINVAL', 'The monitor listens to no events')
+  if (findMonitor(state.socket)) throw new CzmqError('EBUSY', 'This socket already has a monitor')
+  startOwnMonitor(sourceOf(state.socket), pointer(self), state.mask | zmq.EVENT_MONITOR_STOPPED)
+  state.started = true
+  monitors.set(state.socket, new WeakRef(self))
 }
 
-function monitorOf(socket: AnySocket): Zmonitor | null {
+function findMonitor(socket: AnySocket): Zmonitor | null {
   const found = monitors.get(socket)?.deref()
   return found && !found.destroyed ? found : null
 }
@@ -145,7 +146,7 @@ function monitorOf(socket: AnySocket): Zmonitor | null {
  * @throws {@link CzmqError} `ETERM` if the context is terminating.
  */
 export function recv(self: Zmonitor): ZmonitorEvent | null {
-  return next(self, 0)
+  return receiveEvent(self, 0)
 }
 
 /**
@@ -155,22 +156,22 @@ export function recv(self: Zmonitor): ZmonitorEvent | null {
  * @throws {@link CzmqError} `ETERM` if the context is terminating.
  */
 export function recvNowait(self: Zmonitor): ZmonitorEvent | null {
-  return next(self, zmq.DONTWAIT)
+  return receiveEvent(self, zmq.DONTWAIT)
 }
 
-function next(self: Zmonitor, flags: number): ZmonitorEvent | null {
-  const mine = progressOf(self)
-  if (!mine.started || mine.ended) return null
-  const frames = receive(pointer(self), flags)
+function receiveEvent(self: Zmonitor, flags: number): ZmonitorEvent | null {
+  const state = getState(self)
+  if (!state.started || state.ended) return null
+  const frames = receiveFrames(pointer(self), flags)
   if (frames === null) return null
-  const event = eventIn(frames)
-  if (mine.verbose) C.zsys_info('%s', `zmonitor: ${event.event} ${event.value} ${event.address}`)
+  const event = decodeEvent(frames)
+  if (state.verbose) C.zsys_info('%s', `zmonitor: ${event.event} ${event.value} ${event.address}`)
   if (event.event !== 'MONITOR_STOPPED') return event
-  mine.ended = true
-  return mine.mask & zmq.EVENT_MONITOR_STOPPED ? event : null
+  state.ended = true
+  return state.mask & zmq.EVENT_MONITOR_STOPPED ? event : null
 }
 
-function receive(socket: Pointer, flags: number): Buffer[] | null {
+function receiveFrames(socket: Pointer, flags: number): Buffer[] | null {
   const frames: Buffer[] = []
   do {
     const frame = receiveBytes(socket, flags)
@@ -186,5 +187,5 @@ function receive(socket: Pointer, flags: number): Buffer[] | null {
  * C: `VERBOSE`
  */
 export function verbose(self: Zmonitor): void {
-  progressOf(self).verbose = true
+  getState(self).verbose = true
 }

@@ -2,7 +2,7 @@ import { checkOutputs } from '../common/c-arguments.ts'
 import { invalidValue } from '../common/errors.ts'
 import { failure } from '../guards/failure.ts'
 import { C } from '../raw/index.ts'
-import { z85 } from './z85.ts'
+import { checkZ85 } from './z85.ts'
 
 /** A pair of CURVE keys, each as 40 characters of Z85. */
 export interface CurveKeypair {
@@ -13,10 +13,10 @@ export interface CurveKeypair {
 }
 
 /** 40 characters and NUL. */
-const KEY_MEMORY = 41
+const KEY_BUFFER_BYTES = 41
 
-function key(memory: Buffer): string {
-  return memory.toString('latin1', 0, KEY_MEMORY - 1)
+function readKey(memory: Buffer): string {
+  return memory.toString('latin1', 0, KEY_BUFFER_BYTES - 1)
 }
 
 /**
@@ -28,10 +28,10 @@ function key(memory: Buffer): string {
 export function curveKeypair(): CurveKeypair
 export function curveKeypair(...extra: unknown[]): CurveKeypair {
   checkOutputs('{ publicKey, secretKey } = zmq.curveKeypair()', extra[0], extra.slice(1))
-  const publicKey = Buffer.alloc(KEY_MEMORY)
-  const secretKey = Buffer.alloc(KEY_MEMORY)
+  const publicKey = Buffer.alloc(KEY_BUFFER_BYTES)
+  const secretKey = Buffer.alloc(KEY_BUFFER_BYTES)
   if (C.zmq_curve_keypair(publicKey, secretKey) === -1) throw failure('zmq_curve_keypair')
-  return { publicKey: key(publicKey), secretKey: key(secretKey) }
+  return { publicKey: readKey(publicKey), secretKey: readKey(secretKey) }
 }
 
 /**
@@ -45,9 +45,9 @@ export function curveKeypair(...extra: unknown[]): CurveKeypair {
 export function curvePublic(secretKey: string): string
 export function curvePublic(secretKey: string, ...extra: unknown[]): string {
   checkOutputs('publicKey = zmq.curvePublic(secretKey)', secretKey, extra)
-  const checked = z85('secretKey', secretKey)
-  if (checked.length !== KEY_MEMORY - 1) throw invalidValue('secretKey', 'must have 40 characters')
-  const publicKey = Buffer.alloc(KEY_MEMORY)
+  const checked = checkZ85('secretKey', secretKey)
+  if (checked.length !== KEY_BUFFER_BYTES - 1) throw invalidValue('secretKey', 'must have 40 characters')
+  const publicKey = Buffer.alloc(KEY_BUFFER_BYTES)
   if (C.zmq_curve_public(publicKey, checked) === -1) throw failure('zmq_curve_public')
-  return key(publicKey)
+  return readKey(publicKey)
 }

@@ -24,13 +24,13 @@ import { EINVAL } from './errno.ts'
  * The buffer sizes to try. libzmq requires the exact size for a number and enough space for a string; it
  * never truncates.
  */
-const SIZES = [4, 8, 32, 256, 4096]
+const BUFFER_SIZES = [4, 8, 32, 256, 4096]
 
 /**
  * Options that libzmq accepts unchecked and that can abort the process later: a descriptor that epoll rejects
  * at `bind`, a proxy that refuses the connection, or a duplicate routing id.
  */
-const DANGEROUS = [USE_FD, SOCKS_PROXY, CONNECT_ROUTING_ID]
+const UNSAFE_OPTIONS = [USE_FD, SOCKS_PROXY, CONNECT_ROUTING_ID]
 
 /**
  * Returns a copy of any socket option as bytes. Numbers use native byte order, and strings end with NUL.
@@ -46,12 +46,12 @@ export function getsockopt(socket: AnySocket, option: number, ...extra: unknown[
   const pointer = socketOf(socket, 'socket')
   const checked = integer('option', option)
   const value = Buffer.alloc(4096)
-  for (const room of SIZES) {
-    const size: Ref<number> = [room]
+  for (const capacity of BUFFER_SIZES) {
+    const size: Ref<number> = [capacity]
     if (C.zmq_getsockopt(pointer, checked, value, size) === 0)
       return Buffer.from(value.subarray(0, size[0] ?? 0))
     const errno = lastErrno()
-    if (errno !== EINVAL || room === value.length) throw failureOf(errno, 'zmq_getsockopt')
+    if (errno !== EINVAL || capacity === value.length) throw failureOf(errno, 'zmq_getsockopt')
   }
   return value
 }
@@ -74,15 +74,15 @@ export function setsockopt(socket: AnySocket, option: number, value: Uint8Array,
   const pointer = socketOf(socket, 'socket')
   const checked = integer('option', option)
   const data = copyOf(bytes('value', value))
-  if (DANGEROUS.includes(checked))
+  if (UNSAFE_OPTIONS.includes(checked))
     throw invalidValue('option', 'can abort the process; set it through C.zmq_setsockopt')
-  refuseOtherTypes(pointer, checked)
-  refuseUselessNumber(checked, data)
+  checkSocketType(pointer, checked)
+  checkNumberRange(checked, data)
   if (checked === SUBSCRIBE || checked === UNSUBSCRIBE) refuseLongSubscription('value', data)
   if (writeOption(pointer, checked, 'value', data) === -1) throw failure('zmq_setsockopt')
 }
 
-function optionOf(option: number): SocketOption | undefined {
+function findOption(option: number): SocketOption | undefined {
   return Object.values(socketOptions).find(({ number }) => number === option)
 }
 
@@ -90,8 +90,8 @@ function optionOf(option: number): SocketOption | undefined {
  * Rejects an out-of-range number. libzmq would accept it, and then never connect because the system refuses
  * it.
  */
-function refuseUselessNumber(option: number, value: Uint8Array): void {
-  const known = optionOf(option)
+function checkNumberRange(option: number, value: Uint8Array): void {
+  const known = findOption(option)
   if (known?.type !== 'int' || value.length !== 4) return
   const number = new Int32Array(value.buffer)[0] ?? 0
   if (isInRange(number, known)) return
@@ -105,8 +105,8 @@ function refuseUselessNumber(option: number, value: Uint8Array): void {
  * Rejects an option for the wrong socket type. libzmq would, for example, let a REP socket be raw and then
  * abort (`fq.cpp:112`).
  */
-function refuseOtherTypes(socket: Pointer, option: number): void {
-  const known = optionOf(option)
+function checkSocketType(socket: Pointer, option: number): void {
+  const known = findOption(option)
   const type = C.zsocket_type_str(socket)
   if (!known?.sockets || known.sockets.includes(type)) return
   throw new CzmqError('ERR_CZMQ_SOCKET_TYPE', `The option ${option} does not apply to a ${type} socket`)

@@ -52,18 +52,18 @@ export function pollitem(request: PollRequest): Pollable {
   const { socket = null, fd, events = POLLIN }: Partial<Snapshot> = request
   if (socket === null && fd === undefined) throw invalidValue('request', 'must have a socket or an fd')
   const item: Snapshot = { socket, fd: fd ?? 0, events }
-  native(item, 'request')
+  toNativeItem(item, 'request')
   return { ...item, revents: 0 }
 }
 
-function snapshot(item: Pollable, name: string): Snapshot {
+function takeSnapshot(item: Pollable, name: string): Snapshot {
   if (typeof item !== 'object' || item === null) throw invalidType(name, 'an item of zmq.pollitem', item)
   const { socket, fd, events } = item
   return { socket, fd, events }
 }
 
 /** Validates an item and converts it to C's `zmq_pollitem_t`. */
-function native({ socket, fd, events }: Snapshot, name: string): PollItem {
+function toNativeItem({ socket, fd, events }: Snapshot, name: string): PollItem {
   const item = {
     socket: socket === null ? null : socketOf(socket, `${name}.socket`),
     fd: integer(`${name}.fd`, fd, 0),
@@ -100,23 +100,23 @@ export function poll(items: Pollable[], timeout: number, ...extra: unknown[]): n
 
 function pollAll(items: Pollable[], timeout: unknown): number {
   const given: [Pollable, Snapshot][] = []
-  for (const each of items) given.push([each, snapshot(each, `items[${given.length}]`)])
+  for (const each of items) given.push([each, takeSnapshot(each, `items[${given.length}]`)])
   const limit = milliseconds('timeout', timeout)
   if (given.length === 0 && limit === -1) throw invalidValue('timeout', 'must not be -1 without items')
-  const most = openFilesLimit()
-  if (given.length > most)
-    throw outOfRange('items.length', `at most ${most}, the limit of open files`, given.length)
-  const polled = given.map(([, item], index) => native(item, `items[${index}]`))
+  const maxItems = openFilesLimit()
+  if (given.length > maxItems)
+    throw outOfRange('items.length', `at most ${maxItems}, the limit of open files`, given.length)
+  const polled = given.map(([, item], index) => toNativeItem(item, `items[${index}]`))
   const wait = (slice: number) => pollItems(polled, slice)
   const ready = waitInterruptibly(limit, wait, (count) => count === 0)
-  if (ready === -1) return interrupted()
+  if (ready === -1) return handlePollFailure()
   given.forEach(([item], index) => {
     item.revents = polled[index]?.revents ?? 0
   })
   return ready
 }
 
-function interrupted(): 0 {
+function handlePollFailure(): 0 {
   const error = failure('zmq_poll')
   if (error.code === 'EINTR') return 0
   throw error

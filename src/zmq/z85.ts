@@ -6,7 +6,7 @@ import { Z85_DIGITS } from '../common/z85.ts'
 import { failure } from '../guards/failure.ts'
 import { C } from '../raw/index.ts'
 
-const LONGEST = Math.floor(constants.MAX_STRING_LENGTH / 5) * 4 - 4
+const MAX_INPUT_BYTES = Math.floor(constants.MAX_STRING_LENGTH / 5) * 4 - 4
 
 /**
  * Encodes binary data as Z85, with five printable characters for every four bytes.
@@ -23,7 +23,7 @@ export function z85Encode(data: Uint8Array, ...extra: unknown[]): string {
   const checked = bytes('data', data)
   const size = sizeOf(checked)
   if (size % 4 !== 0) throw invalidValue('data', `must have a multiple of 4 bytes; it has ${size}`)
-  if (size > LONGEST) throw outOfRange('data', `at most ${LONGEST} bytes long`, size)
+  if (size > MAX_INPUT_BYTES) throw outOfRange('data', `at most ${MAX_INPUT_BYTES} bytes long`, size)
   if (size === 0) return ''
   const encoded = C.zmq_z85_encode(Buffer.alloc((size / 4) * 5 + 1), checked, size)
   if (encoded === null) throw failure('zmq_z85_encode')
@@ -39,26 +39,26 @@ export function z85Encode(data: Uint8Array, ...extra: unknown[]): string {
 export function z85Decode(string: string): Buffer
 export function z85Decode(string: string, ...extra: unknown[]): Buffer {
   checkOutputs('data = zmq.z85Decode(string)', string, extra)
-  const checked = z85('string', string)
+  const checked = checkZ85('string', string)
   const decoded = Buffer.alloc((checked.length / 5) * 4)
   if (decoded.length > 0 && C.zmq_z85_decode(decoded, checked) === null) throw failure('zmq_z85_decode')
   return decoded
 }
 
 /** Checks for valid Z85. Which invalid strings libzmq itself rejects depends on its version. */
-export function z85(name: string, value: unknown): string {
+export function checkZ85(name: string, value: unknown): string {
   const checked = text(name, value)
   if (checked.length % 5 !== 0) {
     throw invalidValue(name, `must have a multiple of 5 characters; it has ${checked.length}`)
   }
   for (let at = 0; at < checked.length; at += 5) {
-    if (!(groupValue(checked, at) <= 0xffffffff)) throw invalidValue(name, 'is not Z85')
+    if (!(decodeGroup(checked, at) <= 0xffffffff)) throw invalidValue(name, 'is not Z85')
   }
   return checked
 }
 
 /** Returns the value of five Z85 digits, or NaN if a digit is invalid. */
-function groupValue(string: string, at: number): number {
+function decodeGroup(string: string, at: number): number {
   let value = 0
   for (let index = at; index < at + 5; index++) {
     const digit = Z85_DIGITS.indexOf(string.charAt(index))

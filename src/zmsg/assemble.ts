@@ -3,20 +3,20 @@ import { failure } from '../guards/failure.ts'
 import { adopt } from '../handles/handle.ts'
 import { type Zmsg, zmsgKind } from '../handles/message-kinds.ts'
 import { C } from '../raw/index.ts'
-import { reserve } from '../zframe/content.ts'
+import { requireMemory } from '../zframe/content.ts'
 
 /**
  * Limits memory use: one byte from a peer can encode an empty frame, for which C allocates about 100 bytes.
  */
-const MOST_FRAMES = 100_000
+const MAX_FRAMES = 100_000
 /** An upper bound on the memory that a frame needs besides its content. */
-const FRAME_COST = 512
+const FRAME_OVERHEAD_BYTES = 512
 
 /** Called with the byte range of each frame; `end` is exclusive. */
-export type Visit = (start: number, end: number) => void
+export type FrameVisitor = (start: number, end: number) => void
 
 /** Visits the encoded frames in order. Returns false if the content is malformed. */
-export type Walk = (content: Buffer, visit: Visit) => boolean
+export type FrameWalker = (content: Buffer, visit: FrameVisitor) => boolean
 
 /**
  * Builds a message from encoded frames, or returns `null` if they are malformed. Validates all of them before
@@ -24,24 +24,24 @@ export type Walk = (content: Buffer, visit: Visit) => boolean
  *
  * @throws {@link CzmqError} `EMSGSIZE` for more than 100,000 frames, even if the rest is malformed; `ENOMEM`.
  */
-export function assemble(content: Buffer, walk: Walk, syscall: string): Zmsg | null {
+export function assembleMessage(content: Buffer, walk: FrameWalker, syscall: string): Zmsg | null {
   let count = 0
   const isMessage = walk(content, () => {
-    if (++count > MOST_FRAMES) throw tooMany(syscall)
+    if (++count > MAX_FRAMES) throw tooManyFramesError(syscall)
   })
   if (!isMessage) return null
-  reserve(content.length + count * FRAME_COST)
-  return build((append) => walk(content, (start, end) => append(content.subarray(start, end))))
+  requireMemory(content.length + count * FRAME_OVERHEAD_BYTES)
+  return buildMessage((append) => walk(content, (start, end) => append(content.subarray(start, end))))
 }
 
-function tooMany(syscall: string): CzmqError {
-  return new CzmqError('EMSGSIZE', `EMSGSIZE: the message has more than ${MOST_FRAMES} frames, ${syscall}`, {
+function tooManyFramesError(syscall: string): CzmqError {
+  return new CzmqError('EMSGSIZE', `EMSGSIZE: the message has more than ${MAX_FRAMES} frames, ${syscall}`, {
     syscall,
   })
 }
 
 /** Creates a message with the frames that `fill` appends, and frees it if `fill` throws. Fresh. */
-export function build(fill: (append: (data: Uint8Array) => void) => void): Zmsg {
+export function buildMessage(fill: (append: (data: Uint8Array) => void) => void): Zmsg {
   const message = C.zmsg_new()
   try {
     fill((data) => {

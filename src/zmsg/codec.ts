@@ -3,16 +3,16 @@ import { adopt, markTaken, ownedPointerOf, pointerOf } from '../handles/handle.t
 import { type Zframe, type Zmsg, zframeKind, zmsgKind } from '../handles/message-kinds.ts'
 import { C } from '../raw/index.ts'
 import { cast, type Pointer } from '../raw/types.ts'
-import { contentOf, reserve } from '../zframe/content.ts'
-import { assemble, build, type Visit } from './assemble.ts'
-import { discard } from './lent.ts'
+import { readContent, requireMemory } from '../zframe/content.ts'
+import { assembleMessage, buildMessage, type FrameVisitor } from './assemble.ts'
+import { discardFrame } from './lent.ts'
 import { pointer } from './pointer.ts'
 
 /** Marks a 4-byte length in network order. Smaller values of this byte are the length itself. */
-const LONG = 0xff
-const LONG_SIZE = 4
+const LONG_LENGTH_MARKER = 0xff
+const LONG_LENGTH_BYTES = 4
 /** The first size that a 4-byte length cannot represent. */
-const TOO_LARGE = 2 ** 32
+const SIZE_LIMIT_BYTES = 2 ** 32
 
 /**
  * Encodes a whole message as a single frame. Each frame is prefixed with its length: one byte up to 254,
@@ -23,13 +23,13 @@ const TOO_LARGE = 2 ** 32
  * @throws RangeError `ERR_OUT_OF_RANGE` for a message of 4 GiB or more; {@link CzmqError} `ENOMEM`.
  */
 export function encode(self: Zmsg): Zframe {
-  return adopt(zframeKind, encoded(pointer(self)))
+  return adopt(zframeKind, encodeMessage(pointer(self)))
 }
 
-function encoded(message: Pointer<'zmsg_t'>): Pointer<'zframe_t'> {
+function encodeMessage(message: Pointer<'zmsg_t'>): Pointer<'zframe_t'> {
   const size = C.zmsg_content_size(message)
-  if (size >= TOO_LARGE) throw outOfRange('zmsg', 'smaller than 4 GiB', size)
-  reserve(size)
+  if (size >= SIZE_LIMIT_BYTES) throw outOfRange('zmsg', 'smaller than 4 GiB', size)
+  requireMemory(size)
   return C.zmsg_encode(message)
 }
 
@@ -41,21 +41,21 @@ function encoded(message: Pointer<'zmsg_t'>): Pointer<'zframe_t'> {
  * @throws {@link CzmqError} `EMSGSIZE` for more than 100,000 frames; `ENOMEM`.
  */
 export function decode(frame: Zframe): Zmsg | null {
-  return decoded(cast<'zframe_t'>(pointerOf(zframeKind, frame, 'frame')), 'zmsg_decode')
+  return decodeMessage(cast<'zframe_t'>(pointerOf(zframeKind, frame, 'frame')), 'zmsg_decode')
 }
 
 /** Decodes in JavaScript, because C's decoder can exhaust the heap and mishandles frames of 2 GiB or more. */
-function decoded(frame: Pointer<'zframe_t'>, syscall: string): Zmsg | null {
-  return assemble(contentOf(frame), walk, syscall)
+function decodeMessage(frame: Pointer<'zframe_t'>, syscall: string): Zmsg | null {
+  return assembleMessage(readContent(frame), walkFrames, syscall)
 }
 
-function walk(content: Buffer, visit: Visit): boolean {
+function walkFrames(content: Buffer, visit: FrameVisitor): boolean {
   for (let at = 0; at < content.length; ) {
     let size = content.readUInt8(at++)
-    if (size === LONG) {
-      if (at + LONG_SIZE > content.length) return false
+    if (size === LONG_LENGTH_MARKER) {
+      if (at + LONG_LENGTH_BYTES > content.length) return false
       size = content.readUInt32BE(at)
-      at += LONG_SIZE
+      at += LONG_LENGTH_BYTES
     }
     const end = at + size
     if (end > content.length) return false
@@ -66,8 +66,8 @@ function walk(content: Buffer, visit: Visit): boolean {
 }
 
 /** Creates a message with these frames. Fresh. */
-export function messageOf(parts: Uint8Array[]): Zmsg {
-  return build((append) => parts.forEach(append))
+export function createMessage(parts: Uint8Array[]): Zmsg {
+  return buildMessage((append) => parts.forEach(append))
 }
 
 /**
@@ -81,7 +81,7 @@ export function addmsg(self: Zmsg, submessage: Zmsg): void {
   const message = pointer(self)
   const added = cast<'zmsg_t'>(ownedPointerOf(zmsgKind, submessage, 'submessage'))
   if (message === added) throw invalidValue('submessage', 'must be another message')
-  C.zmsg_append(message, [encoded(added)])
+  C.zmsg_append(message, [encodeMessage(added)])
   markTaken(submessage)
   C.zmsg_destroy([added])
 }
@@ -97,7 +97,7 @@ export function popmsg(self: Zmsg): Zmsg | null {
   const message = pointer(self)
   const frame = C.zmsg_first(message)
   if (frame === null) return null
-  const submessage = decoded(frame, 'zmsg_popmsg')
-  discard(self, C.zmsg_pop(message))
+  const submessage = decodeMessage(frame, 'zmsg_popmsg')
+  discardFrame(self, C.zmsg_pop(message))
   return submessage
 }

@@ -2,8 +2,8 @@ import { bytes, sizeOf, utf8 } from '../common/arguments.ts'
 import { checkFormat, checkSize } from '../common/c-arguments.ts'
 import type { Zmsg } from '../handles/message-kinds.ts'
 import { C } from '../raw/index.ts'
-import { contentOf, reserve } from '../zframe/content.ts'
-import { discard } from './lent.ts'
+import { readContent, requireMemory } from '../zframe/content.ts'
+import { discardFrame } from './lent.ts'
 import { pointer } from './pointer.ts'
 
 /**
@@ -15,7 +15,7 @@ import { pointer } from './pointer.ts'
 export function pushmem(self: Zmsg, data: Uint8Array): void
 export function pushmem(self: Zmsg, data: Uint8Array, ...extra: unknown[]): void {
   if (extra.length > 0) checkSize('zmsg.pushmem(message, data)', data, extra)
-  put(self, bytes('data', data), 'zmsg_pushmem')
+  insertFrame(self, bytes('data', data), 'zmsg_pushmem')
 }
 
 /**
@@ -27,7 +27,7 @@ export function pushmem(self: Zmsg, data: Uint8Array, ...extra: unknown[]): void
 export function addmem(self: Zmsg, data: Uint8Array): void
 export function addmem(self: Zmsg, data: Uint8Array, ...extra: unknown[]): void {
   if (extra.length > 0) checkSize('zmsg.addmem(message, data)', data, extra)
-  put(self, bytes('data', data), 'zmsg_addmem')
+  insertFrame(self, bytes('data', data), 'zmsg_addmem')
 }
 
 /**
@@ -38,7 +38,7 @@ export function addmem(self: Zmsg, data: Uint8Array, ...extra: unknown[]): void 
 export function pushstr(self: Zmsg, string: string): void
 export function pushstr(self: Zmsg, string: string, ...extra: unknown[]): void {
   if (extra.length > 0) checkFormat('zmsg.pushstr(message, string)', string, extra)
-  put(self, utf8('string', string), 'zmsg_pushmem')
+  insertFrame(self, utf8('string', string), 'zmsg_pushmem')
 }
 
 /**
@@ -49,13 +49,13 @@ export function pushstr(self: Zmsg, string: string, ...extra: unknown[]): void {
 export function addstr(self: Zmsg, string: string): void
 export function addstr(self: Zmsg, string: string, ...extra: unknown[]): void {
   if (extra.length > 0) checkFormat('zmsg.addstr(message, string)', string, extra)
-  put(self, utf8('string', string), 'zmsg_addmem')
+  insertFrame(self, utf8('string', string), 'zmsg_addmem')
 }
 
-function put(self: Zmsg, data: Uint8Array, call: 'zmsg_pushmem' | 'zmsg_addmem'): void {
+function insertFrame(self: Zmsg, data: Uint8Array, call: 'zmsg_pushmem' | 'zmsg_addmem'): void {
   const message = pointer(self)
   const size = sizeOf(data)
-  reserve(size)
+  requireMemory(size)
   C[call](message, size === 0 ? null : data, size)
 }
 
@@ -69,7 +69,7 @@ export function popstr(self: Zmsg): string | null {
   const message = pointer(self)
   const frame = C.zmsg_first(message)
   if (frame === null) return null
-  const text = contentOf(frame).toString()
-  discard(self, C.zmsg_pop(message))
+  const text = readContent(frame).toString()
+  discardFrame(self, C.zmsg_pop(message))
   return text
 }

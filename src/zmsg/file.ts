@@ -2,12 +2,12 @@ import { closeSync, constants, fstatSync, openSync, readFileSync, writeFileSync 
 import { text } from '../common/arguments.ts'
 import { CzmqError, type ErrorCode, errnoOf } from '../common/errors.ts'
 import type { Zmsg } from '../handles/message-kinds.ts'
-import { contentOf } from '../zframe/content.ts'
-import { assemble, type Visit } from './assemble.ts'
-import { framesOf, pointer } from './pointer.ts'
+import { readContent } from '../zframe/content.ts'
+import { assembleMessage, type FrameVisitor } from './assemble.ts'
+import { listFrames, pointer } from './pointer.ts'
 
 /** The size of the `size_t`, in native byte order, that precedes each frame. */
-const SIZE_BYTES = 8
+const SIZE_PREFIX_BYTES = 8
 /** O_NONBLOCK prevents blocking on a pipe or terminal. Windows lacks it. */
 const { O_RDONLY, O_WRONLY, O_CREAT, O_TRUNC, O_NONBLOCK = 0 } = constants
 
@@ -22,7 +22,7 @@ const { O_RDONLY, O_WRONLY, O_CREAT, O_TRUNC, O_NONBLOCK = 0 } = constants
 export function save(self: Zmsg, file: string): void {
   const message = pointer(self)
   withFile('zmsg_save', file, O_WRONLY | O_CREAT | O_TRUNC, (descriptor) => {
-    for (const frame of framesOf(message)) writeFrame(descriptor, contentOf(frame))
+    for (const frame of listFrames(message)) writeFrame(descriptor, readContent(frame))
   })
 }
 
@@ -42,7 +42,7 @@ function writeFrame(descriptor: number, content: Buffer): void {
  */
 export function load(file: string): Zmsg {
   const content = withFile('zmsg_load', file, O_RDONLY, readWhole)
-  const message = assemble(content, walk, 'zmsg_load')
+  const message = assembleMessage(content, walkFrames, 'zmsg_load')
   if (message === null)
     throw new CzmqError('EBADMSG', `EBADMSG: there is no saved message in '${file}', zmsg_load`)
   return message
@@ -54,11 +54,11 @@ function readWhole(descriptor: number): Buffer {
   return readFileSync(descriptor)
 }
 
-function walk(content: Buffer, visit: Visit): boolean {
+function walkFrames(content: Buffer, visit: FrameVisitor): boolean {
   const size = new BigUint64Array(1)
   const sizeBytes = new Uint8Array(size.buffer)
   for (let at = 0; at < content.length; ) {
-    const start = at + SIZE_BYTES
+    const start = at + SIZE_PREFIX_BYTES
     if (start > content.length) return false
     content.copy(sizeBytes, 0, at, start)
     const end = start + Number(size[0])

@@ -2,11 +2,11 @@ import { markTaken, ownedPointerOf, pointerOf } from '../handles/handle.ts'
 import { type Zframe, type Zmsg, zframeKind } from '../handles/message-kinds.ts'
 import { C } from '../raw/index.ts'
 import { cast, type Pointer } from '../raw/types.ts'
-import { discard, isLentBy, lend, release } from './lent.ts'
-import { framesOf, pointer } from './pointer.ts'
+import { borrowFrame, discardFrame, isBorrowedFrom, takeOwnership } from './lent.ts'
+import { listFrames, pointer } from './pointer.ts'
 
 /** Returns the pointer of a frame, after checking that the caller owns it. */
-function ownFrame(frame: Zframe): Pointer<'zframe_t'> {
+function ownedFramePointer(frame: Zframe): Pointer<'zframe_t'> {
   return cast<'zframe_t'>(ownedPointerOf(zframeKind, frame, 'frame'))
 }
 
@@ -17,7 +17,7 @@ function ownFrame(frame: Zframe): Pointer<'zframe_t'> {
  * @throws {@link CzmqError} `ERR_CZMQ_BORROWED` for a frame that belongs to a message.
  */
 export function append(self: Zmsg, frame: Zframe): void {
-  C.zmsg_append(pointer(self), [ownFrame(frame)])
+  C.zmsg_append(pointer(self), [ownedFramePointer(frame)])
   markTaken(frame)
 }
 
@@ -28,7 +28,7 @@ export function append(self: Zmsg, frame: Zframe): void {
  * @throws {@link CzmqError} As {@link append}.
  */
 export function add(self: Zmsg, frame: Zframe): void {
-  C.zmsg_add(pointer(self), ownFrame(frame))
+  C.zmsg_add(pointer(self), ownedFramePointer(frame))
   markTaken(frame)
 }
 
@@ -39,7 +39,7 @@ export function add(self: Zmsg, frame: Zframe): void {
  * @throws {@link CzmqError} As {@link append}.
  */
 export function prepend(self: Zmsg, frame: Zframe): void {
-  C.zmsg_prepend(pointer(self), [ownFrame(frame)])
+  C.zmsg_prepend(pointer(self), [ownedFramePointer(frame)])
   markTaken(frame)
 }
 
@@ -50,7 +50,7 @@ export function prepend(self: Zmsg, frame: Zframe): void {
  * @throws {@link CzmqError} As {@link append}.
  */
 export function push(self: Zmsg, frame: Zframe): void {
-  C.zmsg_push(pointer(self), ownFrame(frame))
+  C.zmsg_push(pointer(self), ownedFramePointer(frame))
   markTaken(frame)
 }
 
@@ -61,7 +61,7 @@ export function push(self: Zmsg, frame: Zframe): void {
  * @throws {@link CzmqError} As {@link append}.
  */
 export function wrap(self: Zmsg, frame: Zframe): void {
-  C.zmsg_wrap(pointer(self), ownFrame(frame))
+  C.zmsg_wrap(pointer(self), ownedFramePointer(frame))
   markTaken(frame)
 }
 
@@ -75,7 +75,7 @@ export function unwrap(self: Zmsg): Zframe | null {
   const message = pointer(self)
   const frame = pop(self)
   const delimiter = C.zmsg_first(message)
-  if (delimiter !== null && C.zframe_size(delimiter) === 0) discard(self, C.zmsg_pop(message))
+  if (delimiter !== null && C.zframe_size(delimiter) === 0) discardFrame(self, C.zmsg_pop(message))
   return frame
 }
 
@@ -86,7 +86,7 @@ export function unwrap(self: Zmsg): Zframe | null {
  * C: `zmsg_pop`
  */
 export function pop(self: Zmsg): Zframe | null {
-  return release(self, C.zmsg_pop(pointer(self)))
+  return takeOwnership(self, C.zmsg_pop(pointer(self)))
 }
 
 /**
@@ -98,9 +98,9 @@ export function pop(self: Zmsg): Zframe | null {
 export function remove(self: Zmsg, frame: Zframe): Zframe | null {
   const message = pointer(self)
   const removed = cast<'zframe_t'>(pointerOf(zframeKind, frame, 'frame'))
-  if (!isLentBy(self, removed, frame)) return null
+  if (!isBorrowedFrom(self, removed, frame)) return null
   C.zmsg_remove(message, removed)
-  return release(self, removed)
+  return takeOwnership(self, removed)
 }
 
 /**
@@ -109,7 +109,7 @@ export function remove(self: Zmsg, frame: Zframe): Zframe | null {
  * C: `zmsg_first`
  */
 export function first(self: Zmsg): Zframe | null {
-  return lend(self, C.zmsg_first(pointer(self)))
+  return borrowFrame(self, C.zmsg_first(pointer(self)))
 }
 
 /**
@@ -121,7 +121,7 @@ export function first(self: Zmsg): Zframe | null {
  * C: `zmsg_next`
  */
 export function next(self: Zmsg): Zframe | null {
-  return lend(self, C.zmsg_next(pointer(self)))
+  return borrowFrame(self, C.zmsg_next(pointer(self)))
 }
 
 /**
@@ -130,7 +130,7 @@ export function next(self: Zmsg): Zframe | null {
  * C: `zmsg_last`
  */
 export function last(self: Zmsg): Zframe | null {
-  return lend(self, C.zmsg_last(pointer(self)))
+  return borrowFrame(self, C.zmsg_last(pointer(self)))
 }
 
 /**
@@ -139,5 +139,5 @@ export function last(self: Zmsg): Zframe | null {
  * C: `zmsg_first`, `zmsg_next`
  */
 export function frames(self: Zmsg): Zframe[] {
-  return framesOf(pointer(self)).flatMap((each) => lend(self, each) ?? [])
+  return listFrames(pointer(self)).flatMap((each) => borrowFrame(self, each) ?? [])
 }

@@ -10,12 +10,12 @@ import type { Pointer } from '../raw/types.ts'
 
 type FramePointer = Pointer<'zframe_t'>
 
-const lent = new WeakMap<Zmsg, Map<FramePointer, Zframe>>()
+const borrowedFrames = new WeakMap<Zmsg, Map<FramePointer, Zframe>>()
 
 /** Returns the handle of a frame that stays in its message. Borrowed. */
-export function lend(message: Zmsg, frame: FramePointer | null): Zframe | null {
+export function borrowFrame(message: Zmsg, frame: FramePointer | null): Zframe | null {
   if (frame === null) return null
-  const frames = lentBy(message)
+  const frames = getBorrowedFrames(message)
   const known = frames.get(frame)
   if (known) return known
   const handle = borrow(zframeKind, frame, message)
@@ -23,48 +23,48 @@ export function lend(message: Zmsg, frame: FramePointer | null): Zframe | null {
   return handle
 }
 
-function lentBy(message: Zmsg): Map<FramePointer, Zframe> {
-  const known = lent.get(message)
+function getBorrowedFrames(message: Zmsg): Map<FramePointer, Zframe> {
+  const known = borrowedFrames.get(message)
   if (known) return known
   const frames = new Map<FramePointer, Zframe>()
-  lent.set(message, frames)
+  borrowedFrames.set(message, frames)
   return frames
 }
 
 /** Whether the handle was borrowed from this message, and its frame is still in the message. */
-export function isLentBy(message: Zmsg, frame: FramePointer, handle: Zframe): boolean {
-  return lent.get(message)?.get(frame) === handle
+export function isBorrowedFrom(message: Zmsg, frame: FramePointer, handle: Zframe): boolean {
+  return borrowedFrames.get(message)?.get(frame) === handle
 }
 
 /** Returns an owned handle for a frame that C has removed from its message. */
-export function release(message: Zmsg, frame: FramePointer | null): Zframe | null {
+export function takeOwnership(message: Zmsg, frame: FramePointer | null): Zframe | null {
   if (frame === null) return null
-  const handle = withdraw(message, frame)
+  const handle = untrackFrame(message, frame)
   if (!handle) return adopt(zframeKind, frame)
   markOwned(handle)
   return handle
 }
 
 /** Frees a frame that C has removed from its message. */
-export function discard(message: Zmsg, frame: FramePointer | null): void {
+export function discardFrame(message: Zmsg, frame: FramePointer | null): void {
   if (frame === null) return
-  const handle = withdraw(message, frame)
+  const handle = untrackFrame(message, frame)
   if (handle) invalidateBorrowed(handle)
   C.zframe_destroy([frame])
 }
 
 /** Invalidates the handles of the frames that C has sent, which are all those not in `present`. */
-export function forgetAllBut(message: Zmsg, present: FramePointer[]): void {
+export function invalidateSentFrames(message: Zmsg, present: FramePointer[]): void {
   const kept = new Set(present)
-  for (const [frame, handle] of lent.get(message) ?? []) {
+  for (const [frame, handle] of borrowedFrames.get(message) ?? []) {
     if (kept.has(frame)) continue
-    withdraw(message, frame)
+    untrackFrame(message, frame)
     invalidateBorrowed(handle)
   }
 }
 
-function withdraw(message: Zmsg, frame: FramePointer): Zframe | undefined {
-  const frames = lent.get(message)
+function untrackFrame(message: Zmsg, frame: FramePointer): Zframe | undefined {
+  const frames = borrowedFrames.get(message)
   const handle = frames?.get(frame)
   frames?.delete(frame)
   return handle

@@ -2,7 +2,7 @@ import { integer } from '../common/arguments.ts'
 import { adopt, destroyHandle, isHandle } from '../handles/handle.ts'
 import { type Zmsg, zmsgKind } from '../handles/message-kinds.ts'
 import { C } from '../raw/index.ts'
-import { reserve } from '../zframe/content.ts'
+import { requireMemory } from '../zframe/content.ts'
 import { pointer } from './pointer.ts'
 
 const UINT8_MAX = 2 ** 8 - 1
@@ -62,7 +62,7 @@ export function contentSize(self: Zmsg): number {
  */
 export function dup(self: Zmsg): Zmsg {
   const message = pointer(self)
-  reserve(C.zmsg_content_size(message))
+  requireMemory(C.zmsg_content_size(message))
   return adopt(zmsgKind, C.zmsg_dup(message) ?? C.zmsg_new())
 }
 

@@ -9,7 +9,7 @@ export function pointer(self: Zmsg, name?: string): Pointer<'zmsg_t'> {
 }
 
 /** Returns the frames of a message in order. Leaves the cursor after the last frame. */
-export function framesOf(message: Pointer<'zmsg_t'>): Pointer<'zframe_t'>[] {
+export function listFrames(message: Pointer<'zmsg_t'>): Pointer<'zframe_t'>[] {
   const found: Pointer<'zframe_t'>[] = []
   for (let frame = C.zmsg_first(message); frame !== null; frame = C.zmsg_next(message)) found.push(frame)
   return found

@@ -1,9 +1,9 @@
 import type { Zmsg } from '../handles/message-kinds.ts'
-import { describe, log, type Output, output } from '../zframe/print.ts'
-import { framesOf, pointer } from './pointer.ts'
+import { checkOutput, describeFrame, log, type Output } from '../zframe/print.ts'
+import { listFrames, pointer } from './pointer.ts'
 
-const RULE = '-'.repeat(38)
-const FRAMES_SHOWN = 10
+const SEPARATOR_LINE = '-'.repeat(38)
+const MAX_PRINTED_FRAMES = 10
 
 /**
  * Writes a message to CZMQ's log: a line for each frame, as `zframe.print` shows it. The log is silent unless
@@ -12,7 +12,7 @@ const FRAMES_SHOWN = 10
  * C: `zmsg_print`
  */
 export function print(self: Zmsg): void {
-  for (const line of framesOf(pointer(self)).map(describe)) log(line)
+  for (const line of listFrames(pointer(self)).map(describeFrame)) log(line)
 }
 
 /**
@@ -22,6 +22,6 @@ export function print(self: Zmsg): void {
  * @param file - A stream, for example `process.stderr`.
  */
 export function fprint(self: Zmsg, file: Output): void {
-  const shown = framesOf(pointer(self)).slice(0, FRAMES_SHOWN).map(describe)
-  output(file).write([RULE, ...shown, ''].join('\n'))
+  const shown = listFrames(pointer(self)).slice(0, MAX_PRINTED_FRAMES).map(describeFrame)
+  checkOutput(file).write([SEPARATOR_LINE, ...shown, ''].join('\n'))
 }

@@ -10,8 +10,8 @@ import { endBrokenMessage } from '../raw/io/broken-message.ts'
 import { callInterruptibly, prepareSend } from '../raw/io/interruptible.ts'
 import { lastErrno } from '../raw/library/errno.ts'
 import { cast } from '../raw/types.ts'
-import { forgetAllBut } from './lent.ts'
-import { framesOf } from './pointer.ts'
+import { invalidateSentFrames } from './lent.ts'
+import { listFrames } from './pointer.ts'
 
 /**
  * Blocks until a whole message arrives, and returns it. Returns `null` if the socket's `rcvtimeo` expires, or
@@ -52,7 +52,7 @@ export function recvNowait(source: AnySocket): Zmsg | null {
  *   `EHOSTUNREACH`, `EFSM`, `ENOTSUP`, `ETERM`, `EINVAL`.
  */
 export function send(self: Zmsg, dest: AnySocket): void {
-  transfer(self, dest, 'zmsg_send')
+  sendMessage(self, dest, 'zmsg_send')
 }
 
 /**
@@ -63,10 +63,10 @@ export function send(self: Zmsg, dest: AnySocket): void {
  * @throws {@link CzmqError} As {@link send}.
  */
 export function sendm(self: Zmsg, dest: AnySocket): void {
-  transfer(self, dest, 'zmsg_sendm')
+  sendMessage(self, dest, 'zmsg_sendm')
 }
 
-function transfer(self: Zmsg, dest: AnySocket, call: 'zmsg_send' | 'zmsg_sendm'): void {
+function sendMessage(self: Zmsg, dest: AnySocket, call: 'zmsg_send' | 'zmsg_sendm'): void {
   const message = cast<'zmsg_t'>(ownedPointerOf(zmsgKind, self))
   const socket = socketOf(dest, 'dest')
   const size = C.zmsg_size(message)
@@ -80,7 +80,7 @@ function transfer(self: Zmsg, dest: AnySocket, call: 'zmsg_send' | 'zmsg_sendm')
   const left = C.zmsg_size(message)
   if (left !== size) {
     if (errno === system.errno.EAGAIN && (left > 1 || call === 'zmsg_sendm')) endBrokenMessage(socket)
-    forgetAllBut(self, framesOf(message))
+    invalidateSentFrames(self, listFrames(message))
   }
   throw transferFailureOf(errno, call, socket)
 }

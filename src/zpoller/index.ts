@@ -29,20 +29,20 @@ export type { Zpoller } from './kind.ts'
 export { create as new }
 
 /** The only strong reference to each poller's readers, so that they are released together with the poller. */
-const readersOf = new WeakMap<Handle, Readers>()
+const readersByPoller = new WeakMap<Handle, Readers>()
 
 function pointer(self: Zpoller): Pointer<'zpoller_t'> {
   return cast<'zpoller_t'>(pointerOf(zpollerKind, self))
 }
 
 function readers(self: Zpoller): Readers {
-  return readersOf.get(self) ?? begin(self)
+  return readersByPoller.get(self) ?? createReaders(self)
 }
 
-function begin(self: Zpoller): Readers {
+function createReaders(self: Zpoller): Readers {
   const made = new Readers(pointer(self))
-  readersOf.set(self, made)
-  onDestroy(self, made.ending)
+  readersByPoller.set(self, made)
+  onDestroy(self, made.cleanup)
   return made
 }
 
@@ -113,14 +113,14 @@ export function remove(self: Zpoller, reader: AnySocket): void {
 export function wait(self: Zpoller, timeout: number): AnySocket | null {
   const poller = pointer(self)
   const checked = milliseconds('timeout', timeout)
-  const mine = readers(self)
-  if (checked === -1 && mine.empty)
+  const polled = readers(self)
+  if (checked === -1 && polled.isEmpty)
     throw invalidValue('timeout', 'must not be -1 for a poller without readers')
   const waitFor = (slice: number) => C.zpoller_wait(poller, slice)
   const socket = waitInterruptibly(checked, waitFor, (found) => found === null && C.zpoller_expired(poller))
-  mine.wasInterrupted =
+  polled.wasInterrupted =
     socket === null && (lastErrno() === constants.errno.EINTR || !C.zpoller_expired(poller))
-  return socket && mine.get(socket)
+  return socket && polled.get(socket)
 }
 
 /**

@@ -26,7 +26,7 @@ export class Readers {
     this.#poller = poller
   }
 
-  get empty(): boolean {
+  get isEmpty(): boolean {
     return this.#handles.size === 0
   }
 
@@ -43,15 +43,15 @@ export class Readers {
     if (C.zpoller_add(this.#poller, socket) === -1) throw failure('zpoller_add')
     this.#handles.set(socket, reader)
     const handles = new WeakRef(this.#handles)
-    this.#watches.set(socket, onDestroy(reader, leaving(this.#poller, socket, this.#watches, handles)))
+    this.#watches.set(socket, onDestroy(reader, createRemover(this.#poller, socket, this.#watches, handles)))
   }
 
   remove(socket: Pointer): void {
-    leaving(this.#poller, socket, this.#watches, new WeakRef(this.#handles))()
+    createRemover(this.#poller, socket, this.#watches, new WeakRef(this.#handles))()
   }
 
   /** A function that unregisters the readers' destroy callbacks. Call it when the poller is destroyed. */
-  get ending(): () => void {
+  get cleanup(): () => void {
     const watches = this.#watches
     const handles = new WeakRef(this.#handles)
     return () => {
@@ -62,7 +62,7 @@ export class Readers {
 }
 
 /** Returns a function that removes a reader from its poller. */
-function leaving(
+function createRemover(
   poller: Pointer<'zpoller_t'>,
   socket: Pointer,
   watches: Map<Pointer, () => void>,

@@ -27,7 +27,7 @@ import * as zmq from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
 import { request, startAgent } from '../raw/threads/agents.ts'
 import { type Zproxy, zproxyKind } from './kind.ts'
-import { checkedDomain, checkedSide, checkedType, type Side, settingsOf } from './settings.ts'
+import { checkDomain, checkSide, checkType, getSettings, type Side } from './settings.ts'
 
 export type { Zproxy } from './kind.ts'
 export type { Side } from './settings.ts'
@@ -117,23 +117,23 @@ function configure(
 ): number {
   const control = pointerOf(zproxyKind, self, 'self')
   const configuration = {
-    type: checkedType(type),
+    type: checkType(type),
     endpoints: parseAgentEndpoints('endpoints', endpoints),
-    topics: checkedTopics(type, topics),
-    options: settingsOf(self, side),
+    topics: checkTopics(type, topics),
+    options: getSettings(self, side),
   }
   return request(control, side, configuration) as number
 }
 
-function checkedTopics(type: number, topics: readonly string[]): string[] {
+function checkTopics(type: number, topics: readonly string[]): string[] {
   const checked = topics.map((each, index) => text(`topics[${index}]`, each))
-  if (checked.some((each) => Buffer.byteLength(each) > LONGEST_TOPIC))
-    throw invalidValue('topics', `must have at most ${LONGEST_TOPIC} bytes each`)
+  if (checked.some((each) => Buffer.byteLength(each) > MAX_TOPIC_BYTES))
+    throw invalidValue('topics', `must have at most ${MAX_TOPIC_BYTES} bytes each`)
   if (type !== zmq.SUB && checked.length > 0) throw invalidValue('topics', 'are for SUB sockets')
   return type === zmq.SUB && checked.length === 0 ? [''] : checked
 }
 
-const LONGEST_TOPIC = 65_535
+const MAX_TOPIC_BYTES = 65_535
 
 /**
  * Starts sending a copy of every message, in both directions, to a PULL socket. Forwarding pauses while that
@@ -180,7 +180,7 @@ export function statistics(self: Zproxy): ZproxyStatistics {
  */
 export function domain(self: Zproxy, side: Side, name: string): void {
   pointerOf(zproxyKind, self, 'self')
-  settingsOf(self, checkedSide(side)).zapDomain = checkedDomain(name)
+  getSettings(self, checkSide(side)).zapDomain = checkDomain(name)
 }
 
 /**
@@ -190,7 +190,7 @@ export function domain(self: Zproxy, side: Side, name: string): void {
  */
 export function plain(self: Zproxy, side: Side): void {
   pointerOf(zproxyKind, self, 'self')
-  const settings = settingsOf(self, checkedSide(side))
+  const settings = getSettings(self, checkSide(side))
   delete settings.curveServer
   settings.plainServer = true
 }
@@ -205,7 +205,7 @@ export function plain(self: Zproxy, side: Side): void {
  */
 export function curve(self: Zproxy, side: Side, publicKey: string, secretKey: string): void {
   pointerOf(zproxyKind, self, 'self')
-  const settings = settingsOf(self, checkedSide(side))
+  const settings = getSettings(self, checkSide(side))
   const keys = {
     publicKey: checkCurveKey('publicKey', publicKey),
     secretKey: checkCurveKey('secretKey', secretKey),

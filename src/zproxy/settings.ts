@@ -8,7 +8,7 @@ import * as zmq from '../raw/generated/constants.ts'
 export type Side = 'frontend' | 'backend'
 
 /** The socket types that a proxy can use, because they forward whole messages without special handling. */
-const TYPES: readonly number[] = [
+const SUPPORTED_TYPES: readonly number[] = [
   zmq.PAIR,
   zmq.PUB,
   zmq.SUB,
@@ -26,23 +26,23 @@ const TYPES: readonly number[] = [
 const settings = new WeakMap<Handle, Record<Side, AgentSecurityOptions>>()
 
 /** Returns the security options of one end, which the caller may modify. */
-export function settingsOf(self: Handle, side: Side): AgentSecurityOptions {
+export function getSettings(self: Handle, side: Side): AgentSecurityOptions {
   const found = settings.get(self) ?? { frontend: {}, backend: {} }
   settings.set(self, found)
   return found[side]
 }
 
-export function checkedSide(value: unknown): Side {
+export function checkSide(value: unknown): Side {
   if (value === 'frontend' || value === 'backend') return value
   throw invalidValue('side', "must be 'frontend' or 'backend'")
 }
 
-export function checkedType(value: unknown): number {
-  if (typeof value === 'number' && TYPES.includes(value)) return value
+export function checkType(value: unknown): number {
+  if (typeof value === 'number' && SUPPORTED_TYPES.includes(value)) return value
   throw invalidValue('type', 'must be a type that a proxy can use: zmq.PULL, zmq.ROUTER, zmq.XSUB, …')
 }
 
 /** Checks a ZAP domain, which RFC 27 limits to 255 bytes. */
-export function checkedDomain(value: unknown): string {
+export function checkDomain(value: unknown): string {
   return boundedText('domain', value, 255)
 }

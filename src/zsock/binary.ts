@@ -1,19 +1,19 @@
 import { integer, text } from '../common/arguments.ts'
 import { invalidValue } from '../common/errors.ts'
-import { newFrame, newMessage, reserveFor } from './decode.ts'
-import { lettersOf, pairs, requireNothingAfter } from './picture.ts'
-import { misfit, Reader, textIn } from './reader.ts'
+import { newFrame, newMessage, requireMemoryFor } from './decode.ts'
+import { checkNothingAfterMessage, pairWithValues, parsePicture } from './picture.ts'
+import { decodeString, Reader, throwMismatch } from './reader.ts'
 import {
-  copyOf,
-  frameBytes,
-  messageFrames,
+  checkAndCopy,
+  checkUint64,
+  copyFrame,
+  copyMessageFrames,
+  decodePointer,
+  encodePointer,
+  encodeUint32,
+  encodeUuid,
+  formatUuid,
   POINTER_SIZE,
-  pointerBytes,
-  pointerIn,
-  sized32,
-  unsigned64,
-  uuidBytes,
-  uuidText,
 } from './values.ts'
 
 /**
@@ -23,7 +23,7 @@ import {
 
 type Packer = (name: string, value: unknown) => Buffer
 
-function number(size: 1 | 2 | 4): Packer {
+function createIntegerPacker(size: 1 | 2 | 4): Packer {
   return (name, value) => {
     const packed = Buffer.alloc(size)
     packed.writeUIntBE(integer(name, value, 0, 2 ** (size * 8) - 1), 0, size)
@@ -31,9 +31,9 @@ function number(size: 1 | 2 | 4): Packer {
   }
 }
 
-function packLong(name: string, value: unknown): Buffer {
+function packUint64(name: string, value: unknown): Buffer {
   const packed = Buffer.alloc(8)
-  packed.writeBigUInt64BE(unsigned64(name, value))
+  packed.writeBigUInt64BE(checkUint64(name, value))
   return packed
 }
 
@@ -49,34 +49,37 @@ function packShortText(name: string, value: unknown): Buffer {
 }
 
 /** Prefixes bytes with their 4-byte length. */
-function packSized(content: Buffer): Buffer {
-  return Buffer.concat([sized32(content.length), content])
+function packWithLength(content: Buffer): Buffer {
+  return Buffer.concat([encodeUint32(content.length), content])
 }
 
 const PACKERS: Record<string, Packer> = {
-  1: number(1),
-  2: number(2),
-  4: number(4),
-  8: packLong,
+  1: createIntegerPacker(1),
+  2: createIntegerPacker(2),
+  4: createIntegerPacker(4),
+  8: packUint64,
   s: packShortText,
-  S: (name, value) => packSized(Buffer.from(text(name, value))),
-  c: (name, value) => packSized(copyOf(name, value)),
-  u: uuidBytes,
-  p: pointerBytes,
+  S: (name, value) => packWithLength(Buffer.from(text(name, value))),
+  c: (name, value) => packWithLength(checkAndCopy(name, value)),
+  u: encodeUuid,
+  p: encodePointer,
 }
-const FRAMERS: Record<string, (name: string, value: unknown) => Buffer[]> = {
-  f: (name, value) => [frameBytes(name, value)],
-  m: messageFrames,
+const FRAME_ENCODERS: Record<string, (name: string, value: unknown) => Buffer[]> = {
+  f: (name, value) => [copyFrame(name, value)],
+  m: copyMessageFrames,
 }
 
 /** Packs values into the frames of a message. */
 export function pack(picture: string, values: unknown[]): Uint8Array[] {
   const packed: Buffer[] = []
   const frames: Buffer[] = []
-  for (const [letter, value, name] of pairs(lettersOf(picture, { ...PACKERS, ...FRAMERS }), values)) {
+  for (const [letter, value, name] of pairWithValues(
+    parsePicture(picture, { ...PACKERS, ...FRAME_ENCODERS }),
+    values,
+  )) {
     const packer = PACKERS[letter]
     if (packer) packed.push(packer(name, value))
-    else frames.push(...(FRAMERS[letter]?.(name, value) ?? []))
+    else frames.push(...(FRAME_ENCODERS[letter]?.(name, value) ?? []))
   }
   return [Buffer.concat(packed), ...frames]
 }
@@ -84,21 +87,21 @@ export function pack(picture: string, values: unknown[]): Uint8Array[] {
 type Unpacker = (reader: Reader) => unknown
 
 const UNPACKERS: Record<string, Unpacker> = {
-  1: (reader) => reader.number(1),
-  2: (reader) => reader.number(2),
-  4: (reader) => reader.number(4),
-  8: (reader) => reader.take(8).readBigUInt64BE(),
-  s: (reader) => textIn(reader.take(reader.number(1))),
-  S: (reader) => textIn(reader.take(reader.number(4))),
-  c: (reader) => reader.take(reader.number(4)),
-  u: (reader) => uuidText(reader.take(16)),
-  p: (reader) => pointerIn(reader.take(POINTER_SIZE)),
+  1: (reader) => reader.readUint(1),
+  2: (reader) => reader.readUint(2),
+  4: (reader) => reader.readUint(4),
+  8: (reader) => reader.readBytes(8).readBigUInt64BE(),
+  s: (reader) => decodeString(reader.readBytes(reader.readUint(1))),
+  S: (reader) => decodeString(reader.readBytes(reader.readUint(4))),
+  c: (reader) => reader.readBytes(reader.readUint(4)),
+  u: (reader) => formatUuid(reader.readBytes(16)),
+  p: (reader) => decodePointer(reader.readBytes(POINTER_SIZE)),
 }
 
 /** Validates a picture for `brecv`, and returns its letters. */
-export function brecvLetters(picture: unknown): string[] {
-  const letters = lettersOf(picture, { ...UNPACKERS, ...FRAMERS })
-  requireNothingAfter(letters, 'fm')
+export function parseBrecvPicture(picture: unknown): string[] {
+  const letters = parsePicture(picture, { ...UNPACKERS, ...FRAME_ENCODERS })
+  checkNothingAfterMessage(letters, 'fm')
   return letters
 }
 
@@ -110,12 +113,12 @@ export function brecvLetters(picture: unknown): string[] {
 export function unpack(letters: string[], [body = Buffer.alloc(0), ...frames]: Buffer[]): unknown[] {
   const single = letters.filter((letter) => letter === 'f').length
   if (frames.length < single || (frames.length > single && !letters.includes('m'))) {
-    misfit(`${frames.length} frames follow the first`)
+    throwMismatch(`${frames.length} frames follow the first`)
   }
   const reader = new Reader(body)
   const values = letters.map((letter) => UNPACKERS[letter]?.(reader))
-  if (reader.left > 0) misfit(`${reader.left} bytes are left in the first frame`)
-  reserveFor(frames)
+  if (reader.remaining > 0) throwMismatch(`${reader.remaining} bytes are left in the first frame`)
+  requireMemoryFor(frames)
   return letters.map((letter, index) => {
     if (letter === 'm') return newMessage(frames.splice(0))
     return letter === 'f' ? newFrame(frames.shift() ?? Buffer.alloc(0)) : values[index]

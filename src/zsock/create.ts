@@ -11,7 +11,7 @@ import { removeSubscriptionLimit } from '../raw/io/subscriptions.ts'
 import { openZsock } from '../raw/threads/worker-cleanup.ts'
 import type { Pointer } from '../raw/types.ts'
 import { type Attachment, attach } from './endpoints.ts'
-import { requireRoom } from './room.ts'
+import { checkCanCreateSocket } from './room.ts'
 
 /**
  * Creates a socket in CZMQ's global context. Fresh.
@@ -24,7 +24,7 @@ import { requireRoom } from './room.ts'
  */
 export function create(type: number): Zsock {
   const checked = socketType('type', type)
-  requireRoom(checked)
+  checkCanCreateSocket(checked)
   const self = adopt(zsockKind, openZsock(checked))
   const socket = socketOf(self, 'self')
   inheritMessageLimit(globalContext(), socket)
@@ -34,7 +34,7 @@ export function create(type: number): Zsock {
 }
 
 /** Creates a socket and attaches it to endpoints. Destroys the socket on failure. */
-export function attached(
+export function createAttached(
   type: number,
   endpoints: string | undefined,
   otherwise: Attachment,
@@ -59,7 +59,7 @@ export function attached(
  * @throws As {@link create} and {@link attach}. The socket is destroyed on failure.
  */
 export function newPub(endpoints?: string): Zsock {
-  return attached(zmq.PUB, endpoints, 'bind')
+  return createAttached(zmq.PUB, endpoints, 'bind')
 }
 
 /**
@@ -72,7 +72,7 @@ export function newPub(endpoints?: string): Zsock {
  */
 export function newSub(endpoints?: string, subscribe?: string | Uint8Array): Zsock {
   const prefix = subscribe === undefined ? null : bytesOrText('subscribe', subscribe)
-  return attached(zmq.SUB, endpoints, 'connect', (self) => {
+  return createAttached(zmq.SUB, endpoints, 'connect', (self) => {
     if (prefix === null) return
     refuseLongSubscription('subscribe', prefix)
     const rc = C.zmq_setsockopt(socketOf(self, 'self'), zmq.SUBSCRIBE, prefix, sizeOf(prefix))
@@ -87,7 +87,7 @@ export function newSub(endpoints?: string, subscribe?: string | Uint8Array): Zso
  * @throws As {@link newPub}.
  */
 export function newReq(endpoints?: string): Zsock {
-  return attached(zmq.REQ, endpoints, 'connect')
+  return createAttached(zmq.REQ, endpoints, 'connect')
 }
 
 /**
@@ -97,7 +97,7 @@ export function newReq(endpoints?: string): Zsock {
  * @throws As {@link newPub}.
  */
 export function newRep(endpoints?: string): Zsock {
-  return attached(zmq.REP, endpoints, 'bind')
+  return createAttached(zmq.REP, endpoints, 'bind')
 }
 
 /**
@@ -107,7 +107,7 @@ export function newRep(endpoints?: string): Zsock {
  * @throws As {@link newPub}.
  */
 export function newDealer(endpoints?: string): Zsock {
-  return attached(zmq.DEALER, endpoints, 'connect')
+  return createAttached(zmq.DEALER, endpoints, 'connect')
 }
 
 /**
@@ -117,7 +117,7 @@ export function newDealer(endpoints?: string): Zsock {
  * @throws As {@link newPub}.
  */
 export function newRouter(endpoints?: string): Zsock {
-  return attached(zmq.ROUTER, endpoints, 'bind')
+  return createAttached(zmq.ROUTER, endpoints, 'bind')
 }
 
 /**
@@ -127,7 +127,7 @@ export function newRouter(endpoints?: string): Zsock {
  * @throws As {@link newPub}.
  */
 export function newPush(endpoints?: string): Zsock {
-  return attached(zmq.PUSH, endpoints, 'connect')
+  return createAttached(zmq.PUSH, endpoints, 'connect')
 }
 
 /**
@@ -137,7 +137,7 @@ export function newPush(endpoints?: string): Zsock {
  * @throws As {@link newPub}.
  */
 export function newPull(endpoints?: string): Zsock {
-  return attached(zmq.PULL, endpoints, 'bind')
+  return createAttached(zmq.PULL, endpoints, 'bind')
 }
 
 /**
@@ -147,7 +147,7 @@ export function newPull(endpoints?: string): Zsock {
  * @throws As {@link newPub}.
  */
 export function newXpub(endpoints?: string): Zsock {
-  return attached(zmq.XPUB, endpoints, 'bind')
+  return createAttached(zmq.XPUB, endpoints, 'bind')
 }
 
 /**
@@ -157,7 +157,7 @@ export function newXpub(endpoints?: string): Zsock {
  * @throws As {@link newPub}.
  */
 export function newXsub(endpoints?: string): Zsock {
-  return attached(zmq.XSUB, endpoints, 'connect')
+  return createAttached(zmq.XSUB, endpoints, 'connect')
 }
 
 /**
@@ -167,7 +167,7 @@ export function newXsub(endpoints?: string): Zsock {
  * @throws As {@link newPub}.
  */
 export function newPair(endpoints?: string): Zsock {
-  return attached(zmq.PAIR, endpoints, 'connect')
+  return createAttached(zmq.PAIR, endpoints, 'connect')
 }
 
 /**
@@ -177,7 +177,7 @@ export function newPair(endpoints?: string): Zsock {
  * @throws As {@link newPub}.
  */
 export function newStream(endpoints?: string): Zsock {
-  return attached(zmq.STREAM, endpoints, 'connect')
+  return createAttached(zmq.STREAM, endpoints, 'connect')
 }
 
 /**

@@ -3,20 +3,20 @@ import { failure } from '../guards/failure.ts'
 import type { Zsock } from '../handles/socket-kinds.ts'
 import * as zmq from '../raw/generated/constants.ts'
 import { C, type CFunctions } from '../raw/index.ts'
-import { attached } from './create.ts'
+import { createAttached } from './create.ts'
 import type { Attachment } from './endpoints.ts'
 import { zsockPointer } from './pointer.ts'
 
 /** CZMQ's draft API. These functions throw `ERR_CZMQ_SYMBOL` unless libczmq was built with drafts. */
 
-function draft(
+function createDraftSocket(
   name: keyof CFunctions,
   type: number,
   endpoints: string | undefined,
   otherwise: Attachment,
 ): Zsock {
   void C[name]
-  return attached(type, endpoints, otherwise)
+  return createAttached(type, endpoints, otherwise)
 }
 
 /**
@@ -26,7 +26,7 @@ function draft(
  * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` if the library was built without drafts; otherwise as `newPub`.
  */
 export function newServer(endpoints?: string): Zsock {
-  return draft('zsock_new_server', zmq.SERVER, endpoints, 'bind')
+  return createDraftSocket('zsock_new_server', zmq.SERVER, endpoints, 'bind')
 }
 
 /**
@@ -36,7 +36,7 @@ export function newServer(endpoints?: string): Zsock {
  * @throws As {@link newServer}.
  */
 export function newClient(endpoints?: string): Zsock {
-  return draft('zsock_new_client', zmq.CLIENT, endpoints, 'connect')
+  return createDraftSocket('zsock_new_client', zmq.CLIENT, endpoints, 'connect')
 }
 
 /**
@@ -46,7 +46,7 @@ export function newClient(endpoints?: string): Zsock {
  * @throws As {@link newServer}.
  */
 export function newRadio(endpoints?: string): Zsock {
-  return draft('zsock_new_radio', zmq.RADIO, endpoints, 'bind')
+  return createDraftSocket('zsock_new_radio', zmq.RADIO, endpoints, 'bind')
 }
 
 /**
@@ -56,7 +56,7 @@ export function newRadio(endpoints?: string): Zsock {
  * @throws As {@link newServer}.
  */
 export function newDish(endpoints?: string): Zsock {
-  return draft('zsock_new_dish', zmq.DISH, endpoints, 'connect')
+  return createDraftSocket('zsock_new_dish', zmq.DISH, endpoints, 'connect')
 }
 
 /**
@@ -66,7 +66,7 @@ export function newDish(endpoints?: string): Zsock {
  * @throws As {@link newServer}.
  */
 export function newGather(endpoints?: string): Zsock {
-  return draft('zsock_new_gather', zmq.GATHER, endpoints, 'bind')
+  return createDraftSocket('zsock_new_gather', zmq.GATHER, endpoints, 'bind')
 }
 
 /**
@@ -76,7 +76,7 @@ export function newGather(endpoints?: string): Zsock {
  * @throws As {@link newServer}.
  */
 export function newScatter(endpoints?: string): Zsock {
-  return draft('zsock_new_scatter', zmq.SCATTER, endpoints, 'connect')
+  return createDraftSocket('zsock_new_scatter', zmq.SCATTER, endpoints, 'connect')
 }
 
 /**
@@ -86,7 +86,7 @@ export function newScatter(endpoints?: string): Zsock {
  * @throws As {@link newServer}.
  */
 export function newDgram(endpoints?: string): Zsock {
-  return draft('zsock_new_dgram', zmq.DGRAM, endpoints, 'bind')
+  return createDraftSocket('zsock_new_dgram', zmq.DGRAM, endpoints, 'bind')
 }
 
 /**

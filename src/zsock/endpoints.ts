@@ -14,14 +14,14 @@ import type { Pointer } from '../raw/types.ts'
 import { zsockPointer } from './pointer.ts'
 
 /** IANA's range of dynamic ports. */
-const FIRST_PORT = 49152
-const LAST_PORT = 65535
+const FIRST_DYNAMIC_PORT = 49152
+const LAST_DYNAMIC_PORT = 65535
 
 /**
  * Matches `tcp://host:*` or `tcp://host:!`, with an optional port range: `*[60000-]`, `![-60000]`,
  * `*[55000-55999]`.
  */
-const EPHEMERAL = /^(tcp:\/\/.*:)([*!])(?:\[(\d*)-(\d*)\])?$/s
+const WILDCARD_PORT = /^(tcp:\/\/.*:)([*!])(?:\[(\d*)-(\d*)\])?$/s
 
 /** The action that {@link attach} takes for an endpoint without `@` or `>`. */
 export type Attachment = 'bind' | 'connect'
@@ -55,32 +55,32 @@ export function bind(self: Zsock, address: string, ...extra: unknown[]): number 
   const checked = checkedEndpoint('address', address)
   const socket = socketOf(self, 'self')
   const numeric = withNumericHost(socket, checked)
-  const range = portRange('address', numeric)
+  const range = parsePortRange('address', numeric)
   const bindOnce = (tried: string): number => {
     const port = C.zsock_bind(pointer, '%s', tried)
     if (port === -1) throw bindFailure('zsock_bind', socket, checked, tried)
     return port
   }
   return checkedBind({ handle: self, socket }, checked, () =>
-    range ? bindWithin(range, bindOnce) : bindOnce(numeric) || portOf(pointer, checked),
+    range ? bindInRange(range, bindOnce) : bindOnce(numeric) || readBoundPort(pointer, checked),
   ).result
 }
 
 /** Checks that the socket can bind to an endpoint, without binding it. */
-function bindable(self: Zsock, name: string, value: unknown): string {
+function checkBindEndpoint(self: Zsock, name: string, value: unknown): string {
   const checked = checkedEndpoint(name, value)
   checkBindable(socketOf(self, 'self'), checked)
-  portRange(name, checked)
+  parsePortRange(name, checked)
   return checked
 }
 
-function portRange(name: string, address: string): PortRange | null {
-  const found = EPHEMERAL.exec(address)
+function parsePortRange(name: string, address: string): PortRange | null {
+  const found = WILDCARD_PORT.exec(address)
   if (!found) return null
-  const [, prefix = '', mark, least, most] = found
-  const first = Number(least || FIRST_PORT)
-  const last = Number(most || LAST_PORT)
-  if (first < 1 || last > LAST_PORT || first > last) {
+  const [, prefix = '', mark, low, high] = found
+  const first = Number(low || FIRST_DYNAMIC_PORT)
+  const last = Number(high || LAST_DYNAMIC_PORT)
+  if (first < 1 || last > LAST_DYNAMIC_PORT || first > last) {
     throw invalidValue(
       name,
       `must name ports from 1 to 65535, the lower one first; it names ${first}-${last}`,
@@ -90,7 +90,7 @@ function portRange(name: string, address: string): PortRange | null {
 }
 
 /** Returns the port that the system chose, or 0 for a transport without ports. */
-function portOf(pointer: Pointer<'zsock_t'>, address: string): number {
+function readBoundPort(pointer: Pointer<'zsock_t'>, address: string): number {
   if (!/^(tcp|udp|ws|wss):/.test(address)) return 0
   return Number(/:(\d+)(?:\/.*)?$/.exec(C.zsock_last_endpoint(pointer) ?? '')?.[1] ?? 0)
 }
@@ -99,7 +99,10 @@ function portOf(pointer: Pointer<'zsock_t'>, address: string): number {
  * Tries each port in a range. C's own loop continues after any error, which takes minutes if the host cannot
  * be resolved.
  */
-function bindWithin({ prefix, first, last, random }: PortRange, bindOnce: (tried: string) => number): number {
+function bindInRange(
+  { prefix, first, last, random }: PortRange,
+  bindOnce: (tried: string) => number,
+): number {
   const count = last - first + 1
   const start = random ? Math.floor(Math.random() * count) : 0
   for (let step = 0; ; step++) {
@@ -191,20 +194,22 @@ export function attach(self: Zsock, endpoints: string, otherwise: Attachment): v
   if (otherwise !== 'bind' && otherwise !== 'connect') {
     throw invalidType('otherwise', "'bind' or 'connect'", otherwise)
   }
-  for (const [action, address] of attachments(self, text('endpoints', endpoints), otherwise)) {
+  for (const [action, address] of parseAttachments(self, text('endpoints', endpoints), otherwise)) {
     if (action === 'bind') bind(self, address)
     else connect(self, address)
   }
 }
 
-function attachments(self: Zsock, endpoints: string, otherwise: Attachment): [Attachment, string][] {
+function parseAttachments(self: Zsock, endpoints: string, otherwise: Attachment): [Attachment, string][] {
   if (endpoints === '') return []
   return endpoints.split(',').map((each) => {
     const action = each.startsWith('@') ? 'bind' : each.startsWith('>') ? 'connect' : otherwise
     const address = each.replace(/^[@>]/, '')
     return [
       action,
-      action === 'bind' ? bindable(self, 'endpoints', address) : checkedEndpoint('endpoints', address),
+      action === 'bind'
+        ? checkBindEndpoint(self, 'endpoints', address)
+        : checkedEndpoint('endpoints', address),
     ]
   })
 }

@@ -2,12 +2,12 @@ import { checkOutputs } from '../common/c-arguments.ts'
 import { nothingReceived } from '../guards/failure.ts'
 import { socketOf } from '../handles/handle.ts'
 import type { AnySocket } from '../handles/socket-kinds.ts'
-import { brecvLetters, pack, unpack } from './binary.ts'
-import { decode, recvLetters } from './decode.ts'
+import { pack, parseBrecvPicture, unpack } from './binary.ts'
+import { decode, parseRecvPicture } from './decode.ts'
 import { encode } from './encode.ts'
 import { receiveFrames, sendFrames } from './frames.ts'
 import type { BrecvValues, BsendValues, CheckedPicture, RecvValues, SendValues } from './picture.ts'
-import { fitting } from './reader.ts'
+import { decodeOrThrow } from './reader.ts'
 
 /**
  * Sends a message with one frame for each letter of the picture. Blocks while the high-water mark is reached.
@@ -55,10 +55,10 @@ export function recv<const Picture extends string>(
 ): RecvValues<Picture> | null {
   checkOutputs('values = zsock.recv(socket, picture)', picture, extra)
   const socket = socketOf(source, 'source')
-  const letters = recvLetters(picture)
+  const letters = parseRecvPicture(picture)
   const frames = receiveFrames(socket)
   if (frames === null) return nothingReceived('zsock_recv', socket)
-  return fitting(picture, frames, 'zsock_recv', () => decode(letters, frames)) as RecvValues<Picture>
+  return decodeOrThrow(picture, frames, 'zsock_recv', () => decode(letters, frames)) as RecvValues<Picture>
 }
 
 /**
@@ -100,8 +100,8 @@ export function brecv<const Picture extends string>(
 ): BrecvValues<Picture> | null {
   checkOutputs('values = zsock.brecv(socket, picture)', picture, extra)
   const socket = socketOf(source, 'source')
-  const letters = brecvLetters(picture)
+  const letters = parseBrecvPicture(picture)
   const frames = receiveFrames(socket)
   if (frames === null) return nothingReceived('zsock_brecv', socket)
-  return fitting(picture, frames, 'zsock_brecv', () => unpack(letters, frames)) as BrecvValues<Picture>
+  return decodeOrThrow(picture, frames, 'zsock_brecv', () => unpack(letters, frames)) as BrecvValues<Picture>
 }

@@ -93,16 +93,16 @@ export interface BrecvTypes extends Pick<RecvTypes, '1' | '2' | '4' | '8' | 's' 
 export type PictureValues<
   Picture extends string,
   Types,
-  Sofar extends unknown[] = [],
+  Collected extends unknown[] = [],
 > = string extends Picture
   ? unknown[]
   : Picture extends `z${infer Rest}`
-    ? PictureValues<Rest, Types, Sofar>
+    ? PictureValues<Rest, Types, Collected>
     : Picture extends `${infer Letter}${infer Rest}`
       ? Letter extends keyof Types
-        ? PictureValues<Rest, Types, [...Sofar, Types[Letter]]>
+        ? PictureValues<Rest, Types, [...Collected, Types[Letter]]>
         : never
-      : Sofar
+      : Collected
 
 /** The values that `send` takes for a picture. */
 export type SendValues<Picture extends string> = PictureValues<Picture, SendTypes>
@@ -131,7 +131,7 @@ export type CheckedPicture<Picture extends string, Types> = Picture extends ''
     : Picture
 
 /** Splits a picture into letters, and checks that each is a key of `known`. */
-export function lettersOf(picture: unknown, known: object): string[] {
+export function parsePicture(picture: unknown, known: object): string[] {
   if (typeof picture !== 'string') throw invalidType('picture', 'a string', picture)
   if (picture === '') throw invalidValue('picture', 'must have a letter for each value')
   const letters = [...picture]
@@ -143,7 +143,7 @@ export function lettersOf(picture: unknown, known: object): string[] {
 }
 
 /** Pairs each letter with its value and a name for error messages. `z` takes no value. */
-export function pairs(
+export function pairWithValues(
   letters: string[],
   values: unknown[],
 ): [letter: string, value: unknown, name: string][] {
@@ -157,9 +157,9 @@ export function pairs(
 }
 
 /** Rejects a picture in which one of `frameLetters` follows `m`, which takes all remaining frames. */
-export function requireNothingAfter(letters: string[], takers: string): void {
+export function checkNothingAfterMessage(letters: string[], frameLetters: string): void {
   const end = letters.indexOf('m')
-  if (end >= 0 && letters.slice(end + 1).some((letter) => takers.includes(letter))) {
+  if (end >= 0 && letters.slice(end + 1).some((letter) => frameLetters.includes(letter))) {
     throw invalidValue('picture', "must not take more frames after 'm', which takes all that are left")
   }
 }

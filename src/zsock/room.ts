@@ -17,26 +17,26 @@ import type { Pointer } from '../raw/types.ts'
  */
 
 /** An invalid socket type, used as a probe. */
-const NO_TYPE = 9999
+const INVALID_SOCKET_TYPE = 9999
 
-let started = false
+let hasContextStarted = false
 /** The draft types that the library is known to support. */
-const known = new Set<number>()
+const supportedDraftTypes = new Set<number>()
 
 /**
  * Throws if `zsock_new` would fail to create a socket of this type.
  *
  * @throws {@link CzmqError} `EMFILE`, `EAGAIN`, `EINVAL`, `ETERM`.
  */
-export function requireRoom(type: number): void {
+export function checkCanCreateSocket(type: number): void {
   releaseWatchIfCrowded()
   const context = globalContext()
   requireSlot(context)
-  if (type <= STREAM || known.has(type)) return
+  if (type <= STREAM || supportedDraftTypes.has(type)) return
   const socket = openSocket(context, type, null)
   if (!socket) throw failure('zsock_new')
   closeSocket(socket)
-  known.add(type)
+  supportedDraftTypes.add(type)
   requireSlot(context)
 }
 
@@ -45,9 +45,9 @@ export function requireRoom(type: number): void {
  * releases it immediately.
  */
 function requireSlot(context: Pointer): void {
-  if (!started && !hasRoomForContext(C.zmq_ctx_get(context, IO_THREADS))) throw failure('zsock_new')
-  started = true
-  C.zmq_socket(context, NO_TYPE)
+  if (!hasContextStarted && !hasRoomForContext(C.zmq_ctx_get(context, IO_THREADS))) throw failure('zsock_new')
+  hasContextStarted = true
+  C.zmq_socket(context, INVALID_SOCKET_TYPE)
   const errno = lastErrno()
   if (errnoName(errno) !== 'EINVAL') throw failureOf(errno, 'zsock_new')
   requireDescriptor()

@@ -10,22 +10,22 @@ import { cast, type Pointer } from '../raw/types.ts'
 /** Conversions of the values that text pictures and binary pictures encode in the same way. */
 
 const MAX_SAFE = BigInt(Number.MAX_SAFE_INTEGER)
-const LAST_64 = 2n ** 64n - 1n
+const UINT64_MAX = 2n ** 64n - 1n
 const UUID = /^[0-9a-f]{8}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{12}$/i
 /** The size of a pointer on every supported platform. */
 export const POINTER_SIZE = 8
 
 /** Checks for an integer from 0 to 2⁶⁴−1. */
-export function unsigned64(name: string, value: unknown): bigint {
+export function checkUint64(name: string, value: unknown): bigint {
   if (typeof value === 'bigint') {
-    if (value < 0n || value > LAST_64) throw outOfRange(name, 'an integer from 0 to 2^64-1', value)
+    if (value < 0n || value > UINT64_MAX) throw outOfRange(name, 'an integer from 0 to 2^64-1', value)
     return value
   }
   return BigInt(integer(name, value, 0, Number(MAX_SAFE)))
 }
 
 /** Checks and copies bytes, so that their size cannot change later. A detached buffer gives an empty copy. */
-export function copyOf(name: string, value: unknown): Buffer {
+export function checkAndCopy(name: string, value: unknown): Buffer {
   const given = bytes(name, value)
   const copy = Buffer.alloc(sizeOf(given))
   if (copy.length > 0) copy.set(given)
@@ -33,46 +33,46 @@ export function copyOf(name: string, value: unknown): Buffer {
 }
 
 /** Converts a UUID, given as a string or as bytes, to 16 bytes. */
-export function uuidBytes(name: string, value: unknown): Buffer {
+export function encodeUuid(name: string, value: unknown): Buffer {
   if (typeof value === 'string') {
     if (!UUID.test(value)) throw invalidValue(name, 'must be a UUID of 32 hexadecimal digits')
     return Buffer.from(value.replaceAll('-', ''), 'hex')
   }
-  const copy = copyOf(name, value)
+  const copy = checkAndCopy(name, value)
   if (copy.length !== 16) throw invalidValue(name, `must have the 16 bytes of a UUID; it has ${copy.length}`)
   return copy
 }
 
 /** Formats 16 bytes as a UUID string. */
-export function uuidText(frame: Buffer): string {
+export function formatUuid(frame: Buffer): string {
   return frame.toString('hex').replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')
 }
 
 /** Encodes a pointer in native byte order; `null` becomes 0. */
-export function pointerBytes(name: string, value: unknown): Buffer {
+export function encodePointer(name: string, value: unknown): Buffer {
   return Buffer.from(BigUint64Array.of(value === null ? 0n : address(name, value)).buffer)
 }
 
 /** Decodes a pointer in native byte order; 0 becomes `null`. */
-export function pointerIn(frame: Buffer): Pointer | null {
+export function decodePointer(frame: Buffer): Pointer | null {
   const [value = 0n] = new BigUint64Array(new Uint8Array(frame).buffer)
   return value === 0n ? null : (value as Pointer)
 }
 
 /** Returns a copy of a zframe's content. */
-export function frameBytes(name: string, value: unknown): Buffer {
-  return contentOf(cast<'zframe_t'>(pointerOf(zframeKind, value, name)))
+export function copyFrame(name: string, value: unknown): Buffer {
+  return readContent(cast<'zframe_t'>(pointerOf(zframeKind, value, name)))
 }
 
 /** Returns a copy of each frame of a zmsg. */
-export function messageFrames(name: string, value: unknown): Buffer[] {
+export function copyMessageFrames(name: string, value: unknown): Buffer[] {
   const message = cast<'zmsg_t'>(pointerOf(zmsgKind, value, name))
   const frames: Buffer[] = []
-  for (let frame = C.zmsg_first(message); frame; frame = C.zmsg_next(message)) frames.push(contentOf(frame))
+  for (let frame = C.zmsg_first(message); frame; frame = C.zmsg_next(message)) frames.push(readContent(frame))
   return frames
 }
 
-function contentOf(frame: Pointer<'zframe_t'>): Buffer {
+function readContent(frame: Pointer<'zframe_t'>): Buffer {
   const data = C.zframe_data(frame)
   const size = C.zframe_size(frame)
   return data === null || size === 0 ? Buffer.alloc(0) : copyBytes(data, size)
@@ -82,29 +82,29 @@ function contentOf(frame: Pointer<'zframe_t'>): Buffer {
  * Encodes a Map as `zhashx_pack` does: a 4-byte count, then each key with a 1-byte length and its value with
  * a 4-byte length.
  */
-export function hashBytes(name: string, value: unknown): Buffer {
-  const parts: Buffer[] = [sized32(0)]
-  entriesOf(name, value).forEach(([key, each], index) => {
-    const title = Buffer.from(text(`${name}'s name`, key))
-    if (title.length === 0 || title.length > 255) {
-      throw invalidValue(`${name}'s name`, `must have 1 to 255 bytes of UTF-8; it has ${title.length}`)
+export function encodeHash(name: string, value: unknown): Buffer {
+  const parts: Buffer[] = [encodeUint32(0)]
+  listEntries(name, value).forEach(([key, each], index) => {
+    const keyBytes = Buffer.from(text(`${name}'s name`, key))
+    if (keyBytes.length === 0 || keyBytes.length > 255) {
+      throw invalidValue(`${name}'s name`, `must have 1 to 255 bytes of UTF-8; it has ${keyBytes.length}`)
     }
     const content = Buffer.from(text(`${name}'s value`, each))
-    parts.push(Buffer.of(title.length), title, sized32(content.length), content)
+    parts.push(Buffer.of(keyBytes.length), keyBytes, encodeUint32(content.length), content)
     parts[0]?.writeUInt32BE(index + 1)
   })
   return Buffer.concat(parts)
 }
 
 /** Encodes a 4-byte integer in network byte order. */
-export function sized32(value: number): Buffer {
+export function encodeUint32(value: number): Buffer {
   const buffer = Buffer.alloc(4)
   buffer.writeUInt32BE(value)
   return buffer
 }
 
 /** Returns the entries of a Map, ignoring overridden methods. */
-function entriesOf(name: string, value: unknown): [unknown, unknown][] {
+function listEntries(name: string, value: unknown): [unknown, unknown][] {
   if (!types.isMap(value)) throw invalidType(name, 'a Map of strings', value)
   const entries: [unknown, unknown][] = []
   Map.prototype.forEach.call(value, (each, key) => entries.push([key, each]))

@@ -31,7 +31,7 @@ import { C } from '../raw/index.ts'
 import { callInterruptibly, prepareSend, waitInterruptibly } from '../raw/io/interruptible.ts'
 import type { Pointer } from '../raw/types.ts'
 import { type Zctx, zctxKind } from '../zctx/kind.ts'
-import { make } from './make.ts'
+import { createSocket } from './make.ts'
 
 export type { Zsocket } from '../handles/socket-kinds.ts'
 export {
@@ -224,7 +224,7 @@ export { create as new }
  */
 function create(context: Zctx, type: number): Zsocket {
   pointerOf(zctxKind, context, 'context')
-  return make(context, socketType('type', type))
+  return createSocket(context, socketType('type', type))
 }
 
 /**
@@ -367,7 +367,7 @@ export function sendmem(socket: Zsocket, data: Uint8Array, flags = 0, ...extra: 
   if (extra[0] !== undefined) checkSize('zsocket.sendmem(socket, data, flags)', data, [flags])
   const pointer = pointerOfSocket(socket)
   const checked = bytes('data', data)
-  const options = integer('flags', extra[0] ?? flags, 0, FRAME_FLAGS)
+  const options = integer('flags', extra[0] ?? flags, 0, ALL_FRAME_FLAGS)
   if (options & FRAME_MORE) refuseParts(pointer)
   const send = () => C.zsocket_sendmem(pointer, checked, sizeOf(checked), options)
   prepareSend(pointer, (options & FRAME_MORE) !== 0)
@@ -381,7 +381,7 @@ export const DYNFROM: number = DYNAMIC_PORTS.first
 export const DYNTO: number = DYNAMIC_PORTS.last
 
 /** `ZFRAME_MORE | ZFRAME_REUSE | ZFRAME_DONTWAIT`. */
-const FRAME_FLAGS = 7
+const ALL_FRAME_FLAGS = 7
 const FRAME_MORE = 1
 const FRAME_DONTWAIT = 4
 

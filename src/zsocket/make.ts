@@ -14,7 +14,7 @@ import { cast, type Pointer } from '../raw/types.ts'
 import { type Zctx, zctxKind } from '../zctx/kind.ts'
 
 /** Creates a socket in a context. The caller has checked that the library supports the type. Fresh. */
-export function make(context: Zctx, type: number): Zsocket {
+export function createSocket(context: Zctx, type: number): Zsocket {
   const self = cast<'zctx_t'>(pointerOf(zctxKind, context, 'context'))
   refuseScheduling(context)
   releaseWatchIfCrowded()

@@ -11,7 +11,7 @@ import { init } from './system.ts'
  * an open socket. Throws if this thread has a socket. Sockets of other threads or of C code cannot be
  * detected; with those, the option silently has no effect.
  */
-function setContext(option: number, value: number, name: string): void {
+function setContextOption(option: number, value: number, name: string): void {
   if (liveHandles('zsock') + liveHandles('zactor') > 0) {
     throw new CzmqError('EBUSY', `EBUSY: ${name} must be called before the first zsock or zactor is made`)
   }
@@ -19,7 +19,7 @@ function setContext(option: number, value: number, name: string): void {
 }
 
 /** Each I/O thread needs two descriptors, and libzmq aborts if it cannot get them. */
-const MOST_THREADS = 64
+const MAX_IO_THREADS = 64
 
 /**
  * Sets the number of I/O threads of CZMQ's global context. Default: 1. Has no effect after the first socket
@@ -30,7 +30,7 @@ const MOST_THREADS = 64
  * @throws {@link CzmqError} `EBUSY` when this thread has a zsock or a zactor.
  */
 export function setIoThreads(ioThreads: number): void {
-  setContext(IO_THREADS, integer('ioThreads', ioThreads, 0, MOST_THREADS), 'setIoThreads')
+  setContextOption(IO_THREADS, integer('ioThreads', ioThreads, 0, MAX_IO_THREADS), 'setIoThreads')
 }
 
 /**
@@ -43,7 +43,7 @@ export function setIoThreads(ioThreads: number): void {
  */
 export function setMaxSockets(maxSockets: number): void {
   const limit = socketLimit()
-  setContext(MAX_SOCKETS, integer('maxSockets', maxSockets, 0, limit) || limit, 'setMaxSockets')
+  setContextOption(MAX_SOCKETS, integer('maxSockets', maxSockets, 0, limit) || limit, 'setMaxSockets')
 }
 
 /**

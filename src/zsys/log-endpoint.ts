@@ -10,35 +10,35 @@ import type { Pointer } from '../raw/types.ts'
 import { init } from './system.ts'
 
 /** CZMQ copies an endpoint into a 256-byte buffer, together with its `@` or `>` and a NUL. */
-const LONGEST = 254
+const MAX_ENDPOINT_BYTES = 254
 
 /** Checks that `zsys_set_logsender` can use an endpoint right now. Returns it with the prefix `@` or `>`. */
 export function checkLogEndpoint(value: unknown): string {
-  const given = boundedText('endpoint', value, LONGEST)
-  const sign = given.startsWith('>') ? '>' : '@'
+  const given = boundedText('endpoint', value, MAX_ENDPOINT_BYTES)
+  const prefix = given.startsWith('>') ? '>' : '@'
   const address = endpoint('endpoint', given.replace(/^[@>]/, ''))
   if (/[,*!]/.test(address)) throw invalidValue('endpoint', 'must be one address with its own port')
   // libzmq aborts if a PUB socket is bound to the ZAP endpoint
   if (address === ZAP_ENDPOINT)
     throw invalidValue('endpoint', `must not be ${ZAP_ENDPOINT}, which is for authentication`)
-  const attempt = sign === '>' ? 'zmq_connect' : 'zmq_bind'
+  const attach = prefix === '>' ? 'zmq_connect' : 'zmq_bind'
   // Two contexts are needed: CZMQ's global one, and a temporary one for the probe
   if (!hasRoomForContext(2)) throw failure('zsys_set_logsender')
-  if (address.startsWith('inproc:')) attemptInside(attempt, address)
-  else attemptOutside(attempt, address)
-  return sign + address
+  if (address.startsWith('inproc:')) probeInproc(attach, address)
+  else probeInTemporaryContext(attach, address)
+  return prefix + address
 }
 
-type Attempt = 'zmq_bind' | 'zmq_connect'
+type AttachFunction = 'zmq_bind' | 'zmq_connect'
 
 /**
  * Probes an `inproc://` endpoint in CZMQ's global context, where the name must be free. Unbinding releases it
  * immediately.
  */
-function attemptInside(attempt: Attempt, address: string): void {
-  const socket = publisher(init())
-  const failed = C[attempt](socket, address) === -1 && failure(attempt, { address })
-  if (attempt === 'zmq_bind' && !failed) C.zmq_unbind(socket, address)
+function probeInproc(attach: AttachFunction, address: string): void {
+  const socket = openPublisher(init())
+  const failed = C[attach](socket, address) === -1 && failure(attach, { address })
+  if (attach === 'zmq_bind' && !failed) C.zmq_unbind(socket, address)
   closeSocket(socket)
   if (failed) throw failed
 }
@@ -47,19 +47,19 @@ function attemptInside(attempt: Attempt, address: string): void {
  * Probes any other endpoint in a temporary context, whose termination guarantees that the address is
  * released.
  */
-function attemptOutside(attempt: Attempt, address: string): void {
-  closeSocket(publisher(init()))
+function probeInTemporaryContext(attach: AttachFunction, address: string): void {
+  closeSocket(openPublisher(init()))
   const context = openContext(0)
   // Without an I/O thread, CZMQ's context cannot use these transports
   if (context) C.zmq_ctx_set(context, IO_THREADS, Math.min(1, C.zmq_ctx_get(init(), IO_THREADS)))
-  const socket = publisher(context)
-  const failed = C[attempt](socket, address) === -1 && failure(attempt, { address })
+  const socket = openPublisher(context)
+  const failed = C[attach](socket, address) === -1 && failure(attach, { address })
   closeSocket(socket)
   if (context) closeContext(context)
   if (failed) throw failed
 }
 
-function publisher(context: Pointer | null): Pointer {
+function openPublisher(context: Pointer | null): Pointer {
   const socket = context && openSocket(context, PUB, 0)
   if (!socket) throw failure('zmq_socket')
   setInteger(socket, LINGER, 0)

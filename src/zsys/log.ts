@@ -80,10 +80,10 @@ export function debug(message: string, ...extra: unknown[]): void {
  * @throws {@link CzmqError} `EBADF` if the stream is closed.
  */
 export function setLogstream(stream: LogStream | null): void {
-  C.zsys_set_logstream(stream === null ? null : fileOf(stream))
+  C.zsys_set_logstream(stream === null ? null : getCStream(stream))
 }
 
-function fileOf(stream: LogStream): Pointer<'FILE'> {
+function getCStream(stream: LogStream): Pointer<'FILE'> {
   if (stream !== 'stdout' && stream !== 'stderr')
     throw invalidValue('stream', "must be 'stdout', 'stderr' or null")
   const file = streams.get(stream) ?? openStream(DESCRIPTORS[stream])

@@ -15,7 +15,7 @@ export { currentInterface as interface }
  */
 export function setInterface(value: string): void {
   const name = text('value', value)
-  refuse({ interface: name })
+  checkChange({ interface: name })
   C.zsys_set_interface(name)
 }
 
@@ -23,7 +23,7 @@ export function setInterface(value: string): void {
  * Checks a change together with the other settings. They must always be consistent, because a running beacon
  * rereads them.
  */
-function refuse(change: Partial<BeaconNetwork>): void {
+function checkChange(change: Partial<BeaconNetwork>): void {
   checkBeaconNetwork({
     interface: C.zsys_interface(),
     ipv6Address: C.zsys_ipv6_address(),
@@ -51,7 +51,7 @@ function currentInterface(): string {
  */
 export function setIpv6Address(value: string): void {
   const address = text('value', value)
-  refuse({ ipv6Address: address })
+  checkChange({ ipv6Address: address })
   C.zsys_set_ipv6_address(address)
 }
 
@@ -72,7 +72,7 @@ export function ipv6Address(): string {
  */
 export function setIpv6McastAddress(value: string): void {
   const address = text('value', value)
-  refuse({ ipv6McastAddress: address })
+  checkChange({ ipv6McastAddress: address })
   C.zsys_set_ipv6_mcast_address(address)
 }
 

@@ -49,7 +49,7 @@ export function hasCurve(): boolean {
 /**
  * STREAM, the last type that libczmq can name without the draft API. It aborts the process for later types.
  */
-const LAST_NAMED = 11
+const LAST_NAMED_SOCKET_TYPE = 11
 
 /**
  * Returns the name of a socket type, for example `'PUSH'` for `zmq.PUSH`.
@@ -58,5 +58,5 @@ const LAST_NAMED = 11
  * @param socktype - One of the stable types, `zmq.PAIR` to `zmq.STREAM`.
  */
 export function sockname(socktype: number): string {
-  return C.zsys_sockname(integer('socktype', socktype, 0, LAST_NAMED))
+  return C.zsys_sockname(integer('socktype', socktype, 0, LAST_NAMED_SOCKET_TYPE))
 }

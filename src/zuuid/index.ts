@@ -23,18 +23,18 @@ export type { Zuuid } from './kind.ts'
 export { create as new, exportTo as export }
 
 /** `ZUUID_LEN`. */
-const SIZE = 16
+const UUID_BYTES = 16
 
 function pointer(self: Zuuid): Pointer<'zuuid_t'> {
   return cast<'zuuid_t'>(pointerOf(zuuidKind, self))
 }
 
 /** Checks for 16 bytes, and copies them so that the caller cannot change them. */
-function octets(name: string, value: unknown): Uint8Array {
+function checkUuidBytes(name: string, value: unknown): Uint8Array {
   const given = bytes(name, value)
   const size = sizeOf(given)
-  if (size !== SIZE) throw invalidValue(name, `must have ${SIZE} bytes; it has ${size}`)
-  const copy = new Uint8Array(SIZE)
+  if (size !== UUID_BYTES) throw invalidValue(name, `must have ${UUID_BYTES} bytes; it has ${size}`)
+  const copy = new Uint8Array(UUID_BYTES)
   copy.set(given)
   return copy
 }
@@ -55,7 +55,7 @@ function create(): Zuuid {
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for any other size.
  */
 export function newFrom(source: Uint8Array): Zuuid {
-  return adopt(zuuidKind, C.zuuid_new_from(octets('source', source)))
+  return adopt(zuuidKind, C.zuuid_new_from(checkUuidBytes('source', source)))
 }
 
 /**
@@ -75,7 +75,7 @@ export function destroy(self: Zuuid | null): void {
  */
 export function set(self: Zuuid, source: Uint8Array): void {
   const uuid = pointer(self)
-  C.zuuid_set(uuid, octets('source', source))
+  C.zuuid_set(uuid, checkUuidBytes('source', source))
 }
 
 /**
@@ -99,7 +99,7 @@ export function setStr(self: Zuuid, source: string): void {
  */
 export function data(self: Zuuid): Buffer {
   const found = C.zuuid_data(pointer(self))
-  return found ? copyBytes(found, SIZE) : Buffer.alloc(SIZE)
+  return found ? copyBytes(found, UUID_BYTES) : Buffer.alloc(UUID_BYTES)
 }
 
 /**
@@ -137,9 +137,10 @@ export function strCanonical(self: Zuuid): string {
  */
 function exportTo(self: Zuuid, target: Uint8Array): void {
   const value = data(self)
-  const room = bytes('target', target)
-  if (sizeOf(room) < SIZE) throw invalidValue('target', `must have ${SIZE} bytes; it has ${sizeOf(room)}`)
-  Uint8Array.prototype.set.call(room, value)
+  const destination = bytes('target', target)
+  if (sizeOf(destination) < UUID_BYTES)
+    throw invalidValue('target', `must have ${UUID_BYTES} bytes; it has ${sizeOf(destination)}`)
+  Uint8Array.prototype.set.call(destination, value)
 }
 
 /**
@@ -150,7 +151,7 @@ function exportTo(self: Zuuid, target: Uint8Array): void {
  */
 export function eq(self: Zuuid, compare: Uint8Array): boolean {
   const uuid = pointer(self)
-  return C.zuuid_eq(uuid, octets('compare', compare))
+  return C.zuuid_eq(uuid, checkUuidBytes('compare', compare))
 }
 
 /**
@@ -161,7 +162,7 @@ export function eq(self: Zuuid, compare: Uint8Array): boolean {
  */
 export function neq(self: Zuuid, compare: Uint8Array): boolean {
   const uuid = pointer(self)
-  return C.zuuid_neq(uuid, octets('compare', compare))
+  return C.zuuid_neq(uuid, checkUuidBytes('compare', compare))
 }
 
 /**

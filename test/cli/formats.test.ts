@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
 import fc from 'fast-check'
-import { formatOf } from '../../src/cli/formats.ts'
-import { pace } from '../../src/cli/pace.ts'
+import { selectFormat } from '../../src/cli/formats.ts'
+import { createRateLimiter } from '../../src/cli/pace.ts'
 import {
-  count,
-  duration,
-  endpoint,
-  escaped,
-  markedEndpoint,
-  port,
-  positive,
-  rate,
+  checkEndpoint,
+  collectPrefixedEndpoints,
+  parseCount,
+  parseEscapes,
+  parsePort,
+  parsePositive,
+  parseRate,
+  parseTime,
 } from '../../src/cli/parsing.ts'
 import { linesOf } from '../../src/common/text.ts'
 
@@ -28,7 +28,7 @@ function withoutEnd(line: Buffer): Buffer {
 describe('the formats of the command', () => {
   for (const options of [{ json: true }, { hex: true }, { hex: true, separator: '|' }]) {
     it(`bring every message back: ${JSON.stringify(options)}`, () => {
-      const { decode, encode } = formatOf(options)
+      const { decode, encode } = selectFormat(options)
       fc.assert(
         fc.property(message, (frames) => {
           assert.deepEqual(decode(withoutEnd(encode(frames))), frames)
@@ -38,20 +38,20 @@ describe('the formats of the command', () => {
   }
 
   it('bring text back, frame by frame where a separator is named', () => {
-    const { decode, encode } = formatOf({ separator: '::' })
+    const { decode, encode } = selectFormat({ separator: '::' })
     const frames = ['a', '', 'b:c'].map((each) => Buffer.from(each))
     assert.equal(String(encode(frames)), 'a::::b:c\n')
     assert.deepEqual(decode(Buffer.from('a::::b:c')), frames)
   })
 
   it('send a line as one frame where none is named', () => {
-    const { decode, encode } = formatOf({})
+    const { decode, encode } = selectFormat({})
     assert.deepEqual(decode(Buffer.from('a\tb')), [Buffer.from('a\tb')])
     assert.equal(String(encode([Buffer.from('a'), Buffer.from('b')])), 'a\tb\n')
   })
 
   it('name a peer that has no name by digits, and others by their name', () => {
-    const { decode, encode } = formatOf({ separator: ' ' }, true)
+    const { decode, encode } = selectFormat({ separator: ' ' }, true)
     const nameless = Buffer.from('00a1b2c3ff', 'hex')
     assert.equal(String(encode([nameless, Buffer.from('hello')])), '0x00a1b2c3ff hello\n')
     assert.deepEqual(decode(Buffer.from('0x00a1b2c3ff hello')), [nameless, Buffer.from('hello')])
@@ -59,34 +59,37 @@ describe('the formats of the command', () => {
   })
 
   it('are bytes as they are if so wanted', () => {
-    const { decode, encode } = formatOf({ raw: true })
+    const { decode, encode } = selectFormat({ raw: true })
     assert.deepEqual(encode([Buffer.from('a\n'), Buffer.from('b')]), Buffer.from('a\nb'))
     assert.deepEqual(decode(Buffer.from('a\n')), [Buffer.from('a\n')])
   })
 
   it('show control characters of messages on a terminal, and keep them elsewhere', () => {
     const frames = ['\u001b[2K', 'Zürich\u202e\r'].map((each) => Buffer.from(each))
-    assert.equal(String(formatOf({ terminal: true }).encode(frames)), '\\u001b[2K\tZürich\\u202e\\r\n')
-    assert.equal(String(formatOf({ terminal: false }).encode(frames)), '\u001b[2K\tZürich\u202e\r\n')
-    assert.equal(String(formatOf({ raw: true, terminal: true }).encode(frames)), '\u001b[2KZürich\u202e\r')
+    assert.equal(String(selectFormat({ terminal: true }).encode(frames)), '\\u001b[2K\tZürich\\u202e\\r\n')
+    assert.equal(String(selectFormat({ terminal: false }).encode(frames)), '\u001b[2K\tZürich\u202e\r\n')
     assert.equal(
-      String(formatOf({ json: true }).encode([Buffer.from('\u009b\u202e')])),
+      String(selectFormat({ raw: true, terminal: true }).encode(frames)),
+      '\u001b[2KZürich\u202e\r',
+    )
+    assert.equal(
+      String(selectFormat({ json: true }).encode([Buffer.from('\u009b\u202e')])),
       '["\\u009b\\u202e"]\n',
     )
   })
 
   it('refuse JSON in a code page', () => {
     const line = Buffer.from('["Zürich"]', 'latin1')
-    assert.throws(() => formatOf({ json: true }).decode(line), { message: /^not UTF-8/ })
+    assert.throws(() => selectFormat({ json: true }).decode(line), { message: /^not UTF-8/ })
   })
 
   it('refuse what a router would send to nobody', () => {
     const problem = { message: /^a message without a receiver/ }
-    assert.throws(() => formatOf({}, true).decode(Buffer.from('no tab')), problem)
-    assert.throws(() => formatOf({ json: true }, true).decode(Buffer.from('["ada"]')), problem)
-    assert.throws(() => formatOf({}, true).whole(Buffer.from('a\tfile')), problem)
-    assert.throws(() => formatOf({ raw: true }, true).decode(Buffer.from('ada')), problem)
-    assert.deepEqual(formatOf({}).whole(Buffer.from('a\tfile')), [Buffer.from('a\tfile')])
+    assert.throws(() => selectFormat({}, true).decode(Buffer.from('no tab')), problem)
+    assert.throws(() => selectFormat({ json: true }, true).decode(Buffer.from('["ada"]')), problem)
+    assert.throws(() => selectFormat({}, true).wrap(Buffer.from('a\tfile')), problem)
+    assert.throws(() => selectFormat({ raw: true }, true).decode(Buffer.from('ada')), problem)
+    assert.deepEqual(selectFormat({}).wrap(Buffer.from('a\tfile')), [Buffer.from('a\tfile')])
   })
 
   const wrong: [options: object, line: string, problem: RegExp][] = [
@@ -98,7 +101,7 @@ describe('the formats of the command', () => {
   ]
   for (const [options, line, problem] of wrong) {
     it(`refuse ${line} with ${JSON.stringify(options)}`, () => {
-      assert.throws(() => formatOf(options).decode(Buffer.from(line)), { message: problem })
+      assert.throws(() => selectFormat(options).decode(Buffer.from(line)), { message: problem })
     })
   }
 })
@@ -131,7 +134,7 @@ describe('the lines of the input', () => {
 
 describe('the rate of messages', () => {
   it('is kept after a time in which nothing came', async () => {
-    const turn = pace(20)
+    const turn = createRateLimiter(20)
     await turn?.()
     await sleep(400)
     const start = performance.now()
@@ -141,7 +144,7 @@ describe('the rate of messages', () => {
   })
 
   it('is kept where timers are coarse', async () => {
-    const turn = pace(5000)
+    const turn = createRateLimiter(5000)
     const start = performance.now()
     for (let index = 0; index < 1000; index++) await turn?.()
     const took = performance.now() - start
@@ -152,23 +155,26 @@ describe('the rate of messages', () => {
 describe('the values of the command line', () => {
   it('are what they say', () => {
     assert.deepEqual(
-      ['500', '500ms', '2s', '1.5m', '1h', '0'].map(duration),
+      ['500', '500ms', '2s', '1.5m', '1h', '0'].map(parseTime),
       [500, 500, 2000, 90_000, 3_600_000, 0],
     )
-    assert.deepEqual([count('0'), positive('7'), rate('0.5'), port('65535')], [0, 7, 0.5, 65_535])
-    assert.equal(escaped('\\t\\n\\\\\\x1f\\0|'), '\t\n\\\x1f\0|')
-    assert.equal(endpoint('tcp://[::1]:5555'), 'tcp://[::1]:5555')
-    assert.deepEqual(markedEndpoint('>ipc://b', ['@ipc://a']), ['@ipc://a', '>ipc://b'])
+    assert.deepEqual(
+      [parseCount('0'), parsePositive('7'), parseRate('0.5'), parsePort('65535')],
+      [0, 7, 0.5, 65_535],
+    )
+    assert.equal(parseEscapes('\\t\\n\\\\\\x1f\\0|'), '\t\n\\\x1f\0|')
+    assert.equal(checkEndpoint('tcp://[::1]:5555'), 'tcp://[::1]:5555')
+    assert.deepEqual(collectPrefixedEndpoints('>ipc://b', ['@ipc://a']), ['@ipc://a', '>ipc://b'])
   })
 
   const wrong: [name: string, parse: (text: string) => unknown, texts: string[]][] = [
-    ['duration', duration, ['', 's', '-1', '1d', '1e3', '999999h']],
-    ['count', count, ['', '-1', '1.5', 'x', '99999999999999999']],
-    ['positive', positive, ['0']],
-    ['rate', rate, ['0', '-1', 'x', 'Infinity']],
-    ['port', port, ['0', '65536']],
-    ['escaped', escaped, ['']],
-    ['endpoint', endpoint, ['', 'tcp', 'tcp://', '5555', 'inproc://a', '@tcp://a:1']],
+    ['duration', parseTime, ['', 's', '-1', '1d', '1e3', '999999h']],
+    ['count', parseCount, ['', '-1', '1.5', 'x', '99999999999999999']],
+    ['positive', parsePositive, ['0']],
+    ['rate', parseRate, ['0', '-1', 'x', 'Infinity']],
+    ['port', parsePort, ['0', '65536']],
+    ['escaped', parseEscapes, ['']],
+    ['endpoint', checkEndpoint, ['', 'tcp', 'tcp://', '5555', 'inproc://a', '@tcp://a:1']],
   ]
   for (const [name, parse, texts] of wrong) {
     it(`are refused when they are wrong: ${name}`, () => {

@@ -5,8 +5,8 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import type { Command } from 'commander'
 import { releaseSignals } from '../../src/cli/ending.ts'
-import { judged } from '../../src/cli/problems.ts'
-import { program } from '../../src/cli/program.ts'
+import { classifyError } from '../../src/cli/problems.ts'
+import { createProgram } from '../../src/cli/program.ts'
 import { library, Pull } from '../../src/index.ts'
 import { freshFolder } from '../helpers/folder.ts'
 import { binFolder, czmq, killLeft, outcome } from './command.ts'
@@ -30,13 +30,13 @@ async function inProcess(...args: string[]): Promise<{ code: number; stderr: str
     each.configureOutput({ writeErr: (text) => (stderr += text) })
     each.commands.forEach(quiet)
   }
-  const czmq = program()
+  const czmq = createProgram()
   quiet(czmq)
   try {
     await czmq.parseAsync(args, { from: 'user' })
     return { code: 0, stderr }
   } catch (error) {
-    const { code, message } = judged(error)
+    const { code, message } = classifyError(error)
     return { code, stderr: message === null ? stderr : `${stderr}czmq: ${message}\n` }
   } finally {
     releaseSignals()
@@ -58,7 +58,7 @@ describe('the command czmq', function () {
   })
 
   it('has help with an example for every command', () => {
-    const czmq = program()
+    const czmq = createProgram()
     assert.deepEqual(
       czmq.commands.map((each) => each.name()),
       COMMANDS,

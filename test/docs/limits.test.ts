@@ -4,8 +4,8 @@ import { MAX_GROUP_BYTES } from '../../src/guards/sockets.ts'
 import { Context, Dealer, Pull, Push, Subscriber, zconfig, zsys } from '../../src/index.ts'
 import { MAX_KEY_SIZE, MAX_VALUE_SIZE } from '../../src/raw/agent/gossip-codec.ts'
 import { MAX_DATAGRAM_SIZE } from '../../src/raw/io/labelled-frames.ts'
-import { LARGEST as LARGEST_CHUNK } from '../../src/zchunk/content.ts'
-import { LONGEST_LINE, MOST_ITEMS } from '../../src/zconfig/rules.ts'
+import { MAX_CHUNK_BYTES } from '../../src/zchunk/content.ts'
+import { MAX_ITEMS, MAX_LINE_BYTES } from '../../src/zconfig/rules.ts'
 import { pageText } from './blocks.ts'
 import { limitIn } from './limits.ts'
 
@@ -16,9 +16,9 @@ describe('the limits on the page about reliability', () => {
     assert.equal(limit('a datagram'), MAX_DATAGRAM_SIZE)
     assert.equal(limit('a group of `Radio` and `Dish`'), MAX_GROUP_BYTES)
     assert.equal(limit('metadata of a certificate'), MAX_METADATA_BYTES)
-    assert.equal(limit('items of a ZPL tree (`zconfig`), with comments'), MOST_ITEMS)
-    assert.equal(limit('a line of ZPL, with its indentation'), LONGEST_LINE)
-    assert.equal(limit('a `zchunk`'), LARGEST_CHUNK)
+    assert.equal(limit('items of a ZPL tree (`zconfig`), with comments'), MAX_ITEMS)
+    assert.equal(limit('a line of ZPL, with its indentation'), MAX_LINE_BYTES)
+    assert.equal(limit('a `zchunk`'), MAX_CHUNK_BYTES)
     assert.equal(limit('a key of `Gossip`'), MAX_KEY_SIZE)
     assert.equal(limit('a value of `Gossip`'), MAX_VALUE_SIZE)
   })
@@ -50,6 +50,6 @@ describe('the limits on the page about reliability', () => {
     await assert.rejects(pull.receiveMany(most + 1), { code: 'ERR_OUT_OF_RANGE' })
     const timeout = limit('a timeout')
     await assert.rejects(pull.receive({ timeout: timeout + 1 }), { code: 'ERR_OUT_OF_RANGE' })
-    assert.throws(() => zconfig.fromObject({ a: new Array(MOST_ITEMS + 1).fill(1) }), { code: 'EMSGSIZE' })
+    assert.throws(() => zconfig.fromObject({ a: new Array(MAX_ITEMS + 1).fill(1) }), { code: 'EMSGSIZE' })
   })
 })

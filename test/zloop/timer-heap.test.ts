@@ -23,7 +23,7 @@ describe('the timers of a zloop', () => {
           const sorted = [...model.values()].sort((a, b) => a.when - b.when || a.order - b.order)
           assert.equal(heap.first?.scheduled.id, sorted[0]?.id)
           assert.equal(heap.size, sorted.length)
-          assert.equal(heap.timers, sorted.filter((one) => one.id % 3 !== 0).length)
+          assert.equal(heap.timerCount, sorted.filter((one) => one.id % 3 !== 0).length)
         }
         const sorted = [...model.values()].sort((a, b) => a.when - b.when || a.order - b.order)
         for (const { id, when } of sorted) {

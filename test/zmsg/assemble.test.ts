@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { build } from '../../src/zmsg/assemble.ts'
+import { buildMessage } from '../../src/zmsg/assemble.ts'
 
 describe('A message that cannot be built to its end', () => {
   it('is freed, with the frames that it has', () => {
@@ -9,7 +9,7 @@ describe('A message that cannot be built to its end', () => {
     for (let count = 0; count < 100; count++) {
       assert.throws(
         () =>
-          build((append) => {
+          buildMessage((append) => {
             append(data)
             throw error
           }),

@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto'
 import type { Zmsg } from '../../src/handles/message-kinds.ts'
 import { type CzmqError, zctx, zsock, zsocket, zstr } from '../../src/index.ts'
 import { DEALER, PULL, PUSH } from '../../src/raw/generated/constants.ts'
-import { decode, recvLetters } from '../../src/zsock/decode.ts'
+import { decode, parseRecvPicture } from '../../src/zsock/decode.ts'
 import { closeSockets, openSockets, type Sockets, setTimeouts } from './sockets.ts'
 import { frameOf, frameText, messageOf, messageTexts } from './values.ts'
 
@@ -294,7 +294,7 @@ describe('zsock.send and recv', () => {
 
   it('refuse a frame that no string can hold', () => {
     const huge = Buffer.allocUnsafeSlow(2 ** 29)
-    assert.throws(() => decode(recvLetters('s'), [huge]), { message: /do not fit into a string/ })
+    assert.throws(() => decode(parseRecvPicture('s'), [huge]), { message: /do not fit into a string/ })
   })
 
   it('keep messages apart on one connection', () => {

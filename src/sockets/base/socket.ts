@@ -11,7 +11,7 @@ import { isHandle, markAsHandleWrapper } from '../../handles/handle.ts'
 import { type Zsocket, zsocketKind } from '../../handles/socket-kinds.ts'
 import { POLLIN, POLLOUT } from '../../raw/generated/constants.ts'
 import { C } from '../../raw/index.ts'
-import { make } from '../../zsocket/make.ts'
+import { createSocket } from '../../zsocket/make.ts'
 import { type Context, contextFrom, contextOf } from '../context/index.ts'
 import { Core } from '../io/core.ts'
 import { channels, nextId } from '../io/diagnostics.ts'
@@ -118,7 +118,9 @@ export abstract class Socket {
     const borrowed = isHandle(zsocketKind, options) ? checkBorrowed(options, type) : null
     this.#type = type
     this.#context = borrowed ? contextOf(borrowed) : contextFrom((options as CommonOptions | null)?.context)
-    const core = borrowed ? new Core(borrowed, 'borrowed') : new Core(make(this.#context.handle, type))
+    const core = borrowed
+      ? new Core(borrowed, 'borrowed')
+      : new Core(createSocket(this.#context.handle, type))
     this.#internals = {
       core,
       receiver: new Receiver(core),

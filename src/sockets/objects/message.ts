@@ -1,7 +1,7 @@
 import { invalidType } from '../../common/errors.ts'
 import { isHandle, ownedPointerOf } from '../../handles/handle.ts'
 import { type Zmsg, zmsgKind } from '../../handles/message-kinds.ts'
-import { messageOf } from '../../zmsg/codec.ts'
+import { createMessage } from '../../zmsg/codec.ts'
 import * as zmsg from '../../zmsg/index.ts'
 import { type Internals, internals } from '../base/socket.ts'
 import { closedError, type WaitOptions } from '../io/waiting.ts'
@@ -210,7 +210,7 @@ function isIterable(value: unknown): value is Iterable<unknown> {
 
 /** The next message; what the socket had taken already comes first. */
 function takeFrom({ core, receiver }: Internals): Zmsg | undefined {
-  if (receiver.hasMessage) return messageOf(receiver.take() ?? [])
+  if (receiver.hasMessage) return createMessage(receiver.take() ?? [])
   const message = zmsg.recvNowait(core.handle) ?? undefined
   core.markUsed(receiver)
   return message

@@ -16,7 +16,6 @@ import { adaptDocuments } from './documents.mjs'
 /** @typedef {import('../../setup/machine.mjs').Machine} Machine */
 /** @typedef {{ name: string, file: string, bytes: number, entries: string[] }} Tarball */
 
-const place = 'build/pack'
 const documents = ['README.md', 'CHANGELOG.md', 'LICENSE', 'docs/guide', 'examples']
 /** What only those need who have the repository. */
 const withheld = ['scripts', 'devDependencies', 'files', 'workspaces']
@@ -28,16 +27,38 @@ const mapComment = /\n\/\/# sourceMappingURL=.*\n?$/
  * @returns {Tarball[]} that of czmq first
  */
 export function tarballs(machine, chosen = targets) {
-  const folder = join(machine.project, place)
-  rmSync(folder, { recursive: true, force: true })
-  mkdirSync(join(folder, 'czmq'), { recursive: true })
   const natives = builtPackages(machine, chosen)
   if (natives.length === 0 && chosen.length > 0)
     throw new SetupError('no native package is there; run: npm run build:prebuilt')
+  return packAll(machine, join(machine.project, 'build/pack'), natives, [])
+}
+
+/**
+ * Packs the four packages for this machine only. czmq's tarball contains the clone's compiled files, and
+ * depends on no native package.
+ *
+ * @param {Machine} machine
+ * @param {string[]} compiledFiles paths relative to the clone
+ * @returns {Tarball[]}
+ */
+export function localTarballs(machine, compiledFiles) {
+  return packAll(machine, join(machine.project, 'build/pack-local'), [], compiledFiles)
+}
+
+/**
+ * @param {Machine} machine
+ * @param {string} folder receives the tarballs, and is emptied first
+ * @param {{ name: string, path: string }[]} natives
+ * @param {string[]} compiledFiles
+ */
+function packAll(machine, folder, natives, compiledFiles) {
+  rmSync(folder, { recursive: true, force: true })
+  mkdirSync(join(folder, 'czmq'), { recursive: true })
   stage(machine, join(folder, 'czmq'), natives)
+  for (const file of compiledFiles) cpSync(join(machine.project, file), join(folder, 'czmq', file))
   const others = ownPackages.map((each) => stageOther(machine, each, folder))
   const staged = [join(folder, 'czmq'), ...others, ...natives.map(({ path }) => path)]
-  return staged.map((path) => pack(machine, path))
+  return staged.map((path) => pack(machine, path, folder))
 }
 
 /**
@@ -154,15 +175,16 @@ function entriesOf({ exports }) {
 /**
  * @param {Machine} machine
  * @param {string} folder
+ * @param {string} destination
  * @returns {Tarball}
  */
-function pack(machine, folder) {
-  const options = ['--json', '--ignore-scripts', '--pack-destination', join(machine.project, place)]
+function pack(machine, folder, destination) {
+  const options = ['--json', '--ignore-scripts', '--pack-destination', destination]
   const outcome = run(machine, 'npm', ['pack', folder, ...options])
   if (!outcome.ok) throw new SetupError(`npm pack failed:\n${excerpt(outcome.problem)}`)
   const [{ name, filename, size, files }] = JSON.parse(outcome.output)
   const entries = files.map((/** @type {{ path: string }} */ { path }) => path)
-  return { name, file: join(machine.project, place, filename), bytes: size, entries }
+  return { name, file: join(destination, filename), bytes: size, entries }
 }
 
 /** @param {string} path */

@@ -6,10 +6,15 @@ import { prepareInstallation } from './installation.mjs'
 import { withLock } from './lock.mjs'
 import { SetupError } from './machine.mjs'
 import { requireNode } from './node-version.mjs'
-import { buildLibrary, canBuildLibrary } from './own-library.mjs'
+import { buildLibrary, canBuildLibrary, ownLibraryAdvice } from './own-library.mjs'
 import { installAdvice } from './package-managers.mjs'
 import { arePackagesInstalled, installPackages } from './packages.mjs'
-import { describeNeeds, installSystemPackages, missingFromSystem } from './system.mjs'
+import {
+  describeNeeds,
+  installOptionalPackages,
+  installSystemPackages,
+  missingFromSystem,
+} from './system.mjs'
 
 /** @typedef {import('./machine.mjs').Machine} Machine */
 /** @typedef {import('./system.mjs').Need} Need */
@@ -72,12 +77,14 @@ function isReady({ required, optional }, machine) {
  * @param {Machine} machine
  */
 function provide({ required, optional }, machine) {
-  const missing = installSystemPackages([...required, ...optional], machine)
+  const missing = [...installSystemPackages(required, machine), ...installOptionalPackages(optional, machine)]
   const needsOwnLibrary = missing.includes('library') && canBuildLibrary(machine)
   const unmet = missing.filter((need) => need !== 'library' || !needsOwnLibrary)
   const advice = installAdvice(missing, machine)
-  if (unmet.some((need) => required.includes(need)))
-    throw new SetupError(`${describeNeeds(missing)} missing. ${advice}`)
+  if (unmet.some((need) => required.includes(need))) {
+    const alternative = unmet.includes('library') ? ownLibraryAdvice(machine) : ''
+    throw new SetupError(`${describeNeeds(missing)} missing. ${advice}${alternative}`)
+  }
   if (unmet.length > 0) machine.say(`Some tests are skipped without ${describeNeeds(unmet)}. ${advice}`)
   if (!arePackagesInstalled(machine)) installPackages(machine)
   if (!isBuilt(machine)) build(machine)

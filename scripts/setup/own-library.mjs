@@ -12,6 +12,7 @@ import { installAdvice } from './package-managers.mjs'
 
 const STAMP = 'build/setup/library.stamp'
 const PATCHES = 'packages/native/patches'
+const BUILD_PACKAGES = 'g++ make cmake autoconf automake libtool pkg-config dpkg-dev patch'
 
 /**
  * Returns whether the library has been built from the current sources.
@@ -31,6 +32,16 @@ export function hasOwnLibrary(machine) {
  */
 export function canBuildLibrary(machine) {
   return machine.platform === 'linux' && ['apt-get', 'g++'].every((name) => findProgram(machine, name))
+}
+
+/**
+ * Returns an extra line for the message about a missing libczmq, on systems that lack only the build tools.
+ *
+ * @param {Machine} machine
+ */
+export function ownLibraryAdvice(machine) {
+  if (machine.platform !== 'linux' || findProgram(machine, 'apt-get') === null) return ''
+  return `\nczmq can also build its own libczmq without root, if these packages are installed: ${BUILD_PACKAGES}`
 }
 
 /**

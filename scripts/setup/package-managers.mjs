@@ -110,7 +110,8 @@ function tryBrew(needs, machine, what) {
   machine.say('Installing czmq with brew')
   const outcome = run(machine, 'brew', ['install', 'czmq'])
   if (outcome.ok) return true
-  throw new SetupError(`brew failed:\n${excerpt(outcome.problem)}\n${what} missing. Run: brew install czmq`)
+  const cause = `brew failed:\n${excerpt(outcome.problem)}`
+  throw new SetupError(`${cause}\n${what} missing. Run: brew install czmq`, { cause })
 }
 
 /**
@@ -155,9 +156,9 @@ function runApt(machine, prefix, packages, what) {
   const update = aptGet(machine, prefix, ['update'])
   const outcome = install()
   if (outcome.ok) return
-  const problem = excerpt([update.ok ? '' : update.problem, outcome.problem].join('\n'))
+  const cause = `apt-get failed:\n${excerpt([update.ok ? '' : update.problem, outcome.problem].join('\n'))}`
   const command = commandOf('apt-get', packages, machine)
-  throw new SetupError(`apt-get failed:\n${problem}\n${what} missing. Run: ${command}`)
+  throw new SetupError(`${cause}\n${what} missing. Run: ${command}`, { cause })
 }
 
 /**

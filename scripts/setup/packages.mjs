@@ -27,11 +27,29 @@ export function arePackagesInstalled(machine) {
   const hiddenLock = join(machine.project, 'node_modules/.package-lock.json')
   if (!existsSync(hiddenLock)) return false
   const installed = readEntries(hiddenLock)
-  const wanted = Object.entries(readEntries(join(machine.project, 'package-lock.json')))
-  return wanted.every(([path, entry]) => {
-    if (path === '' || !isForThisMachine(entry, machine)) return true
-    return isSame(entry, installed[path]) && existsSync(join(machine.project, path, 'package.json'))
+  return listWantedPackages(machine).every(
+    ([path, entry]) =>
+      isSame(entry, installed[path]) && existsSync(join(machine.project, path, 'package.json')),
+  )
+}
+
+/**
+ * Checks the packages while npm is still installing. npm runs `prepare` of the linked czmq after it has
+ * extracted all packages, but before it writes `node_modules/.package-lock.json`.
+ *
+ * @param {Machine} machine
+ */
+export function arePackagesExtracted(machine) {
+  return listWantedPackages(machine).every(([path, { link, version }]) => {
+    const manifest = join(machine.project, path, 'package.json')
+    return existsSync(manifest) && (link || JSON.parse(readFileSync(manifest, 'utf8')).version === version)
   })
+}
+
+/** @param {Machine} machine */
+function listWantedPackages(machine) {
+  const entries = Object.entries(readEntries(join(machine.project, 'package-lock.json')))
+  return entries.filter(([path, entry]) => path !== '' && isForThisMachine(entry, machine))
 }
 
 /**

@@ -44,6 +44,24 @@ export function installSystemPackages(needs, machine) {
   throw new SetupError(`${describeNeeds(still)} cannot be found although the installation succeeded`)
 }
 
+/**
+ * Like {@link installSystemPackages}, for needs that only some tests have. Prints a failure instead of throwing.
+ *
+ * @param {Need[]} needs
+ * @param {Machine} machine
+ * @returns {Need[]} the needs that are still missing
+ */
+export function installOptionalPackages(needs, machine) {
+  try {
+    return installSystemPackages(needs, machine)
+  } catch (error) {
+    if (!(error instanceof SetupError)) throw error
+    // The cause omits the installation command, which the caller prints
+    machine.say(String(error.cause ?? error.message))
+    return missingFromSystem(needs, machine)
+  }
+}
+
 /** @param {Need[]} needs */
 export function describeNeeds(needs) {
   return needs.map((need) => NEEDS[need].title).join(', ')

@@ -64,16 +64,16 @@ describe('setup', () => {
     })
 
     const extras = {
-      test: [' iproute2 python3-zmq', ', the program ip, the Python package zmq'],
-      benchmark: ['', ''],
+      test: [' iproute2 python3-zmq', ', the program ip, the Python package zmq', 0],
+      benchmark: ['', '', 1],
     }
-    for (const [profile, [extra, title]] of Object.entries(extras)) {
+    for (const [profile, [extra, title, exitCode]] of Object.entries(extras)) {
       it(`${profile} demands headers and a compiler`, () => {
         installPackages(sandbox)
         sandbox.writeSystem(`${libraryFolder}/libczmq.so.4`)
         sandbox.writeSystem('var/lib/apt/lists/x_Packages')
         sandbox.program('apt-get')
-        assert.equal(setUp(profile, sandbox.machine), 1)
+        assert.equal(setUp(profile, sandbox.machine), exitCode)
         assert.equal(sandbox.calls()[0], `${install} libczmq-dev gcc libc6-dev${extra}`)
         assert.ok(
           report().includes(`czmq.h and zmq.h, a C compiler${title} cannot be found although`),
@@ -105,9 +105,12 @@ describe('setup', () => {
       }
       complete()
       assert.equal(setUp('test', sandbox.machine), 0, report())
-      sandbox.program('apt-get', 'exit 100')
-      assert.equal(setUp('test', sandbox.machine), 1)
-      assert.match(report(), /the Python package zmq missing\. Run: .*install .* python3-zmq/)
+      sandbox.program('apt-get', 'echo "E: no network" >&2; exit 100')
+      assert.equal(setUp('test', sandbox.machine), 0)
+      assert.match(
+        report(),
+        /E: no network\nSome tests are skipped without the Python package zmq\. Run: .* python3-zmq$/,
+      )
       sandbox.program('python3')
       assert.equal(setUp('test', sandbox.machine), 0)
       use({ uid: 1000 })
@@ -234,8 +237,15 @@ describe('setup', () => {
       assert.equal(setUp('test', sandbox.machine), 1)
       const command =
         'sudo apt-get update && sudo apt-get install -y --no-install-recommends libczmq4 libczmq-dev gcc libc6-dev python3-zmq'
-      assert.ok(report().endsWith(`Run: ${command}`), report())
+      assert.ok(report().includes(`Run: ${command}\n`), report())
+      assert.match(report(), /can also build its own libczmq without root.*: g\+\+ make cmake/)
       assert.deepEqual([...new Set(sandbox.calls())], ['sudo -n true'])
+    })
+
+    it('installs the library for the tests even if an optional package cannot be installed', () => {
+      sandbox.program('apt-get', `case "$*" in *python3-zmq*) exit 100;; esac\n${aptInstalls()}`)
+      assert.equal(setUp('test', sandbox.machine), 0, report())
+      assert.match(report(), /^apt-get failed:.*^Some tests are skipped without the headers/ms)
     })
 
     it('prints the command where there is no sudo', () => {
@@ -394,6 +404,19 @@ describe('setup', () => {
         assert.match(sandbox.calls()[0] ?? '', /^npm ci/)
       })
     }
+
+    it('are not installed again by the prepare script that npm runs during its installation', () => {
+      installPackages(sandbox)
+      rmSync(join(sandbox.machine.project, 'node_modules/.package-lock.json'))
+      sandbox.program('npm')
+      sandbox.machine.env.npm_lifecycle_event = 'prepare'
+      const isNpmRunFor = (version: string): boolean => {
+        sandbox.write('node_modules/typescript/package.json', JSON.stringify({ version }))
+        setUp('install', sandbox.machine)
+        return sandbox.calls().some((call) => call.startsWith('npm ci'))
+      }
+      assert.deepEqual([isNpmRunFor('6.0.0'), isNpmRunFor('5.0.0')], [false, true])
+    })
 
     it('are installed when a folder is missing', () => {
       installPackages(sandbox)

@@ -63,10 +63,11 @@ const targets = [
 
 /**
  * @param {Machine} machine
+ * @param {string} [only] the title of the one target to check
  * @returns {boolean}
  */
-export function isBuilt(machine) {
-  return targets.every((target) => isUpToDate(machine, target))
+export function isBuilt(machine, only) {
+  return selectTargets(only).every((target) => isUpToDate(machine, target))
 }
 
 /**
@@ -74,9 +75,14 @@ export function isBuilt(machine) {
  * @param {string} [only] the title of the one target to build
  */
 export function build(machine, only) {
-  for (const target of targets.filter(({ title }) => only === undefined || title === only)) {
+  for (const target of selectTargets(only)) {
     if (!isUpToDate(machine, target)) buildTarget(machine, target)
   }
+}
+
+/** @param {string | undefined} only */
+function selectTargets(only) {
+  return targets.filter(({ title }) => only === undefined || title === only)
 }
 
 /**

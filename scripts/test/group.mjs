@@ -4,12 +4,14 @@ import { spawn } from 'node:child_process'
 import { existsSync, mkdirSync, mkdtempSync, rmSync, statSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { isBuilt } from '../compile/build.mjs'
+import { thisMachine } from '../setup/machine.mjs'
 import { compile, ROOT } from './compile.mjs'
 import { configuration } from './files.mjs'
 import { addResults, EMPTY_RESULT, judge } from './judge.mjs'
 import { printLine } from './output.mjs'
 import { describeThreads, lowerPriority } from './processes.mjs'
-import { readReport } from './report.mjs'
+import { followReport } from './report.mjs'
 
 /** @typedef {import('./judge.mjs').Result} Result */
 /** @typedef {{ hooks: string, files: string[], loader: string[] }} Tests */
@@ -32,6 +34,13 @@ const KILL_DELAY_MS = 5000
 const LOAD_TIMEOUT_MS = 180_000
 /** The number of last lines that are shown of a process that crashed or hung. */
 const TAIL_LINE_COUNT = 60
+
+/**
+ * With `--no-build`, dist may be stale. Tests then compile the sources for their child processes.
+ *
+ * @type {boolean | undefined}
+ */
+let isDistCurrent
 
 /**
  * If the process dies or mocha gives up in one file, the files after it run in a new process.
@@ -58,8 +67,9 @@ async function runProcess({ files, nice }, settings) {
     const tests = await compileTests(files, folder)
     const reportFile = join(folder, 'report.jsonl')
     const command = commandLine(tests, settings.options)
-    const { ending, output } = await runToEnd(command, reportFile, { ...settings, nice })
-    const report = readReport(reportFile)
+    const readReport = followReport(reportFile)
+    const { ending, output } = await runToEnd(command, reportFile, readReport, { ...settings, nice })
+    const report = readReport()
     settings.progress?.update(reportFile, report)
     const result = judge(ending, report)
     if (settings.verbose) printLine(output)
@@ -123,12 +133,14 @@ function commandLine({ hooks, files, loader }, options) {
 /**
  * @param {string[]} command
  * @param {string} reportFile
+ * @param {ReturnType<typeof followReport>} readReport
  * @param {Settings & { nice: number | undefined }} settings
  * @returns {Promise<{ ending: import('./judge.mjs').Ending, output: string }>}
  */
-function runToEnd(command, reportFile, { progress, nice }) {
+function runToEnd(command, reportFile, readReport, { progress, nice }) {
   return new Promise((resolve, reject) => {
-    const env = { ...process.env, CZMQ_TEST_REPORT: reportFile, CZMQ_TEST_BUILT: 'true' }
+    isDistCurrent ??= isBuilt(thisMachine(), 'czmq')
+    const env = { ...process.env, CZMQ_TEST_REPORT: reportFile, CZMQ_TEST_BUILT: String(isDistCurrent) }
     const target = progress ? 'pipe' : 'inherit'
     const child = spawn(process.execPath, command, { stdio: ['inherit', target, target], env })
     lowerPriority(child, nice)
@@ -140,7 +152,7 @@ function runToEnd(command, reportFile, { progress, nice }) {
     const hang = {}
     const timer = setInterval(() => {
       const changedAt = existsSync(reportFile) ? statSync(reportFile).mtimeMs : startedAt
-      const report = readReport(reportFile)
+      const report = readReport()
       progress?.update(reportFile, report)
       const timeout = (report.running === null ? undefined : report.timeout) ?? LOAD_TIMEOUT_MS
       if (timeout === 0 || Date.now() - changedAt < timeout + KILL_DELAY_MS) return

@@ -1,6 +1,6 @@
 // Reads the file that reporter.cjs writes.
 
-import { existsSync, readFileSync } from 'node:fs'
+import { closeSync, openSync, readSync, statSync } from 'node:fs'
 
 /** @typedef {{ need: string | null, title: string }} Skip a skipped test, or the suite that was skipped with it */
 
@@ -21,16 +21,39 @@ import { existsSync, readFileSync } from 'node:fs'
 /** @typedef {Partial<Report> & { failure?: string, skip?: Skip, elapsed?: number }} Change a line of the file */
 
 /**
+ * Returns a function that reads the lines added since its last call, and returns a copy of the report.
+ *
  * @param {string} path
- * @returns {Report}
+ * @returns {() => Report}
  */
-export function readReport(path) {
+export function followReport(path) {
   /** @type {Report} */
   const report = { passed: 0, failures: [], skips: [], times: {}, running: null, ended: false }
-  // A last line without a newline is incomplete
-  const lines = existsSync(path) ? readFileSync(path, 'utf8').split('\n').slice(0, -1) : []
-  for (const line of lines) applyChange(report, JSON.parse(line))
-  return report
+  let offset = 0
+  return () => {
+    const added = readFrom(path, offset)
+    // A last line without a newline is incomplete
+    const length = added.lastIndexOf('\n') + 1
+    offset += length
+    for (const line of added.toString('utf8', 0, length).split('\n').slice(0, -1))
+      applyChange(report, JSON.parse(line))
+    return structuredClone(report)
+  }
+}
+
+/**
+ * @param {string} path
+ * @param {number} offset in bytes
+ */
+function readFrom(path, offset) {
+  const buffer = Buffer.alloc((statSync(path, { throwIfNoEntry: false })?.size ?? offset) - offset)
+  if (buffer.length === 0) return buffer
+  const descriptor = openSync(path, 'r')
+  try {
+    return buffer.subarray(0, readSync(descriptor, buffer, 0, buffer.length, offset))
+  } finally {
+    closeSync(descriptor)
+  }
 }
 
 /**

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
 import { configuration } from '../files.mjs'
 import { judge, requireTests } from '../judge.mjs'
-import { readReport } from '../report.mjs'
+import { followReport } from '../report.mjs'
 import { tests } from './exceptions.mjs'
 import { windowsPath } from './wine.mjs'
 
@@ -69,7 +69,7 @@ export async function runMocha({ wine, node, only, deadline = deadlines.brief },
     )
     process.stdout.write(output)
     const ending = { status, signal, ...(late && { killedAfter: deadline }) }
-    return requireTests(judge(ending, readReport(reportFile)))
+    return requireTests(judge(ending, followReport(reportFile)()))
   } finally {
     rmSync(folder, { recursive: true, force: true })
   }

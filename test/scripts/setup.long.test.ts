@@ -409,6 +409,7 @@ describe('setup', () => {
       installPackages(sandbox)
       rmSync(join(sandbox.machine.project, 'node_modules/.package-lock.json'))
       sandbox.program('npm')
+      sandbox.write('scripts/prebuild/local.mjs', '')
       sandbox.machine.env.npm_lifecycle_event = 'prepare'
       const isNpmRunFor = (version: string): boolean => {
         sandbox.write('node_modules/typescript/package.json', JSON.stringify({ version }))

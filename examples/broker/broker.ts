@@ -1,6 +1,6 @@
 /**
- * A broker: clients ask, workers answer, and both know only the broker's addresses. It passes requests to the workers in
- * turn, and each answer back to the client that asked.
+ * A broker between clients and workers, which need to know only its addresses. It distributes requests to the
+ * workers round-robin, and routes each reply back to its client.
  *
  *     node build/examples/broker/broker.js [ADDRESS-FOR-CLIENTS [ADDRESS-FOR-WORKERS]]
  */

@@ -1,16 +1,16 @@
 /**
- * A client of the broker: asks each line of its standard input, and prints the answer, or that none came in time. A
- * request whose worker has died is lost; lazy-pirate shows how to ask again.
+ * A client of the broker. Sends each line of stdin as a request, and prints the reply or a timeout. A request
+ * is lost if its worker dies; lazy-pirate shows how to retry.
  *
  *     seq 5 | node build/examples/broker/client.js [ADDRESS [MILLISECONDS-TO-WAIT]]
  *
- * Exit code: 0 all were answered, 1 some were not.
+ * Exit code: 0 if every request got a reply, otherwise 1.
  */
 import { createInterface } from 'node:readline'
 import { CzmqError, Request } from 'czmq'
 
 const [address = 'tcp://127.0.0.1:5559', timeout = '2500'] = process.argv.slice(2)
-// Relaxed: it may ask again without an answer. Correlated: an answer that comes too late is not taken for the next one.
+// `relaxed` allows a new request after a timeout, and `correlate` discards late replies to earlier requests
 const socket = new Request({ relaxed: true, correlate: true, linger: 0 })
 socket.connect(address)
 

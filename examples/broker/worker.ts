@@ -1,5 +1,6 @@
 /**
- * A worker of the broker: answers one request after the other. Told to end, it finishes the one in hand.
+ * A worker of the broker. Handles one request at a time. On SIGINT or SIGTERM, it finishes the current
+ * request and exits.
  *
  *     node build/examples/broker/worker.js [ADDRESS [NAME [MILLISECONDS-OF-WORK]]]
  */
@@ -14,7 +15,7 @@ socket.connect(address)
 
 try {
   for (;;) {
-    // The signal ends the waiting for a request, not the work
+    // The signal cancels only the wait for a request, never the work on one
     const [question] = await socket.receive({ signal: end.signal })
     console.log(`${name}: working on ${question}`)
     await setTimeout(Number(work))

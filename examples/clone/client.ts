@@ -1,10 +1,10 @@
 /**
- * Shares keys and values with others: each line `KEY VALUE [SECONDS]` of its standard input sets a value, for so long if
- * that is said; a line `KEY` alone removes it. Prints all changes of the sub-tree, whoever made them.
+ * Shares keys and values with other clients, and prints every change in its subtree. A line `KEY VALUE
+ * [SECONDS]` on stdin sets a value, with an optional time to live. A line with only `KEY` removes the key.
  *
  *     node build/examples/clone/client.js [SUBTREE [MILLISECONDS-OF-SILENCE [SERVER...]]]
  *
- * At the end of its input it waits until a server has taken all that was set.
+ * At the end of its input, it waits until a server has confirmed all its changes.
  */
 import { createInterface } from 'node:readline'
 import { Replica } from './replica.ts'

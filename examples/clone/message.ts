@@ -1,50 +1,50 @@
 import type { MessageLike } from 'czmq'
 
-/** The Clustered Hashmap Protocol, RFC 12 of ZeroMQ: how keys and values travel. */
+/** The message format of the Clustered Hashmap Protocol (ZeroMQ RFC 12). */
 
-/** A key has got a value; or lost it, when that is empty. */
+/** An update of one key. An empty value removes the key. */
 export interface Change {
   key: string
   value: string
-  /** The server counts changes. 0 as long as it has not seen this one. */
+  /** The sequence number that the server assigned, or 0 if it has not seen this change yet. */
   sequence: number
-  /** Other bytes for each change, so that one knows one's own. */
+  /** A unique id, by which a client recognises its own changes. */
   id: Buffer
-  /** Seconds until the key is to be removed; 0 is never. */
+  /** The time to live in seconds; 0 means no expiry. */
   ttl: number
 }
 
-/** Asks for a snapshot: this, and a sub-tree. */
+/** The command that requests a snapshot. The subtree follows in the next frame. */
 export const SNAPSHOT = 'ICANHAZ?'
-/** As key: the snapshot is complete. */
+/** The key that marks the end of a snapshot. */
 export const COMPLETE = 'KTHXBAI'
-/** As key, with the number of the last change: I am here. */
+/** The key of a heartbeat, which carries the latest sequence number. */
 export const HEARTBEAT = 'HUGZ'
-/** As value of a heartbeat: the server becomes active as soon as a client asks for a snapshot. */
+/** The heartbeat value of a standby server, which becomes active when a client requests a snapshot. */
 export const READY = 'ready'
 
-/** Key, sequence, id, properties, value. */
+/** Encodes a change as five frames: key, sequence, id, properties and value. */
 export function encode({ key, value, sequence, id, ttl }: Change): MessageLike[] {
   const number = Buffer.alloc(8)
   number.writeBigUInt64BE(BigInt(sequence))
   return [key, number, id, ttl > 0 ? `ttl=${ttl}\n` : '', value]
 }
 
-/** Null for what is no change: anybody can send anything. */
+/** Decodes a change. Returns null for a malformed message, which any peer could send. */
 export function decode([key, number, id, properties, value]: Buffer[]): Change | null {
   if (!key || number?.length !== 8 || !id || !properties || !value) return null
   const ttl = Number(/^ttl=(\d+)$/m.exec(String(properties))?.[1] ?? 0)
-  // Small frames share memory with others, and this one is kept for long
+  // Copy the id, because it is kept for a long time and small frames share memory
   const [sequence, ownId] = [Number(number.readBigUInt64BE()), Buffer.from(id)]
   return { key: String(key), value: String(value), sequence, id: ownId, ttl }
 }
 
-/** What is no change of a key: the end of a snapshot, a heartbeat. */
+/** Encodes a control message: a heartbeat, or the end of a snapshot. */
 export function signal(key: string, sequence: number, value = ''): MessageLike[] {
   return encode({ key, value, sequence, id: Buffer.alloc(0), ttl: 0 })
 }
 
-/** The three addresses of a server, which end in numbers that follow each other. */
+/** Derives a server's three addresses, which use consecutive ports. */
 export function addressesOf(address: string): { snapshots: string; updates: string; changes: string } {
   const [, start, number] = /^(.*?)(\d+)$/.exec(address) ?? []
   if (number === undefined) throw new Error(`an address must end in a number: ${address}`)

@@ -2,27 +2,27 @@ import { EventEmitter, once } from 'node:events'
 import { CzmqError, Dealer, Push, Subscriber, type WaitOptions } from 'czmq'
 import { addressesOf, type Change, COMPLETE, decode, encode, HEARTBEAT, READY, SNAPSHOT } from './message.ts'
 
-/** What a {@link Replica} is. */
+/** The options of a {@link Replica}. */
 export interface ReplicaOptions {
-  /** The servers; while one is silent the next is tried. */
+  /** The servers' addresses. If one stops responding, the next is tried. */
   servers: string[]
-  /** Only keys that begin so: `'/weather/'`; all if empty. */
+  /** The prefix of the keys to replicate, such as `'/weather/'`. Default: all keys. */
   subtree?: string
   /** See {@link Replica.patience}. */
   patience?: number
 }
 
-/** A copy of the keys and values of a server, which is kept up to date, and can change them. */
+/** A live copy of a server's keys and values, through which they can also be changed. */
 export class Replica extends EventEmitter<{ change: [Change]; server: [string]; silence: [] }> {
-  /** The last change of each key. */
+  /** The latest change of each key. */
   readonly values = new Map<string, Change>()
-  /** The number of the last change that it knows. */
+  /** The sequence number of the latest change received. */
   sequence = 0
-  /** Milliseconds of silence after which a server is taken for dead: some of its heartbeats. */
+  /** Milliseconds of silence after which a server is considered dead. It should span several heartbeats. */
   patience: number
   readonly #servers: string[]
   readonly #subtree: string
-  /** Changes of its own that it has not heard of from the server. */
+  /** The local changes that the server has not published yet. */
   readonly #unconfirmed = new Map<string, Change>()
   #changes: Push | null = null
 
@@ -33,7 +33,10 @@ export class Replica extends EventEmitter<{ change: [Change]; server: [string]; 
     this.patience = patience
   }
 
-  /** Sets a value; an empty one removes the key. Said again to the next server until one has taken it. */
+  /**
+   * Sets a value; an empty value removes the key. The change is resent after a failover, until a server
+   * confirms it.
+   */
   set(key: string, value: string, ttl = 0): void {
     const id = Buffer.from(crypto.randomUUID())
     const change = { key, value, ttl, id, sequence: 0 }
@@ -41,12 +44,12 @@ export class Replica extends EventEmitter<{ change: [Change]; server: [string]; 
     this.#changes?.trySend(encode(change))
   }
 
-  /** Resolves when a server has taken all changes of its own. */
+  /** Resolves when a server has confirmed all local changes. */
   async confirmed(signal: AbortSignal): Promise<void> {
     while (this.#unconfirmed.size > 0) await once(this, 'change', { signal })
   }
 
-  /** Follows the servers, one at a time, until the signal comes. */
+  /** Follows one server at a time, until `signal` is aborted. */
   async run(signal: AbortSignal): Promise<void> {
     for (let turn = 0; ; ) {
       try {
@@ -60,13 +63,13 @@ export class Replica extends EventEmitter<{ change: [Change]; server: [string]; 
     }
   }
 
-  /** Until it has begun anew; rejects with `EAGAIN` when it is silent for too long. */
+  /** Follows a server, and resolves if it restarts. Rejects with `EAGAIN` if it is silent for too long. */
   async #follow(server: string, signal: AbortSignal): Promise<void> {
     const addresses = addressesOf(server)
     using updates = new Subscriber()
     updates.subscribe(this.#subtree, HEARTBEAT)
     updates.connect(addresses.updates)
-    // Now it is subscribed: the changes that the snapshot has not come with the updates
+    // Wait until the subscription is active, so that no change after the snapshot is missed
     await updates.receive(this.#wait(signal))
     using snapshots = new Dealer({ linger: 0 })
     snapshots.connect(addresses.snapshots)
@@ -112,11 +115,11 @@ export class Replica extends EventEmitter<{ change: [Change]; server: [string]; 
     this.sequence = sequence
   }
 
-  /** False when the server has begun anew since the snapshot. */
+  /** Handles an update or heartbeat. Returns false if the server has restarted since the snapshot. */
   #note(message: Buffer[]): boolean {
     const change = decode(message)
     if (change?.key === HEARTBEAT) return change.value !== READY && change.sequence >= this.sequence
-    // What the snapshot has had already
+    // Skip changes that the snapshot already included
     if (!change || change.sequence <= this.sequence) return true
     this.sequence = change.sequence
     this.#unconfirmed.delete(String(change.id))

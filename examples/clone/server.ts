@@ -1,8 +1,10 @@
 /**
- * Keeps keys and values for any number of clients: sends snapshots, takes changes, numbers them, and publishes them.
+ * Stores keys and values for any number of clients. It serves snapshots, and numbers and publishes the
+ * clients' changes.
  *
- * With the address of a peer it is one of two, of which one is active. The other follows it as a clone, and is ready to take
- * over when it is silent; it does so when a client comes. Clients come only when they hear no other server, either.
+ * Given the address of a peer, it is one of a pair of servers, of which only one is active. The other
+ * replicates it, and becomes ready when it falls silent. A ready server takes over when a client requests a
+ * snapshot, which a client does only if it has lost the active server too.
  *
  *     node build/examples/clone/server.js [ADDRESS [MILLISECONDS-BETWEEN-HEARTBEATS [ADDRESS-OF-PEER]]]
  */
@@ -28,10 +30,13 @@ const updates = new Publisher()
 const changes = new Pull()
 const store = new Store(publish)
 let state: 'passive' | 'ready' | 'active' = peer === undefined ? 'active' : 'passive'
-/** Follows the peer as long as that is active. Who has just started waits longer: the other one may know more. */
+/**
+ * Replicates the peer while it is active. The first timeout is longer, because the peer may have newer data
+ * than this server.
+ */
 const replica =
   peer === undefined ? null : new Replica({ servers: [peer], patience: patience(address < peer ? 9 : 6) })
-/** Ends the following. */
+/** Aborted to stop replicating the peer. */
 const following = new AbortController()
 for (const each of ['SIGINT', 'SIGTERM']) process.once(each, close)
 
@@ -67,7 +72,10 @@ function publish(change: Change): void {
   updates.trySend(encode(numbered))
 }
 
-/** Whoever hears it asks for a snapshot. A passive server is silent, and so has no clients. */
+/**
+ * Publishes a heartbeat, which prompts new clients to request a snapshot. A passive server sends none, so it
+ * has no clients.
+ */
 function beat(): void {
   if (state !== 'passive') updates.trySend(signal(HEARTBEAT, store.sequence, state === 'ready' ? READY : ''))
 }
@@ -86,7 +94,7 @@ function takeOver(): void {
   enter('active')
   following.abort()
   store.sequence = replica?.sequence ?? 0
-  // From now on it is up to this server when they expire
+  // This server now expires the keys itself
   for (const change of replica?.values.values() ?? []) store.keep(change)
 }
 

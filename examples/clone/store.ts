@@ -1,10 +1,10 @@
 import type { Change } from './message.ts'
 
-/** The keys and values of a server, and when they have to go. */
+/** A server's keys and values, with their expiry timers. */
 export class Store {
-  /** The last change of each key. */
+  /** The latest change of each key. */
   readonly changes = new Map<string, Change>()
-  /** The number of the last change of all. */
+  /** The sequence number of the latest change. */
   sequence = 0
   readonly #expiries = new Map<string, NodeJS.Timeout>()
   readonly #onExpiry: (change: Change) => void
@@ -25,7 +25,7 @@ export class Store {
     this.#expiries.set(key, setTimeout(expire, 1000 * ttl))
   }
 
-  /** From here on nothing expires. */
+  /** Cancels all expiry timers. */
   close(): void {
     for (const each of this.#expiries.values()) clearTimeout(each)
   }

@@ -1,12 +1,12 @@
-/** What nodes announce: who they are and where they can be reached. The address is the one that the beacon comes from. */
+/** A node's identity and port. Its IP address is the source address of the beacon. */
 export interface Announcement {
-  /** 16 bytes, other ones for each node. */
+  /** A unique id of 16 bytes. */
   id: Buffer
-  /** The TCP port at which it receives messages. */
+  /** The TCP port on which the node receives messages. */
   port: number
 }
 
-/** With this all announcements of this program begin; others may use the same port. */
+/** The prefix that distinguishes these announcements from those of other programs on the same port. */
 export const MAGIC = 'CZD1'
 const ID_SIZE = 16
 const SIZE = MAGIC.length + ID_SIZE + 2
@@ -19,7 +19,7 @@ export function encode({ id, port }: Announcement): Buffer {
   return data
 }
 
-/** Null for what is no announcement of a node: anybody can send anything. */
+/** Decodes an announcement. Returns null for malformed data, which any host could send. */
 export function decode(data: Buffer): Announcement | null {
   if (data.length !== SIZE || data.toString('latin1', 0, MAGIC.length) !== MAGIC) return null
   const port = data.readUInt16BE(SIZE - 2)

@@ -1,15 +1,15 @@
 import { parseArgs } from 'node:util'
 
-/** What the command line asks for. */
+/** The command-line options. */
 export interface Options {
   name: string
   /** The UDP port on which nodes find each other. */
   port: number
-  /** The network interface; undefined for the first. */
+  /** The network interface, or undefined for the first one. */
   interface: string | undefined
-  /** How many others to wait for. */
+  /** The number of other nodes to wait for. */
   peers: number
-  /** Milliseconds until it gives up. */
+  /** The overall timeout in milliseconds. */
   patience: number
 }
 
@@ -24,10 +24,10 @@ Finds other nodes in the local network, says hello to them, and ends when N of t
 
 Exit code: 0 all have met, 1 some have not come, 2 wrong usage.`
 
-/** The command line is wrong; the message says why. */
+/** An invalid command line. */
 export class UsageError extends Error {}
 
-/** @throws {@link UsageError} */
+/** Parses the arguments. Throws a {@link UsageError} if they are invalid. */
 export function readCommandLine(args: string[]): Options {
   const { values, positionals } = parse(args)
   const [name, ...others] = positionals

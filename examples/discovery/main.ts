@@ -1,15 +1,15 @@
 /**
- * Discovery: programs in a local network find each other without knowing any address, and talk. Start two or more, on
+ * Programs on a local network find and greet each other without knowing any address. Start two or more, on
  * one machine or on several:
  *
  *   node main.js Ada --peers 2
  *   node main.js Bob --peers 2
  *   node main.js Eve --peers 2
  *
- * Each announces by a UDP beacon at which TCP port it can be reached. Who hears of a node for the first time connects a
- * PUSH socket to it and says hello. The beacons of ZRE, the protocol of Zyre, work in the same way.
+ * Each node announces its TCP port with a UDP beacon. When a node discovers another, it connects a PUSH
+ * socket to it and sends a greeting. The beacons of ZRE, the protocol of Zyre, work in the same way.
  *
- * Read on in node.ts and announcement.ts.
+ * Read node.ts next, then announcement.ts.
  */
 import { CzmqError } from 'czmq'
 import { readCommandLine, UsageError } from './command-line.ts'

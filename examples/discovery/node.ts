@@ -2,15 +2,15 @@ import { Beacon, Pull, Push, zuuid } from 'czmq'
 import { decode, encode, MAGIC } from './announcement.ts'
 import type { Options } from './command-line.ts'
 
-/** One of several programs that find each other and say hello. */
+/** A node that discovers other nodes and exchanges greetings with them. */
 export class Node {
   readonly #options: Options
   readonly #beacon: Beacon
   readonly #inbox = new Pull()
   readonly #id: Buffer
-  /** The nodes that were found, by their id. */
+  /** A socket for each discovered node, by id. */
   readonly #peers = new Map<string, Push>()
-  /** Who has said hello. */
+  /** The ids of the nodes whose greeting has arrived. */
   readonly #greeters = new Set<string>()
 
   constructor(options: Options) {
@@ -21,10 +21,10 @@ export class Node {
   }
 
   /**
-   * Runs until it has found so many others, and all of them have said hello: then they have found this one, too, and it
-   * may go.
+   * Runs until this node has discovered enough peers and received their greetings. A greeting proves that its
+   * sender has discovered this node, which can therefore stop announcing.
    *
-   * @returns Whether that was in time.
+   * @returns Whether that happened before the timeout.
    */
   async meet(): Promise<boolean> {
     const endpoint = await this.#inbox.bind(`tcp://${this.#beacon.hostname}:*`)
@@ -46,7 +46,7 @@ export class Node {
     }
   }
 
-  /** Once each. */
+  /** Greets a node, unless it is already known. */
   async #greet(id: string, endpoint: string): Promise<void> {
     if (this.#peers.has(id)) return
     this.#say(`found a node at ${endpoint}`)
@@ -69,7 +69,7 @@ export class Node {
     return this.#peers.size >= peers && this.#greeters.size >= peers
   }
 
-  /** What was said is delivered before the process ends. */
+  /** Closes all sockets. Queued greetings are still delivered before the process exits. */
   #end(): void {
     this.#beacon.close()
     this.#inbox.close()

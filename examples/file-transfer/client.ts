@@ -1,11 +1,11 @@
 /**
- * Fetches a file. It asks for so many chunks ahead and no more (its credit), which keeps the connection busy and bounds
- * the memory. What has come is kept in a file `.part`: when the server goes away, or this program is killed, the transfer
- * goes on where it was.
+ * Downloads a file. It requests only a fixed number of chunks in advance (its credit), which keeps the
+ * connection busy and bounds memory use. Received data is stored in a `.part` file, so the transfer can
+ * resume after either side restarts.
  *
  *     node build/examples/file-transfer/client.js NAME [TO [ADDRESS [MILLISECONDS-TO-WAIT [ATTEMPTS]]]]
  *
- * Exit code: 0 the file is there, 1 it is not.
+ * Exit code: 0 if the file is complete, otherwise 1.
  */
 import { createHash } from 'node:crypto'
 import { createReadStream } from 'node:fs'
@@ -15,7 +15,7 @@ import { CzmqError, Dealer } from 'czmq'
 
 const [name = '', to = name, address = 'tcp://127.0.0.1:5555', timeout = '5000', attempts = '10'] =
   process.argv.slice(2)
-/** Bytes in a chunk, and chunks on their way. */
+/** The size of a chunk, and the maximum number of chunks in flight. */
 const CHUNK = 256 * 1024
 const CREDIT = 8
 const part = `${to}.part`
@@ -33,7 +33,10 @@ try {
   process.exitCode = 1
 }
 
-/** Begins anew, with a new connection, while each attempt brings something. Answers the digest that the file should have. */
+/**
+ * Downloads the rest of the file, reconnecting after each timeout. Progress resets the count of attempts.
+ * Returns the expected digest.
+ */
 async function fetchAll(): Promise<string> {
   const file = await open(part, 'a+')
   try {
@@ -50,9 +53,9 @@ async function fetchAll(): Promise<string> {
   throw new Error('given up')
 }
 
-/** Null when the server was silent for too long. */
+/** Downloads over one connection. Returns the expected digest, or null on timeout. */
 async function attempt(file: FileHandle, start: number): Promise<string | null> {
-  // What comes late for an earlier attempt goes with its socket
+  // Use a new socket, so that late replies to an earlier attempt are discarded
   using socket = new Dealer({ linger: 0 })
   socket.connect(address)
   try {

@@ -1,6 +1,6 @@
 /**
- * Sends the files of a folder in chunks, each when it is asked for: how many chunks are on their way is up to the client,
- * so a slow one costs no memory here.
+ * Serves the files of a folder in chunks, each on request. The client controls how many chunks are in flight,
+ * so a slow client costs the server no memory.
  *
  *     node build/examples/file-transfer/server.js [FOLDER [ADDRESS]]
  */
@@ -15,17 +15,17 @@ const [folder = '.', address = 'tcp://127.0.0.1:5555'] = process.argv.slice(2)
 const MOST_BYTES = 1024 * 1024
 const socket = new Router()
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => socket.close())
-/** Digests that were or are being computed; a file that has changed gets a new one. */
+/** The cached digests, keyed by file name, size and modification time. */
 const digests = new Map<string, Promise<string>>()
 console.log(`server: at ${await socket.bind(address)}`)
 
 for await (const [client, command = '', name = '', ...args] of socket) {
-  // A digest takes long: chunks for others must not wait for it
+  // Not awaited, because computing a digest is slow and must not delay other clients
   if (client && String(command) === 'about') void tellAbout(client, String(name))
   if (client && String(command) === 'fetch') await sendChunk(client, String(name), args.map(Number))
 }
 
-/** Answers size and digest of a file. */
+/** Replies with the size and digest of a file. */
 async function tellAbout(client: Buffer, name: string): Promise<void> {
   const to = Buffer.from(client)
   try {
@@ -37,7 +37,7 @@ async function tellAbout(client: Buffer, name: string): Promise<void> {
   }
 }
 
-/** Computed once for each version of a file; what failed may succeed the next time. */
+/** Computes a digest once for each version of a file. Failures are not cached. */
 async function knownDigest(name: string, version: string): Promise<string> {
   const digest = digests.get(version) ?? digestOf(pathOf(name))
   digests.set(version, digest)
@@ -60,7 +60,7 @@ async function sendChunk(client: Buffer, name: string, [offset = 0, size = 0]: n
   }
 }
 
-/** Only files of the folder itself. */
+/** Returns the path of a file. Rejects hidden files and anything that is not directly in the folder. */
 function pathOf(name: string): string {
   if (name === '' || name !== basename(name) || name.startsWith('.')) throw new Error('there is no such file')
   return join(folder, name)

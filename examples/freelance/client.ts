@@ -1,21 +1,21 @@
 /**
- * A client of several servers, without a broker: asks each line of its standard input. The server that answered last is
- * asked first; while no answer comes the next one is asked, too, and the first answer counts. With a pause of 0 all are
- * asked at once, which is called the shotgun.
+ * A client of several servers, without a broker. Sends each line of stdin as a request, first to the server
+ * that replied last. After each pause without a reply, it also tries the next server, and it uses the first
+ * reply. With a pause of 0, it sends to all servers at once (the "shotgun" model).
  *
  *     seq 5 | node build/examples/freelance/client.js MILLISECONDS-BEFORE-THE-NEXT MILLISECONDS-IN-ALL SERVER...
  *
- * Exit code: 0 all were answered, 1 some were not.
+ * Exit code: 0 if every request got a reply, otherwise 1.
  */
 import { createInterface } from 'node:readline'
 import { CzmqError, Router } from 'czmq'
 
 const [pause = '500', patience = '5000', ...addresses] = process.argv.slice(2)
 let servers = addresses.length > 0 ? addresses : ['tcp://127.0.0.1:5555', 'tcp://127.0.0.1:5556']
-/** The number of the question: answers to an earlier one are late. */
+/** The number of the current request, for recognising late replies. */
 let number = 0
 const socket = new Router({ linger: 0 })
-// Each server is called by its address, so it can be sent to before a word has come from it.
+// Use each server's address as its routing id, so that the client can send first
 for (const server of servers) socket.connect(server, { routingId: server })
 
 for await (const question of createInterface({ input: process.stdin })) {
@@ -29,7 +29,7 @@ async function ask(question: string): Promise<string | null> {
   number++
   const deadline = performance.now() + Number(patience)
   for (const server of servers) {
-    // To one that cannot take more nothing is sent, and the next one is asked
+    // If this server's queue is full, the request is dropped and the next server is tried
     socket.trySend([server, number, question])
     if (Number(pause) === 0) continue
     const answer = await answerUntil(Math.min(performance.now() + Number(pause), deadline))
@@ -38,7 +38,7 @@ async function ask(question: string): Promise<string | null> {
   return answerUntil(deadline)
 }
 
-/** The first answer to the question; null when there is none in time. */
+/** Returns the first reply to the current request, or null if none arrives before `time`. */
 async function answerUntil(time: number): Promise<string | null> {
   try {
     for (;;) {

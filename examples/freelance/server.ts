@@ -1,5 +1,5 @@
 /**
- * One of several servers that can all answer the same questions. They need not know of each other.
+ * One of several equivalent servers, which need not know about each other.
  *
  *     node build/examples/freelance/server.js [ADDRESS [NAME]]
  */
@@ -8,7 +8,7 @@ import { Router } from 'czmq'
 const [address = 'tcp://127.0.0.1:5555', name = `server ${process.pid}`] = process.argv.slice(2)
 const end = new AbortController()
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => end.abort())
-// Clients are ROUTERs, too: they would not talk to a REP.
+// The clients use ROUTER sockets, which cannot talk to a REP socket
 const socket = new Router()
 console.log(`${name}: at ${await socket.bind(address)}`)
 

@@ -2,14 +2,14 @@ import { mkdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { Certificate } from 'czmq'
 
-/** Where the certificates are. In a real house the secret files never leave the machines of their owners. */
+/** The paths of the certificates. In production, each secret file stays on its owner's machine. */
 export interface House {
   folder: string
-  /** The server's certificate; its secret file is beside it. */
+  /** The server's certificate, with its secret file beside it. */
   server: string
-  /** What clients know of the server. */
+  /** The server's public certificate, for clients. */
   serverPublic: string
-  /** The public certificates of the clients that may come in. */
+  /** The folder with the public certificates of the allowed clients. */
   clients: string
 }
 
@@ -22,7 +22,7 @@ export function foldersIn(folder: string): House {
   }
 }
 
-/** The certificate of a client, with its secret file beside it. */
+/** Returns the path of a client's certificate, which has its secret file beside it. */
 export function clientFile({ folder }: House, name: string): string {
   return join(folder, name)
 }
@@ -34,14 +34,14 @@ export async function issueServer({ server, serverPublic, clients }: House): Pro
   await certificate.toPublic().save(serverPublic)
 }
 
-/** Makes a certificate, of which the service gets the public part. */
+/** Creates a client's certificate, and gives the public part to the service. */
 export async function issue(house: House, name: string): Promise<void> {
   const certificate = Certificate.generate({ metadata: { name } })
   await certificate.save(clientFile(house, name))
   await certificate.toPublic().save(join(house.clients, name))
 }
 
-/** From now on it opens no door; who is inside already stays until the connection ends. */
+/** Revokes a client's certificate. New connections are rejected, but existing ones stay open. */
 export async function revoke({ clients }: House, name: string): Promise<void> {
   await rm(join(clients, name))
 }

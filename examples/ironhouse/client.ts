@@ -1,4 +1,4 @@
-/** Asks for a greeting: `client ADDRESS SERVER CERTIFICATE NAME`. Exit code 1 when it is rejected. */
+/** Requests a greeting: `client ADDRESS SERVER CERTIFICATE NAME`. Exits with 1 if the service rejects it. */
 import { curveClient, Request } from 'czmq'
 
 const [address = '', serverKey = '', certificate = '', name = ''] = process.argv.slice(2)

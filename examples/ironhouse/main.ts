@@ -1,6 +1,7 @@
 /**
- * The Ironhouse: a service that only clients with a certificate can use, and nobody can listen to. This program issues
- * certificates, starts the service and some clients, each a process, and revokes a certificate while the service runs.
+ * The Ironhouse pattern: an encrypted service that accepts only clients with a certificate. This program
+ * issues certificates, starts the service and its clients as processes, and revokes a certificate while the
+ * service runs.
  *
  *     node build/examples/ironhouse/main.js
  */
@@ -14,7 +15,7 @@ const house = foldersIn(await mkdtemp(join(tmpdir(), 'ironhouse-')))
 try {
   await issueServer(house)
   for (const name of ['Ada', 'Bob']) await issue(house, name)
-  // She made keys herself, and nobody has put them where the service looks
+  // Mallory has a key pair, but the service does not have her certificate
   await issue(house, 'Mallory')
   await revoke(house, 'Mallory')
 

@@ -3,14 +3,14 @@ import { once } from 'node:events'
 import { extname, join } from 'node:path'
 import { clientFile, type House } from './certificates.ts'
 
-/** The service, in a process of its own. */
+/** The service's child process. */
 export interface Service {
   address: string
-  /** Ends it and waits until it has ended. */
+  /** Stops the service and waits for it to exit. */
   stop: () => Promise<void>
 }
 
-/** Starts a program of this folder, compiled or not as this one is. */
+/** Starts another program of this folder, as TypeScript or JavaScript to match this file. */
 function start(program: string, args: string[]): ChildProcess {
   const file = join(import.meta.dirname, program + extname(import.meta.filename))
   return spawn(process.execPath, [...process.execArgv, file, ...args], {
@@ -18,7 +18,7 @@ function start(program: string, args: string[]): ChildProcess {
   })
 }
 
-/** Starts the service; it sends its address when it is ready. */
+/** Starts the service, and waits until it has sent its address. */
 export async function startService({ server, clients }: House): Promise<Service> {
   const child = start('service', [server, clients])
   const ended = once(child, 'exit')
@@ -33,7 +33,7 @@ export async function startService({ server, clients }: House): Promise<Service>
   }
 }
 
-/** Runs a client to its end. */
+/** Runs a client and waits for it to exit. */
 export async function run(house: House, address: string, name: string): Promise<void> {
   const child = start('client', [address, house.serverPublic, clientFile(house, name), name])
   const [code] = (await once(child, 'exit')) as [number | null]

@@ -5,7 +5,7 @@ const [certificate = '', allow = ''] = process.argv.slice(2)
 const server = new Reply()
 const doorkeeper = curveServer(server, { certificate, allow })
 process.send?.(await server.bind('tcp://127.0.0.1:*'))
-// Whoever has started it closes the channel when it shall end
+// The parent closes the IPC channel to stop the service
 process.once('disconnect', () => {
   doorkeeper.close()
   server.close()

@@ -1,17 +1,17 @@
 /**
- * A last-value cache: passes on what publishers publish, and keeps the last value of each topic. Who subscribes gets what
- * is known at once, instead of waiting for the next change.
+ * Forwards published messages, and keeps the last value of each topic. A new subscriber receives the cached
+ * values immediately, instead of waiting for the next change.
  *
  *     node build/examples/last-value-cache/cache.js [ADDRESS-FOR-PUBLISHERS [ADDRESS-FOR-SUBSCRIBERS]]
  */
 import { Subscriber, XPublisher } from 'czmq'
 
 const [input = 'tcp://127.0.0.1:5557', output = 'tcp://127.0.0.1:5558'] = process.argv.slice(2)
-/** Topics and their last values. */
+/** The last value of each topic. */
 const values = new Map<string, Buffer>()
 const publishers = new Subscriber()
 publishers.subscribe()
-// It is told of every subscription, not only of the first one to a topic.
+// `allSubs` reports every subscription, not only the first for each topic
 const subscribers = new XPublisher({ verbosity: 'allSubs' })
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, end)
 console.log(`cache: publishers at ${await publishers.bind(input)}`)
@@ -21,14 +21,16 @@ await Promise.all([passOn(), welcome()])
 async function passOn(): Promise<void> {
   for await (const [topic, value] of publishers) {
     if (topic === undefined || value === undefined) continue
-    // A copy: small frames share memory with others, and this one is kept for long
+    // Copy the value, because it is kept for a long time and small frames share memory
     values.set(String(topic), Buffer.from(value))
     subscribers.trySend([topic, value])
     console.log(`cache: ${topic} is ${value}`)
   }
 }
 
-/** All subscribers of a topic get it again, not only the new one: a value that is known does no harm. */
+/**
+ * Republishes the cached values for each new subscription. Existing subscribers receive harmless duplicates.
+ */
 async function welcome(): Promise<void> {
   for await (const [request] of subscribers) {
     if (request?.[0] !== 1) continue

@@ -1,5 +1,5 @@
 /**
- * A publisher behind the cache: publishes each line `TOPIC VALUE` of its standard input.
+ * Publishes each line `TOPIC VALUE` of stdin to the cache.
  *
  *     echo 'weather.berlin sunny' | node build/examples/last-value-cache/publisher.js [ADDRESS]
  */
@@ -10,7 +10,7 @@ const [address = 'tcp://127.0.0.1:5557'] = process.argv.slice(2)
 const lines = createInterface({ input: process.stdin })[Symbol.asyncIterator]()
 const socket = new XPublisher()
 socket.connect(address)
-// What is published before the cache has subscribed would go nowhere. Its subscription comes as a message.
+// Wait for the cache's subscription, because anything published earlier would be lost
 await socket.receive()
 
 for await (const line of lines) {

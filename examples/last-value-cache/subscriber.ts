@@ -1,5 +1,5 @@
 /**
- * A subscriber of the cache: prints the values of all topics that begin with a prefix, and whenever one of them changes.
+ * Subscribes to the cache, and prints the current values and later changes of all topics with a prefix.
  *
  *     node build/examples/last-value-cache/subscriber.js [ADDRESS [PREFIX]]
  */
@@ -14,7 +14,7 @@ socket.connect(address)
 
 for await (const message of socket) {
   const [topic = '', value = ''] = message.map(String)
-  // The cache sends values again when others subscribe
+  // Skip the duplicates that the cache sends when another subscriber joins
   if (known.get(topic) === value) continue
   known.set(topic, value)
   console.log(`${topic}: ${value}`)

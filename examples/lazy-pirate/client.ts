@@ -1,10 +1,10 @@
 /**
- * A client that does not trust its server: asks each line of its standard input, and when no answer comes in time asks
- * again, on a new socket, before it gives up. The server may so get a question twice: answering must do no harm.
+ * A client that survives server failures. Sends each line of stdin as a request, and retries on a new socket
+ * after a timeout. The server may receive a request twice, so requests must be idempotent.
  *
  *     seq 5 | node build/examples/lazy-pirate/client.js [ADDRESS [MILLISECONDS-TO-WAIT [ATTEMPTS]]]
  *
- * Exit code: 0 all were answered, 1 some were not.
+ * Exit code: 0 if every request got a reply, otherwise 1.
  */
 import { createInterface } from 'node:readline'
 import { CzmqError, Request } from 'czmq'
@@ -28,7 +28,7 @@ async function ask(question: string): Promise<string | null> {
     } catch (error) {
       if (!(error instanceof CzmqError && error.code === 'EAGAIN')) throw error
       console.log(`${question}: no answer to attempt ${attempt}`)
-      // A REQ socket waits for its answer. With the old socket goes an answer that comes late.
+      // A REQ socket cannot send again without a reply. Replacing it also discards a late reply
       socket.close()
       socket = connected()
     }
@@ -36,7 +36,7 @@ async function ask(question: string): Promise<string | null> {
   return null
 }
 
-/** Without linger: closing it forgets the question. */
+/** Creates a connected socket. With a linger of 0, closing it drops an unsent request. */
 function connected(): Request {
   const request = new Request({ linger: 0 })
   request.connect(address)

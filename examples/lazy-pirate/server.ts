@@ -1,5 +1,6 @@
 /**
- * A server that answers. It may be stopped, killed and started anew at any time: its clients ask again.
+ * A server that replies in upper case. It may be stopped, killed or restarted at any time, because its
+ * clients retry.
  *
  *     node build/examples/lazy-pirate/server.js [ADDRESS]
  */

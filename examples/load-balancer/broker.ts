@@ -26,7 +26,7 @@ function worker(args: { name: string; delay: number; endpoint: string }, context
     zmsg.remove(message, request)
     console.log(`${args.name} is working on ${zframe.strdup(request)}`)
     zframe.destroy(request)
-    // Stands for work that blocks the thread
+    // Simulates work that blocks the thread
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, args.delay)
     zmsg.addstr(message, `answered by ${args.name}`)
     zmsg.send(message, socket)
@@ -56,7 +56,7 @@ function onRequest(): void {
   if (idle.length === 0) zloop.readerEnd(loop, frontend)
 }
 
-/** Notes that a worker is idle, and forwards its reply. Returning false ends the loop. */
+/** Marks a worker as idle, and forwards its reply. Returning false ends the loop. */
 function onWorkerMessage(): boolean {
   const message = zmsg.recv(backend)
   const sender = message && zmsg.unwrap(message)

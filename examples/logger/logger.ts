@@ -1,6 +1,6 @@
 /**
- * A logger: writes the lines of any number of sources to one file. Sources number their lines, so it knows which are
- * missing and says so in the file, also after it was killed and started anew.
+ * Writes the lines of any number of sources to one file. Sources number their lines, so the logger can record
+ * gaps in the file, even after it was killed and restarted.
  *
  *     node build/examples/logger/logger.js [FILE [ADDRESS]]
  */
@@ -19,7 +19,7 @@ await readNumbers(file)
 console.log(`logger: at ${await socket.bind(address)}`)
 
 try {
-  // One writer, and the next lines are taken when these are written: meanwhile sources wait at their high-water marks
+  // Write one batch at a time. If the disk is slow, the sources wait at their high-water marks
   for await (const batch of socket.batches(1000, { signal: end.signal })) await write(batch)
 } catch (error) {
   if (!end.signal.aborted) throw error
@@ -39,7 +39,9 @@ function lineOf([source = '', number = '', text = '']: string[]): string {
   return `${source} missing ${expected} to ${Number(number) - 1}\n${line}`
 }
 
-/** What has come already is written before it ends; sources keep what they could not send. */
+/**
+ * Writes the lines that have already arrived, before exit. Sources keep the lines that they could not send.
+ */
 async function drain(): Promise<void> {
   await socket.unbind(String(socket.lastEndpoint))
   const rest: Buffer[][] = []
@@ -48,7 +50,7 @@ async function drain(): Promise<void> {
   socket.close()
 }
 
-/** A kill may have let only the beginning of a line be written. It goes: its source is told to have a line missing. */
+/** Removes an incomplete last line, which a kill can leave. That line is later reported as missing. */
 async function cutAfterLastLine(log: FileHandle): Promise<void> {
   const chunk = Buffer.alloc(64 * 1024)
   let { size: end } = await log.stat()
@@ -62,7 +64,7 @@ async function cutAfterLastLine(log: FileHandle): Promise<void> {
   await log.truncate(0)
 }
 
-/** An older log tells what the last lines were. */
+/** Restores each source's last line number from the existing log. */
 async function readNumbers(log: FileHandle): Promise<void> {
   for await (const line of log.readLines({ autoClose: false, start: 0 })) {
     const [, source = '', number] = /^(\S+) (?:missing \d+ to )?(\d+)/.exec(line) ?? []

@@ -1,6 +1,6 @@
 /**
- * Sources of log lines: as many in this process as are asked for, each with a socket of its own. A source numbers its
- * lines and waits while the logger cannot take more.
+ * Runs many log sources in one process, each with its own socket. A source numbers its lines, and waits while
+ * the logger is behind.
  *
  *     node build/examples/logger/source.js [NAME [SOURCES [LINES [ADDRESS [MILLISECONDS-BETWEEN-LINES]]]]]
  */
@@ -14,7 +14,7 @@ const [
   address = 'tcp://127.0.0.1:5555',
   pause = '0',
 ] = process.argv.slice(2)
-// A context has 1023 sockets unless more are asked for
+// By default, a context allows only 1023 sockets
 const context = new Context({ maxSockets: Number(count) + 10 })
 const end = new AbortController()
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => end.abort())
@@ -23,7 +23,7 @@ await Promise.all(sources)
 console.log(`${name}: ${end.signal.aborted ? 'ended early' : 'all lines are sent'}`)
 
 async function run(source: string): Promise<void> {
-  // When it is closed, what it has not sent yet still is
+  // Queued lines are still sent after the socket is closed
   using socket = new Push({ context, sendHighWaterMark: 100 })
   socket.connect(address)
   for (let number = 1; number <= Number(lines) && !end.signal.aborted; number++) {

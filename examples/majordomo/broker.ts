@@ -1,5 +1,5 @@
 /**
- * A Majordomo broker: clients ask for services by name, workers offer them.
+ * A Majordomo broker. Clients request services by name, and workers provide them.
  *
  *     node build/examples/majordomo/broker.js [ADDRESS [MILLISECONDS-BETWEEN-HEARTBEATS]]
  */

@@ -1,10 +1,10 @@
 /**
- * A Majordomo client: asks a service each line of its standard input. The service `mmi.service` says 200 or 404 for the
- * name of a service.
+ * A Majordomo client. Sends each line of stdin as a request to a service. The built-in service `mmi.service`
+ * takes the name of a service, and replies 200 if it is available or 404 if not.
  *
  *     echo hello | node build/examples/majordomo/client.js [ADDRESS [SERVICE [MILLISECONDS-TO-WAIT [ATTEMPTS]]]]
  *
- * Exit code: 0 all were answered, 1 some were not.
+ * Exit code: 0 if every request got a reply, otherwise 1.
  */
 import { createInterface } from 'node:readline'
 import { Client } from './mdp-client.ts'

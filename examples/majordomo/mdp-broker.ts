@@ -17,20 +17,22 @@ interface Worker {
   lastSeen: number
 }
 
-/** A service has requests that wait for workers, or workers that wait for requests. */
+/** The queued requests and idle workers of a service. At least one of the lists is empty. */
 interface Service {
   requests: Buffer[][]
   idle: Worker[]
 }
 
-/** So many requests may wait for a service; the clients of others have to ask again. */
+/**
+ * The maximum number of queued requests per service. Further requests are dropped, and their clients retry.
+ */
 const MOST_WAITING = 1000
 
-/** The broker's side of MDP: gives each request to a worker of its service, and knows which workers are alive. */
+/** An MDP broker. Routes each request to a worker of its service, and tracks which workers are alive. */
 export class Broker {
   readonly #socket = new Router()
   readonly #services = new Map<string, Service>()
-  /** Known ones, by their ids. */
+  /** The registered workers, by routing id. */
   readonly #workers = new Map<string, Worker>()
   readonly #heartbeat: number
   readonly #say: (text: string) => void
@@ -40,12 +42,12 @@ export class Broker {
     this.#say = say
   }
 
-  /** Clients and workers come to the same address. */
+  /** Binds the single address that both clients and workers connect to. */
   async bind(address: string): Promise<string> {
     return this.#socket.bind(address)
   }
 
-  /** Works until it is closed. */
+  /** Handles messages until the broker is closed. */
   async run(): Promise<void> {
     const heartbeats = setInterval(() => this.#beat(), this.#heartbeat)
     for await (const [sender, empty, protocol, ...rest] of this.#socket) {
@@ -56,7 +58,7 @@ export class Broker {
     clearInterval(heartbeats)
   }
 
-  /** Tells the workers that it is going. */
+  /** Sends DISCONNECT to all workers, and closes the socket. */
   close(): void {
     for (const { id } of this.#workers.values()) this.#send(id, DISCONNECT)
     this.#socket.close()
@@ -73,7 +75,7 @@ export class Broker {
     this.#dispatch(service)
   }
 
-  /** The Majordomo Management Interface, RFC 8: is there such a service? */
+  /** Returns the status code for a request to the Majordomo Management Interface (RFC 8). */
   #statusOf(question: string, service: string): string {
     if (question !== 'mmi.service') return '501'
     return [...this.#workers.values()].some((each) => each.service === service) ? '200' : '404'
@@ -89,7 +91,7 @@ export class Broker {
   }
 
   #register(id: Buffer, service: string): void {
-    // Small frames share memory with others, and this one is kept for long
+    // Copy the id, because it is kept for a long time and small frames share memory
     const worker = { id: Buffer.from(id), service, lastSeen: performance.now() }
     this.#workers.set(key(id), worker)
     this.#say(`a worker for ${service} has come`)
@@ -106,7 +108,7 @@ export class Broker {
     this.#dispatch(worker.service)
   }
 
-  /** Not known, or not speaking the protocol: it shall begin anew. */
+  /** Disconnects a worker that is unknown or violated the protocol, so that it registers again. */
   #refuse(id: Buffer, worker: Worker | undefined): void {
     if (worker) this.#forget(worker, 'was sent away')
     this.#send(id, DISCONNECT)
@@ -119,7 +121,7 @@ export class Broker {
     this.#say(`a worker for ${worker.service} ${why}`)
   }
 
-  /** The worker that has been idle longest gets the request that has waited longest. */
+  /** Gives the oldest request to the worker that has been idle the longest. */
   #dispatch(name: string): void {
     const { requests, idle } = this.#service(name)
     while (requests.length > 0 && idle.length > 0) {

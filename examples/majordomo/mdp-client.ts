@@ -1,15 +1,15 @@
 import { CzmqError, type MessageLike, Request } from 'czmq'
 import { CLIENT } from './protocol.ts'
 
-/** How a {@link Client} waits. */
+/** The retry options of a {@link Client}. */
 export interface ClientOptions {
-  /** Milliseconds until it asks again. */
+  /** The milliseconds to wait before retrying. */
   timeout?: number
-  /** How often it asks in all. */
+  /** The total number of attempts. */
   attempts?: number
 }
 
-/** The client's side of MDP: asks the broker for services, one request after the other. */
+/** An MDP client, which sends one request at a time to the broker. */
 export class Client {
   readonly #address: string
   readonly #timeout: number
@@ -23,7 +23,10 @@ export class Client {
     this.#socket = this.#connected()
   }
 
-  /** The answer of a service; null when there was none in time. Workers may get the request more than once. */
+  /**
+   * Returns the service's reply, or null if all attempts time out. Workers may receive the request more than
+   * once.
+   */
   async request(service: string, ...body: MessageLike[]): Promise<Buffer[] | null> {
     for (let attempt = 1; attempt <= this.#attempts; attempt++) {
       try {

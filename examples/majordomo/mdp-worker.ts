@@ -2,19 +2,19 @@ import { setTimeout } from 'node:timers/promises'
 import { CzmqError, Dealer, type MessageLike } from 'czmq'
 import { DISCONNECT, frameOf, HEARTBEAT, LIVENESS, READY, REPLY, REQUEST, WORKER } from './protocol.ts'
 
-/** What a {@link Worker} is. */
+/** The options of a {@link Worker}. */
 export interface WorkerOptions {
-  /** Where the broker is. */
+  /** The broker's address. */
   address: string
-  /** The name of the service that it gives. */
+  /** The name of the service to provide. */
   service: string
-  /** Milliseconds between heartbeats, the same for the broker. */
+  /** The heartbeat interval in milliseconds, which must match the broker's. */
   heartbeat?: number
-  /** Answers a request. */
+  /** Computes the reply to a request. */
   answer: (...body: Buffer[]) => Promise<MessageLike[]>
 }
 
-/** The worker's side of MDP: answers requests, and finds the broker again when that was away. */
+/** An MDP worker. Replies to requests, and reconnects if it loses the broker. */
 export class Worker {
   readonly #options: WorkerOptions
   readonly #heartbeat: number
@@ -24,7 +24,7 @@ export class Worker {
     this.#heartbeat = options.heartbeat ?? 2500
   }
 
-  /** Works until the signal comes; the request in hand is answered before it ends. */
+  /** Serves requests until `signal` is aborted. The current request is finished first. */
   async run(signal: AbortSignal): Promise<void> {
     try {
       for (;;) {
@@ -36,7 +36,7 @@ export class Worker {
     }
   }
 
-  /** Works until the broker is silent for too long or does not know it. */
+  /** Serves one connection, until the broker times out or sends DISCONNECT. */
   async #serve(signal: AbortSignal): Promise<void> {
     using socket = new Dealer({ linger: 1000 })
     socket.connect(this.#options.address)

@@ -1,21 +1,21 @@
-/** The Majordomo Protocol, MDP/0.1: RFC 7 of ZeroMQ. The names of its frames. */
+/** The constants of the Majordomo Protocol, MDP/0.1 (ZeroMQ RFC 7). */
 
-/** Begins what clients send and get. */
+/** The header frame of messages to and from clients. */
 export const CLIENT = 'MDPC01'
-/** Begins what workers send and get. */
+/** The header frame of messages to and from workers. */
 export const WORKER = 'MDPW01'
 
-/** The third frame of what workers send and get: one byte. */
+/** The worker commands, each sent as one byte in the frame after the header. */
 export const READY = 1
 export const REQUEST = 2
 export const REPLY = 3
 export const HEARTBEAT = 4
 export const DISCONNECT = 5
 
-/** After so many intervals without a word the other side is taken for dead. */
+/** The number of silent heartbeat intervals after which the peer is considered dead. */
 export const LIVENESS = 3
 
-/** The frame of a command. */
+/** Encodes a command as a frame. */
 export function frameOf(command: number): Buffer {
   return Buffer.of(command)
 }

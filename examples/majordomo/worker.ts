@@ -1,5 +1,5 @@
 /**
- * A Majordomo worker: offers a service that answers in capital letters.
+ * A Majordomo worker, whose service converts requests to upper case.
  *
  *     node build/examples/majordomo/worker.js [ADDRESS [SERVICE [MILLISECONDS-OF-WORK [MILLISECONDS-BETWEEN-HEARTBEATS]]]]
  */

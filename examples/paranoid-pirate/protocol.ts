@@ -1,8 +1,8 @@
-/** The Paranoid Pirate Protocol, RFC 6 of ZeroMQ: what queue and workers say besides requests and answers. */
+/** The control messages of the Paranoid Pirate Protocol (ZeroMQ RFC 6). */
 
-/** From a worker: it can work. */
+/** Sent by a worker when it is ready for requests. */
 export const READY: Buffer = Buffer.of(1)
-/** From either side: I am here. */
+/** Sent by both sides to show that they are alive. */
 export const HEARTBEAT: Buffer = Buffer.of(2)
-/** After so many intervals without a word the other side is taken for dead. */
+/** The number of silent heartbeat intervals after which the peer is considered dead. */
 export const LIVENESS = 3

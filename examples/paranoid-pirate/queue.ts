@@ -1,6 +1,6 @@
 /**
- * A queue that knows which workers are alive: gives each request to the worker that has been idle longest. It and the
- * workers send each other heartbeats; who is silent gets no more requests.
+ * A queue that gives each request to the worker that has been idle the longest. It exchanges heartbeats with
+ * the workers, and stops using a worker that falls silent.
  *
  *     node build/examples/paranoid-pirate/queue.js [CLIENTS WORKERS [MILLISECONDS-BETWEEN-HEARTBEATS]]
  */
@@ -18,7 +18,7 @@ const [clientsAt = 'tcp://127.0.0.1:5555', workersAt = 'tcp://127.0.0.1:5556', i
   process.argv.slice(2)
 const clients = new Router()
 const backend = new Router()
-/** By their ids; the one that has been idle longest comes first. */
+/** The workers by routing id, in the order in which they became idle. */
 const workers = new Map<string, Worker>()
 const arrivals = new EventEmitter<{ idle: [] }>()
 const end = new AbortController()
@@ -33,7 +33,10 @@ const heartbeats = setInterval(beat, Number(interval))
 await Promise.all([passRequests(), passAnswers()])
 clearInterval(heartbeats)
 
-/** Takes a request when there is a worker for the one before: the others wait in the socket, which has a limit. */
+/**
+ * Forwards one request at a time to an idle worker. Later requests wait in the socket, up to its high-water
+ * mark.
+ */
 async function passRequests(): Promise<void> {
   try {
     for await (const request of clients) {
@@ -64,7 +67,10 @@ async function passAnswers(): Promise<void> {
   }
 }
 
-/** An unknown worker that gives a sign of life was taken for dead, or the queue is a new one: it can work. */
+/**
+ * Marks a worker as idle. An unknown worker is accepted too: it was wrongly considered dead, or the queue has
+ * restarted.
+ */
 function noteIdle(id: Buffer): void {
   if (!workers.delete(key(id))) console.log(`queue: worker ${key(id)} has come`)
   workers.set(key(id), { id: Buffer.from(id), isIdle: true, lastSeen: performance.now() })

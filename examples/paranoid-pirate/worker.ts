@@ -1,5 +1,5 @@
 /**
- * A worker that does not trust its queue: when that is silent it connects again, each time after a longer pause.
+ * A worker that reconnects, with exponential backoff, whenever the queue falls silent.
  *
  *     node build/examples/paranoid-pirate/worker.js [NAME [MILLISECONDS-OF-WORK [ADDRESS [MILLISECONDS-BETWEEN-HEARTBEATS]]]]
  */
@@ -27,13 +27,13 @@ try {
   if (!signal.aborted) throw error
 }
 
-/** Works until the queue is silent for too long. */
+/** Serves requests until the queue times out. */
 async function serve(): Promise<void> {
-  // The answer in hand is still delivered when it ends
+  // Linger, so that the last reply is still delivered on exit
   using socket = new Dealer({ linger: 1000 })
   socket.connect(address)
   await socket.send(READY)
-  // Beats while it works, too
+  // Heartbeats continue during a request
   const heartbeats = setInterval(() => socket.trySend(HEARTBEAT), Number(interval))
   try {
     for (;;) {
@@ -48,7 +48,10 @@ async function serve(): Promise<void> {
   }
 }
 
-/** A request is the id of the client, an empty frame, and the question; an answer is the same. */
+/**
+ * Replies to a request. Both messages have three frames: the client's routing id, an empty delimiter, and the
+ * body.
+ */
 async function answer(
   socket: Dealer,
   [client = '', empty = '', question = '']: Buffer[] | string[],

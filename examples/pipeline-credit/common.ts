@@ -1,4 +1,4 @@
-/** What the programs of the pipeline share: addresses, socket options, CURVE and journals. */
+/** The addresses, socket options, CURVE setup and journal that the pipeline's programs share. */
 import { appendFileSync, openSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { CertificateStore, curveClient, curveServer, type Socket } from 'czmq'
@@ -9,7 +9,10 @@ export const SINK = 'tcp://127.0.0.1:5565'
 /** Both sides use heartbeats and a short handshake, so that a link that has gone silent is replaced. */
 export const LINK = { heartbeatInterval: 1000, heartbeatTimeout: 3000, handshakeInterval: 5000 } as const
 
-/** Makes a socket a server for the clients in the folder. A store tolerates a directory that is missing at first. */
+/**
+ * Makes a socket a CURVE server for the clients in the folder. The store tolerates a directory that does not
+ * exist yet.
+ */
 export function secureServer(socket: Socket, folder: string, name: string): void {
   curveServer(socket, {
     certificate: join(folder, name),
@@ -17,7 +20,7 @@ export function secureServer(socket: Socket, folder: string, name: string): void
   })
 }
 
-/** Makes a socket a client of a server. A rejection is final, so it ends the program. */
+/** Makes a socket a CURVE client. A rejection is final, so the program then exits. */
 export function secureClient(
   socket: Socket,
   folder: string,
@@ -30,7 +33,10 @@ export function secureClient(
   })
 }
 
-/** A file with a line for each task that is done. It survives its process; against a power failure, add `fsync`. */
+/**
+ * A file with one line per completed task. It survives a crash of the process; to survive a power failure,
+ * add `fsync`.
+ */
 export class Journal {
   readonly #descriptor: number
   readonly #tasks: Set<number>

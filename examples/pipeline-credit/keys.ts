@@ -1,6 +1,6 @@
 /**
- * Creates the certificates of the ventilator, the sink and some workers in a folder. Its subfolder `clients` gets the
- * public certificates of all that may connect.
+ * Creates certificates for the ventilator, the sink and the workers in a folder. The subfolder `clients`
+ * receives the public certificates of the allowed clients.
  *
  *     node build/examples/pipeline-credit/keys.js FOLDER WORKER...
  */

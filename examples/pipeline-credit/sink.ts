@@ -22,7 +22,7 @@ for await (const frames of results) {
   const [task = '', result = '', worker = ''] = frames.map(String)
   if (!journal.has(Number(task))) console.log(`sink: ${task} squared is ${result}, by ${worker}`)
   journal.add(Number(task), result)
-  // Also for a repeated result, whose first acknowledgement may have been lost
+  // Acknowledge duplicates too, because the first acknowledgement may have been lost
   ventilator.trySend(['done', task])
 }
 ventilator.close()

@@ -10,18 +10,18 @@ import { Journal, LINK, secureServer, VENTILATOR } from './common.ts'
 
 interface Worker {
   readonly id: Buffer
-  /** How many more tasks it may be given. */
+  /** The number of further tasks that this worker accepts. */
   credit: number
 }
 
 const [folder = 'job', count = '100', timeout = '2000', address = VENTILATOR] = process.argv.slice(2)
 const acknowledged = new Journal(join(folder, 'acknowledged'))
-/** The tasks that no worker has, in the order in which they are given out. */
+/** The unassigned tasks, in dispatch order. */
 const waiting = Array.from({ length: Number(count) }, (_, index) => index + 1).filter(
   (task) => !acknowledged.has(task),
 )
 const assigned = new Map<number, { worker: Worker; timer: NodeJS.Timeout }>()
-/** By routing id. A worker that reconnects has a new one. */
+/** The workers by routing id. A worker that reconnects has a new id. */
 const workers = new Map<string, Worker>()
 
 // Credit limits the queues, so no high-water mark is needed
@@ -61,7 +61,7 @@ function assign(task: number, worker: Worker): void {
   assigned.set(task, { worker, timer: setTimeout(() => expire(task, worker), Number(timeout)).unref() })
 }
 
-/** Takes a task from its worker, which gets the credit back. */
+/** Unassigns a task, and returns the credit to its worker. */
 function release(task: number): void {
   const assignment = assigned.get(task)
   if (!assignment) return
@@ -77,7 +77,7 @@ function acknowledge(task: number): void {
   release(task)
 }
 
-/** Gives a task out again. Its worker may be stuck, so the others are asked first from now on. */
+/** Requeues a task that timed out. Its worker may be stuck, so it moves to the end of the dispatch order. */
 function expire(task: number, worker: Worker): void {
   if (router.closed) return
   console.log(`ventilator: task ${task} was not acknowledged in time`)
@@ -88,13 +88,13 @@ function expire(task: number, worker: Worker): void {
   distribute()
 }
 
-/** `bye` follows the last task, so a worker that has read it has all of its tasks. */
+/** Removes a worker and sends `bye`, which tells it that no more tasks follow. */
 function dismiss(id: Buffer): void {
   workers.delete(id.toString('hex'))
   send(id, 'bye')
 }
 
-/** Returns false, and forgets the worker, if it has disconnected. */
+/** Sends to a worker. If it has disconnected, removes it and returns false. */
 function send(id: Buffer, ...frames: string[]): boolean {
   try {
     return router.trySend([id, ...frames])

@@ -8,9 +8,9 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { Dealer, Push } from 'czmq'
 import { LINK, SINK, secureClient, VENTILATOR } from './common.ts'
 
-/** How many unacknowledged tasks this worker may have. More than one hides the delay of the network. */
+/** The maximum number of unacknowledged tasks. More than one hides network latency. */
 const CREDIT = 3
-/** How many milliseconds a worker that stops waits for the ventilator, and then for the sink. */
+/** How long a stopping worker waits for the ventilator, and then for the sink. */
 const STOP_TIMEOUT_MS = 5000
 
 const [folder = 'job', name = 'ada', work = '20', ventilatorAt = VENTILATOR, sinkAt = SINK] =
@@ -22,7 +22,7 @@ secureClient(tasks, folder, { client: name, server: 'ventilator' })
 secureClient(results, folder, { client: name, server: 'sink' })
 
 let isLeaving = false
-// To the ventilator, each connection is a new worker
+// Register after every handshake, because the ventilator treats each connection as a new worker
 tasks.events.on('handshake', () => tasks.trySend(isLeaving ? 'leaving' : ['ready', String(CREDIT)]))
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, leave)
 tasks.connect(ventilatorAt)

@@ -1,10 +1,10 @@
 /**
- * The sink: collects the results. When it has all, or none has come for too long, it publishes a kill signal, which ends
- * the workers. Results that are missing are named.
+ * The sink collects the results. When all have arrived, or after a timeout, it lists any missing tasks and
+ * publishes a kill signal that stops the workers.
  *
  *     node build/examples/pipeline-kill/sink.js [PATIENCE-IN-MILLISECONDS [RESULTS CONTROL]]
  *
- * Exit code: 0 all results have come, 1 some are missing.
+ * Exit code: 0 if all results arrived, otherwise 1.
  */
 import { CzmqError, Pull, XPublisher } from 'czmq'
 
@@ -12,9 +12,9 @@ const [patience = '5000', resultsAt = 'tcp://127.0.0.1:5562', controlAt = 'tcp:/
   process.argv.slice(2)
 const results = new Pull()
 const control = new XPublisher()
-/** How many tasks there are, once the ventilator has said so. */
+/** The total number of tasks, once the ventilator has reported it. */
 let expected = Number.POSITIVE_INFINITY
-/** Tasks whose results have come, and who did them. */
+/** Maps each completed task to the name of its worker. */
 const done = new Map<number, string>()
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => results.close())
 console.log(`sink: results at ${await results.bind(resultsAt)}`)
@@ -25,7 +25,7 @@ report()
 await kill()
 
 async function collect(): Promise<void> {
-  // The first message may take as long as people need to start everything
+  // The first message has no timeout, so that there is time to start the other programs
   let timeout = -1
   while (done.size < expected && !results.closed) {
     try {
@@ -53,11 +53,14 @@ function report(): void {
   process.exitCode = missing.length === 0 && !results.closed ? 0 : 1
 }
 
-/** Workers may still be connecting, so it is said until no subscriber is left, but not for ever. */
+/**
+ * Repeats the kill signal, because workers may still be connecting. Stops when no subscriber is left, or
+ * after a timeout.
+ */
 async function kill(): Promise<void> {
   const again = setInterval(() => control.trySend('kill'), 100)
   const enough = setTimeout(() => control.close(), Number(patience))
-  // XPUB gets a 1 with the first subscription, and a 0 when the last subscriber has gone.
+  // XPUB receives a 1 for the first subscription, and a 0 when the last subscriber disconnects
   for await (const [request] of control) if (request?.[0] === 0) break
   clearInterval(again)
   clearTimeout(enough)

@@ -1,6 +1,6 @@
 /**
- * The ventilator: waits for the workers, pushes numbered tasks to them in turn, and tells the sink how many there are. It
- * ends with the workers, not before: some tasks may be on their way to a worker that is busy.
+ * The ventilator waits for the workers, reports the number of tasks to the sink, and pushes the tasks
+ * round-robin. It exits only on the kill signal, because tasks may still be queued for a busy worker.
  *
  *     node build/examples/pipeline-kill/ventilator.js [TASKS [WORKERS [ADDRESS-FOR-WORKERS RESULTS CONTROL]]]
  */
@@ -21,7 +21,7 @@ control.connect(controlAt)
 sink.connect(resultsAt)
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1))
 
-// Else the first one that connects would get all
+// Wait for all workers, or the first to connect would get every task
 let present = 0
 const complete = new Promise<void>((resolve) => {
   tasks.events.on('handshake', () => {

@@ -1,5 +1,5 @@
 /**
- * A worker: pulls tasks, pushes results to the sink, and ends when the sink publishes that all is done.
+ * A worker pulls tasks and pushes results to the sink, until the sink publishes the kill signal.
  *
  *     node build/examples/pipeline-kill/worker.js [NAME [MILLISECONDS-OF-WORK [TASKS RESULTS CONTROL]]]
  */
@@ -26,7 +26,7 @@ tasks.connect(tasksAt)
 await Promise.all([obey(), toil()])
 
 async function obey(): Promise<void> {
-  // Closed when this process was told to end
+  // The loop ends when the other loop closes the socket
   for await (const _ of control) end.abort()
 }
 

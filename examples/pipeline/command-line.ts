@@ -3,15 +3,15 @@ import { availableParallelism } from 'node:os'
 import { resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 
-/** What the command line asks for. */
+/** The command-line options. */
 export interface Options {
   /** The folder whose files are hashed, as an absolute path. */
   folder: string
-  /** Names of files and folders in it, at whatever depth, that are left out. */
+  /** The names of files and folders to skip, at any depth. */
   leftOut: ReadonlySet<string>
-  /** How many worker processes. */
+  /** The number of worker processes. */
   workers: number
-  /** After so many milliseconds without a sign of life a worker is taken for dead. */
+  /** Milliseconds without a reply after which a worker is considered dead. */
   patience: number
 }
 
@@ -25,16 +25,16 @@ Hashes all files of FOLDER (SHA-256) and counts their lines, in N worker process
 
 Exit code: 0 all is well, 1 a file could not be read or a worker was lost, 2 wrong usage or no such folder.`
 
-/** The command line is wrong; the message says why. */
+/** An invalid command line. */
 export class UsageError extends Error {}
 
-/** Each costs this process five file descriptors, of which many systems allow it a few hundred. */
+/** Each worker costs this process five file descriptors, and many systems allow only a few hundred. */
 const MOST_WORKERS = 64
 const REPOSITORY = resolve(import.meta.dirname, '../../..')
-/** What is installed or built would make the digest of the repository another one on each machine. */
+/** Installed and built files are skipped, so that the repository's digest is the same on every machine. */
 const NOT_WRITTEN_BY_HAND = new Set(['.git', 'node_modules', 'dist', 'build', 'coverage'])
 
-/** @throws {@link UsageError} */
+/** Parses the arguments. Throws a {@link UsageError} if they are invalid. */
 export function readCommandLine(args: string[]): Options | 'help' {
   const { values, positionals } = parse(args)
   if (values.help) return 'help'
@@ -78,7 +78,10 @@ function existingFolder(name: string): string {
   throw new UsageError(`Not a folder: ${folder}`)
 }
 
-/** Where the user is: `npm start` runs in the top folder of the repository, wherever it was called. */
+/**
+ * Returns the user's working directory. `npm start` always runs in the repository's root, so it needs
+ * `INIT_CWD`.
+ */
 function startFolder(): string {
   const calledIn = process.env.npm_lifecycle_event === 'start' ? process.env.INIT_CWD : undefined
   return calledIn ?? process.cwd()

@@ -4,24 +4,27 @@ import { extname, join } from 'node:path'
 import { Push } from 'czmq'
 import { END, type Part, partMessage } from './messages.ts'
 
-/** The program of a worker, compiled or not as this one is. */
+/** The worker's program, as TypeScript or JavaScript to match this file. */
 const PROGRAM = join(import.meta.dirname, `worker${extname(import.meta.filename)}`)
-/** How long workers may take to end after they were told, in milliseconds. */
+/** How long a worker may take to exit before it is killed. */
 const TIME_TO_END = 2000
-/** So many messages a worker may have unanswered: enough to be always busy, few enough to share fairly. */
+/**
+ * The limit of unanswered messages per worker: enough to keep it busy, but few enough to share the work
+ * fairly.
+ */
 const WINDOW = 8
 
-/** A worker process, as the main program sees it. */
+/** The main process's handle for a worker process. */
 export class Worker extends EventEmitter<{ answer: [] }> {
   readonly number: number
   readonly process: ChildProcess
-  /** The files that it has not finished. */
+  /** The files that the worker has been given but has not finished. */
   readonly files = new Set<number>()
-  /** What it has finished. */
+  /** The totals of the files that the worker has finished. */
   readonly done = { files: 0, bytes: 0 }
-  /** Where parts of files are pushed to it. */
+  /** The socket that pushes file parts to the worker. */
   readonly #jobs: Push
-  /** How many messages it has still to answer. Its first one says that it is ready. */
+  /** The number of replies outstanding. It starts at 1, for the worker's `ready` message. */
   #unanswered = 1
   readonly #loss = new AbortController()
 
@@ -36,12 +39,12 @@ export class Worker extends EventEmitter<{ answer: [] }> {
     )
   }
 
-  /** Why it does no more work; `null` as long as it does. */
+  /** The reason why the worker was lost, or `null` while it is alive. */
   get lost(): string | null {
     return this.#loss.signal.aborted ? String(this.#loss.signal.reason) : null
   }
 
-  /** From here on nothing is expected of the worker; the first reason is the one that counts. */
+  /** Kills the worker and marks it as lost. Only the first reason is kept. */
   lose(reason: string): void {
     this.#loss.abort(reason)
     this.process.kill('SIGKILL')
@@ -57,14 +60,14 @@ export class Worker extends EventEmitter<{ answer: [] }> {
     this.emit('answer')
   }
 
-  /** Pushes a part as soon as the worker has not too many. Rejects when it is lost, as everything that waits for it. */
+  /** Pushes a part once the worker has capacity for it. Rejects if the worker is lost. */
   async push(part: Part): Promise<void> {
     await this.#untilItOwes(WINDOW - 1)
     await this.#jobs.send(partMessage(part), { signal: this.#loss.signal })
     this.#unanswered++
   }
 
-  /** Resolves when it has answered everything. */
+  /** Resolves when no replies are outstanding. Rejects if the worker is lost. */
   async whenIdle(): Promise<void> {
     await this.#untilItOwes(0)
   }
@@ -73,7 +76,7 @@ export class Worker extends EventEmitter<{ answer: [] }> {
     while (this.#unanswered > most) await once(this, 'answer', { signal: this.#loss.signal })
   }
 
-  /** Tells the worker that there are no more files, and resolves when it has ended. */
+  /** Sends the end message, and resolves when the worker has exited. */
   async dismiss(): Promise<void> {
     const end = once(this.process.removeAllListeners('exit'), 'exit')
     const impatience = setTimeout(() => this.process.kill('SIGKILL'), TIME_TO_END)
@@ -84,7 +87,7 @@ export class Worker extends EventEmitter<{ answer: [] }> {
   }
 }
 
-/** Starts workers; they end at the latest when this process does. */
+/** Starts the workers, which are killed when this process exits. */
 export async function startCrew(size: number, resultsEndpoint: string): Promise<Worker[]> {
   const numbers = Array.from({ length: size }, (_, index) => index + 1)
   const workers = await Promise.all(numbers.map(async (number) => startWorker(number, resultsEndpoint)))
@@ -94,9 +97,9 @@ export async function startCrew(size: number, resultsEndpoint: string): Promise<
   return workers
 }
 
-/** Starts a worker, with a PUSH socket of its own: so one knows what was lost with it when it is killed. */
+/** Starts a worker with its own PUSH socket, so that its files are known if it dies. */
 async function startWorker(number: number, resultsEndpoint: string): Promise<Worker> {
-  // Without linger: what a lost worker did not take must not keep this process alive.
+  // No linger, so that messages for a lost worker cannot keep this process alive
   const jobs = new Push({ linger: 0 })
   const jobsEndpoint = await jobs.bind('tcp://127.0.0.1:*')
   const args = [String(number), String(process.pid), jobsEndpoint, resultsEndpoint]

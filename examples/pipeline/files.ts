@@ -1,27 +1,28 @@
 import { closeSync, constants, type Dirent, fstatSync, openSync, readdirSync, readSync } from 'node:fs'
 import { sep } from 'node:path'
 
-/**
- * The files of a folder. Their names are bytes, because not every name on a disk is UTF-8.
- */
+/** Finds and reads the files of a folder. Paths are Buffers, because file names need not be valid UTF-8. */
 
-/** Something that could not be read, and why. */
+/** A file or folder that could not be read. */
 export interface Problem {
   path: Buffer
   reason: string
 }
 
-/** What is in a folder. */
+/** The result of scanning a folder. */
 export interface Found {
-  /** Paths relative to the folder, in the order of their bytes: the same everywhere. */
+  /** Paths relative to the folder, sorted bytewise so that the order is the same on every system. */
   files: Buffer[]
-  /** How many there are of each kind of thing that is neither a file nor a folder. */
+  /** The number of special files of each kind, such as symbolic links. */
   skipped: Map<string, number>
   /** Folders that could not be read. */
   problems: Problem[]
 }
 
-/** Everything below a folder but what bears the names left out. Symbolic links are not followed, so it ends. */
+/**
+ * Scans a folder recursively, skipping the excluded names. Symbolic links are not followed, so there are no
+ * cycles.
+ */
 export function findFiles(folder: string, leftOut: ReadonlySet<string>): Found {
   const found: Found = { files: [], skipped: new Map(), problems: [] }
   const folders: Buffer[] = [Buffer.alloc(0)]
@@ -61,7 +62,7 @@ function absolute(folder: string, path: Buffer): Buffer {
   return Buffer.concat([Buffer.from(folder + sep), path])
 }
 
-/** What a failed call of the file system says, without the path, which need not be printable. */
+/** Returns the message of a file system error without the path, which may not be printable. */
 export function reasonOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error)
   return error.message.replace(/, \w+( '.*)?$/s, '')
@@ -73,7 +74,7 @@ export interface FilePart {
   last: boolean
 }
 
-/** The parts of a file, each read into `buffer`: so its size does not matter. The last one does not fill it. */
+/** Yields the parts of a file, reusing `buffer` for each. The last part is shorter than the buffer. */
 export function* readParts(folder: string, path: Buffer, buffer: Buffer): Generator<FilePart> {
   const descriptor = openFile(absolute(folder, path))
   try {
@@ -87,7 +88,10 @@ export function* readParts(folder: string, path: Buffer, buffer: Buffer): Genera
   }
 }
 
-/** One that has become something else in the meantime is refused, not waited for or followed. */
+/**
+ * Opens a regular file. Throws, without blocking or following a link, if it has been replaced by something
+ * else.
+ */
 function openFile(path: Buffer): number {
   const { O_RDONLY, O_NONBLOCK, O_NOFOLLOW } = constants
   const descriptor = openSync(path, O_RDONLY | O_NONBLOCK | O_NOFOLLOW)
@@ -96,7 +100,7 @@ function openFile(path: Buffer): number {
   throw new Error('it is no longer a file')
 }
 
-/** What it answers is shorter than the buffer only at the end of the file. */
+/** Reads until the buffer is full or the file ends, and returns the filled part. */
 function fill(buffer: Buffer, descriptor: number): Buffer {
   let size = 0
   while (size < buffer.length) {

@@ -3,7 +3,7 @@ import type { Part, Result } from './messages.ts'
 
 const NEWLINE = 0x0a
 
-/** What is known about a file of which parts are still to come. */
+/** The running totals of a partly received file. */
 interface Unfinished {
   file: number
   hash: Hash
@@ -11,11 +11,14 @@ interface Unfinished {
   bytes: number
 }
 
-/** Puts the parts of files together, one file after the other. */
+/** Hashes files from their parts, one file at a time. */
 export class Hasher {
   #current: Unfinished | null = null
 
-  /** Adds a part; the last one of a file brings the result. The first part of another file gives up an unfinished one. */
+  /**
+   * Adds a part, and returns the result if it was the last. A part of another file discards the unfinished
+   * one.
+   */
   add({ file, last, content }: Part): Result | null {
     if (this.#current?.file !== file) this.#current = { file, hash: createHash('sha256'), lines: 0, bytes: 0 }
     const current = this.#current

@@ -1,19 +1,19 @@
 /**
- * Divide and conquer: hashes the files of a folder and counts their lines, in several processes.
+ * Hashes the files of a folder and counts their lines, in several processes.
  *
  *   npm start [-- FOLDER] [--workers N] [--patience SECONDS]
  *
- * The ventilator (this process) pushes the files to the workers, part by part; each worker hashes what it pulls and
- * pushes what it found to the sink (this process again), which shows how far they are and prints a table.
+ * The ventilator (this process) pushes the files to the workers, part by part; each worker hashes them and
+ * pushes its results to the sink (also this process), which shows the progress and prints a table.
  *
  *                  PUSH ──── files ────▶ PULL  worker 1  PUSH ──┐
  *     ventilator   PUSH ──── files ────▶ PULL  worker 2  PUSH ──┼─ answers ─▶ PULL  sink
  *                  PUSH ──── files ────▶ PULL  worker 3  PUSH ──┘
  *
- * This process has the asynchronous sockets, because it also waits for signals and for the ends of workers. The workers
- * have nothing else to do than to wait for files: they call CZMQ by its namespaces, as a C program would.
+ * This process uses the asynchronous sockets, because it also waits for signals and for workers to exit. The
+ * workers only wait for files, so they use the blocking namespaces, as a C program would.
  *
- * Read on in pipeline.ts, then ventilator.ts, crew.ts, worker.ts and sink.ts.
+ * Read pipeline.ts next, then ventilator.ts, crew.ts, worker.ts and sink.ts.
  */
 import { constants } from 'node:os'
 import { type Options, readCommandLine, USAGE, UsageError } from './command-line.ts'
@@ -22,11 +22,11 @@ import { runPipeline } from './pipeline.ts'
 import { Progress } from './progress.ts'
 import { problemsOf, reportOf } from './report.ts'
 
-/** All files were hashed by workers that lived to the end. */
+/** All files were hashed, and no worker was lost. */
 const ALL_FINE = 0
-/** The table is printed, but a file could not be read, or a worker was lost. */
+/** The table was printed, but a file could not be read or a worker was lost. */
 const SOMETHING_LOST = 1
-/** Nothing was begun: the command line is wrong, or there is no such folder. */
+/** The command line is invalid, or the folder does not exist. */
 const WRONG_USAGE = 2
 
 process.exitCode = await main(process.argv.slice(2))
@@ -57,7 +57,7 @@ async function run(options: Options): Promise<number> {
   return problems.length === 0 ? ALL_FINE : SOMETHING_LOST
 }
 
-/** Ctrl-C ends everything: the workers are killed when this process exits. */
+/** Exits on a signal, which also kills the workers. */
 function endOnSignals(progress: Progress): void {
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
     process.on(signal, () => {

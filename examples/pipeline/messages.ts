@@ -1,46 +1,46 @@
 /**
- * What travels between the processes, and its form on the wire.
+ * The messages between the processes, and their frames.
  *
  *   ventilator to worker:  file number, 'more' or 'last', bytes    one part of a file
  *                          'end'                                   there are no more files
  *   worker to sink:        worker number, 'ready'                  the first message of a worker
- *                          worker number, 'part'                   took a part of a file
+ *                          worker number, 'part'                   acknowledges a part of a file
  *                          worker number, 'done', file number, digest, lines, bytes
  *
- * A worker answers every message but the last, so the ventilator knows how much each has still to do. The main program
- * has asynchronous sockets, which take and give arrays of frames; the workers have the namespaces.
+ * A worker replies to every message except 'end', so the ventilator knows each worker's backlog. The main
+ * process uses asynchronous sockets, whose messages are arrays of frames; the workers use the namespaces.
  */
 import { zframe, zmsg, type zsocket, zstr } from 'czmq'
 
-/** A part of a file. The parts of a file follow each other, all to the same worker. */
+/** A part of a file. All parts of a file are sent in order to the same worker. */
 export interface Part {
   file: number
   last: boolean
   content: Uint8Array
 }
 
-/** What a worker found out about a file. */
+/** The digest and counts of one file. */
 export interface Result {
   file: number
   /** SHA-256, in hexadecimal. */
   digest: string
-  /** Newline characters, as `wc -l` counts. */
+  /** The number of newline characters, as `wc -l` counts them. */
   lines: number
   bytes: number
 }
 
-/** What a worker says. */
+/** A message from a worker to the sink. */
 export type Answer = { worker: number } & ({ kind: 'ready' | 'part' } | { kind: 'done'; result: Result })
 
-/** The message to a worker that there are no more files. */
+/** The message that tells a worker that there are no more files. */
 export const END = 'end'
 
-/** The message to a worker with a part of a file. */
+/** Encodes a file part as frames. */
 export function partMessage({ file, last, content }: Part): (number | string | Uint8Array)[] {
   return [file, last ? 'last' : 'more', content]
 }
 
-/** The next part of a file; `null` when a signal came instead. */
+/** Receives the next file part or the end message. Returns `null` if a signal interrupts the call. */
 export function receivePart(jobs: zsocket.Zsocket): Part | typeof END | null {
   const message = zmsg.recv(jobs)
   if (message === null) return null
@@ -62,7 +62,7 @@ function textOf({ file, digest, lines, bytes }: Result): string[] {
   return [String(file), digest, String(lines), String(bytes)]
 }
 
-/** What a worker says in a message; `null` when it is nothing that a worker would say. */
+/** Decodes a worker's message. Returns `null` if it is malformed. */
 export function answerIn(message: Buffer[]): Answer | null {
   const [worker, kind, file, digest = '', lines, bytes] = message.map(String)
   if (kind === 'ready' || kind === 'part') return { worker: Number(worker), kind }

@@ -1,17 +1,17 @@
 import type { Worker } from './crew.ts'
 
-/** So often within the patience it is looked whether answers have come. */
+/** The number of checks per timeout. */
 const LOOKS = 10
 
 /**
- * Gives up workers that owe an answer when none has come for too long. It counts the times it has looked, not the
- * time: when this process did not run, the workers need not be to blame.
+ * Kills the workers with outstanding replies if no reply has arrived for too long. It counts timer ticks
+ * instead of elapsed time, so that a pause of this process is not blamed on the workers.
  */
 export class Patience {
   readonly #timer: NodeJS.Timeout
   #looks = 0
 
-  /** @param milliseconds - How long a silence may be. */
+  /** @param milliseconds - The timeout. */
   constructor(workers: Pick<Worker, 'owesAnswers' | 'lose'>[], milliseconds: number) {
     const reason = `did not answer for ${milliseconds / 1000} s and was ended`
     this.#timer = setInterval(() => {
@@ -21,7 +21,7 @@ export class Patience {
     }, milliseconds / LOOKS)
   }
 
-  /** An answer has come. */
+  /** Restarts the timeout. Call it for each reply. */
   renew(): void {
     this.#looks = 0
   }

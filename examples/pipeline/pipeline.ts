@@ -5,33 +5,35 @@ import { Patience } from './patience.ts'
 import { Sink } from './sink.ts'
 import { Ventilator } from './ventilator.ts'
 
-/** What to do, and how. */
+/** The options of a run. */
 export interface Work {
   folder: string
   workers: number
-  /** After so many milliseconds without any answer, workers that owe one are taken for dead. */
+  /** Milliseconds without any reply after which the workers with outstanding replies are considered dead. */
   patience: number
 }
 
-/** What came out. */
+/** The outcome of a run. */
 export interface Outcome {
-  /** In the order of files; a hole for each file without a result. */
+  /** The results by file index, with a hole for each file that has none. */
   results: Result[]
   problems: Problem[]
   workers: Worker[]
-  /** Files that nobody was left to finish. */
+  /** The number of files left unhashed because all workers were lost. */
   unfinished: number
-  /** From the first message to the last. */
+  /** The time from the first message to the last. */
   seconds: number
   messages: number
 }
 
-/** Whom to tell how far the work is. */
+/** Receives progress updates. */
 export interface Observer {
   show(finished: number): void
 }
 
-/** Hashes files in worker processes. Only losing all workers keeps it from finishing, and nothing from ending. */
+/**
+ * Hashes files in worker processes. It always terminates, and finishes the work unless all workers are lost.
+ */
 export async function runPipeline(work: Work, files: Buffer[], observer: Observer): Promise<Outcome> {
   const sink = new Sink()
   const ventilator = new Ventilator(work.folder, files)
@@ -55,9 +57,9 @@ export async function runPipeline(work: Work, files: Buffer[], observer: Observe
   }
 }
 
-/** Answers how many seconds the work took, from the first message to the last. */
+/** Distributes the files and stops the workers. Returns the seconds from the first message to the last. */
 async function conduct(ventilator: Ventilator, workers: Worker[]): Promise<number> {
-  // Each is ready or lost: the first one to come would do all the work otherwise.
+  // Wait until each worker is ready or lost, or the first to start would do all the work
   await Promise.allSettled(workers.map(async (worker) => worker.whenIdle()))
   const start = performance.now()
   await ventilator.distribute(workers)

@@ -1,10 +1,10 @@
 import type { WriteStream } from 'node:tty'
 
-/** Between two lines of progress, in milliseconds. */
+/** The minimum time between progress updates. */
 const INTERVAL = 50
 const CLEAR_LINE = '\r\x1b[K'
 
-/** Shows on a terminal how far the work is; elsewhere it says only what is done. */
+/** Prints a heading and, on a terminal, a progress line. */
 export class Progress {
   readonly #stream: Pick<WriteStream, 'write' | 'isTTY'>
   readonly #files: number

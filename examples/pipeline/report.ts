@@ -4,7 +4,7 @@ import type { Found } from './files.ts'
 import type { Result } from './messages.ts'
 import type { Outcome } from './pipeline.ts'
 
-/** What went wrong, a line each. */
+/** Returns one line for each unreadable file and each lost worker. */
 export function problemsOf(found: Found, outcome: Outcome): string[] {
   const unreadable = [...found.problems, ...outcome.problems].sort((a, b) => Buffer.compare(a.path, b.path))
   const lost = outcome.workers.filter((worker) => worker.lost !== null)
@@ -20,7 +20,7 @@ function consequence(files: number, unfinished: number): string {
   return `All workers were lost: ${unfinished} of ${files} files were not hashed`
 }
 
-/** The table. */
+/** Formats the totals and each worker's share as a table. */
 export function reportOf(found: Found, outcome: Outcome): string {
   const shares = outcome.workers.length === 0 ? [] : ['', ...sharesOf(outcome.workers)]
   return [...totalsOf(found, outcome), ...shares].join('\n')
@@ -45,8 +45,8 @@ function skippedOf({ skipped }: Found): string {
 }
 
 /**
- * One digest for all files, which does not depend on who hashed which of them in what order: the SHA-256 of what
- * `sha256sum --zero` prints for the files in the order of their names.
+ * Returns one digest for all files, regardless of which worker hashed them or in what order. It is the
+ * SHA-256 of the output of `sha256sum --zero` for the files sorted by name.
  */
 export function digestOfDigests(files: Buffer[], results: Result[]): string {
   const hash = createHash('sha256')
@@ -70,7 +70,7 @@ function sharesOf(workers: Worker[]): string[] {
   return [['worker', 'process', 'files', 'bytes', 'share', ''], ...rows].map(line)
 }
 
-/** Of the columns of the second part, in characters. */
+/** The column widths of the workers' table, in characters. */
 const WIDTHS = [6, 10, 9, 15, 9, 0]
 
 function line(cells: (string | number)[]): string {
@@ -81,7 +81,7 @@ function sum(numbers: number[]): number {
   return numbers.reduce((total, each) => total + each, 0)
 }
 
-/** Names of files may contain whatever would play tricks on a terminal. */
+/** Escapes control characters in a file name, which a terminal would interpret. */
 function printable(name: string): string {
   return /[\p{Cc}\p{Cf}]/u.test(name) ? JSON.stringify(name).replace(/[\p{Cc}\p{Cf}]/gu, escaped) : name
 }

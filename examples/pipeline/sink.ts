@@ -2,22 +2,22 @@ import { Pull } from 'czmq'
 import type { Worker } from './crew.ts'
 import { type Answer, answerIn, type Result } from './messages.ts'
 
-/** Pulls the answers of all workers. */
+/** Collects the replies of all workers. */
 export class Sink {
-  /** What they found, in the order of files; a hole for each file that is not finished. */
+  /** The results by file index, with a hole for each unfinished file. */
   readonly results: Result[] = []
-  /** Files finished so far. */
+  /** The number of finished files. */
   finished = 0
-  /** Answers pulled so far, but for the first of each worker. */
+  /** The number of replies received, excluding `ready` messages. */
   messages = 0
   readonly #socket = new Pull()
 
-  /** Answers where workers push their answers. */
+  /** Binds the socket, and returns the endpoint for the workers. */
   async bind(): Promise<string> {
     return this.#socket.bind('tcp://127.0.0.1:*')
   }
 
-  /** Notes all answers that come until the sink is closed, and tells of each. */
+  /** Records replies until the sink is closed, and calls `onAnswer` after each. */
   async collect(workers: Worker[], onAnswer: () => void): Promise<void> {
     for await (const message of this.#socket) {
       const answer = answerIn(message)
@@ -34,7 +34,7 @@ export class Sink {
   #note(worker: Worker, answer: Answer): void {
     worker.hasAnswered()
     if (answer.kind !== 'ready') this.messages++
-    // A lost worker has no files any more: they are done again by another one.
+    // Ignore a late result from a lost worker, whose files have been reassigned
     if (answer.kind !== 'done' || !worker.files.delete(answer.result.file)) return
     this.results[answer.result.file] = answer.result
     this.finished++

@@ -2,18 +2,17 @@ import type { Worker } from './crew.ts'
 import { type Problem, readParts, reasonOf } from './files.ts'
 import type { Part } from './messages.ts'
 
-/** The size of a part of a file in bytes. */
 const PART_SIZE = 256 * 1024
 
 /** Reads files and pushes them to the workers, part by part. */
 export class Ventilator {
   /** Files that could not be read. */
   readonly problems: Problem[] = []
-  /** Parts pushed so far. */
+  /** The number of parts pushed so far. */
   messages = 0
   readonly #folder: string
   readonly #paths: Buffer[]
-  /** Files that no worker has; the next one is the last. */
+  /** The unassigned files, as a stack. */
   readonly #waiting: number[]
 
   constructor(folder: string, paths: Buffer[]) {
@@ -22,7 +21,7 @@ export class Ventilator {
     this.#waiting = paths.map((_, file) => file).reverse()
   }
 
-  /** Pushes all files; what lost workers have not finished goes to the others, as long as there is one. */
+  /** Pushes all files. The unfinished files of a lost worker are reassigned while any worker remains. */
   async distribute(workers: Worker[]): Promise<void> {
     let present = workers
     while (this.#waiting.length > 0 && present.length > 0) {
@@ -31,7 +30,7 @@ export class Ventilator {
     }
   }
 
-  /** Pushes to a worker until nothing is left and it has answered everything, or it is lost. */
+  /** Feeds one worker until no files remain and it is idle, or until it is lost. */
   async #supply(worker: Worker): Promise<void> {
     try {
       for (const part of this.#partsFor(worker)) {
@@ -46,7 +45,7 @@ export class Ventilator {
     }
   }
 
-  /** Parts of files that no worker had, which are this worker's now. Each is in the memory of the one before. */
+  /** Assigns files to the worker and yields their parts. Each part reuses the buffer of the previous one. */
   *#partsFor(worker: Worker): Generator<Part> {
     const buffer = Buffer.allocUnsafeSlow(PART_SIZE)
     for (let file = this.#waiting.pop(); file !== undefined; file = this.#waiting.pop()) {

@@ -1,13 +1,12 @@
 /**
- * A worker process: pulls parts of files, hashes them and counts their lines, and pushes what it found to the sink.
- *
- * One blocking call after the other: it has nothing else to do.
+ * A worker process. Pulls file parts, hashes them, counts their lines, and pushes the results to the sink. It
+ * has nothing else to do, so it uses blocking calls.
  */
 import { CzmqError, zctx, zmq, zsocket } from 'czmq'
 import { Hasher } from './hasher.ts'
 import { type Answer, END, receivePart, sendAnswer } from './messages.ts'
 
-/** How often to look whether the main program is still there, in milliseconds. */
+/** How often to check that the parent process is still alive. */
 const HEARTBEAT = 100
 
 const [worker = '', parent = '', jobsEndpoint = '', resultsEndpoint = ''] = process.argv.slice(2)
@@ -28,7 +27,7 @@ function work(worker: number, jobs: zsocket.Zsocket, results: zsocket.Zsocket): 
   }
 }
 
-/** Sends as soon as that is possible: without a main program that would be never. */
+/** Sends a reply, retrying after each timeout as long as the parent process is alive. */
 function answer(results: zsocket.Zsocket, content: Answer): void {
   while (hasParent()) {
     try {
@@ -40,14 +39,14 @@ function answer(results: zsocket.Zsocket, content: Answer): void {
   }
 }
 
-/** A main program that was killed cannot say 'end', but the system gives its children another parent. */
+/** Whether the parent is still alive. A killed parent cannot send 'end', but its children are reparented. */
 function hasParent(): boolean {
   return process.ppid === Number(parent)
 }
 
 function connect(type: number, endpoint: string): zsocket.Zsocket {
   const socket = zsocket.new(context, type)
-  // A worker belongs to one run: it must not find the next one at the same port.
+  // Never reconnect, because a later run could use the same port
   zsocket.setReconnectIvl(socket, -1)
   zsocket.setSndtimeo(socket, HEARTBEAT)
   zsocket.connect(socket, endpoint)

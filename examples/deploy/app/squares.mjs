@@ -1,4 +1,4 @@
-// Runs tasks on the hosts of engines: node squares.mjs CERTIFICATE
+// Runs tasks on the engine hosts: node squares.mjs CERTIFICATE
 
 import { Engines } from '@czmq/engine'
 

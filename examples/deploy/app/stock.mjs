@@ -6,7 +6,7 @@ export const interfaces = {
   'com.example.stock': {
     /** @param {string} symbol @param {number} count */
     async order(symbol, count) {
-      // Stands for a write to a database
+      // Simulates a database write
       await setTimeout(20)
       return { symbol, count, total: count * 42 }
     },

@@ -14,14 +14,14 @@ const [address = 'tcp://127.0.0.1:5559', timeout = '2500'] = process.argv.slice(
 const socket = new Request({ relaxed: true, correlate: true, linger: 0 })
 socket.connect(address)
 
-for await (const question of createInterface({ input: process.stdin })) {
+for await (const request of createInterface({ input: process.stdin })) {
   try {
-    await socket.send(question)
-    const [answer] = await socket.receive({ timeout: Number(timeout) })
-    console.log(`${question}: ${answer}`)
+    await socket.send(request)
+    const [reply] = await socket.receive({ timeout: Number(timeout) })
+    console.log(`${request}: ${reply}`)
   } catch (error) {
     if (!(error instanceof CzmqError && error.code === 'EAGAIN')) throw error
-    console.log(`${question}: no answer within ${timeout} ms`)
+    console.log(`${request}: no answer within ${timeout} ms`)
     process.exitCode = 1
   }
 }

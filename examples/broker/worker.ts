@@ -7,20 +7,21 @@
 import { setTimeout } from 'node:timers/promises'
 import { Reply } from 'czmq'
 
-const [address = 'tcp://127.0.0.1:5560', name = `worker ${process.pid}`, work = '100'] = process.argv.slice(2)
-const end = new AbortController()
-for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => end.abort())
+const [address = 'tcp://127.0.0.1:5560', name = `worker ${process.pid}`, workMs = '100'] =
+  process.argv.slice(2)
+const shutdown = new AbortController()
+for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => shutdown.abort())
 const socket = new Reply()
 socket.connect(address)
 
 try {
   for (;;) {
     // The signal cancels only the wait for a request, never the work on one
-    const [question] = await socket.receive({ signal: end.signal })
-    console.log(`${name}: working on ${question}`)
-    await setTimeout(Number(work))
+    const [request] = await socket.receive({ signal: shutdown.signal })
+    console.log(`${name}: working on ${request}`)
+    await setTimeout(Number(workMs))
     await socket.send(`answered by ${name}`)
   }
 } catch (error) {
-  if (!end.signal.aborted) throw error
+  if (!shutdown.signal.aborted) throw error
 }

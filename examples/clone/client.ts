@@ -9,25 +9,25 @@
 import { createInterface } from 'node:readline'
 import { Replica } from './replica.ts'
 
-const [subtree = '', patience = '3000', ...servers] = process.argv.slice(2)
+const [subtree = '', timeout = '3000', ...servers] = process.argv.slice(2)
 if (servers.length === 0) servers.push('tcp://127.0.0.1:5556', 'tcp://127.0.0.1:5566')
-const end = new AbortController()
-for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => end.abort())
+const shutdown = new AbortController()
+for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => shutdown.abort())
 
-const replica = new Replica({ servers, subtree, patience: Number(patience) })
+const replica = new Replica({ servers, subtree, timeout: Number(timeout) })
 replica.on('change', ({ key, value }) => console.log(value === '' ? `${key} is gone` : `${key} = ${value}`))
 replica.on('server', (server) => console.log(`client: follows ${server}`))
-const running = replica.run(end.signal)
+const running = replica.run(shutdown.signal)
 
 const lines = createInterface({ input: process.stdin })
-end.signal.addEventListener('abort', () => lines.close())
+shutdown.signal.addEventListener('abort', () => lines.close())
 for await (const line of lines) {
   const [key = '', value = '', ttl = '0'] = line.split(' ')
   if (key !== '' && key.startsWith(subtree)) replica.set(key, value, Number(ttl))
   else console.log(`client: ${key} is not in ${subtree}`)
 }
-await replica.confirmed(end.signal).catch((error: unknown) => {
-  if (!end.signal.aborted) throw error
+await replica.waitForConfirmation(shutdown.signal).catch((error: unknown) => {
+  if (!shutdown.signal.aborted) throw error
 })
-end.abort()
+shutdown.abort()
 await running

@@ -40,12 +40,12 @@ export function decode([key, number, id, properties, value]: Buffer[]): Change |
 }
 
 /** Encodes a control message: a heartbeat, or the end of a snapshot. */
-export function signal(key: string, sequence: number, value = ''): MessageLike[] {
+export function encodeControl(key: string, sequence: number, value = ''): MessageLike[] {
   return encode({ key, value, sequence, id: Buffer.alloc(0), ttl: 0 })
 }
 
 /** Derives a server's three addresses, which use consecutive ports. */
-export function addressesOf(address: string): { snapshots: string; updates: string; changes: string } {
+export function deriveAddresses(address: string): { snapshots: string; updates: string; changes: string } {
   const [, start, number] = /^(.*?)(\d+)$/.exec(address) ?? []
   if (number === undefined) throw new Error(`an address must end in a number: ${address}`)
   const [snapshots, updates, changes] = [0, 1, 2].map((each) => `${start}${Number(number) + each}`)

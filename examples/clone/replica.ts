@@ -1,6 +1,15 @@
 import { EventEmitter, once } from 'node:events'
 import { CzmqError, Dealer, Push, Subscriber, type WaitOptions } from 'czmq'
-import { addressesOf, type Change, COMPLETE, decode, encode, HEARTBEAT, READY, SNAPSHOT } from './message.ts'
+import {
+  type Change,
+  COMPLETE,
+  decode,
+  deriveAddresses,
+  encode,
+  HEARTBEAT,
+  READY,
+  SNAPSHOT,
+} from './message.ts'
 
 /** The options of a {@link Replica}. */
 export interface ReplicaOptions {
@@ -8,8 +17,8 @@ export interface ReplicaOptions {
   servers: string[]
   /** The prefix of the keys to replicate, such as `'/weather/'`. Default: all keys. */
   subtree?: string
-  /** See {@link Replica.patience}. */
-  patience?: number
+  /** See {@link Replica.timeout}. */
+  timeout?: number
 }
 
 /** A live copy of a server's keys and values, through which they can also be changed. */
@@ -19,18 +28,18 @@ export class Replica extends EventEmitter<{ change: [Change]; server: [string]; 
   /** The sequence number of the latest change received. */
   sequence = 0
   /** Milliseconds of silence after which a server is considered dead. It should span several heartbeats. */
-  patience: number
+  timeout: number
   readonly #servers: string[]
   readonly #subtree: string
   /** The local changes that the server has not published yet. */
   readonly #unconfirmed = new Map<string, Change>()
   #changes: Push | null = null
 
-  constructor({ servers, subtree = '', patience = 3000 }: ReplicaOptions) {
+  constructor({ servers, subtree = '', timeout = 3000 }: ReplicaOptions) {
     super()
     this.#servers = servers
     this.#subtree = subtree
-    this.patience = patience
+    this.timeout = timeout
   }
 
   /**
@@ -45,7 +54,7 @@ export class Replica extends EventEmitter<{ change: [Change]; server: [string]; 
   }
 
   /** Resolves when a server has confirmed all local changes. */
-  async confirmed(signal: AbortSignal): Promise<void> {
+  async waitForConfirmation(signal: AbortSignal): Promise<void> {
     while (this.#unconfirmed.size > 0) await once(this, 'change', { signal })
   }
 
@@ -65,12 +74,12 @@ export class Replica extends EventEmitter<{ change: [Change]; server: [string]; 
 
   /** Follows a server, and resolves if it restarts. Rejects with `EAGAIN` if it is silent for too long. */
   async #follow(server: string, signal: AbortSignal): Promise<void> {
-    const addresses = addressesOf(server)
+    const addresses = deriveAddresses(server)
     using updates = new Subscriber()
     updates.subscribe(this.#subtree, HEARTBEAT)
     updates.connect(addresses.updates)
     // Wait until the subscription is active, so that no change after the snapshot is missed
-    await updates.receive(this.#wait(signal))
+    await updates.receive(this.#waitOptions(signal))
     using snapshots = new Dealer({ linger: 0 })
     snapshots.connect(addresses.snapshots)
     await snapshots.send([SNAPSHOT, this.#subtree])
@@ -81,31 +90,31 @@ export class Replica extends EventEmitter<{ change: [Change]; server: [string]; 
     for (const each of this.#unconfirmed.values()) changes.trySend(encode(each))
     this.#changes = changes
     try {
-      while (this.#note(await updates.receive(this.#wait(signal))));
+      while (this.#handleUpdate(await updates.receive(this.#waitOptions(signal))));
     } finally {
       this.#changes = null
     }
   }
 
-  #wait(signal: AbortSignal): WaitOptions {
-    return { timeout: this.patience, signal }
+  #waitOptions(signal: AbortSignal): WaitOptions {
+    return { timeout: this.timeout, signal }
   }
 
   async #receiveSnapshot(snapshots: Dealer, signal: AbortSignal): Promise<void> {
     const found = new Map<string, Change>()
     for (;;) {
-      const change = decode(await snapshots.receive(this.#wait(signal)))
+      const change = decode(await snapshots.receive(this.#waitOptions(signal)))
       if (!change) continue
       if (change.key !== COMPLETE) {
         found.set(change.key, change)
         continue
       }
-      this.#replaceBy(found, change.sequence)
+      this.#replaceValues(found, change.sequence)
       return
     }
   }
 
-  #replaceBy(found: Map<string, Change>, sequence: number): void {
+  #replaceValues(found: Map<string, Change>, sequence: number): void {
     for (const [key, change] of this.values) {
       if (!found.has(key)) this.#apply({ ...change, value: '', ttl: 0 })
     }
@@ -116,7 +125,7 @@ export class Replica extends EventEmitter<{ change: [Change]; server: [string]; 
   }
 
   /** Handles an update or heartbeat. Returns false if the server has restarted since the snapshot. */
-  #note(message: Buffer[]): boolean {
+  #handleUpdate(message: Buffer[]): boolean {
     const change = decode(message)
     if (change?.key === HEARTBEAT) return change.value !== READY && change.sequence >= this.sequence
     // Skip changes that the snapshot already included

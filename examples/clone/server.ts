@@ -10,21 +10,21 @@
  */
 import { Publisher, Pull, Router } from 'czmq'
 import {
-  addressesOf,
   type Change,
   COMPLETE,
   decode,
+  deriveAddresses,
   encode,
+  encodeControl,
   HEARTBEAT,
   READY,
   SNAPSHOT,
-  signal,
 } from './message.ts'
 import { Replica } from './replica.ts'
 import { Store } from './store.ts'
 
 const [address = 'tcp://127.0.0.1:5556', interval = '1000', peer] = process.argv.slice(2)
-const addresses = addressesOf(address)
+const addresses = deriveAddresses(address)
 const snapshots = new Router()
 const updates = new Publisher()
 const changes = new Pull()
@@ -35,17 +35,19 @@ let state: 'passive' | 'ready' | 'active' = peer === undefined ? 'active' : 'pas
  * than this server.
  */
 const replica =
-  peer === undefined ? null : new Replica({ servers: [peer], patience: patience(address < peer ? 9 : 6) })
+  peer === undefined
+    ? null
+    : new Replica({ servers: [peer], timeout: heartbeatsToMs(address < peer ? 9 : 6) })
 /** Aborted to stop replicating the peer. */
-const following = new AbortController()
+const stopReplication = new AbortController()
 for (const each of ['SIGINT', 'SIGTERM']) process.once(each, close)
 
 await snapshots.bind(addresses.snapshots)
 await updates.bind(addresses.updates)
 await changes.bind(addresses.changes)
 console.log(`server: at ${address}, ${state}`)
-const heartbeats = setInterval(beat, Number(interval))
-await Promise.all([sendSnapshots(), takeChanges(), follow()])
+const heartbeats = setInterval(sendHeartbeat, Number(interval))
+await Promise.all([sendSnapshots(), receiveChanges(), followPeer()])
 
 async function sendSnapshots(): Promise<void> {
   for await (const [client = '', request, subtree] of snapshots) {
@@ -54,11 +56,11 @@ async function sendSnapshots(): Promise<void> {
     for (const change of store.changes.values()) {
       if (change.key.startsWith(String(subtree))) snapshots.trySend([client, ...encode(change)])
     }
-    snapshots.trySend([client, ...signal(COMPLETE, store.sequence, String(subtree))])
+    snapshots.trySend([client, ...encodeControl(COMPLETE, store.sequence, String(subtree))])
   }
 }
 
-async function takeChanges(): Promise<void> {
+async function receiveChanges(): Promise<void> {
   for await (const message of changes) {
     const change = decode(message)
     if (change && state === 'active') publish(change)
@@ -68,7 +70,7 @@ async function takeChanges(): Promise<void> {
 function publish(change: Change): void {
   store.sequence++
   const numbered = { ...change, sequence: store.sequence }
-  store.keep(numbered)
+  store.apply(numbered)
   updates.trySend(encode(numbered))
 }
 
@@ -76,41 +78,42 @@ function publish(change: Change): void {
  * Publishes a heartbeat, which prompts new clients to request a snapshot. A passive server sends none, so it
  * has no clients.
  */
-function beat(): void {
-  if (state !== 'passive') updates.trySend(signal(HEARTBEAT, store.sequence, state === 'ready' ? READY : ''))
+function sendHeartbeat(): void {
+  if (state !== 'passive')
+    updates.trySend(encodeControl(HEARTBEAT, store.sequence, state === 'ready' ? READY : ''))
 }
 
-async function follow(): Promise<void> {
-  replica?.on('silence', () => enter('ready'))
+async function followPeer(): Promise<void> {
+  replica?.on('silence', () => setState('ready'))
   replica?.on('server', () => {
-    enter('passive')
+    setState('passive')
     console.log(`server: follows ${peer}`)
-    replica.patience = patience(3)
+    replica.timeout = heartbeatsToMs(3)
   })
-  await replica?.run(following.signal)
+  await replica?.run(stopReplication.signal)
 }
 
 function takeOver(): void {
-  enter('active')
-  following.abort()
+  setState('active')
+  stopReplication.abort()
   store.sequence = replica?.sequence ?? 0
   // This server now expires the keys itself
-  for (const change of replica?.values.values() ?? []) store.keep(change)
+  for (const change of replica?.values.values() ?? []) store.apply(change)
 }
 
-function enter(next: typeof state): void {
+function setState(next: typeof state): void {
   if (state === next || state === 'active') return
   state = next
   console.log(`server: ${state}`)
 }
 
-function patience(heartbeats: number): number {
+function heartbeatsToMs(heartbeats: number): number {
   return heartbeats * Number(interval)
 }
 
 function close(): void {
   clearInterval(heartbeats)
-  following.abort()
+  stopReplication.abort()
   store.close()
   for (const socket of [snapshots, updates, changes]) socket.close()
 }

@@ -14,7 +14,7 @@ export class Store {
     this.#onExpiry = onExpiry
   }
 
-  keep(change: Change): void {
+  apply(change: Change): void {
     const { key, value, ttl } = change
     clearTimeout(this.#expiries.get(key))
     this.#expiries.delete(key)

@@ -8,20 +8,20 @@ export interface Announcement {
 
 /** The prefix that distinguishes these announcements from those of other programs on the same port. */
 export const MAGIC = 'CZD1'
-const ID_SIZE = 16
-const SIZE = MAGIC.length + ID_SIZE + 2
+const ID_BYTES = 16
+const ANNOUNCEMENT_BYTES = MAGIC.length + ID_BYTES + 2
 
 export function encode({ id, port }: Announcement): Buffer {
-  const data = Buffer.alloc(SIZE)
+  const data = Buffer.alloc(ANNOUNCEMENT_BYTES)
   data.write(MAGIC)
   data.set(id, MAGIC.length)
-  data.writeUInt16BE(port, SIZE - 2)
+  data.writeUInt16BE(port, ANNOUNCEMENT_BYTES - 2)
   return data
 }
 
 /** Decodes an announcement. Returns null for malformed data, which any host could send. */
 export function decode(data: Buffer): Announcement | null {
-  if (data.length !== SIZE || data.toString('latin1', 0, MAGIC.length) !== MAGIC) return null
-  const port = data.readUInt16BE(SIZE - 2)
-  return port === 0 ? null : { id: data.subarray(MAGIC.length, SIZE - 2), port }
+  if (data.length !== ANNOUNCEMENT_BYTES || data.toString('latin1', 0, MAGIC.length) !== MAGIC) return null
+  const port = data.readUInt16BE(ANNOUNCEMENT_BYTES - 2)
+  return port === 0 ? null : { id: data.subarray(MAGIC.length, ANNOUNCEMENT_BYTES - 2), port }
 }

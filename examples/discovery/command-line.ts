@@ -34,10 +34,10 @@ export function readCommandLine(args: string[]): Options {
   if (name === undefined || others.length > 0) throw new UsageError(USAGE)
   return {
     name,
-    port: wholeNumber('--port', values.port, 65_535),
+    port: parseInteger('--port', values.port, 65_535),
     interface: values.interface,
-    peers: wholeNumber('--peers', values.peers, 1000),
-    patience: wholeNumber('--patience', values.patience, 86_400) * 1000,
+    peers: parseInteger('--peers', values.peers, 1000),
+    patience: parseInteger('--patience', values.patience, 86_400) * 1000,
   }
 }
 
@@ -55,8 +55,8 @@ function parse(args: string[]) {
   }
 }
 
-function wholeNumber(name: string, text: string, most: number): number {
+function parseInteger(name: string, text: string, max: number): number {
   const value = /^\d+$/.test(text) ? Number(text) : 0
-  if (value >= 1 && value <= most) return value
-  throw new UsageError(`${name} must be a whole number from 1 to ${most}, not ${JSON.stringify(text)}`)
+  if (value >= 1 && value <= max) return value
+  throw new UsageError(`${name} must be a whole number from 1 to ${max}, not ${JSON.stringify(text)}`)
 }

@@ -20,7 +20,7 @@ process.exitCode = await main(process.argv.slice(2))
 async function main(args: string[]): Promise<number> {
   try {
     const options = readCommandLine(args)
-    if (await new Node(options).meet()) return 0
+    if (await new Node(options).run()) return 0
     console.error(`${options.name}: not all have come`)
     return 1
   } catch (error) {

@@ -26,41 +26,41 @@ export class Node {
    *
    * @returns Whether that happened before the timeout.
    */
-  async meet(): Promise<boolean> {
+  async run(): Promise<boolean> {
     const endpoint = await this.#inbox.bind(`tcp://${this.#beacon.hostname}:*`)
     const port = Number(endpoint.slice(endpoint.lastIndexOf(':') + 1))
     this.#beacon.noEcho = true
     this.#beacon.subscribe(MAGIC)
     this.#beacon.publish(encode({ id: this.#id, port }), { interval: 100 })
-    const timer = setTimeout(() => this.#end(), this.#options.patience)
-    await Promise.all([this.#findOthers(), this.#hearOthers()])
+    const timer = setTimeout(() => this.#close(), this.#options.patience)
+    await Promise.all([this.#discoverPeers(), this.#receiveGreetings()])
     clearTimeout(timer)
     return this.#isDone
   }
 
-  async #findOthers(): Promise<void> {
+  async #discoverPeers(): Promise<void> {
     for await (const { address, data } of this.#beacon) {
       const found = decode(data)
       if (found) await this.#greet(found.id.toString('hex'), `tcp://${address}:${found.port}`)
-      if (this.#isDone) this.#end()
+      if (this.#isDone) this.#close()
     }
   }
 
   /** Greets a node, unless it is already known. */
   async #greet(id: string, endpoint: string): Promise<void> {
     if (this.#peers.has(id)) return
-    this.#say(`found a node at ${endpoint}`)
+    this.#log(`found a node at ${endpoint}`)
     const peer = new Push()
     this.#peers.set(id, peer)
     peer.connect(endpoint)
     await peer.send([this.#id, this.#options.name])
   }
 
-  async #hearOthers(): Promise<void> {
+  async #receiveGreetings(): Promise<void> {
     for await (const [id, name] of this.#inbox) {
       this.#greeters.add(String(id?.toString('hex')))
-      this.#say(`${name} says hello`)
-      if (this.#isDone) this.#end()
+      this.#log(`${name} says hello`)
+      if (this.#isDone) this.#close()
     }
   }
 
@@ -70,13 +70,13 @@ export class Node {
   }
 
   /** Closes all sockets. Queued greetings are still delivered before the process exits. */
-  #end(): void {
+  #close(): void {
     this.#beacon.close()
     this.#inbox.close()
     for (const peer of this.#peers.values()) peer.close()
   }
 
-  #say(text: string): void {
+  #log(text: string): void {
     console.log(`${this.#options.name}: ${text}`)
   }
 }

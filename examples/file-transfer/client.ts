@@ -16,17 +16,17 @@ import { CzmqError, Dealer } from 'czmq'
 const [name = '', to = name, address = 'tcp://127.0.0.1:5555', timeout = '5000', attempts = '10'] =
   process.argv.slice(2)
 /** The size of a chunk, and the maximum number of chunks in flight. */
-const CHUNK = 256 * 1024
-const CREDIT = 8
-const part = `${to}.part`
+const CHUNK_BYTES = 256 * 1024
+const CREDIT_CHUNKS = 8
+const partPath = `${to}.part`
 
 try {
   const digest = await fetchAll()
-  if ((await digestOf(part)) !== digest) {
-    await rm(part)
+  if ((await computeDigest(partPath)) !== digest) {
+    await rm(partPath)
     throw new Error('it has changed meanwhile; it must be fetched anew')
   }
-  await rename(part, to)
+  await rename(partPath, to)
   console.log(`client: ${to} is complete`)
 } catch (error) {
   console.log(`client: ${error instanceof Error ? error.message : error}`)
@@ -38,11 +38,11 @@ try {
  * Returns the expected digest.
  */
 async function fetchAll(): Promise<string> {
-  const file = await open(part, 'a+')
+  const file = await open(partPath, 'a+')
   try {
     for (let left = Number(attempts); left > 0; left--) {
       const { size } = await file.stat()
-      const digest = await attempt(file, size)
+      const digest = await tryDownload(file, size)
       if (digest !== null) return digest
       if ((await file.stat()).size > size) left = Number(attempts)
       console.log('client: the server is silent, connecting again')
@@ -54,13 +54,13 @@ async function fetchAll(): Promise<string> {
 }
 
 /** Downloads over one connection. Returns the expected digest, or null on timeout. */
-async function attempt(file: FileHandle, start: number): Promise<string | null> {
+async function tryDownload(file: FileHandle, start: number): Promise<string | null> {
   // Use a new socket, so that late replies to an earlier attempt are discarded
   using socket = new Dealer({ linger: 0 })
   socket.connect(address)
   try {
     await socket.send(['about', name])
-    const [size, digest] = await answer(socket, 'about')
+    const [size, digest] = await receiveReply(socket, 'about')
     console.log(`client: ${start} of ${size} bytes are here`)
     await fetchChunks(socket, file, start, Number(size))
     return String(digest)
@@ -71,26 +71,27 @@ async function attempt(file: FileHandle, start: number): Promise<string | null> 
 }
 
 async function fetchChunks(socket: Dealer, file: FileHandle, start: number, size: number): Promise<void> {
-  let asked = start
+  let requested = start
   for (let received = start; received < size; ) {
-    for (; asked < size && asked - received < CREDIT * CHUNK; asked += CHUNK) {
-      await socket.send(['fetch', name, asked, Math.min(CHUNK, size - asked)])
+    for (; requested < size && requested - received < CREDIT_CHUNKS * CHUNK_BYTES; requested += CHUNK_BYTES) {
+      await socket.send(['fetch', name, requested, Math.min(CHUNK_BYTES, size - requested)])
     }
-    const [offset, content] = await answer(socket, 'chunk')
-    const isExpected = Number(offset) === received && content?.length === Math.min(CHUNK, size - received)
+    const [offset, content] = await receiveReply(socket, 'chunk')
+    const isExpected =
+      Number(offset) === received && content?.length === Math.min(CHUNK_BYTES, size - received)
     if (!content || !isExpected) throw new Error('it has changed meanwhile')
     await file.appendFile(content)
     received += content.length
   }
 }
 
-async function answer(socket: Dealer, expected: string): Promise<Buffer[]> {
+async function receiveReply(socket: Dealer, expected: string): Promise<Buffer[]> {
   const [kind, ...rest] = await socket.receive({ timeout: Number(timeout) })
   if (String(kind) === expected) return rest
   throw new Error(`the server says: ${rest[0] ?? kind}`)
 }
 
-async function digestOf(path: string): Promise<string> {
+async function computeDigest(path: string): Promise<string> {
   const hash = createHash('sha256')
   await pipeline(createReadStream(path), hash)
   return hash.digest('hex')

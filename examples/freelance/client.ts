@@ -10,43 +10,43 @@
 import { createInterface } from 'node:readline'
 import { CzmqError, Router } from 'czmq'
 
-const [pause = '500', patience = '5000', ...addresses] = process.argv.slice(2)
+const [pause = '500', totalTimeout = '5000', ...addresses] = process.argv.slice(2)
 let servers = addresses.length > 0 ? addresses : ['tcp://127.0.0.1:5555', 'tcp://127.0.0.1:5556']
 /** The number of the current request, for recognising late replies. */
-let number = 0
+let requestNumber = 0
 const socket = new Router({ linger: 0 })
 // Use each server's address as its routing id, so that the client can send first
 for (const server of servers) socket.connect(server, { routingId: server })
 
-for await (const question of createInterface({ input: process.stdin })) {
-  const answer = await ask(question)
-  if (answer === null) process.exitCode = 1
-  console.log(`${question}: ${answer ?? `no answer within ${patience} ms`}`)
+for await (const request of createInterface({ input: process.stdin })) {
+  const reply = await sendRequest(request)
+  if (reply === null) process.exitCode = 1
+  console.log(`${request}: ${reply ?? `no answer within ${totalTimeout} ms`}`)
 }
 socket.close()
 
-async function ask(question: string): Promise<string | null> {
-  number++
-  const deadline = performance.now() + Number(patience)
+async function sendRequest(request: string): Promise<string | null> {
+  requestNumber++
+  const deadline = performance.now() + Number(totalTimeout)
   for (const server of servers) {
     // If this server's queue is full, the request is dropped and the next server is tried
-    socket.trySend([server, number, question])
+    socket.trySend([server, requestNumber, request])
     if (Number(pause) === 0) continue
-    const answer = await answerUntil(Math.min(performance.now() + Number(pause), deadline))
-    if (answer !== null) return answer
+    const reply = await receiveReplyBefore(Math.min(performance.now() + Number(pause), deadline))
+    if (reply !== null) return reply
   }
-  return answerUntil(deadline)
+  return receiveReplyBefore(deadline)
 }
 
 /** Returns the first reply to the current request, or null if none arrives before `time`. */
-async function answerUntil(time: number): Promise<string | null> {
+async function receiveReplyBefore(time: number): Promise<string | null> {
   try {
     for (;;) {
       const timeout = Math.max(0, time - performance.now())
-      const [server = '', answered, answer] = (await socket.receive({ timeout })).map(String)
-      if (Number(answered) !== number) continue
+      const [server = '', repliedTo, reply] = (await socket.receive({ timeout })).map(String)
+      if (Number(repliedTo) !== requestNumber) continue
       servers = [server, ...servers.filter((each) => each !== server)]
-      return answer ?? ''
+      return reply ?? ''
     }
   } catch (error) {
     if (error instanceof CzmqError && error.code === 'EAGAIN') return null

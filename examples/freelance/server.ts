@@ -6,18 +6,18 @@
 import { Router } from 'czmq'
 
 const [address = 'tcp://127.0.0.1:5555', name = `server ${process.pid}`] = process.argv.slice(2)
-const end = new AbortController()
-for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => end.abort())
+const shutdown = new AbortController()
+for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => shutdown.abort())
 // The clients use ROUTER sockets, which cannot talk to a REP socket
 const socket = new Router()
 console.log(`${name}: at ${await socket.bind(address)}`)
 
 try {
   for (;;) {
-    const [client = '', number = '', question] = await socket.receive({ signal: end.signal })
-    console.log(`${name}: ${question}`)
+    const [client = '', number = '', request] = await socket.receive({ signal: shutdown.signal })
+    console.log(`${name}: ${request}`)
     await socket.send([client, number, `answered by ${name}`])
   }
 } catch (error) {
-  if (!end.signal.aborted) throw error
+  if (!shutdown.signal.aborted) throw error
 }

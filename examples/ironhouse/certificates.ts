@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { Certificate } from 'czmq'
 
 /** The paths of the certificates. In production, each secret file stays on its owner's machine. */
-export interface House {
+export interface CertificatePaths {
   folder: string
   /** The server's certificate, with its secret file beside it. */
   server: string
@@ -13,7 +13,7 @@ export interface House {
   clients: string
 }
 
-export function foldersIn(folder: string): House {
+export function getPaths(folder: string): CertificatePaths {
   return {
     folder,
     server: join(folder, 'server'),
@@ -23,11 +23,11 @@ export function foldersIn(folder: string): House {
 }
 
 /** Returns the path of a client's certificate, which has its secret file beside it. */
-export function clientFile({ folder }: House, name: string): string {
+export function getClientPath({ folder }: CertificatePaths, name: string): string {
   return join(folder, name)
 }
 
-export async function issueServer({ server, serverPublic, clients }: House): Promise<void> {
+export async function issueServer({ server, serverPublic, clients }: CertificatePaths): Promise<void> {
   await mkdir(clients)
   const certificate = Certificate.generate({ metadata: { name: 'The Ironhouse' } })
   await certificate.save(server)
@@ -35,13 +35,13 @@ export async function issueServer({ server, serverPublic, clients }: House): Pro
 }
 
 /** Creates a client's certificate, and gives the public part to the service. */
-export async function issue(house: House, name: string): Promise<void> {
+export async function issueClient(paths: CertificatePaths, name: string): Promise<void> {
   const certificate = Certificate.generate({ metadata: { name } })
-  await certificate.save(clientFile(house, name))
-  await certificate.toPublic().save(join(house.clients, name))
+  await certificate.save(getClientPath(paths, name))
+  await certificate.toPublic().save(join(paths.clients, name))
 }
 
 /** Revokes a client's certificate. New connections are rejected, but existing ones stay open. */
-export async function revoke({ clients }: House, name: string): Promise<void> {
+export async function revoke({ clients }: CertificatePaths, name: string): Promise<void> {
   await rm(join(clients, name))
 }

@@ -8,23 +8,23 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { foldersIn, issue, issueServer, revoke } from './certificates.ts'
-import { run, startService } from './processes.ts'
+import { getPaths, issueClient, issueServer, revoke } from './certificates.ts'
+import { runClient, startService } from './processes.ts'
 
-const house = foldersIn(await mkdtemp(join(tmpdir(), 'ironhouse-')))
+const paths = getPaths(await mkdtemp(join(tmpdir(), 'ironhouse-')))
 try {
-  await issueServer(house)
-  for (const name of ['Ada', 'Bob']) await issue(house, name)
+  await issueServer(paths)
+  for (const name of ['Ada', 'Bob']) await issueClient(paths, name)
   // Mallory has a key pair, but the service does not have her certificate
-  await issue(house, 'Mallory')
-  await revoke(house, 'Mallory')
+  await issueClient(paths, 'Mallory')
+  await revoke(paths, 'Mallory')
 
-  const service = await startService(house)
-  for (const name of ['Ada', 'Bob', 'Mallory']) await run(house, service.address, name)
-  await revoke(house, 'Bob')
+  const service = await startService(paths)
+  for (const name of ['Ada', 'Bob', 'Mallory']) await runClient(paths, service.address, name)
+  await revoke(paths, 'Bob')
   console.log("Bob's certificate was revoked")
-  for (const name of ['Bob', 'Ada']) await run(house, service.address, name)
+  for (const name of ['Bob', 'Ada']) await runClient(paths, service.address, name)
   await service.stop()
 } finally {
-  await rm(house.folder, { recursive: true })
+  await rm(paths.folder, { recursive: true })
 }

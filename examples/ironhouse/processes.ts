@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { extname, join } from 'node:path'
-import { clientFile, type House } from './certificates.ts'
+import { type CertificatePaths, getClientPath } from './certificates.ts'
 
 /** The service's child process. */
 export interface Service {
@@ -19,7 +19,7 @@ function start(program: string, args: string[]): ChildProcess {
 }
 
 /** Starts the service, and waits until it has sent its address. */
-export async function startService({ server, clients }: House): Promise<Service> {
+export async function startService({ server, clients }: CertificatePaths): Promise<Service> {
   const child = start('service', [server, clients])
   const ended = once(child, 'exit')
   const address = await Promise.race([once(child, 'message'), ended.then(() => ['', null])])
@@ -34,8 +34,8 @@ export async function startService({ server, clients }: House): Promise<Service>
 }
 
 /** Runs a client and waits for it to exit. */
-export async function run(house: House, address: string, name: string): Promise<void> {
-  const child = start('client', [address, house.serverPublic, clientFile(house, name), name])
+export async function runClient(paths: CertificatePaths, address: string, name: string): Promise<void> {
+  const child = start('client', [address, paths.serverPublic, getClientPath(paths, name), name])
   const [code] = (await once(child, 'exit')) as [number | null]
   if (code !== 0 && code !== 1) throw new Error(`${name} ended with exit code ${code}`)
 }

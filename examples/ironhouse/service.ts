@@ -3,19 +3,19 @@ import { curveServer, Reply, types } from 'czmq'
 
 const [certificate = '', allow = ''] = process.argv.slice(2)
 const server = new Reply()
-const doorkeeper = curveServer(server, { certificate, allow })
+const authenticator = curveServer(server, { certificate, allow })
 process.send?.(await server.bind('tcp://127.0.0.1:*'))
 // The parent closes the IPC channel to stop the service
 process.once('disconnect', () => {
-  doorkeeper.close()
+  authenticator.close()
   server.close()
 })
 
-void tellOfRefusals()
+void logRejections()
 await serve()
 
-async function tellOfRefusals(): Promise<void> {
-  for await (const { status, address } of doorkeeper) {
+async function logRejections(): Promise<void> {
+  for await (const { status, address } of authenticator) {
     if (status !== 200) console.log(`service: rejected a client from ${address}`)
   }
 }

@@ -13,12 +13,12 @@ const publishers = new Subscriber()
 publishers.subscribe()
 // `allSubs` reports every subscription, not only the first for each topic
 const subscribers = new XPublisher({ verbosity: 'allSubs' })
-for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, end)
+for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, close)
 console.log(`cache: publishers at ${await publishers.bind(input)}`)
 console.log(`cache: subscribers at ${await subscribers.bind(output)}`)
-await Promise.all([passOn(), welcome()])
+await Promise.all([forwardUpdates(), replayForSubscribers()])
 
-async function passOn(): Promise<void> {
+async function forwardUpdates(): Promise<void> {
   for await (const [topic, value] of publishers) {
     if (topic === undefined || value === undefined) continue
     // Copy the value, because it is kept for a long time and small frames share memory
@@ -31,7 +31,7 @@ async function passOn(): Promise<void> {
 /**
  * Republishes the cached values for each new subscription. Existing subscribers receive harmless duplicates.
  */
-async function welcome(): Promise<void> {
+async function replayForSubscribers(): Promise<void> {
   for await (const [request] of subscribers) {
     if (request?.[0] !== 1) continue
     const prefix = request.toString('utf8', 1)
@@ -39,7 +39,7 @@ async function welcome(): Promise<void> {
   }
 }
 
-function end(): void {
+function close(): void {
   publishers.close()
   subscribers.close()
 }

@@ -10,34 +10,34 @@ import { createInterface } from 'node:readline'
 import { CzmqError, Request } from 'czmq'
 
 const [address = 'tcp://127.0.0.1:5555', timeout = '2500', attempts = '3'] = process.argv.slice(2)
-let socket = connected()
+let socket = createSocket()
 
-for await (const question of createInterface({ input: process.stdin })) {
-  const answer = await ask(question)
-  if (answer === null) process.exitCode = 1
-  console.log(`${question}: ${answer ?? 'given up'}`)
+for await (const line of createInterface({ input: process.stdin })) {
+  const reply = await sendWithRetries(line)
+  if (reply === null) process.exitCode = 1
+  console.log(`${line}: ${reply ?? 'given up'}`)
 }
 socket.close()
 
-async function ask(question: string): Promise<string | null> {
+async function sendWithRetries(line: string): Promise<string | null> {
   for (let attempt = 1; attempt <= Number(attempts); attempt++) {
     try {
-      await socket.send(question)
-      const [answer] = await socket.receive({ timeout: Number(timeout) })
-      return String(answer)
+      await socket.send(line)
+      const [reply] = await socket.receive({ timeout: Number(timeout) })
+      return String(reply)
     } catch (error) {
       if (!(error instanceof CzmqError && error.code === 'EAGAIN')) throw error
-      console.log(`${question}: no answer to attempt ${attempt}`)
+      console.log(`${line}: no answer to attempt ${attempt}`)
       // A REQ socket cannot send again without a reply. Replacing it also discards a late reply
       socket.close()
-      socket = connected()
+      socket = createSocket()
     }
   }
   return null
 }
 
 /** Creates a connected socket. With a linger of 0, closing it drops an unsent request. */
-function connected(): Request {
+function createSocket(): Request {
   const request = new Request({ linger: 0 })
   request.connect(address)
   return request

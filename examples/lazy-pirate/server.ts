@@ -7,17 +7,17 @@
 import { Reply } from 'czmq'
 
 const [address = 'tcp://127.0.0.1:5555'] = process.argv.slice(2)
-const end = new AbortController()
-for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => end.abort())
+const shutdown = new AbortController()
+for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => shutdown.abort())
 const socket = new Reply()
 console.log(`server: at ${await socket.bind(address)}`)
 
 try {
   for (;;) {
-    const [question = ''] = await socket.receive({ signal: end.signal })
-    console.log(`server: ${question}`)
-    await socket.send(String(question).toUpperCase())
+    const [request = ''] = await socket.receive({ signal: shutdown.signal })
+    console.log(`server: ${request}`)
+    await socket.send(String(request).toUpperCase())
   }
 } catch (error) {
-  if (!end.signal.aborted) throw error
+  if (!shutdown.signal.aborted) throw error
 }

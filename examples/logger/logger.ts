@@ -8,32 +8,32 @@ import { type FileHandle, open } from 'node:fs/promises'
 import { Pull } from 'czmq'
 
 const [path = 'log.txt', address = 'tcp://127.0.0.1:5555'] = process.argv.slice(2)
-const end = new AbortController()
-for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => end.abort())
+const shutdown = new AbortController()
+for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => shutdown.abort())
 /** The number of the last line of each source. */
-const last = new Map<string, number>()
+const lastNumbers = new Map<string, number>()
 const socket = new Pull()
 const file = await open(path, 'a+')
-await cutAfterLastLine(file)
-await readNumbers(file)
+await truncatePartialLine(file)
+await restoreLineNumbers(file)
 console.log(`logger: at ${await socket.bind(address)}`)
 
 try {
   // Write one batch at a time. If the disk is slow, the sources wait at their high-water marks
-  for await (const batch of socket.batches(1000, { signal: end.signal })) await write(batch)
+  for await (const batch of socket.batches(1000, { signal: shutdown.signal })) await write(batch)
 } catch (error) {
-  if (!end.signal.aborted) throw error
+  if (!shutdown.signal.aborted) throw error
 }
 await drain()
 await file.close()
 
 async function write(batch: Buffer[][]): Promise<void> {
-  await file.appendFile(batch.map((message) => lineOf(message.map(String))).join(''))
+  await file.appendFile(batch.map((message) => formatLine(message.map(String))).join(''))
 }
 
-function lineOf([source = '', number = '', text = '']: string[]): string {
-  const expected = (last.get(source) ?? 0) + 1
-  last.set(source, Number(number))
+function formatLine([source = '', number = '', text = '']: string[]): string {
+  const expected = (lastNumbers.get(source) ?? 0) + 1
+  lastNumbers.set(source, Number(number))
   const line = `${source} ${number} ${text}\n`
   if (Number(number) <= expected) return line
   return `${source} missing ${expected} to ${Number(number) - 1}\n${line}`
@@ -51,7 +51,7 @@ async function drain(): Promise<void> {
 }
 
 /** Removes an incomplete last line, which a kill can leave. That line is later reported as missing. */
-async function cutAfterLastLine(log: FileHandle): Promise<void> {
+async function truncatePartialLine(log: FileHandle): Promise<void> {
   const chunk = Buffer.alloc(64 * 1024)
   let { size: end } = await log.stat()
   while (end > 0) {
@@ -65,9 +65,9 @@ async function cutAfterLastLine(log: FileHandle): Promise<void> {
 }
 
 /** Restores each source's last line number from the existing log. */
-async function readNumbers(log: FileHandle): Promise<void> {
+async function restoreLineNumbers(log: FileHandle): Promise<void> {
   for await (const line of log.readLines({ autoClose: false, start: 0 })) {
     const [, source = '', number] = /^(\S+) (?:missing \d+ to )?(\d+)/.exec(line) ?? []
-    if (number !== undefined) last.set(source, Number(number))
+    if (number !== undefined) lastNumbers.set(source, Number(number))
   }
 }

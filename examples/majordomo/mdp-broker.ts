@@ -2,7 +2,7 @@ import { type MessageLike, Router } from 'czmq'
 import {
   CLIENT,
   DISCONNECT,
-  frameOf,
+  encodeCommand,
   HEARTBEAT,
   LIVENESS,
   READY,
@@ -26,7 +26,7 @@ interface Service {
 /**
  * The maximum number of queued requests per service. Further requests are dropped, and their clients retry.
  */
-const MOST_WAITING = 1000
+const MAX_QUEUED_REQUESTS = 1000
 
 /** An MDP broker. Routes each request to a worker of its service, and tracks which workers are alive. */
 export class Broker {
@@ -35,11 +35,11 @@ export class Broker {
   /** The registered workers, by routing id. */
   readonly #workers = new Map<string, Worker>()
   readonly #heartbeat: number
-  readonly #say: (text: string) => void
+  readonly #log: (text: string) => void
 
-  constructor(heartbeat = 2500, say: (text: string) => void = () => undefined) {
+  constructor(heartbeat = 2500, log: (text: string) => void = () => undefined) {
     this.#heartbeat = heartbeat
-    this.#say = say
+    this.#log = log
   }
 
   /** Binds the single address that both clients and workers connect to. */
@@ -49,11 +49,11 @@ export class Broker {
 
   /** Handles messages until the broker is closed. */
   async run(): Promise<void> {
-    const heartbeats = setInterval(() => this.#beat(), this.#heartbeat)
+    const heartbeats = setInterval(() => this.#sendHeartbeats(), this.#heartbeat)
     for await (const [sender, empty, protocol, ...rest] of this.#socket) {
       if (sender === undefined || empty?.length !== 0) continue
-      if (String(protocol) === CLIENT) this.#fromClient(sender, rest)
-      if (String(protocol) === WORKER) this.#fromWorker(sender, rest)
+      if (String(protocol) === CLIENT) this.#handleClientMessage(sender, rest)
+      if (String(protocol) === WORKER) this.#handleWorkerMessage(sender, rest)
     }
     clearInterval(heartbeats)
   }
@@ -64,90 +64,90 @@ export class Broker {
     this.#socket.close()
   }
 
-  #fromClient(client: Buffer, [name, ...body]: Buffer[]): void {
+  #handleClientMessage(client: Buffer, [name, ...body]: Buffer[]): void {
     const service = String(name)
     if (service.startsWith('mmi.')) {
-      this.#socket.trySend([client, '', CLIENT, service, this.#statusOf(service, String(body[0]))])
+      this.#socket.trySend([client, '', CLIENT, service, this.#getMmiStatus(service, String(body[0]))])
       return
     }
-    const { requests } = this.#service(service)
-    if (requests.length < MOST_WAITING) requests.push([client, Buffer.alloc(0), ...body])
+    const { requests } = this.#getService(service)
+    if (requests.length < MAX_QUEUED_REQUESTS) requests.push([client, Buffer.alloc(0), ...body])
     this.#dispatch(service)
   }
 
   /** Returns the status code for a request to the Majordomo Management Interface (RFC 8). */
-  #statusOf(question: string, service: string): string {
-    if (question !== 'mmi.service') return '501'
+  #getMmiStatus(mmiService: string, service: string): string {
+    if (mmiService !== 'mmi.service') return '501'
     return [...this.#workers.values()].some((each) => each.service === service) ? '200' : '404'
   }
 
-  #fromWorker(id: Buffer, [command, ...rest]: Buffer[]): void {
-    const worker = this.#workers.get(key(id))
+  #handleWorkerMessage(id: Buffer, [command, ...rest]: Buffer[]): void {
+    const worker = this.#workers.get(toKey(id))
     if (worker) worker.lastSeen = performance.now()
     if (command?.[0] === READY && !worker) this.#register(id, String(rest[0]))
-    else if (command?.[0] === REPLY && worker) this.#reply(worker, rest)
-    else if (command?.[0] === DISCONNECT && worker) this.#forget(worker, 'has left')
-    else if (command?.[0] !== HEARTBEAT || !worker) this.#refuse(id, worker)
+    else if (command?.[0] === REPLY && worker) this.#forwardReply(worker, rest)
+    else if (command?.[0] === DISCONNECT && worker) this.#removeWorker(worker, 'has left')
+    else if (command?.[0] !== HEARTBEAT || !worker) this.#disconnectWorker(id, worker)
   }
 
   #register(id: Buffer, service: string): void {
     // Copy the id, because it is kept for a long time and small frames share memory
     const worker = { id: Buffer.from(id), service, lastSeen: performance.now() }
-    this.#workers.set(key(id), worker)
-    this.#say(`a worker for ${service} has come`)
-    this.#rest(worker)
+    this.#workers.set(toKey(id), worker)
+    this.#log(`a worker for ${service} has come`)
+    this.#markIdle(worker)
   }
 
-  #reply(worker: Worker, [client, , ...body]: Buffer[]): void {
+  #forwardReply(worker: Worker, [client, , ...body]: Buffer[]): void {
     if (client) this.#socket.trySend([client, '', CLIENT, worker.service, ...body])
-    this.#rest(worker)
+    this.#markIdle(worker)
   }
 
-  #rest(worker: Worker): void {
-    this.#service(worker.service).idle.push(worker)
+  #markIdle(worker: Worker): void {
+    this.#getService(worker.service).idle.push(worker)
     this.#dispatch(worker.service)
   }
 
   /** Disconnects a worker that is unknown or violated the protocol, so that it registers again. */
-  #refuse(id: Buffer, worker: Worker | undefined): void {
-    if (worker) this.#forget(worker, 'was sent away')
+  #disconnectWorker(id: Buffer, worker: Worker | undefined): void {
+    if (worker) this.#removeWorker(worker, 'was sent away')
     this.#send(id, DISCONNECT)
   }
 
-  #forget(worker: Worker, why: string): void {
-    this.#workers.delete(key(worker.id))
-    const service = this.#service(worker.service)
+  #removeWorker(worker: Worker, reason: string): void {
+    this.#workers.delete(toKey(worker.id))
+    const service = this.#getService(worker.service)
     service.idle = service.idle.filter((each) => each !== worker)
-    this.#say(`a worker for ${worker.service} ${why}`)
+    this.#log(`a worker for ${worker.service} ${reason}`)
   }
 
   /** Gives the oldest request to the worker that has been idle the longest. */
   #dispatch(name: string): void {
-    const { requests, idle } = this.#service(name)
+    const { requests, idle } = this.#getService(name)
     while (requests.length > 0 && idle.length > 0) {
       const [request, worker] = [requests.shift(), idle.shift()]
       if (request && worker) this.#send(worker.id, REQUEST, ...request)
     }
   }
 
-  #beat(): void {
+  #sendHeartbeats(): void {
     for (const worker of this.#workers.values()) {
       if (performance.now() - worker.lastSeen < LIVENESS * this.#heartbeat) this.#send(worker.id, HEARTBEAT)
-      else this.#forget(worker, 'is silent')
+      else this.#removeWorker(worker, 'is silent')
     }
   }
 
-  #service(name: string): Service {
+  #getService(name: string): Service {
     const service = this.#services.get(name) ?? { requests: [], idle: [] }
     this.#services.set(name, service)
     return service
   }
 
   #send(id: Buffer, command: number, ...frames: MessageLike[]): void {
-    this.#socket.trySend([id, '', WORKER, frameOf(command), ...frames])
+    this.#socket.trySend([id, '', WORKER, encodeCommand(command), ...frames])
   }
 }
 
-function key(id: Buffer): string {
+function toKey(id: Buffer): string {
   return id.toString('hex')
 }

@@ -20,7 +20,7 @@ export class Client {
     this.#address = address
     this.#timeout = timeout
     this.#attempts = attempts
-    this.#socket = this.#connected()
+    this.#socket = this.#createSocket()
   }
 
   /**
@@ -32,13 +32,13 @@ export class Client {
       try {
         // A REQ socket adds the empty frame with which MDP messages begin
         await this.#socket.send([CLIENT, service, ...body])
-        const [protocol, from, ...answer] = await this.#socket.receive({ timeout: this.#timeout })
-        if (String(protocol) === CLIENT && String(from) === service) return answer
+        const [protocol, from, ...reply] = await this.#socket.receive({ timeout: this.#timeout })
+        if (String(protocol) === CLIENT && String(from) === service) return reply
       } catch (error) {
         if (!(error instanceof CzmqError && error.code === 'EAGAIN')) throw error
       }
       this.#socket.close()
-      this.#socket = this.#connected()
+      this.#socket = this.#createSocket()
     }
     return null
   }
@@ -47,7 +47,7 @@ export class Client {
     this.#socket.close()
   }
 
-  #connected(): Request {
+  #createSocket(): Request {
     const socket = new Request({ linger: 0 })
     socket.connect(this.#address)
     return socket

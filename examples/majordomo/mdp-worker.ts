@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises'
 import { CzmqError, Dealer, type MessageLike } from 'czmq'
-import { DISCONNECT, frameOf, HEARTBEAT, LIVENESS, READY, REPLY, REQUEST, WORKER } from './protocol.ts'
+import { DISCONNECT, encodeCommand, HEARTBEAT, LIVENESS, READY, REPLY, REQUEST, WORKER } from './protocol.ts'
 
 /** The options of a {@link Worker}. */
 export interface WorkerOptions {
@@ -47,7 +47,7 @@ export class Worker {
         const message = await socket.receive({ timeout: LIVENESS * this.#heartbeat, signal })
         const [, protocol, command, ...rest] = message
         if (String(protocol) !== WORKER || command?.[0] === DISCONNECT) return
-        if (command?.[0] === REQUEST) await this.#answer(socket, rest)
+        if (command?.[0] === REQUEST) await this.#handleRequest(socket, rest)
       }
     } catch (error) {
       if (signal.aborted) await send(socket, DISCONNECT)
@@ -57,12 +57,12 @@ export class Worker {
     }
   }
 
-  async #answer(socket: Dealer, [client, empty, ...body]: Buffer[]): Promise<void> {
+  async #handleRequest(socket: Dealer, [client, empty, ...body]: Buffer[]): Promise<void> {
     if (client === undefined || empty === undefined) return
     await send(socket, REPLY, client, empty, ...(await this.#options.answer(...body)))
   }
 }
 
 async function send(socket: Dealer, command: number, ...frames: MessageLike[]): Promise<void> {
-  await socket.send(['', WORKER, frameOf(command), ...frames])
+  await socket.send(['', WORKER, encodeCommand(command), ...frames])
 }

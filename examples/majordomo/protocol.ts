@@ -16,6 +16,6 @@ export const DISCONNECT = 5
 export const LIVENESS = 3
 
 /** Encodes a command as a frame. */
-export function frameOf(command: number): Buffer {
+export function encodeCommand(command: number): Buffer {
   return Buffer.of(command)
 }

@@ -20,50 +20,50 @@ const clients = new Router()
 const backend = new Router()
 /** The workers by routing id, in the order in which they became idle. */
 const workers = new Map<string, Worker>()
-const arrivals = new EventEmitter<{ idle: [] }>()
-const end = new AbortController()
-for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => end.abort())
-end.signal.addEventListener('abort', () => {
+const workerEvents = new EventEmitter<{ idle: [] }>()
+const shutdown = new AbortController()
+for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => shutdown.abort())
+shutdown.signal.addEventListener('abort', () => {
   clients.close()
   backend.close()
 })
 console.log(`queue: clients at ${await clients.bind(clientsAt)}`)
 console.log(`queue: workers at ${await backend.bind(workersAt)}`)
-const heartbeats = setInterval(beat, Number(interval))
-await Promise.all([passRequests(), passAnswers()])
+const heartbeats = setInterval(sendHeartbeats, Number(interval))
+await Promise.all([forwardRequests(), forwardReplies()])
 clearInterval(heartbeats)
 
 /**
  * Forwards one request at a time to an idle worker. Later requests wait in the socket, up to its high-water
  * mark.
  */
-async function passRequests(): Promise<void> {
+async function forwardRequests(): Promise<void> {
   try {
     for await (const request of clients) {
-      const worker = await idleWorker()
+      const worker = await waitForIdleWorker()
       worker.isIdle = false
       backend.trySend([worker.id, ...request])
     }
   } catch (error) {
-    if (!end.signal.aborted) throw error
+    if (!shutdown.signal.aborted) throw error
   }
 }
 
-async function idleWorker(): Promise<Worker> {
+async function waitForIdleWorker(): Promise<Worker> {
   for (;;) {
     for (const worker of workers.values()) if (worker.isIdle) return worker
-    await once(arrivals, 'idle', { signal: end.signal })
+    await once(workerEvents, 'idle', { signal: shutdown.signal })
   }
 }
 
-async function passAnswers(): Promise<void> {
+async function forwardReplies(): Promise<void> {
   for await (const [id, ...content] of backend) {
     if (id === undefined) continue
     const [command] = content
-    const isAnswer = content.length > 1
-    if (isAnswer) clients.trySend(content)
-    if (isAnswer || command?.equals(READY) || !workers.has(key(id))) noteIdle(id)
-    else if (command?.equals(HEARTBEAT)) noteLife(id)
+    const isReply = content.length > 1
+    if (isReply) clients.trySend(content)
+    if (isReply || command?.equals(READY) || !workers.has(toKey(id))) markIdle(id)
+    else if (command?.equals(HEARTBEAT)) markAlive(id)
   }
 }
 
@@ -71,24 +71,24 @@ async function passAnswers(): Promise<void> {
  * Marks a worker as idle. An unknown worker is accepted too: it was wrongly considered dead, or the queue has
  * restarted.
  */
-function noteIdle(id: Buffer): void {
-  if (!workers.delete(key(id))) console.log(`queue: worker ${key(id)} has come`)
-  workers.set(key(id), { id: Buffer.from(id), isIdle: true, lastSeen: performance.now() })
-  arrivals.emit('idle')
+function markIdle(id: Buffer): void {
+  if (!workers.delete(toKey(id))) console.log(`queue: worker ${toKey(id)} has come`)
+  workers.set(toKey(id), { id: Buffer.from(id), isIdle: true, lastSeen: performance.now() })
+  workerEvents.emit('idle')
 }
 
-function noteLife(id: Buffer): void {
-  const worker = workers.get(key(id))
+function markAlive(id: Buffer): void {
+  const worker = workers.get(toKey(id))
   if (worker) worker.lastSeen = performance.now()
 }
 
-function beat(): void {
+function sendHeartbeats(): void {
   for (const [name, { id, lastSeen }] of workers) {
     if (performance.now() - lastSeen < LIVENESS * Number(interval)) backend.trySend([id, HEARTBEAT])
     else if (workers.delete(name)) console.log(`queue: worker ${name} is silent`)
   }
 }
 
-function key(id: Buffer): string {
+function toKey(id: Buffer): string {
   return id.toString('hex')
 }

@@ -7,21 +7,21 @@ import { setTimeout } from 'node:timers/promises'
 import { CzmqError, Dealer } from 'czmq'
 import { HEARTBEAT, LIVENESS, READY } from './protocol.ts'
 
-const [name = `worker ${process.pid}`, work = '100', address = 'tcp://127.0.0.1:5556', interval = '1000'] =
+const [name = `worker ${process.pid}`, workMs = '100', address = 'tcp://127.0.0.1:5556', interval = '1000'] =
   process.argv.slice(2)
-const SHORTEST_PAUSE = 100
-const LONGEST_PAUSE = 32_000
-let pause = SHORTEST_PAUSE
-const end = new AbortController()
-const { signal } = end
-for (const each of ['SIGINT', 'SIGTERM']) process.once(each, () => end.abort())
+const MIN_BACKOFF_MS = 100
+const MAX_BACKOFF_MS = 32_000
+let backoff = MIN_BACKOFF_MS
+const shutdown = new AbortController()
+const { signal } = shutdown
+for (const each of ['SIGINT', 'SIGTERM']) process.once(each, () => shutdown.abort())
 
 try {
   for (;;) {
     await serve()
-    console.log(`${name}: the queue is silent, connecting again in ${pause} ms`)
-    await setTimeout(pause, null, { signal })
-    pause = Math.min(2 * pause, LONGEST_PAUSE)
+    console.log(`${name}: the queue is silent, connecting again in ${backoff} ms`)
+    await setTimeout(backoff, null, { signal })
+    backoff = Math.min(2 * backoff, MAX_BACKOFF_MS)
   }
 } catch (error) {
   if (!signal.aborted) throw error
@@ -38,8 +38,8 @@ async function serve(): Promise<void> {
   try {
     for (;;) {
       const message = await socket.receive({ timeout: LIVENESS * Number(interval), signal })
-      pause = SHORTEST_PAUSE
-      if (message.length > 1) await answer(socket, message)
+      backoff = MIN_BACKOFF_MS
+      if (message.length > 1) await handleRequest(socket, message)
     }
   } catch (error) {
     if (!(error instanceof CzmqError && error.code === 'EAGAIN')) throw error
@@ -52,11 +52,11 @@ async function serve(): Promise<void> {
  * Replies to a request. Both messages have three frames: the client's routing id, an empty delimiter, and the
  * body.
  */
-async function answer(
+async function handleRequest(
   socket: Dealer,
-  [client = '', empty = '', question = '']: Buffer[] | string[],
+  [client = '', empty = '', body = '']: Buffer[] | string[],
 ): Promise<void> {
-  console.log(`${name}: working on ${question}`)
-  await setTimeout(Number(work))
+  console.log(`${name}: working on ${body}`)
+  await setTimeout(Number(workMs))
   await socket.send([client, empty, `answered by ${name}`])
 }

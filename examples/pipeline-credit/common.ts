@@ -3,11 +3,15 @@ import { appendFileSync, openSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { CertificateStore, curveClient, curveServer, type Socket } from 'czmq'
 
-export const VENTILATOR = 'tcp://127.0.0.1:5564'
-export const SINK = 'tcp://127.0.0.1:5565'
+export const VENTILATOR_ADDRESS = 'tcp://127.0.0.1:5564'
+export const SINK_ADDRESS = 'tcp://127.0.0.1:5565'
 
 /** Both sides use heartbeats and a short handshake, so that a link that has gone silent is replaced. */
-export const LINK = { heartbeatInterval: 1000, heartbeatTimeout: 3000, handshakeInterval: 5000 } as const
+export const LINK_OPTIONS = {
+  heartbeatInterval: 1000,
+  heartbeatTimeout: 3000,
+  handshakeInterval: 5000,
+} as const
 
 /**
  * Makes a socket a CURVE server for the clients in the folder. The store tolerates a directory that does not

@@ -5,13 +5,20 @@
  */
 import { join } from 'node:path'
 import { Dealer, Pull } from 'czmq'
-import { Journal, LINK, SINK, secureClient, secureServer, VENTILATOR } from './common.ts'
+import {
+  Journal,
+  LINK_OPTIONS,
+  SINK_ADDRESS,
+  secureClient,
+  secureServer,
+  VENTILATOR_ADDRESS,
+} from './common.ts'
 
-const [folder = 'job', address = SINK, ventilatorAt = VENTILATOR] = process.argv.slice(2)
+const [folder = 'job', address = SINK_ADDRESS, ventilatorAt = VENTILATOR_ADDRESS] = process.argv.slice(2)
 const journal = new Journal(join(folder, 'results'))
 // Credit limits the queues, so no high-water mark is needed
-const results = new Pull({ ...LINK, receiveHighWaterMark: 0 })
-const ventilator = new Dealer({ ...LINK, linger: 0, receiveHighWaterMark: 0 })
+const results = new Pull({ ...LINK_OPTIONS, receiveHighWaterMark: 0 })
+const ventilator = new Dealer({ ...LINK_OPTIONS, linger: 0, receiveHighWaterMark: 0 })
 secureServer(results, folder, 'sink')
 secureClient(ventilator, folder, { client: 'sink', server: 'ventilator' })
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => results.close())

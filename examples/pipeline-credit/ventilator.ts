@@ -6,7 +6,7 @@
  */
 import { join } from 'node:path'
 import { Router } from 'czmq'
-import { Journal, LINK, secureServer, VENTILATOR } from './common.ts'
+import { Journal, LINK_OPTIONS, secureServer, VENTILATOR_ADDRESS } from './common.ts'
 
 interface Worker {
   readonly id: Buffer
@@ -14,7 +14,7 @@ interface Worker {
   credit: number
 }
 
-const [folder = 'job', count = '100', timeout = '2000', address = VENTILATOR] = process.argv.slice(2)
+const [folder = 'job', count = '100', timeout = '2000', address = VENTILATOR_ADDRESS] = process.argv.slice(2)
 const acknowledged = new Journal(join(folder, 'acknowledged'))
 /** The unassigned tasks, in dispatch order. */
 const waiting = Array.from({ length: Number(count) }, (_, index) => index + 1).filter(
@@ -26,7 +26,7 @@ const workers = new Map<string, Worker>()
 
 // Credit limits the queues, so no high-water mark is needed
 const router = new Router({
-  ...LINK,
+  ...LINK_OPTIONS,
   mandatory: true,
   linger: 0,
   sendHighWaterMark: 0,

@@ -6,18 +6,18 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Dealer, Push } from 'czmq'
-import { LINK, SINK, secureClient, VENTILATOR } from './common.ts'
+import { LINK_OPTIONS, SINK_ADDRESS, secureClient, VENTILATOR_ADDRESS } from './common.ts'
 
 /** The maximum number of unacknowledged tasks. More than one hides network latency. */
 const CREDIT = 3
 /** How long a stopping worker waits for the ventilator, and then for the sink. */
 const STOP_TIMEOUT_MS = 5000
 
-const [folder = 'job', name = 'ada', work = '20', ventilatorAt = VENTILATOR, sinkAt = SINK] =
+const [folder = 'job', name = 'ada', work = '20', ventilatorAt = VENTILATOR_ADDRESS, sinkAt = SINK_ADDRESS] =
   process.argv.slice(2)
 // Credit limits the queue, so no high-water mark is needed
-const tasks = new Dealer({ ...LINK, linger: 0, receiveHighWaterMark: 0 })
-const results = new Push({ ...LINK, linger: STOP_TIMEOUT_MS })
+const tasks = new Dealer({ ...LINK_OPTIONS, linger: 0, receiveHighWaterMark: 0 })
+const results = new Push({ ...LINK_OPTIONS, linger: STOP_TIMEOUT_MS })
 secureClient(tasks, folder, { client: name, server: 'ventilator' })
 secureClient(results, folder, { client: name, server: 'sink' })
 

@@ -8,7 +8,7 @@
  */
 import { CzmqError, Pull, XPublisher } from 'czmq'
 
-const [patience = '5000', resultsAt = 'tcp://127.0.0.1:5562', controlAt = 'tcp://127.0.0.1:5563'] =
+const [idleTimeout = '5000', resultsAt = 'tcp://127.0.0.1:5562', controlAt = 'tcp://127.0.0.1:5563'] =
   process.argv.slice(2)
 const results = new Pull()
 const control = new XPublisher()
@@ -22,15 +22,15 @@ console.log(`sink: control at ${await control.bind(controlAt)}`)
 
 await collect()
 report()
-await kill()
+await publishKill()
 
 async function collect(): Promise<void> {
   // The first message has no timeout, so that there is time to start the other programs
   let timeout = -1
   while (done.size < expected && !results.closed) {
     try {
-      note((await results.receive({ timeout })).map(String))
-      timeout = Number(patience)
+      handleMessage((await results.receive({ timeout })).map(String))
+      timeout = Number(idleTimeout)
     } catch (error) {
       if (!(error instanceof CzmqError && error.code === 'EAGAIN')) throw error
       return
@@ -38,7 +38,7 @@ async function collect(): Promise<void> {
   }
 }
 
-function note([kind, number, worker = '']: string[]): void {
+function handleMessage([kind, number, worker = '']: string[]): void {
   if (kind === 'expect') expected = Number(number)
   else done.set(Number(number), worker)
 }
@@ -57,11 +57,11 @@ function report(): void {
  * Repeats the kill signal, because workers may still be connecting. Stops when no subscriber is left, or
  * after a timeout.
  */
-async function kill(): Promise<void> {
-  const again = setInterval(() => control.trySend('kill'), 100)
-  const enough = setTimeout(() => control.close(), Number(patience))
+async function publishKill(): Promise<void> {
+  const repeatTimer = setInterval(() => control.trySend('kill'), 100)
+  const giveUpTimer = setTimeout(() => control.close(), Number(idleTimeout))
   // XPUB receives a 1 for the first subscription, and a 0 when the last subscriber disconnects
   for await (const [request] of control) if (request?.[0] === 0) break
-  clearInterval(again)
-  clearTimeout(enough)
+  clearInterval(repeatTimer)
+  clearTimeout(giveUpTimer)
 }

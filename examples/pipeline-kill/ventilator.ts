@@ -22,14 +22,14 @@ sink.connect(resultsAt)
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1))
 
 // Wait for all workers, or the first to connect would get every task
-let present = 0
-const complete = new Promise<void>((resolve) => {
+let connectedWorkers = 0
+const allConnected = new Promise<void>((resolve) => {
   tasks.events.on('handshake', () => {
-    if (++present === Number(workers)) resolve()
+    if (++connectedWorkers === Number(workers)) resolve()
   })
 })
 console.log(`ventilator: tasks at ${await tasks.bind(tasksAt)}`)
-await complete
+await allConnected
 
 await sink.send(['expect', count])
 for (let task = 1; task <= Number(count); task++) await tasks.send(task)

@@ -8,13 +8,13 @@ import { Pull, Push, Subscriber } from 'czmq'
 
 const [
   name = `worker ${process.pid}`,
-  work = '20',
+  workMs = '20',
   tasksAt = 'tcp://127.0.0.1:5561',
   resultsAt = 'tcp://127.0.0.1:5562',
   controlAt = 'tcp://127.0.0.1:5563',
 ] = process.argv.slice(2)
-const end = new AbortController()
-for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => end.abort())
+const shutdown = new AbortController()
+for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => shutdown.abort())
 const control = new Subscriber()
 control.subscribe('kill')
 control.connect(controlAt)
@@ -23,23 +23,23 @@ results.connect(resultsAt)
 const tasks = new Pull()
 tasks.connect(tasksAt)
 
-await Promise.all([obey(), toil()])
+await Promise.all([watchForKill(), processTasks()])
 
-async function obey(): Promise<void> {
+async function watchForKill(): Promise<void> {
   // The loop ends when the other loop closes the socket
-  for await (const _ of control) end.abort()
+  for await (const _ of control) shutdown.abort()
 }
 
-async function toil(): Promise<void> {
+async function processTasks(): Promise<void> {
   try {
     for (;;) {
-      const [task = ''] = await tasks.receive({ signal: end.signal })
+      const [task = ''] = await tasks.receive({ signal: shutdown.signal })
       console.log(`${name}: working on ${task}`)
-      await setTimeout(Number(work))
+      await setTimeout(Number(workMs))
       await results.send(['result', task, name])
     }
   } catch (error) {
-    if (!end.signal.aborted) throw error
+    if (!shutdown.signal.aborted) throw error
   }
   control.close()
   tasks.close()

@@ -8,7 +8,7 @@ export interface Options {
   /** The folder whose files are hashed, as an absolute path. */
   folder: string
   /** The names of files and folders to skip, at any depth. */
-  leftOut: ReadonlySet<string>
+  excluded: ReadonlySet<string>
   /** The number of worker processes. */
   workers: number
   /** Milliseconds without a reply after which a worker is considered dead. */
@@ -29,10 +29,10 @@ Exit code: 0 all is well, 1 a file could not be read or a worker was lost, 2 wro
 export class UsageError extends Error {}
 
 /** Each worker costs this process five file descriptors, and many systems allow only a few hundred. */
-const MOST_WORKERS = 64
+const MAX_WORKERS = 64
 const REPOSITORY = resolve(import.meta.dirname, '../../..')
 /** Installed and built files are skipped, so that the repository's digest is the same on every machine. */
-const NOT_WRITTEN_BY_HAND = new Set(['.git', 'node_modules', 'dist', 'build', 'coverage'])
+const GENERATED_FOLDERS = new Set(['.git', 'node_modules', 'dist', 'build', 'coverage'])
 
 /** Parses the arguments. Throws a {@link UsageError} if they are invalid. */
 export function readCommandLine(args: string[]): Options | 'help' {
@@ -41,10 +41,10 @@ export function readCommandLine(args: string[]): Options | 'help' {
   if (positionals.length > 1) throw new UsageError(`One folder only, please\n\n${USAGE}`)
   const [folder] = positionals
   return {
-    folder: folder === undefined ? REPOSITORY : existingFolder(folder),
-    leftOut: folder === undefined ? NOT_WRITTEN_BY_HAND : new Set(),
-    workers: wholeNumber('--workers', values.workers, MOST_WORKERS) ?? availableParallelism(),
-    patience: (wholeNumber('--patience', values.patience, 86_400) ?? 10) * 1000,
+    folder: folder === undefined ? REPOSITORY : resolveFolder(folder),
+    excluded: folder === undefined ? GENERATED_FOLDERS : new Set(),
+    workers: parseInteger('--workers', values.workers, MAX_WORKERS) ?? availableParallelism(),
+    patience: (parseInteger('--patience', values.patience, 86_400) ?? 10) * 1000,
   }
 }
 
@@ -61,15 +61,15 @@ function parse(args: string[]) {
   }
 }
 
-function wholeNumber(name: string, text: string | undefined, most: number): number | null {
+function parseInteger(name: string, text: string | undefined, max: number): number | null {
   if (text === undefined) return null
   const value = /^\d+$/.test(text) ? Number(text) : 0
-  if (value >= 1 && value <= most) return value
-  throw new UsageError(`${name} must be a whole number from 1 to ${most}, not ${JSON.stringify(text)}`)
+  if (value >= 1 && value <= max) return value
+  throw new UsageError(`${name} must be a whole number from 1 to ${max}, not ${JSON.stringify(text)}`)
 }
 
-function existingFolder(name: string): string {
-  const folder = resolve(startFolder(), name)
+function resolveFolder(name: string): string {
+  const folder = resolve(getUserDirectory(), name)
   try {
     if (statSync(folder).isDirectory()) return folder
   } catch (error) {
@@ -82,7 +82,7 @@ function existingFolder(name: string): string {
  * Returns the user's working directory. `npm start` always runs in the repository's root, so it needs
  * `INIT_CWD`.
  */
-function startFolder(): string {
+function getUserDirectory(): string {
   const calledIn = process.env.npm_lifecycle_event === 'start' ? process.env.INIT_CWD : undefined
   return calledIn ?? process.cwd()
 }

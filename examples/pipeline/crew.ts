@@ -2,17 +2,17 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { EventEmitter, once } from 'node:events'
 import { extname, join } from 'node:path'
 import { Push } from 'czmq'
-import { END, type Part, partMessage } from './messages.ts'
+import { END, encodePart, type Part } from './messages.ts'
 
 /** The worker's program, as TypeScript or JavaScript to match this file. */
-const PROGRAM = join(import.meta.dirname, `worker${extname(import.meta.filename)}`)
+const WORKER_PROGRAM = join(import.meta.dirname, `worker${extname(import.meta.filename)}`)
 /** How long a worker may take to exit before it is killed. */
-const TIME_TO_END = 2000
+const EXIT_TIMEOUT_MS = 2000
 /**
  * The limit of unanswered messages per worker: enough to keep it busy, but few enough to share the work
  * fairly.
  */
-const WINDOW = 8
+const MAX_IN_FLIGHT = 8
 
 /** The main process's handle for a worker process. */
 export class Worker extends EventEmitter<{ answer: [] }> {
@@ -40,7 +40,7 @@ export class Worker extends EventEmitter<{ answer: [] }> {
   }
 
   /** The reason why the worker was lost, or `null` while it is alive. */
-  get lost(): string | null {
+  get lossReason(): string | null {
     return this.#loss.signal.aborted ? String(this.#loss.signal.reason) : null
   }
 
@@ -55,40 +55,40 @@ export class Worker extends EventEmitter<{ answer: [] }> {
     return this.#unanswered > 0
   }
 
-  hasAnswered(): void {
+  recordAnswer(): void {
     this.#unanswered--
     this.emit('answer')
   }
 
   /** Pushes a part once the worker has capacity for it. Rejects if the worker is lost. */
   async push(part: Part): Promise<void> {
-    await this.#untilItOwes(WINDOW - 1)
-    await this.#jobs.send(partMessage(part), { signal: this.#loss.signal })
+    await this.#waitForBacklog(MAX_IN_FLIGHT - 1)
+    await this.#jobs.send(encodePart(part), { signal: this.#loss.signal })
     this.#unanswered++
   }
 
   /** Resolves when no replies are outstanding. Rejects if the worker is lost. */
   async whenIdle(): Promise<void> {
-    await this.#untilItOwes(0)
+    await this.#waitForBacklog(0)
   }
 
-  async #untilItOwes(most: number): Promise<void> {
-    while (this.#unanswered > most) await once(this, 'answer', { signal: this.#loss.signal })
+  async #waitForBacklog(max: number): Promise<void> {
+    while (this.#unanswered > max) await once(this, 'answer', { signal: this.#loss.signal })
   }
 
   /** Sends the end message, and resolves when the worker has exited. */
-  async dismiss(): Promise<void> {
+  async stop(): Promise<void> {
     const end = once(this.process.removeAllListeners('exit'), 'exit')
-    const impatience = setTimeout(() => this.process.kill('SIGKILL'), TIME_TO_END)
+    const killTimer = setTimeout(() => this.process.kill('SIGKILL'), EXIT_TIMEOUT_MS)
     this.#jobs.trySend(END)
     await end
-    clearTimeout(impatience)
+    clearTimeout(killTimer)
     this.#jobs.close()
   }
 }
 
 /** Starts the workers, which are killed when this process exits. */
-export async function startCrew(size: number, resultsEndpoint: string): Promise<Worker[]> {
+export async function startWorkers(size: number, resultsEndpoint: string): Promise<Worker[]> {
   const numbers = Array.from({ length: size }, (_, index) => index + 1)
   const workers = await Promise.all(numbers.map(async (number) => startWorker(number, resultsEndpoint)))
   process.once('exit', () => {
@@ -103,7 +103,7 @@ async function startWorker(number: number, resultsEndpoint: string): Promise<Wor
   const jobs = new Push({ linger: 0 })
   const jobsEndpoint = await jobs.bind('tcp://127.0.0.1:*')
   const args = [String(number), String(process.pid), jobsEndpoint, resultsEndpoint]
-  const child = spawn(process.execPath, [...process.execArgv, PROGRAM, ...args], {
+  const child = spawn(process.execPath, [...process.execArgv, WORKER_PROGRAM, ...args], {
     stdio: ['ignore', 'ignore', 'inherit'],
   })
   return new Worker(number, child, jobs)

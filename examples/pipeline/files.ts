@@ -10,7 +10,7 @@ export interface Problem {
 }
 
 /** The result of scanning a folder. */
-export interface Found {
+export interface ScanResult {
   /** Paths relative to the folder, sorted bytewise so that the order is the same on every system. */
   files: Buffer[]
   /** The number of special files of each kind, such as symbolic links. */
@@ -23,47 +23,47 @@ export interface Found {
  * Scans a folder recursively, skipping the excluded names. Symbolic links are not followed, so there are no
  * cycles.
  */
-export function findFiles(folder: string, leftOut: ReadonlySet<string>): Found {
-  const found: Found = { files: [], skipped: new Map(), problems: [] }
+export function findFiles(folder: string, excluded: ReadonlySet<string>): ScanResult {
+  const found: ScanResult = { files: [], skipped: new Map(), problems: [] }
   const folders: Buffer[] = [Buffer.alloc(0)]
   for (let path = folders.pop(); path !== undefined; path = folders.pop()) {
-    for (const entry of entriesOf(folder, path, found.problems)) {
-      if (leftOut.has(entry.name.toString())) continue
+    for (const entry of readEntries(folder, path, found.problems)) {
+      if (excluded.has(entry.name.toString())) continue
       const inside = path.length === 0 ? entry.name : Buffer.concat([path, Buffer.from(sep), entry.name])
       if (entry.isFile()) found.files.push(inside)
       else if (entry.isDirectory()) folders.push(inside)
-      else count(found.skipped, kindOf(entry))
+      else increment(found.skipped, describeKind(entry))
     }
   }
   found.files.sort(Buffer.compare)
   return found
 }
 
-function entriesOf(folder: string, path: Buffer, problems: Problem[]): Dirent<Buffer>[] {
+function readEntries(folder: string, path: Buffer, problems: Problem[]): Dirent<Buffer>[] {
   try {
-    return readdirSync(absolute(folder, path), { withFileTypes: true, encoding: 'buffer' })
+    return readdirSync(toAbsolutePath(folder, path), { withFileTypes: true, encoding: 'buffer' })
   } catch (error) {
-    problems.push({ path, reason: reasonOf(error) })
+    problems.push({ path, reason: describeError(error) })
     return []
   }
 }
 
-function kindOf(entry: Dirent<Buffer>): string {
+function describeKind(entry: Dirent<Buffer>): string {
   if (entry.isSymbolicLink()) return 'symbolic links'
   if (entry.isFIFO()) return 'FIFOs'
   return entry.isSocket() ? 'sockets' : 'devices'
 }
 
-function count(counts: Map<string, number>, key: string): void {
+function increment(counts: Map<string, number>, key: string): void {
   counts.set(key, (counts.get(key) ?? 0) + 1)
 }
 
-function absolute(folder: string, path: Buffer): Buffer {
+function toAbsolutePath(folder: string, path: Buffer): Buffer {
   return Buffer.concat([Buffer.from(folder + sep), path])
 }
 
 /** Returns the message of a file system error without the path, which may not be printable. */
-export function reasonOf(error: unknown): string {
+export function describeError(error: unknown): string {
   if (!(error instanceof Error)) return String(error)
   return error.message.replace(/, \w+( '.*)?$/s, '')
 }
@@ -76,7 +76,7 @@ export interface FilePart {
 
 /** Yields the parts of a file, reusing `buffer` for each. The last part is shorter than the buffer. */
 export function* readParts(folder: string, path: Buffer, buffer: Buffer): Generator<FilePart> {
-  const descriptor = openFile(absolute(folder, path))
+  const descriptor = openFile(toAbsolutePath(folder, path))
   try {
     for (let last = false; !last; ) {
       const content = fill(buffer, descriptor)

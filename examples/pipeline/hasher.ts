@@ -4,7 +4,7 @@ import type { Part, Result } from './messages.ts'
 const NEWLINE = 0x0a
 
 /** The running totals of a partly received file. */
-interface Unfinished {
+interface PartialFile {
   file: number
   hash: Hash
   lines: number
@@ -13,7 +13,7 @@ interface Unfinished {
 
 /** Hashes files from their parts, one file at a time. */
 export class Hasher {
-  #current: Unfinished | null = null
+  #current: PartialFile | null = null
 
   /**
    * Adds a part, and returns the result if it was the last. A part of another file discards the unfinished

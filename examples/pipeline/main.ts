@@ -20,14 +20,14 @@ import { type Options, readCommandLine, USAGE, UsageError } from './command-line
 import { findFiles } from './files.ts'
 import { runPipeline } from './pipeline.ts'
 import { Progress } from './progress.ts'
-import { problemsOf, reportOf } from './report.ts'
+import { formatReport, listProblems } from './report.ts'
 
 /** All files were hashed, and no worker was lost. */
-const ALL_FINE = 0
+const EXIT_SUCCESS = 0
 /** The table was printed, but a file could not be read or a worker was lost. */
-const SOMETHING_LOST = 1
+const EXIT_FAILURE = 1
 /** The command line is invalid, or the folder does not exist. */
-const WRONG_USAGE = 2
+const EXIT_USAGE = 2
 
 process.exitCode = await main(process.argv.slice(2))
 
@@ -36,29 +36,29 @@ async function main(args: string[]): Promise<number> {
     const options = readCommandLine(args)
     if (options !== 'help') return await run(options)
     console.log(USAGE)
-    return ALL_FINE
+    return EXIT_SUCCESS
   } catch (error) {
     if (!(error instanceof UsageError)) throw error
     console.error(error.message)
-    return WRONG_USAGE
+    return EXIT_USAGE
   }
 }
 
 async function run(options: Options): Promise<number> {
-  const found = findFiles(options.folder, options.leftOut)
+  const found = findFiles(options.folder, options.excluded)
   const progress = new Progress(process.stdout, found.files.length)
-  endOnSignals(progress)
+  exitOnSignals(progress)
   progress.begin(options)
   const outcome = await runPipeline(options, found.files, progress)
   progress.end()
-  const problems = problemsOf(found, outcome)
+  const problems = listProblems(found, outcome)
   for (const problem of problems) console.error(problem)
-  console.log(reportOf(found, outcome))
-  return problems.length === 0 ? ALL_FINE : SOMETHING_LOST
+  console.log(formatReport(found, outcome))
+  return problems.length === 0 ? EXIT_SUCCESS : EXIT_FAILURE
 }
 
 /** Exits on a signal, which also kills the workers. */
-function endOnSignals(progress: Progress): void {
+function exitOnSignals(progress: Progress): void {
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
     process.on(signal, () => {
       progress.end()

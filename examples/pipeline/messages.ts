@@ -36,7 +36,7 @@ export type Answer = { worker: number } & ({ kind: 'ready' | 'part' } | { kind: 
 export const END = 'end'
 
 /** Encodes a file part as frames. */
-export function partMessage({ file, last, content }: Part): (number | string | Uint8Array)[] {
+export function encodePart({ file, last, content }: Part): (number | string | Uint8Array)[] {
   return [file, last ? 'last' : 'more', content]
 }
 
@@ -55,15 +55,15 @@ export function receivePart(jobs: zsocket.Zsocket): Part | typeof END | null {
 
 export function sendAnswer(results: zsocket.Zsocket, answer: Answer): void {
   const { worker, kind } = answer
-  zstr.sendx(results, String(worker), kind, ...(answer.kind === 'done' ? textOf(answer.result) : []))
+  zstr.sendx(results, String(worker), kind, ...(answer.kind === 'done' ? encodeResult(answer.result) : []))
 }
 
-function textOf({ file, digest, lines, bytes }: Result): string[] {
+function encodeResult({ file, digest, lines, bytes }: Result): string[] {
   return [String(file), digest, String(lines), String(bytes)]
 }
 
 /** Decodes a worker's message. Returns `null` if it is malformed. */
-export function answerIn(message: Buffer[]): Answer | null {
+export function decodeAnswer(message: Buffer[]): Answer | null {
   const [worker, kind, file, digest = '', lines, bytes] = message.map(String)
   if (kind === 'ready' || kind === 'part') return { worker: Number(worker), kind }
   if (kind !== 'done') return null

@@ -1,7 +1,7 @@
 import type { Worker } from './crew.ts'
 
 /** The number of checks per timeout. */
-const LOOKS = 10
+const CHECKS_PER_TIMEOUT = 10
 
 /**
  * Kills the workers with outstanding replies if no reply has arrived for too long. It counts timer ticks
@@ -9,21 +9,21 @@ const LOOKS = 10
  */
 export class Patience {
   readonly #timer: NodeJS.Timeout
-  #looks = 0
+  #checks = 0
 
   /** @param milliseconds - The timeout. */
   constructor(workers: Pick<Worker, 'owesAnswers' | 'lose'>[], milliseconds: number) {
     const reason = `did not answer for ${milliseconds / 1000} s and was ended`
     this.#timer = setInterval(() => {
-      if (++this.#looks < LOOKS) return
+      if (++this.#checks < CHECKS_PER_TIMEOUT) return
       this.renew()
       for (const worker of workers) if (worker.owesAnswers) worker.lose(reason)
-    }, milliseconds / LOOKS)
+    }, milliseconds / CHECKS_PER_TIMEOUT)
   }
 
   /** Restarts the timeout. Call it for each reply. */
   renew(): void {
-    this.#looks = 0
+    this.#checks = 0
   }
 
   end(): void {

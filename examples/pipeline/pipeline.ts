@@ -1,4 +1,4 @@
-import { startCrew, type Worker } from './crew.ts'
+import { startWorkers, type Worker } from './crew.ts'
 import type { Problem } from './files.ts'
 import type { Result } from './messages.ts'
 import { Patience } from './patience.ts'
@@ -6,7 +6,7 @@ import { Sink } from './sink.ts'
 import { Ventilator } from './ventilator.ts'
 
 /** The options of a run. */
-export interface Work {
+export interface PipelineOptions {
   folder: string
   workers: number
   /** Milliseconds without any reply after which the workers with outstanding replies are considered dead. */
@@ -27,23 +27,27 @@ export interface Outcome {
 }
 
 /** Receives progress updates. */
-export interface Observer {
+export interface ProgressObserver {
   show(finished: number): void
 }
 
 /**
  * Hashes files in worker processes. It always terminates, and finishes the work unless all workers are lost.
  */
-export async function runPipeline(work: Work, files: Buffer[], observer: Observer): Promise<Outcome> {
+export async function runPipeline(
+  work: PipelineOptions,
+  files: Buffer[],
+  observer: ProgressObserver,
+): Promise<Outcome> {
   const sink = new Sink()
   const ventilator = new Ventilator(work.folder, files)
-  const workers = await startCrew(files.length === 0 ? 0 : work.workers, await sink.bind())
+  const workers = await startWorkers(files.length === 0 ? 0 : work.workers, await sink.bind())
   const patience = new Patience(workers, work.patience)
   const collected = sink.collect(workers, () => {
     patience.renew()
     observer.show(sink.finished)
   })
-  const seconds = await conduct(ventilator, workers)
+  const seconds = await runWorkers(ventilator, workers)
   patience.end()
   sink.close()
   await collected
@@ -58,13 +62,13 @@ export async function runPipeline(work: Work, files: Buffer[], observer: Observe
 }
 
 /** Distributes the files and stops the workers. Returns the seconds from the first message to the last. */
-async function conduct(ventilator: Ventilator, workers: Worker[]): Promise<number> {
+async function runWorkers(ventilator: Ventilator, workers: Worker[]): Promise<number> {
   // Wait until each worker is ready or lost, or the first to start would do all the work
   await Promise.allSettled(workers.map(async (worker) => worker.whenIdle()))
   const start = performance.now()
   await ventilator.distribute(workers)
   const seconds = (performance.now() - start) / 1000
-  const present = workers.filter(({ lost }) => lost === null)
-  await Promise.all(present.map(async (worker) => worker.dismiss()))
+  const alive = workers.filter(({ lossReason }) => lossReason === null)
+  await Promise.all(alive.map(async (worker) => worker.stop()))
   return seconds
 }

@@ -1,6 +1,6 @@
 import { Pull } from 'czmq'
 import type { Worker } from './crew.ts'
-import { type Answer, answerIn, type Result } from './messages.ts'
+import { type Answer, decodeAnswer, type Result } from './messages.ts'
 
 /** Collects the replies of all workers. */
 export class Sink {
@@ -20,9 +20,9 @@ export class Sink {
   /** Records replies until the sink is closed, and calls `onAnswer` after each. */
   async collect(workers: Worker[], onAnswer: () => void): Promise<void> {
     for await (const message of this.#socket) {
-      const answer = answerIn(message)
+      const answer = decodeAnswer(message)
       const worker = answer && workers[answer.worker - 1]
-      if (worker) this.#note(worker, answer)
+      if (worker) this.#record(worker, answer)
       onAnswer()
     }
   }
@@ -31,8 +31,8 @@ export class Sink {
     this.#socket.close()
   }
 
-  #note(worker: Worker, answer: Answer): void {
-    worker.hasAnswered()
+  #record(worker: Worker, answer: Answer): void {
+    worker.recordAnswer()
     if (answer.kind !== 'ready') this.messages++
     // Ignore a late result from a lost worker, whose files have been reassigned
     if (answer.kind !== 'done' || !worker.files.delete(answer.result.file)) return

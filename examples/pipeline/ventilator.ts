@@ -1,8 +1,8 @@
 import type { Worker } from './crew.ts'
-import { type Problem, readParts, reasonOf } from './files.ts'
+import { describeError, type Problem, readParts } from './files.ts'
 import type { Part } from './messages.ts'
 
-const PART_SIZE = 256 * 1024
+const PART_BYTES = 256 * 1024
 
 /** Reads files and pushes them to the workers, part by part. */
 export class Ventilator {
@@ -23,10 +23,10 @@ export class Ventilator {
 
   /** Pushes all files. The unfinished files of a lost worker are reassigned while any worker remains. */
   async distribute(workers: Worker[]): Promise<void> {
-    let present = workers
-    while (this.#waiting.length > 0 && present.length > 0) {
-      await Promise.all(present.map(async (worker) => this.#supply(worker)))
-      present = workers.filter(({ lost }) => lost === null)
+    let alive = workers
+    while (this.#waiting.length > 0 && alive.length > 0) {
+      await Promise.all(alive.map(async (worker) => this.#supply(worker)))
+      alive = workers.filter(({ lossReason }) => lossReason === null)
     }
   }
 
@@ -39,7 +39,7 @@ export class Ventilator {
       }
       await worker.whenIdle()
     } catch (error) {
-      if (worker.lost === null) throw error
+      if (worker.lossReason === null) throw error
       this.#waiting.push(...worker.files)
       worker.files.clear()
     }
@@ -47,7 +47,7 @@ export class Ventilator {
 
   /** Assigns files to the worker and yields their parts. Each part reuses the buffer of the previous one. */
   *#partsFor(worker: Worker): Generator<Part> {
-    const buffer = Buffer.allocUnsafeSlow(PART_SIZE)
+    const buffer = Buffer.allocUnsafeSlow(PART_BYTES)
     for (let file = this.#waiting.pop(); file !== undefined; file = this.#waiting.pop()) {
       const path = this.#paths[file] ?? Buffer.alloc(0)
       worker.files.add(file)
@@ -55,7 +55,7 @@ export class Ventilator {
         for (const part of readParts(this.#folder, path, buffer)) yield { file, ...part }
       } catch (error) {
         worker.files.delete(file)
-        this.problems.push({ path, reason: reasonOf(error) })
+        this.problems.push({ path, reason: describeError(error) })
       }
     }
   }

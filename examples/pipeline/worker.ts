@@ -7,7 +7,7 @@ import { Hasher } from './hasher.ts'
 import { type Answer, END, receivePart, sendAnswer } from './messages.ts'
 
 /** How often to check that the parent process is still alive. */
-const HEARTBEAT = 100
+const PARENT_CHECK_INTERVAL_MS = 100
 
 const [worker = '', parent = '', jobsEndpoint = '', resultsEndpoint = ''] = process.argv.slice(2)
 const context = zctx.new()
@@ -16,19 +16,19 @@ zctx.destroy(context)
 
 function work(worker: number, jobs: zsocket.Zsocket, results: zsocket.Zsocket): void {
   const hasher = new Hasher()
-  answer(results, { worker, kind: 'ready' })
+  sendWithRetries(results, { worker, kind: 'ready' })
   while (hasParent()) {
-    if (!zsocket.poll(jobs, HEARTBEAT)) continue
+    if (!zsocket.poll(jobs, PARENT_CHECK_INTERVAL_MS)) continue
     const part = receivePart(jobs)
     if (part === END) return
     if (part === null) continue
     const result = hasher.add(part)
-    answer(results, result ? { worker, kind: 'done', result } : { worker, kind: 'part' })
+    sendWithRetries(results, result ? { worker, kind: 'done', result } : { worker, kind: 'part' })
   }
 }
 
 /** Sends a reply, retrying after each timeout as long as the parent process is alive. */
-function answer(results: zsocket.Zsocket, content: Answer): void {
+function sendWithRetries(results: zsocket.Zsocket, content: Answer): void {
   while (hasParent()) {
     try {
       sendAnswer(results, content)
@@ -48,7 +48,7 @@ function connect(type: number, endpoint: string): zsocket.Zsocket {
   const socket = zsocket.new(context, type)
   // Never reconnect, because a later run could use the same port
   zsocket.setReconnectIvl(socket, -1)
-  zsocket.setSndtimeo(socket, HEARTBEAT)
+  zsocket.setSndtimeo(socket, PARENT_CHECK_INTERVAL_MS)
   zsocket.connect(socket, endpoint)
   return socket
 }

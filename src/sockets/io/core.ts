@@ -228,11 +228,18 @@ export class Core {
   markUsed(by: WaitQueue | null): void {
     this.useCount++
     if (this.#isServeScheduled || this.#isServing) return
-    for (const each of this.#queues) {
-      if (each === by || !each.waiting) continue
-      this.scheduleServe()
-      return
-    }
+    if (this.#countWaiting() > (by?.waiting ? 1 : 0)) this.scheduleServe()
+  }
+
+  /**
+   * Returns the number of queues that have waiting calls. This class avoids `for…of` and array callbacks:
+   * V8 takes several times as long to interpret and to optimise them, which slows the first round trips.
+   */
+  #countWaiting(): number {
+    const queues = this.#queues
+    let count = 0
+    for (let index = queues.length - 1; index >= 0; index--) if (queues[index]?.waiting) count++
+    return count
   }
 
   /** Schedules {@link servePending} in a microtask, unless it is scheduled already. */
@@ -251,14 +258,17 @@ export class Core {
   servePending(): void {
     this.useCount++
     this.#isServing = true
+    const queues = this.#queues
+    let waiting = 0
     try {
       do {
-        for (const each of this.#queues) if (each.waiting) each.serve()
-      } while (this.#hasMissedEvent)
+        for (let index = 0, each = queues[0]; each; each = queues[++index]) if (each.waiting) each.serve()
+        waiting = this.#countWaiting()
+      } while (waiting > 1 && this.#hasMissedEvent)
     } finally {
       this.#isServing = false
     }
-    this.#unrefIfIdle()
+    if (waiting === 0) this.#onIdle()
   }
 
   /**
@@ -266,9 +276,7 @@ export class Core {
    */
   get #hasMissedEvent(): boolean {
     if (this.closed || !this.hasBudget) return false
-    const waiting = this.#queues.filter((each) => each.waiting)
-    if (waiting.length < 2) return false
-    const missing = waiting.reduce((sum, each) => sum | (each.awaitedEvents ?? 0), 0)
+    const missing = this.#queues.reduce((sum, each) => sum | ((each.waiting && each.awaitedEvents) || 0), 0)
     return missing !== 0 && (this.events() & missing) !== 0
   }
 
@@ -307,7 +315,7 @@ export class Core {
     if (this.closed) return
     this.#budget = nextBudget()
     this.#signal?.clear()
-    if (this.#queues.some((each) => each.waiting)) this.servePending()
+    if (this.#countWaiting() > 0) this.servePending()
     else if (!processCommands(this.pointer)) this.#stopWatching()
   }
 
@@ -324,12 +332,9 @@ export class Core {
     })
   }
 
-  /**
-   * If no call waits, lets the process exit and the socket be garbage-collected. The descriptor stays
-   * watched.
-   */
-  #unrefIfIdle(): void {
-    if (this.closed || this.#queues.some((each) => each.waiting)) return
+  /** Lets the process exit and the socket be garbage-collected. The descriptor stays watched. */
+  #onIdle(): void {
+    if (this.closed) return
     this.#retainedOwner = undefined
     if (!this.#referenced) return
     this.#referenced = false

@@ -100,6 +100,10 @@ export abstract class Inbox implements WaitQueue {
   abstract serve(): void
 
   end(): void {
+    this.#clear()
+  }
+
+  #clear(): void {
     this.#messages = []
     this.#nextIndex = 0
   }
@@ -116,15 +120,20 @@ export abstract class Inbox implements WaitQueue {
 
   /** Returns the next message, or undefined if none has arrived. Throws any other error of libzmq. */
   take(): ReceivedMessage | undefined {
-    const message = this.takeUntraced()
-    if (channels.receive.hasSubscribers && message) this.#core.publish('receive', { message: [...message] })
+    while (this.#nextIndex === this.#messages.length) if (!this.#drain()) return undefined
+    const message = this.#shift()
+    if (channels.receive.hasSubscribers) this.#core.publish('receive', { message: message.slice() })
     return message
   }
 
   /** Like {@link take}, but publishes no trace. For messages that the program does not see. */
   takeUntraced(): ReceivedMessage | undefined {
-    if (!this.hasMessage && !this.#fill()) return undefined
-    const message = this.#messages[this.#nextIndex]
+    while (!this.hasMessage) if (!this.#drain()) return undefined
+    return this.#shift()
+  }
+
+  #shift(): ReceivedMessage {
+    const message = this.#messages[this.#nextIndex] as ReceivedMessage
     this.#messages[this.#nextIndex++] = CONSUMED_MESSAGE
     return message
   }
@@ -196,21 +205,7 @@ export abstract class Inbox implements WaitQueue {
   disableReadAhead(): void {
     if (this.#shared) return
     this.#shared = true
-    if (!this.#partial) return
-    const ahead = this.#messages.slice(this.#nextIndex)
-    try {
-      this.#fill()
-    } finally {
-      this.#messages = [...ahead, ...this.#messages]
-    }
-  }
-
-  /** Refills the empty inbox; returns false if no message has arrived. */
-  #fill(): boolean {
-    this.#messages = []
-    this.#nextIndex = 0
-    while (this.#drain()) if (this.#messages.length > 0) return true
-    return false
+    this.drainPartialMessage()
   }
 
   /** Reads available frames from libzmq; returns false if there are none. */
@@ -227,6 +222,7 @@ export abstract class Inbox implements WaitQueue {
         : drainFrames(pointer, frames, most, this.metadataFrames)
     this.#core.markUsed(this)
     if (count < 0) return this.#throwUnlessEmpty(-count) ?? false
+    if (!this.hasMessage) this.#clear()
     this.#assembleMessages(count)
     return true
   }

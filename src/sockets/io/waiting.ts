@@ -18,20 +18,16 @@ export interface WaitOptions {
  */
 export class Waiter<T> {
   readonly promise: Promise<T>
-  #resolve: (value: T) => void
-  #reject: (reason: unknown) => void
+  #resolve!: (value: T) => void
+  #reject!: (reason: unknown) => void
   #timer: NodeJS.Timeout | undefined
   #removeAbortListener: (() => void) | undefined
 
   constructor() {
-    let resolve: (value: T) => void = () => undefined
-    let reject: (reason: unknown) => void = () => undefined
-    this.promise = new Promise<T>((onValue, onReason) => {
-      resolve = onValue
-      reject = onReason
+    this.promise = new Promise<T>((resolve, reject) => {
+      this.#resolve = resolve
+      this.#reject = reject
     })
-    this.#resolve = resolve
-    this.#reject = reject
   }
 
   resolve(value: T): void {

@@ -48,7 +48,9 @@ export function describeRange({ special, min = INT_MIN, max = INT_MAX }: SocketO
 }
 
 function encodeInt(value: number): Uint8Array {
-  return new Uint8Array(Int32Array.of(value).buffer)
+  const encoded = Buffer.allocUnsafe(4)
+  encoded.writeInt32LE(value)
+  return encoded
 }
 
 function encodeInt64(value: bigint): Uint8Array {

@@ -4,6 +4,7 @@ import * as zmq from '../generated/constants.ts'
 import { restoreBindErrno } from '../io/bind-errno.ts'
 import { inheritMessageLimit } from '../io/context-limit.ts'
 import { poll } from '../io/poll.ts'
+import { writeInteger } from '../io/socket-option-access.ts'
 import { hasSpareDescriptors } from '../system/headroom.ts'
 import { openSocket } from '../threads/worker-cleanup.ts'
 import { noteRole } from '../threads/zap-servers.ts'
@@ -86,14 +87,10 @@ function create(self: Pointer, type: number): Pointer<'void'> | null {
   const socket = underlying && openSocket(underlying, type, context.linger)
   if (!socket) return null
   inheritMessageLimit(underlying, socket)
-  setInteger(socket, zmq.SNDHWM, context.sndhwm)
-  setInteger(socket, zmq.RCVHWM, context.rcvhwm)
+  writeInteger(socket, zmq.SNDHWM, context.sndhwm)
+  writeInteger(socket, zmq.RCVHWM, context.rcvhwm)
   context.sockets.add(socket)
   return socket
-}
-
-function setInteger(socket: Pointer, option: number, value: number): void {
-  native.zmq_setsockopt(socket, option, new Uint8Array(Int32Array.of(value).buffer), 4)
 }
 
 function bind(socket: Pointer, endpoint: string): number {

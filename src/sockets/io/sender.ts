@@ -33,7 +33,8 @@ export class Sender implements WaitQueue {
   /** POLLOUT while the socket is not writable. It is 0 if sending failed although the socket was writable. */
   awaitedEvents = 0
   readonly #core: Core
-  readonly #send: Send
+  /** Created for the first message, because creating a native function is slow. */
+  #send: Send | undefined
   /** Created for the first multipart message. */
   #sendParts: SendParts | undefined
   readonly #pending = new Queue<PendingSend>()
@@ -50,7 +51,6 @@ export class Sender implements WaitQueue {
 
   constructor(core: Core) {
     this.#core = core
-    this.#send = core.backend.sender(core.pointer)
     core.add(this)
   }
 
@@ -75,9 +75,14 @@ export class Sender implements WaitQueue {
     if (typeof frame !== 'string' && !types.isUint8Array(frame)) return false
     if (this.#pending.size > 0 || sendChannel.hasSubscribers || this.#core.closed) return false
     if (lengthOf(frame) >= BYTES_PER_BUDGET_UNIT) return false
-    if (this.#send(frame) !== undefined) return false
+    if ((this.#send ?? this.#createSend())(frame) !== undefined) return false
     this.#core.markUsed(this)
     return true
+  }
+
+  #createSend(): Send {
+    this.#send = this.#core.backend.sender(this.#core.pointer)
+    return this.#send
   }
 
   #tryAll(message: MessageLike | MessageLike[]): boolean {
@@ -205,7 +210,7 @@ export class Sender implements WaitQueue {
   #sendEach(frames: (Uint8Array | string)[]): number | undefined {
     const last = frames.length - 1
     for (let index = 0; index <= last; index++) {
-      const errno = this.#send(
+      const errno = (this.#send ?? this.#createSend())(
         frames[index] as Uint8Array | string,
         index < last ? DONTWAIT | SNDMORE : DONTWAIT,
       )
@@ -226,7 +231,7 @@ export class Sender implements WaitQueue {
   }
 
   #sendFrame(frame: Uint8Array | string): boolean {
-    const errno = this.#send(frame)
+    const errno = (this.#send ?? this.#createSend())(frame)
     if (errno !== undefined) return this.#throwUnlessFull(errno)
     this.#core.charge(lengthOf(frame))
     return true

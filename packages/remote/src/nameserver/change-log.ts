@@ -1,4 +1,4 @@
-/** The last things that have happened, in their order: readers go on where they were, and cost nothing while they wait. */
+/** A bounded log of recent items. Each reader keeps its own position, and costs nothing while it waits. */
 export class ChangeLog<Item> {
   readonly #limit: number
   #items: Item[] = []
@@ -6,22 +6,21 @@ export class ChangeLog<Item> {
   readonly #waiting = new Set<() => void>()
   #closed = false
 
-  /** @param limit - So many items are kept. */
+  /** @param limit - The minimum number of recent items to keep. */
   constructor(limit: number) {
     this.#limit = limit
   }
 
-  /** How many items there were ever. */
+  /** The total number of items appended so far. */
   get end(): number {
     return this.#end
   }
 
-  /** Whether readers wait for nothing any more. */
   get closed(): boolean {
     return this.#closed
   }
 
-  /** Readers get what there is, and then their end. */
+  /** Ends all readers once they have read the remaining items. */
   close(): void {
     this.#closed = true
     for (const each of [...this.#waiting]) each()
@@ -34,23 +33,32 @@ export class ChangeLog<Item> {
     for (const each of [...this.#waiting]) each()
   }
 
-  /** What has come after the first `position` items; null when that is not kept any more, or never was. */
+  /**
+   * Returns the items after the first `position` items, or null if that position is no longer or not yet in
+   * the log.
+   */
   after(position: number): Item[] | null {
     const first = this.#end - this.#items.length
     return position >= first && position <= this.#end ? this.#items.slice(position - first) : null
   }
 
-  /** Calls back when something has come. Returns how to stop that. */
+  /** Calls the listener on each append, and on close. Returns a function that removes the listener. */
   listen(listener: () => void): () => void {
     this.#waiting.add(listener)
     return () => this.#waiting.delete(listener)
   }
 }
 
-/** What a reader makes of items; null when some that it has not read are not kept any more. */
+/**
+ * Converts log items into a reader's output. `items` is null if the reader has missed items that were
+ * dropped.
+ */
 export type Translate<Item, Out> = (items: Item[] | null, end: number) => Out[]
 
-/** Reads a {@link ChangeLog}. Unlike a generator it ends at once when its reader leaves, also while that waits. */
+/**
+ * Iterates over a {@link ChangeLog}. Unlike in a generator, `return()` takes effect even while `next()` is
+ * pending.
+ */
 export class ChangeLogReader<Item, Out> implements AsyncIterableIterator<Out> {
   readonly #log: ChangeLog<Item>
   readonly #translate: Translate<Item, Out>
@@ -60,7 +68,7 @@ export class ChangeLogReader<Item, Out> implements AsyncIterableIterator<Out> {
   #stop: (() => void) | null = null
   #ended = false
 
-  /** @param first - What is read before everything else. */
+  /** @param first - The values to yield before the items of the log. */
   constructor(log: ChangeLog<Item>, position: number, translate: Translate<Item, Out>, first: Out[] = []) {
     this.#log = log
     this.#position = position

@@ -1,14 +1,15 @@
 import { type NetworkScope, resolveEndpoint } from '../transport/network-scope.ts'
 import { probe } from '../transport/probe.ts'
 
-/** Milliseconds after which a service that has not answered is taken to be alive. */
+/** If a connection attempt takes longer, the service is assumed to be alive. */
 const PATIENCE = 1000
 
 /**
- * Whether a service has exited without a BYE, so that its name is free: nothing listens at its addresses any more. The system answers that
- * even for a process that is busy or stopped. A service that cannot be reached is taken to be alive.
+ * Checks whether a service has exited without unregistering: all of its addresses refuse connections. The OS
+ * accepts connections even for a busy or stopped process. An unreachable service is assumed to be alive.
  *
- * @param asker - Where the client is that asks. It learns nothing of what only this machine reaches.
+ * @param scope - The network scope of the caller. Remote callers cannot probe addresses that only this
+ *   machine reaches.
  */
 export async function hasGone(addresses: readonly string[], asker: NetworkScope): Promise<boolean> {
   const found = await Promise.all(addresses.map((each) => isRefused(each, asker).catch(() => false)))
@@ -16,15 +17,17 @@ export async function hasGone(addresses: readonly string[], asker: NetworkScope)
 }
 
 async function isRefused(address: string, asker: NetworkScope): Promise<boolean> {
-  // A relative path means something else in this process
+  // A relative path would be resolved against the wrong working directory
   if (/^ipc:\/\/[^/]/.test(address)) return false
   const codes = await Promise.all((await resolveEndpoint(address, asker)).map(codeOf))
-  // A name may have an address of IPv6, although the machine has no IPv6
+  // A host name may resolve to an IPv6 address on a machine without IPv6
   const usable = codes.filter((each) => each !== 'EADDRNOTAVAIL' && each !== 'EAFNOSUPPORT')
   return usable.length > 0 && usable.every((each) => each === 'ECONNREFUSED')
 }
 
-/** Why connecting fails; undefined if it succeeds, or if that is unknown. */
+/**
+ * Tries to connect, and returns the error code. Returns undefined on success, or if the result is unknown.
+ */
 function codeOf(endpoint: string): Promise<string | undefined> {
   return new Promise((found) => {
     const socket = probe(endpoint, (reason) => found(reason?.code))

@@ -7,14 +7,14 @@ import type { NameData, NameFilter, NameRecord } from '../services/nameserver-ap
 const MOST_STRINGS = 1000
 const LONGEST_NAME = 255
 
-/** @throws {@link BadRequest} for what is no name. */
+/** @throws {@link BadRequest} if the value is not a valid name. */
 export function nameText(name: string, value: unknown): string {
   if (typeof value !== 'string' || value === '' || value.length > LONGEST_NAME)
     throw new BadRequest(`${name} must be a string of 1 to ${LONGEST_NAME} characters`)
   return value
 }
 
-/** @throws {@link BadRequest} for what is no list of names. */
+/** @throws {@link BadRequest} if the value is not a valid list of names. */
 export function nameTexts(name: string, value: unknown): string[] {
   const isList = Array.isArray(value) && value.length <= MOST_STRINGS
   if (!isList || !value.every((each) => typeof each === 'string' && each.length <= LONGEST_NAME))
@@ -25,10 +25,10 @@ export function nameTexts(name: string, value: unknown): string[] {
 }
 
 const LARGEST_DATA = 16 * 1024
-/** Deeper data could not be told to others, who get them inside of lists of records. */
+/** Replies nest the data in lists of records, so deeper data would exceed the protocol's depth limit. */
 const DEEPEST_DATA = 32
 
-/** @throws {@link BadRequest} for what is no object of JSON, or too large to be kept with a name. */
+/** @throws {@link BadRequest} if the value is not a JSON object, or is too large. */
 export function nameData(value: unknown): NameData {
   const isObject = typeof value === 'object' && value !== null && !Array.isArray(value)
   if (!isObject || !isJson(value) || JSON.stringify(value).length > LARGEST_DATA)
@@ -36,7 +36,10 @@ export function nameData(value: unknown): NameData {
   return value as NameData
 }
 
-/** Whether a value is the same after it was written as JSON and read, and can be told to all who ask: clients of 1.0 can send more. */
+/**
+ * Whether a value survives a JSON round trip and can be sent to every client. ZeroJSON 1.0 clients can send
+ * values that do not.
+ */
 function isJson(value: unknown, depth: number = 0): boolean {
   if (typeof value !== 'object' || value === null)
     return value === null || ['string', 'boolean'].includes(typeof value) || Number.isFinite(value)
@@ -46,19 +49,22 @@ function isJson(value: unknown, depth: number = 0): boolean {
   return Object.entries(value).every(([key, each]) => !isForbidden(key, each) && isJson(each, depth + 1))
 }
 
-/** What matches the beginning of a text, as PyCOM has it; everything if absent. */
+/**
+ * Compiles a pattern that matches at the start of a string, as in PyCOM. Without a pattern, everything
+ * matches.
+ */
 export async function anchored(
   source: string | null | undefined,
   end: '' | '$' = '',
 ): Promise<(text: string) => boolean> {
   if (source === null || source === undefined) return () => true
-  // By itself first: it must not end the group that it is put into
+  // Compile the pattern alone first, so that it cannot close the surrounding group
   await LinearRegExp.compile(String(source))
   const expression = await LinearRegExp.compile(`^(?:${source})${end}`)
   return (text) => expression.test(text)
 }
 
-/** Whether a record is meant. */
+/** Compiles a filter into a predicate for records. */
 export async function filtering(
   filter: NameFilter | undefined | null,
 ): Promise<(record: NameRecord) => boolean> {
@@ -69,9 +75,10 @@ export async function filtering(
 }
 
 /**
- * A filter by which something is done that cannot be undone.
+ * Checks the filter of a destructive operation.
  *
- * @throws {@link BadRequest} when it means all services, as one does whose fields are misspelt.
+ * @throws {@link BadRequest} if the filter would match all services, for example because its fields are
+ *   misspelt.
  */
 export function demanded(filter: NameFilter | undefined | null): NameFilter {
   const { prefix, regex, interface: name } = filter ?? {}
@@ -80,13 +87,12 @@ export function demanded(filter: NameFilter | undefined | null): NameFilter {
   return filter
 }
 
-/** Tags that are asked for. */
 export interface Tags {
   all?: readonly string[]
   any?: readonly string[]
 }
 
-/** @throws {@link BadRequest} when nothing is asked for. */
+/** @throws {@link BadRequest} if neither `all` nor `any` is given. */
 export function tagged({ all, any }: Tags): (record: NameRecord) => boolean {
   if (!all && !any) throw new BadRequest('yplookup needs all or any')
   const every = all && nameTexts('all', all)

@@ -1,19 +1,18 @@
-/** Finds services by one of their words, such as an interface or a tag, in a time that does not grow with their number. */
+/** An inverted index from words, such as interfaces or tags, to services. A lookup takes constant time. */
 export class NameIndex {
   readonly #services = new Map<string, Set<string>>()
   readonly #words = new Map<string, readonly string[]>()
 
-  /** All words. */
   words(): Iterable<string> {
     return this.#services.keys()
   }
 
-  /** The services that have a word. */
+  /** Returns the services that have a word. */
   find(word: string): ReadonlySet<string> {
     return this.#services.get(word) ?? new Set()
   }
 
-  /** Replaces the words of a service; without words it is removed. */
+  /** Replaces the words of a service. An empty list removes the service. */
   set(service: string, words: readonly string[]): void {
     const before = this.#words.get(service) ?? []
     const now = new Set(words)

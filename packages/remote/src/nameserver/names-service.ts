@@ -30,38 +30,36 @@ import {
 import { compareVersions } from './record-versions.ts'
 import type { Draft, Registry } from './registry.ts'
 
-/** What PyCOM is told of a service. */
+/** A record in PyCOM's format. */
 interface Brief {
   service: string
   address: string
   interfaces: string[]
 }
 
-/** The same methods, but that they may take their time. */
+/** The methods of {@link NameserverApi}, any of which may return a promise. */
 type Answering = {
   [Name in keyof NameserverApi]: (
     ...args: Parameters<NameserverApi[Name]>
   ) => ReturnType<NameserverApi[Name]> | Promise<ReturnType<NameserverApi[Name]>>
 }
 
-/** Whether a record is asked for. */
 type Matches = (record: NameRecord) => boolean
 
-/** What {@link NamesService} needs of its nameserver. */
 export interface NamesServiceOptions {
   registry: Registry
   rules: Rules<NameAction>
-  /** Whether callers have keys; what a name's key is they tell themselves otherwise. */
+  /** Whether CURVE authenticates callers. Otherwise, each service states its own key when it registers. */
   hasKeys: boolean
-  /** Where callers may be. */
+  /** The part of the network from which callers can connect. */
   askers: NetworkScope
-  /** When other nameservers have told what they know, or do not answer. */
+  /** Resolves when all peer nameservers have sent their records, or have failed to respond. */
   ready: Promise<void>
-  /** How many other nameservers there are, and how many of them can be heard. */
+  /** Returns the number of peer nameservers, and how many of them are connected. */
   peers: () => { peers: number; heard: number }
 }
 
-/** The methods of a nameserver that peers call. */
+/** The remote methods of a nameserver. */
 export class NamesService implements Answering {
   readonly #registry: Registry
   readonly #rules: Rules<NameAction>
@@ -132,15 +130,19 @@ export class NamesService implements Answering {
     if (refused !== undefined) throw new AccessDenied(`The caller may not ${action} ${refused}`)
   }
 
-  /** The records that match, as the caller may see them, of all or of some. */
+  /**
+   * Returns the matching records that the caller may see. `candidates` narrows the search; by default, all
+   * records are tested.
+   */
   async #visible(matches: Matches, some?: () => NameRecord[]): Promise<NameRecord[]> {
     await this.#ready
     return this.#shown(this.#whoAsks(), some?.() ?? this.#registry.list(), matches)
   }
 
   /**
-   * The records that match, without what somebody may not know of: services, and interfaces of them. Rules are asked only about
-   * records that match. These have to match again without the hidden interfaces.
+   * Returns the matching records, without the services and interfaces that the rules hide from the caller.
+   * Rules are evaluated only for matching records, which must then match again without their hidden
+   * interfaces.
    */
   #shown(asker: RuleSubject, records: readonly NameRecord[], matches: Matches): NameRecord[] {
     const found = records.filter(matches)
@@ -200,7 +202,7 @@ export class NamesService implements Answering {
     return removed
   }
 
-  /** Who asks; where callers have keys, nobody without one. */
+  /** Returns the identity of the caller. With CURVE, rejects a caller without a key. */
   #whoAsks(): RuleSubject {
     const { caller, user } = current()
     if (this.#hasKeys && caller.key === null) throw new AccessDenied('The caller has no key')
@@ -208,22 +210,29 @@ export class NamesService implements Answering {
   }
 
   /**
-   * Who has the name may move it: with CURVE the same key, else the same process; or anybody at the same address, as with PyCOM. What is
-   * registered with `exclusive` belongs to one process, also where several have the same key.
+   * Whether a registration may replace the old record. With CURVE, it needs the same key, and with
+   * `exclusive` also the same process. Without CURVE, it needs the same process or, as in PyCOM, the same
+   * address.
    */
   #mayReplace(old: NameRecord, draft: Draft, isExclusive: boolean): boolean {
     if (this.#hasKeys) return old.key === draft.key && (!isExclusive || old.boot === draft.boot)
     return (old.boot !== '' && old.boot === draft.boot) || old.address[0] === draft.address[0]
   }
 
-  /** Who has the name, but has ended without giving it back. Keys need not be told apart so: who has the same moves its name. */
+  /**
+   * Returns the old record if its owner has exited without unregistering. With CURVE this is not checked,
+   * because a restarted service proves its ownership with its key.
+   */
   async #whoHasGone(draft: Draft): Promise<NameRecord | undefined> {
     const old = this.#registry.get(draft.service)
     if (!old || this.#hasKeys || this.#mayReplace(old, draft, false)) return undefined
     return (await hasGone(old.address, this.#askers)) ? old : undefined
   }
 
-  /** What is another's only those change who may manage it: without rules nobody. */
+  /**
+   * Whether the caller owns a record, or a rule allows it to manage the record. Without rules, only the owner
+   * may.
+   */
   #isOwn({ service, key }: NameRecord, asker: RuleSubject): boolean {
     return key === asker.key || (this.#rules.hasRules && this.#rules.allows('manage', service, asker))
   }
@@ -258,7 +267,7 @@ export class NamesService implements Answering {
     return this.#visible(await filtering(filter), () => this.#candidates(filter))
   }
 
-  /** The records among which are those that a filter means. */
+  /** Returns a superset of the records that match a filter, using the index if possible. */
   #candidates(filter: NameFilter | undefined | null): NameRecord[] {
     const name = filter?.interface
     return name === undefined ? this.#registry.list() : this.#registry.providing(name)
@@ -321,7 +330,9 @@ export class NamesService implements Answering {
     )
   }
 
-  /** What the caller may see of what it has asked for. */
+  /**
+   * Returns functions that select the records and changes that match a filter and are visible to the caller.
+   */
   #picking(
     filter: NameFilter | undefined | null,
     matches: Matches,
@@ -345,14 +356,17 @@ export class NamesService implements Answering {
   }
 }
 
-/** `old` is who has the name, if the caller may know. */
+/**
+ * Creates the error for a name that is taken. `old` is the current record, or null if the caller may not see
+ * it.
+ */
 function refusal(service: string, options: Registering, old: NameRecord | null): Error {
   const where = old === null ? '' : `, ${old.address.join(' and ')}`
   const text = `The service ${service} is registered at another address${where}. Stop the program there, or start this one with another name as the option service`
   return options?.safe === true ? new NameTaken(text) : new AccessDenied(text)
 }
 
-/** Clients could do nothing with what is no address. */
+/** Validates the addresses of a service, because clients could not connect to a malformed one. */
 function placesIn(addresses: unknown): string[] {
   const list = nameTexts('address', addresses)
   const wrong = list.find((each) => !/^(tcp|ipc|inproc):\/\/./.test(each))

@@ -22,14 +22,17 @@ import { MemoryStore, type Store } from './stores/memory.ts'
 export interface NameserverOptions
   extends Omit<DaemonOptions, 'rules' | 'otherwise'>,
     RuleOptions<NameAction> {
-  /** Where records are kept; in memory by default. */
+  /** The storage for records. Default: in memory. */
   store?: Store
   /**
    * The nameservers to replicate with: `tcp://10.0.0.3:2012#<key>`. Each must list all the others. With a certificate, only
    * these peers may replicate the records, and their addresses must have keys.
    */
   peers?: readonly string[]
-  /** Whether it announces itself in the local network, and how: clients find it as `lan#<key>`, without CURVE as `lan`. */
+  /**
+   * Announces the nameserver on the local network. Clients then find it as `lan#<key>`, or as `lan` without
+   * CURVE.
+   */
   announce?: boolean | DiscoveryOptions
 }
 
@@ -77,8 +80,8 @@ export class Nameserver {
   /**
    * Starts a nameserver. It takes ownership of the store, and closes it on shutdown or if the start fails.
    *
-   * @throws {@link ConfigurationError} (rejects with) for invalid rules, and peers without keys; what {@link Daemon.start}
-   *   rejects with.
+   * @throws {@link ConfigurationError} (rejects with) for invalid rules, and peers without keys. Also rejects
+   *   with the errors of {@link Daemon.start}.
    */
   static async start(given: NameserverOptions): Promise<Nameserver> {
     const registry = new Registry(given.store ?? new MemoryStore())
@@ -111,12 +114,12 @@ export class Nameserver {
     }
   }
 
-  /** Where it listens. */
+  /** The address that the nameserver listens on. */
   get address(): string {
     return this.#daemon.address
   }
 
-  /** The daemon that it is. */
+  /** The underlying daemon. */
   get daemon(): Daemon {
     return this.#daemon
   }
@@ -130,13 +133,13 @@ export class Nameserver {
   async close(): Promise<void> {
     this.#beacon?.close()
     await this.#peers.close()
-    // Streams that never end would take all the time that calls have to finish
+    // End the watches first, or they would use up the whole shutdown grace period
     this.#registry.endReading()
     await this.#daemon.close()
     await this.#registry.close()
   }
 
-  /** {@link close}, for `await using`. */
+  /** Calls {@link close}, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close()
   }

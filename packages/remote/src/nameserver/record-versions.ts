@@ -1,10 +1,13 @@
 import type { NameVersion } from '../services/nameserver-api.ts'
 
 /**
- * Compares two records of a name: when the name was taken, how often it was renewed since, and which nameserver said so. The result is less than 0 if
- * the first is older, and 0 if they are the same. The order is total, so merging gives the same result in whichever order records arrive. The
- * nameserver that grants the name sets the time, because the clock of the owner would otherwise decide about names of others. "The first owner keeps
- * the name" looks fairer between different owners, but is not transitive together with "the last word of the owner is valid".
+ * Compares two versions of a record by epoch, then count, then origin. Returns a negative number if the first
+ * is older, and 0 if they are equal. The order is total, so replicas converge regardless of the order in
+ * which records arrive.
+ *
+ * The nameserver sets the epoch, because otherwise one owner's clock could override the names of others.
+ * Letting the first owner win would seem fairer, but is not transitive when combined with an owner's latest
+ * update winning.
  */
 export function compareVersions(one: NameVersion, other: NameVersion): number {
   if (one.epoch !== other.epoch) return one.epoch - other.epoch
@@ -17,7 +20,7 @@ export function isSameVersion(one: NameVersion, other: NameVersion): boolean {
   return compareVersions(one, other) === 0
 }
 
-/** A clock that never gives the same time twice, and no time before one that it was shown. */
+/** A strictly increasing clock that is always ahead of the epochs that it has observed. */
 export class EpochClock {
   #last = 0
 
@@ -26,7 +29,7 @@ export class EpochClock {
     return this.#last
   }
 
-  /** Another nameserver's clock has said that. */
+  /** Advances the clock to an epoch from another nameserver. */
   see(epoch: number): void {
     this.#last = Math.max(this.#last, epoch)
   }

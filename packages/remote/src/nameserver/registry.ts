@@ -6,33 +6,35 @@ import { NameIndex } from './name-index.ts'
 import { compareVersions, EpochClock } from './record-versions.ts'
 import type { Store } from './stores/memory.ts'
 
-/** What a nameserver tells another one: what it knows of a name, and for how many milliseconds that counts. */
+/** A record or tombstone as it is replicated. `left` is its remaining lifetime in milliseconds. */
 export type NameEntry =
   | { record: NameRecord; left: number }
   | { gone: string; version: NameVersion; left: number }
 
-/** What shall be kept of a name; its version comes of itself. */
+/** A record before the registry assigns its version. */
 export type Draft = Omit<NameRecord, 'version'>
 
-/** What is kept of a deleted name until its lease would have ended, because other nameservers may still have the record. */
+/**
+ * Marks a deleted name until its lease would have ended, because other nameservers may still have the record.
+ */
 interface Tombstone {
   readonly version: NameVersion
   readonly until: number
 }
 
-/** So many changes are kept for watchers that come back. */
+/** The number of changes kept for watchers that reconnect. */
 const CHANGES = 1000
-/** So many for other nameservers: renewals among them. */
+/** The number of updates kept for peer nameservers, including renewals. */
 const ENTRIES = 10_000
-/** A store that others use, too, can change between reading and writing. */
+/** Writes are retried, because a shared store can change between a read and a write. */
 const ATTEMPTS = 20
 
-/** What a nameserver knows: the records in its store, their order, and what has changed lately. */
+/** Manages a nameserver's records: their store, versions, indexes and recent changes. */
 export class Registry {
-  /** Tells this nameserver from others, also from one that was here before. */
+  /** Distinguishes this nameserver from all others, including earlier runs at the same address. */
   readonly id: string = randomUUID()
   readonly changes: ChangeLog<NameChange> = new ChangeLog(CHANGES)
-  /** Names of which there is something new, for other nameservers. */
+  /** The names of updated records, for replication. */
   readonly news: ChangeLog<string> = new ChangeLog(ENTRIES)
   readonly #store: Store
   readonly #clock = new EpochClock()
@@ -67,12 +69,12 @@ export class Registry {
     return this.#store.list()
   }
 
-  /** The records of the services that provide an interface. */
+  /** Returns the records of the services that provide an interface. */
   providing(name: string): NameRecord[] {
     return this.#recordsOf(this.#byInterface.find(name))
   }
 
-  /** The records of the services that have one of some tags. */
+  /** Returns the records of the services that have any of these tags. */
   tagged(tags: readonly string[]): NameRecord[] {
     return this.#recordsOf(tags.flatMap((each) => [...this.#byTag.find(each)]))
   }
@@ -81,21 +83,22 @@ export class Registry {
     return [...new Set(services)].flatMap((each) => this.get(each) ?? [])
   }
 
-  /** The records of the services that provide an interface, or have that name themselves. */
+  /** Returns the records of the services that provide the interface `name`, or are called `name`. */
   named(name: string): NameRecord[] {
     return this.#recordsOf([...this.#byInterface.find(name), name])
   }
 
-  /** The names of all interfaces and services. */
+  /** Yields the names of all interfaces and services. */
   *names(): Iterable<string> {
     yield* this.#byInterface.words()
     for (const { service } of this.list()) yield service
   }
 
   /**
-   * Keeps what `draft` answers for what is there; it may be asked again, and throws when that may not be done.
+   * Stores the record that `draft` derives from the current one. `draft` may be called again after a
+   * conflict, and throws to reject the write.
    *
-   * @throws {@link StoreError} (rejects with); what `draft` throws.
+   * @throws {@link StoreError} (rejects with), or the error from `draft`.
    */
   put(service: string, draft: (old: NameRecord | undefined) => Draft): Promise<NameRecord> {
     return this.#inTurn(service, async () => {
@@ -112,14 +115,14 @@ export class Registry {
     })
   }
 
-  /** Who renews a name goes on; who takes it begins anew. */
+  /** A renewal increments the count; a new owner starts a new epoch. */
   #versionAfter(old: NameRecord | undefined, { boot }: Draft): NameVersion {
     if (old && old.boot === boot) return { ...old.version, count: old.version.count + 1, origin: this.id }
     if (old) this.#clock.see(old.version.epoch)
     return { epoch: this.#clock.tick(), count: 0, origin: this.id }
   }
 
-  /** Forgets a name if `mayGo` says so of its record. */
+  /** Deletes a name if `mayDelete` accepts its current record. */
   delete(service: string, mayGo: (old: NameRecord) => boolean): Promise<boolean> {
     return this.#inTurn(service, async () => {
       for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
@@ -139,7 +142,10 @@ export class Registry {
     this.news.append(service)
   }
 
-  /** Takes in what another nameserver says, if it is news; whether it is. */
+  /**
+   * Applies an entry from another nameserver if it is newer than the local one. Returns whether it was
+   * applied.
+   */
   merge(entry: NameEntry): Promise<boolean> {
     const service = 'gone' in entry ? entry.gone : entry.record.service
     const version = 'gone' in entry ? entry.version : entry.record.version
@@ -167,7 +173,7 @@ export class Registry {
     return undefined
   }
 
-  /** What is known of names: of all if absent. */
+  /** Returns the replication entries of the given services, or of all. */
   entries(services?: Iterable<string>): NameEntry[] {
     const names = new Set(
       services ?? [...this.list().map((each) => each.service), ...this.#tombstones.keys()],
@@ -184,7 +190,7 @@ export class Registry {
       : null
   }
 
-  /** What is done with a name is done before the next begins. */
+  /** Serialises the operations on one name. */
   #inTurn<Result>(service: string, body: () => Promise<Result>): Promise<Result> {
     const before = this.#turns.get(service) ?? Promise.resolve()
     const turn = before.then(body, body)
@@ -196,13 +202,13 @@ export class Registry {
     return turn
   }
 
-  /** Who reads what changes gets what there is, and then the end. */
+  /** Ends all watches and replication streams once they have read the remaining changes. */
   endReading(): void {
     this.changes.close()
     this.news.close()
   }
 
-  /** Ends it, and its store. */
+  /** Waits for pending writes, and closes the store. */
   async close(): Promise<void> {
     await Promise.allSettled(this.#turns.values())
     this.#stop()

@@ -9,26 +9,25 @@ import type { Heartbeat } from '../transport/heartbeat.ts'
 import { ChangeLogReader } from './change-log.ts'
 import type { NameEntry, Registry } from './registry.ts'
 
-/** What nameservers provide for each other. */
+/** The interface through which nameservers replicate their records. */
 export const REPLICATION = 'org.czmq.nameserver.replication'
 
 interface ReplicationApi {
   read(): AsyncIterable<NameEntry[]>
 }
 
-/** So many entries go in one item. */
 const CHUNK = 500
-/** Between attempts at a nameserver that does not answer, in milliseconds: at first, and at most. */
+/** The initial and maximum delay before retrying an unresponsive peer. */
 const [FIRST_PAUSE, MOST_PAUSE] = [100, 3000]
-/** So long a nameserver that begins waits for others before it answers, in milliseconds. */
+/** How long a starting nameserver waits for its peers before it serves lookups. */
 const PATIENCE = 2000
 const CONNECT_TIMEOUT = 1000
-/** After so long without a connection everything is read anew, in milliseconds. */
+/** After a longer disconnection, all records are read again. */
 const LINGER = 2000
 
 /**
- * What a nameserver sends to others: everything, then whatever is new. The stream has names, and their records are looked up when they are sent, so a
- * slow reader gets each once.
+ * Streams all records to a peer nameserver, and then every update. The log holds only names. Their records
+ * are looked up when they are sent, so a slow reader skips intermediate versions.
  */
 export class Replica {
   readonly #registry: Registry
@@ -48,7 +47,7 @@ export class Replica {
       news,
       news.end,
       (names) => chunks(this.#registry.entries(names ?? undefined)),
-      // Also when there is nothing, so that the reader knows that it is not waiting for anything
+      // An empty batch marks the end of the snapshot, even if there are no records
       [...chunks(this.#registry.entries()), []],
     )
   }
@@ -59,7 +58,7 @@ function chunks(entries: NameEntry[]): NameEntry[][] {
   return Array.from({ length: count }, (_, index) => entries.slice(index * CHUNK, (index + 1) * CHUNK))
 }
 
-/** What is needed to reach other nameservers. */
+/** The options for connecting to peer nameservers. */
 export interface PeersOptions {
   peers: readonly string[]
   certificate?: Identity | undefined
@@ -67,15 +66,20 @@ export interface PeersOptions {
   heartbeat?: Partial<Heartbeat> | undefined
 }
 
-/** The other nameservers: what they know is taken in. They are believed because they were named, with their keys. */
+/**
+ * Replicates records from the peer nameservers. They are trusted because their addresses and keys were
+ * configured.
+ */
 export class Peers {
   readonly #context: Context
   readonly #peers: Peer[]
-  /** When all have told what they know, or do not answer. */
+  /** Resolves when all peers have sent their records, or have failed to respond. */
   readonly ready: Promise<void>
   #timer: NodeJS.Timeout | undefined
 
-  /** @throws {@link ConfigurationError} when one has no key although this nameserver has a certificate. */
+  /**
+   * @throws {@link ConfigurationError} if this nameserver has a certificate, and a peer's address has no key.
+   */
   constructor(registry: Registry, { peers, certificate, context, heartbeat }: PeersOptions) {
     const open = peers.find((each) => splitKey(each).key === undefined)
     if (certificate !== undefined && open !== undefined)
@@ -101,7 +105,7 @@ export class Peers {
     clearTimeout(this.#timer)
   }
 
-  /** How many there are, and from how many of them something new would come. */
+  /** The number of peers, and how many of them are streaming updates. */
   get state(): { peers: number; heard: number } {
     return { peers: this.#peers.length, heard: this.#peers.filter((each) => each.heard).length }
   }
@@ -114,7 +118,7 @@ export class Peers {
   }
 }
 
-/** Another nameserver. */
+/** Replicates records from one peer nameserver. */
 class Peer {
   readonly #address: string
   readonly #context: Context
@@ -136,7 +140,7 @@ class Peer {
     this.ended = this.#run()
   }
 
-  /** Reads until it is closed: again from the beginning whenever the connection was lost for good. */
+  /** Reads until closed. Starts again with a snapshot whenever the session is lost. */
   async #run(): Promise<void> {
     let pause = FIRST_PAUSE
     while (!this.#closed) {
@@ -145,7 +149,7 @@ class Peer {
           pause = FIRST_PAUSE
         })
       } catch {
-        // It is tried again
+        // Retry after the delay
       }
       this.heard = false
       this.#begin()

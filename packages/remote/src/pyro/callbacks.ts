@@ -16,11 +16,11 @@ import { advertised, bareHost, isWildcard } from './uri.ts'
 import type { Importer } from './values/builder.ts'
 import type { Dict } from './values/python.ts'
 
-/** Where Python reaches the objects and functions that were passed to it. */
+/** Options of the listener through which Python calls the objects and functions that were passed to it. */
 export interface PyroCallbackOptions {
   /** The address to listen on. Default: 127.0.0.1. It must be set if the daemon is on another machine. */
   host?: string
-  /** Default: a free one. */
+  /** The port to listen on. Default: a free port. */
   port?: number
   /** `host` or `host:port` for the URIs of callbacks, if Python reaches this machine by another address. */
   advertise?: string
@@ -36,7 +36,10 @@ interface CallbacksOptions extends PyroCallbackOptions {
 /** A Pyro daemon has 80 threads, but a client may give its callbacks to many daemons. */
 const MOST_CONNECTIONS = 10_000
 
-/** Serves what a client has passed to Python by reference. It listens from the first such argument on. */
+/**
+ * Serves the objects that a client has passed to Python by reference. It starts listening when the first one
+ * is passed.
+ */
 export class Callbacks {
   readonly #options: CallbacksOptions
   readonly #index: ReferenceIndex<null> = new Map()
@@ -53,7 +56,7 @@ export class Callbacks {
     return this.#index.get(id)?.value
   }
 
-  /** Why a connection to a callback was refused since this was last asked. */
+  /** Returns and clears the reason why a connection to a callback was last refused. */
   takeRefusal(): string | undefined {
     const refusal = this.#refusal
     this.#refusal = undefined
@@ -106,7 +109,7 @@ export class Callbacks {
   }
 }
 
-/** Gives a callback `current()`. A connection is a session. */
+/** Runs a callback with a call context, so that it can use `current()`. Each connection is one session. */
 async function withContext(run: () => unknown, options: BatchOptions, store: SessionState): Promise<unknown> {
   const { annotations, correlationId, signal, annotated, trace } = options
   const caller = { key: null, token: null, address: null }

@@ -31,15 +31,15 @@ export interface PyroClientOptions {
   /** How long to wait for a connection, including the lookup of its name. Default: 5000. */
   connectTimeout?: number
   /**
-   * The data for a daemon's `validateHandshake`, and a check of its answer. Default: `'hello'`. Nameservers do not get
-   * it, nor do other daemons that a daemon names in the proxies that it sends.
+   * The data for a daemon's `validateHandshake`, and a check of its reply. Default: `'hello'`. The data is
+   * not sent to nameservers, or to other daemons whose proxies a daemon returns.
    */
   handshake?: ClientHandshake
   /** Options of `tls.connect`, for daemons and the nameserver. */
   tls?: ConnectionOptions
   /** The maximum size of a reply in bytes, before and after decompression. Default: 256 MiB. */
   maxMessageSize?: number
-  /** Where Python reaches the objects and functions that were passed to it. */
+  /** The listener through which Python calls the objects and functions that were passed to it. */
   callbacks?: PyroCallbackOptions
 }
 
@@ -48,30 +48,30 @@ export type PyroTags = Set<string> | string[]
 
 /** The methods of Pyro's nameserver. URIs are strings. */
 export interface PyroNameserver {
-  /** Does nothing; shows that the nameserver answers. */
+  /** Checks that the nameserver responds. */
   ping(): null
-  /** The number of names. */
+  /** Returns the number of names. */
   count(): number
-  /** The URI of a name. */
+  /** Returns the URI of a name. */
   lookup(name: string): string
-  /** The URI of a name, and its tags. */
+  /** Returns the URI of a name, and its tags. */
   lookup(name: string, returnMetadata: true): [uri: string, tags: PyroTags]
-  /** The URIs by name: all, or those whose names have the prefix or match the regular expression. */
+  /** Returns URIs by name, optionally filtered by a prefix or a regular expression. */
   list(prefix?: string | null, regex?: string | null): Record<string, string>
-  /** The same, with the tags of each name. */
+  /** Returns URIs and tags by name, optionally filtered by a prefix or a regular expression. */
   list(
     prefix: string | null,
     regex: string | null,
     returnMetadata: true,
   ): Record<string, [uri: string, tags: PyroTags]>
-  /** The names that have all tags of the first list, or any of the second. */
+  /** Returns the names that have all tags in `all`, or any tag in `any`. */
   yplookup(
     all: readonly string[] | null,
     any?: readonly string[] | null,
   ): Record<string, [uri: string, tags: PyroTags]>
-  /** With `safe`, a name that exists is refused. */
+  /** Registers a name. With `safe`, fails if the name exists. */
   register(name: string, uri: string, safe?: boolean, metadata?: readonly string[] | null): null
-  /** Returns how many names were removed. */
+  /** Removes the matching names, and returns their number. */
   remove(name: string | null, prefix?: string | null, regex?: string | null): number
   /** Replaces the tags of a name. */
   set_metadata(name: string, metadata: readonly string[]): null
@@ -103,7 +103,7 @@ export class PyroClient {
   readonly #callbacks: Callbacks
   #closed: Promise<void> | undefined
 
-  /** @throws `ConfigurationError` for an option that is wrong or does not exist. */
+  /** @throws `ConfigurationError` for an invalid or unknown option. */
   constructor(given: PyroClientOptions = {}) {
     const options = checkOptions('A Pyro client', given, OPTIONS)
     const { serializer = 'serpent', maxMessageSize = 256 * 2 ** 20, callbacks = {} } = options
@@ -127,9 +127,10 @@ export class PyroClient {
   }
 
   /**
-   * A proxy for `PYRO:id@host:port`, `PYRO:id@./u:path`, `PYRONAME:name` or `PYROMETA:tag,tag`. The last two may end with
-   * `@host:port` of a nameserver. As in Pyro, a proxy is one connection and one session, and makes one call at a time.
-   * It connects at its first call, and looks its name up for each connection.
+   * Returns a proxy for `PYRO:id@host:port`, `PYRO:id@./u:path`, `PYRONAME:name` or `PYROMETA:tag,tag`. The
+   * last two may end with the `@host:port` of a nameserver. As in Pyro, a proxy has one connection and one
+   * session, and makes one call at a time. It connects on its first call, and resolves its name for each new
+   * connection.
    *
    * @throws `ConfigurationError` for an invalid URI, and when the client is closed.
    */
@@ -137,18 +138,18 @@ export class PyroClient {
     return this.#proxies.proxy(uri) as Remote<T>
   }
 
-  /** A new proxy of the Pyro nameserver. */
+  /** Returns a new proxy for the Pyro nameserver. */
   nameserver(): Remote<PyroNameserver> {
     return this.proxy(this.#nameserver)
   }
 
-  /** Sends the one-way calls that still wait, for at most 1 s. Then it ends all connections; other calls are lost. */
+  /** Sends queued one-way calls for at most 1 s, and then closes all connections. All other calls fail. */
   close(): Promise<void> {
     this.#closed ??= this.#proxies.close().then(() => this.#callbacks.close())
     return this.#closed
   }
 
-  /** {@link close}, for `await using`. */
+  /** Calls {@link close}, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close()
   }

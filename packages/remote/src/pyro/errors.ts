@@ -1,4 +1,4 @@
-// Exceptions of Python as our errors, and our errors as exceptions.
+// Converts between Python exceptions and this package's errors.
 
 import { inspect } from 'node:util'
 import {
@@ -22,29 +22,32 @@ import { dict, isRecord, type Python, type SerializerName } from './values/pytho
 
 export const SECURITY_ERROR = 'Pyro5.errors.SecurityError'
 export const NAMING_ERROR = 'Pyro5.errors.NamingError'
-/** The class that holds the exception in the results of a batch. */
+/** The class that wraps an exception in the results of a batch. */
 export const WRAPPER = 'Pyro5.core._ExceptionWrapper'
-/** How daemons begin their reasons for refusing a connection. */
+/** The prefixes of the reasons with which daemons refuse a connection. */
 export const UNKNOWN_OBJECT = 'unknown object'
 export const NO_WORKERS = 'no free workers'
 
 const textOf = (value: unknown): string =>
   typeof value === 'string' ? value : inspect(value, { breakLength: Number.POSITIVE_INFINITY })
 
-/** What Python prints after the class of an exception. */
+/** Extracts the message that Python prints after the exception's class in a traceback. */
 function printedText(type: string, trace: readonly string[]): string | undefined {
   const line = trace.findLast((each) => each.includes(type.slice(type.lastIndexOf('.') + 1)))
   return /^[^:]*: (.*)/.exec(line ?? '')?.[1]
 }
 
-/** Only the traceback has the file of an `OSError`, and the text of an exception without arguments, such as `HTTPError`. */
+/**
+ * Builds the message. Only the traceback has the file name of an `OSError`, and the text of an exception
+ * without arguments, such as `HTTPError`.
+ */
 function messageOf(type: string, args: readonly unknown[], trace: readonly string[]): string {
   const printed = printedText(type, trace)
   if (args.length === 0) return printed ?? type
   return printed && /^\[(?:Errno|WinError) -?\d+\] /.test(printed) ? printed : args.map(textOf).join(', ')
 }
 
-/** An exception in the form from which `errorFromJson` makes an error. */
+/** Converts a Python exception to the input of `errorFromJson`. */
 export function failureOf(exception: unknown): ErrorJson {
   const { __class__: name = 'Exception', args, attributes } = isRecord(exception) ? exception : {}
   const data: unknown[] = Array.isArray(args) ? args : [exception]
@@ -65,7 +68,7 @@ export function failureOf(exception: unknown): ErrorJson {
   }
 }
 
-/** The error for a daemon's reason to refuse a connection. */
+/** Creates the error for a connection that the daemon has refused. */
 export function refusalOf(reason: unknown, uri: string): RemoteError {
   const text = textOf(reason)
   const message = `The daemon refused the connection to ${uri}: ${text}`
@@ -74,8 +77,9 @@ export function refusalOf(reason: unknown, uri: string): RemoteError {
 }
 
 /**
- * Python accepts only built-in classes and Pyro's own. It closes its connection, and so loses its session, after any
- * `CommunicationError`. Pyro's `TimeoutError` is one, so `Timeout` becomes the built-in class.
+ * Maps errors to Python classes. Python accepts only built-in classes and Pyro's own. After any
+ * `CommunicationError`, it closes its connection and loses its session. Pyro's `TimeoutError` is such an
+ * error, so `Timeout` maps to the built-in one.
  */
 const CLASSES: readonly (readonly [typeof RemoteError, string])[] = [
   [MethodNotFound, 'builtins.AttributeError'],
@@ -87,7 +91,10 @@ const CLASSES: readonly (readonly [typeof RemoteError, string])[] = [
   [ServiceNotAvailable, 'Pyro5.errors.CommunicationError'],
   [ConnectionLost, 'Pyro5.errors.CommunicationError'],
 ]
-/** Not `StopIteration` or `SystemExit`, with which a service would end a loop or a program without a message. */
+/**
+ * Excludes `StopIteration` and `SystemExit`, with which a service could silently end its caller's loop or
+ * program.
+ */
 const BUILT_IN =
   /^(?:Type|Value|Key|Index|Lookup|Attribute|NotImplemented|ZeroDivision|OS|Permission|FileNotFound|Timeout)Error$/
 
@@ -99,7 +106,7 @@ function classOf(error: unknown, type: string): string {
   return type === 'RangeError' ? 'builtins.ValueError' : 'builtins.RuntimeError'
 }
 
-/** Whether an error says that a call may not have reached its service. */
+/** Whether an error means that a call may not have reached its service. */
 export function isUndelivered(error: unknown): boolean {
   return [Busy, TooLarge, ServiceNotAvailable, ConnectionLost, SessionExpired, Timeout].some(
     (each) => error instanceof each,
@@ -110,7 +117,9 @@ export function exception(name: string, args: Python[], attributes: Python = dic
   return dict({ __class__: name, __exception__: true, args, attributes })
 }
 
-/** The exception that Python raises for an error. Data that cannot be sent become text. Never throws. */
+/**
+ * Converts an error to a Python exception. Data that cannot be serialised is sent as a string. Never throws.
+ */
 export function exceptionOf(
   error: unknown,
   serializer: SerializerName,

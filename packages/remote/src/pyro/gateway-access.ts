@@ -43,14 +43,14 @@ export function admit(greeting: Greeting, { sessions, services, key }: Gateway):
 }
 
 async function interfaceTarget(name: string, context: Context, services: Services): Promise<Target> {
-  // A Pyro proxy stands for one object, so its calls stay with one service
+  // A Pyro proxy represents one object, so all of its calls go to the same service
   const proxy = await context.locate(name, { balance: { sticky: randomUUID() } }).catch((error: unknown) => {
-    // The message may suggest a similar name that is not shown
+    // Replace the message, because it may suggest the name of a hidden interface
     throw error instanceof ServiceNotFound || error instanceof ConfigurationError ? unknown(name) : error
   })
   const about = await introspect(proxy).catch(async (error: unknown) => {
     if (!(error instanceof AccessDenied)) throw error
-    // Rules may let only the gateway introspect. The calls are still made with the caller's token
+    // Rules may allow introspection only for the gateway. Calls still use the caller's token
     return (await services.find(name).catch(() => Promise.reject(error))).about
   })
   return proxyTarget(proxy, about, `interface ${name}`)

@@ -7,26 +7,29 @@ import { type ReferenceIndex, References } from './serving/references.ts'
 import { type Location, NAMESERVER_PORT } from './uri.ts'
 import type { Dict } from './values/python.ts'
 
-/** What the sessions of a gateway share. */
+/** The state that all sessions of a gateway share. */
 export interface Sessions {
   readonly context: Context
   readonly maxMessageSize: number
-  /** For calls of callbacks. */
+  /** The TLS options for calling Python's callbacks. */
   readonly tls: ConnectionOptions | undefined
   readonly references: ReferenceIndex<GatewaySession>
   readonly all: Set<GatewaySession>
-  /** Those that only wait for their references to be used; the oldest first. */
+  /** Sessions that have no connection, but whose references may still be used; oldest first. */
   readonly lingering: Set<GatewaySession>
 }
 
 /** How long references outlive the last connection. Python often closes a proxy before it uses one that it returned. */
 const LINGER = 30_000
-/** Each of them has connections to services. */
+/** The limit is needed because each lingering session holds connections to services. */
 const MOST_LINGERING = 1000
 /** A Pyro daemon has 80 threads, and a program may pass a new callback with each call. */
 const MOST_IDLE_CALLBACKS = 16
 
-/** What the gateway keeps for a Pyro proxy of an interface, and for the proxies of the references that it returns. */
+/**
+ * The state of a Python proxy of an interface. It is shared with the proxies of the references that its calls
+ * return.
+ */
 export class GatewaySession {
   readonly context: Context
   readonly #sessions: Sessions
@@ -58,7 +61,7 @@ export class GatewaySession {
     return this.#references.export(value, location)
   }
 
-  /** A connection begins to use it. */
+  /** Attaches a connection to this session. */
   accessFor({ isRemote, location }: Caller, open: Access['open']): Access {
     this.#users++
     clearTimeout(this.#timer)

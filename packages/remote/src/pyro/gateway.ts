@@ -19,7 +19,10 @@ export interface PyroGatewayOptions {
   context: Context
   /** The address to listen on. Default: 127.0.0.1 and ::1. Others need `key`, or `tls` with `requestCert` and `ca`. */
   host?: string
-  /** Default: a free one. On 9090, Python finds the gateway as its nameserver without any setting. */
+  /**
+   * The port to listen on. Default: a free port. On 9090, Python finds the gateway as its nameserver without
+   * configuration.
+   */
   port?: number
   /** `host` or `host:port` for the URIs that the gateway hands out. Default: the address that the caller used. */
   advertise?: string
@@ -53,7 +56,7 @@ const OPTIONS: OptionSchema<PyroGatewayOptions> = {
   tls: OBJECT,
 }
 
-/** The memory for the large calls of all connections, in messages of the maximum size. */
+/** The memory budget for the large calls of all connections, as a multiple of `maxMessageSize`. */
 const MESSAGES_IN_MEMORY = 16
 
 /**
@@ -92,8 +95,8 @@ export class PyroGateway {
   /**
    * Starts a gateway.
    *
-   * @throws `ConfigurationError` (rejects with) if other machines would reach it without a key or client certificates;
-   *   the errors of `listen` in Node.
+   * @throws `ConfigurationError` (rejects with) if other machines could reach the gateway without a key or
+   *   client certificates. Also rejects with the errors of Node's `server.listen`.
    */
   static async start(given: PyroGatewayOptions): Promise<PyroGateway> {
     const options = checkOptions('A Pyro gateway', given, OPTIONS)
@@ -120,17 +123,20 @@ export class PyroGateway {
     return new PyroGateway(FROM_FACTORY, listener, sessions, options)
   }
 
-  /** The port that it listens on. */
+  /** The port that the gateway listens on. */
   get port(): number {
     return this.#listener.port
   }
 
-  /** The Pyro URI of an interface: `PYRO:com.foo.stock@127.0.0.1:9090`. */
+  /** Returns the Pyro URI of an interface, such as `PYRO:com.foo.stock@127.0.0.1:9090`. */
   uri(name: string): string {
     return uriAt(checkInterfaceName(name), this.#location)
   }
 
-  /** Stops accepting connections, gives calls and streams the time of `grace` to finish, and ends all sessions. */
+  /**
+   * Stops accepting connections, waits up to `grace` milliseconds for calls and streams, and ends all
+   * sessions.
+   */
   close(): Promise<void> {
     this.#closed ??= this.#listener.close(this.#grace).then(async () => {
       await Promise.all([...this.#sessions.all].map((each) => each.close()))
@@ -138,7 +144,7 @@ export class PyroGateway {
     return this.#closed
   }
 
-  /** {@link close}, for `await using`. */
+  /** Calls {@link close}, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close()
   }

@@ -32,14 +32,14 @@ export interface Header {
 /** A message that was received. */
 export interface Message extends Header {
   readonly annotations?: Readonly<Record<string, Buffer>> | undefined
-  /** The reason if the message was refused for its size. The reader then discards it. */
+  /** The payload, or an error if the message was too large. The reader then discards the payload. */
   readonly data: Buffer | Error
 }
 
 /** The error for a peer that speaks Pyro4. */
 export class Pyro4Peer extends BadRequest {}
 
-/** Frames data. Annotations that Pyro cannot carry are left out, and so is a correlation id that is not a UUID. */
+/** Builds a message. Omits annotations that Pyro cannot carry, and a correlation id that is not a UUID. */
 export function pack(header: Header, data: string | Uint8Array): Buffer {
   const annotations = header.annotations ? packAnnotations(header.annotations) : EMPTY
   const { correlationId = '' } = header
@@ -75,7 +75,7 @@ function packAnnotations(annotations: Readonly<Record<string, unknown>>): Buffer
   return Buffer.concat(parts)
 }
 
-/** A refusal that Pyro4 can read: ten numbers of 16 bits after the tag, the last of them a checksum. */
+/** Builds a refusal in Pyro4's format: the tag, then ten 16-bit numbers, the last of which is a checksum. */
 export function pyro4Refusal(): Buffer {
   const data = Buffer.from('"This is a Pyro5 daemon. Pyro4 is not supported"')
   const fields = [48, TYPE.REFUSED, 0, 0, 0, data.length, 1, 0, 0]
@@ -85,7 +85,7 @@ export function pyro4Refusal(): Buffer {
   return Buffer.concat([header, data])
 }
 
-/** The data of a message, decompressed. Throws {@link TooLarge} beyond `limit` bytes. */
+/** Returns the decompressed payload of a message. Throws {@link TooLarge} if it exceeds `limit` bytes. */
 export function dataOf({ data, flags }: Message, limit: number): Buffer {
   if (data instanceof Error) throw data
   if ((flags & FLAG.ZLIB) === 0) return data
@@ -97,7 +97,7 @@ export function dataOf({ data, flags }: Message, limit: number): Buffer {
   }
 }
 
-/** The error for a message whose annotations and data have more than `limit` bytes. */
+/** Returns an error if the size of a message's annotations and payload exceeds `limit` bytes. */
 export function sizeRefusal(size: number, limit: number): TooLarge | undefined {
   return size > limit ? tooLarge(`has ${size} bytes`, limit) : undefined
 }
@@ -106,7 +106,10 @@ function tooLarge(what: string, limit: number): TooLarge {
   return new TooLarge(`The Pyro message ${what}: the limit is ${limit} bytes (maxMessageSize)`)
 }
 
-/** Cuts the bytes of a connection into messages. Its memory grows with what arrives, not with what a header announces. */
+/**
+ * Splits a byte stream into messages. It allocates memory for the bytes received, not for the size that a
+ * header claims.
+ */
 export class MessageReader {
   readonly #refusal: (size: number) => Error | undefined
   #buffer: Buffer = EMPTY
@@ -114,17 +117,17 @@ export class MessageReader {
   #end = 0
   #toDiscard = 0
 
-  /** `refusal` is called with the size in a header, again and again until the message is complete. */
+  /** `checkSize` is called with the size from the header on each `next()`, until the message is complete. */
   constructor(refusal: (size: number) => Error | undefined) {
     this.#refusal = refusal
   }
 
-  /** The number of bytes that wait. */
+  /** The number of buffered bytes. */
   get held(): number {
     return this.#end - this.#start
   }
 
-  /** Keeps the chunk. */
+  /** Appends a chunk, and takes ownership of it. */
   push(given: Buffer): void {
     const chunk = this.#toDiscard === 0 ? given : given.subarray(this.#toDiscard)
     this.#toDiscard -= given.length - chunk.length
@@ -139,7 +142,10 @@ export class MessageReader {
     this.#end = held + chunk.length
   }
 
-  /** The next message; null until it is complete. Throws {@link BadRequest} for anything that is not Pyro5. */
+  /**
+   * Returns the next message, or null if it is incomplete. Throws {@link BadRequest} for input that is not
+   * Pyro5.
+   */
   next(): Message | null {
     const bytes = this.#buffer
     const at = this.#start
@@ -165,7 +171,7 @@ function messageAt(bytes: Buffer, at: number, refusal: Error | undefined): Messa
   const start = at + HEADER + bytes.readUInt32BE(at + 16)
   const end = start + bytes.readUInt32BE(at + 12)
   const type = bytes.readUInt8(at + 6)
-  // A daemon sends an id with every reply, which nothing uses
+  // Read the id only for calls. Daemons send one with every reply, but it is unused
   const id = type === TYPE.CALL && flags & FLAG.UUID ? bytes.toString('hex', at + 20, at + 36) : undefined
   return {
     type,

@@ -1,18 +1,18 @@
-// Pyro's metadata, and our introspection, as the members that `findMember` checks names against.
+// Converts between Pyro's metadata, this package's introspection, and the members that `findMember` searches.
 import { type Introspection, parametersOf } from '../interface/introspection.ts'
 import { createAttributeMember, createMethodMember, type Member, type Members } from '../interface/members.ts'
 import { malformed, namesIn } from './values/builder.ts'
 import { type Dict, dict, isRecord, Tuple } from './values/python.ts'
 
-/** The one method of the object that stands for a function. */
+/** A function is sent as an object whose only method has this name. */
 export const CALL = 'call'
-/** Pyro's default for a handshake and its answer. */
+/** Pyro's default for a handshake and its reply. */
 export const HELLO = 'hello'
 
 const method = (name: string, oneway: boolean): Member =>
   createMethodMember(name, () => undefined, { oneway, args: [] })
 
-/** The peer decides whether an attribute can be set. */
+/** All attributes are marked as writable, because the peer decides whether they can be set. */
 function membersWith(methods: readonly Member[], attributes: readonly string[]): Members {
   const all = [...methods, ...attributes.map((each) => createAttributeMember(each, {}, true))]
   return new Map(all.map((each) => [each.name, each]))
@@ -49,7 +49,7 @@ export function metadataOf(members: Members | undefined): {
   }
 }
 
-/** A proxy for Python. Without members, it asks for them when it connects. */
+/** Serialises a proxy for Python. Without `members`, Python requests them when it connects. */
 export function proxyObject(uri: string, members: Members | undefined): Dict {
   const { oneway, methods, attrs } = metadataOf(members)
   return dict({

@@ -4,13 +4,13 @@ import { readTraceContext, type TraceContext } from '../interface/trace-context.
 
 type Annotations = Readonly<Record<string, unknown>> | undefined
 
-/** The annotations of a call, with its trace. */
+/** Adds a trace to the annotations of a call. */
 export function withTrace(annotations: Annotations, trace: TraceContext | undefined): Annotations {
   if (!trace) return annotations
   return { ...annotations, TRCP: trace.traceparent, TRCS: trace.tracestate, BAGG: trace.baggage }
 }
 
-/** The trace in the annotations of a call; undefined if there is no valid one. */
+/** Reads the trace from the annotations of a call. Returns undefined if there is no valid trace. */
 export function traceOf(annotations: Annotations): TraceContext | undefined {
   if (!annotations) return undefined
   const { TRCP, TRCS, BAGG } = annotations

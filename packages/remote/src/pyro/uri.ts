@@ -1,6 +1,6 @@
 import { ConfigurationError } from '../common/errors.ts'
 
-/** Where a daemon listens. */
+/** The address of a daemon: a host and port, or the path of a Unix socket. */
 export type Location = TcpLocation | { readonly path: string }
 
 export interface TcpLocation {
@@ -13,7 +13,9 @@ export interface DirectUri {
   readonly location: Location
 }
 
-/** A parsed URI. For names and tags, `location` is that of the nameserver, if the URI has one. */
+/**
+ * A parsed URI. For `PYRONAME` and `PYROMETA`, `location` is the nameserver's address, if the URI has one.
+ */
 export type Uri =
   | (DirectUri & { readonly protocol: 'PYRO' })
   | {
@@ -24,7 +26,7 @@ export type Uri =
 
 export const NAMESERVER_PORT = 9090
 const LONGEST = 4096
-/** The prefix of an IPv4 address that is written as IPv6. */
+/** The prefix of an IPv4-mapped IPv6 address. */
 const MAPPED = /^::ffff:(?=\d+\.)/
 
 /** @throws {@link ConfigurationError} */
@@ -48,7 +50,7 @@ export function tcpLocationOf(text: string, defaultPort?: number): TcpLocation |
   return host !== undefined && port >= 1 && port <= 65_535 ? { host, port } : null
 }
 
-/** Also parses `./u:path`. Throws {@link ConfigurationError}. */
+/** Parses a TCP location or `./u:path`. Throws {@link ConfigurationError}. */
 export function parseLocation(text: string, defaultPort?: number): Location {
   const location = /^\.\/u:./.test(text) ? { path: text.slice(4) } : tcpLocationOf(text, defaultPort)
   if (location) return location
@@ -67,12 +69,15 @@ export function uriAt(object: string, location: Location): string {
   return `PYRO:${object}@${locationText(location)}`
 }
 
-/** The address for the URIs that we hand out: `advertise`, as `host` or `host:port`, or else `own`. */
+/**
+ * Returns the address for outgoing URIs: `advertise` (`host` or `host:port`) if it is set, or else the given
+ * location.
+ */
 export function advertised(advertise: string | undefined, { host, port }: TcpLocation): TcpLocation {
   return tcpLocationOf(advertise ?? '', port) ?? { host: host.replace(MAPPED, ''), port }
 }
 
-/** A host to listen on, without the brackets of an IPv6 address. */
+/** Removes the brackets from an IPv6 address, for `listen`. */
 export function bareHost(host: string): string {
   return host.replace(/^\[(.*)\]$/, '$1')
 }
@@ -82,7 +87,7 @@ export function isWildcard(host: string): boolean {
   return /^(?:0\.0\.0\.0|[0:]*)$/.test(host)
 }
 
-/** A location in the form of our own addresses. */
+/** Formats a location as a ZeroMQ endpoint. */
 export function endpointOf(location: Location): string {
   return 'path' in location ? `ipc://${location.path}` : `tcp://${locationText(location)}`
 }

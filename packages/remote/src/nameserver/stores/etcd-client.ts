@@ -1,38 +1,38 @@
 import { MAX_TIMER_MS } from '../../common/timer.ts'
 import { StoreError } from './store-error.ts'
 
-/** What etcd says of itself in each answer. */
+/** The header of every etcd response. */
 export interface EtcdHeader {
   cluster_id: string
-  /** The last revision that it has. */
+  /** The latest revision of the cluster. */
   revision: string
 }
 
-/** A key, as etcd has it: bytes are base64, whole numbers text. */
+/** A key-value pair in etcd's JSON encoding: bytes are Base64, and integers are strings. */
 export interface EtcdPair {
   key: string
   value?: string
   mod_revision: string
-  /** Absent if it has none. */
+  /** Absent if the key has no lease. */
   lease?: string
 }
 
-/** Something that has happened to a key. */
+/** A change to a key. */
 export interface EtcdEvent {
   type?: 'DELETE'
   kv: EtcdPair
 }
 
-/** What a watch tells at once; at first that it was created. */
+/** A message of a watch stream. The first one confirms that the watch was created. */
 export interface EtcdNews {
   header: EtcdHeader
   events?: EtcdEvent[]
-  /** The revision that was asked for is not kept any more. */
+  /** Set if the requested revision has been compacted. */
   compact_revision?: string
   canceled?: boolean
 }
 
-/** Which keys are watched, and from which revision on. */
+/** The range of keys to watch, and the first revision. */
 export interface EtcdWatchRequest {
   key: string
   range_end: string
@@ -42,17 +42,17 @@ export interface EtcdWatchRequest {
 export const base64 = (text: string): string => Buffer.from(text).toString('base64')
 export const unbase64 = (text: string | undefined): string => Buffer.from(text ?? '', 'base64').toString()
 
-/** gRPC's code for a quota that is used up. */
+/** gRPC's status code for an exceeded quota. */
 const EXHAUSTED = 8
 const [NOT_FOUND, TOO_MANY] = [404, 429]
-/** A member that has lost its leader hears of no change: it is to end the watch then. */
+/** Makes a member end the watch if it loses its leader, because it would then miss changes. */
 const WATCH_HEADERS = { 'Grpc-Metadata-hasleader': 'true' }
 
-/** Speaks to the members of a cluster by the HTTP gateway of etcd v3. */
+/** A client for the HTTP gateway of etcd v3, with failover between cluster members. */
 export class EtcdClient {
   readonly endpoints: readonly string[]
   readonly #timeout: number
-  /** The member that has answered last. */
+  /** The index of the member that responded last. */
   #current = 0
 
   constructor(endpoints: readonly string[], timeout: number) {
@@ -62,9 +62,9 @@ export class EtcdClient {
   }
 
   /**
-   * Asks each member once, until one answers.
+   * Tries each member once, until one responds.
    *
-   * @throws {@link StoreError} (rejects with) when no member answers, or etcd refuses.
+   * @throws {@link StoreError} (rejects with) if no member responds, or etcd rejects the request.
    */
   async post<Answer>(path: string, body: unknown): Promise<Answer> {
     const { endpoints } = this
@@ -84,13 +84,15 @@ export class EtcdClient {
     throw StoreError.of('No member of etcd could be used', reason(problem))
   }
 
-  /** Asks one member. Rejects with a {@link StoreError} for what others would refuse, too. */
+  /**
+   * Sends a request to one member. Rejects with a {@link StoreError} if trying other members would not help.
+   */
   async ask<Answer>(endpoint: string, path: string, body: unknown): Promise<Answer> {
     const signal = AbortSignal.timeout(this.#timeout)
     return (await (await request(endpoint, path, { body: JSON.stringify(body), signal })).json()) as Answer
   }
 
-  /** What happens to keys, as one member tells it, until the signal comes or the connection is lost. */
+  /** Yields the watch messages of one member, until the signal is aborted or the connection is lost. */
   async *watch(endpoint: string, wanted: EtcdWatchRequest, signal: AbortSignal): AsyncGenerator<EtcdNews> {
     const late = new AbortController()
     const timer = setTimeout(() => late.abort(), this.#timeout)
@@ -101,7 +103,7 @@ export class EtcdClient {
         signal: AbortSignal.any([signal, late.signal]),
       })
       for await (const line of linesOf(body)) {
-        // It has answered that it watches
+        // The timeout applies only to the first message
         clearTimeout(timer)
         const { result } = JSON.parse(line) as { result?: EtcdNews }
         if (!result) throw new Error(line)
@@ -119,7 +121,9 @@ async function request(endpoint: string, path: string, options: RequestInit): Pr
   throw refusal(endpoint, response.status, await response.text())
 }
 
-/** A {@link StoreError} for what every member would answer. */
+/**
+ * Creates the error for a response. It is a {@link StoreError} if every member would respond the same way.
+ */
 function refusal(endpoint: string, status: number, text: string): Error {
   if (status === NOT_FOUND) {
     const advice = 'set enable-grpc-gateway: true in the file that etcd gets with --config-file'
@@ -131,7 +135,7 @@ function refusal(endpoint: string, status: number, text: string): Error {
       'etcd has reached its quota: compact and defragment it or raise --quota-backend-bytes, then call etcdctl alarm disarm',
       'ENOSPC',
     )
-  // One without a leader is asked in vain, others may have one
+  // This member may have lost its leader, so try the others
   if (status >= 500 || status === TOO_MANY) return new Error(text)
   return new StoreError(`etcd refuses: ${text}`, 'EPROTO')
 }
@@ -154,7 +158,7 @@ async function* linesOf(body: ReadableStream<Uint8Array> | null): AsyncGenerator
   }
 }
 
-/** fetch hides what the system has said. */
+/** Unwraps the system error that `fetch` hides in `cause`. */
 function reason(error: unknown): unknown {
   const { cause, name } = error as Error
   if (cause instanceof Error) return cause

@@ -9,19 +9,21 @@ interface RangeAnswer extends Answer {
   count?: string
 }
 
-/** What a cluster has gone through, which only gets longer. */
+/** The id of a cluster and its latest known revision, which must never decrease. */
 interface History {
   cluster?: string
   newest: number
 }
 
-/** Between two looks at the member that is watched, and after a watch that has ended, in milliseconds. */
+/** The interval for checking the watched member, and the delay before restarting a watch. */
 const [LOOK, PAUSE] = [3000, 200]
 
 /**
- * A cluster, and the copy of what it has under a prefix. The copy follows a watch at one member. Connections can be silent although
- * they are dead, members can be frozen or cut off, and a proxy may lead each request elsewhere. So that member is asked regularly for the
- * last change; a watch that does not tell it is given up, and another member is watched.
+ * Keeps a local copy of the keys under a prefix, by watching one member of the cluster.
+ *
+ * A watch can stall unnoticed: the connection may be dead, the member frozen or partitioned, or a proxy may
+ * route each request to a different member. So the member is polled for its latest change. If the watch does
+ * not deliver that change, the next member is watched.
  */
 export class EtcdCluster {
   readonly copy: EtcdCopy
@@ -30,7 +32,7 @@ export class EtcdCluster {
   #history: History = { newest: 0 }
   #loading: Promise<void> | null = null
   #watching = new AbortController()
-  /** What was known at the last look, if there was more to know. */
+  /** The copy's revision at the last check, if the copy was out of date then. */
   #behind: number | null = null
   #closed = false
   #wake: () => void = () => undefined
@@ -42,25 +44,25 @@ export class EtcdCluster {
     this.#range = { key: base64(prefix), range_end: base64(endOf(prefix)) }
   }
 
-  /** Reads what there is, and follows it. Rejects with a {@link StoreError} when it cannot be read. */
+  /** Loads all keys, and starts watching. Rejects with a {@link StoreError} if loading fails. */
   async open(): Promise<void> {
     await this.load()
     this.#followed = this.#follow()
   }
 
-  /** Asks about leases: what is answered says nothing about the cluster's history. */
+  /** Sends a lease request. Its response is not checked against the cluster's history. */
   post<Result>(path: string, body: unknown): Promise<Result> {
     return this.#client.post<Result>(path, body)
   }
 
-  /** Reads or changes keys. */
+  /** Sends a request that reads or changes keys. */
   keys<Result extends Answer>(path: string, body: unknown): Promise<Result> {
     return this.#checked(() => this.#client.post<Result>(path, body))
   }
 
   /**
-   * An answer that tells of the latest revision. One that is lower than an earlier one, or of another cluster, means that etcd was restored
-   * or emptied: then everything is read anew.
+   * Sends a request, and checks the revision of its response. A lower revision than before, or another
+   * cluster id, means that etcd was restored or wiped. All keys are then reloaded.
    */
   async #checked<Result extends Answer>(ask: () => Promise<Result>): Promise<Result> {
     const history = this.#history
@@ -81,7 +83,7 @@ export class EtcdCluster {
     return answer
   }
 
-  /** Reads everything; another watch goes on from there. */
+  /** Reloads all keys, and restarts the watch from that revision. */
   load(): Promise<void> {
     const loading =
       this.#loading ??
@@ -99,7 +101,9 @@ export class EtcdCluster {
     this.#watching.abort()
   }
 
-  /** Everything is read anew before another watch: etcd may not keep the changes any more, or may be another one. */
+  /**
+   * Watches the members in turn. Reloads between watches, because etcd may have been compacted or replaced.
+   */
   async #follow(): Promise<void> {
     const { endpoints } = this.#client
     let isRead = true
@@ -114,7 +118,7 @@ export class EtcdCluster {
     }
   }
 
-  /** Follows what a member tells, until it is silent. */
+  /** Applies the changes from one member, until its watch ends or stalls. */
   async #watch(endpoint: string): Promise<void> {
     const watching = new AbortController()
     this.#watching = watching
@@ -132,14 +136,14 @@ export class EtcdCluster {
         }
       }
     } catch {
-      // Another member may answer
+      // The next member may respond
     } finally {
       clearInterval(looker)
       watching.abort()
     }
   }
 
-  /** Gives the watch at a member up that does not answer, or has told nothing although something has happened. */
+  /** Aborts the watch if the member does not respond, or has changes that the watch has not delivered. */
   async #look(endpoint: string, watching: AbortController): Promise<void> {
     try {
       const isCurrent = await this.#isCurrent(endpoint)
@@ -152,7 +156,7 @@ export class EtcdCluster {
     }
   }
 
-  /** Whether all is known that a member has. It must have a leader to answer that. */
+  /** Checks whether the copy has all of a member's changes. The member responds only if it has a leader. */
   async #isCurrent(endpoint: string): Promise<boolean> {
     const { copy } = this
     const ask = (body: object): Promise<RangeAnswer> =>
@@ -163,7 +167,7 @@ export class EtcdCluster {
     const now = await ask({ ...this.#range, ...last })
     const changed = Number(now.kvs?.[0]?.mod_revision ?? 0)
     if (changed > copy.revision || Number(now.count ?? 0) !== copy.size) return false
-    // So a later watch need not search what has happened to other keys
+    // Advance the revision, so that a later watch need not scan the changes to unrelated keys
     copy.revision = Math.max(copy.revision, Number(now.header.revision))
     return true
   }
@@ -187,7 +191,7 @@ export class EtcdCluster {
   }
 }
 
-/** The first text that does not begin with the prefix. */
+/** Returns the end of the key range for a prefix: the first string after all that begin with it. */
 function endOf(prefix: string): string {
   return prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1)
 }

@@ -2,39 +2,41 @@ import { LONGEST_LEASE, type NameRecord } from '../../services/nameserver-api.ts
 import { type EtcdPair, unbase64 } from './etcd-client.ts'
 import { Records } from './records.ts'
 
-/** What is known of a key that etcd has. */
+/** The metadata of a key in etcd. */
 interface Known {
-  /** The revision at which it was changed. */
+  /** The revision of the key's last change. */
   readonly revision: number
-  /** The lease that ends it. */
+  /** The id of the key's lease. */
   readonly lease: string | undefined
-  /** Since when we know that, as `Date.now()` counts. */
+  /** The `Date.now()` at which this revision was first seen. */
   readonly since: number
-  /** Whether it is a record; somebody else may have put something there, too. */
+  /** Whether the value is a record. Other programs may also write keys under the prefix. */
   readonly isRecord: boolean
 }
 
 /**
- * The value of a key. Nameservers of earlier versions wait for a write within each lease, and renewing writes nothing: so `lease`
- * is the longest one there, and `ttl` is that of the record.
+ * A record as it is stored in etcd. Early builds of 0.1.0 expect a write within each lease, but renewals
+ * write nothing. So `lease` is set to the maximum, and `ttl` holds the record's real lease.
  */
 type Value = NameRecord & { ttl?: number }
 
-/** So long a record is kept at least that etcd is not known to have any more: a member that is silent is noticed before. */
+/**
+ * The minimum time that a record is kept without confirmation from etcd. A stalled member is detected sooner.
+ */
 const LEAST = 15_000
 
-/** What a record is in etcd. */
+/** Converts a record to the form that is stored in etcd. */
 export function asStored(record: NameRecord): Value {
   return { ...record, lease: Math.max(record.lease, LONGEST_LEASE), ttl: record.lease }
 }
 
 /**
- * The copy of what etcd has. etcd ends what is not renewed; so a record lasts here as long as etcd is known to have it, and then until
- * its lease ends.
+ * The local copy of the records in etcd. Expiry is left to etcd: a record is kept while etcd is known to have
+ * it, and for one lease after the last confirmation.
  */
 export class EtcdCopy {
   readonly records: Records = new Records()
-  /** All that has happened up to this revision is known. */
+  /** The copy has all changes up to this revision. */
   revision = 0
   readonly #prefix: string
   readonly #keys = new Map<string, Known>()
@@ -43,7 +45,7 @@ export class EtcdCopy {
     this.#prefix = prefix
   }
 
-  /** The number of keys, also of those that are no records. */
+  /** The number of keys, including those that are not records. */
   get size(): number {
     return this.#keys.size
   }
@@ -56,7 +58,9 @@ export class EtcdCopy {
     return unbase64(key).slice(this.#prefix.length)
   }
 
-  /** A key had this value at a revision, or none. What is known of a later one counts more. */
+  /**
+   * Applies the value, or the absence, of a key at a revision. It is ignored if a later revision is known.
+   */
   see(service: string, pair: EtcdPair | undefined, revision: number): void {
     const known = this.#keys.get(service)
     if (revision < this.revision || revision < (known?.revision ?? 0)) return
@@ -74,7 +78,7 @@ export class EtcdCopy {
     else this.records.delete(service)
   }
 
-  /** A record was written at a revision, with a lease. */
+  /** Applies a record that this nameserver has written. */
   written(record: NameRecord, revision: number, lease: string): void {
     const { service } = record
     if (revision <= Math.max(this.revision, this.#keys.get(service)?.revision ?? 0)) return
@@ -82,12 +86,15 @@ export class EtcdCopy {
     this.records.put(lasting(record))
   }
 
-  /** A record was renewed that was written at a revision. */
+  /** Applies a renewal, unless the key has changed since `revision`. */
   renewed(record: NameRecord, revision: number): void {
     if (this.#keys.get(record.service)?.revision === revision) this.records.put(lasting(record))
   }
 
-  /** etcd has all that is here. Returns false if something has expired here nevertheless, as when the machine has slept. */
+  /**
+   * Extends all records, because etcd has confirmed the copy. Returns false if a record has already expired
+   * locally, for example while the machine was suspended.
+   */
   confirm(): boolean {
     let isWhole = true
     for (const [service, { isRecord }] of this.#keys) {
@@ -98,7 +105,7 @@ export class EtcdCopy {
     return isWhole
   }
 
-  /** Puts all that etcd has in the place of what was known. */
+  /** Replaces the copy with a snapshot from etcd. */
   replace(pairs: readonly EtcdPair[], revision: number): void {
     const services = new Set(pairs.map((each) => this.serviceOf(each)))
     for (const each of [...this.#keys.keys()]) if (!services.has(each)) this.see(each, undefined, revision)
@@ -106,7 +113,10 @@ export class EtcdCopy {
     this.revision = Math.max(this.revision, revision)
   }
 
-  /** Forgets what etcd had, because it has lost some of that. Records stay until their leases end, so that services are found meanwhile. */
+  /**
+   * Discards all revisions, because etcd has lost data. Records stay until their leases end, so that services
+   * can still be found.
+   */
   forget(): void {
     this.revision = 0
     this.#keys.clear()
@@ -117,12 +127,12 @@ function endOf({ lease }: NameRecord): number {
   return Date.now() + Math.max(lease, LEAST)
 }
 
-/** Clocks differ: the lease counts from now on, and etcd says when it is over. */
+/** Restarts the lease from now, because the clocks of nameservers differ. etcd reports the actual expiry. */
 function lasting(record: NameRecord): NameRecord {
   return { ...record, expires: endOf(record) }
 }
 
-/** What somebody else may have put there is passed over. */
+/** Parses a value. Returns null if it is not a record, because other programs may write under the prefix. */
 function recordOf(value: string | undefined): NameRecord | null {
   try {
     const { ttl, ...record } = JSON.parse(unbase64(value)) as Value

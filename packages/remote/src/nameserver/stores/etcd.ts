@@ -23,7 +23,7 @@ interface TxnAnswer {
   responses?: { response_range?: { kvs?: EtcdPair[] } }[]
 }
 
-/** What is done with a key. */
+/** An operation in an etcd transaction. */
 interface Action {
   request_put?: { key: string; value: string; lease: string }
   request_delete_range?: { key: string }
@@ -31,11 +31,11 @@ interface Action {
 
 const PREFIX = '/czmq/names/'
 const TIMEOUT = 3000
-/** What is not compared is tried again when somebody else was faster. */
+/** A transaction is retried if another writer changed the key first. */
 const ATTEMPTS = 20
-/** etcd may make a lease longer than it was asked for, but not than this, in seconds. */
+/** etcd may round a short lease up, but not beyond this value. */
 const LEAST_LEASE = 75
-/** After so many milliseconds a record that is renewed is written again, as nameservers of earlier versions need (`etcd-copy.ts`). */
+/** Renewed records are rewritten at this interval, for early builds of 0.1.0 (see `etcd-copy.ts`). */
 const WRITE_AGAIN: number = LONGEST_LEASE / 3
 
 /**
@@ -94,7 +94,7 @@ export class EtcdStore implements Store {
     return this.#change(service, old, action, (revision) => this.#copy.written(record, revision, lease))
   }
 
-  /** Renews the lease of a record that has not changed: that writes nothing, so etcd's history does not grow. */
+  /** Renews the lease of an unchanged record. This writes nothing, so etcd's history does not grow. */
   async #renew(record: NameRecord, old: NameRecord | null | undefined): Promise<boolean> {
     const { service } = record
     const lease = this.#leaseOf(record)
@@ -104,7 +104,7 @@ export class EtcdStore implements Store {
     })
     const [left, wanted] = [Number(result?.TTL ?? 0), secondsOf(record.lease)]
     if (left < wanted || left > Math.max(wanted, LEAST_LEASE)) return false
-    // Only now: what is compared is what has the lease
+    // Check again after the await, so that the compared revision is the one that holds this lease
     if (this.#leaseOf(record) !== lease || !this.#copy.records.holds(service, old)) return false
     const revision = this.#copy.known(service)?.revision ?? 0
     const { succeeded } = await this.#compare(service, revision, [])
@@ -112,7 +112,7 @@ export class EtcdStore implements Store {
     return succeeded === true
   }
 
-  /** The lease that a record has already, if it need not be written. */
+  /** Returns the existing lease of a record, or undefined if the record must be written. */
   #leaseOf(record: NameRecord): string | undefined {
     const known = this.#copy.known(record.service)
     const now = this.get(record.service)
@@ -128,7 +128,7 @@ export class EtcdStore implements Store {
     return this.#change(service, old, action, (revision) => this.#copy.see(service, undefined, revision))
   }
 
-  /** Does something if the key is as we know it; otherwise we learn how it is. */
+  /** Runs an operation if the key still matches the local copy. Otherwise updates the copy, and retries. */
   async #change(
     service: string,
     old: NameRecord | null | undefined,
@@ -142,7 +142,7 @@ export class EtcdStore implements Store {
       const [pair] = responses?.[0]?.response_range?.kvs ?? []
       if (succeeded === true) done(Number(header.revision))
       else this.#copy.see(service, pair, Number(header.revision))
-      // A member may have written it, and died before it answered
+      // A member may have committed the write, and then failed before responding
       const value = action.request_put?.value
       const isDone = succeeded === true || (value !== undefined && pair?.value === value)
       if (isDone) return true
@@ -150,7 +150,10 @@ export class EtcdStore implements Store {
     throw new StoreError(`Too many concurrent changes to ${service}. Try again`, 'EBUSY')
   }
 
-  /** Does something if a key was changed last at that revision; otherwise reads it. */
+  /**
+   * Runs a transaction: applies `success` if the key was last changed at `revision`, and reads the key
+   * otherwise.
+   */
   #compare(service: string, revision: number, success: readonly Action[]): Promise<TxnAnswer> {
     const key = this.#key(service)
     const compared = { target: 'MOD', key, result: 'EQUAL', mod_revision: String(revision) }

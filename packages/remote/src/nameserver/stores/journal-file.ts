@@ -6,7 +6,7 @@ import { MAX_TIMER_MS } from '../../common/timer.ts'
 import { StoreError } from './store-error.ts'
 
 const HEADER = 'czmq-names 1\n'
-/** Once the file could not be cleaned of half an entry, or the disk has lost what it had, nothing is written any more. */
+/** Writing stops permanently if a partial entry cannot be removed, or if flushing fails. */
 const BROKEN = 'The journal can no longer be written, because of an earlier error'
 
 /** When writes are flushed to disk: before they are acknowledged, at an interval in milliseconds, or never. */
@@ -19,7 +19,7 @@ interface Entry {
   readonly reject: (error: Error) => void
 }
 
-/** A line: the sum of its bytes, and JSON. */
+/** Formats a journal line: the CRC-32 of the JSON in hex, a space, and the JSON. */
 export function lineOf(value: unknown): string {
   const json = JSON.stringify(value)
   return `${crc32(json).toString(16).padStart(8, '0')} ${json}\n`
@@ -32,23 +32,25 @@ function readLine(line: string): unknown {
 }
 
 /**
- * A file that grows line by line. Everything that arrived during the last write is written in one piece, then `fdatasync` is called, then it is
- * applied and acknowledged: so it survives a crash. After a failed write (disk full), the file is cut to its former length. After a failed
- * `fdatasync`, or if the cut fails, nothing more is written, because the contents of the disk are unknown.
+ * An append-only file of lines. Lines that are queued during a write are written together. They are flushed
+ * with `fdatasync` before they are applied and acknowledged, so they survive a crash.
+ *
+ * After a failed write, as on a full disk, the file is truncated to its previous length. If `fdatasync` or
+ * the truncation fails, all further writes are rejected, because the state of the disk is unknown.
  */
 export class JournalFile {
   readonly path: string
   readonly #sync: SyncPolicy
   #handle: FileHandle
-  /** Where the good lines end. */
+  /** The offset after the last complete line. */
   #size = 0
   #queue: Entry[] = []
   #writing: Promise<void> | null = null
   #broken: StoreError | null = null
   readonly #timer: NodeJS.Timeout | undefined
-  /** How many lines there are. */
+  /** The number of lines in the file. */
   lines = 0
-  /** How many lines could not be read. */
+  /** The number of corrupt lines that were skipped. */
   damaged = 0
 
   private constructor(path: string, handle: FileHandle, sync: SyncPolicy) {
@@ -62,7 +64,7 @@ export class JournalFile {
       ).unref()
   }
 
-  /** Opens a journal, or begins one; `read` gets what is in it. */
+  /** Opens or creates a journal, and calls `read` with the value of each line. */
   static async open(path: string, sync: SyncPolicy, read: (value: unknown) => void): Promise<JournalFile> {
     let handle: FileHandle | undefined
     try {
@@ -76,7 +78,7 @@ export class JournalFile {
     }
   }
 
-  /** A line that was torn off at the end is cut off; a damaged one in the middle is passed over. */
+  /** Reads all lines. Removes an incomplete last line, and skips corrupt lines. */
   async #load(read: (value: unknown) => void): Promise<void> {
     const { buffer, bytesRead } = await this.#handle.read(Buffer.alloc(HEADER.length), 0, HEADER.length, 0)
     const begun = buffer.toString('latin1', 0, bytesRead)
@@ -106,7 +108,7 @@ export class JournalFile {
     await syncFolder(this.path)
   }
 
-  /** Appends a line; `apply` is called when it is there. Lines that come while others are written go together. */
+  /** Appends a line, and calls `apply` once it is written. Concurrent appends are batched. */
   append(line: string, apply: () => void): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#queue.push({ line, apply, resolve, reject })
@@ -115,7 +117,7 @@ export class JournalFile {
   }
 
   async #writeAll(): Promise<void> {
-    // What comes in one turn goes together
+    // Batch the lines that are appended in the same tick
     await Promise.resolve()
     while (this.#queue.length > 0) {
       const batch = this.#queue.splice(0)
@@ -128,7 +130,7 @@ export class JournalFile {
         for (const each of batch) each.reject(error as Error)
       }
     }
-    // At once: what comes from now on is not seen by this loop any more
+    // Reset synchronously, so that the next append starts a new loop
     this.#writing = null
   }
 
@@ -149,7 +151,7 @@ export class JournalFile {
     this.#size += bytes.length
   }
 
-  /** Looked at before anything is written; what it throws is what the calls reject with. */
+  /** A hook that runs before each write. If it throws, the pending appends reject with its error. */
   before: () => void | Promise<void> = () => undefined
 
   #break(cause: unknown): StoreError {
@@ -157,7 +159,9 @@ export class JournalFile {
     return this.#broken
   }
 
-  /** Puts these lines in the place of all; when that fails, the file stays as it is. Call it while nothing is written. */
+  /**
+   * Atomically replaces all lines. On failure, the file is unchanged. Must not run concurrently with a write.
+   */
   async replace(lines: readonly string[]): Promise<void> {
     const path = `${this.path}.new`
     const content = Buffer.from(HEADER + lines.join(''))
@@ -180,7 +184,7 @@ export class JournalFile {
     await syncFolder(this.path)
   }
 
-  /** Windows replaces no file that is open. */
+  /** Renames a file over the journal. Windows cannot replace an open file, so it is closed first there. */
   async #moveHere(path: string): Promise<void> {
     if (process.platform !== 'win32') return rename(path, this.path)
     await this.#handle.close()
@@ -207,12 +211,12 @@ async function writeAll(handle: FileHandle, bytes: Buffer, position: number): Pr
   }
 }
 
-/** So that a new name of a file is on the disk, too. Not every system can do that. */
+/** Flushes the directory, so that a created or renamed file survives a crash. */
 async function syncFolder(path: string): Promise<void> {
   try {
     const folder = await open(dirname(path), 'r')
     await folder.sync().finally(() => folder.close())
   } catch {
-    // Then it cannot be had
+    // Not every platform can sync a directory
   }
 }

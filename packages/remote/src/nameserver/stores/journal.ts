@@ -39,9 +39,11 @@ export class JournalStore implements Store {
   readonly #records: Records
   readonly #lock: FileLock
   readonly #slack: number
-  /** Writes of one name come one after another: what was compared must not change until the line is there. */
+  /**
+   * Writes to one name are serialised, so that the compared record cannot change before the line is written.
+   */
   readonly #turns = new Map<string, Promise<boolean>>()
-  /** At how many lines the file is to be made smaller. */
+  /** The number of lines at which the file is compacted. */
   #most: number
   #closed = false
 
@@ -62,10 +64,10 @@ export class JournalStore implements Store {
   }
 
   /**
-   * Opens or creates a journal. A last line that a crash left incomplete is removed.
+   * Opens or creates a journal. If a crash left the last line incomplete, that line is removed.
    *
-   * @throws {@link StoreError} (rejects with) `ELOCKED` when another process uses it, `EBADMSG` when the file is something
-   *   else, `EACCES`, `ENOENT`, `ENOSPC`, …
+   * @throws {@link StoreError} (rejects with) `ELOCKED` if another process uses the file, `EBADMSG` if it is
+   *   not a journal, or a system error such as `EACCES`, `ENOENT` or `ENOSPC`.
    */
   static async open(path: string, given: JournalOptions = {}): Promise<JournalStore> {
     const options = checkKnownOptions('A journal', given, OPTIONS)
@@ -84,7 +86,7 @@ export class JournalStore implements Store {
     }
   }
 
-  /** How many lines could not be read when it was opened. */
+  /** The number of corrupt lines that were skipped when the journal was opened. */
   get damaged(): number {
     return this.#file.damaged
   }
@@ -107,12 +109,12 @@ export class JournalStore implements Store {
     return this.#write(service, { gone: service }, isThere)
   }
 
-  /** Before lines are written: the lock must be ours still, and the file not too long. */
+  /** Runs before each write. Checks that the lock is still held, and compacts the file if it is too long. */
   async #prepare(): Promise<void> {
     this.#lock.check()
     if (this.#file.lines < this.#most) return
     const lines = this.#records.list().map((put) => lineOf({ put }))
-    // Where there is no room for a second file, the first one grows until there is
+    // If the disk has no room for a second file, keep appending and compact later
     await this.#file.replace(lines).catch(() => undefined)
     this.#most = Math.max(this.#file.lines, 2 * lines.length) + this.#slack
   }
@@ -153,12 +155,12 @@ function apply(records: Records, line: Line): void {
   else records.delete(line.put.service)
 }
 
-/** A journal has one lock, by whichever path it is reached. */
+/** Resolves symbolic links, so that all paths to a journal share one lock. */
 async function realPath(path: string): Promise<string> {
   try {
     return await realpath(path)
   } catch {
-    // It is not there yet
+    // The file does not exist yet
   }
   try {
     return join(await realpath(dirname(path)), basename(path))

@@ -5,9 +5,11 @@ import { StoreError } from './store-error.ts'
 const ATTEMPTS = 10
 
 /**
- * A file that says which process of this machine uses another file: its id and its start time. It is made whole or not at all; the lock of a
- * process that has exited is taken over. If two processes take it over at once, the inode, which {@link check} compares before each write,
- * tells them apart. The lock works for processes of one machine, not for containers that share a file.
+ * A lock file that contains the pid and start time of its holder. It is created atomically, and a stale lock
+ * is taken over. If two processes take it over at once, the loser notices when {@link check} compares the
+ * inode before a write.
+ *
+ * The lock works between processes on one machine, but not between containers that share a file.
  */
 export class FileLock {
   readonly #path: string
@@ -20,7 +22,7 @@ export class FileLock {
     this.#inode = statSync(path).ino
   }
 
-  /** @throws {@link StoreError} `ELOCKED` when another process has it, or this one. */
+  /** @throws {@link StoreError} `ELOCKED` if any process, including this one, holds the lock. */
   static acquire(path: string): FileLock {
     const text = `${identity(process.pid)} ${randomUUID()} ${bootId()}`
     for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
@@ -33,7 +35,7 @@ export class FileLock {
     throw locked(path, '? ')
   }
 
-  /** @throws {@link StoreError} `ELOCKED` when it is another's by now. */
+  /** @throws {@link StoreError} `ELOCKED` if another process has taken the lock over. */
   check(): void {
     const inode = statSync(this.#path, { throwIfNoEntry: false })?.ino
     if (inode !== this.#inode) throw locked(this.#path, read(this.#path) ?? '? ')
@@ -52,7 +54,7 @@ function locked(path: string, holder: string): StoreError {
   )
 }
 
-/** A process, and when it began: numbers of processes are used again. */
+/** Identifies a process by its pid and start time, because pids are reused. */
 function identity(pid: number): string {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'latin1')
@@ -62,7 +64,7 @@ function identity(pid: number): string {
   }
 }
 
-/** Tells one start of the machine from another: afterwards a process can have the same number and the same start time. */
+/** Reads the boot id. After a reboot, another process can have the same pid and start time. */
 function bootId(): string {
   try {
     return readFileSync('/proc/sys/kernel/random/boot_id', 'latin1').trim()
@@ -84,7 +86,7 @@ function isAlive(holder: string): boolean {
   return since === '-' || now === '-' || since === now
 }
 
-/** Puts the file there, unless there is one. */
+/** Creates the lock file atomically. Returns false if it already exists. */
 function place(path: string, text: string): boolean {
   const draft = `${path}.${randomUUID()}`
   try {
@@ -107,14 +109,14 @@ function read(path: string): string | null {
   }
 }
 
-/** Takes a stale file away; what turns out to be another's is put back. */
+/** Removes a stale lock file. If another process has replaced it meanwhile, the new file is restored. */
 function takeAway(path: string, stale: string): void {
   const away = `${path}.${randomUUID()}`
   try {
     renameSync(path, away)
     if (read(away) !== stale) linkSync(away, path)
   } catch {
-    // Somebody else was faster
+    // Another process was faster
   } finally {
     rmSync(away, { force: true })
   }

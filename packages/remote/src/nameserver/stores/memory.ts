@@ -6,9 +6,9 @@ import { Records } from './records.ts'
  * ({@link MemoryStore}), in a file ({@link JournalStore}), or on several machines ({@link EtcdStore}).
  */
 export interface Store {
-  /** The record of a service, if there is one. */
+  /** Returns the record of a service, if there is one. */
   get(service: string): NameRecord | undefined
-  /** All records that have not expired. */
+  /** Returns all records that have not expired. */
   list(): NameRecord[]
   /**
    * Stores a record until it {@link NameRecord.expires}. With `old`, only if that is still the current record; `null` means
@@ -22,7 +22,7 @@ export interface Store {
   /**
    * Deletes a record. With `old`, only if that is still the current record.
    *
-   * @returns Whether there was one.
+   * @returns Whether a record was deleted.
    * @throws {@link StoreError} (rejects with), as {@link put}.
    */
   delete(service: string, old?: NameRecord): Promise<boolean>

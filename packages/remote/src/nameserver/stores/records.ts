@@ -2,12 +2,12 @@ import { MAX_TIMER_MS } from '../../common/timer.ts'
 import type { NameChange, NameRecord } from '../../services/nameserver-api.ts'
 import { isSameVersion } from '../record-versions.ts'
 
-/** Records in memory, which end when they expire. */
+/** An in-memory map of records that removes them when they expire. */
 export class Records {
   readonly #records = new Map<string, NameRecord>()
   readonly #listeners = new Set<(change: NameChange) => void>()
   #timer: NodeJS.Timeout | undefined
-  /** When the timer looks again. */
+  /** The time at which the expiry timer fires. */
   #next = Number.POSITIVE_INFINITY
   #closed = false
 
@@ -25,7 +25,9 @@ export class Records {
     return [...this.#records.values()].filter((each) => each.expires > now)
   }
 
-  /** Whether that is what is kept; null for nothing, and undefined for whatever it is. */
+  /**
+   * Whether the current record has the version of `old`. Null expects no record; undefined accepts any state.
+   */
   holds(service: string, old: NameRecord | null | undefined): boolean {
     if (old === undefined) return true
     const record = this.get(service)
@@ -41,7 +43,7 @@ export class Records {
     if (record.expires < this.#next) this.#schedule(record.expires)
   }
 
-  /** Lets a record last longer. Nobody is told: renewing is no change. */
+  /** Extends the expiry of a record. Listeners are not notified, because a renewal is not a change. */
   extend(service: string, expires: number): void {
     const record = this.#records.get(service)
     if (record) this.#records.set(service, { ...record, expires })
@@ -71,7 +73,7 @@ export class Records {
     this.#timer = setTimeout(() => this.#expire(), delay).unref()
   }
 
-  /** Ends what has expired, and looks again when the next one does. */
+  /** Removes expired records, and schedules the timer for the next expiry. */
   #expire(): void {
     const now = Date.now()
     this.#next = Number.POSITIVE_INFINITY
@@ -91,7 +93,7 @@ export class Records {
   }
 }
 
-/** Renewing is no change. */
+/** Compares two records, ignoring the fields that a renewal changes. */
 export function isSame(one: NameRecord, other: NameRecord): boolean {
   return text(one) === text(other)
 }

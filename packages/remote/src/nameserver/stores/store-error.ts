@@ -1,8 +1,13 @@
 import { RemoteError } from '../../common/errors.ts'
 
-/** A store cannot be written or used; nothing has changed. `cause` is the system's error. */
+/**
+ * The error for a store that cannot be opened or written. The store is unchanged. `cause` is the system
+ * error.
+ */
 export class StoreError extends RemoteError {
-  /** The name of the error: `'ENOSPC'` when the disk is full, `'ELOCKED'` when another process has the file, … */
+  /**
+   * The error code, such as `'ENOSPC'` if the disk is full, or `'ELOCKED'` if another process uses the file.
+   */
   readonly reason: string
 
   constructor(message: string, reason: string, options: ErrorOptions = {}) {

@@ -6,12 +6,12 @@ import { copyError, rejectWithCallerStack } from '../../protocol/error-codec.ts'
 import { Reply } from '../../session/reply.ts'
 import type { Connection } from './connection.ts'
 
-/** Work that needs the connection to itself. */
+/** An operation that needs exclusive use of the connection. */
 export interface Task {
   readonly run: (connection: Connection) => unknown
-  /** Whether it is sent without a reply. Such tasks are still run when the client is closed. */
+  /** Whether the task expects no reply. Such tasks still run while the client closes. */
   readonly isOneway?: ((members: Members) => boolean) | undefined
-  /** Whether it means the same in any session. */
+  /** Whether the task can safely run in a new session. */
   readonly isSessionless?: boolean
   readonly timeout?: number
   readonly signal?: AbortSignal | undefined
@@ -30,19 +30,22 @@ export interface QueueOptions {
   readonly connect: (signal: AbortSignal) => Promise<Connection>
 }
 
-/** How long `close` sends one-way calls. A call that runs gets half of it; they then use a new connection. */
+/**
+ * How long `close` keeps sending one-way calls. A running call gets half of this time; then they use a new
+ * connection.
+ */
 const FLUSH = 1000
-/** A timer keeps its queue from being garbage-collected. */
+/** Timers are kept short, because a pending timer keeps its queue from being garbage-collected. */
 const LONGEST_WAIT = 60_000
 const NEVER = Number.POSITIVE_INFINITY
 const RELEASE: Task = { run: (connection) => connection.close() }
 
 export const closed = (): Error => new ServiceNotAvailable('The Pyro client is closed')
 
-/** Runs the calls of one proxy in their order, and keeps its connection. Calls are never repeated. */
+/** Runs the calls of one proxy in order, and owns its connection. Calls are never retried. */
 export class CallQueue {
   readonly #options: QueueOptions
-  /** Those that are not settled, in their order. */
+  /** The unsettled calls, in order. */
   readonly #entries = new Set<Entry>()
   #running: Entry | undefined
   #drained: Promise<void> | undefined
@@ -58,7 +61,7 @@ export class CallQueue {
     this.#options = options
   }
 
-  /** Those of the latest connection. */
+  /** The members that the daemon reported on the latest connection. */
   get members(): Members | undefined {
     return this.#connection?.members
   }
@@ -96,7 +99,10 @@ export class CallQueue {
     this.#running = undefined
   }
 
-  /** A daemon keeps an instance for each connection, so a call must not continue on a new one unnoticed. */
+  /**
+   * Reports a lost session. A daemon keeps an instance for each connection, so calls must not silently move
+   * to a new one.
+   */
   #checkSession(task: Task): void {
     if (this.#connection?.isLostUnnoticed) {
       this.#connection.isLostUnnoticed = false
@@ -120,7 +126,7 @@ export class CallQueue {
       return this.#connection
     } catch (cause) {
       const error: unknown = attempt.signal.aborted ? attempt.signal.reason : cause
-      // Each of the calls that wait would take as long to fail
+      // Fail all queued calls now, instead of letting each wait for the same failure
       if (this.#running && this.#entries.has(this.#running) && error instanceof ServiceNotAvailable)
         for (const each of this.#entries) this.#fail(each, copyError(error))
       throw error
@@ -130,7 +136,10 @@ export class CallQueue {
     }
   }
 
-  /** One timer serves all calls. The socket keeps the process alive. */
+  /**
+   * Schedules the one timer that all calls share. It is unreferenced, because the socket keeps the process
+   * alive.
+   */
   #schedule(due: number): void {
     if (due >= this.#due) return
     clearTimeout(this.#timer)
@@ -162,7 +171,7 @@ export class CallQueue {
     if (this.#entries.has(entry)) this.#settle(entry, rejectWithCallerStack(error))
   }
 
-  /** Pyro cannot cancel, so a call that runs ends the connection. */
+  /** Fails a call. If it is running, also closes the connection, because Pyro cannot cancel calls. */
   #stop(entry: Entry, error: Error): void {
     this.#fail(entry, error)
     if (entry !== this.#running) return
@@ -170,14 +179,14 @@ export class CallQueue {
     this.#connection?.close(error)
   }
 
-  /** Ends the connection after the calls that were made so far. */
+  /** Closes the connection after the calls that are already queued. */
   release(): void {
     if (!this.isIdle) return void this.add(RELEASE).catch(() => undefined)
     this.#checkSession(RELEASE)
     this.#connection?.close()
   }
 
-  /** Sends the one-way calls that wait, fails all others, and ends the connection. */
+  /** Sends the queued one-way calls, fails all others, and closes the connection. */
   async close(): Promise<void> {
     this.#isClosed = true
     const members = this.#attempt ? undefined : this.members

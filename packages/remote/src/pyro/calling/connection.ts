@@ -20,7 +20,7 @@ import { Builder, type Importer, malformed } from '../values/builder.ts'
 import { dict, isRecord, type Python, Tuple } from '../values/python.ts'
 import { MARSHAL, type Serializer } from '../values/serializers.ts'
 
-/** A call as Pyro has it. */
+/** A call in Pyro's format. */
 export interface Request extends Partial<Pick<Header, 'annotations' | 'correlationId' | 'flags'>> {
   /** Default: the object of the connection. */
   readonly object?: string
@@ -35,7 +35,9 @@ export interface ConnectionOptions {
   readonly maxMessageSize: number
 }
 
-/** After it has sent one of these, a daemon closes the connection. A call that we sent meanwhile would be lost. */
+/**
+ * A daemon closes the connection after sending one of these errors, so a further call on it would be lost.
+ */
 const FATAL: readonly unknown[] = [SECURITY_ERROR, 'Pyro5.errors.SerializeError']
 
 /** A connection to one object of a daemon. It carries one call at a time. */
@@ -43,7 +45,7 @@ export class Connection {
   readonly socket: Socket
   /** The daemon's address, as traces report it. */
   readonly endpoint: string
-  /** Whether the connection has ended by itself between two calls, so that no call has reported that. */
+  /** Whether the connection was lost between two calls, so that no call has reported the loss. */
   isLostUnnoticed = false
   members: Members = new Map()
   importer: Importer | undefined
@@ -68,7 +70,7 @@ export class Connection {
     return !this.socket.destroyed
   }
 
-  /** Ends the connection. A call that waits for its reply rejects with `error`. */
+  /** Closes the connection. A pending call rejects with `error`. */
   close(error?: unknown): void {
     this.#isClosed = true
     this.#awaited?.reject(error ?? lostError(undefined))
@@ -85,7 +87,7 @@ export class Connection {
     try {
       this.#reader.push(chunk)
       for (let message = this.#reader.next(); message && this.isOpen; message = this.#reader.next()) {
-        // A daemon that refuses may not have read the sequence number
+        // A refusal may have the wrong sequence number, because the daemon may not have read it
         if (!this.#awaited || (message.sequence !== this.#sequence && message.type !== TYPE.REFUSED))
           throw malformed('it is not the reply to our call')
         this.#awaited.resolve(message)
@@ -138,7 +140,7 @@ export class Connection {
     return this.#options.serializer.read(data, new Builder(this.importer))
   }
 
-  /** Sends the handshake, and returns the daemon's answer. */
+  /** Sends the handshake, and returns the daemon's handshake data. */
   async greet(handshake: Python, uri: string): Promise<unknown> {
     const reply = await this.#exchange(this.#pack(TYPE.CONNECT, dict({ handshake, object: this.#object })))
     const value = this.#read(reply)
@@ -154,7 +156,7 @@ export class Connection {
     return this.#exchange(this.#packCall(request))
   }
 
-  /** Makes a one-way call. Resolves when the system has taken it. */
+  /** Sends a one-way call. Resolves when the OS has accepted the bytes. */
   send(request: Request): Promise<undefined> {
     const bytes = this.#packCall({ ...request, flags: (request.flags ?? 0) | FLAG.ONEWAY })
     return new Promise((resolve, reject) => {
@@ -170,7 +172,7 @@ export class Connection {
     return this.#exchange(this.#pack(TYPE.PING, null))
   }
 
-  /** The value of a reply. Throws the error that it has instead. */
+  /** Decodes a reply. Returns its value, or throws its exception. */
   resultOf(reply: Message): unknown {
     const value = this.#read(reply)
     if ((reply.flags & FLAG.EXCEPTION) === 0) return value
@@ -184,7 +186,10 @@ function lostError(cause: unknown): ConnectionLost {
   return new ConnectionLost(`The connection to the Pyro daemon has failed: ${cause.message}`, { cause })
 }
 
-/** A daemon without free threads refuses in marshal, whatever was asked. Short strings have a length of one byte. */
+/**
+ * Decodes a marshal string, whose length has 1 or 4 bytes. A daemon without free threads always refuses in
+ * marshal.
+ */
 function marshalText(data: Buffer): string {
   return data.toString('utf8', 'zZ'.includes(String.fromCharCode((data[0] ?? 0) & 0x7f)) ? 2 : 5)
 }

@@ -12,13 +12,13 @@ import { isRecord } from '../values/python.ts'
 import { Connection, type ConnectionOptions } from './connection.ts'
 import { dial, isRemote } from './dial.ts'
 
-/** Where a URI is from. */
+/** The source of a URI, which determines how far it is trusted. */
 export interface Origin {
-  /** Whether a peer on another machine has named it. */
+  /** Whether the URI was sent by a peer on another machine. */
   readonly isRemote: boolean
-  /** The daemon that may get our handshake, as `address:port`; true for any. */
+  /** The daemon that may receive this client's handshake, as `address:port`; true for any daemon. */
   readonly trusted?: string | boolean
-  /** What other daemons get: the handshake that came with the proxy. */
+  /** The handshake that was sent with the proxy. Untrusted daemons receive this one instead. */
   readonly handshake?: unknown
 }
 
@@ -31,11 +31,11 @@ export interface ConnectorOptions extends ConnectionOptions {
 /** One attempt to connect. */
 interface Attempt extends ConnectorOptions {
   readonly signal: AbortSignal
-  /** For the proxies that a daemon sends. */
+  /** Creates the importer for the proxies that a daemon sends. */
   readonly importerFor: (origin: Origin) => Importer
 }
 
-/** Looks a URI up, connects and makes the handshake. */
+/** Resolves a URI, connects, and performs the handshake. */
 export async function connectTo(uri: Uri, origin: Origin, attempt: Attempt): Promise<Connection> {
   if (uri.protocol === 'PYRO') return open(uri, origin, attempt)
   const location = uri.location ?? attempt.nameserver
@@ -72,7 +72,7 @@ async function open({ object, location }: DirectUri, origin: Origin, attempt: At
   })
   const connection = new Connection(socket, { object, location }, attempt)
   try {
-    // The same for all names of a daemon
+    // Use the socket's address, which is the same for all host names of a daemon
     const { remoteAddress: host, remotePort: port } = socket
     const address = locationText(host && port ? { host, port } : location)
     const isTrusted = object !== NAMESERVER && (origin.trusted === true || origin.trusted === address)

@@ -24,7 +24,10 @@ function ownAddresses(): string[] {
   }
 }
 
-/** Refuses a location of this machine that a peer on another one has named. `addresses` are those of its host. */
+/**
+ * Rejects a loopback location, which a remote peer must not name. `addresses` are the resolved addresses of
+ * its host.
+ */
 export function checkReach(location: Location, addresses: readonly LookupAddress[] = []): void {
   const hosts = 'path' in location ? null : [location.host, ...addresses.map((each) => each.address)]
   if (hosts?.every((each) => each !== 'localhost' && !isLoopback(each.replace(/%.*/, '')))) return
@@ -35,13 +38,16 @@ export function checkReach(location: Location, addresses: readonly LookupAddress
 
 export interface DialOptions {
   readonly tls?: ConnectionOptions | undefined
-  /** Whether a peer on another machine has named the location. */
+  /** Whether the location was sent by a peer on another machine. */
   readonly isNamedRemotely: boolean
-  /** Destroys the socket, also later. */
+  /** Destroys the socket, even after it has connected. */
   readonly signal: AbortSignal
 }
 
-/** All sockets read into it. Without `onread`, Node allocates 64 KiB for each read, and passes it through a stream. */
+/**
+ * The read buffer of all sockets. Without `onread`, Node allocates 64 KiB for each read, and passes it
+ * through a stream.
+ */
 const READ = Buffer.allocUnsafeSlow(256 * 1024)
 
 /** Opens a socket. */
@@ -57,7 +63,10 @@ export async function dial(location: Location, options: DialOptions): Promise<So
   return socket.setNoDelay().setKeepAlive(true, 30_000)
 }
 
-/** A name could lead elsewhere after it was checked, so the socket gets the addresses that were checked. */
+/**
+ * Resolves and checks a location. The socket uses the checked addresses, because a second lookup could return
+ * others.
+ */
 async function checkedLookup(location: Location): Promise<LookupFunction> {
   checkReach(location)
   const addresses = 'host' in location ? await lookup(location.host, { all: true }) : []

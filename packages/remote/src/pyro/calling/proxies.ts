@@ -13,21 +13,21 @@ import { PyroRoute, type RouteOptions } from './route.ts'
 export interface ProxiesOptions extends ConnectorOptions, RouteOptions {
   readonly timeout?: number
   readonly connectTimeout?: number
-  /** The original for the id of an object that we have handed out. */
+  /** Returns the local object that was exported with this id. */
   readonly original: (id: string) => object | undefined
-  /** How many connections stay open without a call. Each takes a thread of its daemon. */
+  /** The maximum number of idle connections. Each one occupies a thread of its daemon. */
   readonly mostIdle?: number
 }
 
 const TIMEOUT = 5000
 
-/** Makes Pyro proxies, and ends their connections. */
+/** Creates Pyro proxies, and manages their connections. */
 export class Proxies {
   readonly #options: ProxiesOptions
   readonly #calls: { timeout: number }
-  /** The queues that have connected, or try to; the oldest first. */
+  /** The queues that are connected or connecting, oldest first. */
   readonly #active = new Set<CallQueue>()
-  /** What {@link stubFor} has made. */
+  /** The results of {@link stubFor}, by URI. */
   readonly #stubs = new Map<string, WeakRef<object>>()
   readonly #collected = new FinalizationRegistry<() => void>((forget) => forget())
   #isClosed = false
@@ -37,20 +37,20 @@ export class Proxies {
     this.#calls = { timeout: options.timeout ?? TIMEOUT }
   }
 
-  /** A proxy for a URI of the user. */
+  /** Creates a proxy for a URI that the user has given. */
   proxy(uri: string): object {
     if (this.#isClosed) throw new ConfigurationError('The Pyro client is closed')
     return makeProxy(this.#route(uri, { isRemote: false, trusted: true }), this.#calls)
   }
 
-  /** Makes proxies of those that a peer sends. */
+  /** Returns an importer for the proxies that a peer sends. */
   importerFor(origin: Origin): Importer {
     return (state) => this.#original(state) ?? makeProxy(this.#routeFor(state, origin), this.#calls)
   }
 
   /**
-   * What a service gets for a proxy of Python: a function if its only method is `call`. The same URI gives the same
-   * stub, so that a service can find a listener that it has to remove.
+   * Returns the stub that a service receives for a Python proxy. It is a function if the only method is
+   * `call`. The same URI yields the same stub, so that a service can find and remove a listener.
    */
   stubFor(state: ProxyState, origin: Origin): object {
     const { uri, methods, attributes } = state
@@ -64,7 +64,7 @@ export class Proxies {
     return stub
   }
 
-  /** A method of its own, so that the callback does not keep the variables of its caller. */
+  /** This is a separate method so that the cleanup callback does not capture its caller's variables. */
   #forgetWith(stub: object, uri: string): void {
     this.#collected.register(stub, () => this.#stubs.get(uri)?.deref() ?? this.#stubs.delete(uri))
   }
@@ -90,12 +90,12 @@ export class Proxies {
       if (this.#isClosed && !this.#active.has(queue)) throw closed()
       this.#activate(queue)
       const attempt = { ...this.#options, signal, importerFor: (each: Origin) => this.importerFor(each) }
-      // The socket would otherwise keep the context of the call in which it was opened
+      // Otherwise the socket would retain the async context of the call that opened it
       return outsideCalls(() => connectTo(uri, origin, attempt))
     }
     const queue: CallQueue = new CallQueue({ label: text, connectTimeout, connect })
     const route = new PyroRoute(text, queue, this.#options)
-    // Not the proxy: its methods, its streams and the results of `call` also use the route
+    // Track the route instead of the proxy, because methods, streams and the results of `call` also use it
     this.#collected.register(route, () => this.#deactivate(queue))
     return route
   }

@@ -21,17 +21,25 @@ import type { Connection, ConnectionOptions, Request } from './connection.ts'
 import { annotate, PyroStream } from './stream.ts'
 
 export interface RouteOptions extends ConnectionOptions {
-  /** Makes the proxy for an argument by reference. Its address may depend on the connection. */
+  /**
+   * Creates the proxy for an argument that is passed by reference. Its address may depend on the connection.
+   */
   readonly export: (value: object, connection: Connection) => Dict | Promise<Dict>
   /** Returns why a connection to a callback was refused, if one was since the last call. */
   readonly takeRefusal?: () => string | undefined
 }
 
-/** A call with converted arguments, so that the caller may change its own while the call waits. */
+/**
+ * A call whose arguments are already converted, so that the caller may modify the originals while it is
+ * queued.
+ */
 interface Prepared extends Request {
-  /** As our proxies name it: `name`, `.name` or `=name`. */
+  /** The member name in this package's notation: `name`, `.name` or `=name`. */
   readonly name: string
-  /** The arguments by reference, and the proxies in `args` that are still empty. */
+  /**
+   * The arguments passed by reference, each with its placeholder in `args`, which is filled in after
+   * connecting.
+   */
   readonly references: readonly (readonly [value: object, proxy: Dict])[]
 }
 
@@ -39,7 +47,7 @@ const NO_KEYWORDS: Dict = new Map()
 
 type Outcome = { value: unknown } | { failure: object }
 
-/** The proxy for Python if a value is one of our proxies of a Pyro object. */
+/** Serialises a proxy of a Pyro object for Python. Returns undefined for any other value. */
 export function asPyroProxy(value: object): Dict | undefined {
   const route = findBinding(value)?.route
   return route instanceof PyroRoute ? proxyObject(route.uri, route.queue.members) : undefined
@@ -78,7 +86,7 @@ export class PyroRoute implements Route {
       options.oneway === true || members.get(call.name)?.oneway === true
     const run = async (connection: Connection): Promise<unknown> => {
       options.sentTo?.(connection.endpoint)
-      // As at our own services, unless Python has a method of this name
+      // Support `introspect` as this package's services do, unless Python has a method of that name
       if (method === 'introspect' && !connection.members.has(method))
         return describeMembers(this.uri, connection.members)
       findMember(connection.members, call.name, this.uri)
@@ -86,11 +94,14 @@ export class PyroRoute implements Route {
       if (isOneway(connection.members)) return connection.send(call)
       return this.#resultOf(await this.#exchange(call, connection), { request: call, connection }, options)
     }
-    // A one-way call that timed out in the queue would be lost without a word
+    // One-way calls have no timeout, because one that expired in the queue would be lost silently
     return options.oneway ? this.queue.add({ run, isOneway }) : this.#add(options, run, isOneway)
   }
 
-  /** A daemon that cannot connect to a callback ends its own connection without a reply. */
+  /**
+   * Sends a call, and explains a lost connection: a daemon that cannot reach a callback disconnects without
+   * replying.
+   */
   #exchange(request: Request, connection: Connection): Promise<Message> {
     const { takeRefusal } = this.#options
     takeRefusal?.()
@@ -103,7 +114,7 @@ export class PyroRoute implements Route {
     })
   }
 
-  /** Adds a task with the timeout and signal of the options, and of the call in which it is made. */
+  /** Queues a task with the timeout and signal of the options and of the enclosing call. */
   #add(options: CallOptions, run: Task['run'], isOneway?: Task['isOneway']): Promise<unknown> {
     const { timeout, signal } = createLinkCall({ object: 0 }, '', [], options)
     return this.queue.add({ run, isOneway, timeout, signal })
@@ -180,14 +191,17 @@ export class PyroRoute implements Route {
     }
   }
 
-  /** Python ends a batch at the first failure. Unless `stop` is set, the rest is then sent again. */
+  /**
+   * Runs a batch. Python stops at the first failure, so unless `stop` is set, the remaining calls are sent
+   * again.
+   */
   async #outcomesOf(
     batch: Request,
     connection: Connection,
     options: CallOptions & { stop: boolean },
   ): Promise<Outcome[]> {
     const outcomes: Outcome[] = []
-    // The limit keeps what is sent again after failures from growing with the square of their number
+    // Limit the size of each retry, or many failures would make the traffic quadratic
     for (let most = batch.args.length; outcomes.length < batch.args.length; ) {
       const args = batch.args.slice(outcomes.length, outcomes.length + most)
       const reply = await this.#exchange({ ...batch, args }, connection)

@@ -7,7 +7,9 @@ import type { Request } from './connection.ts'
 
 const DONE = { value: undefined, done: true } as const
 
-/** What a stream keeps of its call. The body of a generator runs during the reads, so they stand for the call. */
+/**
+ * The call options that apply to each read. A generator's body runs during the reads, not during the call.
+ */
 type StreamOptions = Pick<CallOptions, 'annotations' | 'correlationId' | 'annotated' | 'signal'>
 
 /** Passes the annotations of a reply to the caller, except Pyro's own. */
@@ -17,7 +19,7 @@ export function annotate({ annotations }: Message, annotated: CallOptions['annot
   if (Object.keys(others).length > 0) annotated?.(others)
 }
 
-/** Reads an iterator of Python, with one call for each item. As in other streams, an item may take any time. */
+/** Reads a Python iterator, with one call for each item. As in other streams, items have no timeout. */
 export class PyroStream implements AsyncIterableIterator<unknown> {
   readonly #id: string
   readonly #run: (task: Task) => Promise<unknown>
@@ -52,7 +54,7 @@ export class PyroStream implements AsyncIterableIterator<unknown> {
     }
   }
 
-  /** If an item is awaited, this ends the connection. */
+  /** Closes the stream. If a read is pending, this also closes the connection. */
   async return(): Promise<IteratorResult<unknown>> {
     if (this.#over.signal.aborted) return DONE
     this.#over.abort()

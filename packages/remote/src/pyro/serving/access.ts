@@ -1,4 +1,4 @@
-// What the owner of a listener decides about a connection.
+// The types with which the owner of a listener authorises connections.
 import type { BatchOptions } from '../../session/route.ts'
 import type { TcpLocation } from '../uri.ts'
 import type { Importer } from '../values/builder.ts'
@@ -8,27 +8,33 @@ import type { Target } from './target.ts'
 
 export interface Caller {
   readonly isRemote: boolean
-  /** Our address for the URIs that it gets. */
+  /** The listener's address, as it appears in the URIs that this caller receives. */
   readonly location: TcpLocation
 }
 
-/** A client, and its first message. */
+/** A client, and the contents of its handshake message. */
 export interface Greeting extends Caller {
   readonly object: string
   readonly handshake: unknown
   readonly serializer: Serializer
 }
 
-/** What an accepted connection may use. */
+/** The target and hooks of an accepted connection. */
 export interface Access {
-  /** If it rejects with `AccessDenied`, each call raises that. Other errors refuse the connection. */
+  /**
+   * Opens the target. If it rejects with `AccessDenied`, each call raises that error. Other errors refuse the
+   * connection.
+   */
   readonly open: () => Promise<Target>
-  /** Whether the caller lacks a key that others need. It then keeps the limits of a connection without a handshake. */
+  /**
+   * Whether the caller has not sent the required key. The limits from before the handshake then remain in
+   * force.
+   */
   readonly isAnonymous?: boolean
   readonly exporter?: Exporter
   readonly importer?: Importer
   /** Wraps each call, and each read of a stream. */
   readonly around?: (run: () => unknown, options: BatchOptions) => unknown
-  /** Called once, when the connection has ended and its one-way calls are made. */
+  /** Called once, after the connection has ended and its one-way calls have been made. */
   readonly release?: () => void
 }

@@ -15,33 +15,39 @@ import { randomId } from './references.ts'
 import { callOf, type Request, requestOf, runBatch } from './requests.ts'
 import type { Target } from './target.ts'
 
-/** Closes a stream, by its id. It is one for all connections, because Python may close a stream over a second one. */
+/**
+ * Maps stream ids to functions that close them. All connections share it, because Python may close a stream
+ * over a second connection.
+ */
 export type StreamIndex = Map<string, () => void>
 
 export interface DispatcherOptions {
   readonly greeting: Greeting
   readonly access: Access
-  /** An error if the caller may not even learn the members. */
+  /** An error if the caller is not even allowed to list the members. */
   readonly target: Target | Error
   readonly streams: StreamIndex
   readonly timeout?: number | undefined
   readonly maxMessageSize: number
-  /** Returns an error if there is no memory for a call that has been decoded. */
+  /** Reserves memory for a decoded call. Returns an error if the budget is exhausted. */
   readonly reserve: (bytes: number) => Error | undefined
 }
 
-/** The header of a reply, and how its values are converted. */
+/** The header of a reply, and the converter for its values. */
 interface Reply extends Header {
   flags: number
   annotations: Header['annotations']
   readonly converter: Converter
-  /** If the call has opened a stream: the reply to its latest read, which gets the annotations of the item. */
+  /**
+   * For a call that has opened a stream, the reply to the latest read. It receives the annotations of the
+   * item.
+   */
   read?: Reply
 }
 
 const MOST_STREAMS = 100
 
-/** Makes the calls of one accepted connection. */
+/** Dispatches the calls of one accepted connection. */
 export class Dispatcher {
   readonly #options: DispatcherOptions
   readonly #ended = new AbortController()
@@ -61,7 +67,10 @@ export class Dispatcher {
     for (const id of this.#streams.keys()) this.#closeStream(id)
   }
 
-  /** Makes a call, and returns the reply. Rejects if a one-way call is lost, because only the end of the connection can report that. */
+  /**
+   * Runs a call, and returns the reply. Rejects if a one-way call is lost, because only closing the
+   * connection can report that.
+   */
   async dispatch(message: Message, serializer: Serializer): Promise<Buffer | null> {
     const { access, greeting, timeout = Number.POSITIVE_INFINITY } = this.#options
     const { sequence, correlationId, annotations } = message
@@ -120,7 +129,7 @@ export class Dispatcher {
     const { greeting, target } = this.#options
     if (target instanceof Error) throw target
     if (request.object === DAEMON) return this.#runAtDaemon(request, target, reply)
-    // Each call names an object, and could otherwise get past the key
+    // Each call names its own object, so without this check a caller could bypass the key
     if (request.object !== greeting.object)
       throw new AccessDenied(`This connection can call only ${greeting.object}`)
     if (request.method === '<batch>')
@@ -188,7 +197,7 @@ export class Dispatcher {
   }
 }
 
-/** The reader has left, so an error of the generator's cleanup has no receiver. */
+/** Closes an iterator. Errors from its cleanup are ignored, because no reader is left to receive them. */
 function close(iterator: AnyIterator): void {
   new Promise((resolve) => resolve(iterator.return?.())).catch(() => undefined)
 }

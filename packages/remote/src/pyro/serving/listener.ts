@@ -13,7 +13,10 @@ import { MemoryBudget } from './memory.ts'
 import { HANDSHAKE_TIME, Peer } from './peer.ts'
 
 export interface ListenerOptions {
-  /** For `localhost`: both loopback addresses, because Python tries only the first that the name has. */
+  /**
+   * `localhost` listens on both loopback addresses, because Python tries only the first one that the name
+   * resolves to.
+   */
   readonly host: string
   readonly port?: number | undefined
   readonly advertise?: string | undefined
@@ -29,7 +32,7 @@ export interface ListenerOptions {
   readonly refused?: (reason: string) => void
 }
 
-/** Connections that have not shown a key. They do not count as connections, so they cannot keep others out. */
+/** Connections that have not sent a key are limited separately, so they cannot use up `maxConnections`. */
 const MOST_ANONYMOUS = 1000
 const PORT_ATTEMPTS = 10
 
@@ -37,7 +40,7 @@ const PORT_ATTEMPTS = 10
 export class Listener {
   readonly #options: ListenerOptions
   readonly #servers: Server[] = []
-  /** Also those whose TLS handshake is incomplete. */
+  /** All sockets, including those whose TLS handshake is incomplete. */
   readonly #sockets = new Set<Socket>()
   readonly #anonymous = new Set<Peer>()
   readonly #admitted = new Set<Peer>()
@@ -89,13 +92,13 @@ export class Listener {
       socket.on('close', () => this.#sockets.delete(socket))
     })
     await once(server.listen(port, host), 'listening')
-    // A connection that cannot be accepted, for lack of descriptors, fails at its client
+    // Ignore accept errors, such as running out of file descriptors. The client sees the failure
     this.#servers.push(server.on('error', () => undefined))
     return (server.address() as AddressInfo).port
   }
 
   #accept(socket: Socket): void {
-    // A socket that is reset already has no addresses
+    // A socket that was already reset has no addresses
     const caller = {
       isRemote: socket.remoteAddress === undefined || isRemote(socket),
       location: advertised(this.#options.advertise, { host: socket.localAddress ?? '', port: this.#port }),
@@ -108,7 +111,8 @@ export class Listener {
       caller,
       admit,
     })
-    // Not when the socket ends: a client could then leave any number of sessions and one-way calls behind
+    // Count the peer until its work is done. Otherwise a client could disconnect and leave unlimited sessions
+    // and one-way calls behind
     void peer.finished.then(() => this.#anonymous.delete(peer) || this.#admitted.delete(peer))
     if (this.#anonymous.add(peer).size > MOST_ANONYMOUS) {
       const [oldest = peer] = this.#anonymous

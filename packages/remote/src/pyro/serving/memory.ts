@@ -1,9 +1,11 @@
 import { Busy } from '../../common/errors.ts'
 
-/** The size of a handshake, of what is read ahead while a call runs, and of a call that needs no share of the budget. */
+/** The size limit for a handshake, for reading ahead during a call, and for calls that bypass the budget. */
 export const SMALL = 64 * 1024
 
-/** The bytes that the large calls of all connections may take, from their headers until their replies are written. */
+/**
+ * Limits the total memory of large calls, from the arrival of their headers until their replies are written.
+ */
 export class MemoryBudget {
   readonly #most: number
   readonly #shares = new Map<object, number>()
@@ -13,7 +15,10 @@ export class MemoryBudget {
     this.#most = most
   }
 
-  /** Raises a connection's share to `bytes`, or returns the refusal. A call that is alone always fits. */
+  /**
+   * Raises a connection's share to `bytes`, or returns an error. It always succeeds if no other connection
+   * has a share.
+   */
   take(owner: object, bytes: number): Busy | undefined {
     if (bytes <= SMALL) return undefined
     const own = this.#shares.get(owner) ?? 0

@@ -13,7 +13,7 @@ import { localTarget, type Target } from './target.ts'
 export interface NamesOptions {
   readonly context: Context
   readonly exposure: Exposure
-  /** Where the caller reaches the gateway. */
+  /** The address at which the caller reaches the gateway. */
   readonly location: TcpLocation
   /** Whether the caller lacks the key. `locate_ns()` and `PYRONAME:` cannot send one. */
   readonly isAnonymous: boolean
@@ -22,7 +22,7 @@ export interface NamesOptions {
 /** The tags of each service that provides a name. */
 type Tags = (readonly string[])[]
 
-/** Pyro's parameters. */
+/** The methods of Pyro's nameserver, with their parameter names. */
 const METHODS = {
   ping: [],
   count: [],
@@ -38,7 +38,7 @@ const MEMBERS = new Map(
   Object.entries(METHODS).map(([name, args]) => [name, createMethodMember(name, () => null, { args })]),
 )
 
-/** The object `Pyro.NameServer`: a read-only view of the interfaces that a gateway shows. */
+/** Implements `Pyro.NameServer` as a read-only view of the interfaces that a gateway exposes. */
 export function namesTarget(options: NamesOptions): Target {
   const names: Record<keyof typeof METHODS, unknown> = {
     ping: () => null,
@@ -76,7 +76,7 @@ async function entries(
   return found
 }
 
-/** Without the key, every name has the same answer, which reveals nothing. */
+/** Looks up a name. Without the key, every name resolves, so that the reply reveals nothing. */
 async function lookup(options: NamesOptions, name: unknown, withTags: unknown): Promise<unknown> {
   if (typeof name !== 'string') throw new TypeError('The name must be a string')
   const tags = options.isAnonymous ? [] : (await entries(options, name)).get(name)
@@ -88,7 +88,10 @@ async function lookup(options: NamesOptions, name: unknown, withTags: unknown): 
 
 type Filter = (name: string, tags: Tags) => boolean
 
-/** The filter is made after the check of the key, so that only callers with it can have a regex compiled. */
+/**
+ * Lists the matching names. The filter is created after the key check, so that anonymous callers cannot have
+ * a regex compiled.
+ */
 async function listed(
   options: NamesOptions,
   filter: () => Filter | Promise<Filter>,

@@ -23,18 +23,23 @@ import { type MemoryBudget, SMALL } from './memory.ts'
 export interface PeerOptions extends Pick<DispatcherOptions, 'streams' | 'timeout' | 'maxMessageSize'> {
   readonly caller: Caller
   readonly budget: MemoryBudget
-  /** Its error's message is the reason for refusing the connection. */
+  /** Authorises the client. If it throws, the error's message is sent as the reason for the refusal. */
   readonly admit: (greeting: Greeting) => Access
   readonly refused?: (reason: string) => void
 }
 
 export const HANDSHAKE_TIME = 5000
-/** Milliseconds for which a large call or its reply may make no progress, because it keeps its share of the budget. */
+/**
+ * How long a large call or its reply may stall. The limit is needed because it holds a share of the budget.
+ */
 const STALL_TIME = 30_000
 
-/** A connection of a Pyro client. Its messages are handled one at a time, and wait as bytes. */
+/**
+ * The connection of one Pyro client. Messages are handled one at a time, and later ones stay buffered as
+ * bytes.
+ */
 export class Peer {
-  /** Resolves when the connection has ended, and the one-way calls that it has received are made. */
+  /** Resolves after the connection has ended, and the one-way calls that it received have been made. */
   readonly finished: Promise<void>
   readonly #socket: Socket
   readonly #options: PeerOptions
@@ -65,7 +70,7 @@ export class Peer {
     this.#wake?.()
   }
 
-  /** Ends the connection, and discards the calls that wait. */
+  /** Closes the connection, and discards buffered calls. */
   destroy(): void {
     this.#isDiscarding = true
     this.#end()
@@ -90,7 +95,7 @@ export class Peer {
     this.#wake?.()
   }
 
-  /** Resolves when bytes have arrived or were written, and when the connection ends or is to end. */
+  /** Resolves when data arrives, the write buffer drains, or the connection ends or starts draining. */
   #changed(): Promise<void> {
     return new Promise((resolve) => {
       this.#wake = resolve
@@ -159,7 +164,7 @@ export class Peer {
       if (!access.isAnonymous) this.#limit = this.#options.maxMessageSize
       const limits = { maxMessageSize: this.#limit, reserve: (bytes: number) => this.#reserve(bytes) }
       this.#dispatcher = new Dispatcher({ ...this.#options, ...limits, greeting, access, target })
-      // Without metadata, Python asks for them with a call, whose error it raises with the right class
+      // Without metadata, Python requests it with a call, and can then raise the error with the right class
       const meta = target instanceof Error ? null : dict(metadataOf(target.members))
       return reply(TYPE.ACCEPTED, dict({ handshake: HELLO, meta }))
     } catch (error) {
@@ -170,7 +175,10 @@ export class Peer {
     }
   }
 
-  /** The rest is read and discarded for a while. A client that is still sending would otherwise not see the reason. */
+  /**
+   * Sends a refusal, and discards further input for a while. Otherwise a client that is still sending would
+   * miss the reason.
+   */
   #refuse(refusal: Buffer): void {
     this.#isDiscarding = true
     if (this.#socket.writable) this.#socket.end(refusal)

@@ -4,7 +4,7 @@ import { FUNCTION_MEMBERS, proxyObject } from '../metadata.ts'
 import { type Location, uriAt } from '../uri.ts'
 import type { Dict } from '../values/python.ts'
 
-/** An id that cannot be guessed. To know it is the permission to use what it stands for. */
+/** Returns an unguessable id. Any client that knows an id may use its object. */
 export function randomId(prefix: string): string {
   return prefix + randomBytes(16).toString('hex')
 }
@@ -14,12 +14,12 @@ export type ReferenceIndex<Owner> = Map<string, { readonly value: object; readon
 
 const MOST = 10_000
 
-/** The objects and functions that one owner has handed to Python. */
+/** The objects and functions that one owner has passed to Python by reference. */
 export class References<Owner> {
   readonly #index: ReferenceIndex<Owner>
   readonly #owner: Owner
   readonly #evicted: ((value: object) => void) | undefined
-  /** In the order in which they were last sent. */
+  /** Ordered from least to most recently sent. */
   readonly #ids = new Map<object, string>()
 
   constructor(index: ReferenceIndex<Owner>, owner: Owner, evicted?: (value: object) => void) {
@@ -32,7 +32,7 @@ export class References<Owner> {
     return this.#ids.size
   }
 
-  /** The proxy for Python, which reaches us at `location`. */
+  /** Registers a value, and returns a Python proxy for it at `location`. */
   export(value: object, location: Location): Dict {
     const known = asPyroProxy(value)
     if (known) return known

@@ -1,4 +1,4 @@
-// The data of Pyro's calls, as calls of a target.
+// Converts the payloads of Pyro calls into calls on a target.
 import { BadRequest } from '../../common/errors.ts'
 import { nameArguments } from '../../interface/binding.ts'
 import { type Arguments, findMember } from '../../interface/invoke.ts'
@@ -15,7 +15,7 @@ export interface Request {
   readonly kwargs: unknown
 }
 
-/** json has a dict where the other serializers have a tuple. */
+/** Parses the payload of a call, which is a dict in json and a tuple in the other serializers. */
 export function requestOf(data: unknown): Request {
   const parts: unknown = isRecord(data) ? [data.object, data.method, data.params, data.kwargs] : data
   const [object, method, args, kwargs]: unknown[] = Array.isArray(parts) ? parts : []
@@ -34,7 +34,9 @@ export function callOf({ name, members }: Target, { method, args, kwargs }: Requ
   return { member: findMember(members, marked, name), method: marked, args: args.slice(1) }
 }
 
-/** Our calls have their arguments by position or by name, so a mixture becomes all names. */
+/**
+ * This package's calls are either positional or named, so mixed arguments are all converted to named ones.
+ */
 function argumentsOf(member: Member, args: readonly unknown[], kwargs: unknown): Arguments {
   if (!isRecord(kwargs))
     throw new BadRequest(`A keyword argument of '${member.name}' has a name that cannot be sent`)

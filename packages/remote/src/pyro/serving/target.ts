@@ -1,4 +1,4 @@
-// What a Pyro connection calls: an object of this process, or one of our proxies.
+// The target of a Pyro connection: a local object, or a proxy of a remote one.
 import { setTimeout } from 'node:timers/promises'
 import { introspect } from '../../client/proxy.ts'
 import { BadRequest, Busy, MethodNotFound } from '../../common/errors.ts'
@@ -23,7 +23,10 @@ export interface Target {
   readonly name: string
   readonly members: Members
   call(call: TargetCall, options: BatchOptions): unknown
-  /** The results throw the first failure. Without it, the calls are made one by one. */
+  /**
+   * Runs a batch. Iterating over the results throws at the first failure. Without this method, calls are made
+   * one by one.
+   */
   batch?(calls: readonly TargetCall[], options: BatchOptions): Promise<Iterable<unknown>>
 }
 
@@ -39,7 +42,7 @@ export function localTarget(name: string, object: object, members: Members): Tar
   }
 }
 
-/** The target for a proxy of an interface, or of an object by reference. */
+/** Creates the target for a proxy of an interface or of a remote object. */
 export function proxyTarget(proxy: object, about: Introspection, name: string): Target {
   const { route, options: own } = findBinding(proxy) as ProxyBinding
   const batch = (calls: readonly TargetCall[], options: BatchOptions): Promise<unknown> => {
@@ -56,7 +59,8 @@ export function proxyTarget(proxy: object, about: Introspection, name: string): 
     // In Node 20, two spreads make an object that is slow to create and to read
     const send = (): Promise<unknown> => sendCall(route, method, args, Object.assign({}, own, options)).result
     if (!member.oneway && !options.oneway) return send()
-    // A daemon confirms these two at once. So Python cannot send faster than it reads, and nothing is lost when the session ends
+    // A daemon acknowledges both forms immediately. This gives backpressure, and no call is lost when the
+    // session ends
     const isDeclared = member.oneway && route.uri !== undefined
     return isDeclared ? untilAccepted(send) : batch([made], { ...options, oneway: true })
   }
@@ -75,7 +79,7 @@ function* resultsOf(entries: unknown): Generator<unknown> {
   }
 }
 
-/** Repeats a one-way call while the daemon has no room for it, because Python would not learn of the refusal. */
+/** Retries a one-way call while the daemon is busy, because Python would never see the rejection. */
 async function untilAccepted(send: () => Promise<unknown>): Promise<unknown> {
   for (;;) {
     try {
@@ -87,7 +91,10 @@ async function untilAccepted(send: () => Promise<unknown>): Promise<unknown> {
   }
 }
 
-/** The target for anything that is sent by reference. A function becomes an object with the method `call`. */
+/**
+ * Creates the target for a value that was sent by reference. A function becomes an object with the method
+ * `call`.
+ */
 export async function referenceTarget(value: object): Promise<Target> {
   const bound = findBinding(value)
   if (typeof value !== 'function') {

@@ -5,7 +5,7 @@ import { codecForName, isForbidden, MAX_VALUE_DEPTH } from '../../protocol/type-
 import { locationText } from '../uri.ts'
 import { MOST_DIGITS } from './python.ts'
 
-/** What a peer has sent for a proxy. */
+/** The serialised state of a proxy. */
 export interface ProxyState {
   readonly uri: string
   readonly methods: readonly string[]
@@ -13,10 +13,13 @@ export interface ProxyState {
   readonly handshake: unknown
 }
 
-/** Makes the value for a proxy that a peer has sent. */
+/** Creates the local value for a proxy that a peer has sent. */
 export type Importer = (state: ProxyState) => unknown
 
-/** The levels around users' values: those of a call in a batch, and the dict that stands for bytes. */
+/**
+ * The nesting levels that the protocol adds to user values: a call inside a batch, and the dict that encodes
+ * bytes.
+ */
 const ENVELOPE = 5
 /** V8 takes about as much memory for a list or dict as for 8 numbers, and for a `Set`, `Map` or `Buffer` as for 24. */
 const [MOST_VALUES, CONTAINER, LARGE_CONTAINER] = [32_000_000, 8, 24]
@@ -32,14 +35,14 @@ export function utf8Of(bytes: Buffer, start: number, end: number): string {
   return text
 }
 
-/** The strings in a list or set. */
+/** Returns the items of a list or set of strings. */
 export function namesIn(value: unknown): string[] {
   const all: unknown[] = Array.isArray(value) || value instanceof Set ? [...value] : [null]
   if (all.every((each) => typeof each === 'string')) return all
   throw malformed('expected a list of strings')
 }
 
-/** Makes the values of one message for a reader, within the limits. */
+/** Builds the values of one decoded message, and enforces the limits on their number and depth. */
 export class Builder {
   readonly #importer: Importer | undefined
   #left = MOST_VALUES
@@ -48,12 +51,12 @@ export class Builder {
     this.#importer = importer
   }
 
-  /** About how many bytes the values take. */
+  /** The estimated size of all values so far, in bytes. */
   get memory(): number {
     return 8 * (MOST_VALUES - this.#left)
   }
 
-  /** Counts any value. */
+  /** Charges a value against the limit. */
   count(cost: number = 1): void {
     this.#left -= cost
     if (this.#left < 0)
@@ -62,7 +65,7 @@ export class Builder {
       )
   }
 
-  /** Counts a value that becomes an object, inside `depth` others. */
+  /** Charges a container at the given depth against the limits. */
   enter(depth: number): void {
     if (depth >= MAX_VALUE_DEPTH + ENVELOPE)
       throw new BadRequest(`A value has more than ${MAX_VALUE_DEPTH} levels`)
@@ -77,7 +80,7 @@ export class Builder {
     return Number.isSafeInteger(value) ? value + 0 : BigInt(text)
   }
 
-  /** An array that was filled by `push` has room for 17 items at least. */
+  /** Trims a short array. V8 reserves room for at least 17 items in an array that was filled by `push`. */
   list(items: unknown[]): unknown[] {
     return items.length < 16 ? items.slice() : items
   }
@@ -92,7 +95,7 @@ export class Builder {
     return new Set(items)
   }
 
-  /** A plain object, a `Map`, or the instance that the key `__class__` names. */
+  /** Builds a plain object, a `Map`, or an instance of the class that the key `__class__` names. */
   dict(keys: readonly unknown[], values: readonly unknown[]): unknown {
     const isSparse = keys.some(mayBeIndex)
     if (isSparse) this.count(LARGE_CONTAINER - CONTAINER)

@@ -16,10 +16,10 @@ import {
   Tuple,
 } from './python.ts'
 
-/** Makes the proxy that Python gets for an object or function by reference. */
+/** Creates the Python proxy for an object or function that is passed by reference. */
 export type Exporter = (value: object) => Dict
 
-/** Converts values for a serializer. Everything that it cannot write is refused here, before anything is queued. */
+/** Converts values for a serializer. Unsupported values are rejected here, before a call is queued. */
 export class Converter {
   readonly serializer: SerializerName
   readonly #exporter: Exporter | undefined
@@ -85,7 +85,7 @@ export class Converter {
   #record(value: Readonly<Record<string, unknown>>, depth: number): Python {
     const { __class__: name, real, imag } = value
     const isComplex = name === 'complex' && typeof real === 'number' && typeof imag === 'number'
-    // json has no form for it that Python reads, and serpent has none with NaN
+    // Python cannot read a complex number from json, or from serpent if it contains NaN
     const hasForm =
       this.serializer === 'serpent' ? ![real, imag].includes(Number.NaN) : this.serializer !== 'json'
     return isComplex && hasForm ? new Complex([real, imag]) : this.#dict(Object.entries(value), depth)
@@ -106,7 +106,7 @@ export class Converter {
     return dict
   }
 
-  /** A key of a dict, or an item of a set. */
+  /** Converts a dict key or a set item to a value that Python can hash. */
   #hashable(value: Python): Python {
     if (this.serializer !== 'serpent') return value
     if (Array.isArray(value) || value instanceof Tuple)

@@ -56,7 +56,7 @@ class LiteralReader {
     throw malformed(`expected ${expected} at character ${this.#at}`)
   }
 
-  /** The next character after white space. */
+  /** Skips white space, and returns the next character. */
   #peek(): string | undefined {
     let next = this.#text[this.#at]
     while (next === ' ' || next === '\n' || next === '\r' || next === '\t') next = this.#text[++this.#at]
@@ -121,7 +121,7 @@ class LiteralReader {
     )
   }
 
-  /** Whether a collection has another item. The last one may have a comma. */
+  /** Consumes a separator, and returns whether another item follows. A trailing comma is allowed. */
   #continues(close: string): boolean {
     if (this.#takes(',')) return !this.#takes(close)
     this.#expect(close)
@@ -178,7 +178,7 @@ class LiteralReader {
   }
 }
 
-/** serpent's form of bytes: `{'data': …, 'encoding': 'base64'}`. */
+/** Decodes serpent's encoding of bytes: `{'data': …, 'encoding': 'base64'}`. */
 function bytesIn(keys: readonly unknown[], values: readonly unknown[]): Buffer | null {
   if (keys.length !== 2 || values[keys.indexOf('encoding')] !== 'base64') return null
   const data = values[keys.indexOf('data')]
@@ -186,7 +186,9 @@ function bytesIn(keys: readonly unknown[], values: readonly unknown[]): Buffer |
   return bytes?.toString('base64') === data ? bytes : null
 }
 
-/** Fills a buffer, because a string that grows by single characters takes 32 bytes for each. */
+/**
+ * Decodes escapes into a buffer, because building a string from single characters takes 32 bytes for each.
+ */
 function unescaped(text: string): string {
   const units = Buffer.allocUnsafe(2 * text.length)
   let size = 0

@@ -36,7 +36,7 @@ export function writeLiteral(value: Python, syntax: Syntax): string {
 }
 
 function joined(items: readonly Python[], syntax: Syntax): string {
-  // `join` would copy a large item once for each level around it
+  // Concatenate short lists, because `join` would copy a large item once for each level of nesting
   if (items.length > 4) return items.map((each) => writeLiteral(each, syntax)).join(',')
   return items.reduce<string>((text, each) => (text && `${text},`) + writeLiteral(each, syntax), '')
 }
@@ -63,7 +63,10 @@ const BYTES = Uint32Array.from({ length: 256 }, (_, byte) => {
 /** A lookup takes half the time of a branch, which random bytes make unpredictable. */
 const WIDTHS = Uint8Array.from(BYTES, (each) => (each > 0xff ? 4 : 1))
 
-/** A literal, so that Python's methods get `bytes`. With serpent's own form, they would get a dict with base64. */
+/**
+ * Writes a bytes literal, so that Python methods receive `bytes`. With serpent's own encoding, they would
+ * receive a dict.
+ */
 function bytesText(bytes: Uint8Array): string {
   const text = Buffer.allocUnsafe(4 * bytes.length)
   const view = new DataView(text.buffer, text.byteOffset, text.length)

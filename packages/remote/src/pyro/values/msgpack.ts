@@ -5,7 +5,7 @@ import { type Builder, malformed, utf8Of } from './builder.ts'
 import { Complex, Float, isInt, type Python, Tuple } from './python.ts'
 
 const EXTENSION = { COMPLEX: 0x30, INTEGER: 0x31, TIMESTAMP: 0x32, DATE: 0x33 } as const
-/** Python's `date(1970, 1, 1).toordinal()`, and that of `date.max`. */
+/** Python's ordinals of `date(1970, 1, 1)` and `date.max`. */
 const [EPOCH, LAST_DAY] = [719_163, 3_652_059]
 
 /** @throws BadRequest, TooLarge */
@@ -29,7 +29,7 @@ class Reader {
     return value
   }
 
-  /** Returns where the next `size` bytes begin. */
+  /** Advances by `size` bytes, and returns their offset. */
   #skip(size: number): number {
     if (size > this.#data.length - this.#at) throw malformed('it is cut off')
     this.#at += size
@@ -119,7 +119,7 @@ class Writer {
     return this.#data.subarray(0, this.#size)
   }
 
-  /** Writes a type, makes room for `more` bytes, and returns where they begin. It may replace the buffer. */
+  /** Writes a type byte, reserves `more` bytes, and returns their offset. It may replace the buffer. */
   #begin(type: number, more: number): number {
     if (this.#size + more >= this.#data.length)
       this.#data = Buffer.concat([this.#data], 2 * this.#size + more + 64)
@@ -128,7 +128,7 @@ class Writer {
     return this.#size - more
   }
 
-  /** The same for a type with a length of 32 bits. */
+  /** Like `#writeType`, but also writes a 32-bit length. */
   #sized(type: number, length: number, more: number): number {
     const at = this.#begin(type, 4 + more)
     return this.#data.writeUInt32BE(length, at)

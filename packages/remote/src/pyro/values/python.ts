@@ -1,9 +1,9 @@
-// Python's values that JavaScript lacks. The public functions keep the type of their argument, so that a proxy's interface
-// can declare plain numbers, tuples and objects.
+// Python types that JavaScript lacks. The public functions are typed as returning their argument, so that a
+// proxy's interface can declare plain numbers, tuples and objects.
 import { isPlainPrototype } from '../../common/realms.ts'
 import { Float, Marked, Tuple } from '../../protocol/python-types.ts'
 
-/** A value that is ready for a serializer. A number is an int if {@link isInt} says so. */
+/** A value that is ready for a serializer. A number is written as an int if {@link isInt} returns true. */
 export type Python =
   | null
   | boolean
@@ -29,7 +29,7 @@ export const MOST_DIGITS = 4300
 export { Float, Tuple }
 export class Complex extends Marked<readonly [real: number, imag: number]> {}
 export class Keywords extends Marked<Readonly<Record<string, unknown>>> {}
-/** A value of our own, which is sent unchecked. Users' data may not imitate Pyro's classes. */
+/** An internal value that is sent without checks. Unlike user data, it may use Pyro's class names. */
 export class Converted extends Marked<Python> {}
 
 export function dict(fields: Readonly<Record<string, Python>>): Dict {

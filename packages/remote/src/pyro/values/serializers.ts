@@ -6,7 +6,7 @@ import type { Python, SerializerName } from './python.ts'
 
 export interface Serializer {
   readonly name: SerializerName
-  /** Its number in headers. */
+  /** The serializer's number in message headers. */
   readonly id: number
   read(data: Buffer, builder: Builder): unknown
   write(value: Python): string | Buffer

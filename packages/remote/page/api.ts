@@ -1,8 +1,9 @@
-// Requests to the gateway. Paths are relative, so that the page also works below a path of a reverse proxy.
+// Sends requests to the gateway. URLs are relative to the page, so that it also works under a reverse proxy's
+// path.
 
 const KEY_ITEM = 'czmq-key'
 
-/** A response whose status is not 200. */
+/** The error for a response with a failure status. */
 export class ApiError extends Error {
   readonly status: number
 
@@ -14,7 +15,9 @@ export class ApiError extends Error {
 
 let key = attempt(() => sessionStorage.getItem(KEY_ITEM)) ?? ''
 
-/** A browser may refuse to store anything. The key then lasts until the page is reloaded. */
+/**
+ * Ignores errors, because a browser may block storage. The key then lasts only until the page is reloaded.
+ */
 function attempt<Result>(action: () => Result): Result | null {
   try {
     return action()
@@ -23,7 +26,10 @@ function attempt<Result>(action: () => Result): Result | null {
   }
 }
 
-/** The page is the gateway's root, also if a reverse proxy serves it at a path without a final slash. */
+/**
+ * Resolves a path against the page, which is the gateway's root even if a proxy serves it without a trailing
+ * slash.
+ */
 export function urlOf(path: string): string {
   return `${location.origin}${location.pathname.replace(/\/$/, '')}/${path}`
 }

@@ -29,7 +29,7 @@ export function App(): VNode {
     const { name, title } = route.query
     document.title = `${visible(name ?? title ?? (route.view === 'calls' ? 'Calls' : 'Services'))} · czmq`
     if (shown.current === subject) return
-    // As after loading a page, the keyboard continues at the top of the new view
+    // Move the focus to the top of the new view, as a page load would
     shown.current = subject
     main.current?.focus({ preventScroll: true })
     scrollTo(0, 0)
@@ -71,7 +71,7 @@ function View({ route, polled }: { route: Route; polled: Polled }): VNode | null
   const { view, query } = route
   if (polled.reply === null || polled.subject !== subjectOf(route))
     return polled.error ? null : <p class="empty">Loading…</p>
-  // The subject says which view the reply is for
+  // The cast is safe, because the subject of the reply matches the route
   const replyOf = <Name extends keyof Views>(_: Name): Reply<Name> => polled.reply as Reply<Name>
   if (view === 'calls') return <Calls query={query} />
   if (view === 'instance') return <InstancePage name={query.name ?? ''} instance={replyOf('instance').view} />

@@ -1,17 +1,17 @@
-// Numbers and texts as the page writes them.
+// Formats numbers and strings for display.
 
 import type { DownSince } from '../src/http/dashboard/views.ts'
 
 const whole = new Intl.NumberFormat('en', { maximumFractionDigits: 0 })
 const short = new Intl.NumberFormat('en', { maximumSignificantDigits: 3 })
-/** Stands for a value that is not known. */
+/** The placeholder for an unknown value. */
 export const NONE = '–'
 
 export function count(value: number): string {
   return whole.format(value)
 }
 
-/** Three digits, or all digits before the point. */
+/** Formats a number with three significant digits, or as an integer from 100 upwards. */
 export function decimal(value: number | null): string {
   if (value === null) return NONE
   return (Math.abs(value) >= 100 ? whole : short).format(value)
@@ -22,7 +22,7 @@ export function rate(value: number | null): string {
   return value < 0.05 ? '< 0.1' : value.toFixed(1)
 }
 
-/** Only all is 100%, and only none is 0%. */
+/** Formats a fraction as a percentage. It is never rounded to 0% or 100%. */
 export function percent(share: number | null): string {
   if (share === null) return NONE
   if (share === 0 || share === 1) return `${share * 100}%`
@@ -43,7 +43,7 @@ export function outage({ at, seconds, isExact }: DownSince): string {
   return isExact ? `Since ${time}, for ${span}` : `Since ${time} or earlier, for at least ${span}`
 }
 
-/** A percentile. Below the lowest bucket of the metrics and above the highest, only the bound is known. */
+/** Formats a latency percentile. Outside the range of the histogram's buckets, only a bound is known. */
 export function latency(seconds: number | null): string {
   if (seconds === null) return NONE
   if (seconds <= 0.0005) return '< 0.5 ms'
@@ -60,7 +60,7 @@ export function plural(amount: number, noun: string): string {
   return `${count(amount)} ${noun}${amount === 1 ? '' : 's'}`
 }
 
-/** Writes control characters, and marks that turn the direction of text, as escapes. Tabs and line feeds remain. */
+/** Escapes control characters and bidirectional marks, except tabs and line feeds. */
 export function visible(text: string): string {
   return text.replace(
     /(?![\t\n])[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu,

@@ -3,13 +3,13 @@ import type { Reply, Views } from '../src/http/dashboard/views.ts'
 import { ApiError, errorOf, getJson } from './api.ts'
 import { type Route, searchOf } from './route.ts'
 
-/** Milliseconds between two requests: usually, and while instances have not replied yet. */
+/** The normal polling interval, and the shorter one while instances are still being checked. */
 const [INTERVAL, FIRST_INTERVAL] = [1000, 300]
-/** Milliseconds after which the gateway counts as not responding. */
+/** The gateway is considered offline if it does not respond within this time. */
 const TIMEOUT = 8000
 const PATHS = { overview: 'instances', instance: 'instance', table: 'table', calls: 'summary' } as const
 
-/** The latest reply for a view, and the error of the request after it, if that has failed. */
+/** The latest successful reply, and the error if a later request has failed. */
 export interface Polled {
   /** The subject of the reply; see {@link subjectOf}. */
   readonly subject: string
@@ -17,15 +17,16 @@ export interface Polled {
   readonly error: Error | null
 }
 
-/** Identifies what a view shows, whatever its filter, order and page. */
+/** Returns a key for the subject of a view, which ignores its filter, order and page. */
 export function subjectOf({ view, query }: Route): string {
   return `${view} ${query.name ?? query.title ?? ''}`
 }
 
 /**
- * Polls the gateway for a view. A hidden tab does not ask, so that the gateway leaves the services alone.
+ * Polls the gateway for a view. Polling pauses while the tab is hidden, so that the gateway can stop polling
+ * the services.
  *
- * @param options - Unless `isLive`, it asks once. It starts again when `attempt` changes.
+ * @param options - Without `isLive`, only one request is sent. Polling restarts when `attempt` changes.
  */
 export function usePolling(route: Route, { isLive, attempt }: { isLive: boolean; attempt: number }): Polled {
   const [polled, setPolled] = useState<Polled>({ subject: '', reply: null, error: null })

@@ -26,12 +26,12 @@ export async function startEngines(nameserver: string, address: string): Promise
     stdio: ['ignore', 'ignore', 'inherit'],
   })
   const ended = once(host, 'exit')
-  // Also if this program fails
+  // Stop the host even if this program crashes
   process.once('exit', () => host.kill())
   const engines = await Engines.find({ nameserver, session: 'reports', connectTimeout: 60_000 })
   const render = (pages: number): Promise<number> =>
     new Promise((resolve) => setTimeout(resolve, 100 * pages, pages))
-  // It ends with an error when the engines are closed
+  // The map rejects when the engines are closed
   const working = engines
     .map(render, reports())
     .toArray()
@@ -45,7 +45,7 @@ export async function startEngines(nameserver: string, address: string): Promise
   }
 }
 
-/** The sizes of the reports, endlessly. */
+/** Yields an endless series of report sizes, in pages. */
 function* reports(): Generator<number> {
   for (;;) yield 2 + Math.floor(8 * Math.random())
 }

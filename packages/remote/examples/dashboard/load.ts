@@ -1,4 +1,4 @@
-// Customers, whose number rises and falls.
+// Simulates customers, with a load that rises and falls.
 
 import { Context } from '@czmq/remote'
 import type { payments, stock } from './services.ts'

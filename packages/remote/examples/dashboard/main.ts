@@ -1,8 +1,8 @@
 /**
- * The dashboard with something to look at: services under load, of which one fails and one stops responding, a host of
- * engines, and an agent with devices. It runs until Ctrl-C.
+ * Runs the dashboard with sample content until Ctrl-C: services under load, a host of engines, and an agent
+ * with devices. One service fails, and one stops responding.
  *
- *   npm run example:dashboard [-- PORT]
+ * Usage: npm run example:dashboard [-- PORT]
  */
 import { once } from 'node:events'
 import { mkdtemp, rm } from 'node:fs/promises'

@@ -10,7 +10,7 @@ const PRICES = new Map([
   ['TS', 6.02],
 ])
 
-/** Stands for a database that takes about this many milliseconds. */
+/** Simulates a database query that takes about this many milliseconds. */
 const work = (milliseconds: number): Promise<void> =>
   setTimeout(milliseconds * (0.5 + Math.random() ** 3 * 2))
 
@@ -87,7 +87,7 @@ export async function startServices(nameserver: string): Promise<AsyncDisposable
   storage.provide('com.shop.files', files, { methods: { compress: upload, digest: upload } })
   const mail = await start('/shop/mail/1', ['us-east'])
   mail.provide('com.shop.mail', { send: (to: string, text: string) => `${to}: ${text}` })
-  // It accepts calls, and never replies
+  // This service accepts calls, but never replies
   mail.use(() => new Promise(() => {}))
   await Promise.all(daemons.map((each) => each.registered))
   return {

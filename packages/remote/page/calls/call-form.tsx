@@ -108,7 +108,7 @@ function kindOf(method: MethodDescription | undefined): string {
   return method.oneway ? 'one-way' : method.idempotent ? 'idempotent' : 'method'
 }
 
-/** One call at a time. It is stopped when the next one starts, and when the form is left. */
+/** Runs one call at a time. A call is aborted when the next one starts, or when the form is unmounted. */
 function useCall(): { outcome: Outcome | null; start(call: Call): void; stop(): void } {
   const [outcome, setOutcome] = useState<Outcome | null>(null)
   const running = useRef<AbortController>(null)

@@ -8,7 +8,6 @@ import { changeQuery, hrefOf, type Query } from '../route.ts'
 import { CallForm } from './call-form.tsx'
 import { type Callee, calleeHeaders, pathOf } from './request.ts'
 
-/** Milliseconds after which a request that has failed is repeated. */
 const RELOAD = 5000
 
 export function Calls({ query }: { query: Query }): VNode {
@@ -110,7 +109,10 @@ interface ChoiceProps {
   change(value: string): void
 }
 
-/** What the URL names stays chosen, even if it is not registered: a call must not go elsewhere unnoticed. */
+/**
+ * A drop-down list. The value from the URL stays selected even if it is not registered, so that a call is
+ * never silently redirected.
+ */
 function Choice({ label, value, options, change }: ChoiceProps): VNode {
   return (
     <label>
@@ -130,7 +132,10 @@ function Choice({ label, value, options, change }: ChoiceProps): VNode {
   )
 }
 
-/** Null while it is loaded. With other headers, the value before remains meanwhile, so that a form keeps its input. */
+/**
+ * Fetches JSON, and returns null while loading. If only the headers change, the previous value stays, so that
+ * a form keeps its input.
+ */
 function useJson<Value>(path: string | null, headers: Record<string, string>): Value | Error | null {
   const [loaded, setLoaded] = useState<{ path: string; value: Value | Error } | null>(null)
   useEffect(() => {

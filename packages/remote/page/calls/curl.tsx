@@ -10,7 +10,7 @@ export function Curl({ command }: { command: string }): VNode {
       await navigator.clipboard.writeText(command)
       setDone({ command, message: 'Copied' })
     } catch {
-      // Pages of other machines have the clipboard only over HTTPS
+      // The clipboard API needs HTTPS, except on localhost
       if (text.current) getSelection()?.selectAllChildren(text.current)
       setDone({ command, message: 'Selected; copy it with your keyboard' })
     }

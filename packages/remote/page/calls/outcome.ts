@@ -1,4 +1,4 @@
-// Makes a call, and reports how far it has got.
+// Performs a call, and reports its progress.
 
 import { errorOf } from '../api.ts'
 import { type Call, send } from './request.ts'
@@ -10,22 +10,22 @@ export interface Outcome {
   readonly status?: string
   readonly seconds: number
   readonly text?: string
-  /** How many items a stream has had. */
+  /** The number of stream items received so far. */
   readonly items?: number
   /** The whole result, if it is bytes or too long to be shown. */
   readonly file?: Blob
-  /** Why there is no response, or only a part of it. */
+  /** The reason why the response is missing or incomplete. */
   readonly error?: string
 }
 
-/** The most characters of a result that are shown. */
+/** Longer results are truncated for display. */
 const LONGEST_TEXT = 100_000
-/** Milliseconds between two reads of a stream. They leave the page time to respond, and slow an endless stream down. */
+/** The delay between reads of a stream. It keeps the page responsive, and throttles an endless stream. */
 const PAUSE = 50
 
 type Report = (changes: Partial<Outcome>) => void
 
-/** Never rejects. */
+/** Sends a call, and passes each new state to `changed`. Never rejects. */
 export async function perform(
   call: Call,
   signal: AbortSignal,
@@ -75,7 +75,7 @@ async function contentOf(file: Blob): Promise<Partial<Outcome>> {
   return isLarge || text.length > LONGEST_TEXT ? { text: `${text.slice(0, LONGEST_TEXT)}…`, file } : { text }
 }
 
-/** A reverse proxy may reply with something other than JSON. */
+/** Pretty-prints JSON. Other text, such as a reverse proxy's error page, is returned unchanged. */
 function indented(text: string): string {
   try {
     return JSON.stringify(JSON.parse(text), null, 2)

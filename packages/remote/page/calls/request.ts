@@ -1,8 +1,8 @@
-// A call as a request for `fetch`, and as a command for a POSIX shell.
+// Converts a call into a `fetch` request, or into a curl command for a POSIX shell.
 
 import { hasKey, keyHeaders, urlOf } from '../api.ts'
 
-/** Whom a call is for. An empty `instance` means any, and an empty `token` none. */
+/** The target of a call. An empty `instance` means any instance, and an empty `token` means no token. */
 export interface Callee {
   readonly interface: string
   readonly instance: string
@@ -11,11 +11,13 @@ export interface Callee {
 
 export interface Call extends Callee {
   readonly method: string
-  /** The gateway decides what the texts of fields stand for. A string is JSON. */
+  /**
+   * Form fields, a JSON string or an upload. The gateway converts form fields to the types of the parameters.
+   */
   readonly body: URLSearchParams | string | File | null
 }
 
-/** Like `encodeURIComponent`, which throws for half of a surrogate pair. */
+/** Like `encodeURIComponent`, but does not throw for a lone surrogate. */
 function encoded(text: string): string {
   return encodeURIComponent(text.replace(/\p{Surrogate}/gu, '\ufffd'))
 }
@@ -48,7 +50,10 @@ export function send(call: Call, signal: AbortSignal): Promise<Response> {
   })
 }
 
-/** Variables stand for the key and the token, because commands end up in chats and histories. */
+/**
+ * Builds the curl command. The key and the token appear as variables, because commands end up in chats and
+ * shell histories.
+ */
 export function curlOf(call: Call): string {
   const url = urlOf(pathOf(call.interface, call.method))
   const headers = Object.entries(headersOf({ ...call, token: '' }))

@@ -1,4 +1,4 @@
-/** The most items that are kept, and the most characters of each. */
+/** The maximum number of items that are kept, and the maximum length of each. */
 export const [MOST_ITEMS, LONGEST_ITEM] = [100, 2000]
 
 /** The last lines of a stream of JSON lines. Its memory is bounded, however long the stream or a line is. */

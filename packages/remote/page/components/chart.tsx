@@ -11,15 +11,15 @@ export interface Line {
   readonly colour: string
 }
 
-/** A kind of chart; it must be the same object whenever the chart is rendered. */
+/** The configuration of a chart. Pass the same object on every render, or the chart is recreated. */
 export interface ChartKind {
   readonly title: string
   readonly lines: readonly Line[]
-  /** The least that the top of the axis stands for. */
+  /** The minimum value at the top of the y axis. */
   readonly least: number
-  /** Writes a value on the axis. */
+  /** Formats a value for the axis. */
   format(value: number): string
-  /** Writes a value in the legend, as the tile above the chart does. */
+  /** Formats a value for the legend, in the same way as the tile above the chart. */
   describe(value: number): string
 }
 
@@ -56,7 +56,7 @@ export function Chart({
       made.setData([history.map(([age]) => -age), ...values], false)
       made.setScale('x', { min: -span, max: 0 })
     })
-    // New data alone leave the legend as it was
+    // setData does not refresh the legend
     plot.current?.setLegend({})
   }, [kind, history, span])
   return (

@@ -38,7 +38,7 @@ export function Tile({ label, value, isBad, children }: TileProps): VNode {
 interface CellsProps {
   figures: Figures | null
   history: readonly Point[]
-  /** The seconds that all charts of the table show. */
+  /** The time span of all charts in the table, in seconds. */
   span: number
 }
 
@@ -69,7 +69,10 @@ export function FigureCells({ figures, history, span }: CellsProps): VNode {
   )
 }
 
-/** The seconds that charts show: five minutes, or as many whole minutes as were recorded. */
+/**
+ * Returns the time span for charts in seconds: the recorded time, rounded up to whole minutes, and at most
+ * five minutes.
+ */
 export function spanOf(rows: readonly { history: readonly Point[] }[]): number {
   const oldest = Math.max(1, ...rows.map(({ history }) => history[0]?.[0] ?? 0))
   return Math.min(300, 60 * Math.ceil(oldest / 60))

@@ -41,7 +41,7 @@ export function Pager({ slice: { rows, offset, limit, total } }: { slice: Slice<
   )
 }
 
-/** Content that may be larger than its place. It takes the focus, so that the keyboard can scroll it. */
+/** A scrolling region. It is focusable, so that it can be scrolled with the keyboard. */
 export function Scrollable({ label, children }: { label: string; children: ComponentChildren }): VNode {
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: WCAG asks for it in regions that scroll

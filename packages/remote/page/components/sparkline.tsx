@@ -4,7 +4,7 @@ import { rate } from '../format.ts'
 
 const [WIDTH, HEIGHT] = [160, 30]
 
-/** Calls a second over the last `span` seconds, and the failed ones among them. */
+/** A small chart of all calls and failed calls per second, over the last `span` seconds. */
 export function Sparkline({ history, span }: { history: readonly Point[]; span: number }): VNode {
   const highest = Math.max(0, ...history.map(([, calls = 0]) => calls))
   const x = ([age]: Point): string => (WIDTH * (1 - age / span)).toFixed(1)

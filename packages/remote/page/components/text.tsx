@@ -3,7 +3,7 @@ import type { DownSince, InstanceRow, State } from '../../src/http/dashboard/vie
 import { outage, visible } from '../format.ts'
 import { hrefOf } from '../route.ts'
 
-/** Text from a service. It may run from right to left, but cannot turn the text around it. */
+/** Untrusted text from a service. It is isolated, so right-to-left text cannot reorder its surroundings. */
 export function Text({ children }: { children: string }): VNode {
   return <bdi>{visible(children)}</bdi>
 }
@@ -38,7 +38,7 @@ interface NoteProps {
   look: string
 }
 
-/** Why an instance or a nameserver is in its state, and since when it is down. */
+/** Explains the state of an instance or a nameserver, including the start of an outage. */
 export function Note({ note, down, cause, look }: NoteProps): VNode | null {
   if (note === '' && down === null) return null
   return (
@@ -57,7 +57,7 @@ export function Note({ note, down, cause, look }: NoteProps): VNode | null {
   )
 }
 
-/** What an instance is called: its name, or what it provides if the name was generated. */
+/** Returns the title of an instance: its name, or its interfaces if the name was generated. */
 export function titleOf({ name, isUnnamed, interfaces }: InstanceRow): string {
   return isUnnamed && interfaces.length > 0 ? interfaces.join(', ') : name
 }
@@ -82,7 +82,7 @@ export function InstanceLink({ name, title = name }: { name: string; title?: str
   )
 }
 
-/** How to get the metrics that an instance lacks. */
+/** Explains how to enable metrics. */
 export function MetricsHint(): VNode {
   return (
     <>

@@ -6,7 +6,7 @@ import { Text } from '../components/text.tsx'
 import { count, percent } from '../format.ts'
 import { hrefOf } from '../route.ts'
 
-/** The metrics have one entry for all calls of these kinds. */
+/** The labels of the metrics entries that several methods share. */
 const SHARED: Record<string, string> = {
   '(object)': 'Objects by reference',
   '(unknown)': 'Unknown methods',
@@ -57,7 +57,7 @@ export function Methods({ instance: { name, methods, figures } }: { instance: In
 function MethodName({ row, instance }: { row: MethodRow; instance: string }): VNode {
   if (row.method === '')
     return <Text>{Object.hasOwn(SHARED, row.interface) ? (SHARED[row.interface] ?? '') : row.interface}</Text>
-  // The names of attributes begin with a mark for reading or writing
+  // Attribute names have the prefix `.` for a read and `=` for a write
   const method = row.method.replace(/^[.=]/, '')
   return (
     <>

@@ -19,7 +19,7 @@ import { UsageError } from './problems.ts'
 import { pick, type Settings } from './settings.ts'
 import { isTerminal, print, printable, printLine, type Streams } from './streams.ts'
 
-/** What `call` can be told besides settings. */
+/** The options of `call` that are not settings. */
 export interface CallFlags {
   at?: string
   named?: boolean
@@ -30,7 +30,10 @@ export interface CallFlags {
   verbose?: boolean
 }
 
-/** `call`: calls a method and prints what it answers, a line for each item of a stream; without a method, what there is. */
+/**
+ * `call`: calls a method and prints its result, with one line for each item of a stream. Without a method,
+ * lists the members.
+ */
 export async function callMethod(
   [name, method, ...texts]: readonly string[],
   settings: Settings,
@@ -52,7 +55,8 @@ export async function callMethod(
     const named = flags.named === true
     const args = await argumentsOf(texts, named, streams, await parametersFor(proxy, method, texts, named))
     const { wants, oneway = false } = flags
-    // What nobody waits for has come when a later message is answered
+    // A one-way call has no reply, so a ping before it checks the connection, and a ping after it confirms
+    // delivery
     if (oneway) await ping(proxy)
     try {
       const result = await invoke(proxy, method, args, { signal, wants, oneway })
@@ -65,13 +69,13 @@ export async function callMethod(
   }).finally(() => pyro?.close())
 }
 
-/** Where an error was thrown, and with which variables, if the service tells. */
+/** Prints the remote stack trace and variables, if the service has sent them. */
 function tellStack(error: unknown, { stderr }: Streams): void {
   const { remoteStack = '' } = error instanceof RemoteError ? error : {}
   for (const line of remoteStack.split('\n')) if (line !== '') stderr.write(`${printable(line)}\n`)
 }
 
-/** What there is at an address. */
+/** Prints the interfaces of the daemon at `--at`. */
 async function printInterfaces(context: Context, { at }: CallFlags, streams: Streams): Promise<void> {
   if (at === undefined) throw new UsageError('call needs an interface, or --at and an address')
   const { interfaces } = await context.connect<DaemonApi>(at, DAEMON).about()
@@ -90,12 +94,15 @@ async function pyroClientOf(settings: Settings, { at, legacy, wants }: CallFlags
 function proxyOf(context: Context, name: string, { at, legacy }: CallFlags): Promise<object> | object {
   if (legacy && at === undefined) throw new UsageError('--legacy needs --at')
   if (at === undefined && /[@:]/.test(name)) return context.proxy(name)
-  // Always the same instance: what is sent first has come first
+  // Stick to one instance, so that the pings and the call arrive in order
   if (at === undefined) return context.locate(name, { balance: { sticky: 'call' } })
   return context.connect(at, name, legacy ? { version: '1.0' } : {})
 }
 
-/** JSON, or else text; `@file` is the file's bytes, `@-` those of stdin, `@@` an @. */
+/**
+ * Parses arguments as JSON, or else as strings. `@file` is the bytes of a file, `@-` is stdin, and `@@`
+ * escapes an @.
+ */
 async function argumentsOf(
   texts: readonly string[],
   named: boolean,
@@ -122,21 +129,21 @@ function typeAt(parameters: readonly Parameter[], index: number): unknown {
   return last?.rest && index >= parameters.length - 1 ? itemsOf(last.type) : parameters[index]?.type
 }
 
-/** As in a query, several texts with the same name are a list. */
+/** Parses a named argument. As in a query string, a repeated name becomes an array. */
 async function namedArgument(texts: readonly string[], streams: Streams, type: unknown): Promise<unknown> {
   if (!texts.some((each) => each.startsWith('@'))) return parseTextValues(texts, type)
   const values = await Promise.all(texts.map((each) => argument(each, streams, itemsOf(type) ?? type)))
   return values.length === 1 ? values[0] : values
 }
 
-/** The arguments of a method, asked for only if a text could be something else as well. */
+/** Fetches the parameters of a method, but only if their types could affect how an argument is parsed. */
 async function parametersFor(
   proxy: object,
   method: string,
   texts: readonly string[],
   named: boolean,
 ): Promise<Parameter[]> {
-  // By name, any text can stand for a list with one item
+  // Any named argument could be an array with one item
   if (!(named ? texts.length > 0 : texts.some(isAmbiguous))) return []
   const about = await introspect(proxy).catch(() => null)
   const found = about && Object.hasOwn(about.methods, method) ? about.methods[method] : undefined
@@ -161,7 +168,10 @@ async function show(result: unknown, output: string | undefined, streams: Stream
   else if (result !== undefined) await printLine(streams, printable(jsonOf(result)))
 }
 
-/** On a terminal bytes are text, whose lines stay; elsewhere they are as they are. */
+/**
+ * Escapes control characters. Bytes are decoded as text on a terminal, and passed through unchanged
+ * elsewhere.
+ */
 async function* shown(
   chunks: AsyncIterable<string | Uint8Array> | Iterable<Uint8Array>,
   streams: Streams,
@@ -173,7 +183,7 @@ async function* shown(
       : chunk
 }
 
-/** Bytes as they are, as those of a file; a line for anything else. */
+/** Yields byte items unchanged, and any other item as a line of JSON. */
 async function* chunksOf(stream: AsyncIterable<unknown>): AsyncGenerator<string | Uint8Array> {
   for await (const item of stream) yield item instanceof Uint8Array ? item : `${jsonOf(item)}\n`
 }

@@ -1,7 +1,6 @@
 import { Context } from '../client/context.ts'
 import { DEFAULT_NAMESERVER, pick, type Settings } from './settings.ts'
 
-/** A client as settings say. */
 export function clientOf(settings: Settings): Context {
   const options = pick(settings, 'certificate', 'timeout', 'connectTimeout')
   const context = new Context({ nameserver: settings.nameserver ?? DEFAULT_NAMESERVER, ...options })
@@ -9,7 +8,10 @@ export function clientOf(settings: Settings): Context {
   return context
 }
 
-/** Does something with a client, which is closed in any case; when the command is to end it is left. */
+/**
+ * Runs an action with a new client, and always closes the client. The action is abandoned if the signal is
+ * aborted.
+ */
 export async function withClient<Result>(
   settings: Settings,
   signal: AbortSignal,

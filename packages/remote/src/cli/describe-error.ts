@@ -1,7 +1,9 @@
 import { RemoteError } from '../common/errors.ts'
 import { isError } from '../common/realms.ts'
 
-/** What services and the system say in a line; everything else is a mistake of ours, whose stack helps. */
+/**
+ * Formats remote and system errors as one line. Any other error is probably a bug, so its stack is printed.
+ */
 export function describeError(error: unknown): string {
   if (!isError(error)) return String(error)
   if (error instanceof RemoteError) return remote(error)

@@ -2,7 +2,7 @@ import { type Introspection, type MethodDescription, parametersOf } from '../int
 import { formatType } from '../interface/json-schema.ts'
 import { printRows, type Streams } from './streams.ts'
 
-/** Prints what an interface has: a line for each attribute and method. */
+/** Prints one line for each attribute and method of an interface. */
 export async function printInterface(about: Introspection, streams: Streams): Promise<void> {
   const attributes = about.attributes.map((each) => [each])
   const methods = Object.entries(about.methods).map(([name, each]) => [

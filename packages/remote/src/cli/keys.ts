@@ -3,7 +3,10 @@ import { Failure, UsageError } from './problems.ts'
 import type { Settings } from './settings.ts'
 import { printLine, type Streams } from './streams.ts'
 
-/** `keygen`: makes a certificate of two files, the secret one for its owner alone. Prints the public key. */
+/**
+ * `keygen`: writes the two files of a certificate, and prints the public key. Only the owner can read the
+ * secret file.
+ */
 export async function keygen(
   path: string,
   { meta = [] }: { meta?: string[] },
@@ -24,7 +27,10 @@ function pairOf(text: string): [string, string] {
   return [name, value]
 }
 
-/** With `allowExposed`, the certificate is loaded here, because daemons and contexts refuse the path of an exposed key. */
+/**
+ * With `allowExposed`, the certificate is loaded here, because daemons and contexts refuse the path of an
+ * exposed key.
+ */
 export async function withCertificate(settings: Settings): Promise<Settings> {
   const { certificate, allowExposed } = settings
   if (!allowExposed || typeof certificate !== 'string') return settings

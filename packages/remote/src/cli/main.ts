@@ -1,9 +1,11 @@
 #!/usr/bin/env node
+// The entry point of the command `czmq-remote`.
+
 import { execute } from './execute.ts'
 
-/** The command `czmq-remote`; nothing imports this file. */
+/** The signals that interrupt a command. */
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
-/** Commands that signals are meant to end. */
+/** These commands run until a signal arrives, so they exit normally instead of re-raising it. */
 const SERVES = ['ns', 'run', 'echo', 'http', 'pyro']
 /** A gateway connects to all instances, and each connection with CURVE takes three sockets. */
 const GATEWAY_SOCKETS = 65_536
@@ -12,7 +14,7 @@ let caught: NodeJS.Signals | null = null
 
 function interrupt(name: NodeJS.Signals): void {
   caught = name
-  // A second one ends the process at once
+  // A second signal kills the process immediately
   for (const each of SIGNALS) process.removeListener(each, interrupt)
   ended.abort(new Error(name))
 }

@@ -14,7 +14,7 @@ import { Failure, UsageError } from './problems.ts'
 import type { Settings } from './settings.ts'
 import { isTerminal, printable, printLine, printRows, type Streams } from './streams.ts'
 
-/** What the commands of `nsc` can be told besides settings. */
+/** The options of the `nsc` commands that are not settings. */
 export interface NamesFlags {
   json?: boolean
   prefix?: string
@@ -26,7 +26,7 @@ export interface NamesFlags {
   data?: string
 }
 
-/** What a command of `nsc` does. */
+/** The implementation of an `nsc` command. */
 export type NamesAction = (
   args: readonly string[],
   flags: NamesFlags,
@@ -35,7 +35,7 @@ export type NamesAction = (
   streams: Streams,
 ) => Promise<void>
 
-/** Carries out a command of `nsc`. */
+/** Wraps an `nsc` command with a client and a function that prints records. */
 export function asks(
   action: NamesAction,
 ): (args: readonly string[], settings: Settings, flags: NamesFlags, streams: Streams) => Promise<void> {
@@ -45,7 +45,7 @@ export function asks(
       for (const each of records) await printLine(streams, printable(JSON.stringify(each)))
     }
     return withClient(settings, streams.signal, async (context) => {
-      // One that has to be discovered is known when it was asked
+      // The first lookup discovers the nameserver, if its address is `lan`
       await context.lookup(NAMESERVER)
       await action(args, flags, context, show, streams)
     })
@@ -68,7 +68,7 @@ function filterOf(flags: NamesFlags, prefix: string | undefined = flags.prefix):
   }
 }
 
-/** `nsc list`. */
+/** `nsc list`: prints the services that match the filters. */
 export const list: NamesAction = async ([prefix], flags, context, show) => {
   const { tag = [], anyTag } = flags
   const records = await context.list(filterOf(flags, prefix))
@@ -77,16 +77,16 @@ export const list: NamesAction = async ([prefix], flags, context, show) => {
   await show(records.filter(isMeant))
 }
 
-/** `nsc lookup`: a service, or whoever provides an interface. */
+/** `nsc lookup`: prints a service, or all services that provide an interface. */
 export const lookup: NamesAction = async ([name = ''], _, context, show) => {
   const records = await context.lookup(name)
   if (records.length === 0) throw new Failure(`No service is called ${name} or provides it`)
   await show(records)
 }
 
-/** `nsc register`. */
+/** `nsc register`: registers a service on its behalf. */
 export const register: NamesAction = async ([service = '', address = '', ...names], flags, context) => {
-  // Nobody renews it
+  // Default to the longest lease, because the registration is never renewed
   const { tag: metadata = [], lease = LONGEST_LEASE, data } = flags
   const options: Registering = {
     metadata,
@@ -96,7 +96,7 @@ export const register: NamesAction = async ([service = '', address = '', ...name
   await context.nameserver().register([address], names, service, options)
 }
 
-/** `nsc remove`: a service, or those that flags mean; their names are printed. */
+/** `nsc remove`: removes one service, or removes and prints all that match the filters. */
 export const remove: NamesAction = async ([service], flags, context, _, streams) => {
   const filter = filterOf(flags)
   if ((service === undefined) === (Object.keys(filter).length === 0))
@@ -110,7 +110,7 @@ export const remove: NamesAction = async ([service], flags, context, _, streams)
   for (const each of removed) await printLine(streams, printable(each))
 }
 
-/** `nsc metadata`: prints the tags of a service; with tags, it has these from now on. */
+/** `nsc metadata`: prints the tags of a service, after replacing them if new tags are given. */
 export const metadata: NamesAction = async ([service = '', ...tags], _, context, __, streams) => {
   const record =
     tags.length > 0
@@ -120,7 +120,7 @@ export const metadata: NamesAction = async ([service = '', ...tags], _, context,
   for (const each of record.metadata) await printLine(streams, printable(each))
 }
 
-/** `nsc watch`: what is there, then what happens. */
+/** `nsc watch`: prints the existing services, and then every change. */
 export const watch: NamesAction = async ([prefix], flags, context, _, streams) => {
   const filter = filterOf(flags, prefix)
   const isTable = isTerminal(streams) && !flags.json
@@ -142,7 +142,7 @@ export const watch: NamesAction = async ([prefix], flags, context, _, streams) =
     )
 }
 
-/** `nsc stat`. */
+/** `nsc stat`: prints the nameserver's statistics as JSON. */
 export const stat: NamesAction = async (_, __, context, ___, streams) => {
   await printLine(streams, JSON.stringify(await context.nameserver().stat()))
 }

@@ -1,4 +1,4 @@
-// The options of commands that stand for settings, and the parsers of their values.
+// Defines the command-line options for settings, and parses their values.
 
 import { type Command, InvalidArgumentError } from 'commander'
 import { DEFAULT_NAMESERVER, flagName, SETTINGS, type Setting, type SettingName, timeOf } from './settings.ts'
@@ -10,7 +10,7 @@ const SHORT: { [Name in SettingName]?: string } = {
   timeout: 't',
 }
 
-/** By command, the defaults that differ from those of the settings. */
+/** The defaults that individual commands override, for the help. */
 const DEFAULTS: Readonly<Record<string, { [Name in SettingName]?: string }>> = {
   ns: { address: DEFAULT_NAMESERVER, service: '/org/pycom/nameserver' },
   run: { nameserver: 'none' },

@@ -1,16 +1,17 @@
 import { CommanderError } from 'commander'
 
-/** Something the caller must put right: its message is all that is printed, and the command ends with 1. */
+/** An expected failure. Only its message is printed, and the exit code is 1. */
 export class Failure extends Error {}
 
-/** The command was used wrongly, or a setting is wrong: it ends with 2. */
+/** An invalid argument or setting. The exit code is 2. */
 export class UsageError extends Error {}
 
-/** Exit codes. */
 export const FAILURE = 1
 export const USAGE = 2
 
-/** What to print for an error, and the exit code; null where somebody has said it already. */
+/**
+ * Returns the exit code and message for an error. The message is null if Commander has already printed it.
+ */
 export async function judged(error: unknown): Promise<{ code: number; message: string | null }> {
   if (error instanceof CommanderError) return { code: error.exitCode === 0 ? 0 : USAGE, message: null }
   if (error instanceof UsageError) return { code: USAGE, message: error.message }

@@ -46,12 +46,12 @@ const SERVER: SettingName[] = [
 const GATEWAY: SettingName[] = ['httpHost', 'httpPort', 'httpKey', 'httpNames', 'httpCors', 'grace']
 const PYRO: SettingName[] = ['pyroHost', 'pyroPort', 'pyroKey', 'pyroNames', 'pyroAdvertise', 'grace']
 
-/** The whole command line. */
+/** Builds the parser for all commands. */
 export function program(streams: Streams): Command {
   const all = new Command('czmq-remote')
     .description('Services, a nameserver and remote objects in the shell')
     .version(version(), '-V, --version', 'print the version')
-    // Otherwise a token that begins with -V, behind the option of a command, prints the version
+    // Otherwise an option value that begins with -V, such as a token, would print the version
     .enablePositionalOptions()
     .showHelpAfterError('(--help lists all options)')
     .addHelpText('after', AFTERWORD)
@@ -77,7 +77,7 @@ function version(): string {
   return (JSON.parse(readFileSync(file, 'utf8')) as { version: string }).version
 }
 
-/** Errors are thrown, by commands of commands as well; what is printed goes to the streams. */
+/** Makes a command and its subcommands throw instead of exiting, and write to `streams`. */
 function throwing(command: Command, streams: Streams): Command {
   command.exitOverride().helpOption('-h, --help', 'print this help')
   command.configureOutput({
@@ -88,7 +88,9 @@ function throwing(command: Command, streams: Streams): Command {
   return command
 }
 
-/** A command with settings; what it does is given arguments, settings and its other flags. */
+/**
+ * Creates a command with settings. Its action receives the arguments, the settings and the remaining flags.
+ */
 function command(
   streams: Streams,
   usage: string,

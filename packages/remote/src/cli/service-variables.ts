@@ -1,5 +1,6 @@
-// Kubernetes gives each container variables for every Service of its namespace. Those of a Service named czmq-remote, or
-// czmq-remote-http, begin like settings, and CZMQ_REMOTE_HTTP_PORT is one. So their values are looked at, too.
+// Kubernetes sets environment variables for every Service in a namespace. For a Service named czmq-remote or
+// czmq-remote-http, these have the prefix of settings, and CZMQ_REMOTE_HTTP_PORT even is one. So their values
+// are checked too.
 import { isIP } from 'node:net'
 
 const isAddress = (value: string): boolean => isIP(value) !== 0
@@ -7,7 +8,7 @@ const isPort = (value: string): boolean => /^\d+$/.test(value)
 const isProtocol = (value: string): boolean => /^(tcp|udp|sctp)$/.test(value)
 const isUrl = (value: string): boolean => /^(tcp|udp|sctp):\/\/.+:\d+$/.test(value)
 
-/** How such names end, and what their values are. */
+/** The suffixes of these variables, each with a test for its value. */
 const FORMS: readonly (readonly [RegExp, (value: string) => boolean])[] = [
   [/_SERVICE_HOST$/, isAddress],
   [/_SERVICE_PORT(_\w+)?$/, isPort],
@@ -17,7 +18,7 @@ const FORMS: readonly (readonly [RegExp, (value: string) => boolean])[] = [
   [/_PORT_\d+_(TCP|UDP|SCTP)_ADDR$/, isAddress],
 ]
 
-/** Whether Kubernetes has set a variable, for a Service. */
+/** Whether Kubernetes has set this variable for a Service. */
 export function isOfService(name: string, value: string): boolean {
   return FORMS.some(([form, isValue]) => form.test(name) && isValue(value))
 }

@@ -25,7 +25,7 @@ const LOCAL = 'tcp://127.0.0.1:*'
 const NOT_REGISTERED =
   'the service registers at no nameserver, so clients need its address; set --nameserver or CZMQ_REMOTE_NAMESERVER'
 
-/** What daemons are told. */
+/** Converts settings to the options of a daemon. */
 function daemonOptions(settings: Settings, address: string): Omit<DaemonOptions, 'rules' | 'otherwise'> {
   const places = pick(settings, 'nameserver', 'advertise', 'legacyAddress', 'legacyAdvertise')
   const named = { ...places, ...pick(settings, 'service', 'metadata', 'lease', 'grace') }
@@ -40,14 +40,14 @@ function stacksOf({ stacks }: Settings): Pick<DaemonOptions, 'stacks'> {
   return { stacks: stacks === 'variables' ? stacks : stacks === 'on' }
 }
 
-/** Something that serves until it is closed. */
+/** A running daemon, nameserver or gateway. */
 interface Service {
   close(): Promise<void>
   /** Whether it is a daemon without a nameserver. */
   readonly isUnregistered?: boolean
 }
 
-/** Serves until the command is to end, and then ends in good order. */
+/** Prints the start message, serves until the command is interrupted, and then shuts down gracefully. */
 async function serve(streams: Streams, service: Service, says: string, begun?: Promise<void>): Promise<void> {
   try {
     await Promise.race([begun, asked(streams)])
@@ -59,7 +59,7 @@ async function serve(streams: Streams, service: Service, says: string, begun?: P
   }
 }
 
-/** A daemon, and the client by which it has tokens validated. */
+/** Starts a daemon, and a client for validating tokens if one is needed. */
 async function started(
   settings: Settings,
   extra: Partial<DaemonOptions>,
@@ -98,7 +98,7 @@ function tokensOf(settings: Settings): { authentication?: AuthenticationOptions;
   return { authentication: { validate, ...(policy && { policy }) }, context }
 }
 
-/** `ns`: a nameserver. */
+/** `ns`: runs a nameserver. */
 export async function ns(settings: Settings, streams: Streams): Promise<void> {
   const { nameserver: _, ...options } = daemonOptions(settings, DEFAULT_NAMESERVER)
   const rules = settings.rules as Rule<NameAction>[] | undefined
@@ -114,13 +114,13 @@ export async function ns(settings: Settings, streams: Streams): Promise<void> {
   await serve(streams, names, `names are at ${names.daemon.addresses.join(', ')}`)
 }
 
-/** A file, or the address of etcd. */
+/** Opens etcd for HTTP URLs, and a journal file otherwise. */
 async function storeOf(place: string | undefined): Promise<Store | undefined> {
   if (place === undefined) return undefined
   return /^https?:/.test(place) ? EtcdStore.open({ endpoints: place.split(',') }) : JournalStore.open(place)
 }
 
-/** `echo`: services to try things out with. */
+/** `echo`: runs the services for experiments. */
 export async function echo(
   settings: Settings,
   { shutdown, verbose }: { shutdown?: boolean; verbose?: boolean },
@@ -136,7 +136,7 @@ export async function echo(
   await serve(until, service, `echo is at ${daemon.addresses.join(', ')}`, daemon.registered)
 }
 
-/** `run`: whatever modules provide, under the name of one service. */
+/** `run`: provides the exports of modules as one service. */
 export async function run(
   modules: readonly string[],
   settings: Settings,
@@ -165,7 +165,7 @@ interface Loaded {
   readonly exports: Readonly<Record<string, unknown>>
 }
 
-/** A module by its path, or by its name as seen from the working directory. */
+/** Imports a module by its path, or by a package name that is resolved from the working directory. */
 async function load(name: string): Promise<Loaded> {
   const path = resolve(name)
   const isPath = /^[./]/.test(name) || existsSync(path)
@@ -179,12 +179,15 @@ async function load(name: string): Promise<Loaded> {
   }
 }
 
-/** Classes and objects with `@provides`, and what `interfaces` has by name. */
+/**
+ * Provides the exported classes and objects that have `@provides`, and the entries of the export
+ * `interfaces`.
+ */
 function provideAll(daemon: Daemon, module: string, exports: Readonly<Record<string, unknown>>): void {
   const before = daemon.interfaces.length
   const providers = [...new Set(Object.values(exports))].filter(isProvider)
   for (const each of providers) if (isNamedItself(each)) daemon.provide(each)
-  // Others have the name that they inherit, where the class that they have it from is not provided
+  // A subclass is provided under its inherited name, unless that name is already taken
   for (const each of providers.filter((one) => !isNamedItself(one)))
     if (!daemon.interfaces.includes(classOptionsOf(prototypeOf(each)).name ?? '')) daemon.provide(each)
   for (const [name, each] of Object.entries((exports.interfaces ?? {}) as Record<string, object>))
@@ -205,23 +208,23 @@ function isNamedItself(provider: object): boolean {
   return ownClassOptions(prototypeOf(provider)).name !== undefined
 }
 
-/** The prototype of a class, or of an object. */
+/** Returns `prototype` for a class, and the prototype for an object. */
 function prototypeOf(provider: object): object {
   const found: unknown = typeof provider === 'function' ? provider.prototype : Object.getPrototypeOf(provider)
   return Object(found) as object
 }
 
-/** With a log, stderr has nothing but its JSON, so notes are printed on stdout. */
+/** Redirects notes to stdout while calls are logged, so that stderr contains only JSON. */
 function besideLog(streams: Streams, hasLog: boolean | undefined): Streams {
   return hasLog ? { ...streams, stderr: streams.stdout } : streams
 }
 
-/** A line of JSON on stderr for each call. */
+/** Logs each call to stderr as a line of JSON. */
 function log(daemon: Daemon, { stderr }: Streams): void {
   daemon.use(callLog((entry) => stderr.write(`${printable(JSON.stringify(entry))}\n`)))
 }
 
-/** `http`: the gateway. */
+/** `http`: runs the HTTP gateway. */
 export async function http(settings: Settings, streams: Streams): Promise<void> {
   const { httpHost: host, httpPort: port, httpKey: key, httpCors: cors, timeout, grace } = settings
   const names = patternOf('--http-names', settings.httpNames)
@@ -249,7 +252,7 @@ export async function http(settings: Settings, streams: Streams): Promise<void> 
   }
 }
 
-/** `pyro`: the gateway for Pyro5. */
+/** `pyro`: runs the gateway for Pyro5. */
 export async function pyro(settings: Settings, streams: Streams): Promise<void> {
   const { pyroHost: host, pyroPort: port = 9090, pyroKey: key, pyroAdvertise: advertise } = settings
   const names = patternOf('--pyro-names', settings.pyroNames)

@@ -5,24 +5,29 @@ import { findNearestName } from '../common/suggestions.ts'
 import { UsageError } from './problems.ts'
 import { isOfService } from './service-variables.ts'
 
-/** Of what kind a setting is: text, several texts, a number, a duration, a switch, or a list of objects. */
+/**
+ * The type of a setting: a string, a list of strings, a number, a duration, a boolean, or a list of objects.
+ */
 type Kind = 'text' | 'list' | 'number' | 'time' | 'switch' | 'objects'
 
 export interface Setting {
   readonly kind: Kind
   readonly what: string
-  /** What applies without the setting, for the help. */
+  /** The default, as the help describes it. */
   readonly byDefault?: string
-  /** Not to be shown. */
+  /** Whether `config` hides the value. */
   readonly secret?: true
 }
 
-/** Where clients look for names, and where a nameserver listens, unless settings say otherwise. */
+/** The default address at which a nameserver listens, and clients look for it. */
 export const DEFAULT_NAMESERVER = 'tcp://127.0.0.1:2012'
 
 const SHOWN = 'all but nameservers and authenticators'
 
-/** All settings: in a file under these names, in the environment as CZMQ_REMOTE_CONNECT_TIMEOUT, as flags. */
+/**
+ * All settings, by their names in the file. `connectTimeout` is also CZMQ_REMOTE_CONNECT_TIMEOUT and
+ * --connect-timeout.
+ */
 export const SETTINGS = {
   nameserver: {
     kind: 'list',
@@ -125,15 +130,15 @@ type ValueOf<K extends Kind> = K extends 'text'
         ? object[]
         : boolean
 
-/** Settings as they are used. */
+/** The parsed values of the settings. */
 export type Settings = {
   [Name in SettingName]?: Name extends 'certificate' ? Identity : ValueOf<(typeof SETTINGS)[Name]['kind']>
 }
 
-/** Where a setting comes from. */
+/** The source of a setting's value. */
 export type Origin = 'file' | 'environment' | 'flag'
 
-/** Settings, and where they come from. */
+/** The merged settings, with the source of each. */
 export interface Effective {
   readonly settings: Settings
   readonly origins: { [Name in SettingName]?: Origin }
@@ -142,15 +147,15 @@ export interface Effective {
 const PREFIX = 'CZMQ_REMOTE_'
 const NAMES = Object.keys(SETTINGS) as SettingName[]
 
-/** How a setting is called in the environment. */
+/** Returns the environment variable for a setting. */
 export function environmentName(name: string): string {
   return PREFIX + name.replace(/[A-Z]/g, (each) => `_${each}`).toUpperCase()
 }
 
 /**
- * The settings that count: those of the file, then the environment's, then flags.
+ * Merges the settings. Flags override the environment, which overrides the file.
  *
- * @throws {@link UsageError} for settings that do not exist, and values that are none.
+ * @throws {@link UsageError} for an unknown setting or an invalid value.
  */
 export function effective(
   flags: Readonly<Record<string, unknown>>,
@@ -196,7 +201,7 @@ function fromEnvironment(env: Readonly<Record<string, string | undefined>>): Set
   return settingsOf(entries, environmentName)
 }
 
-/** In the environment all is text: lists have commas between their items. */
+/** Parses the value of an environment variable. Lists are separated by commas. */
 function fromText(name: SettingName, text: string): unknown {
   const { kind } = SETTINGS[name]
   if (kind === 'list') return text.split(',').filter((each) => each !== '')
@@ -211,7 +216,7 @@ function numberOf(text: string): number {
   return text.trim() === '' ? Number.NaN : Number(text)
 }
 
-/** Milliseconds, from any form of a number or from a duration with its unit; NaN for other text. */
+/** Parses a number of milliseconds, or a duration with a unit. Returns NaN for anything else. */
 export function timeOf(text: string): number {
   return parseDuration(text) ?? numberOf(text)
 }
@@ -232,7 +237,7 @@ function fromFlags(flags: Readonly<Record<string, unknown>>): Settings {
   )
 }
 
-/** How a setting is called on the command line. */
+/** Returns the command-line flag for a setting, without the dashes. */
 export function flagName(name: string): string {
   return name.replace(/[A-Z]/g, (each) => `-${each.toLowerCase()}`)
 }
@@ -282,7 +287,7 @@ function hint(name: string, names: Iterable<string>): string {
   return near === undefined ? '' : `; did you mean ${near}?`
 }
 
-/** Only those settings that something else can be told. */
+/** Returns the named settings, omitting those that are not set. */
 export function pick<Name extends SettingName>(
   settings: Settings,
   ...names: readonly Name[]

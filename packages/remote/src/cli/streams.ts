@@ -1,28 +1,28 @@
 import { once } from 'node:events'
 import { alignColumns, escapeControls, escapeLines } from 'czmq/text'
 
-/** What a command reads and writes; a process's own, or those of a test. */
+/** The input and output of a command. Tests pass their own streams instead of those of the process. */
 export interface Streams {
   readonly stdin: NodeJS.ReadableStream
   readonly stdout: NodeJS.WritableStream
   readonly stderr: NodeJS.WritableStream
   readonly env: Readonly<Record<string, string | undefined>>
-  /** Aborted when the command is to end; the reason is a signal's name, or that nobody reads any more. */
+  /** Aborted when the process receives a signal, or stdout is closed. */
   readonly signal: AbortSignal
 }
 
-/** Prints, and waits while the reader is slow. */
+/** Writes to stdout, and waits for it to drain if necessary. */
 export async function print({ stdout, signal }: Streams, chunk: string | Uint8Array): Promise<void> {
   signal.throwIfAborted()
   if (!stdout.write(chunk)) await once(stdout, 'drain', { signal })
 }
 
-/** {@link print}, with the end of a line. */
+/** Like {@link print}, but appends a newline. */
 export function printLine(streams: Streams, line: string): Promise<void> {
   return print(streams, `${line}\n`)
 }
 
-/** Prints a list: on a terminal with headings and aligned, elsewhere with tabs between the cells of a row. */
+/** Prints an aligned table with headings on a terminal, and tab-separated rows elsewhere. */
 export async function printRows(
   streams: Streams,
   headings: readonly string[],
@@ -33,23 +33,23 @@ export async function printRows(
   for (const each of lines) await printLine(streams, each)
 }
 
-/** Tells something that is no result, on stderr. */
+/** Prints a diagnostic message to stderr. */
 export function note({ stderr }: Streams, text: string): void {
   stderr.write(`czmq-remote: ${escapeLines(text)}\n`)
 }
 
-/** Resolves when the command is to end. */
+/** Resolves when the command is interrupted. */
 export async function asked({ signal }: Streams): Promise<void> {
   if (signal.aborted) return
   await new Promise<void>((resolve) => signal.addEventListener('abort', () => resolve(), { once: true }))
 }
 
-/** Text from a service for one line. It can come from anywhere, and must not move the cursor. JSON stays the same JSON. */
+/** Escapes control characters, so that untrusted text cannot move the cursor. JSON keeps its meaning. */
 export function printable(text: string): string {
   return escapeControls(text)
 }
 
-/** Whether what is printed goes to a terminal. */
+/** Whether stdout is a terminal. */
 export function isTerminal({ stdout }: Streams): boolean {
   return 'isTTY' in stdout && stdout.isTTY === true
 }

@@ -18,7 +18,10 @@ import { Routes } from './routes.ts'
 
 /** Options of an {@link HttpGateway}. */
 export interface HttpGatewayOptions extends GuardOptions {
-  /** The client that makes the calls. All users of the gateway share its identity. It is not closed with the gateway. */
+  /**
+   * The client that makes the calls. All users of the gateway share its identity. It is not closed with the
+   * gateway.
+   */
   context: Context
   /** The port to listen on. Default: a free port. */
   port?: number
@@ -27,13 +30,13 @@ export interface HttpGatewayOptions extends GuardOptions {
   /** The maximum size of a request body in bytes, before and after decompression. Default: 1 MiB. */
   maxBody?: number
   /**
-   * The maximum number of concurrent requests, including streams. A request whose body is still arriving does not count.
-   * Default: 100.
+   * The maximum number of concurrent requests, including streams. A request whose body is still arriving does
+   * not count. Default: 100.
    */
   maxConcurrent?: number
   /**
-   * How long to wait for a reply or the start of a stream, in milliseconds. It also limits pauses in a request body. Default:
-   * 5000.
+   * How long to wait for a reply or the start of a stream, in milliseconds. It also limits pauses in a
+   * request body. Default: 5000.
    */
   timeout?: number
   /** How long {@link HttpGateway.close} waits for requests in progress, in milliseconds. Default: 5000. */

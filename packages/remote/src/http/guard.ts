@@ -11,8 +11,8 @@ export interface GuardOptions {
   /** The key that requests must send as `x-czmq-key`, or as a bearer token; at least 16 characters. */
   key?: string
   /**
-   * The origins of web pages that may call, as `https://example.org`; `*` for all, if there is a key. Default: only the
-   * gateway's own origin.
+   * The origins of web pages that may call, as `https://example.org`; `*` for all, if there is a key.
+   * Default: only the gateway's own origin.
    */
   cors?: readonly string[]
 }

@@ -1,4 +1,5 @@
-// The dashboard's page. Its sources are in `packages/remote/page`, and the build bundles them as the module `#page`.
+// The dashboard's page. Its sources are in `packages/remote/page`, and the build bundles them as the module
+// `#page`.
 
 import { createHash } from 'node:crypto'
 import { script, style } from '#page'

@@ -25,8 +25,8 @@ export interface NameserverOptions
   /** The storage for records. Default: in memory. */
   store?: Store
   /**
-   * The nameservers to replicate with: `tcp://10.0.0.3:2012#<key>`. Each must list all the others. With a certificate, only
-   * these peers may replicate the records, and their addresses must have keys.
+   * The nameservers to replicate with: `tcp://10.0.0.3:2012#<key>`. Each must list all the others. With a
+   * certificate, only these peers may replicate the records, and their addresses must have keys.
    */
   peers?: readonly string[]
   /**

@@ -22,7 +22,9 @@ import { SERIALIZERS } from './values/serializers.ts'
 
 /** Options of a {@link PyroClient}. Times are in milliseconds. */
 export interface PyroClientOptions {
-  /** `host` or `host:port` of a Pyro nameserver. There is no search by broadcast. Default: `localhost:9090`. */
+  /**
+   * `host` or `host:port` of a Pyro nameserver. There is no search by broadcast. Default: `localhost:9090`.
+   */
   nameserver?: string
   /** Every daemon has serpent, the default, and json. msgpack is much faster for bytes and long lists. */
   serializer?: 'serpent' | 'json' | 'msgpack'

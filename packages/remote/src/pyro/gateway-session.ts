@@ -19,7 +19,10 @@ export interface Sessions {
   readonly lingering: Set<GatewaySession>
 }
 
-/** How long references outlive the last connection. Python often closes a proxy before it uses one that it returned. */
+/**
+ * How long references outlive the last connection. Python often closes a proxy before it uses one that it
+ * returned.
+ */
 const LINGER = 30_000
 /** The limit is needed because each lingering session holds connections to services. */
 const MOST_LINGERING = 1000

@@ -15,16 +15,24 @@ import { advertised, bareHost, isWildcard, type Location, uriAt } from './uri.ts
 
 /** Options of a {@link PyroGateway}. Times are in milliseconds. */
 export interface PyroGatewayOptions {
-  /** The client whose nameservers, certificate, token and hooks the gateway uses. It is not closed with the gateway. */
+  /**
+   * The client whose nameservers, certificate, token and hooks the gateway uses. It is not closed with the
+   * gateway.
+   */
   context: Context
-  /** The address to listen on. Default: 127.0.0.1 and ::1. Others need `key`, or `tls` with `requestCert` and `ca`. */
+  /**
+   * The address to listen on. Default: 127.0.0.1 and ::1. Others need `key`, or `tls` with `requestCert` and
+   * `ca`.
+   */
   host?: string
   /**
    * The port to listen on. Default: a free port. On 9090, Python finds the gateway as its nameserver without
    * configuration.
    */
   port?: number
-  /** `host` or `host:port` for the URIs that the gateway hands out. Default: the address that the caller used. */
+  /**
+   * `host` or `host:port` for the URIs that the gateway hands out. Default: the address that the caller used.
+   */
   advertise?: string
   /** The names of the interfaces to expose. Default: all except nameservers and authenticators. */
   names?: RegExp
@@ -60,7 +68,8 @@ const OPTIONS: OptionSchema<PyroGatewayOptions> = {
 const MESSAGES_IN_MEMORY = 16
 
 /**
- * Lets unchanged Pyro5 programs call the services of a nameserver. The id of an object is the name of an interface.
+ * Lets unchanged Pyro5 programs call the services of a nameserver. The id of an object is the name of an
+ * interface.
  *
  * @example
  * ```ts

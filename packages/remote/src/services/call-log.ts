@@ -50,8 +50,8 @@ function stackOf(thrown: unknown): string | undefined {
 }
 
 /**
- * A hook that logs each call when it ends: `daemon.use(callLog((entry) => console.log(entry)))`. If its stream fails later,
- * the call is logged again, with the error.
+ * A hook that logs each call when it ends: `daemon.use(callLog((entry) => console.log(entry)))`. If its
+ * stream fails later, the call is logged again, with the error.
  */
 export function callLog(write: (entry: CallLogEntry) => void): Hook {
   return async (call, next) => {

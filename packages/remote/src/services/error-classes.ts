@@ -1,4 +1,5 @@
-// Counts errors by their class and code. Messages are never kept, because they may contain the data of callers.
+// Counts errors by their class and code. Messages are never kept, because they may contain the data of
+// callers.
 
 import { CODES, RemoteError } from '../common/errors.ts'
 

@@ -40,7 +40,10 @@ export interface MethodMetrics {
   buckets: number[]
 }
 
-/** Counts work that is not a call, such as a task that arrives in a stream. It is shown like the calls of a method. */
+/**
+ * Counts work that is not a call, such as a task that arrives in a stream. It is shown like the calls of a
+ * method.
+ */
 export interface WorkMetrics {
   /** Adds `change` to the number of work items in progress. */
   addInFlight(change: number): void

@@ -49,8 +49,8 @@ export interface Registering {
   /** If another owner has the name, fails with {@link NameTaken} instead of {@link AccessDenied}. */
   safe?: boolean
   /**
-   * With CURVE, also refuses the name to another process (`boot`) with the same key, which could otherwise take it over. This
-   * lets a name serve as a lock.
+   * With CURVE, also refuses the name to another process (`boot`) with the same key, which could otherwise
+   * take it over. This lets a name serve as a lock.
    */
   exclusive?: boolean
 }
@@ -61,7 +61,10 @@ export interface NameChange {
   record: NameRecord
 }
 
-/** An item of {@link NameserverApi.follow}: a snapshot or a change, with the position `at` from which to resume. */
+/**
+ * An item of {@link NameserverApi.follow}: a snapshot or a change, with the position `at` from which to
+ * resume.
+ */
 export type NameNews = { at: string } & (NameChange | { type: 'all'; records: NameRecord[] })
 
 /** Selects services. An empty filter selects all. */
@@ -109,15 +112,18 @@ export interface NameserverApi {
   set_metadata(service: string, metadata: string[], data?: NameData): NameRecord
   /** Yields the existing records, then every change. */
   watch(filter?: NameFilter): AsyncIterable<NameChange>
-  /** Yields the changes since `after`, the `at` of an earlier item. If they are no longer available, it starts with a snapshot. */
+  /**
+   * Yields the changes since `after`, the `at` of an earlier item. If they are no longer available, it starts
+   * with a snapshot.
+   */
   follow(filter?: NameFilter | null, after?: string): AsyncIterable<NameNews>
   /** Returns the number of services that the caller may see. */
   count(): number
 }
 
 /**
- * Orders the versions of a record across nameservers: first by when the name was last taken, then by how often it was renewed.
- * `origin` breaks ties.
+ * Orders the versions of a record across nameservers: first by when the name was last taken, then by how
+ * often it was renewed. `origin` breaks ties.
  */
 export interface NameVersion {
   /** The time at which the current owner took the name, by the clock of the nameserver that registered it. */

@@ -1,4 +1,5 @@
-// The gateway filters long lists and sends one page of them, so that the browser's work does not grow with their length.
+// The gateway filters long lists and sends one page of them, so that the browser's work does not grow with
+// their length.
 
 import type { Slice } from './views.ts'
 

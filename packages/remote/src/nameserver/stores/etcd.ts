@@ -39,8 +39,9 @@ const LEAST_LEASE = 75
 const WRITE_AGAIN: number = LONGEST_LEASE / 3
 
 /**
- * Stores records in etcd (3.4 or later), for nameservers on several machines. A name has only one owner across all of them.
- * Reads use a local copy that follows etcd's changes, so lookups work while etcd is unavailable.
+ * Stores records in etcd (3.4 or later), for nameservers on several machines. A name has only one owner
+ * across all of them. Reads use a local copy that follows etcd's changes, so lookups work while etcd is
+ * unavailable.
  *
  * @example
  * ```ts

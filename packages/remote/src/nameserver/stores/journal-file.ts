@@ -9,7 +9,9 @@ const HEADER = 'czmq-names 1\n'
 /** Writing stops permanently if a partial entry cannot be removed, or if flushing fails. */
 const BROKEN = 'The journal can no longer be written, because of an earlier error'
 
-/** When writes are flushed to disk: before they are acknowledged, at an interval in milliseconds, or never. */
+/**
+ * When writes are flushed to disk: before they are acknowledged, at an interval in milliseconds, or never.
+ */
 export type SyncPolicy = 'always' | 'never' | number
 
 interface Entry {

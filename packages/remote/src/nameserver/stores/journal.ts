@@ -12,11 +12,14 @@ import { StoreError } from './store-error.ts'
 /** Options of a {@link JournalStore}. */
 export interface JournalOptions {
   /**
-   * When writes are flushed to disk. With `'always'`, the default, that happens before they are acknowledged, so they survive
-   * a power loss. With an interval in milliseconds, or `'never'`, they are only sure to survive the exit of the process.
+   * When writes are flushed to disk. With `'always'`, the default, that happens before they are acknowledged,
+   * so they survive a power loss. With an interval in milliseconds, or `'never'`, they are only sure to
+   * survive the exit of the process.
    */
   sync?: SyncPolicy
-  /** The file is compacted when its lines exceed twice the number of records by this amount. Default: 1000. */
+  /**
+   * The file is compacted when its lines exceed twice the number of records by this amount. Default: 1000.
+   */
   slack?: number
 }
 
@@ -26,7 +29,8 @@ const OPTIONS: OptionSchema<JournalOptions> = { slack: NUMBER, sync: either(oneO
 const SLACK = 1000
 
 /**
- * Stores records in an append-only file, so that they outlive the process. Only one process can use it at a time.
+ * Stores records in an append-only file, so that they outlive the process. Only one process can use it at a
+ * time.
  *
  * @example
  * ```ts

@@ -2,8 +2,9 @@ import type { NameChange, NameRecord } from '../../services/nameserver-api.ts'
 import { Records } from './records.ts'
 
 /**
- * The storage of a nameserver's records. Reads are served from memory. Acknowledged writes are kept until process exit
- * ({@link MemoryStore}), in a file ({@link JournalStore}), or on several machines ({@link EtcdStore}).
+ * The storage of a nameserver's records. Reads are served from memory. Acknowledged writes are kept until
+ * process exit ({@link MemoryStore}), in a file ({@link JournalStore}), or on several machines
+ * ({@link EtcdStore}).
  */
 export interface Store {
   /** Returns the record of a service, if there is one. */
@@ -11,12 +12,12 @@ export interface Store {
   /** Returns all records that have not expired. */
   list(): NameRecord[]
   /**
-   * Stores a record until it {@link NameRecord.expires}. With `old`, only if that is still the current record; `null` means
-   * that there must be none.
+   * Stores a record until it {@link NameRecord.expires}. With `old`, only if that is still the current
+   * record; `null` means that there must be none.
    *
    * @returns Whether the record was stored.
-   * @throws {@link StoreError} (rejects with) if the record cannot be stored. Nothing has changed then, except that after
-   *   `ETIMEDOUT` another machine may have stored it.
+   * @throws {@link StoreError} (rejects with) if the record cannot be stored. Nothing has changed then,
+   *   except that after `ETIMEDOUT` another machine may have stored it.
    */
   put(record: NameRecord, old?: NameRecord | null): Promise<boolean>
   /**

@@ -43,7 +43,10 @@ function argumentsOf(member: Member, args: readonly unknown[], kwargs: unknown):
   return Object.keys(kwargs).length === 0 ? args : nameArguments(member, args, kwargs)
 }
 
-/** Makes the calls of a batch until one fails, as a Pyro daemon does. Yields their results, and throws that failure. */
+/**
+ * Makes the calls of a batch until one fails, as a Pyro daemon does. Yields their results, and throws that
+ * failure.
+ */
 export async function* runBatch(
   target: Target,
   list: readonly unknown[],

@@ -21,7 +21,10 @@ export type Importer = (state: ProxyState) => unknown
  * bytes.
  */
 const ENVELOPE = 5
-/** V8 takes about as much memory for a list or dict as for 8 numbers, and for a `Set`, `Map` or `Buffer` as for 24. */
+/**
+ * V8 takes about as much memory for a list or dict as for 8 numbers, and for a `Set`, `Map` or `Buffer` as
+ * for 24.
+ */
 const [MOST_VALUES, CONTAINER, LARGE_CONTAINER] = [32_000_000, 8, 24]
 const MOST_COLLISIONS = 1000
 

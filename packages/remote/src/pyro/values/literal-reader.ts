@@ -1,4 +1,5 @@
-// Reads Python's literals as serpent writes them, and Pyro's json, which has NaN, Infinity and integers of any size.
+// Reads Python's literals as serpent writes them, and Pyro's json, which has NaN, Infinity and integers of
+// any size.
 import { type Builder, malformed, utf8Of } from './builder.ts'
 import type { Syntax } from './literal-writer.ts'
 

@@ -1,4 +1,5 @@
-// Writes Python's literals for serpent, and Pyro's json. `JSON.stringify` writes strings that are valid in both.
+// Writes Python's literals for serpent, and Pyro's json. `JSON.stringify` writes strings that are valid in
+// both.
 import { Complex, type Dict, Float, isInt, type Python, Tuple } from './python.ts'
 
 export type Syntax = 'serpent' | 'json'

@@ -48,8 +48,8 @@ export function isRecord(value: unknown): value is Record<string, unknown> {
 }
 
 /**
- * Sends a whole number as a Python `float`: `float(3)` arrives as `3.0`. Use it only in arguments and results, and do not
- * compute with it. Peers in JavaScript get the number.
+ * Sends a whole number as a Python `float`: `float(3)` arrives as `3.0`. Use it only in arguments and
+ * results, and do not compute with it. Peers in JavaScript get the number.
  */
 export function float(value: number): number {
   if (typeof value !== 'number') throw new TypeError('float() takes a number')
@@ -57,8 +57,8 @@ export function float(value: number): number {
 }
 
 /**
- * Sends values as a Python `tuple`; an array arrives as a `list`. Use it only in arguments and results. Peers in JavaScript
- * get an array.
+ * Sends values as a Python `tuple`; an array arrives as a `list`. Use it only in arguments and results. Peers
+ * in JavaScript get an array.
  */
 export function tuple<Items extends unknown[]>(...items: Items): Items {
   return new Tuple(items) as unknown as Items

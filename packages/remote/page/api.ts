@@ -13,12 +13,12 @@ export class ApiError extends Error {
   }
 }
 
-let key = attempt(() => sessionStorage.getItem(KEY_ITEM)) ?? ''
+let key = tryOrNull(() => sessionStorage.getItem(KEY_ITEM)) ?? ''
 
 /**
  * Ignores errors, because a browser may block storage. The key then lasts only until the page is reloaded.
  */
-function attempt<Result>(action: () => Result): Result | null {
+function tryOrNull<Result>(action: () => Result): Result | null {
   try {
     return action()
   } catch {
@@ -41,7 +41,7 @@ export function hasKey(): boolean {
 /** Keeps the gateway's key until the tab is closed. */
 export function setKey(value: string): void {
   key = value
-  attempt(() => sessionStorage.setItem(KEY_ITEM, value))
+  tryOrNull(() => sessionStorage.setItem(KEY_ITEM, value))
 }
 
 export function keyHeaders(): Record<string, string> {
@@ -60,6 +60,6 @@ export async function getJson<Result>(
   throw new ApiError(response.status, String(failure?.error ?? `Status ${response.status}`))
 }
 
-export function errorOf(thrown: unknown): Error {
+export function toError(thrown: unknown): Error {
   return thrown instanceof Error ? thrown : new Error(String(thrown))
 }

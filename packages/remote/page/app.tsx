@@ -1,12 +1,12 @@
 import type { VNode } from 'preact'
 import { useEffect, useErrorBoundary, useRef, useState } from 'preact/hooks'
 import type { Reply, Views } from '../src/http/dashboard/views.ts'
-import { ApiError, errorOf } from './api.ts'
+import { ApiError, toError } from './api.ts'
 import { Calls } from './calls/calls.tsx'
 import { Header } from './components/header.tsx'
 import { Notice, Text } from './components/text.tsx'
-import { visible } from './format.ts'
-import { type Polled, subjectOf, usePolling } from './polling.ts'
+import { escapeControls } from './format.ts'
+import { type PollResult, subjectOf, usePolling } from './polling.ts'
 import { type Route, useRoute } from './route.ts'
 import { InstancePage } from './views/instance.tsx'
 import { KeyForm } from './views/key-form.tsx'
@@ -27,7 +27,7 @@ export function App(): VNode {
 
   useEffect(() => {
     const { name, title } = route.query
-    document.title = `${visible(name ?? title ?? (route.view === 'calls' ? 'Calls' : 'Services'))} · czmq`
+    document.title = `${escapeControls(name ?? title ?? (route.view === 'calls' ? 'Calls' : 'Services'))} · czmq`
     if (shown.current === subject) return
     // Move the focus to the top of the new view, as a page load would
     shown.current = subject
@@ -60,12 +60,12 @@ export function App(): VNode {
   )
 }
 
-function View({ route, polled }: { route: Route; polled: Polled }): VNode | null {
+function View({ route, polled }: { route: Route; polled: PollResult }): VNode | null {
   const [thrown] = useErrorBoundary() as [unknown, unknown]
   if (thrown)
     return (
       <Notice>
-        This view cannot be shown. <Text>{errorOf(thrown).message}</Text>
+        This view cannot be shown. <Text>{toError(thrown).message}</Text>
       </Notice>
     )
   const { view, query } = route

@@ -2,66 +2,70 @@
 
 import type { DownSince } from '../src/http/dashboard/views.ts'
 
-const whole = new Intl.NumberFormat('en', { maximumFractionDigits: 0 })
-const short = new Intl.NumberFormat('en', { maximumSignificantDigits: 3 })
+const integerFormat = new Intl.NumberFormat('en', { maximumFractionDigits: 0 })
+const threeDigitFormat = new Intl.NumberFormat('en', { maximumSignificantDigits: 3 })
 /** The placeholder for an unknown value. */
 export const NONE = '–'
 
-export function count(value: number): string {
-  return whole.format(value)
+export function formatCount(value: number): string {
+  return integerFormat.format(value)
 }
 
 /** Formats a number with three significant digits, or as an integer from 100 upwards. */
-export function decimal(value: number | null): string {
+export function formatDecimal(value: number | null): string {
   if (value === null) return NONE
-  return (Math.abs(value) >= 100 ? whole : short).format(value)
+  return (Math.abs(value) >= 100 ? integerFormat : threeDigitFormat).format(value)
 }
 
-export function rate(value: number | null): string {
-  if (value === null || value === 0 || value >= 100) return decimal(value)
+export function formatRate(value: number | null): string {
+  if (value === null || value === 0 || value >= 100) return formatDecimal(value)
   return value < 0.05 ? '< 0.1' : value.toFixed(1)
 }
 
 /** Formats a fraction as a percentage. It is never rounded to 0% or 100%. */
-export function percent(share: number | null): string {
+export function formatPercent(share: number | null): string {
   if (share === null) return NONE
   if (share === 0 || share === 1) return `${share * 100}%`
   return share < 0.001 ? '< 0.1%' : `${Math.min(99.9, share * 100).toFixed(1)}%`
 }
 
-export function duration(seconds: number): string {
-  if (seconds < 0.9995) return `${decimal(seconds * 1000)} ms`
-  if (seconds < 120) return `${decimal(seconds)} s`
-  return seconds < 7200 ? `${decimal(seconds / 60)} min` : `${decimal(seconds / 3600)} h`
+export function formatDuration(seconds: number): string {
+  if (seconds < 0.9995) return `${formatDecimal(seconds * 1000)} ms`
+  if (seconds < 120) return `${formatDecimal(seconds)} s`
+  return seconds < 7200 ? `${formatDecimal(seconds / 60)} min` : `${formatDecimal(seconds / 3600)} h`
 }
 
-export function outage({ at, seconds, isExact }: DownSince): string {
+export function formatOutage({ at, seconds, isExact }: DownSince): string {
   const date = seconds < 12 * 3600 ? undefined : 'medium'
   const time = new Date(at).toLocaleString('en-GB', { dateStyle: date, timeStyle: 'medium' })
   const span =
-    seconds < 120 ? `${count(seconds)} s` : seconds < 7200 ? `${count(seconds / 60)} min` : duration(seconds)
+    seconds < 120
+      ? `${formatCount(seconds)} s`
+      : seconds < 7200
+        ? `${formatCount(seconds / 60)} min`
+        : formatDuration(seconds)
   return isExact ? `Since ${time}, for ${span}` : `Since ${time} or earlier, for at least ${span}`
 }
 
 /** Formats a latency percentile. Outside the range of the histogram's buckets, only a bound is known. */
-export function latency(seconds: number | null): string {
+export function formatLatency(seconds: number | null): string {
   if (seconds === null) return NONE
   if (seconds <= 0.0005) return '< 0.5 ms'
-  return seconds >= 10 ? '> 10 s' : duration(Number(seconds.toPrecision(2)))
+  return seconds >= 10 ? '> 10 s' : formatDuration(Number(seconds.toPrecision(2)))
 }
 
-export function bytes(size: number): string {
+export function formatBytes(size: number): string {
   const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB']
   const power = Math.min(units.length - 1, Math.floor(Math.log2(Math.max(1, size)) / 10))
-  return `${decimal(size / 1024 ** power)} ${units[power]}`
+  return `${formatDecimal(size / 1024 ** power)} ${units[power]}`
 }
 
-export function plural(amount: number, noun: string): string {
-  return `${count(amount)} ${noun}${amount === 1 ? '' : 's'}`
+export function formatPlural(amount: number, noun: string): string {
+  return `${formatCount(amount)} ${noun}${amount === 1 ? '' : 's'}`
 }
 
 /** Escapes control characters and bidirectional marks, except tabs and line feeds. */
-export function visible(text: string): string {
+export function escapeControls(text: string): string {
   return text.replace(
     /(?![\t\n])[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu,
     (mark) => `\\u${mark.charCodeAt(0).toString(16).padStart(4, '0')}`,

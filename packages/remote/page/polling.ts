@@ -1,16 +1,16 @@
 import { useEffect, useState } from 'preact/hooks'
 import type { Reply, Views } from '../src/http/dashboard/views.ts'
-import { ApiError, errorOf, getJson } from './api.ts'
+import { ApiError, getJson, toError } from './api.ts'
 import { type Route, searchOf } from './route.ts'
 
 /** The normal polling interval, and the shorter one while instances are still being checked. */
-const [INTERVAL, FIRST_INTERVAL] = [1000, 300]
+const [POLL_INTERVAL_MS, FAST_POLL_INTERVAL_MS] = [1000, 300]
 /** The gateway is considered offline if it does not respond within this time. */
-const TIMEOUT = 8000
+const REQUEST_TIMEOUT_MS = 8000
 const PATHS = { overview: 'instances', instance: 'instance', table: 'table', calls: 'summary' } as const
 
 /** The latest successful reply, and the error if a later request has failed. */
-export interface Polled {
+export interface PollResult {
   /** The subject of the reply; see {@link subjectOf}. */
   readonly subject: string
   readonly reply: Reply<keyof Views> | null
@@ -28,8 +28,11 @@ export function subjectOf({ view, query }: Route): string {
  *
  * @param options - Without `isLive`, only one request is sent. Polling restarts when `attempt` changes.
  */
-export function usePolling(route: Route, { isLive, attempt }: { isLive: boolean; attempt: number }): Polled {
-  const [polled, setPolled] = useState<Polled>({ subject: '', reply: null, error: null })
+export function usePolling(
+  route: Route,
+  { isLive, attempt }: { isLive: boolean; attempt: number },
+): PollResult {
+  const [polled, setPolled] = useState<PollResult>({ subject: '', reply: null, error: null })
   const path = `dashboard/${PATHS[route.view]}?${route.view === 'calls' ? '' : searchOf(route.query)}`
   const subject = subjectOf(route)
   useEffect(() => {
@@ -44,7 +47,7 @@ export function usePolling(route: Route, { isLive, attempt }: { isLive: boolean;
         )
         if (reply instanceof ApiError && reply.status === 401) return
         const isChecking = !(reply instanceof Error) && reply.summary.states.checking > 0
-        await nextTurn(isChecking ? FIRST_INTERVAL : INTERVAL)
+        await waitForNextPoll(isChecking ? FAST_POLL_INTERVAL_MS : POLL_INTERVAL_MS)
       } while (isLive && !signal.aborted)
     }
     void poll()
@@ -54,12 +57,13 @@ export function usePolling(route: Route, { isLive, attempt }: { isLive: boolean;
 }
 
 function request(path: string, signal: AbortSignal): Promise<Reply<keyof Views> | Error> {
-  return getJson<Reply<keyof Views>>(path, AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT)])).catch(
-    errorOf,
-  )
+  return getJson<Reply<keyof Views>>(
+    path,
+    AbortSignal.any([signal, AbortSignal.timeout(REQUEST_TIMEOUT_MS)]),
+  ).catch(toError)
 }
 
-async function nextTurn(delay: number): Promise<void> {
+async function waitForNextPoll(delay: number): Promise<void> {
   await new Promise((resolve) => setTimeout(resolve, delay))
   while (document.hidden)
     await new Promise((resolve) => document.addEventListener('visibilitychange', resolve, { once: true }))

@@ -3,7 +3,7 @@
 import { Context } from '@czmq/remote'
 import type { payments, stock } from './services.ts'
 
-const TICK = 100
+const TICK_MS = 100
 
 export async function startLoad(nameserver: string): Promise<AsyncDisposable> {
   const context = new Context({ nameserver, balance: 'roundRobin' })
@@ -11,12 +11,12 @@ export async function startLoad(nameserver: string): Promise<AsyncDisposable> {
   const bank = await context.locate<ReturnType<typeof payments>>('com.shop.payments')
   const timer = setInterval(() => {
     void Promise.allSettled([
-      ...some(80, 70, () => shares.price(Math.random() < 0.002 ? 'XYZ' : 'ZMQ')),
-      ...some(10, 110, () => shares.symbols()),
-      ...some(16, 45, () => bank.charge('ada', 5)),
-      ...some(8, 130, () => bank.balance('ada')),
+      ...makeCalls(80, 70, () => shares.price(Math.random() < 0.002 ? 'XYZ' : 'ZMQ')),
+      ...makeCalls(10, 110, () => shares.symbols()),
+      ...makeCalls(16, 45, () => bank.charge('ada', 5)),
+      ...makeCalls(8, 130, () => bank.balance('ada')),
     ])
-  }, TICK)
+  }, TICK_MS)
   return {
     [Symbol.asyncDispose]() {
       clearInterval(timer)
@@ -26,7 +26,7 @@ export async function startLoad(nameserver: string): Promise<AsyncDisposable> {
 }
 
 /** Makes the calls of one tick, for `rate` calls a second on average, in waves of `period` seconds. */
-function some(rate: number, period: number, call: () => PromiseLike<unknown>): PromiseLike<unknown>[] {
+function makeCalls(rate: number, period: number, call: () => PromiseLike<unknown>): PromiseLike<unknown>[] {
   const wave = 1 + 0.5 * Math.sin((2 * Math.PI * performance.now()) / (1000 * period))
-  return Array.from({ length: Math.floor((rate * wave * TICK) / 1000 + Math.random()) }, call)
+  return Array.from({ length: Math.floor((rate * wave * TICK_MS) / 1000 + Math.random()) }, call)
 }

@@ -4,8 +4,8 @@ import type { MethodDescription } from '../../src/interface/introspection.ts'
 import { Text } from '../components/text.tsx'
 import { Curl } from './curl.tsx'
 import { Fields } from './fields.tsx'
-import { type Outcome, perform } from './outcome.ts'
-import { type Call, type Callee, curlOf } from './request.ts'
+import { type Outcome, performCall } from './outcome.ts'
+import { buildCurlCommand, type Call, type Callee } from './request.ts'
 import { Result } from './result.tsx'
 
 const MODES = ['Fields', 'JSON', 'File'] as const
@@ -98,7 +98,7 @@ export function CallForm({ callee, name, method }: CallFormProps): VNode {
         </div>
       </form>
       {outcome && <Result outcome={outcome} method={name} />}
-      <Curl command={curlOf(call)} />
+      <Curl command={buildCurlCommand(call)} />
     </>
   )
 }
@@ -118,7 +118,7 @@ function useCall(): { outcome: Outcome | null; start(call: Call): void; stop(): 
     stop()
     const own = new AbortController()
     running.current = own
-    void perform(call, own.signal, (changed) => {
+    void performCall(call, own.signal, (changed) => {
       if (running.current === own) setOutcome(changed)
     })
   }

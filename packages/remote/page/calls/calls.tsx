@@ -1,14 +1,14 @@
 import type { VNode } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import type { Introspection } from '../../src/interface/introspection.ts'
-import { errorOf, getJson } from '../api.ts'
+import { getJson, toError } from '../api.ts'
 import { Notice, Text } from '../components/text.tsx'
-import { visible } from '../format.ts'
+import { escapeControls } from '../format.ts'
 import { changeQuery, hrefOf, type Query } from '../route.ts'
 import { CallForm } from './call-form.tsx'
 import { type Callee, calleeHeaders, pathOf } from './request.ts'
 
-const RELOAD = 5000
+const RETRY_DELAY_MS = 5000
 
 export function Calls({ query }: { query: Query }): VNode {
   const [token, setToken] = useState('')
@@ -124,7 +124,7 @@ function Choice({ label, value, options, change }: ChoiceProps): VNode {
       >
         {(options.includes(value) ? options : [value, ...options]).map((each) => (
           <option key={each} value={each}>
-            {each === '' ? 'Any' : visible(each)}
+            {each === '' ? 'Any' : escapeControls(each)}
           </option>
         ))}
       </select>
@@ -140,17 +140,17 @@ function useJson<Value>(path: string | null, headers: Record<string, string>): V
   const [loaded, setLoaded] = useState<{ path: string; value: Value | Error } | null>(null)
   useEffect(() => {
     if (path === null) return undefined
-    const left = new AbortController()
+    const unmounted = new AbortController()
     let timer: ReturnType<typeof setTimeout> | undefined
     const load = async (): Promise<void> => {
-      const value = await getJson<Value>(path, left.signal, headers).catch(errorOf)
-      if (left.signal.aborted) return
+      const value = await getJson<Value>(path, unmounted.signal, headers).catch(toError)
+      if (unmounted.signal.aborted) return
       setLoaded({ path, value })
-      if (value instanceof Error) timer = setTimeout(() => void load(), RELOAD)
+      if (value instanceof Error) timer = setTimeout(() => void load(), RETRY_DELAY_MS)
     }
     void load()
     return () => {
-      left.abort()
+      unmounted.abort()
       clearTimeout(timer)
     }
   }, [path, JSON.stringify(headers)])

@@ -2,7 +2,7 @@ import type { VNode } from 'preact'
 import type { MethodDescription } from '../../src/interface/introspection.ts'
 import { formatType, type JsonSchema } from '../../src/interface/json-schema.ts'
 import { Text } from '../components/text.tsx'
-import { visible } from '../format.ts'
+import { escapeControls } from '../format.ts'
 
 interface FieldsProps {
   method: MethodDescription
@@ -43,7 +43,7 @@ export function Fields({ method, values, change }: FieldsProps): VNode {
               >
                 {['', ...choices].map((each) => (
                   <option key={each} value={each}>
-                    {visible(each)}
+                    {escapeControls(each)}
                   </option>
                 ))}
               </select>

@@ -1,6 +1,6 @@
 // Performs a call, and reports its progress.
 
-import { errorOf } from '../api.ts'
+import { toError } from '../api.ts'
 import { type Call, send } from './request.ts'
 import { StreamTail } from './stream-tail.ts'
 
@@ -19,14 +19,14 @@ export interface Outcome {
 }
 
 /** Longer results are truncated for display. */
-const LONGEST_TEXT = 100_000
+const MAX_TEXT_LENGTH = 100_000
 /** The delay between reads of a stream. It keeps the page responsive, and throttles an endless stream. */
-const PAUSE = 50
+const READ_DELAY_MS = 50
 
 type Report = (changes: Partial<Outcome>) => void
 
 /** Sends a call, and passes each new state to `changed`. Never rejects. */
-export async function perform(
+export async function performCall(
   call: Call,
   signal: AbortSignal,
   changed: (outcome: Outcome) => void,
@@ -42,25 +42,25 @@ export async function perform(
     const response = await send(call, signal)
     report({ status: `${response.status} ${response.statusText}`.trim() })
     const type = response.headers.get('content-type') ?? ''
-    if (response.body && type.startsWith('application/x-ndjson')) await follow(response.body, report)
+    if (response.body && type.startsWith('application/x-ndjson')) await readStream(response.body, report)
     else {
       const file = await response.blob()
       const seconds = (performance.now() - begin) / 1000
-      const content = type === 'application/octet-stream' ? { file } : await contentOf(file)
+      const content = type === 'application/octet-stream' ? { file } : await readContent(file)
       report({ phase: response.ok ? 'done' : 'failed', seconds, ...content })
     }
   } catch (error) {
-    report(signal.aborted ? { phase: 'stopped' } : { phase: 'failed', error: errorOf(error).message })
+    report(signal.aborted ? { phase: 'stopped' } : { phase: 'failed', error: toError(error).message })
   }
 }
 
-async function follow(body: NonNullable<Response['body']>, report: Report): Promise<void> {
+async function readStream(body: NonNullable<Response['body']>, report: Report): Promise<void> {
   const [reader, decoder, tail] = [body.getReader(), new TextDecoder(), new StreamTail()]
   report({ phase: 'streaming', items: 0 })
   for (let read = await reader.read(); !read.done; read = await reader.read()) {
     tail.add(decoder.decode(read.value, { stream: true }))
     report({ items: tail.count - Number(tail.hasFailed), text: tail.lines.join('\n') })
-    await new Promise((resolve) => setTimeout(resolve, PAUSE))
+    await new Promise((resolve) => setTimeout(resolve, READ_DELAY_MS))
   }
   report(
     tail.hasFailed
@@ -69,14 +69,16 @@ async function follow(body: NonNullable<Response['body']>, report: Report): Prom
   )
 }
 
-async function contentOf(file: Blob): Promise<Partial<Outcome>> {
-  const isLarge = file.size > 10 * LONGEST_TEXT
-  const text = isLarge ? await file.slice(0, LONGEST_TEXT).text() : indented(await file.text())
-  return isLarge || text.length > LONGEST_TEXT ? { text: `${text.slice(0, LONGEST_TEXT)}…`, file } : { text }
+async function readContent(file: Blob): Promise<Partial<Outcome>> {
+  const isLarge = file.size > 10 * MAX_TEXT_LENGTH
+  const text = isLarge ? await file.slice(0, MAX_TEXT_LENGTH).text() : indentJson(await file.text())
+  return isLarge || text.length > MAX_TEXT_LENGTH
+    ? { text: `${text.slice(0, MAX_TEXT_LENGTH)}…`, file }
+    : { text }
 }
 
 /** Pretty-prints JSON. Other text, such as a reverse proxy's error page, is returned unchanged. */
-function indented(text: string): string {
+function indentJson(text: string): string {
   try {
     return JSON.stringify(JSON.parse(text), null, 2)
   } catch {

@@ -18,17 +18,17 @@ export interface Call extends Callee {
 }
 
 /** Like `encodeURIComponent`, but does not throw for a lone surrogate. */
-function encoded(text: string): string {
+function encodeSegment(text: string): string {
   return encodeURIComponent(text.replace(/\p{Surrogate}/gu, '\ufffd'))
 }
 
 export function pathOf(name: string, member: string): string {
-  return `call/${encoded(name)}/${encoded(member)}`
+  return `call/${encodeSegment(name)}/${encodeSegment(member)}`
 }
 
 export function calleeHeaders({ instance, token }: Callee): Record<string, string> {
   return {
-    ...(instance !== '' && { 'x-czmq-service': encoded(instance).replaceAll('%2F', '/') }),
+    ...(instance !== '' && { 'x-czmq-service': encodeSegment(instance).replaceAll('%2F', '/') }),
     ...(token !== '' && { 'x-czmq-token': token }),
   }
 }
@@ -54,23 +54,23 @@ export function send(call: Call, signal: AbortSignal): Promise<Response> {
  * Builds the curl command. The key and the token appear as variables, because commands end up in chats and
  * shell histories.
  */
-export function curlOf(call: Call): string {
+export function buildCurlCommand(call: Call): string {
   const url = urlOf(pathOf(call.interface, call.method))
   const headers = Object.entries(headersOf({ ...call, token: '' }))
   return [
-    `curl --no-buffer --request POST ${quoted(url)}`,
+    `curl --no-buffer --request POST ${quoteForShell(url)}`,
     ...(hasKey() ? ['--header "x-czmq-key: $CZMQ_KEY"'] : []),
     ...(call.token === '' ? [] : ['--header "x-czmq-token: $CZMQ_TOKEN"']),
-    ...headers.map(([name, value]) => `--header ${quoted(`${name}: ${value}`)}`),
-    ...dataOf(call),
+    ...headers.map(([name, value]) => `--header ${quoteForShell(`${name}: ${value}`)}`),
+    ...buildDataFlags(call),
   ].join(' \\\n  ')
 }
 
-function dataOf({ body }: Call): string[] {
-  if (body instanceof File) return [`--data-binary ${quoted(`@./${body.name}`)}`]
-  return body === null || String(body) === '' ? [] : [`--data-raw ${quoted(String(body))}`]
+function buildDataFlags({ body }: Call): string[] {
+  if (body instanceof File) return [`--data-binary ${quoteForShell(`@./${body.name}`)}`]
+  return body === null || String(body) === '' ? [] : [`--data-raw ${quoteForShell(String(body))}`]
 }
 
-function quoted(text: string): string {
+function quoteForShell(text: string): string {
   return `'${text.replaceAll("'", String.raw`'\''`)}'`
 }

@@ -2,9 +2,9 @@ import type { VNode } from 'preact'
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { Scrollable } from '../components/lists.tsx'
 import { Notice, Text } from '../components/text.tsx'
-import { bytes, duration, plural, visible } from '../format.ts'
+import { escapeControls, formatBytes, formatDuration, formatPlural } from '../format.ts'
 import type { Outcome } from './outcome.ts'
-import { MOST_ITEMS } from './stream-tail.ts'
+import { MAX_ITEMS } from './stream-tail.ts'
 
 const PHASES: Record<Outcome['phase'], [look: string, label: string]> = {
   waiting: ['checking', 'Waiting'],
@@ -30,11 +30,11 @@ export function Result({ outcome, method }: { outcome: Outcome; method: string }
           {label}
         </span>
         {status && <span class="status">{status}</span>}
-        {phase !== 'waiting' && <span class="muted duration">{duration(seconds)}</span>}
+        {phase !== 'waiting' && <span class="muted duration">{formatDuration(seconds)}</span>}
         {items !== undefined && (
           <span class="muted items">
-            {plural(items, 'item')}
-            {items > MOST_ITEMS && `, the last ${MOST_ITEMS} shown`}
+            {formatPlural(items, 'item')}
+            {items > MAX_ITEMS && `, the last ${MAX_ITEMS} shown`}
           </span>
         )}
       </div>
@@ -45,7 +45,7 @@ export function Result({ outcome, method }: { outcome: Outcome; method: string }
       )}
       {text && (
         <Scrollable label="Output">
-          <pre ref={output}>{visible(text)}</pre>
+          <pre ref={output}>{escapeControls(text)}</pre>
         </Scrollable>
       )}
       {file && <Download file={file} name={`${method}.${text ? 'json' : 'bin'}`} />}
@@ -65,7 +65,7 @@ function Download({ file, name }: { file: Blob; name: string }): VNode {
       <a href={url} download={name}>
         Download <Text>{name}</Text>
       </a>{' '}
-      <span class="muted">{bytes(file.size)}</span>
+      <span class="muted">{formatBytes(file.size)}</span>
     </p>
   )
 }

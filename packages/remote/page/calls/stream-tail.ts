@@ -1,5 +1,5 @@
 /** The maximum number of items that are kept, and the maximum length of each. */
-export const [MOST_ITEMS, LONGEST_ITEM] = [100, 2000]
+export const [MAX_ITEMS, MAX_ITEM_LENGTH] = [100, 2000]
 
 /** The last lines of a stream of JSON lines. Its memory is bounded, however long the stream or a line is. */
 export class StreamTail {
@@ -10,12 +10,12 @@ export class StreamTail {
 
   add(chunk: string): void {
     const lines = (this.#partial + chunk).split('\n')
-    this.#partial = (lines.pop() ?? '').slice(0, LONGEST_ITEM + 1)
+    this.#partial = (lines.pop() ?? '').slice(0, MAX_ITEM_LENGTH + 1)
     this.count += lines.length
     const kept = lines
-      .slice(-MOST_ITEMS)
-      .map((each) => (each.length > LONGEST_ITEM ? `${each.slice(0, LONGEST_ITEM)}…` : each))
-    this.lines = [...this.lines, ...kept].slice(-MOST_ITEMS)
+      .slice(-MAX_ITEMS)
+      .map((each) => (each.length > MAX_ITEM_LENGTH ? `${each.slice(0, MAX_ITEM_LENGTH)}…` : each))
+    this.lines = [...this.lines, ...kept].slice(-MAX_ITEMS)
   }
 
   /** Whether the last line is the gateway's report of a failure. */

@@ -16,14 +16,14 @@ export interface ChartKind {
   readonly title: string
   readonly lines: readonly Line[]
   /** The minimum value at the top of the y axis. */
-  readonly least: number
+  readonly minAxisTop: number
   /** Formats a value for the axis. */
   format(value: number): string
   /** Formats a value for the legend, in the same way as the tile above the chart. */
   describe(value: number): string
 }
 
-const HEIGHT = 170
+const HEIGHT_PX = 170
 const FONT = '11px system-ui, sans-serif'
 
 /** A chart of the last `span` seconds. */
@@ -36,13 +36,13 @@ export function Chart({
   history: readonly Point[]
   span: number
 }): VNode {
-  const place = useRef<HTMLDivElement>(null)
+  const container = useRef<HTMLDivElement>(null)
   const plot = useRef<uPlot>(null)
   useEffect(() => {
-    const element = place.current
+    const element = container.current
     if (!element) return undefined
-    const made = new uPlot(optionsOf(kind, element.clientWidth), undefined, element)
-    const observer = new ResizeObserver(() => made.setSize({ width: element.clientWidth, height: HEIGHT }))
+    const made = new uPlot(buildPlotOptions(kind, element.clientWidth), undefined, element)
+    const observer = new ResizeObserver(() => made.setSize({ width: element.clientWidth, height: HEIGHT_PX }))
     observer.observe(element)
     plot.current = made
     return () => {
@@ -62,7 +62,7 @@ export function Chart({
   return (
     <section class="card chart">
       <h2>{kind.title}</h2>
-      <div ref={place} role="img" aria-label={`${kind.title} over the last ${span} seconds`} />
+      <div ref={container} role="img" aria-label={`${kind.title} over the last ${span} seconds`} />
     </section>
   )
 }
@@ -72,12 +72,12 @@ function colour(name: string, alpha = ''): () => string {
   return () => getComputedStyle(document.documentElement).getPropertyValue(name).trim() + alpha
 }
 
-function ago(seconds: number): string {
+function formatAge(seconds: number): string {
   const whole = Math.round(-seconds)
   return whole === 0 ? 'now' : `−${Math.floor(whole / 60)}:${String(whole % 60).padStart(2, '0')}`
 }
 
-function optionsOf({ lines, least, format, describe }: ChartKind, width: number): uPlot.Options {
+function buildPlotOptions({ lines, minAxisTop, format, describe }: ChartKind, width: number): uPlot.Options {
   const axis = {
     stroke: colour('--muted'),
     font: FONT,
@@ -86,19 +86,19 @@ function optionsOf({ lines, least, format, describe }: ChartKind, width: number)
   }
   return {
     width,
-    height: HEIGHT,
+    height: HEIGHT_PX,
     padding: [8, 24, 0, 0],
     cursor: { y: false, drag: { x: false, y: false } },
     scales: {
       x: { time: false },
-      y: { range: (_, __, highest) => [0, Math.max(least, 1.15 * (highest ?? 0))] },
+      y: { range: (_, __, highest) => [0, Math.max(minAxisTop, 1.15 * (highest ?? 0))] },
     },
     axes: [
-      { ...axis, size: 26, incrs: [15, 30, 60, 120], values: (_, ticks) => ticks.map(ago) },
+      { ...axis, size: 26, incrs: [15, 30, 60, 120], values: (_, ticks) => ticks.map(formatAge) },
       { ...axis, size: 56, values: (_, ticks) => ticks.map(format) },
     ],
     series: [
-      { label: 'Time', value: (_, seconds: number | null) => (seconds === null ? '' : ago(seconds)) },
+      { label: 'Time', value: (_, seconds: number | null) => (seconds === null ? '' : formatAge(seconds)) },
       ...lines.map(
         ({ label, colour: name }): uPlot.Series => ({
           label,

@@ -2,7 +2,7 @@
 
 import type { ComponentChildren, VNode } from 'preact'
 import type { Figures, Measure, Point } from '../../src/http/dashboard/views.ts'
-import { count, latency, NONE, percent, rate } from '../format.ts'
+import { formatCount, formatLatency, formatPercent, formatRate, NONE } from '../format.ts'
 import { Sparkline } from './sparkline.tsx'
 
 export const HEADINGS: Record<Measure, string> = {
@@ -52,10 +52,10 @@ export function FigureCells({ figures, history, span }: CellsProps): VNode {
   )
   return (
     <>
-      {cell('rate', rate(figures?.rate ?? null))}
-      {cell('inFlight', figures ? count(figures.inFlight) : NONE)}
-      {cell('errors', percent(figures?.errors ?? null), figures?.errors ? 'bad' : '')}
-      {cell('p95', latency(figures?.p95 ?? null))}
+      {cell('rate', formatRate(figures?.rate ?? null))}
+      {cell('inFlight', figures ? formatCount(figures.inFlight) : NONE)}
+      {cell('errors', formatPercent(figures?.errors ?? null), figures?.errors ? 'bad' : '')}
+      {cell('p95', formatLatency(figures?.p95 ?? null))}
       <td class="trend">
         {isOld && !history.some(([, calls]) => calls) ? (
           <span class="muted">

@@ -1,6 +1,6 @@
 import type { ComponentChildren, VNode } from 'preact'
-import { PROBLEMS, type Summary } from '../../src/http/dashboard/views.ts'
-import { count } from '../format.ts'
+import { PROBLEM_STATES, type Summary } from '../../src/http/dashboard/views.ts'
+import { formatCount } from '../format.ts'
 import { hrefOf, type Route } from '../route.ts'
 import { Text } from './text.tsx'
 
@@ -24,7 +24,7 @@ export function Header({ route: { view, query }, summary, isLive, isOffline, set
             <Tab
               href={hrefOf('overview')}
               isCurrent={view === 'overview' || view === 'instance'}
-              problems={PROBLEMS.reduce(
+              problems={PROBLEM_STATES.reduce(
                 (sum, each) => sum + summary.states[each],
                 summary.nameserverProblems,
               )}
@@ -70,7 +70,7 @@ function Tab({ href, isCurrent, problems, children }: TabProps): VNode {
       {children}
       {problems > 0 && (
         <span class="count">
-          {count(problems)}
+          {formatCount(problems)}
           <span class="hidden"> with problems</span>
         </span>
       )}

@@ -2,7 +2,7 @@
 
 import type { ComponentChildren, VNode } from 'preact'
 import type { Slice } from '../../src/http/dashboard/views.ts'
-import { count } from '../format.ts'
+import { formatCount } from '../format.ts'
 import { changeQuery } from '../route.ts'
 
 export function Filter({ value = '', label }: { value: string | undefined; label: string }): VNode {
@@ -33,7 +33,7 @@ export function Pager({ slice: { rows, offset, limit, total } }: { slice: Slice<
   return (
     <div class="pager">
       <span>
-        {count(offset + 1)} to {count(offset + rows.length)} of {count(total)}
+        {formatCount(offset + 1)} to {formatCount(offset + rows.length)} of {formatCount(total)}
       </span>
       {button('Previous', offset - limit)}
       {button('Next', offset + limit)}

@@ -1,6 +1,6 @@
 import type { ComponentChildren, VNode } from 'preact'
 import type { Cell, Column, TableView } from '../../src/http/dashboard/views.ts'
-import { bytes, duration, NONE, visible } from '../format.ts'
+import { escapeControls, formatBytes, formatDuration, NONE } from '../format.ts'
 import { Scrollable } from './lists.tsx'
 import { InstanceLink, Notice, Text } from './text.tsx'
 
@@ -8,7 +8,7 @@ import { InstanceLink, Notice, Text } from './text.tsx'
 export function OfferedTable({ table, showsInstance }: { table: TableView; showsInstance: boolean }): VNode {
   const { title, columns, rows, missing } = table
   const hasProblems = rows.some(({ problem }) => problem !== null)
-  const looks = columns.map((_, index) =>
+  const classNames = columns.map((_, index) =>
     rows.some(({ cells }) => typeof cells[index] === 'number') ? 'number' : '',
   )
   return (
@@ -21,13 +21,13 @@ export function OfferedTable({ table, showsInstance }: { table: TableView; shows
       {rows.length === 0 ? (
         <p class="empty">No rows.</p>
       ) : (
-        <Scrollable label={`Table ${visible(title)}`}>
+        <Scrollable label={`Table ${escapeControls(title)}`}>
           <table class="offered stacked">
             <thead>
               <tr>
                 {showsInstance && <th>Instance</th>}
                 {columns.map(({ name }, index) => (
-                  <th key={name} class={looks[index]}>
+                  <th key={name} class={classNames[index]}>
                     <Text>{name}</Text>
                   </th>
                 ))}
@@ -43,8 +43,8 @@ export function OfferedTable({ table, showsInstance }: { table: TableView; shows
                     </td>
                   )}
                   {columns.map((column, index) => (
-                    <td key={column.name} class={looks[index]} data-label={visible(column.name)}>
-                      {contentOf(cells[index] ?? null, column)}
+                    <td key={column.name} class={classNames[index]} data-label={escapeControls(column.name)}>
+                      {renderCell(cells[index] ?? null, column)}
                     </td>
                   ))}
                   {hasProblems && <td class="problem">{problem !== null && <Text>{problem}</Text>}</td>}
@@ -58,13 +58,14 @@ export function OfferedTable({ table, showsInstance }: { table: TableView; shows
   )
 }
 
-function contentOf(cell: Cell, { unit }: Column): ComponentChildren {
+function renderCell(cell: Cell, { unit }: Column): ComponentChildren {
   if (cell === null || cell === '' || (Array.isArray(cell) && cell.length === 0))
     return <span class="muted">{NONE}</span>
   if (typeof cell === 'boolean') return cell ? 'yes' : 'no'
   if (typeof cell === 'string') return <Text>{cell}</Text>
   // A number without a unit may be an id, so it is neither rounded nor grouped
-  if (typeof cell === 'number') return unit === null ? String(cell) : { bytes, seconds: duration }[unit](cell)
+  if (typeof cell === 'number')
+    return unit === null ? String(cell) : { bytes: formatBytes, seconds: formatDuration }[unit](cell)
   return (
     <span class="tags">
       {cell.map(([name, text]) => (

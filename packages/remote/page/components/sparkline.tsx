@@ -1,6 +1,6 @@
 import type { VNode } from 'preact'
 import type { Point } from '../../src/http/dashboard/views.ts'
-import { rate } from '../format.ts'
+import { formatRate } from '../format.ts'
 
 const [WIDTH, HEIGHT] = [160, 30]
 
@@ -9,7 +9,7 @@ export function Sparkline({ history, span }: { history: readonly Point[]; span: 
   const highest = Math.max(0, ...history.map(([, calls = 0]) => calls))
   const x = ([age]: Point): string => (WIDTH * (1 - age / span)).toFixed(1)
   const y = (value = 0): string => (HEIGHT - 1 - ((HEIGHT - 4) * value) / (highest || 1)).toFixed(1)
-  const runs = runsOf(history)
+  const runs = splitAtGaps(history)
   const line = (run: Point[], index: 1 | 2): string =>
     run.map((each) => `${x(each)},${y(each[index])}`).join('L')
   const area = (index: 1 | 2): string =>
@@ -20,7 +20,7 @@ export function Sparkline({ history, span }: { history: readonly Point[]; span: 
       viewBox={`0 0 ${WIDTH} ${HEIGHT}`}
       preserveAspectRatio="none"
       role="img"
-      aria-label={`Up to ${rate(highest)} calls a second`}
+      aria-label={`Up to ${formatRate(highest)} calls a second`}
     >
       <path class="base" d={`M0,${y()}H${WIDTH}`} />
       <path class="calls" d={area(1)} />
@@ -31,7 +31,7 @@ export function Sparkline({ history, span }: { history: readonly Point[]; span: 
 }
 
 /** Splits a history at its gaps. */
-function runsOf(history: readonly Point[]): Point[][] {
+function splitAtGaps(history: readonly Point[]): Point[][] {
   const runs: Point[][] = [[]]
   for (const each of history) {
     if (each[1] === undefined) runs.push([])

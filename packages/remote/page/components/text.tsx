@@ -1,11 +1,11 @@
 import type { ComponentChildren, VNode } from 'preact'
 import type { DownSince, InstanceRow, State } from '../../src/http/dashboard/views.ts'
-import { outage, visible } from '../format.ts'
+import { escapeControls, formatOutage } from '../format.ts'
 import { hrefOf } from '../route.ts'
 
 /** Untrusted text from a service. It is isolated, so right-to-left text cannot reorder its surroundings. */
 export function Text({ children }: { children: string }): VNode {
-  return <bdi>{visible(children)}</bdi>
+  return <bdi>{escapeControls(children)}</bdi>
 }
 
 /** Reports that something has failed. */
@@ -43,7 +43,7 @@ export function Note({ note, down, cause, look }: NoteProps): VNode | null {
   if (note === '' && down === null) return null
   return (
     <p class={look}>
-      {down && <strong>{outage(down)}. </strong>}
+      {down && <strong>{formatOutage(down)}. </strong>}
       <Text>{note}</Text>
       {cause && (
         <>

@@ -4,7 +4,15 @@ import { Chart, type ChartKind } from '../components/chart.tsx'
 import { PERIODS, spanOf, Tile } from '../components/figures.tsx'
 import { OfferedTable } from '../components/offered-table.tsx'
 import { MetricsHint, Note, StateBadge, Tags, Text, titleOf } from '../components/text.tsx'
-import { count, decimal, duration, latency, percent, plural, rate } from '../format.ts'
+import {
+  formatCount,
+  formatDecimal,
+  formatDuration,
+  formatLatency,
+  formatPercent,
+  formatPlural,
+  formatRate,
+} from '../format.ts'
 import { hrefOf } from '../route.ts'
 import { ErrorsByClass, Methods } from './methods.tsx'
 
@@ -15,23 +23,23 @@ const CHARTS: readonly ChartKind[] = [
       { label: 'All', index: 1, colour: '--accent' },
       { label: 'Failed', index: 2, colour: '--bad' },
     ],
-    least: 1,
-    format: decimal,
-    describe: rate,
+    minAxisTop: 1,
+    format: formatDecimal,
+    describe: formatRate,
   },
   {
     title: '95th percentile',
     lines: [{ label: 'p95', index: 4, colour: '--accent' }],
-    least: 0.001,
-    format: duration,
-    describe: latency,
+    minAxisTop: 0.001,
+    format: formatDuration,
+    describe: formatLatency,
   },
   {
     title: 'Calls in flight',
     lines: [{ label: 'In flight', index: 3, colour: '--accent' }],
-    least: 4,
-    format: decimal,
-    describe: count,
+    minAxisTop: 4,
+    format: formatDecimal,
+    describe: formatCount,
   },
 ]
 
@@ -68,7 +76,7 @@ function Details({ instance }: { instance: InstanceView }): VNode {
           {table.total > table.limit && (
             <p class="pager">
               <a href={hrefOf('table', { title: table.title, filter: name })}>
-                All {plural(table.total, 'row')}
+                All {formatPlural(table.total, 'row')}
               </a>
             </p>
           )}
@@ -142,16 +150,16 @@ function Totals({ instance: { figures } }: { instance: InstanceView }): VNode | 
   const period = PERIODS[figures.period]
   return (
     <dl class="tiles">
-      <Tile label="Calls a second" value={rate(figures.rate)}>
+      <Tile label="Calls a second" value={formatRate(figures.rate)}>
         {PERIODS.recent}
       </Tile>
-      <Tile label="Calls in flight" value={count(figures.inFlight)}>
+      <Tile label="Calls in flight" value={formatCount(figures.inFlight)}>
         now
       </Tile>
-      <Tile label="Errors" value={percent(figures.errors)} isBad={figures.failed > 0}>
-        {count(figures.failed)} of {count(figures.calls)} {period}
+      <Tile label="Errors" value={formatPercent(figures.errors)} isBad={figures.failed > 0}>
+        {formatCount(figures.failed)} of {formatCount(figures.calls)} {period}
       </Tile>
-      <Tile label="95th percentile" value={latency(figures.p95)}>
+      <Tile label="95th percentile" value={formatLatency(figures.p95)}>
         {period}
       </Tile>
     </dl>

@@ -3,11 +3,11 @@ import { type InstanceView, MEASURES, type MethodRow } from '../../src/http/dash
 import { FigureCells, HEADINGS, spanHeading, spanOf } from '../components/figures.tsx'
 import { Scrollable } from '../components/lists.tsx'
 import { Text } from '../components/text.tsx'
-import { count, percent } from '../format.ts'
+import { formatCount, formatPercent } from '../format.ts'
 import { hrefOf } from '../route.ts'
 
 /** The labels of the metrics entries that several methods share. */
-const SHARED: Record<string, string> = {
+const SHARED_ENTRY_LABELS: Record<string, string> = {
   '(object)': 'Objects by reference',
   '(unknown)': 'Unknown methods',
 }
@@ -42,7 +42,7 @@ export function Methods({ instance: { name, methods, figures } }: { instance: In
                   <MethodName row={row} instance={name} />
                 </th>
                 <td class="number state" data-label="Since start">
-                  {count(row.total)}
+                  {formatCount(row.total)}
                 </td>
                 <FigureCells figures={row.figures} history={row.history} span={span} />
               </tr>
@@ -56,7 +56,13 @@ export function Methods({ instance: { name, methods, figures } }: { instance: In
 
 function MethodName({ row, instance }: { row: MethodRow; instance: string }): VNode {
   if (row.method === '')
-    return <Text>{Object.hasOwn(SHARED, row.interface) ? (SHARED[row.interface] ?? '') : row.interface}</Text>
+    return (
+      <Text>
+        {Object.hasOwn(SHARED_ENTRY_LABELS, row.interface)
+          ? (SHARED_ENTRY_LABELS[row.interface] ?? '')
+          : row.interface}
+      </Text>
+    )
   // Attribute names have the prefix `.` for a read and `=` for a write
   const method = row.method.replace(/^[.=]/, '')
   return (
@@ -109,10 +115,10 @@ export function ErrorsByClass({ instance: { name, methods } }: { instance: Insta
                   )}
                 </td>
                 <td class="number" data-label="Calls">
-                  {count(failed)}
+                  {formatCount(failed)}
                 </td>
                 <td class="number" data-label="Share">
-                  {percent(failed / row.total)}
+                  {formatPercent(failed / row.total)}
                 </td>
               </tr>
             ))}

@@ -1,7 +1,7 @@
 import type { VNode } from 'preact'
 import type { NameserverRow } from '../../src/http/dashboard/views.ts'
 import { Note, StateBadge, Text } from '../components/text.tsx'
-import { count, duration, NONE } from '../format.ts'
+import { formatCount, formatDuration, NONE } from '../format.ts'
 
 export function Nameservers({ rows }: { rows: readonly NameserverRow[] }): VNode | null {
   if (rows.length === 0) return null
@@ -27,10 +27,10 @@ export function Nameservers({ rows }: { rows: readonly NameserverRow[] }): VNode
                 <Note note={note} down={down} look="note" />
               </th>
               <td class="number" data-label="Peers">
-                {peers?.total ? `${count(peers.connected)} of ${count(peers.total)}` : NONE}
+                {peers?.total ? `${formatCount(peers.connected)} of ${formatCount(peers.total)}` : NONE}
               </td>
               <td class="number" data-label="Up for">
-                {uptime === null ? NONE : duration(Math.max(1, Math.round(uptime)))}
+                {uptime === null ? NONE : formatDuration(Math.max(1, Math.round(uptime)))}
               </td>
             </tr>
           ))}

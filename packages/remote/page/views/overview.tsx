@@ -9,7 +9,7 @@ import {
 import { FigureCells, HEADINGS, spanHeading, spanOf, Tile } from '../components/figures.tsx'
 import { Filter, Pager } from '../components/lists.tsx'
 import { InstanceLink, MetricsHint, Note, StateBadge, Tags, Text, titleOf } from '../components/text.tsx'
-import { count, percent, plural, rate } from '../format.ts'
+import { formatCount, formatPercent, formatPlural, formatRate } from '../format.ts'
 import { changeQuery, type Query } from '../route.ts'
 import { Nameservers } from './nameservers.tsx'
 
@@ -94,21 +94,21 @@ function Totals({ summary }: { summary: Summary }): VNode {
   const total = Object.values(states).reduce((sum, each) => sum + each, 0) - gone
   const notUp = Object.entries(others)
     .filter(([, amount]) => amount > 0)
-    .map(([state, amount]) => `${count(amount)}\u00a0${state}`)
-  if (nameserverProblems > 0) notUp.push(`${plural(nameserverProblems, 'nameserver')} with problems`)
+    .map(([state, amount]) => `${formatCount(amount)}\u00a0${state}`)
+  if (nameserverProblems > 0) notUp.push(`${formatPlural(nameserverProblems, 'nameserver')} with problems`)
   return (
     <dl class="tiles">
-      <Tile label="Healthy instances" value={`${count(up)} of ${count(total)}`}>
+      <Tile label="Healthy instances" value={`${formatCount(up)} of ${formatCount(total)}`}>
         {notUp.join(', ') || 'no problems'}
       </Tile>
-      <Tile label="Calls a second" value={rate(calls)}>
+      <Tile label="Calls a second" value={formatRate(calls)}>
         on all instances
       </Tile>
-      <Tile label="Calls in flight" value={count(inFlight)}>
+      <Tile label="Calls in flight" value={formatCount(inFlight)}>
         on all instances
       </Tile>
-      <Tile label="Errors" value={percent(calls > 0 ? failures / calls : null)} isBad={failures > 0}>
-        {rate(failures)} a second
+      <Tile label="Errors" value={formatPercent(calls > 0 ? failures / calls : null)} isBad={failures > 0}>
+        {formatRate(failures)} a second
       </Tile>
     </dl>
   )
@@ -122,7 +122,7 @@ function GroupRow({ group }: { group: Group }): VNode {
           <Text>{group.interface}</Text>
         </strong>{' '}
         <span class={group.healthy < group.instances ? 'bad' : 'muted'}>
-          {count(group.healthy)} of {count(group.instances)} healthy
+          {formatCount(group.healthy)} of {formatCount(group.instances)} healthy
         </span>
       </th>
     </tr>

@@ -5,7 +5,7 @@ import { escapeLines } from 'czmq/text'
 import type { Context } from '../client/context.ts'
 import { introspect, invoke, ping } from '../client/proxy.ts'
 import { RemoteError } from '../common/errors.ts'
-import { isStream, jsonOf } from '../http/plain-json.ts'
+import { isStream, toPlainJson } from '../http/plain-json.ts'
 import { type Parameter, parametersOf } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
 import { itemsOf } from '../interface/json-schema.ts'
@@ -41,19 +41,24 @@ export async function callMethod(
   streams: Streams,
 ): Promise<void> {
   const { signal } = streams
-  const pyro = name !== undefined && isPyroUri(name) ? await pyroClientOf(settings, flags) : null
+  const pyro = name !== undefined && isPyroUri(name) ? await createPyroClient(settings, flags) : null
   await withClient(settings, signal, async (context) => {
     if (name === undefined) {
       await printInterfaces(context, flags, streams)
       return
     }
-    const proxy = pyro?.proxy(name) ?? (await proxyOf(context, name, flags))
+    const proxy = pyro?.proxy(name) ?? (await createProxy(context, name, flags))
     if (method === undefined) {
       await printInterface(await introspect(proxy), streams)
       return
     }
     const named = flags.named === true
-    const args = await argumentsOf(texts, named, streams, await parametersFor(proxy, method, texts, named))
+    const args = await parseArguments(
+      texts,
+      named,
+      streams,
+      await fetchParameters(proxy, method, texts, named),
+    )
     const { wants, oneway = false } = flags
     // A one-way call has no reply, so a ping before it checks the connection, and a ping after it confirms
     // delivery
@@ -61,16 +66,16 @@ export async function callMethod(
     try {
       const result = await invoke(proxy, method, args, { signal, wants, oneway })
       if (oneway) await ping(proxy)
-      await show(result, flags.output, streams)
+      await printResult(result, flags.output, streams)
     } catch (error) {
-      if (flags.verbose) tellStack(error, streams)
+      if (flags.verbose) printRemoteStack(error, streams)
       throw error
     }
   }).finally(() => pyro?.close())
 }
 
 /** Prints the remote stack trace and variables, if the service has sent them. */
-function tellStack(error: unknown, { stderr }: Streams): void {
+function printRemoteStack(error: unknown, { stderr }: Streams): void {
   const { remoteStack = '' } = error instanceof RemoteError ? error : {}
   for (const line of remoteStack.split('\n')) if (line !== '') stderr.write(`${printable(line)}\n`)
 }
@@ -82,7 +87,7 @@ async function printInterfaces(context: Context, { at }: CallFlags, streams: Str
   for (const each of interfaces) await printLine(streams, printable(each))
 }
 
-async function pyroClientOf(settings: Settings, { at, legacy, wants }: CallFlags): Promise<PyroClient> {
+async function createPyroClient(settings: Settings, { at, legacy, wants }: CallFlags): Promise<PyroClient> {
   if (at !== undefined || legacy || wants !== undefined)
     throw new UsageError('--at, --legacy and --wants cannot be used with a Pyro URI')
   const { pyroKey: key, token } = settings
@@ -91,7 +96,7 @@ async function pyroClientOf(settings: Settings, { at, legacy, wants }: CallFlags
   return new PyroClient({ ...pick(settings, 'timeout', 'connectTimeout'), handshake })
 }
 
-function proxyOf(context: Context, name: string, { at, legacy }: CallFlags): Promise<object> | object {
+function createProxy(context: Context, name: string, { at, legacy }: CallFlags): Promise<object> | object {
   if (legacy && at === undefined) throw new UsageError('--legacy needs --at')
   if (at === undefined && /[@:]/.test(name)) return context.proxy(name)
   // Stick to one instance, so that the pings and the call arrive in order
@@ -103,14 +108,14 @@ function proxyOf(context: Context, name: string, { at, legacy }: CallFlags): Pro
  * Parses arguments as JSON, or else as strings. `@file` is the bytes of a file, `@-` is stdin, and `@@`
  * escapes an @.
  */
-async function argumentsOf(
+async function parseArguments(
   texts: readonly string[],
   named: boolean,
   streams: Streams,
   parameters: readonly Parameter[],
 ): Promise<Arguments> {
   if (!named)
-    return Promise.all(texts.map((each, index) => argument(each, streams, typeAt(parameters, index))))
+    return Promise.all(texts.map((each, index) => parseArgument(each, streams, typeAt(parameters, index))))
   const byName = new Map<string, string[]>()
   for (const each of texts) {
     const [, key, text] = /^([^=]+)=(.*)$/s.exec(each) ?? []
@@ -119,7 +124,10 @@ async function argumentsOf(
     byName.set(key, [...(byName.get(key) ?? []), text])
   }
   const entries = [...byName].map(async ([key, several]): Promise<[string, unknown]> => {
-    return [key, await namedArgument(several, streams, parameters.find(({ name }) => name === key)?.type)]
+    return [
+      key,
+      await parseNamedArgument(several, streams, parameters.find(({ name }) => name === key)?.type),
+    ]
   })
   return Object.fromEntries(await Promise.all(entries))
 }
@@ -130,14 +138,18 @@ function typeAt(parameters: readonly Parameter[], index: number): unknown {
 }
 
 /** Parses a named argument. As in a query string, a repeated name becomes an array. */
-async function namedArgument(texts: readonly string[], streams: Streams, type: unknown): Promise<unknown> {
+async function parseNamedArgument(
+  texts: readonly string[],
+  streams: Streams,
+  type: unknown,
+): Promise<unknown> {
   if (!texts.some((each) => each.startsWith('@'))) return parseTextValues(texts, type)
-  const values = await Promise.all(texts.map((each) => argument(each, streams, itemsOf(type) ?? type)))
+  const values = await Promise.all(texts.map((each) => parseArgument(each, streams, itemsOf(type) ?? type)))
   return values.length === 1 ? values[0] : values
 }
 
 /** Fetches the parameters of a method, but only if their types could affect how an argument is parsed. */
-async function parametersFor(
+async function fetchParameters(
   proxy: object,
   method: string,
   texts: readonly string[],
@@ -150,29 +162,30 @@ async function parametersFor(
   return found ? parametersOf(found) : []
 }
 
-async function argument(text: string, { stdin }: Streams, type: unknown): Promise<unknown> {
+async function parseArgument(text: string, { stdin }: Streams, type: unknown): Promise<unknown> {
   if (!text.startsWith('@')) return parseTextValue(text, type)
   if (text.startsWith('@@')) return text.slice(1)
   return text === '@-' ? buffer(stdin) : readFile(text.slice(1))
 }
 
-async function show(result: unknown, output: string | undefined, streams: Streams): Promise<void> {
+async function printResult(result: unknown, output: string | undefined, streams: Streams): Promise<void> {
   if (isStream(result)) {
-    if (output !== undefined) await writeFile(output, chunksOf(result))
-    else for await (const chunk of shown(chunksOf(result), streams)) await print(streams, chunk)
+    if (output !== undefined) await writeFile(output, toChunks(result))
+    else for await (const chunk of escapeChunks(toChunks(result), streams)) await print(streams, chunk)
     return
   }
-  if (output !== undefined) await writeFile(output, result instanceof Uint8Array ? result : jsonOf(result))
+  if (output !== undefined)
+    await writeFile(output, result instanceof Uint8Array ? result : toPlainJson(result))
   else if (result instanceof Uint8Array)
-    for await (const chunk of shown([result], streams)) await print(streams, chunk)
-  else if (result !== undefined) await printLine(streams, printable(jsonOf(result)))
+    for await (const chunk of escapeChunks([result], streams)) await print(streams, chunk)
+  else if (result !== undefined) await printLine(streams, printable(toPlainJson(result)))
 }
 
 /**
  * Escapes control characters. Bytes are decoded as text on a terminal, and passed through unchanged
  * elsewhere.
  */
-async function* shown(
+async function* escapeChunks(
   chunks: AsyncIterable<string | Uint8Array> | Iterable<Uint8Array>,
   streams: Streams,
 ): AsyncGenerator<string | Uint8Array> {
@@ -184,6 +197,6 @@ async function* shown(
 }
 
 /** Yields byte items unchanged, and any other item as a line of JSON. */
-async function* chunksOf(stream: AsyncIterable<unknown>): AsyncGenerator<string | Uint8Array> {
-  for await (const item of stream) yield item instanceof Uint8Array ? item : `${jsonOf(item)}\n`
+async function* toChunks(stream: AsyncIterable<unknown>): AsyncGenerator<string | Uint8Array> {
+  for await (const item of stream) yield item instanceof Uint8Array ? item : `${toPlainJson(item)}\n`
 }

@@ -1,7 +1,7 @@
 import { Context } from '../client/context.ts'
 import { DEFAULT_NAMESERVER, pick, type Settings } from './settings.ts'
 
-export function clientOf(settings: Settings): Context {
+export function createClient(settings: Settings): Context {
   const options = pick(settings, 'certificate', 'timeout', 'connectTimeout')
   const context = new Context({ nameserver: settings.nameserver ?? DEFAULT_NAMESERVER, ...options })
   context.token = settings.token ?? null
@@ -17,15 +17,15 @@ export async function withClient<Result>(
   signal: AbortSignal,
   action: (context: Context) => Promise<Result>,
 ): Promise<Result> {
-  const context = clientOf(settings)
+  const context = createClient(settings)
   try {
-    return await Promise.race([action(context), aborted(signal)])
+    return await Promise.race([action(context), rejectOnAbort(signal)])
   } finally {
     await context.close()
   }
 }
 
-function aborted(signal: AbortSignal): Promise<never> {
+function rejectOnAbort(signal: AbortSignal): Promise<never> {
   return new Promise((_, reject) => {
     const stop = (): void => reject(signal.reason as Error)
     if (signal.aborted) stop()

@@ -6,16 +6,16 @@ import { isError } from '../common/realms.ts'
  */
 export function describeError(error: unknown): string {
   if (!isError(error)) return String(error)
-  if (error instanceof RemoteError) return remote(error)
+  if (error instanceof RemoteError) return describeRemoteError(error)
   return 'code' in error ? error.message : (error.stack ?? error.message)
 }
 
-function remote({ name, type, code, message, data }: RemoteError): string {
+function describeRemoteError({ name, type, code, message, data }: RemoteError): string {
   const what = name === 'RemoteError' ? `${type} ${code}` : name
-  return `${what}: ${message}${data === undefined ? '' : ` ${text(data)}`}`
+  return `${what}: ${message}${data === undefined ? '' : ` ${stringifyData(data)}`}`
 }
 
-function text(data: unknown): string {
+function stringifyData(data: unknown): string {
   try {
     return JSON.stringify(data) ?? ''
   } catch {

@@ -6,13 +6,13 @@ import { printRows, type Streams } from './streams.ts'
 export async function printInterface(about: Introspection, streams: Streams): Promise<void> {
   const attributes = about.attributes.map((each) => [each])
   const methods = Object.entries(about.methods).map(([name, each]) => [
-    `${name}(${argumentsText(each)})${each.schema?.result ? `: ${formatType(each.schema.result)}` : ''}`,
+    `${name}(${formatParameters(each)})${each.schema?.result ? `: ${formatType(each.schema.result)}` : ''}`,
     ...(each.docstring === '' ? [] : [each.docstring]),
   ])
   await printRows(streams, ['MEMBER', 'DESCRIPTION'], [...attributes, ...methods])
 }
 
-function argumentsText(method: MethodDescription): string {
+function formatParameters(method: MethodDescription): string {
   const all = parametersOf(method).map(({ name, optional, type }) => {
     const [text, mark] = [formatType(type), optional ? '?' : '']
     return /^unknown(\[\])?$/.test(text) ? `${name}${mark}` : `${name}${mark}: ${text}`

@@ -1,5 +1,5 @@
 import { Certificate, CzmqError } from 'czmq'
-import { Failure, UsageError } from './problems.ts'
+import { CommandError, UsageError } from './problems.ts'
 import type { Settings } from './settings.ts'
 import { printLine, type Streams } from './streams.ts'
 
@@ -12,15 +12,15 @@ export async function keygen(
   { meta = [] }: { meta?: string[] },
   streams: Streams,
 ): Promise<void> {
-  const certificate = Certificate.generate({ metadata: Object.fromEntries(meta.map(pairOf)) })
+  const certificate = Certificate.generate({ metadata: Object.fromEntries(meta.map(parseMeta)) })
   await certificate.save(path, { overwrite: false }).catch((error: unknown) => {
     if (!(error instanceof CzmqError) || error.code !== 'EEXIST') throw error
-    throw new Failure(`${path} or ${path}_secret exists already; remove it, or choose another name`)
+    throw new CommandError(`${path} or ${path}_secret exists already; remove it, or choose another name`)
   })
   await printLine(streams, certificate.publicKey)
 }
 
-function pairOf(text: string): [string, string] {
+function parseMeta(text: string): [string, string] {
   const [, name, value] = /^([^=]+)=(.*)$/s.exec(text) ?? []
   if (name === undefined || value === undefined)
     throw new UsageError(`--meta needs the form name=value, not "${text}"`)

@@ -6,9 +6,9 @@ import { execute } from './execute.ts'
 /** The signals that interrupt a command. */
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 /** These commands run until a signal arrives, so they exit normally instead of re-raising it. */
-const SERVES = ['ns', 'run', 'echo', 'http', 'pyro']
+const SERVER_COMMANDS = ['ns', 'run', 'echo', 'http', 'pyro']
 /** A gateway connects to all instances, and each connection with CURVE takes three sockets. */
-const GATEWAY_SOCKETS = 65_536
+const MAX_GATEWAY_SOCKETS = 65_536
 const ended = new AbortController()
 let caught: NodeJS.Signals | null = null
 
@@ -22,7 +22,7 @@ function interrupt(name: NodeJS.Signals): void {
 async function allowManySockets(): Promise<void> {
   const { context } = await import('czmq')
   try {
-    context.maxSockets = Math.min(GATEWAY_SOCKETS, context.maxSocketsLimit)
+    context.maxSockets = Math.min(MAX_GATEWAY_SOCKETS, context.maxSocketsLimit)
   } catch {
     // libzmq cannot be loaded, which the command reports when it needs a socket
   }
@@ -36,6 +36,6 @@ const args = process.argv.slice(2)
 if (args[0] === 'http') await allowManySockets()
 const code = await execute(args, { stdin, stdout, stderr, env, signal: ended.signal })
 for (const each of SIGNALS) process.removeListener(each, interrupt)
-if (caught !== null && !SERVES.includes(args[0] ?? '')) process.kill(process.pid, caught)
+if (caught !== null && !SERVER_COMMANDS.includes(args[0] ?? '')) process.kill(process.pid, caught)
 if (!stdout.destroyed) await new Promise<void>((resolve) => void stdout.write('', () => resolve()))
 process.exit(code)

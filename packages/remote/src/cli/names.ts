@@ -2,7 +2,7 @@ import { alignColumns } from 'czmq/text'
 import type { Context } from '../client/context.ts'
 import { parseTextValue } from '../interface/text-value.ts'
 import {
-  LONGEST_LEASE,
+  MAX_LEASE_MS,
   NAMESERVER,
   type NameData,
   type NameFilter,
@@ -10,7 +10,7 @@ import {
   type Registering,
 } from '../services/nameserver-api.ts'
 import { withClient } from './client.ts'
-import { Failure, UsageError } from './problems.ts'
+import { CommandError, UsageError } from './problems.ts'
 import type { Settings } from './settings.ts'
 import { isTerminal, printable, printLine, printRows, type Streams } from './streams.ts'
 
@@ -36,12 +36,12 @@ export type NamesAction = (
 ) => Promise<void>
 
 /** Wraps an `nsc` command with a client and a function that prints records. */
-export function asks(
+export function wrapAction(
   action: NamesAction,
 ): (args: readonly string[], settings: Settings, flags: NamesFlags, streams: Streams) => Promise<void> {
   return (args, settings, flags, streams) => {
     const show = async (records: readonly NameRecord[]): Promise<void> => {
-      if (!flags.json) return printRows(streams, HEADINGS, records.map(rowOf))
+      if (!flags.json) return printRows(streams, HEADINGS, records.map(toRow))
       for (const each of records) await printLine(streams, printable(JSON.stringify(each)))
     }
     return withClient(settings, streams.signal, async (context) => {
@@ -54,12 +54,12 @@ export function asks(
 
 const HEADINGS = ['SERVICE', 'ADDRESS', 'INTERFACES', 'TAGS']
 
-function rowOf({ service, address, interfaces, metadata }: NameRecord): string[] {
+function toRow({ service, address, interfaces, metadata }: NameRecord): string[] {
   const tags = metadata.length === 0 ? [] : [`[${metadata.join(', ')}]`]
   return [service, address.join(' '), interfaces.join(' '), ...tags]
 }
 
-function filterOf(flags: NamesFlags, prefix: string | undefined = flags.prefix): NameFilter {
+function toFilter(flags: NamesFlags, prefix: string | undefined = flags.prefix): NameFilter {
   const { regex, interface: name } = flags
   return {
     ...(prefix !== undefined && { prefix }),
@@ -71,23 +71,23 @@ function filterOf(flags: NamesFlags, prefix: string | undefined = flags.prefix):
 /** `nsc list`: prints the services that match the filters. */
 export const list: NamesAction = async ([prefix], flags, context, show) => {
   const { tag = [], anyTag } = flags
-  const records = await context.list(filterOf(flags, prefix))
-  const isMeant = ({ metadata }: NameRecord): boolean =>
+  const records = await context.list(toFilter(flags, prefix))
+  const hasTags = ({ metadata }: NameRecord): boolean =>
     tag.every((each) => metadata.includes(each)) && (anyTag?.some((each) => metadata.includes(each)) ?? true)
-  await show(records.filter(isMeant))
+  await show(records.filter(hasTags))
 }
 
 /** `nsc lookup`: prints a service, or all services that provide an interface. */
 export const lookup: NamesAction = async ([name = ''], _, context, show) => {
   const records = await context.lookup(name)
-  if (records.length === 0) throw new Failure(`No service is called ${name} or provides it`)
+  if (records.length === 0) throw new CommandError(`No service is called ${name} or provides it`)
   await show(records)
 }
 
 /** `nsc register`: registers a service on its behalf. */
 export const register: NamesAction = async ([service = '', address = '', ...names], flags, context) => {
   // Default to the longest lease, because the registration is never renewed
-  const { tag: metadata = [], lease = LONGEST_LEASE, data } = flags
+  const { tag: metadata = [], lease = MAX_LEASE_MS, data } = flags
   const options: Registering = {
     metadata,
     lease,
@@ -98,15 +98,15 @@ export const register: NamesAction = async ([service = '', address = '', ...name
 
 /** `nsc remove`: removes one service, or removes and prints all that match the filters. */
 export const remove: NamesAction = async ([service], flags, context, _, streams) => {
-  const filter = filterOf(flags)
+  const filter = toFilter(flags)
   if ((service === undefined) === (Object.keys(filter).length === 0))
     throw new UsageError('nsc remove needs the name of a service, or --prefix, --regex or --interface')
   if (service !== undefined) {
     if (await context.nameserver().unregister(service)) return
-    throw new Failure(`There is no service ${service}`)
+    throw new CommandError(`There is no service ${service}`)
   }
   const removed = await context.nameserver().remove(filter)
-  if (removed.length === 0) throw new Failure('There is no such service')
+  if (removed.length === 0) throw new CommandError('There is no such service')
   for (const each of removed) await printLine(streams, printable(each))
 }
 
@@ -116,29 +116,29 @@ export const metadata: NamesAction = async ([service = '', ...tags], _, context,
     tags.length > 0
       ? await context.nameserver().set_metadata(service, tags)
       : (await context.lookup(service)).find((each) => each.service === service)
-  if (!record) throw new Failure(`There is no service ${service}`)
+  if (!record) throw new CommandError(`There is no service ${service}`)
   for (const each of record.metadata) await printLine(streams, printable(each))
 }
 
 /** `nsc watch`: prints the existing services, and then every change. */
 export const watch: NamesAction = async ([prefix], flags, context, _, streams) => {
-  const filter = filterOf(flags, prefix)
+  const filter = toFilter(flags, prefix)
   const isTable = isTerminal(streams) && !flags.json
   const headings = ['CHANGE', ...HEADINGS]
   // The columns fit the services that exist now; a later, longer name shifts its own row
-  const existing = isTable ? (await context.list(filter)).map((each) => ['registered', ...rowOf(each)]) : []
+  const existing = isTable ? (await context.list(filter)).map((each) => ['registered', ...toRow(each)]) : []
   const widest = headings.map((heading, index) =>
     existing
       .map((row) => row[index] ?? '')
       .reduce((one, other) => (other.length > one.length ? other : one), heading),
   )
-  const lineOf = (row: readonly string[]): string =>
+  const formatRow = (row: readonly string[]): string =>
     isTable ? (alignColumns([row, widest])[0] ?? '') : row.map(printable).join('\t')
-  if (isTable) await printLine(streams, lineOf(headings))
+  if (isTable) await printLine(streams, formatRow(headings))
   for await (const { type, record } of context.nameserver().watch(filter))
     await printLine(
       streams,
-      flags.json ? printable(JSON.stringify({ type, record })) : lineOf([type, ...rowOf(record)]),
+      flags.json ? printable(JSON.stringify({ type, record })) : formatRow([type, ...toRow(record)]),
     )
 }
 

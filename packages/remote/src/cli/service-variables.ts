@@ -9,7 +9,7 @@ const isProtocol = (value: string): boolean => /^(tcp|udp|sctp)$/.test(value)
 const isUrl = (value: string): boolean => /^(tcp|udp|sctp):\/\/.+:\d+$/.test(value)
 
 /** The suffixes of these variables, each with a test for its value. */
-const FORMS: readonly (readonly [RegExp, (value: string) => boolean])[] = [
+const VARIABLE_FORMS: readonly (readonly [RegExp, (value: string) => boolean])[] = [
   [/_SERVICE_HOST$/, isAddress],
   [/_SERVICE_PORT(_\w+)?$/, isPort],
   [/_PORT(_\d+_(TCP|UDP|SCTP))?$/, isUrl],
@@ -19,6 +19,6 @@ const FORMS: readonly (readonly [RegExp, (value: string) => boolean])[] = [
 ]
 
 /** Whether Kubernetes has set this variable for a Service. */
-export function isOfService(name: string, value: string): boolean {
-  return FORMS.some(([form, isValue]) => form.test(name) && isValue(value))
+export function isKubernetesVariable(name: string, value: string): boolean {
+  return VARIABLE_FORMS.some(([form, isValue]) => form.test(name) && isValue(value))
 }

@@ -16,24 +16,24 @@ import type { AuthenticationOptions } from '../server/token-authentication.ts'
 import { AUTHENTICATOR, type AuthenticatorApi } from '../services/authenticator.ts'
 import { callLog } from '../services/call-log.ts'
 import { Demo, Echo } from '../services/echo.ts'
-import { clientOf } from './client.ts'
-import { Failure, UsageError } from './problems.ts'
+import { createClient } from './client.ts'
+import { CommandError, UsageError } from './problems.ts'
 import { DEFAULT_NAMESERVER, pick, type Settings } from './settings.ts'
-import { asked, note, printable, printLine, type Streams } from './streams.ts'
+import { note, printable, printLine, type Streams, waitForInterrupt } from './streams.ts'
 
-const LOCAL = 'tcp://127.0.0.1:*'
-const NOT_REGISTERED =
+const DEFAULT_ADDRESS = 'tcp://127.0.0.1:*'
+const NOT_REGISTERED_NOTE =
   'the service registers at no nameserver, so clients need its address; set --nameserver or CZMQ_REMOTE_NAMESERVER'
 
 /** Converts settings to the options of a daemon. */
-function daemonOptions(settings: Settings, address: string): Omit<DaemonOptions, 'rules' | 'otherwise'> {
+function toDaemonOptions(settings: Settings, address: string): Omit<DaemonOptions, 'rules' | 'otherwise'> {
   const places = pick(settings, 'nameserver', 'advertise', 'legacyAddress', 'legacyAdvertise')
   const named = { ...places, ...pick(settings, 'service', 'metadata', 'lease', 'grace') }
   const secured = pick(settings, 'certificate', 'clients', 'insecure', 'metrics')
-  return { address: settings.address ?? address, ...named, ...secured, ...stacksOf(settings) }
+  return { address: settings.address ?? address, ...named, ...secured, ...parseStacks(settings) }
 }
 
-function stacksOf({ stacks }: Settings): Pick<DaemonOptions, 'stacks'> {
+function parseStacks({ stacks }: Settings): Pick<DaemonOptions, 'stacks'> {
   if (stacks === undefined) return {}
   if (!['off', 'on', 'variables'].includes(stacks))
     throw new UsageError('stacks must be off, on or variables')
@@ -48,25 +48,30 @@ interface Service {
 }
 
 /** Prints the start message, serves until the command is interrupted, and then shuts down gracefully. */
-async function serve(streams: Streams, service: Service, says: string, begun?: Promise<void>): Promise<void> {
+async function serve(
+  streams: Streams,
+  service: Service,
+  startMessage: string,
+  ready?: Promise<void>,
+): Promise<void> {
   try {
-    await Promise.race([begun, asked(streams)])
-    await printLine(streams, says)
-    if (service.isUnregistered) note(streams, NOT_REGISTERED)
-    await asked(streams)
+    await Promise.race([ready, waitForInterrupt(streams)])
+    await printLine(streams, startMessage)
+    if (service.isUnregistered) note(streams, NOT_REGISTERED_NOTE)
+    await waitForInterrupt(streams)
   } finally {
     await service.close()
   }
 }
 
 /** Starts a daemon, and a client for validating tokens if one is needed. */
-async function started(
+async function startDaemon(
   settings: Settings,
   extra: Partial<DaemonOptions>,
 ): Promise<{ daemon: Daemon; service: Service }> {
   const rules = settings.rules as Rule<'call'>[] | undefined
-  const { authentication, context } = tokensOf(settings)
-  const options = { ...extra, ...daemonOptions(settings, LOCAL) }
+  const { authentication, context } = createAuthentication(settings)
+  const options = { ...extra, ...toDaemonOptions(settings, DEFAULT_ADDRESS) }
   try {
     const all = { ...options, ...(rules && { rules }), ...(authentication && { authentication }) }
     const daemon = await Daemon.start(all)
@@ -81,13 +86,16 @@ async function started(
   }
 }
 
-function tokensOf(settings: Settings): { authentication?: AuthenticationOptions; context?: Context } {
+function createAuthentication(settings: Settings): {
+  authentication?: AuthenticationOptions
+  context?: Context
+} {
   const { policy, authenticator } = settings
   if (policy === undefined && authenticator === undefined) return {}
   if (policy !== undefined && policy !== 'required' && policy !== 'optional')
     throw new UsageError('policy must be required or optional')
   const { token: _, ...others } = settings
-  const context = clientOf(others)
+  const context = createClient(others)
   const validate = async (token: string): Promise<User> => {
     const proxy =
       authenticator === undefined
@@ -99,10 +107,10 @@ function tokensOf(settings: Settings): { authentication?: AuthenticationOptions;
 }
 
 /** `ns`: runs a nameserver. */
-export async function ns(settings: Settings, streams: Streams): Promise<void> {
-  const { nameserver: _, ...options } = daemonOptions(settings, DEFAULT_NAMESERVER)
+export async function runNameserver(settings: Settings, streams: Streams): Promise<void> {
+  const { nameserver: _, ...options } = toDaemonOptions(settings, DEFAULT_NAMESERVER)
   const rules = settings.rules as Rule<NameAction>[] | undefined
-  const store = await storeOf(settings.store)
+  const store = await openStore(settings.store)
   const { peer: peers = [], announce = false } = settings
   const names = await Nameserver.start({
     ...options,
@@ -115,58 +123,61 @@ export async function ns(settings: Settings, streams: Streams): Promise<void> {
 }
 
 /** Opens etcd for HTTP URLs, and a journal file otherwise. */
-async function storeOf(place: string | undefined): Promise<Store | undefined> {
+async function openStore(place: string | undefined): Promise<Store | undefined> {
   if (place === undefined) return undefined
   return /^https?:/.test(place) ? EtcdStore.open({ endpoints: place.split(',') }) : JournalStore.open(place)
 }
 
 /** `echo`: runs the services for experiments. */
-export async function echo(
+export async function runEcho(
   settings: Settings,
   { shutdown, verbose }: { shutdown?: boolean; verbose?: boolean },
   streams: Streams,
 ): Promise<void> {
-  const { daemon, service } = await started(settings, {})
-  if (verbose) log(daemon, streams)
+  const { daemon, service } = await startDaemon(settings, {})
+  if (verbose) logCalls(daemon, streams)
   const ended = new AbortController()
   const note = (text: string): void => void printLine(streams, printable(text)).catch(() => undefined)
   daemon.provide(new Echo({ note, ...(shutdown && { shutdown: () => ended.abort() }) }))
   daemon.provide(Demo)
-  const until = { ...besideLog(streams, verbose), signal: AbortSignal.any([streams.signal, ended.signal]) }
+  const until = {
+    ...redirectNotes(streams, verbose),
+    signal: AbortSignal.any([streams.signal, ended.signal]),
+  }
   await serve(until, service, `echo is at ${daemon.addresses.join(', ')}`, daemon.registered)
 }
 
 /** `run`: provides the exports of modules as one service. */
-export async function run(
+export async function runModules(
   modules: readonly string[],
   settings: Settings,
   { verbose }: { verbose?: boolean },
   streams: Streams,
 ): Promise<void> {
-  const loaded = await Promise.all(modules.map(load))
+  const loaded = await Promise.all(modules.map(loadModule))
   const extra = Object.assign(
     {},
     ...loaded.map((each) => each.exports.daemonOptions),
   ) as Partial<DaemonOptions>
-  const { daemon, service } = await started(settings, extra)
-  if (verbose) log(daemon, streams)
+  const { daemon, service } = await startDaemon(settings, extra)
+  if (verbose) logCalls(daemon, streams)
   try {
     for (const { name, exports } of loaded) provideAll(daemon, name, exports)
   } catch (error) {
     await service.close()
     throw error
   }
-  const says = `${daemon.service} is at ${daemon.addresses.join(', ')}: ${daemon.interfaces.join(', ')}`
-  await serve(besideLog(streams, verbose), service, says, daemon.registered)
+  const startMessage = `${daemon.service} is at ${daemon.addresses.join(', ')}: ${daemon.interfaces.join(', ')}`
+  await serve(redirectNotes(streams, verbose), service, startMessage, daemon.registered)
 }
 
-interface Loaded {
+interface LoadedModule {
   readonly name: string
   readonly exports: Readonly<Record<string, unknown>>
 }
 
 /** Imports a module by its path, or by a package name that is resolved from the working directory. */
-async function load(name: string): Promise<Loaded> {
+async function loadModule(name: string): Promise<LoadedModule> {
   const path = resolve(name)
   const isPath = /^[./]/.test(name) || existsSync(path)
   try {
@@ -175,7 +186,7 @@ async function load(name: string): Promise<Loaded> {
   } catch (error) {
     const { code } = error as { code?: unknown }
     const isMissing = code === 'ERR_MODULE_NOT_FOUND' || code === 'MODULE_NOT_FOUND'
-    throw isMissing ? new Failure(`${name}: ${(error as Error).message.replace(/\n.*/s, '')}`) : error
+    throw isMissing ? new CommandError(`${name}: ${(error as Error).message.replace(/\n.*/s, '')}`) : error
   }
 }
 
@@ -186,14 +197,14 @@ async function load(name: string): Promise<Loaded> {
 function provideAll(daemon: Daemon, module: string, exports: Readonly<Record<string, unknown>>): void {
   const before = daemon.interfaces.length
   const providers = [...new Set(Object.values(exports))].filter(isProvider)
-  for (const each of providers) if (isNamedItself(each)) daemon.provide(each)
+  for (const each of providers) if (hasOwnName(each)) daemon.provide(each)
   // A subclass is provided under its inherited name, unless that name is already taken
-  for (const each of providers.filter((one) => !isNamedItself(one)))
+  for (const each of providers.filter((one) => !hasOwnName(one)))
     if (!daemon.interfaces.includes(classOptionsOf(prototypeOf(each)).name ?? '')) daemon.provide(each)
   for (const [name, each] of Object.entries((exports.interfaces ?? {}) as Record<string, object>))
     daemon.provide(name, each)
   if (daemon.interfaces.length === before)
-    throw new Failure(
+    throw new CommandError(
       `${module} provides nothing: export classes with @provides (of this copy of @czmq/remote), or interfaces = { 'com.foo.name': object }`,
     )
 }
@@ -204,7 +215,7 @@ function isProvider(value: unknown): value is object {
   return typeof value === 'function' || (!(Symbol.toStringTag in value) && membersOf(value) !== null)
 }
 
-function isNamedItself(provider: object): boolean {
+function hasOwnName(provider: object): boolean {
   return ownClassOptions(prototypeOf(provider)).name !== undefined
 }
 
@@ -215,21 +226,21 @@ function prototypeOf(provider: object): object {
 }
 
 /** Redirects notes to stdout while calls are logged, so that stderr contains only JSON. */
-function besideLog(streams: Streams, hasLog: boolean | undefined): Streams {
+function redirectNotes(streams: Streams, hasLog: boolean | undefined): Streams {
   return hasLog ? { ...streams, stderr: streams.stdout } : streams
 }
 
 /** Logs each call to stderr as a line of JSON. */
-function log(daemon: Daemon, { stderr }: Streams): void {
+function logCalls(daemon: Daemon, { stderr }: Streams): void {
   daemon.use(callLog((entry) => stderr.write(`${printable(JSON.stringify(entry))}\n`)))
 }
 
 /** `http`: runs the HTTP gateway. */
-export async function http(settings: Settings, streams: Streams): Promise<void> {
+export async function runHttpGateway(settings: Settings, streams: Streams): Promise<void> {
   const { httpHost: host, httpPort: port, httpKey: key, httpCors: cors, timeout, grace } = settings
-  const names = patternOf('--http-names', settings.httpNames)
+  const names = compilePattern('--http-names', settings.httpNames)
   const { HttpGateway } = await import('../http/gateway.ts')
-  const context = clientOf(settings)
+  const context = createClient(settings)
   try {
     const gateway = await HttpGateway.start({
       context,
@@ -253,11 +264,11 @@ export async function http(settings: Settings, streams: Streams): Promise<void> 
 }
 
 /** `pyro`: runs the gateway for Pyro5. */
-export async function pyro(settings: Settings, streams: Streams): Promise<void> {
+export async function runPyroGateway(settings: Settings, streams: Streams): Promise<void> {
   const { pyroHost: host, pyroPort: port = 9090, pyroKey: key, pyroAdvertise: advertise } = settings
-  const names = patternOf('--pyro-names', settings.pyroNames)
+  const names = compilePattern('--pyro-names', settings.pyroNames)
   const { PyroGateway } = await import('../pyro/gateway.ts')
-  const context = clientOf(settings)
+  const context = createClient(settings)
   try {
     const gateway = await PyroGateway.start({
       context,
@@ -279,7 +290,7 @@ export async function pyro(settings: Settings, streams: Streams): Promise<void> 
   }
 }
 
-function patternOf(flag: string, source: string | undefined): RegExp | undefined {
+function compilePattern(flag: string, source: string | undefined): RegExp | undefined {
   try {
     return source === undefined ? undefined : new RegExp(`^(?:${source})$`)
   } catch (error) {

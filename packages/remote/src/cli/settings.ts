@@ -3,7 +3,7 @@ import type { Identity } from 'czmq'
 import { decodeText, parseDuration, parseJson } from 'czmq/text'
 import { findNearestName } from '../common/suggestions.ts'
 import { UsageError } from './problems.ts'
-import { isOfService } from './service-variables.ts'
+import { isKubernetesVariable } from './service-variables.ts'
 
 /**
  * The type of a setting: a string, a list of strings, a number, a duration, a boolean, or a list of objects.
@@ -12,7 +12,7 @@ type Kind = 'text' | 'list' | 'number' | 'time' | 'switch' | 'objects'
 
 export interface Setting {
   readonly kind: Kind
-  readonly what: string
+  readonly description: string
   /** The default, as the help describes it. */
   readonly byDefault?: string
   /** Whether `config` hides the value. */
@@ -22,7 +22,7 @@ export interface Setting {
 /** The default address at which a nameserver listens, and clients look for it. */
 export const DEFAULT_NAMESERVER = 'tcp://127.0.0.1:2012'
 
-const SHOWN = 'all but nameservers and authenticators'
+const DEFAULT_EXPOSURE = 'all but nameservers and authenticators'
 
 /**
  * All settings, by their names in the file. `connectTimeout` is also CZMQ_REMOTE_CONNECT_TIMEOUT and
@@ -31,90 +31,107 @@ const SHOWN = 'all but nameservers and authenticators'
 export const SETTINGS = {
   nameserver: {
     kind: 'list',
-    what: 'the address of a nameserver: tcp://10.0.0.2:2012#<key>, or lan#<key>; the key can be the path of the public certificate',
+    description:
+      'the address of a nameserver: tcp://10.0.0.2:2012#<key>, or lan#<key>; the key can be the path of the public certificate',
     byDefault: DEFAULT_NAMESERVER,
   },
   address: {
     kind: 'list',
-    what: 'where to listen: tcp://127.0.0.1:*, ipc://…',
+    description: 'where to listen: tcp://127.0.0.1:*, ipc://…',
     byDefault: 'tcp://127.0.0.1:*',
   },
   legacyAddress: {
     kind: 'text',
-    what: 'one more address, for peers with ZeroJSON 1.0 that send large attachments slowly',
+    description: 'one more address, for peers with ZeroJSON 1.0 that send large attachments slowly',
   },
-  advertise: { kind: 'list', what: 'the address that clients connect to; * for the same port' },
-  legacyAdvertise: { kind: 'text', what: 'the address at which peers with ZeroJSON 1.0 reach legacyAddress' },
+  advertise: { kind: 'list', description: 'the address that clients connect to; * for the same port' },
+  legacyAdvertise: {
+    kind: 'text',
+    description: 'the address at which peers with ZeroJSON 1.0 reach legacyAddress',
+  },
   service: {
     kind: 'text',
-    what: 'the name of the service: /com/foo/stock/1',
+    description: 'the name of the service: /com/foo/stock/1',
     byDefault: '/auto/ and a random id',
   },
-  metadata: { kind: 'list', what: 'a tag by which clients find the service' },
-  lease: { kind: 'time', what: 'how long a name lasts that is not renewed', byDefault: '1m' },
-  grace: { kind: 'time', what: 'how long running calls and requests may take at shutdown', byDefault: '5s' },
-  certificate: { kind: 'text', what: 'the path of the certificate, for CURVE' },
+  metadata: { kind: 'list', description: 'a tag by which clients find the service' },
+  lease: { kind: 'time', description: 'how long a name lasts that is not renewed', byDefault: '1m' },
+  grace: {
+    kind: 'time',
+    description: 'how long running calls and requests may take at shutdown',
+    byDefault: '5s',
+  },
+  certificate: { kind: 'text', description: 'the path of the certificate, for CURVE' },
   allowExposed: {
     kind: 'switch',
-    what: 'accept a secret key that all users can read, as on a mount of Docker or Kubernetes',
+    description: 'accept a secret key that all users can read, as on a mount of Docker or Kubernetes',
   },
   clients: {
     kind: 'text',
-    what: 'a directory with the certificates of allowed clients',
+    description: 'a directory with the certificates of allowed clients',
     byDefault: 'all clients',
   },
-  insecure: { kind: 'switch', what: 'allow other machines to connect without CURVE' },
-  timeout: { kind: 'time', what: 'how long to wait for a response: 2000, 500ms, 2s, 1m', byDefault: '5s' },
-  connectTimeout: { kind: 'time', what: 'how long to wait for a connection', byDefault: '5s' },
+  insecure: { kind: 'switch', description: 'allow other machines to connect without CURVE' },
+  timeout: {
+    kind: 'time',
+    description: 'how long to wait for a response: 2000, 500ms, 2s, 1m',
+    byDefault: '5s',
+  },
+  connectTimeout: { kind: 'time', description: 'how long to wait for a connection', byDefault: '5s' },
   stacks: {
     kind: 'text',
-    what: 'what callers learn about errors: off (the message), on (also the stack), or variables (also their values)',
+    description:
+      'what callers learn about errors: off (the message), on (also the stack), or variables (also their values)',
     byDefault: 'on if only this machine can connect',
   },
-  metrics: { kind: 'switch', what: 'count calls, for the gateway and Prometheus' },
+  metrics: { kind: 'switch', description: 'count calls, for the gateway and Prometheus' },
   rules: {
     kind: 'objects',
-    what: 'access rules: [{ "allow": "call", "roles": ["trader"] }], in the file or as JSON',
+    description: 'access rules: [{ "allow": "call", "roles": ["trader"] }], in the file or as JSON',
   },
-  policy: { kind: 'text', what: 'whether callers need a token: required or optional', byDefault: 'optional' },
+  policy: {
+    kind: 'text',
+    description: 'whether callers need a token: required or optional',
+    byDefault: 'optional',
+  },
   authenticator: {
     kind: 'text',
-    what: 'the address of the authenticator',
+    description: 'the address of the authenticator',
     byDefault: 'the nameserver is asked',
   },
-  token: { kind: 'text', what: 'the token of an authenticator', secret: true },
+  token: { kind: 'text', description: 'the token of an authenticator', secret: true },
   store: {
     kind: 'text',
-    what: 'where a nameserver stores names: a file, or http://127.0.0.1:2379 for etcd',
+    description: 'where a nameserver stores names: a file, or http://127.0.0.1:2379 for etcd',
     byDefault: 'in memory',
   },
-  peer: { kind: 'list', what: 'another nameserver to share names with' },
+  peer: { kind: 'list', description: 'another nameserver to share names with' },
   announce: {
     kind: 'switch',
-    what: 'announce the nameserver in the local network, where clients find it as lan',
+    description: 'announce the nameserver in the local network, where clients find it as lan',
   },
-  httpHost: { kind: 'text', what: 'the address that the gateway listens at', byDefault: '127.0.0.1' },
-  httpPort: { kind: 'number', what: 'the port of the gateway', byDefault: 'a free one' },
-  httpKey: { kind: 'text', what: 'the key that requests must have', secret: true },
+  httpHost: { kind: 'text', description: 'the address that the gateway listens at', byDefault: '127.0.0.1' },
+  httpPort: { kind: 'number', description: 'the port of the gateway', byDefault: 'a free one' },
+  httpKey: { kind: 'text', description: 'the key that requests must have', secret: true },
   httpNames: {
     kind: 'text',
-    what: 'a regular expression for the interfaces that are shown',
-    byDefault: SHOWN,
+    description: 'a regular expression for the interfaces that are shown',
+    byDefault: DEFAULT_EXPOSURE,
   },
-  httpCors: { kind: 'list', what: 'an origin whose web pages may send requests' },
+  httpCors: { kind: 'list', description: 'an origin whose web pages may send requests' },
   pyroHost: {
     kind: 'text',
-    what: 'the address that the Pyro gateway listens at',
+    description: 'the address that the Pyro gateway listens at',
     byDefault: '127.0.0.1 and ::1',
   },
-  pyroPort: { kind: 'number', what: 'the port of the Pyro gateway', byDefault: '9090' },
-  pyroKey: { kind: 'text', what: 'the key that Pyro clients must send', secret: true },
+  pyroPort: { kind: 'number', description: 'the port of the Pyro gateway', byDefault: '9090' },
+  pyroKey: { kind: 'text', description: 'the key that Pyro clients must send', secret: true },
   pyroNames: {
     kind: 'text',
-    what: 'a regular expression for the interfaces that Pyro clients can use',
-    byDefault: SHOWN,
+    description: 'a regular expression for the interfaces that Pyro clients can use',
+    byDefault: DEFAULT_EXPOSURE,
   },
-  pyroAdvertise: { kind: 'text', what: 'the host:port in the URIs that the Pyro gateway hands out' },
+  pyroAdvertise: { kind: 'text', description: 'the host:port in the URIs that the Pyro gateway hands out' },
 } as const satisfies Record<string, Setting>
 
 /** The name of a setting. */
@@ -139,17 +156,17 @@ export type Settings = {
 export type Origin = 'file' | 'environment' | 'flag'
 
 /** The merged settings, with the source of each. */
-export interface Effective {
+export interface EffectiveSettings {
   readonly settings: Settings
   readonly origins: { [Name in SettingName]?: Origin }
 }
 
-const PREFIX = 'CZMQ_REMOTE_'
-const NAMES = Object.keys(SETTINGS) as SettingName[]
+const ENV_PREFIX = 'CZMQ_REMOTE_'
+const SETTING_NAMES = Object.keys(SETTINGS) as SettingName[]
 
 /** Returns the environment variable for a setting. */
 export function environmentName(name: string): string {
-  return PREFIX + name.replace(/[A-Z]/g, (each) => `_${each}`).toUpperCase()
+  return ENV_PREFIX + name.replace(/[A-Z]/g, (each) => `_${each}`).toUpperCase()
 }
 
 /**
@@ -157,15 +174,15 @@ export function environmentName(name: string): string {
  *
  * @throws {@link UsageError} for an unknown setting or an invalid value.
  */
-export function effective(
+export function resolveSettings(
   flags: Readonly<Record<string, unknown>>,
   env: Readonly<Record<string, string | undefined>>,
-): Effective {
-  const path = typeof flags.config === 'string' ? flags.config : env[`${PREFIX}CONFIG`]
+): EffectiveSettings {
+  const path = typeof flags.config === 'string' ? flags.config : env[`${ENV_PREFIX}CONFIG`]
   const layers: [Origin, Settings][] = [
-    ['file', path === undefined ? {} : fromFile(path)],
-    ['environment', fromEnvironment(env)],
-    ['flag', fromFlags(flags)],
+    ['file', path === undefined ? {} : readFileSettings(path)],
+    ['environment', readEnvironmentSettings(env)],
+    ['flag', readFlagSettings(flags)],
   ]
   const settings: Settings = Object.assign({}, ...layers.map(([, each]) => each))
   const origins = Object.fromEntries(
@@ -174,7 +191,7 @@ export function effective(
   return { settings, origins }
 }
 
-function fromFile(path: string): Settings {
+function readFileSettings(path: string): Settings {
   let json: unknown
   try {
     json = parseJson(decodeText(readFileSync(path)))
@@ -183,45 +200,48 @@ function fromFile(path: string): Settings {
   }
   if (typeof json !== 'object' || json === null || Array.isArray(json))
     throw new UsageError(`${path} must contain a JSON object of settings`)
-  return settingsOf(Object.entries(json), (name) => `${path}: '${name}'`)
+  return checkSettings(Object.entries(json), (name) => `${path}: '${name}'`)
 }
 
-function fromEnvironment(env: Readonly<Record<string, string | undefined>>): Settings {
-  const byName = new Map(NAMES.map((name) => [environmentName(name), name]))
+function readEnvironmentSettings(env: Readonly<Record<string, string | undefined>>): Settings {
+  const byName = new Map(SETTING_NAMES.map((name) => [environmentName(name), name]))
   const entries = Object.entries(env)
-    .filter(([name, value]) => name.startsWith(PREFIX) && name !== `${PREFIX}CONFIG` && value !== undefined)
-    .filter(([name, value]) => !isOfService(name, value ?? ''))
+    .filter(
+      ([name, value]) => name.startsWith(ENV_PREFIX) && name !== `${ENV_PREFIX}CONFIG` && value !== undefined,
+    )
+    .filter(([name, value]) => !isKubernetesVariable(name, value ?? ''))
     // As in the other commands, an empty variable means no nameserver
     .filter(([name, value]) => name !== environmentName('nameserver') || value !== '')
     .map(([name, value]): [string, unknown] => {
       const known = byName.get(name)
-      if (known === undefined) throw new UsageError(`${name} is not a setting${hint(name, byName.keys())}`)
-      return [known, fromText(known, value ?? '')]
+      if (known === undefined)
+        throw new UsageError(`${name} is not a setting${suggestName(name, byName.keys())}`)
+      return [known, parseVariable(known, value ?? '')]
     })
-  return settingsOf(entries, environmentName)
+  return checkSettings(entries, environmentName)
 }
 
 /** Parses the value of an environment variable. Lists are separated by commas. */
-function fromText(name: SettingName, text: string): unknown {
+function parseVariable(name: SettingName, text: string): unknown {
   const { kind } = SETTINGS[name]
   if (kind === 'list') return text.split(',').filter((each) => each !== '')
-  if (kind === 'number') return numberOf(text)
-  if (kind === 'objects') return json(text)
+  if (kind === 'number') return parseNumber(text)
+  if (kind === 'objects') return tryParseJson(text)
   if (kind === 'switch')
     return ({ 1: true, true: true, 0: false, false: false } as Record<string, unknown>)[text]
   return text
 }
 
-function numberOf(text: string): number {
+function parseNumber(text: string): number {
   return text.trim() === '' ? Number.NaN : Number(text)
 }
 
 /** Parses a number of milliseconds, or a duration with a unit. Returns NaN for anything else. */
-export function timeOf(text: string): number {
-  return parseDuration(text) ?? numberOf(text)
+export function parseTime(text: string): number {
+  return parseDuration(text) ?? parseNumber(text)
 }
 
-function json(text: string): unknown {
+function tryParseJson(text: string): unknown {
   try {
     return JSON.parse(text)
   } catch {
@@ -229,10 +249,13 @@ function json(text: string): unknown {
   }
 }
 
-function fromFlags(flags: Readonly<Record<string, unknown>>): Settings {
-  const known = NAMES.filter((name) => flags[name] !== undefined)
-  return settingsOf(
-    known.map((name) => [name, SETTINGS[name].kind === 'objects' ? json(String(flags[name])) : flags[name]]),
+function readFlagSettings(flags: Readonly<Record<string, unknown>>): Settings {
+  const known = SETTING_NAMES.filter((name) => flags[name] !== undefined)
+  return checkSettings(
+    known.map((name) => [
+      name,
+      SETTINGS[name].kind === 'objects' ? tryParseJson(String(flags[name])) : flags[name],
+    ]),
     (name) => `--${flagName(name)}`,
   )
 }
@@ -242,23 +265,23 @@ export function flagName(name: string): string {
   return name.replace(/[A-Z]/g, (each) => `-${each.toLowerCase()}`)
 }
 
-function settingsOf(
+function checkSettings(
   entries: readonly (readonly [string, unknown])[],
   title: (name: string) => string,
 ): Settings {
   const settings: Record<string, unknown> = {}
   for (const [name, value] of entries) {
     if (!Object.hasOwn(SETTINGS, name))
-      throw new UsageError(`${title(name)} is not a setting${hint(name, NAMES)}`)
-    settings[name] = checked(SETTINGS[name as SettingName].kind, value, title(name))
+      throw new UsageError(`${title(name)} is not a setting${suggestName(name, SETTING_NAMES)}`)
+    settings[name] = checkValue(SETTINGS[name as SettingName].kind, value, title(name))
   }
   return settings as Settings
 }
 
-function checked(kind: Kind, value: unknown, title: string): unknown {
+function checkValue(kind: Kind, value: unknown, title: string): unknown {
   const isText = typeof value === 'string'
-  const read = isText && kind === 'list' ? [value] : isText && kind === 'time' ? timeOf(value) : value
-  if (isOf(kind, read)) return read
+  const read = isText && kind === 'list' ? [value] : isText && kind === 'time' ? parseTime(value) : value
+  if (isOfKind(kind, read)) return read
   const wanted = {
     text: 'text',
     list: 'a list of strings',
@@ -270,7 +293,7 @@ function checked(kind: Kind, value: unknown, title: string): unknown {
   throw new UsageError(`${title} must be ${wanted[kind]}`)
 }
 
-function isOf(kind: Kind, value: unknown): boolean {
+function isOfKind(kind: Kind, value: unknown): boolean {
   if (kind === 'text') return typeof value === 'string' && value !== ''
   if (kind === 'switch') return typeof value === 'boolean'
   if (kind === 'objects')
@@ -282,7 +305,7 @@ function isOf(kind: Kind, value: unknown): boolean {
   )
 }
 
-function hint(name: string, names: Iterable<string>): string {
+function suggestName(name: string, names: Iterable<string>): string {
   const near = findNearestName(name, names)
   return near === undefined ? '' : `; did you mean ${near}?`
 }

@@ -39,7 +39,7 @@ export function note({ stderr }: Streams, text: string): void {
 }
 
 /** Resolves when the command is interrupted. */
-export async function asked({ signal }: Streams): Promise<void> {
+export async function waitForInterrupt({ signal }: Streams): Promise<void> {
   if (signal.aborted) return
   await new Promise<void>((resolve) => signal.addEventListener('abort', () => resolve(), { once: true }))
 }

@@ -1,7 +1,7 @@
 import { createHash, timingSafeEqual } from 'node:crypto'
 import { ConfigurationError } from '../common/errors.ts'
 
-const SHORTEST_KEY = 16
+const MIN_KEY_LENGTH = 16
 
 /** The key that callers of a gateway must send. */
 export class GatewayKey {
@@ -9,8 +9,8 @@ export class GatewayKey {
 
   /** @throws {@link ConfigurationError} if the key is too short. */
   constructor(key: string) {
-    if (key.length < SHORTEST_KEY)
-      throw new ConfigurationError(`The key of a gateway must have at least ${SHORTEST_KEY} characters`)
+    if (key.length < MIN_KEY_LENGTH)
+      throw new ConfigurationError(`The key of a gateway must have at least ${MIN_KEY_LENGTH} characters`)
     this.#digest = sha256(key)
   }
 
@@ -45,7 +45,7 @@ export function checkPort(port: number): void {
 }
 
 /** @throws {@link ConfigurationError} for a context without nameservers. */
-export function checkFindsServices({ nameservers }: { nameservers: readonly string[] }): void {
+export function checkHasNameserver({ nameservers }: { nameservers: readonly string[] }): void {
   if (nameservers.length === 0)
     throw new ConfigurationError(
       'A gateway needs a nameserver to find services. Set the option nameserver of its context',

@@ -3,7 +3,7 @@ import { METRICS, type MethodMetrics } from '../services/metrics.ts'
 import { NAMESERVER, type NameRecord } from '../services/nameserver-api.ts'
 
 /** Gateways never expose these interfaces. Programs must call them directly. */
-const HIDDEN: readonly string[] = [NAMESERVER, AUTHENTICATOR]
+const HIDDEN_INTERFACES: readonly string[] = [NAMESERVER, AUTHENTICATOR]
 
 /** Which interfaces, instances and metrics a gateway exposes, according to its option `names`. */
 export class Exposure {
@@ -15,7 +15,7 @@ export class Exposure {
   }
 
   has(name: string): boolean {
-    return this.#names.test(name) && !HIDDEN.includes(name)
+    return this.#names.test(name) && !HIDDEN_INTERFACES.includes(name)
   }
 
   /**
@@ -31,7 +31,7 @@ export class Exposure {
    * Returns the metrics of exposed interfaces. Entries for unknown methods and for objects could belong to
    * any interface, so they are included only if all interfaces are exposed.
    */
-  metricsOf({ interfaces }: NameRecord, methods: readonly MethodMetrics[]): MethodMetrics[] {
+  filterMetrics({ interfaces }: NameRecord, methods: readonly MethodMetrics[]): MethodMetrics[] {
     const hasAll = interfaces.every((each) => each === METRICS || this.has(each))
     return methods.filter((each) => (each.method === '' ? hasAll : this.has(each.interface)))
   }

@@ -9,12 +9,12 @@ import {
 } from '../common/errors.ts'
 import { isInterfaceName } from '../interface/expose.ts'
 import type { Introspection } from '../interface/introspection.ts'
-import { digest } from '../services/authenticator.ts'
+import { hashToken } from '../services/authenticator.ts'
+import { ExpiringCache } from './expiring-cache.ts'
 import { Exposure } from './exposure.ts'
-import { Recent } from './recent.ts'
 
 /** The proxy and the description of an interface. */
-export interface Located {
+export interface LocatedInterface {
   readonly proxy: object
   readonly about: Introspection
 }
@@ -26,26 +26,26 @@ export interface ListedInterface {
 }
 
 /** The instance and the token that a request specifies for a call. */
-export interface Choice {
+export interface CallTarget {
   /** The name of the instance to call. By default, any instance is used. */
   readonly service?: string | undefined
   readonly token?: string | undefined
 }
 
 /** The limits of the caches for interfaces that were found, and for those that no service provides. */
-const [FOUND, MISSING] = [
-  { most: 10_000, time: 10_000 },
-  { most: 1000, time: 1000 },
+const [FOUND_CACHE_LIMITS, MISSING_CACHE_LIMITS] = [
+  { maxSize: 10_000, ttlMs: 10_000 },
+  { maxSize: 1000, ttlMs: 1000 },
 ]
 
 /** Finds and caches the interfaces that a gateway exposes. */
-export class Services {
+export class InterfaceLocator {
   readonly exposure: Exposure
   readonly #context: Context
-  readonly #located = new Recent<Located>(FOUND)
-  readonly #missing = new Recent<ServiceNotFound>(MISSING)
+  readonly #located = new ExpiringCache<LocatedInterface>(FOUND_CACHE_LIMITS)
+  readonly #missing = new ExpiringCache<ServiceNotFound>(MISSING_CACHE_LIMITS)
   /** Lookups in progress. Concurrent requests for the same interface share one. */
-  readonly #looking = new Map<string, Promise<Located>>()
+  readonly #pendingLookups = new Map<string, Promise<LocatedInterface>>()
 
   constructor(context: Context, names: RegExp | undefined) {
     this.#context = context
@@ -53,7 +53,7 @@ export class Services {
   }
 
   /** Whether callers of the gateway may use an interface. */
-  shows(name: string): boolean {
+  isExposed(name: string): boolean {
     return this.exposure.has(name)
   }
 
@@ -61,51 +61,53 @@ export class Services {
   async list(): Promise<ListedInterface[]> {
     const listed = new Map<string, string[]>()
     for (const { service, interfaces } of await this.#context.list())
-      for (const each of interfaces.filter((name) => this.shows(name))) {
+      for (const each of interfaces.filter((name) => this.isExposed(name))) {
         const services = listed.get(each)
         if (services) services.push(service)
         else listed.set(each, [service])
       }
-    return [...listed].map(([name, services]) => ({ interface: name, services })).sort(byName)
+    return [...listed].map(([name, services]) => ({ interface: name, services })).sort(compareByInterface)
   }
 
   /**
    * Locates an interface. Both successful and failed lookups are cached. A description that requires a token
    * is cached for that token only.
    */
-  async find(name: string, { service, token }: Choice = {}): Promise<Located> {
-    if (!isInterfaceName(name) || !this.shows(name))
+  async find(name: string, { service, token }: CallTarget = {}): Promise<LocatedInterface> {
+    if (!isInterfaceName(name) || !this.isExposed(name))
       throw new ServiceNotFound('There is no such interface here')
-    const known = token === undefined ? undefined : this.#located.get(idOf(name, { service, token }))
+    const known = token === undefined ? undefined : this.#located.get(cacheKeyOf(name, { service, token }))
     if (known) return known
     try {
-      return await this.#find(name, { service })
+      return await this.#findCached(name, { service })
     } catch (error) {
       if (token === undefined || !(error instanceof AccessDenied)) throw error
-      return this.#find(name, { service, token })
+      return this.#findCached(name, { service, token })
     }
   }
 
-  async #find(name: string, choice: Choice): Promise<Located> {
-    const id = idOf(name, choice)
+  async #findCached(name: string, target: CallTarget): Promise<LocatedInterface> {
+    const id = cacheKeyOf(name, target)
     const missing = this.#missing.get(id)
     if (missing) throw missing
     const known = this.#located.get(id)
     if (known) return known
-    const looking = this.#looking.get(id) ?? this.#look(name, choice).finally(() => this.#looking.delete(id))
-    this.#looking.set(id, looking)
-    return looking
+    const lookup =
+      this.#pendingLookups.get(id) ??
+      this.#locate(name, target).finally(() => this.#pendingLookups.delete(id))
+    this.#pendingLookups.set(id, lookup)
+    return lookup
   }
 
-  async #look(name: string, choice: Choice): Promise<Located> {
-    const { service, token } = choice
+  async #locate(name: string, target: CallTarget): Promise<LocatedInterface> {
+    const { service, token } = target
     try {
       const proxy = await this.#context.locate(name, service === undefined ? {} : { service })
       const located = { proxy, about: await introspect(token === undefined ? proxy : call(proxy, { token })) }
-      this.#located.set(idOf(name, choice), located)
+      this.#located.set(cacheKeyOf(name, target), located)
       return located
     } catch (error) {
-      if (error instanceof ServiceNotFound) this.#missing.set(idOf(name, choice), error)
+      if (error instanceof ServiceNotFound) this.#missing.set(cacheKeyOf(name, target), error)
       throw error
     }
   }
@@ -113,17 +115,17 @@ export class Services {
   /**
    * Evicts an interface from the cache if a call failed because its instance is unreachable or has restarted.
    */
-  failed(name: string, choice: Choice, error: unknown): void {
+  evictIfUnreachable(name: string, target: CallTarget, error: unknown): void {
     if (![ServiceNotAvailable, ConnectionLost, SessionExpired].some((each) => error instanceof each)) return
-    this.#located.delete(idOf(name, choice))
-    this.#located.delete(idOf(name, { service: choice.service }))
+    this.#located.delete(cacheKeyOf(name, target))
+    this.#located.delete(cacheKeyOf(name, { service: target.service }))
   }
 }
 
-function idOf(name: string, { service, token }: Choice): string {
-  return JSON.stringify([name, service, token === undefined ? null : digest(token)])
+function cacheKeyOf(name: string, { service, token }: CallTarget): string {
+  return JSON.stringify([name, service, token === undefined ? null : hashToken(token)])
 }
 
-function byName(one: ListedInterface, other: ListedInterface): number {
+function compareByInterface(one: ListedInterface, other: ListedInterface): number {
   return one.interface < other.interface ? -1 : 1
 }

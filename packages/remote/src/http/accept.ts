@@ -5,26 +5,26 @@
  * @param types - The available types. On a tie, a type that the client names explicitly wins, then the first
  *   type.
  */
-export function preferred(accept: string | undefined, types: readonly [string, ...string[]]): string {
-  const ranges = (accept ?? '').toLowerCase().split(',').map(rangeOf)
-  const rated = types.map((type) => ({ type, ...rating(type, ranges) }))
+export function negotiateType(accept: string | undefined, types: readonly [string, ...string[]]): string {
+  const ranges = (accept ?? '').toLowerCase().split(',').map(parseRange)
+  const rated = types.map((type) => ({ type, ...rateType(type, ranges) }))
   const [best] = rated.sort((one, other) => other.quality - one.quality || other.precision - one.precision)
   return best?.type ?? types[0]
 }
 
-interface Range {
+interface MediaRange {
   readonly type: string
   readonly quality: number
 }
 
-function rangeOf(text: string): Range {
+function parseRange(text: string): MediaRange {
   const [type = '', ...parameters] = text.split(';').map((each) => each.trim())
   const weight = parameters.find((each) => each.startsWith('q='))?.slice(2)
   return { type, quality: weight === undefined ? 1 : Number(weight) || 0 }
 }
 
 /** Rates a type by the most specific range that matches: the exact type, then `text/*`, then any type. */
-function rating(type: string, ranges: readonly Range[]): { quality: number; precision: number } {
+function rateType(type: string, ranges: readonly MediaRange[]): { quality: number; precision: number } {
   const precise = ['*/*', type.replace(/\/.*/, '/*'), type]
   for (let precision = precise.length - 1; precision >= 0; precision--) {
     const range = ranges.find((each) => each.type === precise[precision])

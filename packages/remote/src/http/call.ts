@@ -3,21 +3,21 @@ import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:
 import { invoke } from '../client/proxy.ts'
 import { MethodNotFound } from '../common/errors.ts'
 import { findNearestName } from '../common/suggestions.ts'
-import type { Choice, Services } from '../gateway/services.ts'
+import type { CallTarget, InterfaceLocator } from '../gateway/services.ts'
 import type { Introspection } from '../interface/introspection.ts'
 import { readTraceContext } from '../interface/trace-context.ts'
 import type { CallOptions } from '../session/route.ts'
-import { hasEnded } from './events.ts'
+import { isReconnectAfterEnd } from './events.ts'
 import { HttpFailure } from './failure.ts'
-import { type Given, valuesOf } from './request.ts'
+import { type RawArguments, toArguments } from './request.ts'
 import { sendResult } from './response.ts'
-import { percentDecoded } from './target.ts'
+import { decodePercent } from './target.ts'
 
 /** The remote call that an HTTP request specifies. */
-export interface Asked {
+export interface CallRequest {
   readonly name: string
   readonly method: string
-  readonly given: Given
+  readonly input: RawArguments
   /** Aborted when the client disconnects. */
   readonly signal: AbortSignal
   /** The timeout in milliseconds for the result, or for the start of a stream. */
@@ -25,25 +25,25 @@ export interface Asked {
 }
 
 /** Performs a call, and sends its result as the response. */
-export async function answerCall(
+export async function handleCall(
   request: IncomingMessage,
   response: ServerResponse,
-  services: Services,
-  { name, method, given, signal, timeout }: Asked,
+  services: InterfaceLocator,
+  { name, method, input, signal, timeout }: CallRequest,
 ): Promise<void> {
-  const options = optionsOf(request.headers, timeout)
-  const choice = choiceOf(request.headers)
+  const options = readCallOptions(request.headers, timeout)
+  const target = readCallTarget(request.headers)
   response.setHeader('x-correlation-id', options.correlationId)
-  if (hasEnded(request)) {
+  if (isReconnectAfterEnd(request)) {
     response.writeHead(204).end()
     return
   }
   try {
-    const { proxy, about } = await services.find(name, choice)
-    if (request.method !== 'POST') checkSafe(about, method)
+    const { proxy, about } = await services.find(name, target)
+    if (request.method !== 'POST') checkIdempotent(about, method)
     const known = Object.hasOwn(about.methods, method) ? about.methods[method] : undefined
-    const { args, ignored } = valuesOf(given, method, known)
-    if (ignored.length > 0) response.setHeader('x-czmq-ignored', ignoredText(ignored))
+    const { args, ignored } = toArguments(input, method, known)
+    if (ignored.length > 0) response.setHeader('x-czmq-ignored', formatIgnored(ignored))
     if (/\boneway\b/.test(String(request.headers['x-czmq-options']))) {
       void invoke(proxy, method, args, { ...options, oneway: true })
       response.writeHead(202).end()
@@ -52,13 +52,13 @@ export async function answerCall(
     const member = about.attributes.includes(method) ? `.${method}` : method
     await sendResult(request, response, await invoke(proxy, member, args, { ...options, signal }))
   } catch (error) {
-    services.failed(name, choice, error)
+    services.evictIfUnreachable(name, target, error)
     throw error
   }
 }
 
 /** Formats the header `x-czmq-ignored`. The list and its names are truncated to keep the header small. */
-function ignoredText(names: readonly string[]): string {
+function formatIgnored(names: readonly string[]): string {
   const shown = names.slice(0, 10).map((each) => encodeURIComponent([...each].slice(0, 32).join('')))
   return shown.join(', ')
 }
@@ -68,15 +68,18 @@ function ignoredText(names: readonly string[]): string {
  *
  * @throws {@link HttpFailure} 400.
  */
-export function choiceOf({ 'x-czmq-service': service, 'x-czmq-token': token }: IncomingHttpHeaders): Choice {
+export function readCallTarget({
+  'x-czmq-service': service,
+  'x-czmq-token': token,
+}: IncomingHttpHeaders): CallTarget {
   return {
-    service: typeof service === 'string' ? percentDecoded(service, 'header x-czmq-service') : undefined,
+    service: typeof service === 'string' ? decodePercent(service, 'header x-czmq-service') : undefined,
     token: typeof token === 'string' ? token : undefined,
   }
 }
 
 /** Whether a name is a valid method name. The protocol's special names for attribute access are not. */
-export function isMember(name: string): boolean {
+export function isMemberName(name: string): boolean {
   return /^[\p{ID_Start}$][\p{ID_Continue}$]*$/u.test(name)
 }
 
@@ -84,7 +87,7 @@ export function isMember(name: string): boolean {
  * Rejects GET and HEAD for methods that are not idempotent: links, images and prefetching must have no side
  * effects.
  */
-function checkSafe({ name, methods, attributes }: Introspection, method: string): void {
+function checkIdempotent({ name, methods, attributes }: Introspection, method: string): void {
   if (attributes.includes(method) || method === 'introspect') return
   if (!Object.hasOwn(methods, method)) {
     const near = findNearestName(method, Object.keys(methods))
@@ -96,7 +99,7 @@ function checkSafe({ name, methods, attributes }: Introspection, method: string)
   throw new HttpFailure(405, text, { allow: 'POST, OPTIONS' })
 }
 
-function optionsOf(
+function readCallOptions(
   headers: IncomingHttpHeaders,
   timeout: number | undefined,
 ): CallOptions & { correlationId: string } {

@@ -5,37 +5,40 @@ import { HttpFailure } from './failure.ts'
 
 type Decode = (body: Buffer, options: { maxOutputLength: number }) => Promise<Buffer>
 
-const [wrapped, bare] = [promisify(inflate), promisify(inflateRaw)]
+const [inflateZlib, inflateHeaderless] = [promisify(inflate), promisify(inflateRaw)]
 /**
  * The first byte of a zlib header names the compression method. Some clients omit the header and send raw
  * deflate data.
  */
-const [METHOD, DEFLATE] = [0x0f, 8]
+const [METHOD_MASK, METHOD_DEFLATE] = [0x0f, 8]
 
-const DECODE: Readonly<Record<string, Decode>> = {
+const DECODERS: Readonly<Record<string, Decode>> = {
   gzip: promisify(gunzip),
   'x-gzip': promisify(gunzip),
   deflate: (body, options) =>
-    ((body[0] ?? 0) & METHOD) === DEFLATE ? wrapped(body, options) : bare(body, options),
+    ((body[0] ?? 0) & METHOD_MASK) === METHOD_DEFLATE
+      ? inflateZlib(body, options)
+      : inflateHeaderless(body, options),
   br: promisify(brotliDecompress),
 }
-const SUPPORTED = 'gzip, deflate, br'
+const SUPPORTED_CODINGS = 'gzip, deflate, br'
 /** Each coding costs a pass over the body, and real clients use only one. */
-const MOST = 3
+const MAX_CODINGS = 3
 
 /**
  * Parses Content-Encoding, and returns the codings in decoding order.
  *
  * @throws {@link HttpFailure} 415 for a coding that is not supported.
  */
-export function codingsOf(header: string = ''): string[] {
+export function parseCodings(header: string = ''): string[] {
   const names = header.split(',').map((each) => each.trim().toLowerCase())
   const codings = names.filter((each) => each !== '' && each !== 'identity')
-  const unknown = codings.find((each) => !Object.hasOwn(DECODE, each))
-  if (unknown === undefined && codings.length <= MOST) return codings.reverse()
-  const text = unknown === undefined ? `more than ${MOST} codings` : `the coding '${unknown.slice(0, 80)}'`
-  throw new HttpFailure(415, `A body with ${text} is not supported: use ${SUPPORTED}, or none`, {
-    'accept-encoding': SUPPORTED,
+  const unknown = codings.find((each) => !Object.hasOwn(DECODERS, each))
+  if (unknown === undefined && codings.length <= MAX_CODINGS) return codings.reverse()
+  const text =
+    unknown === undefined ? `more than ${MAX_CODINGS} codings` : `the coding '${unknown.slice(0, 80)}'`
+  throw new HttpFailure(415, `A body with ${text} is not supported: use ${SUPPORTED_CODINGS}, or none`, {
+    'accept-encoding': SUPPORTED_CODINGS,
   })
 }
 
@@ -45,14 +48,19 @@ export function codingsOf(header: string = ''): string[] {
  * @throws {@link HttpFailure} (rejects with) 400 if the body is corrupt, 413 if the result exceeds
  *   `maxBytes`.
  */
-export async function decodeBody(body: Buffer, codings: readonly string[], largest: number): Promise<Buffer> {
-  const maxOutputLength = Math.min(Math.max(largest, 1), constants.MAX_LENGTH)
+export async function decodeBody(
+  body: Buffer,
+  codings: readonly string[],
+  maxBytes: number,
+): Promise<Buffer> {
+  const maxOutputLength = Math.min(Math.max(maxBytes, 1), constants.MAX_LENGTH)
   let decoded = body
   for (const coding of codings) {
     try {
-      decoded = (await DECODE[coding]?.(decoded, { maxOutputLength })) ?? decoded
+      decoded = (await DECODERS[coding]?.(decoded, { maxOutputLength })) ?? decoded
     } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE') throw tooLarge(largest)
+      if ((error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE')
+        throw createTooLargeError(maxBytes)
       throw new HttpFailure(400, `The body is not valid ${coding}: ${(error as Error).message}`)
     }
   }
@@ -60,6 +68,6 @@ export async function decodeBody(body: Buffer, codings: readonly string[], large
 }
 
 /** Creates the error for a body that is too large. */
-export function tooLarge(largest: number): HttpFailure {
-  return new HttpFailure(413, `The body has more than ${largest} bytes`)
+export function createTooLargeError(maxBytes: number): HttpFailure {
+  return new HttpFailure(413, `The body has more than ${maxBytes} bytes`)
 }

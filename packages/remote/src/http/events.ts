@@ -9,8 +9,8 @@ import {
   SessionExpired,
   Timeout,
 } from '../common/errors.ts'
-import { preferred } from './accept.ts'
-import { failureText, HttpFailure } from './failure.ts'
+import { negotiateType } from './accept.ts'
+import { HttpFailure, serialiseFailure } from './failure.ts'
 
 /**
  * The encoding of a stream: one line of JSON for each item, or server-sent events.
@@ -31,9 +31,9 @@ export interface StreamFormat {
 }
 
 const [LINES_TYPE, EVENTS_TYPE] = ['application/x-ndjson', 'text/event-stream'] as const
-const [ENDED, BROKEN] = ['end', 'broken']
+const [ENDED_ID, BROKEN_ID] = ['end', 'broken']
 /** The errors that calls fail with while a service is temporarily unavailable. */
-const TEMPORARY = [
+const TEMPORARY_ERRORS = [
   Busy,
   ConnectionLost,
   Gone,
@@ -44,38 +44,40 @@ const TEMPORARY = [
   Timeout,
 ]
 
-const EVENTS: StreamFormat = {
+const EVENTS_FORMAT: StreamFormat = {
   type: `${EVENTS_TYPE}; charset=utf-8`,
-  end: `id: ${ENDED}\nevent: end\ndata: null\n\n`,
+  end: `id: ${ENDED_ID}\nevent: end\ndata: null\n\n`,
   item: (json) => `data: ${json}\n\n`,
   failure: (error) =>
-    `id: ${isTemporary(error) ? BROKEN : ENDED}\nevent: failure\ndata: ${failureText(error)}\n\n`,
+    `id: ${isTemporary(error) ? BROKEN_ID : ENDED_ID}\nevent: failure\ndata: ${serialiseFailure(error)}\n\n`,
 }
 
-const LINES: StreamFormat = {
+const LINES_FORMAT: StreamFormat = {
   type: `${LINES_TYPE}; charset=utf-8`,
   end: '',
   item: (json) => `${json}\n`,
-  failure: (error) => `{"$failure":${failureText(error)}}\n`,
+  failure: (error) => `{"$failure":${serialiseFailure(error)}}\n`,
 }
 
 /** Selects server-sent events if the client prefers them, and lines of JSON otherwise. */
-export function formatFor({ headers }: IncomingMessage): StreamFormat {
-  return preferred(headers.accept, [LINES_TYPE, EVENTS_TYPE]) === EVENTS_TYPE ? EVENTS : LINES
+export function selectFormat({ headers }: IncomingMessage): StreamFormat {
+  return negotiateType(headers.accept, [LINES_TYPE, EVENTS_TYPE]) === EVENTS_TYPE
+    ? EVENTS_FORMAT
+    : LINES_FORMAT
 }
 
 function isTemporary(error: unknown): boolean {
   if (error instanceof HttpFailure) return error.status === 503
-  return TEMPORARY.some((each) => error instanceof each)
+  return TEMPORARY_ERRORS.some((each) => error instanceof each)
 }
 
 /** Whether a browser is resuming a broken stream that is still unavailable, and should keep retrying. */
-export function isToRetry(request: IncomingMessage, error: unknown): boolean {
+export function shouldRetry(request: IncomingMessage, error: unknown): boolean {
   const { 'last-event-id': id } = request.headers
-  return id === BROKEN && isTemporary(error) && formatFor(request) === EVENTS
+  return id === BROKEN_ID && isTemporary(error) && selectFormat(request) === EVENTS_FORMAT
 }
 
 /** Whether a browser is reconnecting to a stream that has already ended. */
-export function hasEnded(request: IncomingMessage): boolean {
-  return request.headers['last-event-id'] === ENDED && formatFor(request) === EVENTS
+export function isReconnectAfterEnd(request: IncomingMessage): boolean {
+  return request.headers['last-event-id'] === ENDED_ID && selectFormat(request) === EVENTS_FORMAT
 }

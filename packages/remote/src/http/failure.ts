@@ -1,5 +1,5 @@
 import { CODES, RemoteError } from '../common/errors.ts'
-import { jsonOf } from './plain-json.ts'
+import { toPlainJson } from './plain-json.ts'
 
 /** An error that determines the status and headers of the response. */
 export class HttpFailure extends Error {
@@ -23,7 +23,7 @@ export interface FailureJson {
   fields?: Readonly<Record<string, unknown>>
 }
 
-const STATUS: Readonly<Record<number, number>> = {
+const STATUS_BY_CODE: Readonly<Record<number, number>> = {
   [CODES.METHOD_NOT_FOUND]: 404,
   [CODES.SERVICE_NOT_FOUND]: 404,
   [CODES.BAD_REQUEST]: 400,
@@ -37,7 +37,7 @@ const STATUS: Readonly<Record<number, number>> = {
   [CODES.NAME_TAKEN]: 409,
   [CODES.MOVED]: 503,
 }
-const BY_NAME: Readonly<Record<string, number>> = {
+const STATUS_BY_NAME: Readonly<Record<string, number>> = {
   ServiceNotAvailable: 503,
   ConnectionLost: 502,
   NotPlain: 501,
@@ -47,20 +47,20 @@ const BY_NAME: Readonly<Record<string, number>> = {
 export function statusOf(error: unknown): number {
   if (error instanceof HttpFailure) return error.status
   if (!(error instanceof RemoteError)) return 500
-  return BY_NAME[error.name] ?? STATUS[error.code] ?? 500
+  return STATUS_BY_NAME[error.name] ?? STATUS_BY_CODE[error.code] ?? 500
 }
 
 /** Serialises an error as JSON. Its `data` is omitted if JSON cannot represent it. */
-export function failureText(error: unknown): string {
-  const { data, ...others } = failureJson(error)
+export function serialiseFailure(error: unknown): string {
+  const { data, ...others } = toFailureJson(error)
   try {
-    return jsonOf({ ...others, ...(data !== undefined && { data }) })
+    return toPlainJson({ ...others, ...(data !== undefined && { data }) })
   } catch {
-    return jsonOf(others)
+    return toPlainJson(others)
   }
 }
 
-function failureJson(error: unknown): FailureJson {
+function toFailureJson(error: unknown): FailureJson {
   if (error instanceof HttpFailure)
     return { code: CODES.BAD_REQUEST, type: 'HttpFailure', error: error.message }
   if (!(error instanceof RemoteError))

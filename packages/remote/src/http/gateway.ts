@@ -4,15 +4,15 @@ import type { AddressInfo } from 'node:net'
 import type { Context } from '../client/context.ts'
 import { checkFactory, FROM_FACTORY } from '../common/factory.ts'
 import { checkOptions, NUMBER, OBJECT, type OptionSchema, TEXT, TEXTS, TIME } from '../common/options.ts'
-import { checkFindsServices, checkPort } from '../gateway/access.ts'
-import { Services } from '../gateway/services.ts'
-import { discard, hasMore } from './body.ts'
+import { checkHasNameserver, checkPort } from '../gateway/access.ts'
+import { InterfaceLocator } from '../gateway/services.ts'
+import { discardBody, hasUnreadBody } from './body.ts'
 import { Dashboard } from './dashboard/index.ts'
 import { Guard, type GuardOptions } from './guard.ts'
-import { answerHalfClosed } from './half-closed.ts'
-import { Health } from './health.ts'
-import { answerMalformed } from './malformed.ts'
-import { Requests } from './requests.ts'
+import { allowHalfClosed } from './half-closed.ts'
+import { HealthCheck } from './health.ts'
+import { rejectMalformed } from './malformed.ts'
+import { RequestTracker } from './requests.ts'
 import { writeFailure } from './response.ts'
 import { Routes } from './routes.ts'
 
@@ -55,8 +55,8 @@ const OPTIONS: OptionSchema<HttpGatewayOptions> = {
   port: NUMBER,
   timeout: TIME,
 }
-const TIMEOUT = 5000
-const COMMON = {
+const DEFAULT_TIMEOUT_MS = 5000
+const COMMON_HEADERS = {
   'x-content-type-options': 'nosniff',
   'referrer-policy': 'no-referrer',
   'cache-control': 'no-store',
@@ -75,19 +75,26 @@ const COMMON = {
 export class HttpGateway {
   readonly #server: Server
   readonly #routes: Routes
-  readonly #requests: Requests
+  readonly #requests: RequestTracker
   readonly #dashboard: Dashboard
   readonly #grace: number
-  readonly #answers = new Map<number, number>()
+  readonly #statusCounts = new Map<number, number>()
   #closed: Promise<void> | undefined
 
   private constructor(permit: typeof FROM_FACTORY, options: HttpGatewayOptions) {
     checkFactory(permit, 'HttpGateway', 'start')
-    const { context, names, timeout, grace = TIMEOUT, maxBody = 1024 * 1024, maxConcurrent = 100 } = options
-    this.#requests = new Requests(maxConcurrent)
+    const {
+      context,
+      names,
+      timeout,
+      grace = DEFAULT_TIMEOUT_MS,
+      maxBody = 1024 * 1024,
+      maxConcurrent = 100,
+    } = options
+    this.#requests = new RequestTracker(maxConcurrent)
     this.#grace = grace
-    const services = new Services(context, names)
-    const health = new Health(context)
+    const services = new InterfaceLocator(context, names)
+    const health = new HealthCheck(context)
     this.#dashboard = new Dashboard(context, services.exposure, health)
     this.#routes = new Routes({
       context,
@@ -96,12 +103,16 @@ export class HttpGateway {
       dashboard: this.#dashboard,
       services,
       requests: this.#requests,
-      bodies: { largest: maxBody, all: maxBody * maxConcurrent, timeout: timeout ?? TIMEOUT },
+      bodies: {
+        maxBytes: maxBody,
+        maxTotalBytes: maxBody * maxConcurrent,
+        timeout: timeout ?? DEFAULT_TIMEOUT_MS,
+      },
       timeout,
-      answers: this.#answers,
+      statusCounts: this.#statusCounts,
     })
     this.#server = createServer((request, response) => void this.#handle(request, response))
-    answerHalfClosed(this.#server)
+    allowHalfClosed(this.#server)
     this.#server.on('checkContinue', (request: IncomingMessage, response: ServerResponse) => {
       // After a rejection, the client may or may not send its body, which could be mistaken for the next
       // request
@@ -109,8 +120,8 @@ export class HttpGateway {
       void this.#handle(request, response)
     })
     this.#server.on('clientError', (error, socket) => {
-      if (this.#requests.isAnswering(socket)) socket.destroy()
-      else answerMalformed(error, socket)
+      if (this.#requests.isResponding(socket)) socket.destroy()
+      else rejectMalformed(error, socket)
     })
   }
 
@@ -124,7 +135,7 @@ export class HttpGateway {
     const options = checkOptions('A gateway', given, OPTIONS)
     const { port = 0, host = '127.0.0.1' } = options
     checkPort(port)
-    checkFindsServices(options.context)
+    checkHasNameserver(options.context)
     const gateway = new HttpGateway(FROM_FACTORY, options)
     gateway.#server.listen(port, host.replace(/^\[(.*)\]$/, '$1'))
     await once(gateway.#server, 'listening')
@@ -140,30 +151,30 @@ export class HttpGateway {
   /** Handles a request. Never rejects. */
   async #handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
     this.#requests.begin(response)
-    const left = new AbortController()
-    response.once('close', () => left.abort(new Error('The client has disconnected')))
-    for (const [name, value] of Object.entries(COMMON)) response.setHeader(name, value)
+    const disconnected = new AbortController()
+    response.once('close', () => disconnected.abort(new Error('The client has disconnected')))
+    for (const [name, value] of Object.entries(COMMON_HEADERS)) response.setHeader(name, value)
     try {
-      await this.#routes.answer(request, response, left.signal)
-      this.#count(response)
+      await this.#routes.handle(request, response, disconnected.signal)
+      this.#countStatus(response)
     } catch (error) {
       if (!response.destroyed) writeFailure(request, response, error)
-      this.#count(response)
-      await this.#end(request, response)
+      this.#countStatus(response)
+      await this.#endAfterBody(request, response)
     }
   }
 
-  #count({ statusCode }: ServerResponse): void {
-    this.#answers.set(statusCode, (this.#answers.get(statusCode) ?? 0) + 1)
+  #countStatus({ statusCode }: ServerResponse): void {
+    this.#statusCounts.set(statusCode, (this.#statusCounts.get(statusCode) ?? 0) + 1)
   }
 
   /** Ends an error response, which is already written in full, once the client has finished sending. */
-  async #end(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    if (hasMore(request)) {
+  async #endAfterBody(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    if (hasUnreadBody(request)) {
       this.#requests.end(response)
-      await discard(request)
+      await discardBody(request)
     }
-    if (hasMore(request)) response.destroy()
+    if (hasUnreadBody(request)) response.destroy()
     else response.end()
   }
 
@@ -179,7 +190,7 @@ export class HttpGateway {
   async #close(): Promise<void> {
     const closed = once(this.#server, 'close')
     this.#server.close()
-    await this.#requests.finish(this.#grace)
+    await this.#requests.drain(this.#grace)
     this.#server.closeAllConnections()
     await Promise.all([closed, this.#dashboard.close()])
   }

@@ -2,7 +2,7 @@ import type { IncomingMessage } from 'node:http'
 import { ConfigurationError } from '../common/errors.ts'
 import { GatewayKey, isLoopback, isPublic } from '../gateway/access.ts'
 import { HttpFailure } from './failure.ts'
-import { isSameOrigin, originOf } from './host.ts'
+import { isSameOrigin, normaliseOrigin } from './host.ts'
 
 /** Access control of a gateway. */
 export interface GuardOptions {
@@ -34,7 +34,7 @@ export class Guard {
       throw new ConfigurationError(
         'A gateway that allows all origins needs a key. Set key, or list the origins in cors',
       )
-    this.#cors = cors.map(checkedOrigin)
+    this.#cors = cors.map(parseOrigin)
   }
 
   get hasKey(): boolean {
@@ -54,19 +54,19 @@ export class Guard {
     const { origin, 'sec-fetch-site': site } = headers
     // A reverse proxy may rewrite Host. Without a key, only Host protects against DNS rebinding to the proxy
     if (this.#key && site === 'same-origin') return
-    if (origin !== undefined ? !this.#allows(origin, host) : this.#isForeign(site))
+    if (origin !== undefined ? !this.#allowsOrigin(origin, host) : this.#isCrossOrigin(site))
       throw new HttpFailure(403, 'Pages from this origin may not use this gateway, unless cors names it')
   }
 
-  #allows(origin: string, host: string | undefined): boolean {
-    return (host !== undefined && isSameOrigin(origin, host)) || this.#isAllowed(origin)
+  #allowsOrigin(origin: string, host: string | undefined): boolean {
+    return (host !== undefined && isSameOrigin(origin, host)) || this.#isListedInCors(origin)
   }
 
-  #isAllowed(origin: string): boolean {
+  #isListedInCors(origin: string): boolean {
     return this.#cors.includes('*') || this.#cors.includes(origin)
   }
 
-  #isForeign(site: unknown): boolean {
+  #isCrossOrigin(site: unknown): boolean {
     return (site === 'cross-site' || site === 'same-site') && !this.#cors.includes('*')
   }
 
@@ -81,7 +81,7 @@ export class Guard {
 
   /** Returns the CORS headers that let an allowed origin read the response. */
   corsHeaders({ headers: { origin } }: IncomingMessage): Record<string, string> {
-    if (origin === undefined || !this.#isAllowed(origin)) return {}
+    if (origin === undefined || !this.#isListedInCors(origin)) return {}
     return {
       'access-control-allow-origin': origin,
       'access-control-expose-headers': 'x-correlation-id',
@@ -96,8 +96,8 @@ function checkHost(host: string): void {
   if (!isOwn) throw new HttpFailure(421, 'This gateway does not accept that name in the Host header')
 }
 
-function checkedOrigin(text: string): string {
-  const origin = originOf(text)
+function parseOrigin(text: string): string {
+  const origin = normaliseOrigin(text)
   if (origin !== undefined) return origin
   throw new ConfigurationError(
     `${text} is not an origin: write it in cors as https://example.org, with a port if there is one, and without a path`,

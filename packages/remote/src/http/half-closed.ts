@@ -2,21 +2,21 @@ import type { Server } from 'node:http'
 import type { Socket } from 'node:net'
 
 /** The interval for checking whether a half-closed connection is still in use. */
-const INTERVAL = 1000
+const CHECK_INTERVAL_MS = 1000
 
 /**
  * Supports clients that half-close the connection after sending their request, as `nc -N` does. They cannot
  * be distinguished from disconnected clients without writing, so the connection is closed after a second if
  * no output is pending.
  */
-export function answerHalfClosed(server: Server): void {
+export function allowHalfClosed(server: Server): void {
   // This property of Node.js is undocumented. Without it, half-closed clients get no response
   Object.assign(server, { httpAllowHalfOpen: true })
   server.on('connection', (socket: Socket) => {
     socket.once('end', () => {
       const timer = setInterval(() => {
         if (socket.writableLength === 0) socket.destroy()
-      }, INTERVAL)
+      }, CHECK_INTERVAL_MS)
       socket.once('close', () => clearInterval(timer))
     })
   })

@@ -3,9 +3,9 @@
 
 import type { NameRecord } from '../services/nameserver-api.ts'
 
-export const MOST_HANDSHAKES = 25
+export const MAX_CONCURRENT_HANDSHAKES = 25
 /** After this time, an unresponsive instance releases its slot to the next one. */
-export const LONGEST_TURN = 1000
+export const MAX_SLOT_MS = 1000
 
 /** Paces the first requests to instances with CURVE. */
 export class HandshakeQueue {
@@ -15,23 +15,23 @@ export class HandshakeQueue {
   /** Calls `request` when a slot is free, or immediately if the instance has no key. */
   async run<Result>({ key }: Pick<NameRecord, 'key'>, request: () => Promise<Result>): Promise<Result> {
     if (key === null) return request()
-    if (this.#running < MOST_HANDSHAKES) this.#running++
+    if (this.#running < MAX_CONCURRENT_HANDSHAKES) this.#running++
     else await new Promise<void>((resolve) => this.#waiting.push(resolve))
-    let hasTurn = true
-    const endTurn = (): void => {
-      if (hasTurn) this.#next()
-      hasTurn = false
+    let hasSlot = true
+    const release = (): void => {
+      if (hasSlot) this.#releaseSlot()
+      hasSlot = false
     }
-    const timer = setTimeout(endTurn, LONGEST_TURN).unref()
+    const timer = setTimeout(release, MAX_SLOT_MS).unref()
     try {
       return await request()
     } finally {
       clearTimeout(timer)
-      endTurn()
+      release()
     }
   }
 
-  #next(): void {
+  #releaseSlot(): void {
     const next = this.#waiting.shift()
     if (next) next()
     else this.#running--

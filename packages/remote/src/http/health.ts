@@ -1,18 +1,18 @@
 import type { Context } from '../client/context.ts'
 import { call } from '../client/proxy.ts'
-import { PROBE_TIMEOUT } from './probe.ts'
+import { PROBE_TIMEOUT_MS } from './probe.ts'
 
 /**
  * Results are cached because `/health` needs no key, and its callers must not be able to overload the
  * nameservers.
  */
-const FRESH = 500
+const CACHE_MS = 500
 
 /** Checks whether the gateway can reach a nameserver. */
-export class Health {
+export class HealthCheck {
   readonly #context: Context
   #result: Promise<boolean> = Promise.resolve(false)
-  #until = 0
+  #cachedUntil = 0
 
   constructor(context: Context) {
     this.#context = context
@@ -20,18 +20,18 @@ export class Health {
 
   /** Resolves to true as soon as one nameserver accepts the gateway's request. Never rejects. */
   check(): Promise<boolean> {
-    if (performance.now() < this.#until) return this.#result
-    this.#until = Number.POSITIVE_INFINITY
-    this.#result = this.#ask().finally(() => {
-      this.#until = performance.now() + FRESH
+    if (performance.now() < this.#cachedUntil) return this.#result
+    this.#cachedUntil = Number.POSITIVE_INFINITY
+    this.#result = this.#probeNameservers().finally(() => {
+      this.#cachedUntil = performance.now() + CACHE_MS
     })
     return this.#result
   }
 
-  #ask(): Promise<boolean> {
+  #probeNameservers(): Promise<boolean> {
     return new Promise((resolve) => {
       const asked = this.#context.tellAll(async (nameserver) => {
-        await call(nameserver, { timeout: PROBE_TIMEOUT, retries: 0 }).stat()
+        await call(nameserver, { timeout: PROBE_TIMEOUT_MS, retries: 0 }).stat()
         resolve(true)
       })
       void asked.then(() => resolve(false))

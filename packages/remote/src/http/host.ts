@@ -5,19 +5,19 @@
 
 /** Whether an origin has the host that the request is addressed to. */
 export function isSameOrigin(origin: string, host: string): boolean {
-  const page = /^https?:/i.test(origin) ? parsed(origin) : null
-  return page !== null && parsed(`${page.protocol}//${host}`)?.origin === page.origin
+  const page = /^https?:/i.test(origin) ? parseUrl(origin) : null
+  return page !== null && parseUrl(`${page.protocol}//${host}`)?.origin === page.origin
 }
 
 /** Normalises an origin to the form that browsers send. Returns undefined for an invalid origin. */
-export function originOf(text: string): string | undefined {
+export function normaliseOrigin(text: string): string | undefined {
   if (text === '*' || text === 'null') return text
-  const url = parsed(text)
+  const url = parseUrl(text)
   // Browser extensions have their own schemes
   if (!/^https?:/i.test(text)) return url !== null && /^[\w+.-]+:\/\/./.test(text) ? text : undefined
   return url?.pathname === '/' && url.search === '' ? url.origin : undefined
 }
 
-function parsed(text: string): URL | null {
+function parseUrl(text: string): URL | null {
   return URL.canParse(text) ? new URL(text) : null
 }

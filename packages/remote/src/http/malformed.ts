@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream'
-import { failureText, HttpFailure } from './failure.ts'
+import { HttpFailure, serialiseFailure } from './failure.ts'
 
 const FAILURES: Readonly<Record<string, readonly [status: string, message: string]>> = {
   ERR_HTTP_REQUEST_TIMEOUT: ['408 Request Timeout', 'The request did not arrive in time'],
@@ -12,13 +12,13 @@ const FAILURES: Readonly<Record<string, readonly [status: string, message: strin
 }
 
 /** Responds to input that Node.js cannot parse as an HTTP request. */
-export function answerMalformed(error: NodeJS.ErrnoException, socket: Duplex): void {
+export function rejectMalformed(error: NodeJS.ErrnoException, socket: Duplex): void {
   if (error.code === 'ECONNRESET' || !socket.writable) {
     socket.destroy()
     return
   }
   const [status, message] = FAILURES[error.code ?? ''] ?? ['400 Bad Request', 'This is not an HTTP request']
-  const text = failureText(new HttpFailure(Number.parseInt(status, 10), message))
+  const text = serialiseFailure(new HttpFailure(Number.parseInt(status, 10), message))
   const headers = `content-type: application/json; charset=utf-8\r\ncontent-length: ${Buffer.byteLength(text)}\r\nconnection: close`
   socket.end(`HTTP/1.1 ${status}\r\n${headers}\r\n\r\n${text}`)
 }

@@ -4,7 +4,7 @@ import { METRICS } from '../services/metrics.ts'
 import type { NameRecord } from '../services/nameserver-api.ts'
 import { prometheusText, type ServiceMetrics } from '../services/prometheus.ts'
 import { HandshakeQueue } from './handshake-queue.ts'
-import { type Probed, Prober } from './probe.ts'
+import { type ProbeResult, Prober } from './probe.ts'
 
 /** Gathers `/metrics` from all services. */
 export class Scraper {
@@ -14,7 +14,7 @@ export class Scraper {
    * The instances of the last complete scrape. They bypass the handshake queue, so unresponsive ones cannot
    * delay others.
    */
-  #asked: ReadonlySet<string> = new Set()
+  #scrapedIds: ReadonlySet<string> = new Set()
 
   constructor(context: Context, exposure: Exposure) {
     this.#context = context
@@ -22,12 +22,14 @@ export class Scraper {
   }
 
   /** @param statusCounts - The number of responses that the gateway has sent with each status. */
-  async text(answers: ReadonlyMap<number, number>): Promise<string> {
+  async render(statusCounts: ReadonlyMap<number, number>): Promise<string> {
     return [
       prometheusText(await this.#scrape()),
       '# HELP czmq_gateway_answers_total Requests that were answered, by status.\n',
       '# TYPE czmq_gateway_answers_total counter\n',
-      ...[...answers].map(([status, count]) => `czmq_gateway_answers_total{status="${status}"} ${count}\n`),
+      ...[...statusCounts].map(
+        ([status, count]) => `czmq_gateway_answers_total{status="${status}"} ${count}\n`,
+      ),
     ].join('')
   }
 
@@ -41,15 +43,15 @@ export class Scraper {
     const handshakes = new HandshakeQueue()
     const all = await Promise.all(
       records.map(async (record) => {
-        const probe = (): Promise<Probed> => new Prober(this.#context, record).probe()
-        const { up, methods } = await (this.#asked.has(idOf(record))
+        const probe = (): Promise<ProbeResult> => new Prober(this.#context, record).probe()
+        const { up, methods } = await (this.#scrapedIds.has(idOf(record))
           ? probe()
           : handshakes.run(record, probe))
-        const shown = hasAll ? (methods ?? []) : exposure.metricsOf(record, methods ?? [])
+        const shown = hasAll ? (methods ?? []) : exposure.filterMetrics(record, methods ?? [])
         return { service: record.service, methods: shown, ...(up !== null && { up }) }
       }),
     )
-    this.#asked = new Set(records.map(idOf))
+    this.#scrapedIds = new Set(records.map(idOf))
     return all
   }
 }

@@ -2,7 +2,7 @@
 
 import { fieldOf, type JsonSchema, parsePointer } from '../interface/json-schema.ts'
 
-const FAILURE: JsonSchema = {
+const FAILURE_SCHEMA: JsonSchema = {
   type: 'object',
   properties: {
     code: { type: 'integer' },
@@ -14,7 +14,7 @@ const FAILURE: JsonSchema = {
   required: ['code', 'type', 'error'],
 }
 
-const header = (name: string, description: string): object => ({
+const describeHeader = (name: string, description: string): object => ({
   name,
   in: 'header',
   description,
@@ -24,8 +24,11 @@ const header = (name: string, description: string): object => ({
 /** The components that every document has, apart from schemas. */
 export const COMPONENTS: object = {
   parameters: {
-    service: header('x-czmq-service', 'The percent-encoded name of the instance to call. Default: any.'),
-    token: header('x-czmq-token', "The caller's token, which is sent with the call."),
+    service: describeHeader(
+      'x-czmq-service',
+      'The percent-encoded name of the instance to call. Default: any.',
+    ),
+    token: describeHeader('x-czmq-token', "The caller's token, which is sent with the call."),
   },
   responses: {
     Failure: {
@@ -45,17 +48,17 @@ export const COMMON_PARAMETERS: readonly object[] = ['service', 'token'].map((na
 }))
 
 /** Returns the `responses` of an operation. Without a schema, the result may also be bytes or a stream. */
-export function resultOf(schema: JsonSchema | null): object {
+export function describeResponses(schema: JsonSchema | null): object {
   const others = { 'application/octet-stream': {}, 'application/x-ndjson': {}, 'text/event-stream': {} }
   const content = schema ? { 'application/json': { schema } } : { 'application/json': {}, ...others }
   return { 200: { description: 'The result.', content }, default: { $ref: '#/components/responses/Failure' } }
 }
 
 /** Keywords whose values are plain data, in which `$ref` has no special meaning. */
-const DATA: ReadonlySet<string> = new Set(['const', 'default', 'enum', 'examples'])
+const DATA_KEYWORDS: ReadonlySet<string> = new Set(['const', 'default', 'enum', 'examples'])
 /** Keywords whose values map user-defined names to schemas. */
-const NAMED: ReadonlySet<string> = new Set(['dependentSchemas', 'patternProperties', 'properties'])
-const DEFINITIONS: ReadonlySet<string> = new Set(['$defs', 'definitions'])
+const MAP_KEYWORDS: ReadonlySet<string> = new Set(['dependentSchemas', 'patternProperties', 'properties'])
+const DEFINITION_KEYWORDS: ReadonlySet<string> = new Set(['$defs', 'definitions'])
 
 /** A schema against which references are resolved: the root schema, or one with an `$id`. */
 interface Resource {
@@ -67,8 +70,8 @@ interface Resource {
 }
 
 /** The named schemas of a document. */
-export class Schemas {
-  readonly all: Record<string, unknown> = { Failure: FAILURE }
+export class SchemaComponents {
+  readonly all: Record<string, unknown> = { Failure: FAILURE_SCHEMA }
 
   /**
    * Rewrites a schema for use in an operation. Each referenced subschema becomes a separate component,
@@ -82,21 +85,21 @@ export class Schemas {
     if (Array.isArray(schema)) return schema.map((each) => this.#rewrite(each, outer))
     if (typeof schema !== 'object' || schema === null) return schema
     if (!('$id' in schema)) return this.#rewriteKeywords(schema, outer)
-    return { $ref: this.#componentOf([], { root: schema, name: outer.name, components: new Map() }) }
+    return { $ref: this.#addComponent([], { root: schema, name: outer.name, components: new Map() }) }
   }
 
   #rewriteKeywords(schema: object, resource: Resource): unknown {
-    const kept = Object.entries(schema).filter(([each]) => each !== '$id' && !DEFINITIONS.has(each))
+    const kept = Object.entries(schema).filter(([each]) => each !== '$id' && !DEFINITION_KEYWORDS.has(each))
     return mapFields(Object.fromEntries(kept), (keyword, value) => {
       const keys = keyword === '$ref' && typeof value === 'string' ? parsePointer(value) : undefined
-      if (keys) return this.#componentOf(keys, resource)
-      if (NAMED.has(keyword)) return mapFields(value, (_, each) => this.#rewrite(each, resource))
-      return DATA.has(keyword) ? value : this.#rewrite(value, resource)
+      if (keys) return this.#addComponent(keys, resource)
+      if (MAP_KEYWORDS.has(keyword)) return mapFields(value, (_, each) => this.#rewrite(each, resource))
+      return DATA_KEYWORDS.has(keyword) ? value : this.#rewrite(value, resource)
     })
   }
 
   /** Creates or reuses the component for a subschema, and returns its `$ref`. */
-  #componentOf(keys: readonly string[], resource: Resource): string {
+  #addComponent(keys: readonly string[], resource: Resource): string {
     const part = keys.reduce(fieldOf, resource.root)
     if (part === undefined) throw new Error(`A schema refers to #/${keys.join('/')}, which it does not have`)
     const known = resource.components.get(part)

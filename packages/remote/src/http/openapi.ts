@@ -2,7 +2,7 @@
 // 2020-12.
 
 import { setTimeout } from 'node:timers/promises'
-import type { Services } from '../gateway/services.ts'
+import type { InterfaceLocator } from '../gateway/services.ts'
 import {
   type Introspection,
   type MethodDescription,
@@ -10,9 +10,9 @@ import {
   parametersOf,
 } from '../interface/introspection.ts'
 import { fieldOf, type JsonSchema, typesOf } from '../interface/json-schema.ts'
-import { isMember } from './call.ts'
-import { COMMON_PARAMETERS, COMPONENTS, resultOf, Schemas } from './openapi-components.ts'
-import { messageOf, PROBE_TIMEOUT } from './probe.ts'
+import { isMemberName } from './call.ts'
+import { COMMON_PARAMETERS, COMPONENTS, describeResponses, SchemaComponents } from './openapi-components.ts'
+import { messageOf, PROBE_TIMEOUT_MS } from './probe.ts'
 
 type Paths = Record<string, object>
 
@@ -21,18 +21,18 @@ type Paths = Record<string, object>
  *
  * @param options - The caller's token, and whether the gateway has a key.
  */
-export async function openApiOf(
-  services: Services,
+export async function buildOpenApi(
+  services: InterfaceLocator,
   { token, hasKey }: { token: string | undefined; hasKey: boolean },
 ): Promise<object> {
-  const schemas = new Schemas()
+  const schemas = new SchemaComponents()
   const paths: Paths = {}
   const tags: object[] = []
   const unavailable: Record<string, string> = {}
   for (const [name, about] of await describeAll(services, token)) {
     try {
       if (about instanceof Error) throw about
-      Object.assign(paths, pathsOf(name, about, schemas))
+      Object.assign(paths, describePaths(name, about, schemas))
       tags.push({ name, description: String(about.docstring ?? '') })
     } catch (error) {
       unavailable[name] = messageOf(error)
@@ -54,11 +54,11 @@ export async function openApiOf(
 }
 
 async function describeAll(
-  services: Services,
+  services: InterfaceLocator,
   token: string | undefined,
 ): Promise<(readonly [name: string, about: Introspection | Error])[]> {
   const listed = await services.list()
-  const late = setTimeout(PROBE_TIMEOUT, new Error('It did not reply in time'), { ref: false })
+  const late = setTimeout(PROBE_TIMEOUT_MS, new Error('It did not reply in time'), { ref: false })
   return Promise.all(
     listed.map(async ({ interface: name }) => {
       const found = services.find(name, { token }).then(
@@ -70,24 +70,32 @@ async function describeAll(
   )
 }
 
-function pathsOf(name: string, { methods, attributes }: Introspection, schemas: Schemas): Paths {
+function describePaths(
+  name: string,
+  { methods, attributes }: Introspection,
+  schemas: SchemaComponents,
+): Paths {
   const pathOf = (member: string): string => `/call/${encodeURIComponent(name)}/${encodeURIComponent(member)}`
   const common = (member: string): object => ({ tags: [name], summary: member })
   const paths: Paths = {}
-  for (const each of attributes.filter(isMember)) {
-    const get = { ...common(each), operationId: `${name}.${each}`, responses: resultOf(null) }
+  for (const each of attributes.filter(isMemberName)) {
+    const get = { ...common(each), operationId: `${name}.${each}`, responses: describeResponses(null) }
     paths[pathOf(each)] = { parameters: COMMON_PARAMETERS, get }
   }
-  for (const [each, method] of Object.entries(methods).filter(([member]) => isMember(member))) {
+  for (const [each, method] of Object.entries(methods).filter(([member]) => isMemberName(member))) {
     const about = { ...common(each), description: String(method.docstring ?? '') }
-    const operations = operationsOf(`${name}.${each}`, method, schemas)
+    const operations = describeOperations(`${name}.${each}`, method, schemas)
     const entries = Object.entries(operations).map(([verb, operation]) => [verb, { ...about, ...operation }])
     paths[pathOf(each)] = { parameters: COMMON_PARAMETERS, ...Object.fromEntries(entries) }
   }
   return paths
 }
 
-function operationsOf(id: string, method: MethodDescription, schemas: Schemas): Record<string, object> {
+function describeOperations(
+  id: string,
+  method: MethodDescription,
+  schemas: SchemaComponents,
+): Record<string, object> {
   const { schema, raw } = method
   const all = parametersOf(method).map((each) => ({
     ...each,
@@ -97,23 +105,25 @@ function operationsOf(id: string, method: MethodDescription, schemas: Schemas): 
   const required = args.filter((each) => !each.optional).map((each) => each.name)
   const properties = Object.fromEntries(args.map(({ name, type }) => [name, type]))
   const named = { ...schema?.arguments, type: 'object', properties, required }
-  const responses = resultOf(schema?.result ? schemas.embed(`${id}.result`, schema.result) : null)
-  const upload = uploadOf(method, args)
+  const responses = describeResponses(schema?.result ? schemas.embed(`${id}.result`, schema.result) : null)
+  const upload = findUploadParameter(method, args)
   const content = {
     // A method that names no arguments may still take some by position
     'application/json': { schema: (schema && !raw) || args.length > 0 ? named : ANY_ARGUMENTS },
     ...(upload && { 'application/octet-stream': {} }),
   }
-  const beside = upload ? args.filter(({ name }) => name !== upload) : []
+  const queryArgs = upload ? args.filter(({ name }) => name !== upload) : []
   const post = {
     operationId: id,
     // The query parameters are optional, because a JSON body can supply them instead
-    ...(beside.length > 0 && { parameters: beside.map((each) => parameterOf({ ...each, optional: true })) }),
+    ...(queryArgs.length > 0 && {
+      parameters: queryArgs.map((each) => describeParameter({ ...each, optional: true })),
+    }),
     requestBody: { required: required.length > 0, content },
     responses,
   }
   if (!method.idempotent) return { post }
-  return { get: { operationId: `${id}:get`, parameters: args.map(parameterOf), responses }, post }
+  return { get: { operationId: `${id}:get`, parameters: args.map(describeParameter), responses }, post }
 }
 
 const ANY_ARGUMENTS: JsonSchema = { type: ['object', 'array'] }
@@ -122,7 +132,10 @@ const ANY_ARGUMENTS: JsonSchema = { type: ['object', 'array'] }
  * Returns the parameter that can receive an upload: the declared attachment, or else the first one if it is
  * untyped.
  */
-function uploadOf({ attachments }: MethodDescription, [first]: readonly Parameter[]): string | undefined {
+function findUploadParameter(
+  { attachments }: MethodDescription,
+  [first]: readonly Parameter[],
+): string | undefined {
   return attachments?.incoming ?? (first && Object.keys(first.type).length === 0 ? first.name : undefined)
 }
 
@@ -137,7 +150,7 @@ function isNested(schema: unknown): boolean {
  * Describes a query parameter. Objects and arrays are sent as JSON. A rest parameter of scalars repeats its
  * name.
  */
-function parameterOf({ name, type: schema, optional, rest }: Parameter): object {
+function describeParameter({ name, type: schema, optional, rest }: Parameter): object {
   const isJson = isNested(rest ? schema.items : schema)
   const form = isJson ? { content: { 'application/json': { schema } } } : { schema }
   return { name, in: 'query', required: !optional, ...form }

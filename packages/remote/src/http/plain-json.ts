@@ -17,9 +17,9 @@ export function isStream(value: unknown): value is AsyncIterable<unknown> {
  *
  * @throws {@link NotPlain}
  */
-export function jsonOf(value: unknown): string {
+export function toPlainJson(value: unknown): string {
   return JSON.stringify(value ?? null, function (this: unknown, name: string, plain: unknown) {
-    return replaced((this as Record<string, unknown>)[name], plain)
+    return replaceValue((this as Record<string, unknown>)[name], plain)
   })
 }
 
@@ -27,26 +27,26 @@ export function jsonOf(value: unknown): string {
  * The replacer for `JSON.stringify`. `value` is the original value, and `plain` is the result of its
  * `toJSON`.
  */
-function replaced(value: unknown, plain: unknown): unknown {
-  if (value instanceof Sealed) return replaced(plain, ownJson(plain))
+function replaceValue(value: unknown, plain: unknown): unknown {
+  if (value instanceof Sealed) return replaceValue(plain, applyToJson(plain))
   if (typeof value === 'bigint') return value.toString()
   if (typeof value === 'function' || isProxy(value) || isStream(value))
     throw new NotPlain('The result is an object passed by reference, which JSON cannot represent')
-  if (types.isUint8Array(value)) return base64(value.buffer, value.byteOffset, value.length)
-  if (types.isDataView(value)) return base64(value.buffer, value.byteOffset, value.byteLength)
+  if (types.isUint8Array(value)) return toBase64(value.buffer, value.byteOffset, value.length)
+  if (types.isDataView(value)) return toBase64(value.buffer, value.byteOffset, value.byteLength)
   if (ArrayBuffer.isView(value)) return [...(value as Uint16Array)]
-  if (types.isArrayBuffer(value)) return base64(value, 0, value.byteLength)
+  if (types.isArrayBuffer(value)) return toBase64(value, 0, value.byteLength)
   if (types.isMap(value) || types.isSet(value)) return [...value]
   if (types.isRegExp(value)) return String(value)
   return isError(value) ? { name: value.name, message: value.message } : plain
 }
 
 /** Applies `toJSON` to the content of a sealed value, which `JSON.stringify` does not do itself. */
-function ownJson(value: unknown): unknown {
+function applyToJson(value: unknown): unknown {
   const { toJSON } = (value ?? {}) as { toJSON?: unknown }
   return typeof toJSON === 'function' ? Reflect.apply(toJSON, value, []) : value
 }
 
-function base64(buffer: ArrayBufferLike, offset: number, length: number): string {
+function toBase64(buffer: ArrayBufferLike, offset: number, length: number): string {
   return Buffer.from(buffer, offset, length).toString('base64')
 }

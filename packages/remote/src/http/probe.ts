@@ -6,13 +6,13 @@ import type { Context } from '../client/context.ts'
 import { call, ping } from '../client/proxy.ts'
 import type { Remote } from '../client/remote-types.ts'
 import { BadRequest, ConnectionLost, RemoteError, ServiceNotAvailable, Timeout } from '../common/errors.ts'
-import { type ErrorClassCount, MOST_ERROR_CLASSES } from '../services/error-classes.ts'
+import { type ErrorClassCount, MAX_ERROR_CLASSES } from '../services/error-classes.ts'
 import { LATENCY_BUCKETS, METRICS, type MethodMetrics } from '../services/metrics.ts'
 import type { NameRecord } from '../services/nameserver-api.ts'
 import { SOCKET_LIMIT_CODES } from '../transport/client-socket.ts'
 
 /** The result of probing an instance. */
-export interface Probed {
+export interface ProbeResult {
   /** Null if the gateway cannot determine the state. */
   readonly up: boolean | null
   /** Null if the instance has no metrics, or they could not be read. */
@@ -22,16 +22,16 @@ export interface Probed {
 }
 
 /** An instance that does not reply within this time is considered down. */
-export const PROBE_TIMEOUT = 2000
-const MOST_METHODS = 10_000
+export const PROBE_TIMEOUT_MS = 2000
+const MAX_METHODS = 10_000
 /** The message with which daemons of early 0.1.0 builds reject a listener. */
-const TAKES_NO_LISTENER = `Method 'read' takes at most 0 arguments, got 1`
+const LISTENER_REJECTED_MESSAGE = `Method 'read' takes at most 0 arguments, got 1`
 
 /**
  * Returns a proxy that is bound to this instance. Its calls are not retried, and do not wait for a
  * reconnection.
  */
-export async function proxyAt<T extends object>(
+export async function connectToInstance<T extends object>(
   context: Context,
   record: NameRecord,
   name: string,
@@ -39,7 +39,7 @@ export async function proxyAt<T extends object>(
   const { key } = record
   const options = { elsewhere: true, ...(key !== null && { key }) }
   const proxy = context.connectVerbatim<T>(await context.addressOf(record), name, options)
-  return call(proxy, { timeout: PROBE_TIMEOUT, retries: 0 }) as Remote<T>
+  return call(proxy, { timeout: PROBE_TIMEOUT_MS, retries: 0 }) as Remote<T>
 }
 
 interface MetricsApi {
@@ -61,28 +61,28 @@ export class Prober {
   }
 
   /** Probes the instance. Never rejects. */
-  async probe(): Promise<Probed> {
+  async probe(): Promise<ProbeResult> {
     const before = performance.eventLoopUtilization()
-    const probed = await this.#ask()
+    const probed = await this.#probeOnce()
     // Retry if this thread was busy, for example with many reconnections: the reply may have been waiting
     // unread
     const isDoubtful =
-      probed.up === false && performance.eventLoopUtilization(before).active > PROBE_TIMEOUT / 2
-    return isDoubtful ? this.#ask() : probed
+      probed.up === false && performance.eventLoopUtilization(before).active > PROBE_TIMEOUT_MS / 2
+    return isDoubtful ? this.#probeOnce() : probed
   }
 
-  async #ask(): Promise<Probed> {
+  async #probeOnce(): Promise<ProbeResult> {
     const hasMetrics = this.#record.interfaces.includes(METRICS)
     if (!hasMetrics && this.#record.boot === '')
       return { up: null, methods: null, reason: 'No daemon has registered it, so its protocol is unknown' }
     try {
-      this.#proxy ??= await proxyAt<MetricsApi>(this.#context, this.#record, METRICS)
-      if (hasMetrics) return checked(await this.#read(this.#proxy))
+      this.#proxy ??= await connectToInstance<MetricsApi>(this.#context, this.#record, METRICS)
+      if (hasMetrics) return validateMetrics(await this.#read(this.#proxy))
       await ping(this.#proxy)
       return { up: true, methods: null }
     } catch (error) {
       this.#proxy = null
-      return failed(error, hasMetrics)
+      return classifyFailure(error, hasMetrics)
     }
   }
 
@@ -91,7 +91,7 @@ export class Prober {
     try {
       return await proxy.read(this.#onFailures)
     } catch (error) {
-      if (!(error instanceof BadRequest) || error.message !== TAKES_NO_LISTENER) throw error
+      if (!(error instanceof BadRequest) || error.message !== LISTENER_REJECTED_MESSAGE) throw error
       this.#onFailures = undefined
       return proxy.read()
     }
@@ -104,26 +104,26 @@ export function messageOf(error: unknown): string {
 }
 
 /** Whether a call failed because the peer did not reply. */
-export function isSilence(error: unknown): boolean {
+export function isUnreachable(error: unknown): boolean {
   return [ServiceNotAvailable, ConnectionLost, Timeout].some((each) => error instanceof each)
 }
 
-function failed(error: unknown, hasMetrics: boolean): Probed {
+function classifyFailure(error: unknown, hasMetrics: boolean): ProbeResult {
   const reason = messageOf(error)
-  const isOurs =
+  const isLocalError =
     !(error instanceof RemoteError) ||
     error.name === 'ConfigurationError' ||
     SOCKET_LIMIT_CODES.has((error.cause as { code?: unknown } | undefined)?.code)
-  if (isOurs) return { up: null, methods: null, reason }
-  if (isSilence(error)) return { up: false, methods: null, reason }
+  if (isLocalError) return { up: null, methods: null, reason }
+  if (isUnreachable(error)) return { up: false, methods: null, reason }
   return { up: true, methods: null, reason: hasMetrics ? `Its metrics cannot be read: ${reason}` : reason }
 }
 
-function checked(reply: unknown): Probed {
+function validateMetrics(reply: unknown): ProbeResult {
   if (!Array.isArray(reply) || !reply.every(isMethodMetrics))
     return { up: true, methods: null, reason: 'Its metrics are malformed' }
-  if (reply.length > MOST_METHODS)
-    return { up: true, methods: null, reason: `It has metrics of more than ${MOST_METHODS} methods` }
+  if (reply.length > MAX_METHODS)
+    return { up: true, methods: null, reason: `It has metrics of more than ${MAX_METHODS} methods` }
   return { up: true, methods: reply }
 }
 
@@ -153,7 +153,7 @@ function isMethodMetrics(value: unknown): value is MethodMetrics {
     errors !== null &&
     Object.values(errors).every(isCount) &&
     Array.isArray(errorClasses) &&
-    errorClasses.length <= MOST_ERROR_CLASSES + 1 &&
+    errorClasses.length <= MAX_ERROR_CLASSES + 1 &&
     errorClasses.every(isErrorClassCount) &&
     Array.isArray(buckets) &&
     buckets.length === LATENCY_BUCKETS.length + 1 &&

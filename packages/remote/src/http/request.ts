@@ -5,19 +5,19 @@ import type { Arguments } from '../interface/invoke.ts'
 import { parseTextValues } from '../interface/text-value.ts'
 import { isSendable } from '../session/references/by-reference.ts'
 import { HttpFailure } from './failure.ts'
-import { contentTypeOf, fieldsOf, textOf, unsupported } from './text.ts'
+import { createUnsupportedTypeError, decodeBodyText, parseContentType, parseFields } from './text.ts'
 
 /** The arguments in a body: JSON, the fields of a form, or the bytes of an upload. */
 export type Body = Arguments | URLSearchParams | Buffer
 
 /** The unconverted arguments of a request. How query and form strings are converted depends on the method. */
-export interface Given {
+export interface RawArguments {
   readonly body: Body | null
   /** The query string, still percent-encoded. */
   readonly query: string
 }
 
-type Named = Readonly<Record<string, unknown>>
+type NamedArguments = Readonly<Record<string, unknown>>
 
 /**
  * Parses a body into arguments.
@@ -26,13 +26,15 @@ type Named = Readonly<Record<string, unknown>>
  * @returns Null for an empty body that is not an upload. The arguments are then taken from the query.
  * @throws {@link HttpFailure} 400, 415.
  */
-export function argumentsIn(body: Buffer, header: string = 'application/json'): Body | null {
-  const { type, charset } = contentTypeOf(header)
+export function parseBody(body: Buffer, header: string = 'application/json'): Body | null {
+  const { type, charset } = parseContentType(header)
   if (type === 'application/octet-stream') return body
   const isForm = type === 'application/x-www-form-urlencoded'
-  if (!isForm && !/^(application|text)\/(.+\+)?json$/.test(type)) throw unsupported(type)
+  if (!isForm && !/^(application|text)\/(.+\+)?json$/.test(type)) throw createUnsupportedTypeError(type)
   if (body.length === 0) return null
-  return isForm ? fieldsOf(body.toString('utf8'), 'form', charset) : fromJson(textOf(body, charset))
+  return isForm
+    ? parseFields(body.toString('utf8'), 'form', charset)
+    : parseJsonBody(decodeBodyText(body, charset))
 }
 
 /**
@@ -41,21 +43,22 @@ export function argumentsIn(body: Buffer, header: string = 'application/json'): 
  *
  * @throws {@link HttpFailure} 400; {@link BadRequest} for an argument that is given twice.
  */
-export function valuesOf(
-  { body, query }: Given,
+export function toArguments(
+  { body, query }: RawArguments,
   name: string,
   method: MethodDescription | undefined,
 ): { args: Arguments; ignored: string[] } {
   const parameters = method && !method.raw ? parametersOf(method) : []
-  if (body === null) return { args: checked(namedValues(fieldsOf(query, 'query'), parameters)), ignored: [] }
+  if (body === null)
+    return { args: checkArguments(convertFields(parseFields(query, 'query'), parameters)), ignored: [] }
   const { used, ignored } = splitQuery(query, parameters)
   const signature = { name, args: parameters }
-  const named = namedValues(used, parameters)
-  const own = body instanceof URLSearchParams ? namedValues(body, parameters) : body
-  const args = Buffer.isBuffer(own) ? uploadOf(own, method, named) : own
-  if (used.size === 0) return { args: checked(args), ignored }
-  const inBody = Array.isArray(args) ? nameArguments(signature, args, {}) : (args as Named)
-  return { args: checked(merge(name, inBody, named)), ignored }
+  const named = convertFields(used, parameters)
+  const own = body instanceof URLSearchParams ? convertFields(body, parameters) : body
+  const args = Buffer.isBuffer(own) ? toUploadArguments(own, method, named) : own
+  if (used.size === 0) return { args: checkArguments(args), ignored }
+  const inBody = Array.isArray(args) ? nameArguments(signature, args, {}) : (args as NamedArguments)
+  return { args: checkArguments(mergeArguments(name, inBody, named)), ignored }
 }
 
 /**
@@ -72,28 +75,32 @@ function splitQuery(
     for (const key of new URLSearchParams(field).keys())
       if (parameters.some(({ name }) => name === key)) used.push(field)
       else ignored.add(key)
-  return { used: fieldsOf(used.join('&'), 'query'), ignored: [...ignored] }
+  return { used: parseFields(used.join('&'), 'query'), ignored: [...ignored] }
 }
 
 /**
  * Passes an upload as the method's incoming attachment, or else as the first argument that the query does not
  * set.
  */
-function uploadOf(bytes: Buffer, method: MethodDescription | undefined, named: Named): Arguments {
+function toUploadArguments(
+  bytes: Buffer,
+  method: MethodDescription | undefined,
+  named: NamedArguments,
+): Arguments {
   const names = method ? parametersOf(method).map((each) => each.name) : []
   const incoming = names.find((each) => each === method?.attachments?.incoming)
   const name = incoming ?? names.find((each) => !Object.hasOwn(named, each))
   return name === undefined || name === names[0] ? [bytes] : { [name]: bytes }
 }
 
-function merge(method: string, body: Named, query: Named): Named {
+function mergeArguments(method: string, body: NamedArguments, query: NamedArguments): NamedArguments {
   for (const [name, value] of Object.entries(query))
     if (Object.hasOwn(body, name) && !isDeepStrictEqual(body[name], value))
       throw createDuplicateArgumentError(method, name)
   return { ...body, ...query }
 }
 
-function checked(args: Arguments): Arguments {
+function checkArguments(args: Arguments): Arguments {
   if (isSendable(args)) return args
   throw new HttpFailure(
     400,
@@ -105,7 +112,7 @@ function checked(args: Arguments): Arguments {
  * Converts fields to values. Valid JSON is parsed, unless the parameter is a string. Anything else stays a
  * string.
  */
-function namedValues(given: URLSearchParams, parameters: readonly Parameter[]): Named {
+function convertFields(given: URLSearchParams, parameters: readonly Parameter[]): NamedArguments {
   const types = new Map(parameters.map(({ name, type }) => [name, type]))
   const texts = new Map<string, string[]>()
   for (const [name, text] of given) {
@@ -118,7 +125,7 @@ function namedValues(given: URLSearchParams, parameters: readonly Parameter[]): 
   return named
 }
 
-function fromJson(text: string): Arguments {
+function parseJsonBody(text: string): Arguments {
   let value: unknown
   try {
     value = JSON.parse(text)

@@ -4,22 +4,22 @@ import { setLongTimeout } from '../common/timer.ts'
 import { HttpFailure } from './failure.ts'
 
 /** Tracks a gateway's requests, to limit concurrency and to wait for them at shutdown. */
-export class Requests {
-  readonly #most: number
+export class RequestTracker {
+  readonly #maxConcurrent: number
   /** All unfinished responses. */
   readonly #open = new Set<ServerResponse>()
   /** The responses whose requests were received in full. Only these count towards the limit. */
-  readonly #served = new Set<ServerResponse>()
-  #answered: (() => void) | undefined
+  readonly #admitted = new Set<ServerResponse>()
+  #onAllEnded: (() => void) | undefined
 
-  constructor(most: number) {
-    this.#most = most
+  constructor(maxConcurrent: number) {
+    this.#maxConcurrent = maxConcurrent
   }
 
   /** Registers a new request, whose body may still be arriving. */
   begin(response: ServerResponse): void {
     this.#open.add(response)
-    if (this.#answered) response.shouldKeepAlive = false
+    if (this.#onAllEnded) response.shouldKeepAlive = false
     response.once('close', () => this.end(response))
   }
 
@@ -28,38 +28,38 @@ export class Requests {
    *
    * @throws {@link HttpFailure} 503 if the limit is reached.
    */
-  serve(response: ServerResponse): void {
-    this.checkRoom()
-    if (this.#open.has(response)) this.#served.add(response)
+  admit(response: ServerResponse): void {
+    this.checkCapacity()
+    if (this.#open.has(response)) this.#admitted.add(response)
   }
 
   /** @throws {@link HttpFailure} 503 if the limit is reached. */
-  checkRoom(): void {
-    if (this.#served.size >= this.#most)
+  checkCapacity(): void {
+    if (this.#admitted.size >= this.#maxConcurrent)
       throw new HttpFailure(503, 'Too many requests are in progress. Try again later')
   }
 
   /** Whether a response is being written to a connection. */
-  isAnswering(socket: Duplex): boolean {
+  isResponding(socket: Duplex): boolean {
     return [...this.#open].some((each) => each.socket === socket && each.headersSent)
   }
 
   /** Removes a request whose response has been written. */
   end(response: ServerResponse): void {
-    this.#served.delete(response)
-    if (this.#open.delete(response) && this.#open.size === 0) this.#answered?.()
+    this.#admitted.delete(response)
+    if (this.#open.delete(response) && this.#open.size === 0) this.#onAllEnded?.()
   }
 
   /** Disables keep-alive, and resolves when all responses have ended or after `grace` milliseconds. */
-  async finish(grace: number): Promise<void> {
+  async drain(grace: number): Promise<void> {
     for (const each of this.#open) if (!each.headersSent) each.shouldKeepAlive = false
     await new Promise<void>((resolve) => {
       const timer = setLongTimeout(grace, resolve)
-      this.#answered = () => {
+      this.#onAllEnded = () => {
         clearTimeout(timer)
         resolve()
       }
-      if (this.#open.size === 0) this.#answered()
+      if (this.#open.size === 0) this.#onAllEnded()
     })
   }
 }

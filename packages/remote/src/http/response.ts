@@ -2,9 +2,9 @@ import { once } from 'node:events'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { finished } from 'node:stream'
 import { Busy } from '../common/errors.ts'
-import { formatFor, isToRetry } from './events.ts'
-import { failureText, HttpFailure, statusOf } from './failure.ts'
-import { isStream, jsonOf } from './plain-json.ts'
+import { selectFormat, shouldRetry } from './events.ts'
+import { HttpFailure, serialiseFailure, statusOf } from './failure.ts'
+import { isStream, toPlainJson } from './plain-json.ts'
 
 export const JSON_TYPE = 'application/json; charset=utf-8'
 
@@ -16,7 +16,7 @@ export async function sendResult(
 ): Promise<void> {
   if (value instanceof Uint8Array) {
     response.setHeader('content-disposition', 'attachment')
-    sendWhole(response, 'application/octet-stream', value)
+    sendBody(response, 'application/octet-stream', value)
     return
   }
   if (isStream(value)) await sendStream(request, response, value)
@@ -24,11 +24,11 @@ export async function sendResult(
 }
 
 export function sendJson(response: ServerResponse, value: unknown): void {
-  sendWhole(response, JSON_TYPE, jsonOf(value))
+  sendBody(response, JSON_TYPE, toPlainJson(value))
 }
 
 /** Sends a complete body with status 200. For HEAD, Node.js sends the same headers and omits the body. */
-export function sendWhole(response: ServerResponse, type: string, content: string | Uint8Array): void {
+export function sendBody(response: ServerResponse, type: string, content: string | Uint8Array): void {
   response.writeHead(200, { 'content-type': type, 'content-length': Buffer.byteLength(content) }).end(content)
 }
 
@@ -41,20 +41,20 @@ export function writeFailure(request: IncomingMessage, response: ServerResponse,
     response.destroy()
     return
   }
-  if (isToRetry(request, error)) {
-    const { type, failure } = formatFor(request)
+  if (shouldRetry(request, error)) {
+    const { type, failure } = selectFormat(request)
     response.writeHead(200, { 'content-type': type }).write(failure(error))
     return
   }
   const headers = error instanceof HttpFailure ? error.headers : {}
   for (const [name, value] of Object.entries(headers)) response.setHeader(name, value)
-  if (statusOf(error) === 503) response.setHeader('retry-after', secondsUntilRoom(error))
-  const text = failureText(error)
+  if (statusOf(error) === 503) response.setHeader('retry-after', retryAfterSecondsOf(error))
+  const text = serialiseFailure(error)
   const length = Buffer.byteLength(text)
   response.writeHead(statusOf(error), { 'content-type': JSON_TYPE, 'content-length': length }).write(text)
 }
 
-function secondsUntilRoom(error: unknown): number {
+function retryAfterSecondsOf(error: unknown): number {
   const retry = error instanceof Busy ? error.retry : undefined
   return Math.max(1, Math.ceil((retry ?? 0) / 1000))
 }
@@ -64,7 +64,7 @@ async function sendStream(
   response: ServerResponse,
   stream: AsyncIterable<unknown>,
 ): Promise<void> {
-  const format = formatFor(request)
+  const format = selectFormat(request)
   // Without x-accel-buffering, nginx holds items back until its buffer is full
   response.writeHead(200, {
     'content-type': format.type,
@@ -81,7 +81,7 @@ async function sendStream(
   }
   try {
     for await (const item of { [Symbol.asyncIterator]: () => items }) {
-      if (!response.write(format.item(jsonOf(item)))) await drained(response)
+      if (!response.write(format.item(toPlainJson(item)))) await waitForDrain(response)
       if (response.destroyed) return
     }
     response.end(format.end)
@@ -91,7 +91,7 @@ async function sendStream(
 }
 
 /** Waits until the response can take more data, or the client disconnects. */
-async function drained(response: ServerResponse): Promise<void> {
+async function waitForDrain(response: ServerResponse): Promise<void> {
   const stop = new AbortController()
   const { signal } = stop
   const events = ['drain', 'close'].map((name) => once(response, name, { signal }).catch(() => undefined))

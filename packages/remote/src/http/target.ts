@@ -2,7 +2,7 @@ import type { IncomingMessage } from 'node:http'
 import { HttpFailure } from './failure.ts'
 
 /** The parsed target of a request. */
-export interface Target {
+export interface RequestTarget {
   /** The decoded path segments, such as `['call', 'com.foo.stock', 'price']`. */
   readonly path: readonly string[]
   /** The raw query string, without the question mark. */
@@ -16,7 +16,7 @@ export interface Target {
  *
  * @throws {@link HttpFailure} 400.
  */
-export function targetOf({ url: text = '/', headers, headersDistinct }: IncomingMessage): Target {
+export function parseTarget({ url: text = '/', headers, headersDistinct }: IncomingMessage): RequestTarget {
   if ((headersDistinct.host ?? []).length > 1)
     throw new HttpFailure(400, 'The request has several Host headers')
   const { host } = headers
@@ -31,13 +31,13 @@ export function targetOf({ url: text = '/', headers, headersDistinct }: Incoming
   const path = url.pathname
     .slice(1)
     .split('/')
-    .map((each) => percentDecoded(each, 'path'))
+    .map((each) => decodePercent(each, 'path'))
   // A host in the target takes precedence
   return { path, query: url.search.slice(1), host: isPath ? host : url.host }
 }
 
 /** @throws {@link HttpFailure} 400. Its message calls the input `what`. */
-export function percentDecoded(part: string, what: string): string {
+export function decodePercent(part: string, what: string): string {
   try {
     return decodeURIComponent(part)
   } catch {

@@ -8,22 +8,22 @@ export interface ContentType {
 }
 
 /** @throws {@link HttpFailure} 415 if the header is not a valid media type. */
-export function contentTypeOf(header: string): ContentType {
+export function parseContentType(header: string): ContentType {
   try {
     const { essence, params } = new MIMEType(header)
     return { type: essence, charset: params.get('charset') ?? undefined }
   } catch {
-    throw unsupported(header)
+    throw createUnsupportedTypeError(header)
   }
 }
 
 /** Creates the error for an unsupported media type. */
-export function unsupported(type: string): HttpFailure {
+export function createUnsupportedTypeError(type: string): HttpFailure {
   const accept = 'application/json, application/x-www-form-urlencoded, application/octet-stream'
   return new HttpFailure(415, `A body of ${type.slice(0, 80)} is not supported: use ${accept}`, { accept })
 }
 
-const MARKS: readonly (readonly [encoding: string, mark: readonly number[]])[] = [
+const BYTE_ORDER_MARKS: readonly (readonly [encoding: string, mark: readonly number[]])[] = [
   ['utf-8', [0xef, 0xbb, 0xbf]],
   ['utf-16le', [0xff, 0xfe]],
   ['utf-16be', [0xfe, 0xff]],
@@ -34,9 +34,9 @@ const MARKS: readonly (readonly [encoding: string, mark: readonly number[]])[] =
  *
  * @throws {@link HttpFailure} 415 for an unknown charset, 400 for bytes that are invalid in the charset.
  */
-export function textOf(body: Buffer, charset: string = 'utf-8'): string {
-  const marked = MARKS.find(([, mark]) => mark.every((each, index) => body[index] === each))
-  return decoded(body, decoderOf(marked?.[0] ?? charset), 'body')
+export function decodeBodyText(body: Buffer, charset: string = 'utf-8'): string {
+  const marked = BYTE_ORDER_MARKS.find(([, mark]) => mark.every((each, index) => body[index] === each))
+  return decodeText(body, createDecoder(marked?.[0] ?? charset), 'body')
 }
 
 /**
@@ -45,10 +45,14 @@ export function textOf(body: Buffer, charset: string = 'utf-8'): string {
  * @param charset - The encoding of the percent-encoded bytes. Default: UTF-8, as browsers send.
  * @throws {@link HttpFailure} as {@link decodeBodyText}.
  */
-export function fieldsOf(text: string, what: 'query' | 'form', charset: string = 'utf-8'): URLSearchParams {
-  const decoder = decoderOf(charset)
+export function parseFields(
+  text: string,
+  what: 'query' | 'form',
+  charset: string = 'utf-8',
+): URLSearchParams {
+  const decoder = createDecoder(charset)
   const plain = (part: string): string =>
-    /^[\w.-]*$/.test(part) ? part : decoded(bytesOf(part.replaceAll('+', ' ')), decoder, what)
+    /^[\w.-]*$/.test(part) ? part : decodeText(decodePercentBytes(part.replaceAll('+', ' ')), decoder, what)
   const fields = text.split('&').filter((each) => each !== '')
   return new URLSearchParams(
     fields.map((each): [string, string] => {
@@ -59,13 +63,13 @@ export function fieldsOf(text: string, what: 'query' | 'form', charset: string =
 }
 
 /** Decodes percent-encoding to bytes. A `%` without two hex digits is kept literally. */
-function bytesOf(text: string): Buffer {
+function decodePercentBytes(text: string): Buffer {
   const bytes = Buffer.from(text, 'utf8').toString('latin1')
   const one = (_: string, hex: string): string => String.fromCharCode(Number.parseInt(hex, 16))
   return Buffer.from(bytes.replace(/%([\da-f]{2})/gi, one), 'latin1')
 }
 
-function decoderOf(charset: string): TextDecoder {
+function createDecoder(charset: string): TextDecoder {
   try {
     return new TextDecoder(charset, { fatal: true })
   } catch {
@@ -73,7 +77,7 @@ function decoderOf(charset: string): TextDecoder {
   }
 }
 
-function decoded(bytes: Uint8Array, decoder: TextDecoder, what: string): string {
+function decodeText(bytes: Uint8Array, decoder: TextDecoder, what: string): string {
   try {
     return decoder.decode(bytes)
   } catch {

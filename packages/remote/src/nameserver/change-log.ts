@@ -37,7 +37,7 @@ export class ChangeLog<Item> {
    * Returns the items after the first `position` items, or null if that position is no longer or not yet in
    * the log.
    */
-  after(position: number): Item[] | null {
+  itemsAfter(position: number): Item[] | null {
     const first = this.#end - this.#items.length
     return position >= first && position <= this.#end ? this.#items.slice(position - first) : null
   }
@@ -63,9 +63,9 @@ export class ChangeLogReader<Item, Out> implements AsyncIterableIterator<Out> {
   readonly #log: ChangeLog<Item>
   readonly #translate: Translate<Item, Out>
   #position: number
-  #ready: Out[]
+  #buffered: Out[]
   readonly #waiting: ((result: IteratorResult<Out>) => void)[] = []
-  #stop: (() => void) | null = null
+  #unlisten: (() => void) | null = null
   #ended = false
 
   /** @param first - The values to yield before the items of the log. */
@@ -73,7 +73,7 @@ export class ChangeLogReader<Item, Out> implements AsyncIterableIterator<Out> {
     this.#log = log
     this.#position = position
     this.#translate = translate
-    this.#ready = first
+    this.#buffered = first
   }
 
   [Symbol.asyncIterator](): this {
@@ -83,24 +83,24 @@ export class ChangeLogReader<Item, Out> implements AsyncIterableIterator<Out> {
   async next(): Promise<IteratorResult<Out>> {
     if (this.#ended) return { value: undefined, done: true }
     this.#fill()
-    const value = this.#ready.shift()
+    const value = this.#buffered.shift()
     if (value !== undefined) return { value, done: false }
     if (this.#log.closed) return this.return()
-    this.#stop ??= this.#log.listen(() => this.#wake())
+    this.#unlisten ??= this.#log.listen(() => this.#wake())
     return new Promise((resolve) => this.#waiting.push(resolve))
   }
 
   #fill(): void {
-    if (this.#ready.length > 0 || this.#position === this.#log.end) return
-    const items = this.#log.after(this.#position)
+    if (this.#buffered.length > 0 || this.#position === this.#log.end) return
+    const items = this.#log.itemsAfter(this.#position)
     this.#position = this.#log.end
-    this.#ready = this.#translate(items, this.#position)
+    this.#buffered = this.#translate(items, this.#position)
   }
 
   #wake(): void {
     while (this.#waiting.length > 0) {
       this.#fill()
-      const value = this.#ready.shift()
+      const value = this.#buffered.shift()
       if (value === undefined) {
         if (this.#log.closed) void this.return()
         return
@@ -111,8 +111,8 @@ export class ChangeLogReader<Item, Out> implements AsyncIterableIterator<Out> {
 
   async return(): Promise<IteratorResult<Out>> {
     this.#ended = true
-    this.#stop?.()
-    this.#ready = []
+    this.#unlisten?.()
+    this.#buffered = []
     for (const each of this.#waiting.splice(0)) each({ value: undefined, done: true })
     return { value: undefined, done: true }
   }

@@ -4,35 +4,35 @@ import { isPlainPrototype } from '../common/realms.ts'
 import { isForbidden } from '../protocol/type-codecs.ts'
 import type { NameData, NameFilter, NameRecord } from '../services/nameserver-api.ts'
 
-const MOST_STRINGS = 1000
-const LONGEST_NAME = 255
+const MAX_LIST_LENGTH = 1000
+const MAX_NAME_LENGTH = 255
 
 /** @throws {@link BadRequest} if the value is not a valid name. */
-export function nameText(name: string, value: unknown): string {
-  if (typeof value !== 'string' || value === '' || value.length > LONGEST_NAME)
-    throw new BadRequest(`${name} must be a string of 1 to ${LONGEST_NAME} characters`)
+export function checkName(name: string, value: unknown): string {
+  if (typeof value !== 'string' || value === '' || value.length > MAX_NAME_LENGTH)
+    throw new BadRequest(`${name} must be a string of 1 to ${MAX_NAME_LENGTH} characters`)
   return value
 }
 
 /** @throws {@link BadRequest} if the value is not a valid list of names. */
-export function nameTexts(name: string, value: unknown): string[] {
-  const isList = Array.isArray(value) && value.length <= MOST_STRINGS
-  if (!isList || !value.every((each) => typeof each === 'string' && each.length <= LONGEST_NAME))
+export function checkNames(name: string, value: unknown): string[] {
+  const isList = Array.isArray(value) && value.length <= MAX_LIST_LENGTH
+  if (!isList || !value.every((each) => typeof each === 'string' && each.length <= MAX_NAME_LENGTH))
     throw new BadRequest(
-      `${name} must be a list of at most ${MOST_STRINGS} strings of at most ${LONGEST_NAME} characters`,
+      `${name} must be a list of at most ${MAX_LIST_LENGTH} strings of at most ${MAX_NAME_LENGTH} characters`,
     )
   return value
 }
 
-const LARGEST_DATA = 16 * 1024
+const MAX_DATA_LENGTH = 16 * 1024
 /** Replies nest the data in lists of records, so deeper data would exceed the protocol's depth limit. */
-const DEEPEST_DATA = 32
+const MAX_DATA_DEPTH = 32
 
 /** @throws {@link BadRequest} if the value is not a JSON object, or is too large. */
-export function nameData(value: unknown): NameData {
+export function checkData(value: unknown): NameData {
   const isObject = typeof value === 'object' && value !== null && !Array.isArray(value)
-  if (!isObject || !isJson(value) || JSON.stringify(value).length > LARGEST_DATA)
-    throw new BadRequest(`data must be a JSON object with at most ${LARGEST_DATA} characters`)
+  if (!isObject || !isJson(value) || JSON.stringify(value).length > MAX_DATA_LENGTH)
+    throw new BadRequest(`data must be a JSON object with at most ${MAX_DATA_LENGTH} characters`)
   return value as NameData
 }
 
@@ -43,7 +43,7 @@ export function nameData(value: unknown): NameData {
 function isJson(value: unknown, depth: number = 0): boolean {
   if (typeof value !== 'object' || value === null)
     return value === null || ['string', 'boolean'].includes(typeof value) || Number.isFinite(value)
-  if (depth > DEEPEST_DATA) return false
+  if (depth > MAX_DATA_DEPTH) return false
   if (Array.isArray(value)) return value.every((each) => isJson(each, depth + 1))
   if (!isPlainPrototype(Object.getPrototypeOf(value) as object | null)) return false
   return Object.entries(value).every(([key, each]) => !isForbidden(key, each) && isJson(each, depth + 1))
@@ -53,7 +53,7 @@ function isJson(value: unknown, depth: number = 0): boolean {
  * Compiles a pattern that matches at the start of a string, as in PyCOM. Without a pattern, everything
  * matches.
  */
-export async function anchored(
+export async function compileAnchored(
   source: string | null | undefined,
   end: '' | '$' = '',
 ): Promise<(text: string) => boolean> {
@@ -65,13 +65,13 @@ export async function anchored(
 }
 
 /** Compiles a filter into a predicate for records. */
-export async function filtering(
+export async function compileFilter(
   filter: NameFilter | undefined | null,
 ): Promise<(record: NameRecord) => boolean> {
   const { prefix = '', regex, interface: name } = filter ?? {}
-  const isWhole = await anchored(regex, '$')
+  const matchesRegex = await compileAnchored(regex, '$')
   return ({ service, interfaces }) =>
-    service.startsWith(prefix) && isWhole(service) && (name === undefined || interfaces.includes(name))
+    service.startsWith(prefix) && matchesRegex(service) && (name === undefined || interfaces.includes(name))
 }
 
 /**
@@ -80,23 +80,23 @@ export async function filtering(
  * @throws {@link BadRequest} if the filter would match all services, for example because its fields are
  *   misspelt.
  */
-export function demanded(filter: NameFilter | undefined | null): NameFilter {
+export function requireFilter(filter: NameFilter | undefined | null): NameFilter {
   const { prefix, regex, interface: name } = filter ?? {}
   if (!filter || !(prefix || regex || name))
     throw new BadRequest('A prefix, a regex or an interface is needed')
   return filter
 }
 
-export interface Tags {
+export interface TagQuery {
   all?: readonly string[]
   any?: readonly string[]
 }
 
 /** @throws {@link BadRequest} if neither `all` nor `any` is given. */
-export function tagged({ all, any }: Tags): (record: NameRecord) => boolean {
+export function createTagFilter({ all, any }: TagQuery): (record: NameRecord) => boolean {
   if (!all && !any) throw new BadRequest('yplookup needs all or any')
-  const every = all && nameTexts('all', all)
-  const some = any && nameTexts('any', any)
+  const every = all && checkNames('all', all)
+  const some = any && checkNames('any', any)
   return ({ metadata }) =>
     (every?.every((tag) => metadata.includes(tag)) ?? true) &&
     (some?.some((tag) => metadata.includes(tag)) ?? true)

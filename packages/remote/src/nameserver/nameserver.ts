@@ -15,7 +15,7 @@ import { announce, type DiscoveryOptions } from '../transport/discovery.ts'
 import { scopeOf } from '../transport/network-scope.ts'
 import { NamesService } from './names-service.ts'
 import { Registry } from './registry.ts'
-import { Peers, REPLICATION, Replica } from './replication.ts'
+import { Peers, REPLICATION, ReplicationService } from './replication.ts'
 import { MemoryStore, type Store } from './stores/memory.ts'
 
 /** Options of a {@link Nameserver}. */
@@ -72,8 +72,15 @@ export class Nameserver {
     this.#daemon = daemon
     this.#registry = registry
     this.#peers = peers
-    const askers = scopeOf(daemon.addresses)
-    const names = { registry, rules, hasKeys, askers, ready: peers.ready, peers: () => peers.state }
+    const callerScope = scopeOf(daemon.addresses)
+    const names = {
+      registry,
+      rules,
+      hasKeys,
+      callerScope,
+      ready: peers.ready,
+      peers: () => peers.state,
+    }
     daemon.provide(NAMESERVER, new NamesService(names))
   }
 
@@ -101,11 +108,14 @@ export class Nameserver {
       daemon = await Daemon.start({ service: '/org/pycom/nameserver', ...others })
       const keys = new Set(peers.map((each) => splitKey(each).key))
       const isOpen = options.certificate === undefined
-      daemon.provide(REPLICATION, new Replica(registry, (key) => isOpen || keys.has(key ?? undefined)))
+      daemon.provide(
+        REPLICATION,
+        new ReplicationService(registry, (key) => isOpen || keys.has(key ?? undefined)),
+      )
       peer = new Peers(registry, { ...others, peers })
-      const made = new Nameserver(FROM_FACTORY, daemon, registry, peer, rules, !isOpen)
-      made.#beacon = await announced(daemon.addresses, options)
-      return made
+      const nameserver = new Nameserver(FROM_FACTORY, daemon, registry, peer, rules, !isOpen)
+      nameserver.#beacon = await startAnnouncing(daemon.addresses, options)
+      return nameserver
     } catch (error) {
       await peer?.close()
       await daemon?.close()
@@ -134,7 +144,7 @@ export class Nameserver {
     this.#beacon?.close()
     await this.#peers.close()
     // End the watches first, or they would use up the whole shutdown grace period
-    this.#registry.endReading()
+    this.#registry.closeLogs()
     await this.#daemon.close()
     await this.#registry.close()
   }
@@ -145,7 +155,10 @@ export class Nameserver {
   }
 }
 
-async function announced(addresses: readonly string[], options: NameserverOptions): Promise<Beacon | null> {
+async function startAnnouncing(
+  addresses: readonly string[],
+  options: NameserverOptions,
+): Promise<Beacon | null> {
   const { announce: how, advertise = addresses, certificate } = options
   if (how === undefined || how === false) return null
   const address = [advertise].flat().find((each) => each.startsWith('tcp://'))

@@ -30,7 +30,7 @@ export class EpochClock {
   }
 
   /** Advances the clock to an epoch from another nameserver. */
-  see(epoch: number): void {
+  observe(epoch: number): void {
     this.#last = Math.max(this.#last, epoch)
   }
 }

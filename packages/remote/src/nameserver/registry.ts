@@ -7,12 +7,12 @@ import { compareVersions, EpochClock } from './record-versions.ts'
 import type { Store } from './stores/memory.ts'
 
 /** A record or tombstone as it is replicated. `left` is its remaining lifetime in milliseconds. */
-export type NameEntry =
+export type ReplicationEntry =
   | { record: NameRecord; left: number }
   | { gone: string; version: NameVersion; left: number }
 
 /** A record before the registry assigns its version. */
-export type Draft = Omit<NameRecord, 'version'>
+export type RecordDraft = Omit<NameRecord, 'version'>
 
 /**
  * Marks a deleted name until its lease would have ended, because other nameservers may still have the record.
@@ -23,34 +23,34 @@ interface Tombstone {
 }
 
 /** The number of changes kept for watchers that reconnect. */
-const CHANGES = 1000
+const CHANGE_LOG_SIZE = 1000
 /** The number of updates kept for peer nameservers, including renewals. */
-const ENTRIES = 10_000
+const UPDATE_LOG_SIZE = 10_000
 /** Writes are retried, because a shared store can change between a read and a write. */
-const ATTEMPTS = 20
+const MAX_WRITE_ATTEMPTS = 20
 
 /** Manages a nameserver's records: their store, versions, indexes and recent changes. */
 export class Registry {
   /** Distinguishes this nameserver from all others, including earlier runs at the same address. */
   readonly id: string = randomUUID()
-  readonly changes: ChangeLog<NameChange> = new ChangeLog(CHANGES)
+  readonly changes: ChangeLog<NameChange> = new ChangeLog(CHANGE_LOG_SIZE)
   /** The names of updated records, for replication. */
-  readonly news: ChangeLog<string> = new ChangeLog(ENTRIES)
+  readonly updates: ChangeLog<string> = new ChangeLog(UPDATE_LOG_SIZE)
   readonly #store: Store
   readonly #clock = new EpochClock()
   readonly #tombstones = new Map<string, Tombstone>()
-  readonly #turns = new Map<string, Promise<unknown>>()
+  readonly #pendingWrites = new Map<string, Promise<unknown>>()
   readonly #byInterface = new NameIndex()
   readonly #byTag = new NameIndex()
-  readonly #stop: () => void
+  readonly #unwatch: () => void
 
   constructor(store: Store) {
     this.#store = store
     for (const record of store.list()) {
-      this.#clock.see(record.version.epoch)
+      this.#clock.observe(record.version.epoch)
       this.#index({ type: 'registered', record })
     }
-    this.#stop = store.watch((change) => {
+    this.#unwatch = store.watch((change) => {
       this.#index(change)
       this.changes.append(change)
     })
@@ -70,12 +70,12 @@ export class Registry {
   }
 
   /** Returns the records of the services that provide an interface. */
-  providing(name: string): NameRecord[] {
+  findByInterface(name: string): NameRecord[] {
     return this.#recordsOf(this.#byInterface.find(name))
   }
 
   /** Returns the records of the services that have any of these tags. */
-  tagged(tags: readonly string[]): NameRecord[] {
+  findByTags(tags: readonly string[]): NameRecord[] {
     return this.#recordsOf(tags.flatMap((each) => [...this.#byTag.find(each)]))
   }
 
@@ -84,7 +84,7 @@ export class Registry {
   }
 
   /** Returns the records of the services that provide the interface `name`, or are called `name`. */
-  named(name: string): NameRecord[] {
+  findByName(name: string): NameRecord[] {
     return this.#recordsOf([...this.#byInterface.find(name), name])
   }
 
@@ -100,15 +100,15 @@ export class Registry {
    *
    * @throws {@link StoreError} (rejects with), or the error from `draft`.
    */
-  put(service: string, draft: (old: NameRecord | undefined) => Draft): Promise<NameRecord> {
-    return this.#inTurn(service, async () => {
-      for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+  put(service: string, draft: (old: NameRecord | undefined) => RecordDraft): Promise<NameRecord> {
+    return this.#runExclusive(service, async () => {
+      for (let attempt = 0; attempt < MAX_WRITE_ATTEMPTS; attempt++) {
         const old = this.get(service)
         const wanted = draft(old)
-        const record = { ...wanted, version: this.#versionAfter(old, wanted) }
+        const record = { ...wanted, version: this.#nextVersion(old, wanted) }
         if (!(await this.#store.put(record, old ?? null))) continue
         this.#tombstones.delete(service)
-        this.news.append(service)
+        this.updates.append(service)
         return record
       }
       throw new Busy(`Too many concurrent changes to ${service}. Try again`)
@@ -116,18 +116,18 @@ export class Registry {
   }
 
   /** A renewal increments the count; a new owner starts a new epoch. */
-  #versionAfter(old: NameRecord | undefined, { boot }: Draft): NameVersion {
+  #nextVersion(old: NameRecord | undefined, { boot }: RecordDraft): NameVersion {
     if (old && old.boot === boot) return { ...old.version, count: old.version.count + 1, origin: this.id }
-    if (old) this.#clock.see(old.version.epoch)
+    if (old) this.#clock.observe(old.version.epoch)
     return { epoch: this.#clock.tick(), count: 0, origin: this.id }
   }
 
   /** Deletes a name if `mayDelete` accepts its current record. */
-  delete(service: string, mayGo: (old: NameRecord) => boolean): Promise<boolean> {
-    return this.#inTurn(service, async () => {
-      for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+  delete(service: string, mayDelete: (old: NameRecord) => boolean): Promise<boolean> {
+    return this.#runExclusive(service, async () => {
+      for (let attempt = 0; attempt < MAX_WRITE_ATTEMPTS; attempt++) {
         const old = this.get(service)
-        if (!old || !mayGo(old)) return false
+        if (!old || !mayDelete(old)) return false
         if (!(await this.#store.delete(service, old))) continue
         const version = { ...old.version, count: old.version.count + 1, origin: this.id }
         this.#markDeleted(service, { version, until: old.expires })
@@ -139,20 +139,20 @@ export class Registry {
 
   #markDeleted(service: string, tombstone: Tombstone): void {
     this.#tombstones.set(service, tombstone)
-    this.news.append(service)
+    this.updates.append(service)
   }
 
   /**
    * Applies an entry from another nameserver if it is newer than the local one. Returns whether it was
    * applied.
    */
-  merge(entry: NameEntry): Promise<boolean> {
+  merge(entry: ReplicationEntry): Promise<boolean> {
     const service = 'gone' in entry ? entry.gone : entry.record.service
     const version = 'gone' in entry ? entry.version : entry.record.version
-    return this.#inTurn(service, async () => {
+    return this.#runExclusive(service, async () => {
       const known = this.get(service)?.version ?? this.#tombstoneOf(service)?.version
       if (entry.left <= 0 || (known && compareVersions(version, known) <= 0)) return false
-      this.#clock.see(version.epoch)
+      this.#clock.observe(version.epoch)
       const expires = Date.now() + entry.left
       if ('gone' in entry) {
         await this.#store.delete(service)
@@ -161,7 +161,7 @@ export class Registry {
       }
       await this.#store.put({ ...entry.record, expires })
       this.#tombstones.delete(service)
-      this.news.append(service)
+      this.updates.append(service)
       return true
     })
   }
@@ -174,14 +174,14 @@ export class Registry {
   }
 
   /** Returns the replication entries of the given services, or of all. */
-  entries(services?: Iterable<string>): NameEntry[] {
+  entries(services?: Iterable<string>): ReplicationEntry[] {
     const names = new Set(
       services ?? [...this.list().map((each) => each.service), ...this.#tombstones.keys()],
     )
     return [...names].flatMap((each) => this.#entryOf(each) ?? [])
   }
 
-  #entryOf(service: string): NameEntry | null {
+  #entryOf(service: string): ReplicationEntry | null {
     const record = this.get(service)
     if (record) return { record, left: record.expires - Date.now() }
     const tombstone = this.#tombstoneOf(service)
@@ -191,27 +191,27 @@ export class Registry {
   }
 
   /** Serialises the operations on one name. */
-  #inTurn<Result>(service: string, body: () => Promise<Result>): Promise<Result> {
-    const before = this.#turns.get(service) ?? Promise.resolve()
+  #runExclusive<Result>(service: string, body: () => Promise<Result>): Promise<Result> {
+    const before = this.#pendingWrites.get(service) ?? Promise.resolve()
     const turn = before.then(body, body)
-    this.#turns.set(service, turn)
+    this.#pendingWrites.set(service, turn)
     const done = (): void => {
-      if (this.#turns.get(service) === turn) this.#turns.delete(service)
+      if (this.#pendingWrites.get(service) === turn) this.#pendingWrites.delete(service)
     }
     turn.then(done, done)
     return turn
   }
 
   /** Ends all watches and replication streams once they have read the remaining changes. */
-  endReading(): void {
+  closeLogs(): void {
     this.changes.close()
-    this.news.close()
+    this.updates.close()
   }
 
   /** Waits for pending writes, and closes the store. */
   async close(): Promise<void> {
-    await Promise.allSettled(this.#turns.values())
-    this.#stop()
+    await Promise.allSettled(this.#pendingWrites.values())
+    this.#unwatch()
     await this.#store.close()
   }
 }

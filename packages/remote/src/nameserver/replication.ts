@@ -7,29 +7,29 @@ import { method } from '../interface/expose.ts'
 import { splitKey } from '../transport/curve.ts'
 import type { Heartbeat } from '../transport/heartbeat.ts'
 import { ChangeLogReader } from './change-log.ts'
-import type { NameEntry, Registry } from './registry.ts'
+import type { Registry, ReplicationEntry } from './registry.ts'
 
 /** The interface through which nameservers replicate their records. */
 export const REPLICATION = 'org.czmq.nameserver.replication'
 
 interface ReplicationApi {
-  read(): AsyncIterable<NameEntry[]>
+  read(): AsyncIterable<ReplicationEntry[]>
 }
 
-const CHUNK = 500
+const ENTRIES_PER_BATCH = 500
 /** The initial and maximum delay before retrying an unresponsive peer. */
-const [FIRST_PAUSE, MOST_PAUSE] = [100, 3000]
+const [MIN_RETRY_DELAY_MS, MAX_RETRY_DELAY_MS] = [100, 3000]
 /** How long a starting nameserver waits for its peers before it serves lookups. */
-const PATIENCE = 2000
-const CONNECT_TIMEOUT = 1000
+const INITIAL_SYNC_TIMEOUT_MS = 2000
+const CONNECT_TIMEOUT_MS = 1000
 /** After a longer disconnection, all records are read again. */
-const LINGER = 2000
+const LINGER_MS = 2000
 
 /**
  * Streams all records to a peer nameserver, and then every update. The log holds only names. Their records
  * are looked up when they are sent, so a slow reader skips intermediate versions.
  */
-export class Replica {
+export class ReplicationService {
   readonly #registry: Registry
   readonly #mayRead: (key: string | null) => boolean
 
@@ -39,23 +39,25 @@ export class Replica {
   }
 
   @method({ args: [] })
-  read(): AsyncIterableIterator<NameEntry[]> {
+  read(): AsyncIterableIterator<ReplicationEntry[]> {
     if (!this.#mayRead(current().caller.key))
       throw new AccessDenied('Only nameservers that are named as peers may read everything')
-    const { news } = this.#registry
+    const { updates } = this.#registry
     return new ChangeLogReader(
-      news,
-      news.end,
-      (names) => chunks(this.#registry.entries(names ?? undefined)),
+      updates,
+      updates.end,
+      (names) => splitIntoBatches(this.#registry.entries(names ?? undefined)),
       // An empty batch marks the end of the snapshot, even if there are no records
-      [...chunks(this.#registry.entries()), []],
+      [...splitIntoBatches(this.#registry.entries()), []],
     )
   }
 }
 
-function chunks(entries: NameEntry[]): NameEntry[][] {
-  const count = Math.ceil(entries.length / CHUNK)
-  return Array.from({ length: count }, (_, index) => entries.slice(index * CHUNK, (index + 1) * CHUNK))
+function splitIntoBatches(entries: ReplicationEntry[]): ReplicationEntry[][] {
+  const count = Math.ceil(entries.length / ENTRIES_PER_BATCH)
+  return Array.from({ length: count }, (_, index) =>
+    entries.slice(index * ENTRIES_PER_BATCH, (index + 1) * ENTRIES_PER_BATCH),
+  )
 }
 
 /** The options for connecting to peer nameservers. */
@@ -87,27 +89,27 @@ export class Peers {
         `The peer ${open} has no key. With CURVE it needs one: write ${open}#<key>`,
       )
     this.#context = new Context({
-      connectTimeout: CONNECT_TIMEOUT,
-      linger: LINGER,
+      connectTimeout: CONNECT_TIMEOUT_MS,
+      linger: LINGER_MS,
       ...(heartbeat && { heartbeat }),
       ...(certificate !== undefined && { certificate }),
       ...(context && { context }),
     })
     this.#peers = peers.map((address) => new Peer(address, this.#context, registry))
-    this.ready = this.#begun()
+    this.ready = this.#waitForInitialSync()
   }
 
-  async #begun(): Promise<void> {
+  async #waitForInitialSync(): Promise<void> {
     const late = new Promise<void>((resolve) => {
-      this.#timer = setTimeout(resolve, PATIENCE).unref()
+      this.#timer = setTimeout(resolve, INITIAL_SYNC_TIMEOUT_MS).unref()
     })
-    await Promise.race([Promise.all(this.#peers.map((each) => each.begun)), late])
+    await Promise.race([Promise.all(this.#peers.map((each) => each.initialSync)), late])
     clearTimeout(this.#timer)
   }
 
   /** The number of peers, and how many of them are streaming updates. */
   get state(): { peers: number; heard: number } {
-    return { peers: this.#peers.length, heard: this.#peers.filter((each) => each.heard).length }
+    return { peers: this.#peers.length, heard: this.#peers.filter((each) => each.isConnected).length }
   }
 
   async close(): Promise<void> {
@@ -123,53 +125,53 @@ class Peer {
   readonly #address: string
   readonly #context: Context
   readonly #registry: Registry
-  readonly begun: Promise<void>
+  readonly initialSync: Promise<void>
   readonly ended: Promise<void>
-  #begin: () => void = () => undefined
+  #resolveInitialSync: () => void = () => undefined
   #closed = false
   #wake: () => void = () => undefined
-  heard = false
+  isConnected = false
 
   constructor(address: string, context: Context, registry: Registry) {
     this.#address = address
     this.#context = context
     this.#registry = registry
-    this.begun = new Promise((resolve) => {
-      this.#begin = resolve
+    this.initialSync = new Promise((resolve) => {
+      this.#resolveInitialSync = resolve
     })
     this.ended = this.#run()
   }
 
   /** Reads until closed. Starts again with a snapshot whenever the session is lost. */
   async #run(): Promise<void> {
-    let pause = FIRST_PAUSE
+    let pause = MIN_RETRY_DELAY_MS
     while (!this.#closed) {
       try {
         await this.#read(() => {
-          pause = FIRST_PAUSE
+          pause = MIN_RETRY_DELAY_MS
         })
       } catch {
         // Retry after the delay
       }
-      this.heard = false
-      this.#begin()
+      this.isConnected = false
+      this.#resolveInitialSync()
       if (!this.#closed) await this.#sleep(pause)
-      pause = Math.min(2 * pause, MOST_PAUSE)
+      pause = Math.min(2 * pause, MAX_RETRY_DELAY_MS)
     }
   }
 
-  async #read(heard: () => void): Promise<void> {
+  async #read(onSynced: () => void): Promise<void> {
     const peer = call(this.#context.connect<ReplicationApi>(this.#address, REPLICATION), {
-      timeout: 2 * CONNECT_TIMEOUT,
+      timeout: 2 * CONNECT_TIMEOUT_MS,
       retries: 0,
     })
     for await (const entries of await peer.read()) {
       if (this.#closed) return
       for (const each of entries) await this.#registry.merge(each).catch(() => false)
       if (entries.length > 0) continue
-      heard()
-      this.heard = true
-      this.#begin()
+      onSynced()
+      this.isConnected = true
+      this.#resolveInitialSync()
     }
   }
 

@@ -4,15 +4,15 @@ import { ConfigurationError, ServiceNotFound } from '../common/errors.ts'
 import { CallContext, runInCall } from '../interface/call-context.ts'
 import { createSessionState, releaseResources, type SessionState } from '../interface/session-store.ts'
 import type { BatchOptions } from '../session/route.ts'
-import { closed } from './calling/call-queue.ts'
+import { createClosedError } from './calling/call-queue.ts'
 import type { Connection } from './calling/connection.ts'
 import { isRemote } from './calling/dial.ts'
 import { UNKNOWN_OBJECT } from './errors.ts'
 import type { Access, Caller, Greeting } from './serving/access.ts'
 import { Listener } from './serving/listener.ts'
 import { type ReferenceIndex, References } from './serving/references.ts'
-import { referenceTarget } from './serving/target.ts'
-import { advertised, bareHost, isWildcard } from './uri.ts'
+import { createReferenceTarget } from './serving/target.ts'
+import { isWildcard, resolveAdvertised, stripBrackets } from './uri.ts'
 import type { Importer } from './values/builder.ts'
 import type { Dict } from './values/python.ts'
 
@@ -34,7 +34,7 @@ interface CallbacksOptions extends PyroCallbackOptions {
 }
 
 /** A Pyro daemon has 80 threads, but a client may give its callbacks to many daemons. */
-const MOST_CONNECTIONS = 10_000
+const MAX_CONNECTIONS = 10_000
 
 /**
  * Serves the objects that a client has passed to Python by reference. It starts listening when the first one
@@ -52,7 +52,7 @@ export class Callbacks {
     this.#options = options
   }
 
-  original(id: string): object | undefined {
+  findExported(id: string): object | undefined {
     return this.#index.get(id)?.value
   }
 
@@ -65,14 +65,14 @@ export class Callbacks {
 
   async export(value: object, { socket }: Connection): Promise<Dict> {
     const { host: given, advertise, maxMessageSize } = this.#options
-    if (this.#isClosed) throw closed()
+    if (this.#isClosed) throw createClosedError()
     if (given === undefined && advertise === undefined && isRemote(socket))
       throw new ConfigurationError(
         'The Pyro daemon is on another machine, and cannot reach callbacks at 127.0.0.1. Set callbacks.host',
       )
-    const host = bareHost(given ?? '127.0.0.1')
+    const host = stripBrackets(given ?? '127.0.0.1')
     const own = isWildcard(host) ? (socket.localAddress ?? '127.0.0.1') : host
-    const limits = { maxConnections: MOST_CONNECTIONS, memory: 2 * maxMessageSize }
+    const limits = { maxConnections: MAX_CONNECTIONS, memory: 2 * maxMessageSize }
     this.#listener ??= Listener.start({
       ...this.#options,
       ...limits,
@@ -86,15 +86,15 @@ export class Callbacks {
       this.#listener = undefined
       throw error
     })
-    return this.#references.export(value, advertised(advertise, { host: own, port }))
+    return this.#references.export(value, resolveAdvertised(advertise, { host: own, port }))
   }
 
   #admit({ object, location, isRemote }: Greeting): Access {
-    const value = this.original(object)
+    const value = this.findExported(object)
     if (!value) throw new ServiceNotFound(UNKNOWN_OBJECT)
     const store = createSessionState()
     return {
-      open: () => referenceTarget(value),
+      open: () => createReferenceTarget(value),
       exporter: (each) => this.#references.export(each, location),
       importer: this.#options.importerFor({ isRemote }),
       around: (run, options) => withContext(run, options, store),

@@ -14,10 +14,10 @@ import {
 import { checkPort } from '../gateway/access.ts'
 import type { ClientHandshake } from '../protocol/handshake.ts'
 import { Callbacks, type PyroCallbackOptions } from './callbacks.ts'
-import { Proxies } from './calling/proxies.ts'
+import { ProxyFactory } from './calling/proxies.ts'
 import { NAMESERVER } from './message.ts'
 import { ADDRESS, LIMIT } from './options.ts'
-import { NAMESERVER_PORT, parseLocation, uriAt } from './uri.ts'
+import { formatUri, NAMESERVER_PORT, parseLocation } from './uri.ts'
 import { SERIALIZERS } from './values/serializers.ts'
 
 /** Options of a {@link PyroClient}. Times are in milliseconds. */
@@ -101,7 +101,7 @@ const OPTIONS: OptionSchema<PyroClientOptions> = {
  */
 export class PyroClient {
   readonly #nameserver: string
-  readonly #proxies: Proxies
+  readonly #proxies: ProxyFactory
   readonly #callbacks: Callbacks
   #closed: Promise<void> | undefined
 
@@ -111,20 +111,20 @@ export class PyroClient {
     const { serializer = 'serpent', maxMessageSize = 256 * 2 ** 20, callbacks = {} } = options
     const nameserver = parseLocation(options.nameserver ?? 'localhost', NAMESERVER_PORT)
     checkPort(callbacks.port ?? 0)
-    this.#nameserver = uriAt(NAMESERVER, nameserver)
+    this.#nameserver = formatUri(NAMESERVER, nameserver)
     this.#callbacks = new Callbacks({
       ...callbacks,
       maxMessageSize,
       importerFor: (caller) => this.#proxies.importerFor(caller),
     })
-    this.#proxies = new Proxies({
+    this.#proxies = new ProxyFactory({
       ...options,
       nameserver,
       serializer: SERIALIZERS[serializer],
       maxMessageSize,
       export: (value, connection) => this.#callbacks.export(value, connection),
       takeRefusal: () => this.#callbacks.takeRefusal(),
-      original: (id) => this.#callbacks.original(id),
+      findExported: (id) => this.#callbacks.findExported(id),
     })
   }
 

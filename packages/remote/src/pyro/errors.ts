@@ -18,21 +18,21 @@ import {
 import { type ErrorJson, errorToJson } from '../protocol/error-codec.ts'
 import { isForbidden } from '../protocol/type-codecs.ts'
 import { Converter } from './values/converter.ts'
-import { dict, isRecord, type Python, type SerializerName } from './values/python.ts'
+import { dict, isRecord, type PythonValue, type SerializerName } from './values/python.ts'
 
 export const SECURITY_ERROR = 'Pyro5.errors.SecurityError'
 export const NAMING_ERROR = 'Pyro5.errors.NamingError'
 /** The class that wraps an exception in the results of a batch. */
-export const WRAPPER = 'Pyro5.core._ExceptionWrapper'
+export const EXCEPTION_WRAPPER = 'Pyro5.core._ExceptionWrapper'
 /** The prefixes of the reasons with which daemons refuse a connection. */
 export const UNKNOWN_OBJECT = 'unknown object'
 export const NO_WORKERS = 'no free workers'
 
-const textOf = (value: unknown): string =>
+const stringify = (value: unknown): string =>
   typeof value === 'string' ? value : inspect(value, { breakLength: Number.POSITIVE_INFINITY })
 
 /** Extracts the message that Python prints after the exception's class in a traceback. */
-function printedText(type: string, trace: readonly string[]): string | undefined {
+function findPrintedMessage(type: string, trace: readonly string[]): string | undefined {
   const line = trace.findLast((each) => each.includes(type.slice(type.lastIndexOf('.') + 1)))
   return /^[^:]*: (.*)/.exec(line ?? '')?.[1]
 }
@@ -41,27 +41,27 @@ function printedText(type: string, trace: readonly string[]): string | undefined
  * Builds the message. Only the traceback has the file name of an `OSError`, and the text of an exception
  * without arguments, such as `HTTPError`.
  */
-function messageOf(type: string, args: readonly unknown[], trace: readonly string[]): string {
-  const printed = printedText(type, trace)
+function buildMessage(type: string, args: readonly unknown[], trace: readonly string[]): string {
+  const printed = findPrintedMessage(type, trace)
   if (args.length === 0) return printed ?? type
-  return printed && /^\[(?:Errno|WinError) -?\d+\] /.test(printed) ? printed : args.map(textOf).join(', ')
+  return printed && /^\[(?:Errno|WinError) -?\d+\] /.test(printed) ? printed : args.map(stringify).join(', ')
 }
 
 /** Converts a Python exception to the input of `errorFromJson`. */
-export function failureOf(exception: unknown): ErrorJson {
-  const { __class__: name = 'Exception', args, attributes } = isRecord(exception) ? exception : {}
-  const data: unknown[] = Array.isArray(args) ? args : [exception]
+export function exceptionToJson(createException: unknown): ErrorJson {
+  const { __class__: name = 'Exception', args, attributes } = isRecord(createException) ? createException : {}
+  const data: unknown[] = Array.isArray(args) ? args : [createException]
   const named =
     attributes instanceof Map ? [...attributes] : Object.entries(isRecord(attributes) ? attributes : {})
   const { _pyroTraceback: lines, ...fields } = Object.fromEntries<unknown>(
     named.filter(([key, each]) => typeof key === 'string' && !isForbidden(key, each)),
   )
-  const type = textOf(name).replace(/^builtins\./, '')
-  const trace = Array.isArray(lines) ? lines.map(textOf) : []
+  const type = stringify(name).replace(/^builtins\./, '')
+  const trace = Array.isArray(lines) ? lines.map(stringify) : []
   return {
     code: name === SECURITY_ERROR ? CODES.ACCESS_DENIED : CODES.UNKNOWN,
     type,
-    error: messageOf(type, data, trace),
+    error: buildMessage(type, data, trace),
     data,
     fields,
     ...(trace.length > 0 && { stack: trace.join('') }),
@@ -69,8 +69,8 @@ export function failureOf(exception: unknown): ErrorJson {
 }
 
 /** Creates the error for a connection that the daemon has refused. */
-export function refusalOf(reason: unknown, uri: string): RemoteError {
-  const text = textOf(reason)
+export function createRefusalError(reason: unknown, uri: string): RemoteError {
+  const text = stringify(reason)
   const message = `The daemon refused the connection to ${uri}: ${text}`
   if (text.startsWith(UNKNOWN_OBJECT)) return new ServiceNotFound(message)
   return text.startsWith(NO_WORKERS) ? new Busy(message) : new AccessDenied(message)
@@ -81,7 +81,7 @@ export function refusalOf(reason: unknown, uri: string): RemoteError {
  * `CommunicationError`, it closes its connection and loses its session. Pyro's `TimeoutError` is such an
  * error, so `Timeout` maps to the built-in one.
  */
-const CLASSES: readonly (readonly [typeof RemoteError, string])[] = [
+const PYTHON_CLASSES: readonly (readonly [typeof RemoteError, string])[] = [
   [MethodNotFound, 'builtins.AttributeError'],
   [BadRequest, 'builtins.TypeError'],
   [Timeout, 'builtins.TimeoutError'],
@@ -95,14 +95,14 @@ const CLASSES: readonly (readonly [typeof RemoteError, string])[] = [
  * Excludes `StopIteration` and `SystemExit`, with which a service could silently end its caller's loop or
  * program.
  */
-const BUILT_IN =
+const BUILT_IN_ERROR =
   /^(?:Type|Value|Key|Index|Lookup|Attribute|NotImplemented|ZeroDivision|OS|Permission|FileNotFound|Timeout)Error$/
 
-function classOf(error: unknown, type: string): string {
-  const known = CLASSES.find(([each]) => error instanceof each)
+function pythonClassOf(error: unknown, type: string): string {
+  const known = PYTHON_CLASSES.find(([each]) => error instanceof each)
   if (known) return known[1]
   if (error instanceof RemoteError && error.constructor !== RemoteError) return 'Pyro5.errors.DaemonError'
-  if (BUILT_IN.test(type)) return `builtins.${type}`
+  if (BUILT_IN_ERROR.test(type)) return `builtins.${type}`
   return type === 'RangeError' ? 'builtins.ValueError' : 'builtins.RuntimeError'
 }
 
@@ -113,29 +113,33 @@ export function isUndelivered(error: unknown): boolean {
   )
 }
 
-export function exception(name: string, args: Python[], attributes: Python = dict({})): Python {
+export function createException(
+  name: string,
+  args: PythonValue[],
+  attributes: PythonValue = dict({}),
+): PythonValue {
   return dict({ __class__: name, __exception__: true, args, attributes })
 }
 
 /**
  * Converts an error to a Python exception. Data that cannot be serialised is sent as a string. Never throws.
  */
-export function exceptionOf(
+export function errorToException(
   error: unknown,
   serializer: SerializerName,
   caller: { isRemote: boolean },
-): Python {
+): PythonValue {
   const json = errorToJson(error, !caller.isRemote, (each) => each, 0)
   const { code, type = 'Error', data, fields = {} } = json
   const stack = error instanceof RemoteError ? !caller.isRemote && error.remoteStack : json.stack
-  const sent = (value: unknown): Python => {
+  const convertOrStringify = (value: unknown): PythonValue => {
     try {
       return new Converter(serializer).convert(value)
     } catch {
-      return textOf(value)
+      return stringify(value)
     }
   }
-  const attributes = dict({ type, code, data: sent(data), fields: sent(fields) })
+  const attributes = dict({ type, code, data: convertOrStringify(data), fields: convertOrStringify(fields) })
   if (stack) attributes.set('_pyroTraceback', `${stack}\n`.split(/^/m))
-  return exception(classOf(error, type), [json.error], attributes)
+  return createException(pythonClassOf(error, type), [json.error], attributes)
 }

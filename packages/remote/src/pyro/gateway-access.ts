@@ -4,22 +4,22 @@ import type { Context } from '../client/context.ts'
 import { introspect } from '../client/proxy.ts'
 import { AccessDenied, ConfigurationError, ServiceNotFound } from '../common/errors.ts'
 import type { GatewayKey } from '../gateway/access.ts'
-import type { Services } from '../gateway/services.ts'
+import type { InterfaceLocator } from '../gateway/services.ts'
 import { UNKNOWN_OBJECT } from './errors.ts'
-import { GatewaySession, type Sessions } from './gateway-session.ts'
+import { GatewaySession, type SharedSessionState } from './gateway-session.ts'
 import { NAMESERVER } from './message.ts'
 import type { Access, Greeting } from './serving/access.ts'
-import { namesTarget } from './serving/names.ts'
-import { proxyTarget, referenceTarget, type Target } from './serving/target.ts'
+import { createNameserverTarget } from './serving/names.ts'
+import { createProxyTarget, createReferenceTarget, type Target } from './serving/target.ts'
 import { isRecord } from './values/python.ts'
 
 interface Gateway {
-  readonly sessions: Sessions
-  readonly services: Services
+  readonly sessions: SharedSessionState
+  readonly services: InterfaceLocator
   readonly key: GatewayKey | null
 }
 
-const unknown = (name: string): Error =>
+const createUnknownObjectError = (name: string): Error =>
   new ServiceNotFound(`${UNKNOWN_OBJECT}: no service provides ${name} here`)
 
 export function admit(greeting: Greeting, { sessions, services, key }: Gateway): Access {
@@ -27,31 +27,37 @@ export function admit(greeting: Greeting, { sessions, services, key }: Gateway):
   const { key: given = null, token = null } = isRecord(handshake) ? handshake : {}
   const hasKey = !key || key.matches(given)
   const reference = sessions.references.get(object)
-  if (reference) return reference.owner.accessFor(greeting, () => referenceTarget(reference.value))
+  if (reference) return reference.owner.attach(greeting, () => createReferenceTarget(reference.value))
   if (object === NAMESERVER && (hasKey || given === null)) {
     const options = { context: sessions.context, exposure: services.exposure, location, isAnonymous: !hasKey }
-    return { isAnonymous: !hasKey, open: async () => namesTarget(options) }
+    return { isAnonymous: !hasKey, open: async () => createNameserverTarget(options) }
   }
   if (/^obj_[\da-f]{32}$/.test(object))
     throw new ServiceNotFound(`${UNKNOWN_OBJECT}: the reference was released, or its session has ended`)
   if (!hasKey) throw new AccessDenied("The key is missing or wrong. Set proxy._pyroHandshake = {'key': …}")
   if (token !== null && typeof token !== 'string') throw new AccessDenied('The token must be a string')
-  if (!services.shows(object)) throw unknown(object)
+  if (!services.isExposed(object)) throw createUnknownObjectError(object)
   const session = new GatewaySession(sessions, greeting)
   if (token !== null) session.context.token = token
-  return session.accessFor(greeting, () => interfaceTarget(object, session.context, services))
+  return session.attach(greeting, () => openInterfaceTarget(object, session.context, services))
 }
 
-async function interfaceTarget(name: string, context: Context, services: Services): Promise<Target> {
+async function openInterfaceTarget(
+  name: string,
+  context: Context,
+  services: InterfaceLocator,
+): Promise<Target> {
   // A Pyro proxy represents one object, so all of its calls go to the same service
   const proxy = await context.locate(name, { balance: { sticky: randomUUID() } }).catch((error: unknown) => {
     // Replace the message, because it may suggest the name of a hidden interface
-    throw error instanceof ServiceNotFound || error instanceof ConfigurationError ? unknown(name) : error
+    throw error instanceof ServiceNotFound || error instanceof ConfigurationError
+      ? createUnknownObjectError(name)
+      : error
   })
   const about = await introspect(proxy).catch(async (error: unknown) => {
     if (!(error instanceof AccessDenied)) throw error
     // Rules may allow introspection only for the gateway. Calls still use the caller's token
     return (await services.find(name).catch(() => Promise.reject(error))).about
   })
-  return proxyTarget(proxy, about, `interface ${name}`)
+  return createProxyTarget(proxy, about, `interface ${name}`)
 }

@@ -1,14 +1,14 @@
 import type { ConnectionOptions } from 'node:tls'
 import type { Context } from '../client/context.ts'
 import { release } from '../client/proxy.ts'
-import { Proxies } from './calling/proxies.ts'
+import { ProxyFactory } from './calling/proxies.ts'
 import type { Access, Caller, Greeting } from './serving/access.ts'
 import { type ReferenceIndex, References } from './serving/references.ts'
 import { type Location, NAMESERVER_PORT } from './uri.ts'
 import type { Dict } from './values/python.ts'
 
 /** The state that all sessions of a gateway share. */
-export interface Sessions {
+export interface SharedSessionState {
   readonly context: Context
   readonly maxMessageSize: number
   /** The TLS options for calling Python's callbacks. */
@@ -23,11 +23,11 @@ export interface Sessions {
  * How long references outlive the last connection. Python often closes a proxy before it uses one that it
  * returned.
  */
-const LINGER = 30_000
+const LINGER_MS = 30_000
 /** The limit is needed because each lingering session holds connections to services. */
-const MOST_LINGERING = 1000
+const MAX_LINGERING_SESSIONS = 1000
 /** A Pyro daemon has 80 threads, and a program may pass a new callback with each call. */
-const MOST_IDLE_CALLBACKS = 16
+const MAX_IDLE_CALLBACKS = 16
 
 /**
  * The state of a Python proxy of an interface. It is shared with the proxies of the references that its calls
@@ -35,26 +35,26 @@ const MOST_IDLE_CALLBACKS = 16
  */
 export class GatewaySession {
   readonly context: Context
-  readonly #sessions: Sessions
+  readonly #sessions: SharedSessionState
   readonly #references: References<GatewaySession>
-  readonly #proxies: Proxies
-  #users = 0
+  readonly #proxies: ProxyFactory
+  #connectionCount = 0
   #timer: NodeJS.Timeout | undefined
   #closed: Promise<void> | undefined
 
-  constructor(sessions: Sessions, { serializer, location }: Greeting) {
+  constructor(sessions: SharedSessionState, { serializer, location }: Greeting) {
     const { context, references, maxMessageSize, tls } = sessions
     this.context = context.sibling({ pythonTypes: true })
     this.#sessions = sessions
     this.#references = new References(references, this, release)
-    this.#proxies = new Proxies({
+    this.#proxies = new ProxyFactory({
       serializer,
       maxMessageSize,
       tls,
       nameserver: { host: 'localhost', port: NAMESERVER_PORT },
-      mostIdle: MOST_IDLE_CALLBACKS,
+      maxIdle: MAX_IDLE_CALLBACKS,
       export: (value) => this.#export(value, location),
-      original: (id) => references.get(id)?.value,
+      findExported: (id) => references.get(id)?.value,
     })
     sessions.all.add(this)
   }
@@ -65,8 +65,8 @@ export class GatewaySession {
   }
 
   /** Attaches a connection to this session. */
-  accessFor({ isRemote, location }: Caller, open: Access['open']): Access {
-    this.#users++
+  attach({ isRemote, location }: Caller, open: Access['open']): Access {
+    this.#connectionCount++
     clearTimeout(this.#timer)
     this.#sessions.lingering.delete(this)
     return {
@@ -78,11 +78,11 @@ export class GatewaySession {
   }
 
   #release(): void {
-    if (--this.#users > 0 || this.#closed) return
+    if (--this.#connectionCount > 0 || this.#closed) return
     if (this.#references.size === 0) return void this.close()
-    this.#timer = setTimeout(() => void this.close(), LINGER)
+    this.#timer = setTimeout(() => void this.close(), LINGER_MS)
     const { lingering } = this.#sessions
-    if (lingering.add(this).size > MOST_LINGERING) void lingering.values().next().value?.close()
+    if (lingering.add(this).size > MAX_LINGERING_SESSIONS) void lingering.values().next().value?.close()
   }
 
   close(): Promise<void> {

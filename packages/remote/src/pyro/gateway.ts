@@ -4,14 +4,14 @@ import type { Context } from '../client/context.ts'
 import { ConfigurationError } from '../common/errors.ts'
 import { checkFactory, FROM_FACTORY } from '../common/factory.ts'
 import { checkOptions, NUMBER, OBJECT, type OptionSchema, TEXT, TIME } from '../common/options.ts'
-import { checkFindsServices, checkPort, GatewayKey, isPublic } from '../gateway/access.ts'
-import { Services } from '../gateway/services.ts'
+import { checkHasNameserver, checkPort, GatewayKey, isPublic } from '../gateway/access.ts'
+import { InterfaceLocator } from '../gateway/services.ts'
 import { checkInterfaceName } from '../interface/expose.ts'
 import { admit } from './gateway-access.ts'
-import type { Sessions } from './gateway-session.ts'
+import type { SharedSessionState } from './gateway-session.ts'
 import { ADDRESS, LIMIT } from './options.ts'
 import { Listener } from './serving/listener.ts'
-import { advertised, bareHost, isWildcard, type Location, uriAt } from './uri.ts'
+import { formatUri, isWildcard, type Location, resolveAdvertised, stripBrackets } from './uri.ts'
 
 /** Options of a {@link PyroGateway}. Times are in milliseconds. */
 export interface PyroGatewayOptions {
@@ -79,7 +79,7 @@ const MESSAGES_IN_MEMORY = 16
  */
 export class PyroGateway {
   readonly #listener: Listener
-  readonly #sessions: Sessions
+  readonly #sessions: SharedSessionState
   readonly #location: Location
   readonly #grace: number
   #closed: Promise<void> | undefined
@@ -87,14 +87,14 @@ export class PyroGateway {
   private constructor(
     permit: typeof FROM_FACTORY,
     listener: Listener,
-    sessions: Sessions,
+    sessions: SharedSessionState,
     options: PyroGatewayOptions,
   ) {
     checkFactory(permit, 'PyroGateway', 'start')
-    const host = bareHost(options.host ?? '127.0.0.1')
+    const host = stripBrackets(options.host ?? '127.0.0.1')
     this.#listener = listener
     this.#sessions = sessions
-    this.#location = advertised(options.advertise, {
+    this.#location = resolveAdvertised(options.advertise, {
       host: isWildcard(host) ? hostname() : host,
       port: listener.port,
     })
@@ -109,21 +109,21 @@ export class PyroGateway {
    */
   static async start(given: PyroGatewayOptions): Promise<PyroGateway> {
     const options = checkOptions('A Pyro gateway', given, OPTIONS)
-    check(options)
+    checkGatewayOptions(options)
     const { context, names, tls, maxMessageSize = 16 * 2 ** 20, maxConnections = 100 } = options
-    const sessions: Sessions = {
+    const sessions: SharedSessionState = {
       context,
       maxMessageSize,
-      tls: tls && clientTls(tls),
+      tls: tls && toClientTls(tls),
       references: new Map(),
       all: new Set(),
       lingering: new Set(),
     }
-    const services = new Services(context, names)
+    const services = new InterfaceLocator(context, names)
     const key = options.key === undefined ? null : new GatewayKey(options.key)
     const listener = await Listener.start({
       ...options,
-      host: bareHost(options.host ?? 'localhost'),
+      host: stripBrackets(options.host ?? 'localhost'),
       maxMessageSize,
       maxConnections,
       memory: MESSAGES_IN_MEMORY * maxMessageSize,
@@ -139,7 +139,7 @@ export class PyroGateway {
 
   /** Returns the Pyro URI of an interface, such as `PYRO:com.foo.stock@127.0.0.1:9090`. */
   uri(name: string): string {
-    return uriAt(checkInterfaceName(name), this.#location)
+    return formatUri(checkInterfaceName(name), this.#location)
   }
 
   /**
@@ -159,10 +159,10 @@ export class PyroGateway {
   }
 }
 
-function check({ context, host, port = 0, key, tls }: PyroGatewayOptions): void {
+function checkGatewayOptions({ context, host, port = 0, key, tls }: PyroGatewayOptions): void {
   if (context === undefined) throw new ConfigurationError('A Pyro gateway needs the option context')
   checkPort(port)
-  checkFindsServices(context)
+  checkHasNameserver(context)
   // Without `ca`, Node accepts the certificates of all public authorities
   const checksClients =
     tls?.requestCert === true && (tls.rejectUnauthorized ?? true) === true && Boolean(tls.ca)
@@ -173,6 +173,6 @@ function check({ context, host, port = 0, key, tls }: PyroGatewayOptions): void 
 }
 
 /** With `PYRO_SSL`, the daemons of Python's callbacks use TLS, too. Their certificates are always checked. */
-function clientTls({ key, cert, pfx, passphrase, ca, crl }: TlsOptions): ConnectionOptions {
+function toClientTls({ key, cert, pfx, passphrase, ca, crl }: TlsOptions): ConnectionOptions {
   return { key, cert, pfx, passphrase, ca, crl }
 }

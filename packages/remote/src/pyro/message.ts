@@ -11,13 +11,13 @@ export const FLAG = { EXCEPTION: 1, ZLIB: 2, ONEWAY: 4, BATCH: 8, STREAM: 16, BL
 export const DAEMON = 'Pyro.Daemon'
 export const NAMESERVER = 'Pyro.NameServer'
 
-const HEADER = 40
+const HEADER_BYTES = 40
 const TAG = 0x5059524f
 const VERSION = 502
 const MAGIC = 0x4dc5
-const MOST_ANNOTATIONS = 1000
+const MAX_ANNOTATIONS = 1000
 const EMPTY = Buffer.alloc(0)
-const ZEROS = new Uint8Array(HEADER)
+const ZEROS = new Uint8Array(HEADER_BYTES)
 const UUID = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i
 
 export interface Header {
@@ -37,7 +37,7 @@ export interface Message extends Header {
 }
 
 /** The error for a peer that speaks Pyro4. */
-export class Pyro4Peer extends BadRequest {}
+export class Pyro4PeerError extends BadRequest {}
 
 /** Builds a message. Omits annotations that Pyro cannot carry, and a correlation id that is not a UUID. */
 export function pack(header: Header, data: string | Uint8Array): Buffer {
@@ -45,7 +45,7 @@ export function pack(header: Header, data: string | Uint8Array): Buffer {
   const { correlationId = '' } = header
   const hasId = correlationId !== '' && UUID.test(correlationId)
   const length = Buffer.byteLength(data)
-  const start = HEADER + annotations.length
+  const start = HEADER_BYTES + annotations.length
   const bytes = Buffer.allocUnsafe(start + length)
   bytes.set(ZEROS)
   bytes.writeUInt32BE(TAG, 0)
@@ -58,7 +58,7 @@ export function pack(header: Header, data: string | Uint8Array): Buffer {
   bytes.writeUInt32BE(annotations.length, 16)
   if (hasId) bytes.write(correlationId.replaceAll('-', ''), 20, 'hex')
   bytes.writeUInt16BE(MAGIC, 38)
-  if (annotations.length > 0) bytes.set(annotations, HEADER)
+  if (annotations.length > 0) bytes.set(annotations, HEADER_BYTES)
   if (typeof data === 'string') bytes.write(data, start)
   else bytes.set(data, start)
   return bytes
@@ -76,7 +76,7 @@ function packAnnotations(annotations: Readonly<Record<string, unknown>>): Buffer
 }
 
 /** Builds a refusal in Pyro4's format: the tag, then ten 16-bit numbers, the last of which is a checksum. */
-export function pyro4Refusal(): Buffer {
+export function packPyro4Refusal(): Buffer {
   const data = Buffer.from('"This is a Pyro5 daemon. Pyro4 is not supported"')
   const fields = [48, TYPE.REFUSED, 0, 0, 0, data.length, 1, 0, 0]
   const header = Buffer.alloc(24, 'PYRO')
@@ -86,23 +86,23 @@ export function pyro4Refusal(): Buffer {
 }
 
 /** Returns the decompressed payload of a message. Throws {@link TooLarge} if it exceeds `limit` bytes. */
-export function dataOf({ data, flags }: Message, limit: number): Buffer {
+export function readPayload({ data, flags }: Message, limit: number): Buffer {
   if (data instanceof Error) throw data
   if ((flags & FLAG.ZLIB) === 0) return data
   try {
     return inflateSync(data, { maxOutputLength: Math.min(Math.ceil(limit), constants.MAX_LENGTH) })
   } catch (cause) {
-    if (cause instanceof RangeError) throw tooLarge('is too large after decompression', limit)
+    if (cause instanceof RangeError) throw createTooLargeError('is too large after decompression', limit)
     throw new BadRequest('The Pyro message cannot be decompressed', { cause })
   }
 }
 
 /** Returns an error if the size of a message's annotations and payload exceeds `limit` bytes. */
-export function sizeRefusal(size: number, limit: number): TooLarge | undefined {
-  return size > limit ? tooLarge(`has ${size} bytes`, limit) : undefined
+export function checkSize(size: number, limit: number): TooLarge | undefined {
+  return size > limit ? createTooLargeError(`has ${size} bytes`, limit) : undefined
 }
 
-function tooLarge(what: string, limit: number): TooLarge {
+function createTooLargeError(what: string, limit: number): TooLarge {
   return new TooLarge(`The Pyro message ${what}: the limit is ${limit} bytes (maxMessageSize)`)
 }
 
@@ -111,19 +111,19 @@ function tooLarge(what: string, limit: number): TooLarge {
  * header claims.
  */
 export class MessageReader {
-  readonly #refusal: (size: number) => Error | undefined
+  readonly #checkSize: (size: number) => Error | undefined
   #buffer: Buffer = EMPTY
   #start = 0
   #end = 0
   #toDiscard = 0
 
   /** `checkSize` is called with the size from the header on each `next()`, until the message is complete. */
-  constructor(refusal: (size: number) => Error | undefined) {
-    this.#refusal = refusal
+  constructor(checkSize: (size: number) => Error | undefined) {
+    this.#checkSize = checkSize
   }
 
   /** The number of buffered bytes. */
-  get held(): number {
+  get bufferedBytes(): number {
     return this.#end - this.#start
   }
 
@@ -131,15 +131,15 @@ export class MessageReader {
   push(given: Buffer): void {
     const chunk = this.#toDiscard === 0 ? given : given.subarray(this.#toDiscard)
     this.#toDiscard -= given.length - chunk.length
-    const { held } = this
-    if (held > 0 && this.#end + chunk.length <= this.#buffer.length) {
+    const { bufferedBytes } = this
+    if (bufferedBytes > 0 && this.#end + chunk.length <= this.#buffer.length) {
       this.#end += chunk.copy(this.#buffer, this.#end)
       return
     }
-    const parts = held === 0 ? null : [this.#buffer.subarray(this.#start, this.#end), chunk]
-    this.#buffer = parts ? Buffer.concat(parts, 2 * held + chunk.length) : chunk
+    const parts = bufferedBytes === 0 ? null : [this.#buffer.subarray(this.#start, this.#end), chunk]
+    this.#buffer = parts ? Buffer.concat(parts, 2 * bufferedBytes + chunk.length) : chunk
     this.#start = 0
-    this.#end = held + chunk.length
+    this.#end = bufferedBytes + chunk.length
   }
 
   /**
@@ -149,26 +149,27 @@ export class MessageReader {
   next(): Message | null {
     const bytes = this.#buffer
     const at = this.#start
-    const held = this.#end - at
-    if (held < 6) return null
+    const bufferedBytes = this.#end - at
+    if (bufferedBytes < 6) return null
     const version = bytes.readUInt32BE(at) === TAG ? bytes.readUInt16BE(at + 4) : 0
-    if (version >= 44 && version <= 48) throw new Pyro4Peer('The peer speaks Pyro4. Only Pyro5 is supported')
-    if (version !== VERSION || (held >= HEADER && bytes.readUInt16BE(at + 38) !== MAGIC))
+    if (version >= 44 && version <= 48)
+      throw new Pyro4PeerError('The peer speaks Pyro4. Only Pyro5 is supported')
+    if (version !== VERSION || (bufferedBytes >= HEADER_BYTES && bytes.readUInt16BE(at + 38) !== MAGIC))
       throw new BadRequest(`The peer does not speak Pyro5 (protocol ${VERSION})`)
-    if (held < HEADER) return null
+    if (bufferedBytes < HEADER_BYTES) return null
     const size = bytes.readUInt32BE(at + 12) + bytes.readUInt32BE(at + 16)
-    const refusal = this.#refusal(size)
-    if (!refusal && held < HEADER + size) return null
-    this.#toDiscard = Math.max(0, HEADER + size - held)
-    this.#start = Math.min(this.#end, at + HEADER + size)
+    const refusal = this.#checkSize(size)
+    if (!refusal && bufferedBytes < HEADER_BYTES + size) return null
+    this.#toDiscard = Math.max(0, HEADER_BYTES + size - bufferedBytes)
+    this.#start = Math.min(this.#end, at + HEADER_BYTES + size)
     if (this.#start === this.#end) this.#buffer = EMPTY
-    return messageAt(bytes, at, refusal)
+    return parseMessage(bytes, at, refusal)
   }
 }
 
-function messageAt(bytes: Buffer, at: number, refusal: Error | undefined): Message {
+function parseMessage(bytes: Buffer, at: number, refusal: Error | undefined): Message {
   const flags = bytes.readUInt16BE(at + 8)
-  const start = at + HEADER + bytes.readUInt32BE(at + 16)
+  const start = at + HEADER_BYTES + bytes.readUInt32BE(at + 16)
   const end = start + bytes.readUInt32BE(at + 12)
   const type = bytes.readUInt8(at + 6)
   // Read the id only for calls. Daemons send one with every reply, but it is unused
@@ -180,19 +181,19 @@ function messageAt(bytes: Buffer, at: number, refusal: Error | undefined): Messa
     sequence: bytes.readUInt16BE(at + 10),
     correlationId: id?.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-'),
     annotations:
-      !refusal && start > at + HEADER ? annotationsIn(bytes.subarray(at + HEADER, start)) : undefined,
+      !refusal && start > at + HEADER_BYTES
+        ? parseAnnotations(bytes.subarray(at + HEADER_BYTES, start))
+        : undefined,
     data: refusal ?? bytes.subarray(start, end),
   }
 }
 
-function annotationsIn(bytes: Buffer): Record<string, Buffer> {
+function parseAnnotations(bytes: Buffer): Record<string, Buffer> {
   const annotations: Record<string, Buffer> = {}
   for (let at = 0, count = 0; at < bytes.length; count++) {
     const end = at + 8 + (at + 8 <= bytes.length ? bytes.readUInt32BE(at + 4) : 0)
-    if (end > bytes.length || count === MOST_ANNOTATIONS)
-      throw new BadRequest(
-        `The annotations of the Pyro message are cut off, or more than ${MOST_ANNOTATIONS}`,
-      )
+    if (end > bytes.length || count === MAX_ANNOTATIONS)
+      throw new BadRequest(`The annotations of the Pyro message are cut off, or more than ${MAX_ANNOTATIONS}`)
     annotations[bytes.toString('latin1', at, at + 4)] = Buffer.from(bytes.subarray(at + 8, end))
     at = end
   }

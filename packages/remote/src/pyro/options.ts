@@ -1,5 +1,5 @@
 import type { OptionType } from '../common/options.ts'
-import { tcpLocationOf } from './uri.ts'
+import { parseTcpLocation } from './uri.ts'
 
 /** A size or a count; `Infinity` means no limit. */
 export const LIMIT: OptionType = {
@@ -9,5 +9,5 @@ export const LIMIT: OptionType = {
 
 export const ADDRESS: OptionType = {
   is: 'host or host:port',
-  accepts: (value) => typeof value === 'string' && tcpLocationOf(value, 1) !== null,
+  accepts: (value) => typeof value === 'string' && parseTcpLocation(value, 1) !== null,
 }

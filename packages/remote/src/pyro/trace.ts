@@ -11,12 +11,16 @@ export function withTrace(annotations: Annotations, trace: TraceContext | undefi
 }
 
 /** Reads the trace from the annotations of a call. Returns undefined if there is no valid trace. */
-export function traceOf(annotations: Annotations): TraceContext | undefined {
+export function readTrace(annotations: Annotations): TraceContext | undefined {
   if (!annotations) return undefined
   const { TRCP, TRCS, BAGG } = annotations
-  return readTraceContext({ traceparent: textOf(TRCP), tracestate: textOf(TRCS), baggage: textOf(BAGG) })
+  return readTraceContext({
+    traceparent: decodeLatin1(TRCP),
+    tracestate: decodeLatin1(TRCS),
+    baggage: decodeLatin1(BAGG),
+  })
 }
 
-function textOf(value: unknown): string | undefined {
+function decodeLatin1(value: unknown): string | undefined {
   return isBytes(value) ? Buffer.from(value).toString('latin1') : undefined
 }

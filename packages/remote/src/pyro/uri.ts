@@ -25,13 +25,13 @@ export type Uri =
     }
 
 export const NAMESERVER_PORT = 9090
-const LONGEST = 4096
+const MAX_URI_LENGTH = 4096
 /** The prefix of an IPv4-mapped IPv6 address. */
-const MAPPED = /^::ffff:(?=\d+\.)/
+const IPV4_MAPPED_PREFIX = /^::ffff:(?=\d+\.)/
 
 /** @throws {@link ConfigurationError} */
 export function parseUri(text: string): Uri {
-  const isText = typeof text === 'string' && text.length <= LONGEST
+  const isText = typeof text === 'string' && text.length <= MAX_URI_LENGTH
   const [, given, object, place] = (isText && /^(PYRO(?:NAME|META)?):([^\s@]+)(?:@(.+))?$/i.exec(text)) || []
   const protocol = given?.toUpperCase()
   if (object !== undefined && (protocol === 'PYRONAME' || protocol === 'PYROMETA'))
@@ -44,7 +44,7 @@ export function parseUri(text: string): Uri {
 }
 
 /** Parses `host:port` or `[::1]:port`. */
-export function tcpLocationOf(text: string, defaultPort?: number): TcpLocation | null {
+export function parseTcpLocation(text: string, defaultPort?: number): TcpLocation | null {
   const [, six, host = six, digits] = /^(?:\[([\w:.%]+)\]|([^\s:/@[\]]+))(?::(\d+))?$/.exec(text) ?? []
   const port = Number(digits ?? defaultPort)
   return host !== undefined && port >= 1 && port <= 65_535 ? { host, port } : null
@@ -52,33 +52,33 @@ export function tcpLocationOf(text: string, defaultPort?: number): TcpLocation |
 
 /** Parses a TCP location or `./u:path`. Throws {@link ConfigurationError}. */
 export function parseLocation(text: string, defaultPort?: number): Location {
-  const location = /^\.\/u:./.test(text) ? { path: text.slice(4) } : tcpLocationOf(text, defaultPort)
+  const location = /^\.\/u:./.test(text) ? { path: text.slice(4) } : parseTcpLocation(text, defaultPort)
   if (location) return location
   throw new ConfigurationError(
     `${JSON.stringify(text)} is not a Pyro address: use host:port, [IPv6 address]:port or ./u:path`,
   )
 }
 
-export function locationText(location: Location): string {
+export function formatLocation(location: Location): string {
   if ('path' in location) return `./u:${location.path}`
-  const host = location.host.replace(MAPPED, '')
+  const host = location.host.replace(IPV4_MAPPED_PREFIX, '')
   return `${host.includes(':') ? `[${host}]` : host}:${location.port}`
 }
 
-export function uriAt(object: string, location: Location): string {
-  return `PYRO:${object}@${locationText(location)}`
+export function formatUri(object: string, location: Location): string {
+  return `PYRO:${object}@${formatLocation(location)}`
 }
 
 /**
  * Returns the address for outgoing URIs: `advertise` (`host` or `host:port`) if it is set, or else the given
  * location.
  */
-export function advertised(advertise: string | undefined, { host, port }: TcpLocation): TcpLocation {
-  return tcpLocationOf(advertise ?? '', port) ?? { host: host.replace(MAPPED, ''), port }
+export function resolveAdvertised(advertise: string | undefined, { host, port }: TcpLocation): TcpLocation {
+  return parseTcpLocation(advertise ?? '', port) ?? { host: host.replace(IPV4_MAPPED_PREFIX, ''), port }
 }
 
 /** Removes the brackets from an IPv6 address, for `listen`. */
-export function bareHost(host: string): string {
+export function stripBrackets(host: string): string {
   return host.replace(/^\[(.*)\]$/, '$1')
 }
 
@@ -88,6 +88,6 @@ export function isWildcard(host: string): boolean {
 }
 
 /** Formats a location as a ZeroMQ endpoint. */
-export function endpointOf(location: Location): string {
-  return 'path' in location ? `ipc://${location.path}` : `tcp://${locationText(location)}`
+export function toEndpoint(location: Location): string {
+  return 'path' in location ? `ipc://${location.path}` : `tcp://${formatLocation(location)}`
 }

@@ -9,7 +9,7 @@ import { checkOptions } from '../common/options.ts'
 import { type CallContext, currentOrNone, outsideCalls } from '../interface/call-context.ts'
 import { disposeInstance } from '../interface/dispose.ts'
 import type { Hook } from '../interface/invocation.ts'
-import { About } from '../services/about.ts'
+import { DaemonService } from '../services/about.ts'
 import { type MethodMetrics, Metrics, type WorkMetrics } from '../services/metrics.ts'
 import { resolveKeys } from '../transport/address-key.ts'
 import {
@@ -103,9 +103,9 @@ export class Daemon {
       linger,
       handshake,
     }
-    provider.provide(undefined, new About(this), {})
+    provider.provide(undefined, new DaemonService(this), {})
     this.#metrics = options.metrics === true ? this.#enableMetrics() : null
-    const refused = this.#metrics?.refused
+    const refused = this.#metrics?.countRefused
     this.#router = new MessageRouter({
       socket,
       provider,

@@ -12,7 +12,12 @@ import {
   Timeout,
 } from '../common/errors.ts'
 import { withTimeout } from '../common/waiting.ts'
-import { LEASE, LONGEST_LEASE, type NameData, type NameserverApi } from '../services/nameserver-api.ts'
+import {
+  DEFAULT_LEASE_MS,
+  MAX_LEASE_MS,
+  type NameData,
+  type NameserverApi,
+} from '../services/nameserver-api.ts'
 import { loadPublicKey } from '../transport/curve.ts'
 import type { DiscoveryOptions } from '../transport/discovery.ts'
 import { DEFAULT_HEARTBEAT } from '../transport/heartbeat.ts'
@@ -98,8 +103,8 @@ export class Registration {
   constructor(daemon: RegisteredDaemon, options: RegistrationOptions) {
     this.#daemon = daemon
     this.#options = options
-    const { certificate, context, nameserver = [], discovery, lease: wanted = LEASE } = options
-    const lease = Math.min(wanted, LONGEST_LEASE)
+    const { certificate, context, nameserver = [], discovery, lease: wanted = DEFAULT_LEASE_MS } = options
+    const lease = Math.min(wanted, MAX_LEASE_MS)
     this.#lease = lease
     const interval = Math.max(DEFAULT_HEARTBEAT.interval, Math.min(MAX_HEARTBEAT_INTERVAL_MS, lease / 3))
     this.#context = new Context({

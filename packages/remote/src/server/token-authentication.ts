@@ -2,7 +2,7 @@ import { AccessDenied } from '../common/errors.ts'
 import { FUNCTION, type OptionSchema, type OptionType, oneOf, TIME, withFields } from '../common/options.ts'
 import { outsideCalls, type User } from '../interface/call-context.ts'
 import type { Hook, Invocation } from '../interface/invocation.ts'
-import { digest } from '../services/authenticator.ts'
+import { hashToken } from '../services/authenticator.ts'
 import type { Provider } from './provider.ts'
 
 /** Options for identifying callers by tokens. */
@@ -71,7 +71,7 @@ class TokenCache {
   }
 
   userOf(token: string): Promise<User> {
-    const id = digest(token)
+    const id = hashToken(token)
     const known = this.#validations.get(id)
     if (known && known.expiresAt > performance.now()) return known.user
     const user = this.#validateToken(token)

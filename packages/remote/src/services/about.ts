@@ -11,7 +11,7 @@ export interface DaemonApi {
 
 /** Implements the interface by which clients list a daemon's interfaces. */
 @provides(DAEMON)
-export class About implements DaemonApi {
+export class DaemonService implements DaemonApi {
   readonly #daemon: { readonly service: string; readonly interfaces: readonly string[] }
 
   constructor(daemon: { readonly service: string; readonly interfaces: readonly string[] }) {

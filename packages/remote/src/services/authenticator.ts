@@ -24,8 +24,8 @@ export interface TokenAuthenticatorOptions {
 }
 
 const OPTIONS: OptionSchema<TokenAuthenticatorOptions> = { lifetime: TIME, verify: FUNCTION }
-const HOUR = 3_600_000
-const MOST_TOKENS = 100_000
+const DEFAULT_LIFETIME_MS = 3_600_000
+const MAX_TOKENS = 100_000
 
 /**
  * Issues and validates tokens. It keeps only their digests, in memory.
@@ -47,7 +47,11 @@ export class TokenAuthenticator implements AuthenticatorApi {
   readonly #tokens = new Map<string, { user: User; until: number }>()
 
   constructor(options: TokenAuthenticatorOptions) {
-    const { verify, lifetime = HOUR } = checkKnownOptions('A TokenAuthenticator', options, OPTIONS)
+    const { verify, lifetime = DEFAULT_LIFETIME_MS } = checkKnownOptions(
+      'A TokenAuthenticator',
+      options,
+      OPTIONS,
+    )
     this.#verify = verify
     this.#lifetime = lifetime
   }
@@ -61,9 +65,9 @@ export class TokenAuthenticator implements AuthenticatorApi {
   async authenticate(user: string, credentials: unknown): Promise<{ token: string }> {
     const found = typeof user === 'string' ? await this.#verify(user, credentials) : null
     if (!found) throw new AccessDenied('The user or the credentials are wrong')
-    this.#forget()
+    this.#evictTokens()
     const token = randomBytes(32).toString('base64url')
-    this.#tokens.set(digest(token), { user: found, until: Date.now() + this.#lifetime })
+    this.#tokens.set(hashToken(token), { user: found, until: Date.now() + this.#lifetime })
     return { token }
   }
 
@@ -74,7 +78,7 @@ export class TokenAuthenticator implements AuthenticatorApi {
    */
   @method({ args: ['token'], results: ['name', 'roles'], idempotent: true })
   validate(token: string): User {
-    const known = this.#tokens.get(digest(String(token)))
+    const known = this.#tokens.get(hashToken(String(token)))
     if (!known || known.until <= Date.now())
       throw new AccessDenied('The token is invalid, expired or revoked. Authenticate again to get a new one')
     const { name, roles } = known.user
@@ -84,19 +88,19 @@ export class TokenAuthenticator implements AuthenticatorApi {
   /** Revokes a token, and returns whether it was valid. */
   @method({ args: ['token'], idempotent: true })
   revoke(token: string): boolean {
-    return this.#tokens.delete(digest(String(token)))
+    return this.#tokens.delete(hashToken(String(token)))
   }
 
   /** Evicts expired tokens, and the oldest ones if the limit is reached. The map is ordered by age. */
-  #forget(): void {
+  #evictTokens(): void {
     for (const [id, { until }] of this.#tokens) {
-      if (until > Date.now() && this.#tokens.size < MOST_TOKENS) return
+      if (until > Date.now() && this.#tokens.size < MAX_TOKENS) return
       this.#tokens.delete(id)
     }
   }
 }
 
 /** Returns the digest that is stored instead of a token. */
-export function digest(token: string): string {
+export function hashToken(token: string): string {
   return createHash('sha256').update(token).digest('base64')
 }

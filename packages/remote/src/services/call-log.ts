@@ -26,7 +26,7 @@ export interface CallLogEntry {
  * Writes an entry after the call has returned. An exception from `write` would be uncaught here, so it
  * becomes a warning.
  */
-function writeAside(write: (entry: CallLogEntry) => void, entry: CallLogEntry): void {
+function writeOrWarn(write: (entry: CallLogEntry) => void, entry: CallLogEntry): void {
   try {
     write(entry)
   } catch (error) {
@@ -35,13 +35,13 @@ function writeAside(write: (entry: CallLogEntry) => void, entry: CallLogEntry): 
 }
 
 /** The limit is needed because a chain of causes can be circular. */
-const MOST_CAUSES = 8
+const MAX_CAUSES = 8
 
 /** Joins the stacks of an error and its causes. Never throws. */
-function stackOf(thrown: unknown): string | undefined {
+function formatStacks(thrown: unknown): string | undefined {
   try {
     const stacks: string[] = []
-    for (let each = thrown; isError(each) && stacks.length <= MOST_CAUSES; each = each.cause)
+    for (let each = thrown; isError(each) && stacks.length <= MAX_CAUSES; each = each.cause)
       stacks.push(safeToString(each.stack ?? each))
     return stacks.length > 0 ? stacks.join('\ncaused by: ') : undefined
   } catch {
@@ -68,13 +68,13 @@ export function callLog(write: (entry: CallLogEntry) => void): Hook {
       ...(error !== undefined && { error: safeToString(error) }),
       ...(stack !== undefined && { stack }),
     })
-    context.whenStreamFails((error) => writeAside(write, entry(error, stackOf(error))))
+    context.whenStreamFails((error) => writeOrWarn(write, entry(error, formatStacks(error))))
     try {
       const result = await next()
       write(entry())
       return result
     } catch (error) {
-      write(entry(error, stackOf(error)))
+      write(entry(error, formatStacks(error)))
       throw error
     }
   }

@@ -16,16 +16,16 @@ export interface ErrorClassCount {
 }
 
 /** The maximum number of entries for a method, besides `(other)`. */
-export const MOST_ERROR_CLASSES = 20
-const OTHER = '(other)'
+export const MAX_ERROR_CLASSES = 20
+const OTHER_LABEL = '(other)'
 /** Only identifiers are kept as labels. Any other string might be a sentence or a path. */
-const LABEL = /^[\w$.-]{1,64}$/
+const LABEL_PATTERN = /^[\w$.-]{1,64}$/
 const KNOWN_CODES: ReadonlySet<unknown> = new Set(Object.values(CODES))
 
 export function countError(counts: ErrorClassCount[], error: unknown): void {
   const find = (name: string, code: string) => counts.find((each) => each.name === name && each.code === code)
   let [name, code] = labelsOf(error)
-  if (counts.length >= MOST_ERROR_CLASSES && !find(name, code)) [name, code] = [OTHER, '']
+  if (counts.length >= MAX_ERROR_CLASSES && !find(name, code)) [name, code] = [OTHER_LABEL, '']
   const known = find(name, code)
   if (known) known.count++
   else counts.push({ name, code, count: 1 })
@@ -33,14 +33,14 @@ export function countError(counts: ErrorClassCount[], error: unknown): void {
 
 function labelsOf(error: unknown): [name: string, code: string] {
   try {
-    if (typeof error !== 'object' || error === null) return [OTHER, '']
+    if (typeof error !== 'object' || error === null) return [OTHER_LABEL, '']
     const { name, constructor: made, cause } = error as Error
     // Most classes that extend Error inherit its name
     const own = name === 'Error' && made !== Object ? made?.name || name : name
-    return [labelOf(own) || OTHER, codeOf(error) || codeOf(cause)]
+    return [toLabel(own) || OTHER_LABEL, codeOf(error) || codeOf(cause)]
   } catch {
     // A getter has thrown
-    return [OTHER, '']
+    return [OTHER_LABEL, '']
   }
 }
 
@@ -51,10 +51,10 @@ function codeOf(error: unknown): string {
   // Each protocol code has its own class, so the code would be redundant
   return error instanceof RemoteError && error.constructor !== RemoteError && KNOWN_CODES.has(code)
     ? ''
-    : labelOf(code)
+    : toLabel(code)
 }
 
-function labelOf(value: unknown): string {
+function toLabel(value: unknown): string {
   const text = typeof value === 'string' || typeof value === 'number' ? String(value) : ''
-  return LABEL.test(text) ? text : ''
+  return LABEL_PATTERN.test(text) ? text : ''
 }

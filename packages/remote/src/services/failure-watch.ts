@@ -5,13 +5,13 @@ import type { CallContext } from '../interface/call-context.ts'
 import { warnOfDelivery } from '../protocol/delivery-warning.ts'
 
 /** An instance is considered failing if at least this fraction of its calls fail. */
-export const FAILING = 0.05
+export const FAILING_RATIO = 0.05
 
-const NOT_NOTIFIED =
+const NOT_NOTIFIED_WARNING =
   'A reader of the metrics could not be notified that calls fail, and will see it when it reads them again'
 
 /** A listener, and the counts at the time when it was added. */
-interface Waiting {
+interface PendingListener {
   readonly listener: () => unknown
   readonly calls: number
   readonly failed: number
@@ -23,12 +23,12 @@ interface Reader extends Disposable {
    * The latest listener; null after the session has ended. It is kept after being called, because releasing a
    * remote function costs a message.
    */
-  latest: Waiting | null
+  latest: PendingListener | null
 }
 
 /** Keeps one listener for each session, until it is called or replaced, or the session ends. */
 export class FailureWatch {
-  readonly #waiting = new Map<Reader, Waiting>()
+  readonly #waiting = new Map<Reader, PendingListener>()
   readonly #sessions = new WeakMap<object, Reader>()
   #calls = 0
   #failed = 0
@@ -58,12 +58,12 @@ export class FailureWatch {
     this.#calls++
     this.#failed++
     for (const [reader, waiting] of this.#waiting) {
-      if (this.#failed - waiting.failed < FAILING * (this.#calls - waiting.calls)) continue
+      if (this.#failed - waiting.failed < FAILING_RATIO * (this.#calls - waiting.calls)) continue
       this.#waiting.delete(reader)
       // The listener must not inherit the deadline, token or trace of the failed call
       runDetached(async () => waiting.listener()).catch((error: unknown) => {
         // No warning is needed if the reader has disconnected, or has read the metrics again
-        if (reader.latest === waiting) warnOfDelivery(this, NOT_NOTIFIED, error)
+        if (reader.latest === waiting) warnOfDelivery(this, NOT_NOTIFIED_WARNING, error)
       })
     }
   }

@@ -54,7 +54,7 @@ export interface WorkMetrics {
 }
 
 /** Work names beyond this limit share one entry for each interface. */
-const MOST_WORK_NAMES = 100
+const MAX_WORK_NAMES = 100
 
 /** Collects the call metrics of a daemon. */
 @provides(METRICS)
@@ -89,107 +89,107 @@ export class Metrics {
   /** @internal */
   work(interfaceName: string, wanted: string): WorkMetrics {
     const idOf = (name: string): string => `work ${interfaceName} ${name}`
-    const name = this.#work.has(idOf(wanted)) || this.#work.size < MOST_WORK_NAMES ? wanted : '(other)'
+    const name = this.#work.has(idOf(wanted)) || this.#work.size < MAX_WORK_NAMES ? wanted : '(other)'
     const known = this.#work.get(idOf(name))
     if (known) return known
-    const counted: MethodMetrics = { ...newMetrics([interfaceName, name]), isWork: true }
+    const entry: MethodMetrics = { ...createMetrics([interfaceName, name]), isWork: true }
     const work: WorkMetrics = {
       addInFlight: (change) => {
-        counted.inFlight += change
+        entry.inFlight += change
       },
-      succeeded: (seconds, count = 1) => this.#countSuccess(counted, seconds, count),
-      failed: (seconds, error) => this.#countFailure(counted, seconds, error),
+      succeeded: (seconds, count = 1) => this.#countSuccess(entry, seconds, count),
+      failed: (seconds, error) => this.#countFailure(entry, seconds, error),
     }
-    this.#methods.set(idOf(name), counted)
+    this.#methods.set(idOf(name), entry)
     this.#work.set(idOf(name), work)
     return work
   }
 
   /** @internal */
   readonly hook: Hook = (call, next) => {
-    const counted = this.#of(call)
+    const entry = this.#entryFor(call)
     const begin = performance.now()
-    counted.inFlight++
+    entry.inFlight++
     try {
       const result = next()
       if (!isPromise(result)) {
-        this.#countSuccess(counted, ended(counted, begin), 1)
+        this.#countSuccess(entry, endCall(entry, begin), 1)
         return result
       }
-      return this.#later(counted, begin, result)
+      return this.#countWhenSettled(entry, begin, result)
     } catch (error) {
-      this.#countFailure(counted, ended(counted, begin), error)
+      this.#countFailure(entry, endCall(entry, begin), error)
       throw error
     }
   }
 
   /** Counts a call that was rejected before the hooks ran. `waited` is in milliseconds. @internal */
-  readonly refused = (header: Header, error: Error, waited: number): void => {
-    const name = (header.object ?? header.on) === undefined ? textOf(header.interface) : null
-    const counted = this.#of({ interface: name, method: textOf(header.method) })
-    this.#countFailure(counted, waited / 1000, error)
+  readonly countRefused = (header: Header, error: Error, waited: number): void => {
+    const name = (header.object ?? header.on) === undefined ? stringOrEmpty(header.interface) : null
+    const entry = this.#entryFor({ interface: name, method: stringOrEmpty(header.method) })
+    this.#countFailure(entry, waited / 1000, error)
   }
 
-  async #later(counted: MethodMetrics, begin: number, result: Promise<unknown>): Promise<unknown> {
+  async #countWhenSettled(entry: MethodMetrics, begin: number, result: Promise<unknown>): Promise<unknown> {
     try {
       const value = await result
-      this.#countSuccess(counted, ended(counted, begin), 1)
+      this.#countSuccess(entry, endCall(entry, begin), 1)
       return value
     } catch (error) {
-      this.#countFailure(counted, ended(counted, begin), error)
+      this.#countFailure(entry, endCall(entry, begin), error)
       throw error
     }
   }
 
-  #countSuccess(counted: MethodMetrics, seconds: number, count: number): void {
-    addDurations(counted, seconds, count)
-    if (counted.interface !== METRICS) this.#failures.countSuccess(count)
+  #countSuccess(entry: MethodMetrics, seconds: number, count: number): void {
+    addDurations(entry, seconds, count)
+    if (entry.interface !== METRICS) this.#failures.countSuccess(count)
   }
 
-  #countFailure(counted: MethodMetrics, seconds: number, error: unknown): void {
+  #countFailure(entry: MethodMetrics, seconds: number, error: unknown): void {
     const code = codeOf(error)
-    addDurations(counted, seconds, 1)
-    counted.errors[code] = (counted.errors[code] ?? 0) + 1
-    counted.errorClasses ??= []
-    countError(counted.errorClasses, error)
-    if (counted.interface !== METRICS) this.#failures.countFailure()
+    addDurations(entry, seconds, 1)
+    entry.errors[code] = (entry.errors[code] ?? 0) + 1
+    entry.errorClasses ??= []
+    countError(entry.errorClasses, error)
+    if (entry.interface !== METRICS) this.#failures.countFailure()
   }
 
   /**
    * Returns the entry for a method. Unknown methods share one entry, because callers can send arbitrary
    * names.
    */
-  #of({ interface: name, method: called }: Pick<Invocation, 'interface' | 'method'>): MethodMetrics {
+  #entryFor({ interface: name, method: called }: Pick<Invocation, 'interface' | 'method'>): MethodMetrics {
     const known = name !== null && this.#isKnown(name, called)
     const labels = known ? [name, called] : [name === null ? '(object)' : '(unknown)', '']
     const id = labels.join(' ')
     const found = this.#methods.get(id)
     if (found) return found
-    const made = newMetrics(labels)
+    const made = createMetrics(labels)
     this.#methods.set(id, made)
     return made
   }
 }
 
 /** Decrements the calls in flight, and returns the duration of the call in seconds. */
-function ended(counted: MethodMetrics, begin: number): number {
-  counted.inFlight--
+function endCall(entry: MethodMetrics, begin: number): number {
+  entry.inFlight--
   return (performance.now() - begin) / 1000
 }
 
-function addDurations(counted: MethodMetrics, seconds: number, count: number): void {
-  counted.calls += count
-  counted.seconds += seconds * count
+function addDurations(entry: MethodMetrics, seconds: number, count: number): void {
+  entry.calls += count
+  entry.seconds += seconds * count
   const found = LATENCY_BUCKETS.findIndex((limit) => seconds <= limit)
   const index = found === -1 ? LATENCY_BUCKETS.length : found
-  counted.buckets[index] = (counted.buckets[index] ?? 0) + count
+  entry.buckets[index] = (entry.buckets[index] ?? 0) + count
 }
 
-function textOf(value: unknown): string {
+function stringOrEmpty(value: unknown): string {
   return typeof value === 'string' ? value : ''
 }
 
-function newMetrics([name = '', called = '']: readonly string[]): MethodMetrics {
+function createMetrics([name = '', called = '']: readonly string[]): MethodMetrics {
   const buckets = new Array<number>(LATENCY_BUCKETS.length + 1).fill(0)
   return { interface: name, method: called, calls: 0, errors: {}, inFlight: 0, seconds: 0, buckets }
 }

@@ -2,8 +2,8 @@
 export const NAMESERVER = 'org.pycom.nameserver'
 
 /** The default lease: how long a name is kept unless it is renewed. */
-export const LEASE = 60_000
-export const LONGEST_LEASE: number = 24 * 3_600_000
+export const DEFAULT_LEASE_MS = 60_000
+export const MAX_LEASE_MS: number = 24 * 3_600_000
 
 /** Named JSON values that describe a service. */
 export type NameData = Readonly<Record<string, unknown>>

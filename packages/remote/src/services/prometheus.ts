@@ -14,65 +14,65 @@ export function prometheusText(services: readonly ServiceMetrics[]): string {
     methods.map((each) => ({ each, labels: { service, interface: each.interface, method: each.method } })),
   )
   const ups = services.flatMap(({ service, up }) =>
-    up === undefined ? [] : [line('czmq_remote_up', { service }, Number(up))],
+    up === undefined ? [] : [formatSample('czmq_remote_up', { service }, Number(up))],
   )
   return [
-    ...(ups.length > 0 ? head('czmq_remote_up', 'gauge', 'Whether the service has replied.') : []),
+    ...(ups.length > 0 ? formatHeader('czmq_remote_up', 'gauge', 'Whether the service has replied.') : []),
     ...ups,
-    ...head('czmq_remote_calls_total', 'counter', 'Calls that have ended.'),
-    ...all.map(({ each, labels }) => line('czmq_remote_calls_total', labels, each.calls)),
-    ...head('czmq_remote_errors_total', 'counter', 'Calls that have failed, by code.'),
+    ...formatHeader('czmq_remote_calls_total', 'counter', 'Calls that have ended.'),
+    ...all.map(({ each, labels }) => formatSample('czmq_remote_calls_total', labels, each.calls)),
+    ...formatHeader('czmq_remote_errors_total', 'counter', 'Calls that have failed, by code.'),
     ...all.flatMap(({ each, labels }) =>
       Object.entries(each.errors).map(([code, count]) =>
-        line('czmq_remote_errors_total', { ...labels, code }, count),
+        formatSample('czmq_remote_errors_total', { ...labels, code }, count),
       ),
     ),
-    ...head(
+    ...formatHeader(
       'czmq_remote_errors_by_class_total',
       'counter',
       'Calls that have failed, by the class and code of the error.',
     ),
     ...all.flatMap(({ each, labels }) =>
       (each.errorClasses ?? []).map(({ name, code, count }) =>
-        line('czmq_remote_errors_by_class_total', { ...labels, class: name, code }, count),
+        formatSample('czmq_remote_errors_by_class_total', { ...labels, class: name, code }, count),
       ),
     ),
-    ...head('czmq_remote_calls_in_flight', 'gauge', 'Calls in progress.'),
-    ...all.map(({ each, labels }) => line('czmq_remote_calls_in_flight', labels, each.inFlight)),
-    ...head('czmq_remote_call_seconds', 'histogram', 'Time until calls return.'),
-    ...all.flatMap(({ each, labels }) => histogram(labels, each)),
+    ...formatHeader('czmq_remote_calls_in_flight', 'gauge', 'Calls in progress.'),
+    ...all.map(({ each, labels }) => formatSample('czmq_remote_calls_in_flight', labels, each.inFlight)),
+    ...formatHeader('czmq_remote_call_seconds', 'histogram', 'Time until calls return.'),
+    ...all.flatMap(({ each, labels }) => formatHistogram(labels, each)),
     '',
   ].join('\n')
 }
 
-function head(name: string, type: string, help: string): string[] {
+function formatHeader(name: string, type: string, help: string): string[] {
   return [`# HELP ${name} ${help}`, `# TYPE ${name} ${type}`]
 }
 
 type Labels = Readonly<Record<string, string>>
 
-function histogram(labels: Labels, { buckets, seconds, calls }: MethodMetrics): string[] {
+function formatHistogram(labels: Labels, { buckets, seconds, calls }: MethodMetrics): string[] {
   let sum = 0
   const lines = buckets.map((count, index) => {
     sum += count
-    return line('czmq_remote_call_seconds_bucket', { ...labels, le: limit(index) }, sum)
+    return formatSample('czmq_remote_call_seconds_bucket', { ...labels, le: formatBucketBound(index) }, sum)
   })
   return [
     ...lines,
-    line('czmq_remote_call_seconds_sum', labels, seconds),
-    line('czmq_remote_call_seconds_count', labels, calls),
+    formatSample('czmq_remote_call_seconds_sum', labels, seconds),
+    formatSample('czmq_remote_call_seconds_count', labels, calls),
   ]
 }
 
-function limit(index: number): string {
+function formatBucketBound(index: number): string {
   return index < LATENCY_BUCKETS.length ? String(LATENCY_BUCKETS[index]) : '+Inf'
 }
 
-function line(name: string, labels: Labels, value: number): string {
-  const list = Object.entries(labels).map(([key, text]) => `${key}="${escaped(text)}"`)
+function formatSample(name: string, labels: Labels, value: number): string {
+  const list = Object.entries(labels).map(([key, text]) => `${key}="${escapeLabel(text)}"`)
   return `${name}{${list.join(',')}} ${Number(value)}`
 }
 
-function escaped(text: string): string {
+function escapeLabel(text: string): string {
   return String(text).replace(/[\\"\n]/g, (each) => (each === '\n' ? '\\n' : `\\${each}`))
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { runInNewContext } from 'node:vm'
-import { jsonOf } from '../../src/http/plain-json.ts'
+import { toPlainJson } from '../../src/http/plain-json.ts'
 import { RemoteError, registerType, seal, unregisterType } from '../../src/index.ts'
 import { opened } from '../helpers/opened.ts'
 
@@ -52,8 +52,8 @@ describe('a value of another realm', () => {
   })
 
   it('becomes the same plain JSON', () => {
-    for (const [code, value] of values) assert.equal(jsonOf(ofRealm(code)), jsonOf(value), code)
-    assert.equal(jsonOf(ofRealm('new Error("why")')), '{"name":"Error","message":"why"}')
+    for (const [code, value] of values) assert.equal(toPlainJson(ofRealm(code)), toPlainJson(value), code)
+    assert.equal(toPlainJson(ofRealm('new Error("why")')), '{"name":"Error","message":"why"}')
   })
 
   it('is refused where an instance of a class of this realm is', () => {

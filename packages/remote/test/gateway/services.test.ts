@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { until } from '../../../../test/helpers/until.ts'
-import { Recent } from '../../src/gateway/recent.ts'
-import { Services } from '../../src/gateway/services.ts'
+import { ExpiringCache } from '../../src/gateway/expiring-cache.ts'
+import { InterfaceLocator } from '../../src/gateway/services.ts'
 import { ServiceNotFound } from '../../src/index.ts'
 import { TestBed } from '../../src/testing.ts'
 
@@ -9,7 +9,7 @@ describe('the interfaces that a gateway has looked for', () => {
   it('are remembered for a while, and so is what nobody provides', async () => {
     await using bed = await TestBed.start()
     await bed.daemon.registered
-    const services = new Services(bed.context, undefined)
+    const services = new InterfaceLocator(bed.context, undefined)
     let asked = 0
     const { context } = bed
     const locate = context.locate.bind(context)
@@ -36,13 +36,13 @@ describe('the interfaces that a gateway has looked for', () => {
   })
 
   it('are not too many', () => {
-    const recent = new Recent<number>({ most: 3, time: 60_000 })
+    const recent = new ExpiringCache<number>({ maxSize: 3, ttlMs: 60_000 })
     for (let each = 0; each < 100; each++) recent.set(`name ${each}`, each)
     assert.deepEqual([recent.size, recent.get('name 96'), recent.get('name 97')], [3, undefined, 97])
     recent.set('name 97', 1)
     recent.set('new', 2)
     assert.deepEqual([recent.get('name 97'), recent.get('name 98')], [1, undefined])
-    const old = new Recent<number>({ most: 3, time: 0 })
+    const old = new ExpiringCache<number>({ maxSize: 3, ttlMs: 0 })
     old.set('a', 1)
     assert.equal(old.get('a'), undefined)
   })

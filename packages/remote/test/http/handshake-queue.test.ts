@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
 import { Certificate } from 'czmq'
 import { until } from '../../../../test/helpers/until.ts'
-import { HandshakeQueue, LONGEST_TURN, MOST_HANDSHAKES } from '../../src/http/handshake-queue.ts'
+import { HandshakeQueue, MAX_CONCURRENT_HANDSHAKES, MAX_SLOT_MS } from '../../src/http/handshake-queue.ts'
 import { HttpGateway } from '../../src/http.ts'
 import { Nameserver } from '../../src/index.ts'
 import { deferred, opened } from '../helpers/opened.ts'
@@ -13,7 +13,7 @@ describe("the gateway's CURVE handshakes", () => {
 
   it('take turns, and delay no instance without a key', async () => {
     const queue = new HandshakeQueue()
-    const replies = Array.from({ length: MOST_HANDSHAKES + 2 }, () => deferred<number>())
+    const replies = Array.from({ length: MAX_CONCURRENT_HANDSHAKES + 2 }, () => deferred<number>())
     let begun = 0
     const results = replies.map(({ promise }) =>
       queue.run({ key: 'a key' }, () => {
@@ -21,10 +21,10 @@ describe("the gateway's CURVE handshakes", () => {
         return promise
       }),
     )
-    assert.equal(await queue.run({ key: null }, async () => begun), MOST_HANDSHAKES)
+    assert.equal(await queue.run({ key: null }, async () => begun), MAX_CONCURRENT_HANDSHAKES)
     replies[0]?.resolve(0)
     await results[0]
-    assert.equal(begun, MOST_HANDSHAKES + 1)
+    assert.equal(begun, MAX_CONCURRENT_HANDSHAKES + 1)
     for (const [index, each] of replies.entries()) each.resolve(index)
     assert.deepEqual(await Promise.all(results), [...replies.keys()])
   })
@@ -40,7 +40,7 @@ describe("the gateway's CURVE handshakes", () => {
     also({ close: () => void silent.close() })
     await once(silent, 'listening')
     const address = `tcp://127.0.0.1:${(silent.address() as AddressInfo).port}`
-    for (let index = 0; index <= MOST_HANDSHAKES; index++) {
+    for (let index = 0; index <= MAX_CONCURRENT_HANDSHAKES; index++) {
       const about = { boot: String(index), key: Certificate.generate().publicKey, lease: 600_000 }
       await client.nameserver().register(address, ['com.foo.a'], `/a/${index}`, about)
     }
@@ -49,9 +49,9 @@ describe("the gateway's CURVE handshakes", () => {
     const scraped = fetch(`${url}metrics`).then((response) => response.text())
     await until(async () => {
       await (await fetch(`${url}dashboard/summary`)).text()
-      return times.length >= 2 * (MOST_HANDSHAKES + 1)
+      return times.length >= 2 * (MAX_CONCURRENT_HANDSHAKES + 1)
     })
-    assert(times.filter((each) => each < begin + 0.9 * LONGEST_TURN).length <= 2 * MOST_HANDSHAKES)
-    assert.equal((await scraped).match(/^czmq_remote_up\{.*\} 0$/gm)?.length, MOST_HANDSHAKES + 1)
+    assert(times.filter((each) => each < begin + 0.9 * MAX_SLOT_MS).length <= 2 * MAX_CONCURRENT_HANDSHAKES)
+    assert.equal((await scraped).match(/^czmq_remote_up\{.*\} 0$/gm)?.length, MAX_CONCURRENT_HANDSHAKES + 1)
   })
 })

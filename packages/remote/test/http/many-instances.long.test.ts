@@ -4,7 +4,7 @@ import { setTimeout } from 'node:timers/promises'
 import { Certificate } from 'czmq'
 import { until } from '../../../../test/helpers/until.ts'
 import type { Reply } from '../../src/http/dashboard/views.ts'
-import { PROBE_TIMEOUT, Prober } from '../../src/http/probe.ts'
+import { PROBE_TIMEOUT_MS, Prober } from '../../src/http/probe.ts'
 import { HttpGateway } from '../../src/http.ts'
 import { Nameserver } from '../../src/index.ts'
 import { freeAddress } from '../helpers/address.ts'
@@ -52,7 +52,7 @@ describe('the dashboard with many instances', function () {
     made.use(async (_, next) => {
       if (!isFirst) return next()
       isFirst = false
-      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, PROBE_TIMEOUT + 100)
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, PROBE_TIMEOUT_MS + 100)
       // No reply can overtake the timeout
       await setTimeout(0)
       return next()

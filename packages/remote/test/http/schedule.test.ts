@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict'
-import { dueOf, TICK } from '../../src/http/dashboard/schedule.ts'
+import { selectBatch, TICK_MS } from '../../src/http/dashboard/schedule.ts'
 
 const NEVER = Number.POSITIVE_INFINITY
 
 /** How often each instance is asked in 20 s. The first `wanted` of them always want to be asked at once. */
 function requests(count: number, wanted: number = 0): number[] {
   const all = Array.from({ length: count }, (_, index) => ({
-    askedAt: -1000,
-    wantedAt: index < wanted ? 0 : NEVER,
+    polledAt: -1000,
+    pollDueAt: index < wanted ? 0 : NEVER,
     asked: 0,
   }))
-  for (let now = 0; now < 20_000; now += TICK)
-    for (const each of dueOf(all, now)) Object.assign(each, { askedAt: now, asked: each.asked + 1 })
+  for (let now = 0; now < 20_000; now += TICK_MS)
+    for (const each of selectBatch(all, now)) Object.assign(each, { polledAt: now, asked: each.asked + 1 })
   return all.map(({ asked }) => asked)
 }
 
@@ -33,12 +33,12 @@ describe('the schedule of the dashboard', () => {
 
   it('asks new instances in addition, and none whose reply is awaited', () => {
     const all = [NEVER, ...new Array<number>(100).fill(-NEVER), ...new Array<number>(100).fill(0)]
-    const due = dueOf(
-      all.map((askedAt) => ({ askedAt, wantedAt: NEVER })),
+    const due = selectBatch(
+      all.map((polledAt) => ({ polledAt, pollDueAt: NEVER })),
       5000,
     )
     assert.deepEqual(
-      due.map(({ askedAt }) => askedAt),
+      due.map(({ polledAt }) => polledAt),
       all.slice(1, 126),
     )
   })

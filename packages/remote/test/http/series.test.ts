@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
-import { type Counts, p95Of } from '../../src/http/dashboard/counts.ts'
-import { MainError } from '../../src/http/dashboard/main-error.ts'
+import { type Counts, estimateP95 } from '../../src/http/dashboard/counts.ts'
 import { Series } from '../../src/http/dashboard/series.ts'
+import { TopErrorTracker } from '../../src/http/dashboard/top-error.ts'
 
 /** All calls take 0.5 to 1 ms. */
 const counts = (calls: number, failed = 0): Counts => ({ calls, failed, inFlight: 0, buckets: [0, calls] })
@@ -37,18 +37,18 @@ describe('the figures of the dashboard', () => {
   })
 
   it('estimate the 95th percentile within its bucket', () => {
-    assert.equal(p95Of(counts(0)), null)
-    assert.equal(p95Of({ ...counts(100), buckets: [90, 10] }), 0.00075)
-    assert.equal(p95Of({ ...counts(1), buckets: [...new Array<number>(14).fill(0), 1] }), 10)
+    assert.equal(estimateP95(counts(0)), null)
+    assert.equal(estimateP95({ ...counts(100), buckets: [90, 10] }), 0.00075)
+    assert.equal(estimateP95({ ...counts(1), buckets: [...new Array<number>(14).fill(0), 1] }), 10)
   })
 })
 
 describe('the most frequent error of an instance', () => {
   it('is that of the last ten seconds, not of the last reading or of all time', () => {
-    const main = new MainError()
+    const main = new TopErrorTracker()
     const read = (seconds: number, ...counts: number[]): string => {
       const errorClasses = counts.map((count, index) => ({ name: 'Error', code: `E${index}`, count }))
-      main.read(1000 * seconds, [{ errorClasses } as never])
+      main.add(1000 * seconds, [{ errorClasses } as never])
       return main.label
     }
     assert.deepEqual(

@@ -521,7 +521,7 @@ describe('a nameserver', () => {
       })
       const com2 = context({ nameserver: names.address, cache: 0 })
       assert.equal(await (await com2.locate<Who>('com.foo.who')).who(), '/com/foo/who/1', dead)
-      const metrics = await new Scraper(com2, new Exposure(undefined)).text(new Map())
+      const metrics = await new Scraper(com2, new Exposure(undefined)).render(new Map())
       assert(metrics.includes('czmq_remote_calls_total{service="/com/foo/who/1"'), dead)
       await daemon.close()
     }

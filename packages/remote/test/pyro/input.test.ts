@@ -7,9 +7,9 @@ import { collectGarbage } from '../../../../test/helpers/gc.ts'
 import { BadRequest, Nameserver } from '../../src/index.ts'
 import { Callbacks } from '../../src/pyro/callbacks.ts'
 import type { Connection } from '../../src/pyro/calling/connection.ts'
-import { checkReach, dial } from '../../src/pyro/calling/dial.ts'
-import { MessageReader, pack, sizeRefusal, TYPE } from '../../src/pyro/message.ts'
-import { Builder } from '../../src/pyro/values/builder.ts'
+import { checkNotLoopback, dial } from '../../src/pyro/calling/dial.ts'
+import { checkSize, MessageReader, pack, TYPE } from '../../src/pyro/message.ts'
+import { ValueBuilder } from '../../src/pyro/values/builder.ts'
 import { Converter } from '../../src/pyro/values/converter.ts'
 import { SERIALIZERS, type Serializer } from '../../src/pyro/values/serializers.ts'
 import { PyroClient, PyroGateway } from '../../src/pyro.ts'
@@ -19,7 +19,7 @@ import { describeWithPyro, sharedPython } from './python.ts'
 const RUNS = { seed: 502, numRuns: 150 }
 const { serpent, msgpack } = SERIALIZERS
 const read = (serializer: Serializer, data: string | Uint8Array): unknown =>
-  serializer.read(Buffer.from(data), new Builder())
+  serializer.read(Buffer.from(data), new ValueBuilder())
 const write = (serializer: Serializer, value: unknown): Buffer =>
   Buffer.from(serializer.write(new Converter(serializer.name).convert(value)))
 
@@ -110,7 +110,7 @@ describe("the readers of Pyro's data", () => {
     assert.throws(() => read(msgpack, Buffer.from('c6ffffffff', 'hex')), /cut off/)
     const colliding = Array.from({ length: 2000 }, (_, index) => BigInt(index + 1) << 64n)
     assert.throws(() => read(serpent, `{${colliding.join()}}`), /lowest 64 bits/)
-    const builder = new Builder()
+    const builder = new ValueBuilder()
     builder.count(32_000_000 - 20)
     assert.throws(() => serpent.read(Buffer.from('[[],[],[]]'), builder), { name: 'TooLarge' })
   })
@@ -143,7 +143,7 @@ describe("the readers of Pyro's data", () => {
         const bytes = Buffer.concat(
           texts.map((each) => pack({ type: TYPE.CALL, serializer: 1, flags: 0, sequence: 1 }, each)),
         )
-        const reader = new MessageReader((size) => sizeRefusal(size, 20))
+        const reader = new MessageReader((size) => checkSize(size, 20))
         const found: unknown[] = []
         for (let at = 0; at < bytes.length; at += step) {
           reader.push(bytes.subarray(at, at + step))
@@ -203,7 +203,7 @@ describe('the addresses and settings for Pyro', () => {
   it('cannot lead to this machine if a peer on another one names them', async () => {
     const { port } = await start()
     const refused = { name: 'AccessDenied', message: /call themselves localhost/ }
-    assert.throws(() => checkReach({ path: 'socket' }), refused)
+    assert.throws(() => checkNotLoopback({ path: 'socket' }), refused)
     const options = { tls: undefined, isNamedRemotely: true, signal: new AbortController().signal }
     for (const host of ['localhost', '127.0.0.1', '::1', '::ffff:127.0.0.1', '127.1'])
       await assert.rejects(dial({ host, port }, options), refused, host)

@@ -5,13 +5,13 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { mock } from 'node:test'
 import { until } from '../../../../test/helpers/until.ts'
 import { Nameserver } from '../../src/index.ts'
-import { GatewaySession, type Sessions } from '../../src/pyro/gateway-session.ts'
+import { GatewaySession, type SharedSessionState } from '../../src/pyro/gateway-session.ts'
 import { MessageReader, pack, TYPE } from '../../src/pyro/message.ts'
 import type { Access } from '../../src/pyro/serving/access.ts'
 import { MemoryBudget } from '../../src/pyro/serving/memory.ts'
 import { Peer } from '../../src/pyro/serving/peer.ts'
 import { References } from '../../src/pyro/serving/references.ts'
-import { localTarget } from '../../src/pyro/serving/target.ts'
+import { createLocalTarget } from '../../src/pyro/serving/target.ts'
 import { SERIALIZERS } from '../../src/pyro/values/serializers.ts'
 import { PyroGateway, type PyroGatewayOptions } from '../../src/pyro.ts'
 import { deferred, opened } from '../helpers/opened.ts'
@@ -154,9 +154,9 @@ describe("the limits of Pyro's sessions and connections", () => {
   const { also, context } = opened()
   const caller = { isRemote: false, location: { host: '127.0.0.1', port: 1 } }
   const greeting = { ...caller, object: 'any', handshake: null, serializer: SERIALIZERS.serpent }
-  const open: Access['open'] = async () => localTarget('any', {}, new Map())
+  const open: Access['open'] = async () => createLocalTarget('any', {}, new Map())
 
-  function newSessions(): Sessions {
+  function newSessions(): SharedSessionState {
     const tables = {
       references: new Map(),
       all: new Set<GatewaySession>(),
@@ -180,7 +180,7 @@ describe("the limits of Pyro's sessions and connections", () => {
     mock.timers.enable({ apis: ['setTimeout'] })
     try {
       for (const count of [1, 2]) {
-        const access = session.accessFor(caller, open)
+        const access = session.attach(caller, open)
         access.exporter?.({})
         mock.timers.tick(60_000)
         access.release?.()
@@ -197,7 +197,7 @@ describe("the limits of Pyro's sessions and connections", () => {
   it('end the oldest of more than 1,000 sessions that wait for their references to be used', async () => {
     const sessions = newSessions()
     for (let each = 0; each <= 1000; each++) {
-      const access = new GatewaySession(sessions, greeting).accessFor(caller, open)
+      const access = new GatewaySession(sessions, greeting).attach(caller, open)
       access.exporter?.({ each })
       access.release?.()
     }

@@ -11,7 +11,7 @@ import {
   Nameserver,
   TokenAuthenticator,
 } from '../../src/index.ts'
-import { anchored } from '../../src/nameserver/name-filter.ts'
+import { compileAnchored } from '../../src/nameserver/name-filter.ts'
 import { matchesGlob } from '../../src/server/glob.ts'
 import { Rules } from '../../src/server/rules.ts'
 import { opened } from '../helpers/opened.ts'
@@ -173,7 +173,7 @@ describe('expressions', () => {
       '{1}',
     ])
       await assert.rejects(LinearRegExp.compile(source), BadRequest, source)
-    await assert.rejects(anchored('a)|(b'), BadRequest)
+    await assert.rejects(compileAnchored('a)|(b'), BadRequest)
   })
 
   it('take time in proportion to the text', async () => {

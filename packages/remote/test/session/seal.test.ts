@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { Dealer } from 'czmq'
-import { jsonOf } from '../../src/http/plain-json.ts'
+import { toPlainJson } from '../../src/http/plain-json.ts'
 import { expose, registerType, Sealed, seal, unregisterType } from '../../src/index.ts'
 import { opened } from '../helpers/opened.ts'
 
@@ -112,11 +112,11 @@ describe('a sealed value', () => {
 
   it('is the value itself for who can have but JSON', async () => {
     const sealed = seal({ at: new Date(0), bytes: new Uint8Array([1, 2]), list: [1n] })
-    assert.equal(jsonOf([sealed]), '[{"at":"1970-01-01T00:00:00.000Z","bytes":"AQI=","list":["1"]}]')
+    assert.equal(toPlainJson([sealed]), '[{"at":"1970-01-01T00:00:00.000Z","bytes":"AQI=","list":["1"]}]')
     const bytes = new Uint8Array([1, 2])
     const all = [bytes, new Map([[1, bytes]]), 1n, new Date(0), seal(bytes), null, undefined]
-    assert.equal(jsonOf(all.map(seal)), jsonOf([...all.slice(0, 4), bytes, null, null]))
-    assert.equal(jsonOf(seal(bytes)), '"AQI="')
+    assert.equal(toPlainJson(all.map(seal)), toPlainJson([...all.slice(0, 4), bytes, null, null]))
+    assert.equal(toPlainJson(seal(bytes)), '"AQI="')
     const daemon = await start()
     daemon.provide('com.foo.box', { get: () => seal({ x: [1] }), bytes: () => seal(bytes) })
     const options = { version: '1.0' } as const

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Certificate } from 'czmq'
 import { freshFolder } from '../../../../test/helpers/folder.ts'
-import { proxyAt } from '../../src/http/probe.ts'
+import { connectToInstance } from '../../src/http/probe.ts'
 import { Context, Daemon, type NameRecord, Nameserver, uriOf } from '../../src/index.ts'
 import { opened } from '../helpers/opened.ts'
 
@@ -74,6 +74,6 @@ describe('the key in an address', () => {
     assert.equal(uriOf(context({ reach: 'process' }).proxy(uri)), uri)
     // A record of a nameserver, as the gateway connects to it
     const record = { service: '/x', address: [`inproc://a#${path}`], key: null } as unknown as NameRecord
-    assert.equal(uriOf(await proxyAt(context(), record, 'com.foo.x')), uri)
+    assert.equal(uriOf(await connectToInstance(context(), record, 'com.foo.x')), uri)
   })
 })

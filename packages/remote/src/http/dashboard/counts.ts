@@ -10,7 +10,7 @@ export interface Counts {
   readonly buckets: readonly number[]
 }
 
-export function sumOf(methods: readonly MethodMetrics[]): Counts {
+export function sumCounts(methods: readonly MethodMetrics[]): Counts {
   const sum = {
     calls: 0,
     failed: 0,
@@ -27,7 +27,7 @@ export function sumOf(methods: readonly MethodMetrics[]): Counts {
 }
 
 /** Returns the increase of the counters between two readings. */
-export function difference(now: Counts, before: Counts): Counts {
+export function subtractCounts(now: Counts, before: Counts): Counts {
   return {
     calls: now.calls - before.calls,
     failed: now.failed - before.failed,
@@ -40,7 +40,7 @@ export function difference(now: Counts, before: Counts): Counts {
  * Estimates the 95th percentile in seconds as Prometheus does, by linear interpolation within a bucket. The
  * result is at most the highest bucket bound. Returns null if there were no calls.
  */
-export function p95Of({ buckets }: Counts): number | null {
+export function estimateP95({ buckets }: Counts): number | null {
   const rank = 0.95 * buckets.reduce((sum, count) => sum + count, 0)
   let below = 0
   for (const [index, count] of buckets.entries()) {

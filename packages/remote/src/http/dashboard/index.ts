@@ -1,10 +1,10 @@
 import type { Context } from '../../client/context.ts'
 import type { Exposure } from '../../gateway/exposure.ts'
 import { HttpFailure } from '../failure.ts'
-import type { Health } from '../health.ts'
-import { instanceView, overview, summaryOf } from './instance-views.ts'
+import type { HealthCheck } from '../health.ts'
+import { buildInstanceView, buildOverview, buildSummary } from './instance-views.ts'
 import { Monitor } from './monitor.ts'
-import { tableView } from './table-views.ts'
+import { buildTableView } from './table-views.ts'
 import type { Reply, Views } from './views.ts'
 
 type View<Name extends keyof Views> = (query: URLSearchParams) => Views[Name]
@@ -17,25 +17,25 @@ export class Dashboard {
   readonly #monitor: Monitor
   readonly #views: { [Name in keyof Views]: View<Name> }
 
-  constructor(context: Context, exposure: Exposure, health: Health) {
+  constructor(context: Context, exposure: Exposure, health: HealthCheck) {
     this.#monitor = new Monitor(context, exposure, health)
     this.#views = {
       summary: () => null,
-      instances: (query) => overview(this.#monitor, query, exposure),
+      instances: (query) => buildOverview(this.#monitor, query, exposure),
       instance: (query) => {
         const instance = this.#monitor.get(query.get('name') ?? '')
-        return instance ? instanceView(instance, exposure) : null
+        return instance ? buildInstanceView(instance, exposure) : null
       },
-      table: (query) => tableView(this.#monitor.instances, query.get('title') ?? '', query),
+      table: (query) => buildTableView(this.#monitor.instances, query.get('title') ?? '', query),
     }
   }
 
   /** @throws {@link HttpFailure} (rejects with) 404. */
   async reply(name: string, query: URLSearchParams): Promise<Reply<keyof Views>> {
     if (!Object.hasOwn(this.#views, name)) throw new HttpFailure(404, 'The dashboard has no such view')
-    await this.#monitor.view()
+    await this.#monitor.noteViewer()
     const view = this.#views[name as keyof Views](query)
-    return { summary: summaryOf(this.#monitor), view }
+    return { summary: buildSummary(this.#monitor), view }
   }
 
   close(): Promise<void> {

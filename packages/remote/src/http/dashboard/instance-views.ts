@@ -1,12 +1,12 @@
 import { CODES } from '../../common/errors.ts'
 import type { Exposure } from '../../gateway/exposure.ts'
 import { METRICS, type MethodMetrics } from '../../services/metrics.ts'
-import { sumOf } from './counts.ts'
+import { sumCounts } from './counts.ts'
 import type { Instance } from './instance.ts'
-import { shortened } from './offered-tables.ts'
-import { HISTORY, Series } from './series.ts'
-import { compareNames, filterOf, sliceOf } from './slices.ts'
-import { tableView, titlesOf } from './table-views.ts'
+import { truncate } from './offered-tables.ts'
+import { HISTORY_MS, Series } from './series.ts'
+import { compareNames, createFilter, paginate } from './slices.ts'
+import { buildTableView, listTableTitles } from './table-views.ts'
 import {
   type Figures,
   type Group,
@@ -16,28 +16,28 @@ import {
   type MethodRow,
   type NameserverRow,
   type OverviewView,
-  PROBLEMS,
+  PROBLEM_STATES,
   STATES,
   type Summary,
 } from './views.ts'
 
 /** The maximum number of points in a small chart, and in a large one. */
-const [SMALL, LARGE] = [60, 300]
+const [SMALL_CHART_POINTS, LARGE_CHART_POINTS] = [60, 300]
 /** The polling intervals for an instance whose page is open, and for one that is visible in the overview. */
-const [OPENED, LISTED] = [1000, 5000]
+const [OPENED_POLL_MS, LISTED_POLL_MS] = [1000, 5000]
 const CODE_NAMES: ReadonlyMap<string, string> = new Map(
   Object.entries(CODES).map(([name, code]) => [String(code), name]),
 )
 
 /** A snapshot of the monitored instances and nameservers. */
-export interface Known {
+export interface Snapshot {
   readonly instances: readonly Instance[]
   readonly nameservers: readonly NameserverRow[]
   readonly hasNameserver: boolean
 }
 
-export function summaryOf({ instances, nameservers, hasNameserver }: Known): Summary {
-  const nameserverProblems = nameservers.filter(({ state }) => PROBLEMS.includes(state)).length
+export function buildSummary({ instances, nameservers, hasNameserver }: Snapshot): Summary {
+  const nameserverProblems = nameservers.filter(({ state }) => PROBLEM_STATES.includes(state)).length
   const states = Object.fromEntries(STATES.map((each) => [each, 0])) as Summary['states']
   const summary = {
     hasNameserver,
@@ -46,7 +46,7 @@ export function summaryOf({ instances, nameservers, hasNameserver }: Known): Sum
     rate: 0,
     failures: 0,
     inFlight: 0,
-    tables: titlesOf(instances),
+    tables: listTableTitles(instances),
   }
   for (const { state, series } of instances) {
     const { rate, errors, inFlight = 0 } = series.figures ?? {}
@@ -62,38 +62,39 @@ export function summaryOf({ instances, nameservers, hasNameserver }: Known): Sum
  * Builds the overview. Rows are sorted by state, or in descending order of the measure in the query's `sort`.
  * With `group=interface`, an instance has a row under each of its interfaces.
  */
-export function overview(
-  { instances, nameservers }: Known,
+export function buildOverview(
+  { instances, nameservers }: Snapshot,
   query: URLSearchParams,
   exposure: Exposure,
 ): OverviewView {
-  const matches = filterOf(query)
+  const matches = createFilter(query)
   const measure = MEASURES.find((each) => each === query.get('sort'))
   const rankOf = ({ state, series }: Instance): number =>
     measure ? -(series.figures?.[measure] ?? -1) : STATES.indexOf(state)
   const ranked = instances
-    .filter((each) => !query.get('filter') || matches(textOf(each, exposure)))
+    .filter((each) => !query.get('filter') || matches(searchTextOf(each, exposure)))
     .map((instance) => ({ instance, rank: rankOf(instance) }))
     .sort((one, other) => one.rank - other.rank)
-  const listed: Listed[] = query.get('group') === 'interface' ? grouped(ranked, exposure) : ranked
-  const slice = sliceOf(listed, query, ({ instance, group }) => {
-    instance.wantWithin(LISTED)
-    return { ...rowOf(instance, exposure, SMALL), ...(group && { group }) }
+  const listed: RankedInstance[] =
+    query.get('group') === 'interface' ? groupByInterface(ranked, exposure) : ranked
+  const slice = paginate(listed, query, ({ instance, group }) => {
+    instance.requestPollWithin(LISTED_POLL_MS)
+    return { ...buildInstanceRow(instance, exposure, SMALL_CHART_POINTS), ...(group && { group }) }
   })
   const isShown = ({ address, state }: NameserverRow): boolean =>
     matches(`nameserver ${state} ${address.toLowerCase()}`)
   return { ...slice, nameservers: nameservers.filter(isShown) }
 }
 
-interface Listed {
+interface RankedInstance {
   readonly instance: Instance
   readonly rank: number
   readonly group?: Group
 }
 
 /** Groups rows by interface. Groups are sorted by the rank of their first row, then by name. */
-function grouped(ranked: readonly Listed[], exposure: Exposure): Listed[] {
-  const groups = new Map<string, { group: Group; rank: number; members: Listed[] }>()
+function groupByInterface(ranked: readonly RankedInstance[], exposure: Exposure): RankedInstance[] {
+  const groups = new Map<string, { group: Group; rank: number; members: RankedInstance[] }>()
   for (const { instance, rank } of ranked) {
     const names = interfacesOf(instance, exposure)
     for (const name of names.length > 0 ? names : [METRICS]) {
@@ -113,7 +114,7 @@ function grouped(ranked: readonly Listed[], exposure: Exposure): Listed[] {
     .flatMap(({ members }) => members)
 }
 
-function textOf(instance: Instance, exposure: Exposure): string {
+function searchTextOf(instance: Instance, exposure: Exposure): string {
   const { service, address, metadata } = instance.record
   return [service, instance.state, ...address, ...metadata, ...interfacesOf(instance, exposure)]
     .join(' ')
@@ -124,7 +125,7 @@ function interfacesOf({ record }: Instance, exposure: Exposure): string[] {
   return record.interfaces.filter((each) => each !== METRICS && exposure.has(each))
 }
 
-function rowOf(instance: Instance, exposure: Exposure, points: number): InstanceRow {
+function buildInstanceRow(instance: Instance, exposure: Exposure, points: number): InstanceRow {
   const { record, state, note, series, down, cause } = instance
   return {
     name: record.service,
@@ -145,37 +146,39 @@ function rowOf(instance: Instance, exposure: Exposure, points: number): Instance
 /**
  * Builds the view of one instance, with its methods and tables. Also starts recording charts for its methods.
  */
-export function instanceView(instance: Instance, exposure: Exposure): InstanceView {
-  instance.wantWithin(OPENED)
-  instance.detailedUntil = performance.now() + HISTORY
-  const methods = instance.series.figures ? instance.methods.map((each) => methodRow(instance, each)) : []
+export function buildInstanceView(instance: Instance, exposure: Exposure): InstanceView {
+  instance.requestPollWithin(OPENED_POLL_MS)
+  instance.detailedUntil = performance.now() + HISTORY_MS
+  const methods = instance.series.figures
+    ? instance.methods.map((each) => buildMethodRow(instance, each))
+    : []
   const shareOf = ({ figures }: MethodRow): number => figures.errors ?? 0
   const nameOf = ({ interface: name, method }: MethodRow): string => `${name} ${method}`
   methods.sort((one, other) => shareOf(other) - shareOf(one) || compareNames(nameOf(one), nameOf(other)))
-  const tables = titlesOf([instance]).flatMap(
-    ({ title }) => tableView([instance], title, new URLSearchParams()) ?? [],
+  const tables = listTableTitles([instance]).flatMap(
+    ({ title }) => buildTableView([instance], title, new URLSearchParams()) ?? [],
   )
-  return { ...rowOf(instance, exposure, LARGE), methods, tables }
+  return { ...buildInstanceRow(instance, exposure, LARGE_CHART_POINTS), methods, tables }
 }
 
-function methodRow(instance: Instance, method: MethodMetrics): MethodRow {
+function buildMethodRow(instance: Instance, method: MethodMetrics): MethodRow {
   const series = instance.seriesOf(method)
   return {
     interface: method.interface,
     method: method.method,
     isWork: method.isWork === true,
-    figures: series.figures ?? sinceStart(method),
-    history: series.history(performance.now(), SMALL),
+    figures: series.figures ?? computeFiguresSinceStart(method),
+    history: series.history(performance.now(), SMALL_CHART_POINTS),
     total: method.calls,
-    errors: errorsOf(method),
+    errors: listErrors(method),
   }
 }
 
-function errorsOf({ errors, errorClasses }: MethodMetrics): MethodRow['errors'] {
+function listErrors({ errors, errorClasses }: MethodMetrics): MethodRow['errors'] {
   if (errorClasses)
     return errorClasses.map(({ name, code, count }) => ({
-      name: shortened(name),
-      code: shortened(code),
+      name: truncate(name),
+      code: truncate(code),
       count,
     }))
   return Object.entries(errors).map(([code, count]) => ({
@@ -185,6 +188,6 @@ function errorsOf({ errors, errorClasses }: MethodMetrics): MethodRow['errors'] 
   }))
 }
 
-function sinceStart(method: MethodMetrics): Figures {
-  return new Series().add(0, sumOf([method]))
+function computeFiguresSinceStart(method: MethodMetrics): Figures {
+  return new Series().add(0, sumCounts([method]))
 }

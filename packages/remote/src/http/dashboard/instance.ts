@@ -1,23 +1,23 @@
 import type { Context } from '../../client/context.ts'
 import type { Exposure } from '../../gateway/exposure.ts'
-import { FAILING } from '../../services/failure-watch.ts'
+import { FAILING_RATIO } from '../../services/failure-watch.ts'
 import { METRICS, type MethodMetrics } from '../../services/metrics.ts'
 import type { NameRecord } from '../../services/nameserver-api.ts'
 import { TABLES, type TablesApi } from '../../services/tables.ts'
 import type { HandshakeQueue } from '../handshake-queue.ts'
-import { messageOf, type Probed, Prober, proxyAt } from '../probe.ts'
-import { sumOf } from './counts.ts'
-import { MainError } from './main-error.ts'
-import { type OfferedTable, offeredTables, shortened } from './offered-tables.ts'
+import { connectToInstance, messageOf, type ProbeResult, Prober } from '../probe.ts'
+import { sumCounts } from './counts.ts'
+import { type OfferedTable, parseTables, truncate } from './offered-tables.ts'
 import { Outage } from './outage.ts'
 import { Series } from './series.ts'
+import { TopErrorTracker } from './top-error.ts'
 import type { DownSince, State } from './views.ts'
 
 /**
  * The minimum interval for polling tables, and the interval per row, so that large tables are polled less
  * often.
  */
-const [TABLES_INTERVAL, ROW_INTERVAL] = [2000, 1]
+const [MIN_TABLES_INTERVAL_MS, INTERVAL_PER_ROW_MS] = [2000, 1]
 
 /** The state, metrics and tables of one monitored instance. */
 export class Instance {
@@ -28,11 +28,11 @@ export class Instance {
   tables: readonly OfferedTable[] = []
   tablesProblem: string | null = null
   /** The time at which the instance was removed from the nameserver; null while it is registered. */
-  goneAt: number | null = null
+  unregisteredAt: number | null = null
   /** The time of the last poll; Infinity while a poll is in progress, and -Infinity before the first one. */
-  askedAt: number = Number.NEGATIVE_INFINITY
+  polledAt: number = Number.NEGATIVE_INFINITY
   /** The time by which the instance should be polled, even out of turn. */
-  wantedAt: number = Number.POSITIVE_INFINITY
+  pollDueAt: number = Number.POSITIVE_INFINITY
   /**
    * Series for individual methods are recorded until this time. Recording them for all instances would be too
    * expensive.
@@ -41,11 +41,11 @@ export class Instance {
   readonly #exposure: Exposure
   readonly #methodSeries = new Map<string, Series>()
   readonly #outage = new Outage()
-  readonly #mainError = new MainError()
+  readonly #topError = new TopErrorTracker()
   #record: NameRecord
   #prober: Prober | null = null
-  #probed: Probed | null = null
-  #tablesDue = 0
+  #lastProbe: ProbeResult | null = null
+  #tablesDueAt = 0
   /** Incremented on each pause and restart. Replies to requests from an earlier epoch are ignored. */
   #epoch = 0
 
@@ -60,37 +60,37 @@ export class Instance {
 
   /** Applies a changed or newly registered record. */
   update(record: NameRecord): void {
-    if (record.boot !== this.#record.boot || this.goneAt !== null) this.pause()
+    if (record.boot !== this.#record.boot || this.unregisteredAt !== null) this.pause()
     if (record.boot !== this.#record.boot) {
       for (const each of this.#allSeries()) each.restart(performance.now())
-      this.#mainError.restart()
+      this.#topError.restart()
       this.methods = []
       this.tables = []
     }
-    if (routeOf(record) !== routeOf(this.#record)) this.#prober = null
+    if (routeKeyOf(record) !== routeKeyOf(this.#record)) this.#prober = null
     this.#record = record
-    this.goneAt = null
+    this.unregisteredAt = null
   }
 
   /** Resets the state to unknown, because polling is suspended. */
   pause(): void {
     this.#interrupt()
-    this.#probed = null
-    this.#outage.note(null, 0)
+    this.#lastProbe = null
+    this.#outage.record(null, 0)
   }
 
   /** Marks the instance as removed from the nameserver. */
-  leave(): void {
+  markUnregistered(): void {
     this.#interrupt()
-    this.goneAt = performance.now()
+    this.unregisteredAt = performance.now()
     this.tables = []
   }
 
   #interrupt(): void {
     this.#epoch++
     this.#prober = null
-    this.askedAt = Number.NEGATIVE_INFINITY
-    this.#tablesDue = 0
+    this.polledAt = Number.NEGATIVE_INFINITY
+    this.#tablesDueAt = 0
     this.tablesProblem = null
     for (const each of this.#allSeries()) each.interrupt(performance.now())
   }
@@ -100,47 +100,47 @@ export class Instance {
   }
 
   /** Requests the next poll at most `time` milliseconds after the last one, if the schedule has room. */
-  wantWithin(time: number): void {
-    if (Number.isFinite(this.askedAt)) this.wantedAt = Math.min(this.wantedAt, this.askedAt + time)
+  requestPollWithin(time: number): void {
+    if (Number.isFinite(this.polledAt)) this.pollDueAt = Math.min(this.pollDueAt, this.polledAt + time)
   }
 
   /** Polls the metrics, and the tables if they are due. Never rejects. */
-  ask(context: Context, handshakes: HandshakeQueue): Promise<void> {
+  poll(context: Context, handshakes: HandshakeQueue): Promise<void> {
     const epoch = this.#epoch
-    this.askedAt = Number.POSITIVE_INFINITY
-    const request = (): Promise<void> => this.#request(context, epoch)
+    this.polledAt = Number.POSITIVE_INFINITY
+    const request = (): Promise<void> => this.#probe(context, epoch)
     return this.#prober ? request() : handshakes.run(this.#record, request)
   }
 
-  async #request(context: Context, epoch: number): Promise<void> {
+  async #probe(context: Context, epoch: number): Promise<void> {
     if (epoch !== this.#epoch) return
     const [begin, date] = [performance.now(), Date.now()]
-    if (begin >= this.#tablesDue) void this.#askForTables(context)
-    this.wantedAt = Number.POSITIVE_INFINITY
+    if (begin >= this.#tablesDueAt) void this.#pollTables(context)
+    this.pollDueAt = Number.POSITIVE_INFINITY
     this.#prober ??= new Prober(context, this.#record, () => {
-      if (this.state !== 'failing') this.wantedAt = 0
+      if (this.state !== 'failing') this.pollDueAt = 0
     })
     const probed = await this.#prober.probe()
     if (epoch !== this.#epoch) return
-    this.askedAt = begin
-    this.#probed = probed
-    this.#outage.note(probed.up, date)
-    if (probed.methods) this.#count(probed.methods)
+    this.polledAt = begin
+    this.#lastProbe = probed
+    this.#outage.record(probed.up, date)
+    if (probed.methods) this.#recordMetrics(probed.methods)
     else for (const each of this.#allSeries()) each.interrupt(performance.now())
   }
 
-  #count(all: readonly MethodMetrics[]): void {
+  #recordMetrics(all: readonly MethodMetrics[]): void {
     const now = performance.now()
-    this.methods = this.#exposure.metricsOf(this.#record, all).filter((each) => !this.#isOwnCall(each))
-    this.#mainError.read(now, this.methods)
-    this.series.add(now, sumOf(this.methods))
+    this.methods = this.#exposure.filterMetrics(this.#record, all).filter((each) => !this.#isOwnCall(each))
+    this.#topError.add(now, this.methods)
+    this.series.add(now, sumCounts(this.methods))
     const series = new Map(
       now < this.detailedUntil ? this.methods.map((each) => [each, this.seriesOf(each)]) : [],
     )
     this.#methodSeries.clear()
     for (const [method, each] of series) {
-      each.add(now, sumOf([method]))
-      this.#methodSeries.set(idOf(method), each)
+      each.add(now, sumCounts([method]))
+      this.#methodSeries.set(methodKeyOf(method), each)
     }
   }
 
@@ -155,10 +155,10 @@ export class Instance {
 
   /** Returns the series of a method, or a new, empty series. */
   seriesOf(method: MethodMetrics): Series {
-    return this.#methodSeries.get(idOf(method)) ?? new Series()
+    return this.#methodSeries.get(methodKeyOf(method)) ?? new Series()
   }
 
-  async #askForTables(context: Context): Promise<void> {
+  async #pollTables(context: Context): Promise<void> {
     const name = this.#record.data?.[TABLES]
     if (typeof name !== 'string' || !this.#record.interfaces.includes(name) || !this.#exposure.has(name)) {
       this.tables = []
@@ -166,23 +166,23 @@ export class Instance {
       return
     }
     const [epoch, begin] = [this.#epoch, performance.now()]
-    this.#tablesDue = Number.POSITIVE_INFINITY
-    const reply = await proxyAt<TablesApi>(context, this.#record, name)
-      .then(async (proxy) => offeredTables(await proxy.tables()))
-      .catch((error: unknown) => shortened(messageOf(error)))
+    this.#tablesDueAt = Number.POSITIVE_INFINITY
+    const reply = await connectToInstance<TablesApi>(context, this.#record, name)
+      .then(async (proxy) => parseTables(await proxy.tables()))
+      .catch((error: unknown) => truncate(messageOf(error)))
     if (epoch !== this.#epoch) return
     this.tablesProblem = typeof reply === 'string' ? reply : null
     if (typeof reply !== 'string') this.tables = reply
     const rows = this.tables.reduce((sum, each) => sum + each.rows.length, 0)
-    this.#tablesDue = begin + Math.max(TABLES_INTERVAL, rows * ROW_INTERVAL)
+    this.#tablesDueAt = begin + Math.max(MIN_TABLES_INTERVAL_MS, rows * INTERVAL_PER_ROW_MS)
   }
 
   get state(): State {
-    const up = this.#probed?.up
+    const up = this.#lastProbe?.up
     if (up === false) return 'down'
-    if (this.goneAt !== null) return 'gone'
+    if (this.unregisteredAt !== null) return 'gone'
     if (up !== true) return up === null ? 'unknown' : 'checking'
-    if ((this.series.figures?.errors ?? 0) >= FAILING) return 'failing'
+    if ((this.series.figures?.errors ?? 0) >= FAILING_RATIO) return 'failing'
     return this.tablesProblem !== null || this.tables.some(({ problems }) => problems > 0) ? 'warning' : 'up'
   }
 
@@ -192,22 +192,22 @@ export class Instance {
 
   /** The class and code of the most frequent error while the instance is failing; otherwise empty. */
   get cause(): string {
-    return this.state === 'failing' ? shortened(this.#mainError.label) : ''
+    return this.state === 'failing' ? truncate(this.#topError.label) : ''
   }
 
   /** A sentence that explains the state, or why there are no metrics. */
   get note(): string {
     const { state } = this
-    if (this.goneAt !== null)
+    if (this.unregisteredAt !== null)
       return state === 'down' ? 'It stopped responding, and its name is gone' : 'It is no longer registered'
-    const reason = shortened(this.#probed?.reason ?? '')
+    const reason = truncate(this.#lastProbe?.reason ?? '')
     if (state !== 'warning' && state !== 'failing') return reason
     const { failed = 0, calls = 0 } = this.series.figures ?? {}
     const errors = state === 'failing' ? `${failed} of ${calls} ${calls === 1 ? 'call' : 'calls'} failed` : ''
-    return [errors, ...this.#tableNotes(), reason].filter((each) => each !== '').join('. ')
+    return [errors, ...this.#describeTableProblems(), reason].filter((each) => each !== '').join('. ')
   }
 
-  #tableNotes(): string[] {
+  #describeTableProblems(): string[] {
     if (this.tablesProblem !== null) return [`Its tables cannot be read: ${this.tablesProblem}`]
     return this.tables
       .filter(({ problems }) => problems > 0)
@@ -216,10 +216,10 @@ export class Instance {
 }
 
 /** Serialises the fields of a record that a {@link Prober} depends on. */
-function routeOf({ address, key, interfaces }: NameRecord): string {
+function routeKeyOf({ address, key, interfaces }: NameRecord): string {
   return JSON.stringify([address, key, interfaces])
 }
 
-function idOf({ interface: name, method }: MethodMetrics): string {
+function methodKeyOf({ interface: name, method }: MethodMetrics): string {
   return `${name} ${method}`
 }

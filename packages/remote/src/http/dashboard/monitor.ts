@@ -4,40 +4,40 @@ import type { Exposure } from '../../gateway/exposure.ts'
 import type { NameChange } from '../../services/nameserver-api.ts'
 import { HttpFailure } from '../failure.ts'
 import { HandshakeQueue } from '../handshake-queue.ts'
-import type { Health } from '../health.ts'
+import type { HealthCheck } from '../health.ts'
 import { messageOf } from '../probe.ts'
 import { Instance } from './instance.ts'
 import { NameserverRows } from './nameservers.ts'
-import { dueOf, SHORTEST_ROUND, TICK } from './schedule.ts'
-import { HISTORY } from './series.ts'
+import { MIN_POLL_INTERVAL_MS, selectBatch, TICK_MS } from './schedule.ts'
+import { HISTORY_MS } from './series.ts'
 import { compareNames } from './slices.ts'
 import type { NameserverRow } from './views.ts'
 
 /** Polling stops after this time without a request from the page, which sends one every second. */
-const IDLE = 4000
+const IDLE_TIMEOUT_MS = 4000
 /** How long the first viewer waits for records. A watch sends nothing if the nameserver is empty. */
-const FIRST_RECORDS = 1000
+const FIRST_RECORDS_TIMEOUT_MS = 1000
 /** Up to this number of instances, all have charts for each method. Above it, only opened instances do. */
-const FEW = 50
+const MAX_DETAILED_INSTANCES = 50
 /** The maximum number of unregistered instances that remain in the list. */
-const MOST_GONE = 1000
+const MAX_UNREGISTERED_INSTANCES = 1000
 /** Polling detects unresponsive peers, so heartbeats can be infrequent. */
 const HEARTBEAT = { interval: 20_000, timeout: 60_000 }
 /**
  * The heartbeat interval requested from daemons. One heartbeat a second would take half of the gateway's CPU
  * time.
  */
-const PEER_INTERVAL = 5000
+const PEER_HEARTBEAT_MS = 5000
 
 /** The resources that exist only while the dashboard has viewers. */
-interface Run {
+interface PollingRun {
   /** A separate client, so that its connections can be closed when polling stops. */
   readonly client: Context
   readonly stopped: AbortController
   readonly timer: NodeJS.Timeout
   readonly ready: Promise<unknown>
   /** Whether the records have arrived, or the nameserver is known to be empty. */
-  isListed: boolean
+  hasRecords: boolean
 }
 
 /**
@@ -49,22 +49,22 @@ export class Monitor {
   hasNameserver = true
   readonly #context: Context
   readonly #exposure: Exposure
-  readonly #health: Health
+  readonly #health: HealthCheck
   readonly #nameservers: NameserverRows
   readonly #byName = new Map<string, Instance>()
   /** A sorted cache of `#byName`; null after a change. */
   #sorted: readonly Instance[] | null = null
   readonly #handshakes = new HandshakeQueue()
   /** The endpoints whose connections were lost since the last tick. */
-  readonly #lost = new Set<string>()
+  readonly #lostEndpoints = new Set<string>()
   /** The instances of the previous run. Their charts continue if they are still registered. */
-  #earlier = new Map<string, Instance>()
-  #run: Run | null = null
+  #previousInstances = new Map<string, Instance>()
+  #run: PollingRun | null = null
   #viewedAt = 0
-  #roundAt = 0
+  #roundStartedAt = 0
   #isClosed = false
 
-  constructor(context: Context, exposure: Exposure, health: Health) {
+  constructor(context: Context, exposure: Exposure, health: HealthCheck) {
     this.#context = context
     this.#exposure = exposure
     this.#health = health
@@ -93,53 +93,53 @@ export class Monitor {
    *
    * @throws {@link HttpFailure} (rejects with) 503 if a nameserver replies, but has not sent its records yet.
    */
-  async view(): Promise<void> {
+  async noteViewer(): Promise<void> {
     this.#viewedAt = performance.now()
     if (!this.#isClosed) this.#run ??= this.#start()
     const run = this.#run
     await run?.ready
-    if (run && !run.isListed && this.hasNameserver) await this.#checkEmpty(run)
+    if (run && !run.hasRecords && this.hasNameserver) await this.#checkEmpty(run)
   }
 
   /** Confirms that the nameserver is empty. If its records are merely late, an empty list would be wrong. */
-  async #checkEmpty(run: Run): Promise<void> {
+  async #checkEmpty(run: PollingRun): Promise<void> {
     const problem = await this.#context.list().then(
       (records) => (records.length > 0 ? 'The list of instances has not arrived yet' : null),
       (error: unknown) => `The list of instances cannot be read: ${messageOf(error)}`,
     )
     await setImmediate()
-    if (problem !== null && !run.isListed) throw new HttpFailure(503, problem)
-    run.isListed = true
+    if (problem !== null && !run.hasRecords) throw new HttpFailure(503, problem)
+    run.hasRecords = true
   }
 
-  #start(): Run {
+  #start(): PollingRun {
     const client = this.#context.sibling({
       heartbeat: HEARTBEAT,
-      peerInterval: PEER_INTERVAL,
-      lost: (endpoint) => this.#lost.add(endpoint),
+      peerInterval: PEER_HEARTBEAT_MS,
+      lost: (endpoint) => this.#lostEndpoints.add(endpoint),
     })
     const stopped = new AbortController()
-    const first = new Promise<void>((resolve) => void this.#follow(stopped.signal, resolve))
+    const first = new Promise<void>((resolve) => void this.#watchRecords(stopped.signal, resolve))
     // The records of a watch arrive together, and are all read before the next event loop iteration
-    const ready = Promise.race([first.then(() => setImmediate()), this.#withoutRecords(first)])
+    const ready = Promise.race([first.then(() => setImmediate()), this.#waitForEmptyList(first)])
     // Respond to the first viewer before opening the connections
     void ready.then(() => setImmediate()).then(() => stopped.signal.aborted || this.#tick(client))
     const run = {
       client,
       stopped,
       ready,
-      isListed: false,
-      timer: setInterval(() => this.#tick(client), TICK),
+      hasRecords: false,
+      timer: setInterval(() => this.#tick(client), TICK_MS),
     }
-    void first.then(() => (run.isListed = true))
+    void first.then(() => (run.hasRecords = true))
     return run
   }
 
   /** Waits for the health check and for the first records, so that an empty list is not shown prematurely. */
-  async #withoutRecords(first: Promise<void>): Promise<void> {
+  async #waitForEmptyList(first: Promise<void>): Promise<void> {
     await Promise.all([
       this.#checkNameserver(),
-      Promise.race([first, sleep(FIRST_RECORDS, 0, { ref: false })]),
+      Promise.race([first, sleep(FIRST_RECORDS_TIMEOUT_MS, 0, { ref: false })]),
     ])
     await setImmediate()
   }
@@ -148,7 +148,7 @@ export class Monitor {
     this.hasNameserver = await this.#health.check()
   }
 
-  async #follow(signal: AbortSignal, received: () => void): Promise<void> {
+  async #watchRecords(signal: AbortSignal, received: () => void): Promise<void> {
     for await (const change of this.#context.watch(undefined, { signal })) {
       if (signal.aborted) return
       this.#apply(change)
@@ -158,13 +158,13 @@ export class Monitor {
 
   #apply({ type, record }: NameChange): void {
     const { service } = record
-    if (type === 'gone') this.#byName.get(service)?.leave()
+    if (type === 'gone') this.#byName.get(service)?.markUnregistered()
     else if (!this.#exposure.hasInstance(record)) this.#delete(service)
     else {
       if (!this.#byName.has(service)) this.#sorted = null
-      const known = this.#byName.get(service) ?? this.#earlier.get(service)
+      const known = this.#byName.get(service) ?? this.#previousInstances.get(service)
       known?.update(record)
-      this.#earlier.delete(service)
+      this.#previousInstances.delete(service)
       this.#byName.set(service, known ?? new Instance(record, this.#exposure))
     }
   }
@@ -175,40 +175,41 @@ export class Monitor {
 
   #tick(client: Context): void {
     const now = performance.now()
-    if (now > this.#viewedAt + IDLE) {
+    if (now > this.#viewedAt + IDLE_TIMEOUT_MS) {
       void this.#stop()
       return
     }
-    if (now >= this.#roundAt + SHORTEST_ROUND - TICK / 2) {
-      this.#roundAt = now
-      this.#forgetGone(now)
+    if (now >= this.#roundStartedAt + MIN_POLL_INTERVAL_MS - TICK_MS / 2) {
+      this.#roundStartedAt = now
+      this.#pruneUnregistered(now)
       void this.#checkNameserver()
-      void this.#nameservers.ask()
+      void this.#nameservers.poll()
     }
     client.token = this.#context.token
-    const registered = this.instances.filter(({ goneAt }) => goneAt === null)
-    for (const each of new Set([...this.#takeLost(registered), ...dueOf(registered, now)])) {
-      if (registered.length <= FEW) each.detailedUntil = now + HISTORY
-      void each.ask(client, this.#handshakes)
+    const registered = this.instances.filter(({ unregisteredAt }) => unregisteredAt === null)
+    for (const each of new Set([...this.#takeLost(registered), ...selectBatch(registered, now)])) {
+      if (registered.length <= MAX_DETAILED_INSTANCES) each.detailedUntil = now + HISTORY_MS
+      void each.poll(client, this.#handshakes)
     }
   }
 
   /** Returns the instances whose connections were lost. They are polled out of turn. */
   #takeLost(instances: readonly Instance[]): Instance[] {
-    if (this.#lost.size === 0) return []
+    if (this.#lostEndpoints.size === 0) return []
     const lost = instances.filter(
-      ({ record, askedAt }) =>
-        Number.isFinite(askedAt) && record.address.some((each) => this.#lost.has(each)),
+      ({ record, polledAt }) =>
+        Number.isFinite(polledAt) && record.address.some((each) => this.#lostEndpoints.has(each)),
     )
-    this.#lost.clear()
+    this.#lostEndpoints.clear()
     return lost
   }
 
-  #forgetGone(now: number): void {
-    const gone = this.instances.filter(({ goneAt }) => goneAt !== null)
-    gone.sort((one, other) => (other.goneAt ?? 0) - (one.goneAt ?? 0))
-    for (const [index, { goneAt, record }] of gone.entries())
-      if (index >= MOST_GONE || (goneAt ?? 0) < now - HISTORY) this.#delete(record.service)
+  #pruneUnregistered(now: number): void {
+    const gone = this.instances.filter(({ unregisteredAt }) => unregisteredAt !== null)
+    gone.sort((one, other) => (other.unregisteredAt ?? 0) - (one.unregisteredAt ?? 0))
+    for (const [index, { unregisteredAt, record }] of gone.entries())
+      if (index >= MAX_UNREGISTERED_INSTANCES || (unregisteredAt ?? 0) < now - HISTORY_MS)
+        this.#delete(record.service)
   }
 
   async #stop(): Promise<void> {
@@ -219,7 +220,7 @@ export class Monitor {
     run.stopped.abort()
     for (const each of this.instances) each.pause()
     this.#nameservers.pause()
-    this.#earlier = new Map(this.#byName)
+    this.#previousInstances = new Map(this.#byName)
     this.#byName.clear()
     this.#sorted = null
     await run.client.close()

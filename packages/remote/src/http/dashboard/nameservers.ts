@@ -3,8 +3,8 @@
 import type { Context } from '../../client/context.ts'
 import { call } from '../../client/proxy.ts'
 import { splitKey } from '../../transport/curve.ts'
-import { messageOf, PROBE_TIMEOUT } from '../probe.ts'
-import { shortened } from './offered-tables.ts'
+import { messageOf, PROBE_TIMEOUT_MS } from '../probe.ts'
+import { truncate } from './offered-tables.ts'
 import { Outage } from './outage.ts'
 import type { NameserverRow } from './views.ts'
 
@@ -14,46 +14,46 @@ const CHECKING: Status = { state: 'checking', note: '', uptime: null, peers: nul
 
 export class NameserverRows {
   readonly #context: Context
-  #known = new Map<string, { status: Status; outage: Outage }>()
-  #isAsking = false
+  #byAddress = new Map<string, { status: Status; outage: Outage }>()
+  #isPolling = false
 
   constructor(context: Context) {
     this.#context = context
   }
 
   get rows(): NameserverRow[] {
-    return this.#context.nameservers.toSorted().map((place) => {
-      const { status = CHECKING, outage } = this.#known.get(place) ?? {}
-      return { address: splitKey(place).endpoint, ...status, down: outage?.since ?? null }
+    return this.#context.nameservers.toSorted().map((address) => {
+      const { status = CHECKING, outage } = this.#byAddress.get(address) ?? {}
+      return { address: splitKey(address).endpoint, ...status, down: outage?.since ?? null }
     })
   }
 
   /** Polls all nameservers, unless a poll is in progress. Never rejects. */
-  async ask(): Promise<void> {
-    if (this.#isAsking) return
-    this.#isAsking = true
-    const [places, askedAt, known] = [this.#context.nameservers, Date.now(), this.#known]
+  async poll(): Promise<void> {
+    if (this.#isPolling) return
+    this.#isPolling = true
+    const [addresses, polledAt, known] = [this.#context.nameservers, Date.now(), this.#byAddress]
     const results = await this.#context.tellAll((each) =>
-      call(each, { timeout: PROBE_TIMEOUT, retries: 0 }).stat(),
+      call(each, { timeout: PROBE_TIMEOUT_MS, retries: 0 }).stat(),
     )
-    this.#isAsking = false
+    this.#isPolling = false
     for (const [index, result] of results.entries()) {
-      const place = places[index] ?? ''
-      const outage = known.get(place)?.outage ?? new Outage()
-      outage.note(result.status === 'fulfilled', askedAt)
-      known.set(place, { status: statusOf(result), outage })
+      const address = addresses[index] ?? ''
+      const outage = known.get(address)?.outage ?? new Outage()
+      outage.record(result.status === 'fulfilled', polledAt)
+      known.set(address, { status: toStatus(result), outage })
     }
   }
 
   /** Resets all states to unknown, because polling is suspended. */
   pause(): void {
-    this.#known = new Map()
+    this.#byAddress = new Map()
   }
 }
 
-function statusOf(result: PromiseSettledResult<unknown>): Status {
+function toStatus(result: PromiseSettledResult<unknown>): Status {
   if (result.status === 'rejected')
-    return { ...CHECKING, state: 'down', note: shortened(messageOf(result.reason)) }
+    return { ...CHECKING, state: 'down', note: truncate(messageOf(result.reason)) }
   // PyCOM's nameserver does not report these fields
   const { uptime, peers: total, heard } = Object(result.value) as Record<string, unknown>
   const peers = typeof total === 'number' && typeof heard === 'number' ? { total, connected: heard } : null

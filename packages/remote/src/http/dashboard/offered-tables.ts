@@ -1,7 +1,7 @@
 // Checks the tables that a service offers, and reduces their values to what the page can show.
 
 import type { Table } from '../../services/tables.ts'
-import { jsonOf } from '../plain-json.ts'
+import { toPlainJson } from '../plain-json.ts'
 import type { Cell, Column } from './views.ts'
 
 export interface OfferedRow {
@@ -19,9 +19,9 @@ export interface OfferedTable {
 }
 
 /** The limits for one instance. */
-const [MOST_TABLES, MOST_ROWS, MOST_COLUMNS] = [20, 20_000, 50]
+const [MAX_TABLES, MAX_ROWS, MAX_COLUMNS] = [20, 20_000, 50]
 /** Longer strings, and objects with more fields, are truncated with an ellipsis. */
-const [LONGEST_TEXT, MOST_FIELDS] = [500, 50]
+const [MAX_TEXT_LENGTH, MAX_FIELDS] = [500, 50]
 
 const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
@@ -31,13 +31,13 @@ const isObject = (value: unknown): value is Record<string, unknown> =>
  *
  * @throws Error if the result is malformed or exceeds a limit.
  */
-export function offeredTables(reply: unknown): OfferedTable[] {
+export function parseTables(reply: unknown): OfferedTable[] {
   if (!Array.isArray(reply) || !reply.every(isTable))
     throw new Error('tables() must return a list of { title, rows }, with an object for each row')
-  if (reply.length > MOST_TABLES) throw new Error(`There are more than ${MOST_TABLES} tables`)
-  if (reply.reduce((sum, { rows }) => sum + rows.length, 0) > MOST_ROWS)
-    throw new Error(`There are more than ${MOST_ROWS} rows`)
-  return reply.map(tableOf)
+  if (reply.length > MAX_TABLES) throw new Error(`There are more than ${MAX_TABLES} tables`)
+  if (reply.reduce((sum, { rows }) => sum + rows.length, 0) > MAX_ROWS)
+    throw new Error(`There are more than ${MAX_ROWS} rows`)
+  return reply.map(toTable)
 }
 
 function isTable(value: unknown): value is Table {
@@ -46,49 +46,50 @@ function isTable(value: unknown): value is Table {
   return typeof title === 'string' && title !== '' && Array.isArray(rows) && rows.every(isObject)
 }
 
-function tableOf({ title, rows: given, units }: Table): OfferedTable {
-  const rows = given.map(rowOf)
+function toTable({ title, rows: given, units }: Table): OfferedTable {
+  const rows = given.map(toRow)
   const names = new Set(rows.flatMap(({ cells }) => [...cells.keys()]))
-  if (names.size > MOST_COLUMNS) throw new Error(`${shortened(title)} has more than ${MOST_COLUMNS} columns`)
+  if (names.size > MAX_COLUMNS) throw new Error(`${truncate(title)} has more than ${MAX_COLUMNS} columns`)
   const columns = [...names].map((name): Column => {
     const unit = units?.[name]
     return { name, unit: unit === 'bytes' || unit === 'seconds' ? unit : null }
   })
   const problems = rows.filter(({ problem }) => problem !== null).length
-  return { title: shortened(title), columns, rows, problems }
+  return { title: truncate(title), columns, rows, problems }
 }
 
-function rowOf({ problem: given, ...fields }: Readonly<Record<string, unknown>>): OfferedRow {
-  const cells = new Map(Object.entries(fields).map(([name, value]) => [shortened(name), cellOf(value)]))
-  const problem = given ? textOf(given) : null
+function toRow({ problem: given, ...fields }: Readonly<Record<string, unknown>>): OfferedRow {
+  const cells = new Map(Object.entries(fields).map(([name, value]) => [truncate(name), toCell(value)]))
+  const problem = given ? formatValue(given) : null
   return { cells, problem, text: [problem, ...cells.values()].join(' ').toLowerCase() }
 }
 
-function cellOf(value: unknown): Cell {
+function toCell(value: unknown): Cell {
   if (value === undefined || value === null) return null
   if (typeof value === 'boolean' || (typeof value === 'number' && Number.isFinite(value))) return value
-  if (!isObject(value) || Object.prototype.toString.call(value) !== '[object Object]') return textOf(value)
+  if (!isObject(value) || Object.prototype.toString.call(value) !== '[object Object]')
+    return formatValue(value)
   const fields = Object.entries(value)
   const shown = fields
-    .slice(0, MOST_FIELDS)
-    .map(([name, each]): [string, string] => [shortened(name), textOf(each)])
-  return fields.length > MOST_FIELDS ? [...shown, ['…', `${fields.length - MOST_FIELDS} more`]] : shown
+    .slice(0, MAX_FIELDS)
+    .map(([name, each]): [string, string] => [truncate(name), formatValue(each)])
+  return fields.length > MAX_FIELDS ? [...shown, ['…', `${fields.length - MAX_FIELDS} more`]] : shown
 }
 
-function textOf(value: unknown): string {
-  if (typeof value === 'string') return shortened(value)
-  if (typeof value !== 'object' && typeof value !== 'function') return shortened(String(value))
+function formatValue(value: unknown): string {
+  if (typeof value === 'string') return truncate(value)
+  if (typeof value !== 'object' && typeof value !== 'function') return truncate(String(value))
   if (Array.isArray(value) && value.every((each) => typeof each === 'string'))
-    return shortened(value.join(', '))
-  if (value instanceof Error) return shortened(value.message)
-  return shortened(jsonOf(value).replace(/^"(.*)"$/, '$1'))
+    return truncate(value.join(', '))
+  if (value instanceof Error) return truncate(value.message)
+  return truncate(toPlainJson(value).replace(/^"(.*)"$/, '$1'))
 }
 
 /**
  * Truncates a string to {@link MAX_TEXT_LENGTH}, and replaces lone surrogates, which cannot be encoded in a
  * URL.
  */
-export function shortened(text: string): string {
-  const cut = text.length > LONGEST_TEXT ? `${text.slice(0, LONGEST_TEXT)}…` : text
+export function truncate(text: string): string {
+  const cut = text.length > MAX_TEXT_LENGTH ? `${text.slice(0, MAX_TEXT_LENGTH)}…` : text
   return cut.replace(/\p{Surrogate}/gu, '\ufffd')
 }

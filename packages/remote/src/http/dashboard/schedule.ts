@@ -3,30 +3,32 @@
 import type { Instance } from './instance.ts'
 
 /** The interval between batches of requests. Batching saves CPU time. */
-export const TICK = 500
+export const TICK_MS = 500
 /** The minimum interval between two polls of the same instance. */
-export const SHORTEST_ROUND = 1000
+export const MIN_POLL_INTERVAL_MS = 1000
 /** The size of a batch, and how many of its requests may be out of turn. */
-const [BATCH, MOST_EARLY] = [25, 20]
+const [BATCH_SIZE, MAX_EARLY_POLLS] = [25, 20]
 /**
  * New instances are polled in addition to the batch. The limit keeps calls through the gateway from waiting
  * long.
  */
-const MOST_NEW = 150
+const MAX_NEW_POLLS = 150
 
 /** The fields of an instance that the schedule uses. */
-export type Scheduled = Pick<Instance, 'askedAt' | 'wantedAt'>
+export type PollTimes = Pick<Instance, 'polledAt' | 'pollDueAt'>
 
 /** Returns the next batch: new instances, those requested out of turn, and those that have waited longest. */
-export function dueOf<Each extends Scheduled>(instances: readonly Each[], now: number): Each[] {
-  const soon = now + TICK / 2
-  const fresh = instances.filter(({ askedAt }) => askedAt === Number.NEGATIVE_INFINITY).slice(0, MOST_NEW)
+export function selectBatch<Each extends PollTimes>(instances: readonly Each[], now: number): Each[] {
+  const soon = now + TICK_MS / 2
+  const fresh = instances
+    .filter(({ polledAt }) => polledAt === Number.NEGATIVE_INFINITY)
+    .slice(0, MAX_NEW_POLLS)
   const waiting = instances
-    .filter(({ askedAt }) => Number.isFinite(askedAt) && askedAt + SHORTEST_ROUND <= soon)
-    .sort((one, other) => one.askedAt - other.askedAt)
+    .filter(({ polledAt }) => Number.isFinite(polledAt) && polledAt + MIN_POLL_INTERVAL_MS <= soon)
+    .sort((one, other) => one.polledAt - other.polledAt)
   const early = waiting
-    .filter(({ wantedAt }) => wantedAt <= soon)
-    .sort((one, other) => one.wantedAt - other.wantedAt)
-    .slice(0, MOST_EARLY)
-  return [...fresh, ...[...new Set([...early, ...waiting.slice(0, BATCH)])].slice(0, BATCH)]
+    .filter(({ pollDueAt }) => pollDueAt <= soon)
+    .sort((one, other) => one.pollDueAt - other.pollDueAt)
+    .slice(0, MAX_EARLY_POLLS)
+  return [...fresh, ...[...new Set([...early, ...waiting.slice(0, BATCH_SIZE)])].slice(0, BATCH_SIZE)]
 }

@@ -1,10 +1,10 @@
-import { type Counts, difference, p95Of } from './counts.ts'
+import { type Counts, estimateP95, subtractCounts } from './counts.ts'
 import type { Figures, Point } from './views.ts'
 
 /** The period over which figures are averaged. */
-export const WINDOW = 10_000
+export const WINDOW_MS = 10_000
 /** The period that charts show. */
-export const HISTORY = 300_000
+export const HISTORY_MS = 300_000
 
 interface Reading {
   readonly time: number
@@ -12,16 +12,16 @@ interface Reading {
 }
 
 /** A {@link Point} with a timestamp instead of an age. */
-type Moment = Point
+type Sample = Point
 
 /** Turns counter readings into figures and charts. Times are values of `performance.now()`. */
 export class Series {
   /** The readings within the window. The first one may precede it. */
   #window: Reading[] = []
-  #last: Counts | undefined
+  #lastCounts: Counts | undefined
   /** The latest window that had calls. */
-  #busy: Reading | undefined
-  readonly #moments: Moment[] = []
+  #lastActiveWindow: Reading | undefined
+  readonly #samples: Sample[] = []
   #figures: Figures | null = null
 
   /** Null until there is a reading, and after an interruption. */
@@ -31,36 +31,37 @@ export class Series {
 
   /** Adds a reading, and returns the new figures. */
   add(time: number, counts: Counts): Figures {
-    if (this.#last && counts.calls < this.#last.calls) this.restart(time)
-    while ((this.#window[1]?.time ?? time) <= time - WINDOW) this.#window.shift()
+    if (this.#lastCounts && counts.calls < this.#lastCounts.calls) this.restart(time)
+    while ((this.#window[1]?.time ?? time) <= time - WINDOW_MS) this.#window.shift()
     const before = this.#window[0]
-    const start = before?.counts ?? this.#last
-    this.#last = counts
+    const start = before?.counts ?? this.#lastCounts
+    this.#lastCounts = counts
     this.#window.push({ time, counts })
 
-    const recent = start && difference(counts, start)
-    if (recent && recent.calls > 0) this.#busy = { time, counts: recent }
-    else if (this.#busy && this.#busy.time < time - HISTORY) this.#busy = undefined
+    const recent = start && subtractCounts(counts, start)
+    if (recent && recent.calls > 0) this.#lastActiveWindow = { time, counts: recent }
+    else if (this.#lastActiveWindow && this.#lastActiveWindow.time < time - HISTORY_MS)
+      this.#lastActiveWindow = undefined
     const seconds = before ? (time - before.time) / 1000 : 0
-    const period = this.#busy?.counts ?? counts
+    const period = this.#lastActiveWindow?.counts ?? counts
     const figures: Figures = {
       rate: recent && seconds > 0 ? recent.calls / seconds : null,
       inFlight: counts.inFlight,
       errors: period.calls > 0 ? period.failed / period.calls : null,
-      p95: p95Of(period),
+      p95: estimateP95(period),
       calls: period.calls,
       failed: period.failed,
-      period: this.#busy ? (before && period === recent ? 'recent' : 'earlier') : 'start',
+      period: this.#lastActiveWindow ? (before && period === recent ? 'recent' : 'earlier') : 'start',
     }
     this.#figures = figures
     if (!recent || figures.rate === null) return figures
     const p95 = figures.period === 'recent' ? figures.p95 : null
     this.#record([
       time,
-      rounded(figures.rate),
-      rounded(recent.failed / seconds),
+      round(figures.rate),
+      round(recent.failed / seconds),
       counts.inFlight,
-      p95 && rounded(p95),
+      p95 && round(p95),
     ])
     return figures
   }
@@ -75,29 +76,29 @@ export class Series {
   /** Resets the baseline, because the counters have restarted from zero. */
   restart(time: number): void {
     this.interrupt(time)
-    this.#last = undefined
-    this.#busy = undefined
+    this.#lastCounts = undefined
+    this.#lastActiveWindow = undefined
   }
 
-  #record(moment: Moment): void {
-    this.#moments.push(moment)
-    while ((this.#moments[0] ?? moment)[0] < moment[0] - HISTORY) this.#moments.shift()
+  #record(sample: Sample): void {
+    this.#samples.push(sample)
+    while ((this.#samples[0] ?? sample)[0] < sample[0] - HISTORY_MS) this.#samples.shift()
   }
 
   /** Returns the last five minutes, oldest first, downsampled to about `maxPoints`. */
-  history(now: number, most: number): Point[] {
-    const moments = this.#moments.filter(([time]) => time >= now - HISTORY)
-    const span = now - (moments[0]?.[0] ?? now)
+  history(now: number, maxPoints: number): Point[] {
+    const samples = this.#samples.filter(([time]) => time >= now - HISTORY_MS)
+    const span = now - (samples[0]?.[0] ?? now)
     // A power of two, so that the same points are chosen from one request to the next
-    const step = 2 ** Math.ceil(Math.log2(Math.max(1, span / most)))
-    const slot = (moment: Moment | undefined): number =>
-      moment?.[1] === undefined ? Number.NaN : Math.floor(moment[0] / step)
-    return moments
-      .filter((each, index) => slot(each) !== slot(moments[index + 1]))
+    const step = 2 ** Math.ceil(Math.log2(Math.max(1, span / maxPoints)))
+    const slot = (sample: Sample | undefined): number =>
+      sample?.[1] === undefined ? Number.NaN : Math.floor(sample[0] / step)
+    return samples
+      .filter((each, index) => slot(each) !== slot(samples[index + 1]))
       .map(([time, ...values]) => [Math.round((now - time) / 100) / 10, ...values])
   }
 }
 
-function rounded(value: number): number {
+function round(value: number): number {
   return value === 0 ? 0 : Number(value.toPrecision(6))
 }

@@ -3,23 +3,28 @@
 
 import type { Slice } from './views.ts'
 
-const LIMIT = 50
+const PAGE_SIZE = 50
 
 /** Returns a predicate that tests whether a lower-case string contains every word of the query's `filter`. */
-export function filterOf(query: URLSearchParams): (text: string) => boolean {
+export function createFilter(query: URLSearchParams): (text: string) => boolean {
   const words = (query.get('filter') ?? '').toLowerCase().split(/\s+/)
   return (text) => words.every((each) => text.includes(each))
 }
 
 /** Returns the page that contains the query's `offset`, or the last page if the list has shrunk. */
-export function sliceOf<Item, Row>(
+export function paginate<Item, Row>(
   items: readonly Item[],
   query: URLSearchParams,
   rowOf: (item: Item) => Row,
 ): Slice<Row> {
   const wanted = Math.max(0, Math.min(Number(query.get('offset')) || 0, items.length - 1))
-  const offset = wanted - (wanted % LIMIT)
-  return { rows: items.slice(offset, offset + LIMIT).map(rowOf), offset, limit: LIMIT, total: items.length }
+  const offset = wanted - (wanted % PAGE_SIZE)
+  return {
+    rows: items.slice(offset, offset + PAGE_SIZE).map(rowOf),
+    offset,
+    limit: PAGE_SIZE,
+    total: items.length,
+  }
 }
 
 const collator = new Intl.Collator('en', { numeric: true })

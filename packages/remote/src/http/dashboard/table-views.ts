@@ -1,10 +1,10 @@
 // Joins the tables that instances offer under the same title.
 
 import type { Instance } from './instance.ts'
-import { compareNames, filterOf, sliceOf } from './slices.ts'
+import { compareNames, createFilter, paginate } from './slices.ts'
 import type { Column, Summary, TableView } from './views.ts'
 
-export function titlesOf(instances: readonly Instance[]): Summary['tables'] {
+export function listTableTitles(instances: readonly Instance[]): Summary['tables'] {
   const problems = new Map<string, number>()
   for (const { tables, tablesProblem } of instances)
     for (const each of tables)
@@ -18,7 +18,7 @@ export function titlesOf(instances: readonly Instance[]): Summary['tables'] {
  * Merges all tables with this title, and puts rows with problems first. Returns null if there is no such
  * table.
  */
-export function tableView(
+export function buildTableView(
   instances: readonly Instance[],
   title: string,
   query: URLSearchParams,
@@ -35,14 +35,14 @@ export function tableView(
     parts.flatMap(({ table }) => table.columns.map((each) => [each.name, each])),
   )
   const columns = [...named.values()]
-  const matches = filterOf(query)
+  const matches = createFilter(query)
   const rows = parts
     .flatMap(({ instance, table, reason }) =>
       reason === null ? table.rows.map((row) => ({ instance, row })) : [],
     )
     .filter(({ instance, row }) => !query.get('filter') || matches(`${instance.toLowerCase()} ${row.text}`))
     .sort((one, other) => Number(one.row.problem === null) - Number(other.row.problem === null))
-  const slice = sliceOf(rows, query, ({ instance, row: { cells, problem } }) => ({
+  const slice = paginate(rows, query, ({ instance, row: { cells, problem } }) => ({
     instance,
     cells: columns.map(({ name }) => cells.get(name) ?? null),
     problem,

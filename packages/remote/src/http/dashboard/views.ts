@@ -5,7 +5,7 @@ export const STATES = ['down', 'failing', 'warning', 'unknown', 'checking', 'up'
 export type State = (typeof STATES)[number]
 
 /** The states that the page counts as problems. */
-export const PROBLEMS: readonly State[] = ['down', 'failing', 'warning']
+export const PROBLEM_STATES: readonly State[] = ['down', 'failing', 'warning']
 
 /** The numbers by which the overview can be sorted. */
 export const MEASURES = ['rate', 'inFlight', 'errors', 'p95'] as const

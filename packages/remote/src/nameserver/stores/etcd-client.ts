@@ -24,7 +24,7 @@ export interface EtcdEvent {
 }
 
 /** A message of a watch stream. The first one confirms that the watch was created. */
-export interface EtcdNews {
+export interface EtcdWatchResponse {
   header: EtcdHeader
   events?: EtcdEvent[]
   /** Set if the requested revision has been compacted. */
@@ -39,12 +39,12 @@ export interface EtcdWatchRequest {
   start_revision: string
 }
 
-export const base64 = (text: string): string => Buffer.from(text).toString('base64')
-export const unbase64 = (text: string | undefined): string => Buffer.from(text ?? '', 'base64').toString()
+export const toBase64 = (text: string): string => Buffer.from(text).toString('base64')
+export const fromBase64 = (text: string | undefined): string => Buffer.from(text ?? '', 'base64').toString()
 
 /** gRPC's status code for an exceeded quota. */
-const EXHAUSTED = 8
-const [NOT_FOUND, TOO_MANY] = [404, 429]
+const GRPC_RESOURCE_EXHAUSTED = 8
+const [HTTP_NOT_FOUND, HTTP_TOO_MANY_REQUESTS] = [404, 429]
 /** Makes a member end the watch if it loses its leader, because it would then miss changes. */
 const WATCH_HEADERS = { 'Grpc-Metadata-hasleader': 'true' }
 
@@ -66,14 +66,14 @@ export class EtcdClient {
    *
    * @throws {@link StoreError} (rejects with) if no member responds, or etcd rejects the request.
    */
-  async post<Answer>(path: string, body: unknown): Promise<Answer> {
+  async post<Result>(path: string, body: unknown): Promise<Result> {
     const { endpoints } = this
     const first = this.#current
     let problem: unknown
     for (const [index] of endpoints.entries()) {
       const at = (first + index) % endpoints.length
       try {
-        const answer = await this.ask<Answer>(endpoints[at] ?? '', path, body)
+        const answer = await this.postTo<Result>(endpoints[at] ?? '', path, body)
         this.#current = at
         return answer
       } catch (error) {
@@ -81,19 +81,23 @@ export class EtcdClient {
         problem = error
       }
     }
-    throw StoreError.of('No member of etcd could be used', reason(problem))
+    throw StoreError.of('No member of etcd could be used', unwrapFetchError(problem))
   }
 
   /**
    * Sends a request to one member. Rejects with a {@link StoreError} if trying other members would not help.
    */
-  async ask<Answer>(endpoint: string, path: string, body: unknown): Promise<Answer> {
+  async postTo<Result>(endpoint: string, path: string, body: unknown): Promise<Result> {
     const signal = AbortSignal.timeout(this.#timeout)
-    return (await (await request(endpoint, path, { body: JSON.stringify(body), signal })).json()) as Answer
+    return (await (await request(endpoint, path, { body: JSON.stringify(body), signal })).json()) as Result
   }
 
   /** Yields the watch messages of one member, until the signal is aborted or the connection is lost. */
-  async *watch(endpoint: string, wanted: EtcdWatchRequest, signal: AbortSignal): AsyncGenerator<EtcdNews> {
+  async *watch(
+    endpoint: string,
+    wanted: EtcdWatchRequest,
+    signal: AbortSignal,
+  ): AsyncGenerator<EtcdWatchResponse> {
     const late = new AbortController()
     const timer = setTimeout(() => late.abort(), this.#timeout)
     try {
@@ -102,10 +106,10 @@ export class EtcdClient {
         headers: WATCH_HEADERS,
         signal: AbortSignal.any([signal, late.signal]),
       })
-      for await (const line of linesOf(body)) {
+      for await (const line of readLines(body)) {
         // The timeout applies only to the first message
         clearTimeout(timer)
-        const { result } = JSON.parse(line) as { result?: EtcdNews }
+        const { result } = JSON.parse(line) as { result?: EtcdWatchResponse }
         if (!result) throw new Error(line)
         yield result
       }
@@ -118,38 +122,38 @@ export class EtcdClient {
 async function request(endpoint: string, path: string, options: RequestInit): Promise<Response> {
   const response = await fetch(`${endpoint}/v3/${path}`, { method: 'POST', ...options })
   if (response.ok) return response
-  throw refusal(endpoint, response.status, await response.text())
+  throw createResponseError(endpoint, response.status, await response.text())
 }
 
 /**
  * Creates the error for a response. It is a {@link StoreError} if every member would respond the same way.
  */
-function refusal(endpoint: string, status: number, text: string): Error {
-  if (status === NOT_FOUND) {
+function createResponseError(endpoint: string, status: number, text: string): Error {
+  if (status === HTTP_NOT_FOUND) {
     const advice = 'set enable-grpc-gateway: true in the file that etcd gets with --config-file'
     const message = `${endpoint} does not offer etcd's JSON API (404): ${advice}, and use etcd 3.4 or later`
     return Object.assign(new Error(message), { code: 'EPROTO' })
   }
-  if (isFull(text))
+  if (isQuotaExceeded(text))
     return new StoreError(
       'etcd has reached its quota: compact and defragment it or raise --quota-backend-bytes, then call etcdctl alarm disarm',
       'ENOSPC',
     )
   // This member may have lost its leader, so try the others
-  if (status >= 500 || status === TOO_MANY) return new Error(text)
+  if (status >= 500 || status === HTTP_TOO_MANY_REQUESTS) return new Error(text)
   return new StoreError(`etcd refuses: ${text}`, 'EPROTO')
 }
 
-function isFull(text: string): boolean {
+function isQuotaExceeded(text: string): boolean {
   try {
     const { code, message } = JSON.parse(text) as { code?: number; message?: string }
-    return code === EXHAUSTED && message?.includes('space exceeded') === true
+    return code === GRPC_RESOURCE_EXHAUSTED && message?.includes('space exceeded') === true
   } catch {
     return false
   }
 }
 
-async function* linesOf(body: ReadableStream<Uint8Array> | null): AsyncGenerator<string> {
+async function* readLines(body: ReadableStream<Uint8Array> | null): AsyncGenerator<string> {
   let rest = ''
   for await (const chunk of body?.pipeThrough(new TextDecoderStream()) ?? []) {
     const lines = (rest + chunk).split('\n')
@@ -159,7 +163,7 @@ async function* linesOf(body: ReadableStream<Uint8Array> | null): AsyncGenerator
 }
 
 /** Unwraps the system error that `fetch` hides in `cause`. */
-function reason(error: unknown): unknown {
+function unwrapFetchError(error: unknown): unknown {
   const { cause, name } = error as Error
   if (cause instanceof Error) return cause
   return name === 'TimeoutError'

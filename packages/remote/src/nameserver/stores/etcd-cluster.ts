@@ -1,10 +1,10 @@
-import { base64, EtcdClient, type EtcdHeader, type EtcdPair } from './etcd-client.ts'
+import { EtcdClient, type EtcdHeader, type EtcdPair, toBase64 } from './etcd-client.ts'
 import { EtcdCopy } from './etcd-copy.ts'
 
-interface Answer {
+interface EtcdResponse {
   header: EtcdHeader
 }
-interface RangeAnswer extends Answer {
+interface RangeResponse extends EtcdResponse {
   kvs?: EtcdPair[]
   count?: string
 }
@@ -16,7 +16,7 @@ interface History {
 }
 
 /** The interval for checking the watched member, and the delay before restarting a watch. */
-const [LOOK, PAUSE] = [3000, 200]
+const [CHECK_INTERVAL_MS, RETRY_DELAY_MS] = [3000, 200]
 
 /**
  * Keeps a local copy of the keys under a prefix, by watching one member of the cluster.
@@ -33,21 +33,21 @@ export class EtcdCluster {
   #loading: Promise<void> | null = null
   #watching = new AbortController()
   /** The copy's revision at the last check, if the copy was out of date then. */
-  #behind: number | null = null
+  #laggingRevision: number | null = null
   #closed = false
   #wake: () => void = () => undefined
-  #followed: Promise<void> = Promise.resolve()
+  #watchLoop: Promise<void> = Promise.resolve()
 
   constructor(endpoints: readonly string[], prefix: string, timeout: number) {
     this.#client = new EtcdClient(endpoints, timeout)
     this.copy = new EtcdCopy(prefix)
-    this.#range = { key: base64(prefix), range_end: base64(endOf(prefix)) }
+    this.#range = { key: toBase64(prefix), range_end: toBase64(rangeEndOf(prefix)) }
   }
 
   /** Loads all keys, and starts watching. Rejects with a {@link StoreError} if loading fails. */
   async open(): Promise<void> {
     await this.load()
-    this.#followed = this.#follow()
+    this.#watchLoop = this.#watchMembers()
   }
 
   /** Sends a lease request. Its response is not checked against the cluster's history. */
@@ -56,15 +56,15 @@ export class EtcdCluster {
   }
 
   /** Sends a request that reads or changes keys. */
-  keys<Result extends Answer>(path: string, body: unknown): Promise<Result> {
-    return this.#checked(() => this.#client.post<Result>(path, body))
+  postChecked<Result extends EtcdResponse>(path: string, body: unknown): Promise<Result> {
+    return this.#checkHistory(() => this.#client.post<Result>(path, body))
   }
 
   /**
    * Sends a request, and checks the revision of its response. A lower revision than before, or another
    * cluster id, means that etcd was restored or wiped. All keys are then reloaded.
    */
-  async #checked<Result extends Answer>(ask: () => Promise<Result>): Promise<Result> {
+  async #checkHistory<Result extends EtcdResponse>(ask: () => Promise<Result>): Promise<Result> {
     const history = this.#history
     const before = Math.max(history.newest, this.copy.revision)
     const answer = await ask()
@@ -76,7 +76,7 @@ export class EtcdCluster {
     }
     if (history === this.#history) {
       this.#history = { newest: 0 }
-      this.copy.forget()
+      this.copy.resetRevisions()
       this.#loading = null
       await this.load()
     } else await this.#loading
@@ -95,7 +95,7 @@ export class EtcdCluster {
   }
 
   async #load(): Promise<void> {
-    const { header, kvs = [] } = await this.keys<RangeAnswer>('kv/range', this.#range)
+    const { header, kvs = [] } = await this.postChecked<RangeResponse>('kv/range', this.#range)
     if (this.#closed) return
     this.copy.replace(kvs, Number(header.revision))
     this.#watching.abort()
@@ -104,14 +104,14 @@ export class EtcdCluster {
   /**
    * Watches the members in turn. Reloads between watches, because etcd may have been compacted or replaced.
    */
-  async #follow(): Promise<void> {
+  async #watchMembers(): Promise<void> {
     const { endpoints } = this.#client
-    let isRead = true
+    let isLoaded = true
     for (let at = 0; !this.#closed; at = (at + 1) % endpoints.length) {
-      if (isRead) await this.#watch(endpoints[at] ?? '')
+      if (isLoaded) await this.#watch(endpoints[at] ?? '')
       if (this.#closed) return
       await this.#sleep()
-      isRead = await this.load().then(
+      isLoaded = await this.load().then(
         () => true,
         () => false,
       )
@@ -122,8 +122,8 @@ export class EtcdCluster {
   async #watch(endpoint: string): Promise<void> {
     const watching = new AbortController()
     this.#watching = watching
-    this.#behind = null
-    const looker = setInterval(() => void this.#look(endpoint, watching), LOOK).unref()
+    this.#laggingRevision = null
+    const checkTimer = setInterval(() => void this.#checkWatch(endpoint, watching), CHECK_INTERVAL_MS).unref()
     try {
       const wanted = { ...this.#range, start_revision: String(this.copy.revision + 1) }
       for await (const news of this.#client.watch(endpoint, wanted, watching.signal)) {
@@ -131,26 +131,26 @@ export class EtcdCluster {
         if (news.compact_revision !== undefined || news.canceled === true) return
         for (const { type, kv } of news.events ?? []) {
           const revision = Number(kv.mod_revision)
-          this.copy.see(this.copy.serviceOf(kv), type === 'DELETE' ? undefined : kv, revision)
+          this.copy.applyPair(this.copy.serviceOf(kv), type === 'DELETE' ? undefined : kv, revision)
           this.copy.revision = revision
         }
       }
     } catch {
       // The next member may respond
     } finally {
-      clearInterval(looker)
+      clearInterval(checkTimer)
       watching.abort()
     }
   }
 
   /** Aborts the watch if the member does not respond, or has changes that the watch has not delivered. */
-  async #look(endpoint: string, watching: AbortController): Promise<void> {
+  async #checkWatch(endpoint: string, watching: AbortController): Promise<void> {
     try {
       const isCurrent = await this.#isCurrent(endpoint)
       if (watching.signal.aborted) return
-      const isDeaf = !isCurrent && this.#behind === this.copy.revision
-      this.#behind = isCurrent ? null : this.copy.revision
-      if (isDeaf || !this.copy.confirm()) watching.abort()
+      const isStalled = !isCurrent && this.#laggingRevision === this.copy.revision
+      this.#laggingRevision = isCurrent ? null : this.copy.revision
+      if (isStalled || !this.copy.confirm()) watching.abort()
     } catch {
       watching.abort()
     }
@@ -159,8 +159,8 @@ export class EtcdCluster {
   /** Checks whether the copy has all of a member's changes. The member responds only if it has a leader. */
   async #isCurrent(endpoint: string): Promise<boolean> {
     const { copy } = this
-    const ask = (body: object): Promise<RangeAnswer> =>
-      this.#checked(() => this.#client.ask<RangeAnswer>(endpoint, 'kv/range', body))
+    const ask = (body: object): Promise<RangeResponse> =>
+      this.#checkHistory(() => this.#client.postTo<RangeResponse>(endpoint, 'kv/range', body))
     const { header } = await ask({ key: this.#range.key })
     if (Number(header.revision) <= copy.revision) return true
     const last = { limit: '1', keys_only: true, sort_order: 'DESCEND', sort_target: 'MOD' }
@@ -174,7 +174,7 @@ export class EtcdCluster {
 
   #sleep(): Promise<void> {
     return new Promise((resolve) => {
-      const timer = setTimeout(resolve, PAUSE).unref()
+      const timer = setTimeout(resolve, RETRY_DELAY_MS).unref()
       this.#wake = () => {
         clearTimeout(timer)
         resolve()
@@ -186,12 +186,12 @@ export class EtcdCluster {
     this.#closed = true
     this.#wake()
     this.#watching.abort()
-    await this.#followed
+    await this.#watchLoop
     this.copy.records.close()
   }
 }
 
 /** Returns the end of the key range for a prefix: the first string after all that begin with it. */
-function endOf(prefix: string): string {
+function rangeEndOf(prefix: string): string {
   return prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1)
 }

@@ -1,9 +1,9 @@
-import { LONGEST_LEASE, type NameRecord } from '../../services/nameserver-api.ts'
-import { type EtcdPair, unbase64 } from './etcd-client.ts'
+import { MAX_LEASE_MS, type NameRecord } from '../../services/nameserver-api.ts'
+import { type EtcdPair, fromBase64 } from './etcd-client.ts'
 import { Records } from './records.ts'
 
 /** The metadata of a key in etcd. */
-interface Known {
+interface KeyState {
   /** The revision of the key's last change. */
   readonly revision: number
   /** The id of the key's lease. */
@@ -18,16 +18,16 @@ interface Known {
  * A record as it is stored in etcd. Early builds of 0.1.0 expect a write within each lease, but renewals
  * write nothing. So `lease` is set to the maximum, and `ttl` holds the record's real lease.
  */
-type Value = NameRecord & { ttl?: number }
+type StoredRecord = NameRecord & { ttl?: number }
 
 /**
  * The minimum time that a record is kept without confirmation from etcd. A stalled member is detected sooner.
  */
-const LEAST = 15_000
+const MIN_LIFETIME_MS = 15_000
 
 /** Converts a record to the form that is stored in etcd. */
-export function asStored(record: NameRecord): Value {
-  return { ...record, lease: Math.max(record.lease, LONGEST_LEASE), ttl: record.lease }
+export function toStoredRecord(record: NameRecord): StoredRecord {
+  return { ...record, lease: Math.max(record.lease, MAX_LEASE_MS), ttl: record.lease }
 }
 
 /**
@@ -39,7 +39,7 @@ export class EtcdCopy {
   /** The copy has all changes up to this revision. */
   revision = 0
   readonly #prefix: string
-  readonly #keys = new Map<string, Known>()
+  readonly #keys = new Map<string, KeyState>()
 
   constructor(prefix: string) {
     this.#prefix = prefix
@@ -50,18 +50,18 @@ export class EtcdCopy {
     return this.#keys.size
   }
 
-  known(service: string): Known | undefined {
+  stateOf(service: string): KeyState | undefined {
     return this.#keys.get(service)
   }
 
   serviceOf({ key }: EtcdPair): string {
-    return unbase64(key).slice(this.#prefix.length)
+    return fromBase64(key).slice(this.#prefix.length)
   }
 
   /**
    * Applies the value, or the absence, of a key at a revision. It is ignored if a later revision is known.
    */
-  see(service: string, pair: EtcdPair | undefined, revision: number): void {
+  applyPair(service: string, pair: EtcdPair | undefined, revision: number): void {
     const known = this.#keys.get(service)
     if (revision < this.revision || revision < (known?.revision ?? 0)) return
     if (!pair) {
@@ -71,24 +71,24 @@ export class EtcdCopy {
     }
     const changed = Number(pair.mod_revision)
     if (known?.revision === changed && this.records.get(service)) return
-    const record = recordOf(pair.value)
+    const record = parseRecord(pair.value)
     const isRecord = record?.service === service
     this.#keys.set(service, { revision: changed, lease: pair.lease, since: Date.now(), isRecord })
-    if (isRecord) this.records.put(lasting(record))
+    if (isRecord) this.records.put(withLocalExpiry(record))
     else this.records.delete(service)
   }
 
   /** Applies a record that this nameserver has written. */
-  written(record: NameRecord, revision: number, lease: string): void {
+  applyWrite(record: NameRecord, revision: number, lease: string): void {
     const { service } = record
     if (revision <= Math.max(this.revision, this.#keys.get(service)?.revision ?? 0)) return
     this.#keys.set(service, { revision, lease, since: Date.now(), isRecord: true })
-    this.records.put(lasting(record))
+    this.records.put(withLocalExpiry(record))
   }
 
   /** Applies a renewal, unless the key has changed since `revision`. */
-  renewed(record: NameRecord, revision: number): void {
-    if (this.#keys.get(record.service)?.revision === revision) this.records.put(lasting(record))
+  applyRenewal(record: NameRecord, revision: number): void {
+    if (this.#keys.get(record.service)?.revision === revision) this.records.put(withLocalExpiry(record))
   }
 
   /**
@@ -96,20 +96,21 @@ export class EtcdCopy {
    * locally, for example while the machine was suspended.
    */
   confirm(): boolean {
-    let isWhole = true
+    let isComplete = true
     for (const [service, { isRecord }] of this.#keys) {
       const record = this.records.get(service)
-      if (record) this.records.extend(service, endOf(record))
-      else if (isRecord) isWhole = false
+      if (record) this.records.extend(service, expiryOf(record))
+      else if (isRecord) isComplete = false
     }
-    return isWhole
+    return isComplete
   }
 
   /** Replaces the copy with a snapshot from etcd. */
   replace(pairs: readonly EtcdPair[], revision: number): void {
     const services = new Set(pairs.map((each) => this.serviceOf(each)))
-    for (const each of [...this.#keys.keys()]) if (!services.has(each)) this.see(each, undefined, revision)
-    for (const each of pairs) this.see(this.serviceOf(each), each, revision)
+    for (const each of [...this.#keys.keys()])
+      if (!services.has(each)) this.applyPair(each, undefined, revision)
+    for (const each of pairs) this.applyPair(this.serviceOf(each), each, revision)
     this.revision = Math.max(this.revision, revision)
   }
 
@@ -117,25 +118,25 @@ export class EtcdCopy {
    * Discards all revisions, because etcd has lost data. Records stay until their leases end, so that services
    * can still be found.
    */
-  forget(): void {
+  resetRevisions(): void {
     this.revision = 0
     this.#keys.clear()
   }
 }
 
-function endOf({ lease }: NameRecord): number {
-  return Date.now() + Math.max(lease, LEAST)
+function expiryOf({ lease }: NameRecord): number {
+  return Date.now() + Math.max(lease, MIN_LIFETIME_MS)
 }
 
 /** Restarts the lease from now, because the clocks of nameservers differ. etcd reports the actual expiry. */
-function lasting(record: NameRecord): NameRecord {
-  return { ...record, expires: endOf(record) }
+function withLocalExpiry(record: NameRecord): NameRecord {
+  return { ...record, expires: expiryOf(record) }
 }
 
 /** Parses a value. Returns null if it is not a record, because other programs may write under the prefix. */
-function recordOf(value: string | undefined): NameRecord | null {
+function parseRecord(value: string | undefined): NameRecord | null {
   try {
-    const { ttl, ...record } = JSON.parse(unbase64(value)) as Value
+    const { ttl, ...record } = JSON.parse(fromBase64(value)) as StoredRecord
     const isRecord =
       typeof record.service === 'string' &&
       [record.address, record.interfaces, record.metadata].every(Array.isArray) &&

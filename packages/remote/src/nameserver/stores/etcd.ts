@@ -1,10 +1,10 @@
 import { checkFactory, FROM_FACTORY } from '../../common/factory.ts'
-import { LONGEST_LEASE, type NameChange, type NameRecord } from '../../services/nameserver-api.ts'
-import { base64, type EtcdHeader, type EtcdPair } from './etcd-client.ts'
+import { MAX_LEASE_MS, type NameChange, type NameRecord } from '../../services/nameserver-api.ts'
+import { type EtcdHeader, type EtcdPair, toBase64 } from './etcd-client.ts'
 import { EtcdCluster } from './etcd-cluster.ts'
-import { asStored, type EtcdCopy } from './etcd-copy.ts'
+import { type EtcdCopy, toStoredRecord } from './etcd-copy.ts'
 import type { Store } from './memory.ts'
-import { isSame } from './records.ts'
+import { hasSameContent } from './records.ts'
 import { StoreError } from './store-error.ts'
 
 /** Options of an {@link EtcdStore}. Times are in milliseconds. */
@@ -17,26 +17,26 @@ export interface EtcdOptions {
   timeout?: number
 }
 
-interface TxnAnswer {
+interface TxnResponse {
   header: EtcdHeader
   succeeded?: boolean
   responses?: { response_range?: { kvs?: EtcdPair[] } }[]
 }
 
 /** An operation in an etcd transaction. */
-interface Action {
+interface TxnOperation {
   request_put?: { key: string; value: string; lease: string }
   request_delete_range?: { key: string }
 }
 
-const PREFIX = '/czmq/names/'
-const TIMEOUT = 3000
+const DEFAULT_PREFIX = '/czmq/names/'
+const DEFAULT_TIMEOUT_MS = 3000
 /** A transaction is retried if another writer changed the key first. */
-const ATTEMPTS = 20
+const MAX_WRITE_ATTEMPTS = 20
 /** etcd may round a short lease up, but not beyond this value. */
-const LEAST_LEASE = 75
+const MAX_ROUNDED_LEASE_SECONDS = 75
 /** Renewed records are rewritten at this interval, for early builds of 0.1.0 (see `etcd-copy.ts`). */
-const WRITE_AGAIN: number = LONGEST_LEASE / 3
+const REWRITE_INTERVAL_MS: number = MAX_LEASE_MS / 3
 
 /**
  * Stores records in etcd (3.4 or later), for nameservers on several machines. A name has only one owner
@@ -68,7 +68,7 @@ export class EtcdStore implements Store {
    * @throws {@link StoreError} (rejects with) when etcd does not respond: `ECONNREFUSED`, `ETIMEDOUT`, …
    */
   static async open(options: EtcdOptions): Promise<EtcdStore> {
-    const { endpoints, prefix = PREFIX, timeout = TIMEOUT } = options
+    const { endpoints, prefix = DEFAULT_PREFIX, timeout = DEFAULT_TIMEOUT_MS } = options
     const list = typeof endpoints === 'string' ? [endpoints] : endpoints
     const cluster = new EtcdCluster(list, prefix, timeout)
     await cluster.open()
@@ -86,63 +86,69 @@ export class EtcdStore implements Store {
   async put(record: NameRecord, old?: NameRecord | null): Promise<boolean> {
     this.#checkOpen()
     const { service, expires } = record
-    if (!this.#copy.records.holds(service, old)) return false
+    if (!this.#copy.records.hasVersion(service, old)) return false
     if (await this.#renew(record, old)) return true
-    const seconds = secondsOf(expires - Date.now())
+    const seconds = toSeconds(expires - Date.now())
     const { ID: lease } = await this.#cluster.post<{ ID: string }>('lease/grant', { TTL: String(seconds) })
-    const value = base64(JSON.stringify(asStored(record)))
-    const action = { request_put: { key: this.#key(service), value, lease } }
-    return this.#change(service, old, action, (revision) => this.#copy.written(record, revision, lease))
+    const value = toBase64(JSON.stringify(toStoredRecord(record)))
+    const action = { request_put: { key: this.#keyOf(service), value, lease } }
+    return this.#compareAndSwap(service, old, action, (revision) =>
+      this.#copy.applyWrite(record, revision, lease),
+    )
   }
 
   /** Renews the lease of an unchanged record. This writes nothing, so etcd's history does not grow. */
   async #renew(record: NameRecord, old: NameRecord | null | undefined): Promise<boolean> {
     const { service } = record
-    const lease = this.#leaseOf(record)
+    const lease = this.#findReusableLease(record)
     if (lease === undefined) return false
     const { result } = await this.#cluster.post<{ result?: { TTL?: string } }>('lease/keepalive', {
       ID: lease,
     })
-    const [left, wanted] = [Number(result?.TTL ?? 0), secondsOf(record.lease)]
-    if (left < wanted || left > Math.max(wanted, LEAST_LEASE)) return false
+    const [left, wanted] = [Number(result?.TTL ?? 0), toSeconds(record.lease)]
+    if (left < wanted || left > Math.max(wanted, MAX_ROUNDED_LEASE_SECONDS)) return false
     // Check again after the await, so that the compared revision is the one that holds this lease
-    if (this.#leaseOf(record) !== lease || !this.#copy.records.holds(service, old)) return false
-    const revision = this.#copy.known(service)?.revision ?? 0
-    const { succeeded } = await this.#compare(service, revision, [])
-    if (succeeded === true) this.#copy.renewed(record, revision)
+    if (this.#findReusableLease(record) !== lease || !this.#copy.records.hasVersion(service, old))
+      return false
+    const revision = this.#copy.stateOf(service)?.revision ?? 0
+    const { succeeded } = await this.#transact(service, revision, [])
+    if (succeeded === true) this.#copy.applyRenewal(record, revision)
     return succeeded === true
   }
 
   /** Returns the existing lease of a record, or undefined if the record must be written. */
-  #leaseOf(record: NameRecord): string | undefined {
-    const known = this.#copy.known(record.service)
+  #findReusableLease(record: NameRecord): string | undefined {
+    const known = this.#copy.stateOf(record.service)
     const now = this.get(record.service)
-    if (!known || !now || Date.now() - known.since > WRITE_AGAIN) return undefined
-    const isSameRecord = isSame(now, record) && now.lease === record.lease && now.tagged === record.tagged
+    if (!known || !now || Date.now() - known.since > REWRITE_INTERVAL_MS) return undefined
+    const isSameRecord =
+      hasSameContent(now, record) && now.lease === record.lease && now.tagged === record.tagged
     return isSameRecord ? known.lease : undefined
   }
 
   async delete(service: string, old?: NameRecord): Promise<boolean> {
     this.#checkOpen()
     if (!this.get(service)) return false
-    const action = { request_delete_range: { key: this.#key(service) } }
-    return this.#change(service, old, action, (revision) => this.#copy.see(service, undefined, revision))
+    const action = { request_delete_range: { key: this.#keyOf(service) } }
+    return this.#compareAndSwap(service, old, action, (revision) =>
+      this.#copy.applyPair(service, undefined, revision),
+    )
   }
 
   /** Runs an operation if the key still matches the local copy. Otherwise updates the copy, and retries. */
-  async #change(
+  async #compareAndSwap(
     service: string,
     old: NameRecord | null | undefined,
-    action: Action,
+    action: TxnOperation,
     done: (revision: number) => void,
   ): Promise<boolean> {
-    for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
-      if (!this.#copy.records.holds(service, old)) return false
-      const revision = this.#copy.known(service)?.revision ?? 0
-      const { succeeded, header, responses } = await this.#compare(service, revision, [action])
+    for (let attempt = 0; attempt < MAX_WRITE_ATTEMPTS; attempt++) {
+      if (!this.#copy.records.hasVersion(service, old)) return false
+      const revision = this.#copy.stateOf(service)?.revision ?? 0
+      const { succeeded, header, responses } = await this.#transact(service, revision, [action])
       const [pair] = responses?.[0]?.response_range?.kvs ?? []
       if (succeeded === true) done(Number(header.revision))
-      else this.#copy.see(service, pair, Number(header.revision))
+      else this.#copy.applyPair(service, pair, Number(header.revision))
       // A member may have committed the write, and then failed before responding
       const value = action.request_put?.value
       const isDone = succeeded === true || (value !== undefined && pair?.value === value)
@@ -155,10 +161,10 @@ export class EtcdStore implements Store {
    * Runs a transaction: applies `success` if the key was last changed at `revision`, and reads the key
    * otherwise.
    */
-  #compare(service: string, revision: number, success: readonly Action[]): Promise<TxnAnswer> {
-    const key = this.#key(service)
+  #transact(service: string, revision: number, success: readonly TxnOperation[]): Promise<TxnResponse> {
+    const key = this.#keyOf(service)
     const compared = { target: 'MOD', key, result: 'EQUAL', mod_revision: String(revision) }
-    return this.#cluster.keys<TxnAnswer>('kv/txn', {
+    return this.#cluster.postChecked<TxnResponse>('kv/txn', {
       compare: [compared],
       success,
       failure: [{ request_range: { key } }],
@@ -169,8 +175,8 @@ export class EtcdStore implements Store {
     if (this.#closed) throw new StoreError('The store is closed', 'EBADF')
   }
 
-  #key(service: string): string {
-    return base64(this.#prefix + service)
+  #keyOf(service: string): string {
+    return toBase64(this.#prefix + service)
   }
 
   watch(listener: (change: NameChange) => void): () => void {
@@ -183,6 +189,6 @@ export class EtcdStore implements Store {
   }
 }
 
-function secondsOf(time: number): number {
+function toSeconds(time: number): number {
   return Math.max(1, Math.ceil(time / 1000))
 }

@@ -7,14 +7,14 @@ import { StoreError } from './store-error.ts'
 
 const HEADER = 'czmq-names 1\n'
 /** Writing stops permanently if a partial entry cannot be removed, or if flushing fails. */
-const BROKEN = 'The journal can no longer be written, because of an earlier error'
+const BROKEN_MESSAGE = 'The journal can no longer be written, because of an earlier error'
 
 /**
  * When writes are flushed to disk: before they are acknowledged, at an interval in milliseconds, or never.
  */
 export type SyncPolicy = 'always' | 'never' | number
 
-interface Entry {
+interface PendingLine {
   readonly line: string
   readonly apply: () => void
   readonly resolve: () => void
@@ -22,12 +22,12 @@ interface Entry {
 }
 
 /** Formats a journal line: the CRC-32 of the JSON in hex, a space, and the JSON. */
-export function lineOf(value: unknown): string {
+export function formatLine(value: unknown): string {
   const json = JSON.stringify(value)
   return `${crc32(json).toString(16).padStart(8, '0')} ${json}\n`
 }
 
-function readLine(line: string): unknown {
+function parseLine(line: string): unknown {
   const json = line.slice(9)
   if (line[8] !== ' ' || Number.parseInt(line.slice(0, 8), 16) !== crc32(json)) return undefined
   return JSON.parse(json)
@@ -46,7 +46,7 @@ export class JournalFile {
   #handle: FileHandle
   /** The offset after the last complete line. */
   #size = 0
-  #queue: Entry[] = []
+  #queue: PendingLine[] = []
   #writing: Promise<void> | null = null
   #broken: StoreError | null = null
   readonly #timer: NodeJS.Timeout | undefined
@@ -87,14 +87,14 @@ export class JournalFile {
     if (!HEADER.startsWith(begun))
       throw new StoreError(`${this.path} is not the journal of a nameserver`, 'EBADMSG')
     if (begun.length < HEADER.length) {
-      await this.#begin()
+      await this.#writeHeader()
       return
     }
     const content = await this.#handle.readFile()
     this.#size = content.lastIndexOf(0x0a) + 1
     const lines = content.subarray(HEADER.length, this.#size).toString('utf8').split('\n').slice(0, -1)
     for (const each of lines) {
-      const value = readLine(each)
+      const value = parseLine(each)
       if (value === undefined) this.damaged++
       else read(value)
     }
@@ -102,7 +102,7 @@ export class JournalFile {
     if (this.#size < content.length) await this.#handle.truncate(this.#size)
   }
 
-  async #begin(): Promise<void> {
+  async #writeHeader(): Promise<void> {
     await this.#handle.truncate(0)
     await writeAll(this.#handle, Buffer.from(HEADER), 0)
     this.#size = HEADER.length
@@ -114,11 +114,11 @@ export class JournalFile {
   append(line: string, apply: () => void): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#queue.push({ line, apply, resolve, reject })
-      this.#writing ??= this.#writeAll()
+      this.#writing ??= this.#flushQueue()
     })
   }
 
-  async #writeAll(): Promise<void> {
+  async #flushQueue(): Promise<void> {
     // Batch the lines that are appended in the same tick
     await Promise.resolve()
     while (this.#queue.length > 0) {
@@ -138,26 +138,26 @@ export class JournalFile {
 
   async #write(bytes: Buffer): Promise<void> {
     if (this.#broken) throw this.#broken
-    await this.before()
+    await this.beforeWrite()
     try {
       await writeAll(this.#handle, bytes, this.#size)
     } catch (error) {
-      await this.#handle.truncate(this.#size).catch((cause) => this.#break(cause))
+      await this.#handle.truncate(this.#size).catch((cause) => this.#markBroken(cause))
       throw StoreError.of(`The journal ${this.path} cannot be written`, error)
     }
     try {
       if (this.#sync === 'always') await this.#handle.datasync()
     } catch (error) {
-      throw this.#break(error)
+      throw this.#markBroken(error)
     }
     this.#size += bytes.length
   }
 
   /** A hook that runs before each write. If it throws, the pending appends reject with its error. */
-  before: () => void | Promise<void> = () => undefined
+  beforeWrite: () => void | Promise<void> = () => undefined
 
-  #break(cause: unknown): StoreError {
-    this.#broken = StoreError.of(BROKEN, cause)
+  #markBroken(cause: unknown): StoreError {
+    this.#broken = StoreError.of(BROKEN_MESSAGE, cause)
     return this.#broken
   }
 
@@ -172,7 +172,7 @@ export class JournalFile {
       handle = await open(path, 'w+', 0o600)
       await writeAll(handle, content, 0)
       await handle.datasync()
-      await this.#moveHere(path)
+      await this.#renameOverJournal(path)
     } catch (error) {
       await handle?.close()
       await rm(path, { force: true })
@@ -187,7 +187,7 @@ export class JournalFile {
   }
 
   /** Renames a file over the journal. Windows cannot replace an open file, so it is closed first there. */
-  async #moveHere(path: string): Promise<void> {
+  async #renameOverJournal(path: string): Promise<void> {
     if (process.platform !== 'win32') return rename(path, this.path)
     await this.#handle.close()
     try {

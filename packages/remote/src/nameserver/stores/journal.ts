@@ -3,7 +3,7 @@ import { basename, dirname, join } from 'node:path'
 import { checkFactory, FROM_FACTORY } from '../../common/factory.ts'
 import { checkKnownOptions, either, NUMBER, type OptionSchema, oneOf, TIME } from '../../common/options.ts'
 import type { NameChange, NameRecord } from '../../services/nameserver-api.ts'
-import { JournalFile, lineOf, type SyncPolicy } from './journal-file.ts'
+import { formatLine, JournalFile, type SyncPolicy } from './journal-file.ts'
 import { FileLock } from './lock.ts'
 import type { Store } from './memory.ts'
 import { Records } from './records.ts'
@@ -26,7 +26,7 @@ export interface JournalOptions {
 type Line = { put: NameRecord } | { gone: string }
 
 const OPTIONS: OptionSchema<JournalOptions> = { slack: NUMBER, sync: either(oneOf('always', 'never'), TIME) }
-const SLACK = 1000
+const DEFAULT_SLACK_LINES = 1000
 
 /**
  * Stores records in an append-only file, so that they outlive the process. Only one process can use it at a
@@ -46,9 +46,9 @@ export class JournalStore implements Store {
   /**
    * Writes to one name are serialised, so that the compared record cannot change before the line is written.
    */
-  readonly #turns = new Map<string, Promise<boolean>>()
+  readonly #pendingWrites = new Map<string, Promise<boolean>>()
   /** The number of lines at which the file is compacted. */
-  #most: number
+  #compactionThreshold: number
   #closed = false
 
   private constructor(
@@ -63,8 +63,8 @@ export class JournalStore implements Store {
     this.#records = records
     this.#lock = lock
     this.#slack = slack
-    this.#most = 2 * records.size + slack
-    file.before = () => this.#prepare()
+    this.#compactionThreshold = 2 * records.size + slack
+    file.beforeWrite = () => this.#prepare()
   }
 
   /**
@@ -80,9 +80,9 @@ export class JournalStore implements Store {
     const records = new Records()
     try {
       const file = await JournalFile.open(real, options.sync ?? 'always', (line) =>
-        apply(records, line as Line),
+        applyLine(records, line as Line),
       )
-      return new JournalStore(FROM_FACTORY, file, records, lock, options.slack ?? SLACK)
+      return new JournalStore(FROM_FACTORY, file, records, lock, options.slack ?? DEFAULT_SLACK_LINES)
     } catch (error) {
       records.close()
       lock.release()
@@ -104,39 +104,39 @@ export class JournalStore implements Store {
   }
 
   put(record: NameRecord, old?: NameRecord | null): Promise<boolean> {
-    return this.#write(record.service, { put: record }, () => this.#records.holds(record.service, old))
+    return this.#write(record.service, { put: record }, () => this.#records.hasVersion(record.service, old))
   }
 
   delete(service: string, old?: NameRecord): Promise<boolean> {
-    const isThere = (): boolean =>
-      this.#records.get(service) !== undefined && this.#records.holds(service, old)
-    return this.#write(service, { gone: service }, isThere)
+    const exists = (): boolean =>
+      this.#records.get(service) !== undefined && this.#records.hasVersion(service, old)
+    return this.#write(service, { gone: service }, exists)
   }
 
   /** Runs before each write. Checks that the lock is still held, and compacts the file if it is too long. */
   async #prepare(): Promise<void> {
     this.#lock.check()
-    if (this.#file.lines < this.#most) return
-    const lines = this.#records.list().map((put) => lineOf({ put }))
+    if (this.#file.lines < this.#compactionThreshold) return
+    const lines = this.#records.list().map((put) => formatLine({ put }))
     // If the disk has no room for a second file, keep appending and compact later
     await this.#file.replace(lines).catch(() => undefined)
-    this.#most = Math.max(this.#file.lines, 2 * lines.length) + this.#slack
+    this.#compactionThreshold = Math.max(this.#file.lines, 2 * lines.length) + this.#slack
   }
 
   async #write(service: string, line: Line, mayWrite: () => boolean): Promise<boolean> {
-    const before = this.#turns.get(service)
+    const before = this.#pendingWrites.get(service)
     const turn = (async () => {
       await before?.catch(() => undefined)
       if (this.#closed) throw new StoreError('The store is closed', 'EBADF')
       if (!mayWrite()) return false
-      await this.#file.append(lineOf(line), () => apply(this.#records, line))
+      await this.#file.append(formatLine(line), () => applyLine(this.#records, line))
       return true
     })()
-    this.#turns.set(service, turn)
+    this.#pendingWrites.set(service, turn)
     try {
       return await turn
     } finally {
-      if (this.#turns.get(service) === turn) this.#turns.delete(service)
+      if (this.#pendingWrites.get(service) === turn) this.#pendingWrites.delete(service)
     }
   }
 
@@ -153,7 +153,7 @@ export class JournalStore implements Store {
   }
 }
 
-function apply(records: Records, line: Line): void {
+function applyLine(records: Records, line: Line): void {
   if ('gone' in line) records.delete(line.gone)
   else if (line.put.expires > Date.now()) records.put(line.put)
   else records.delete(line.put.service)

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto'
 import { linkSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { StoreError } from './store-error.ts'
 
-const ATTEMPTS = 10
+const MAX_ACQUIRE_ATTEMPTS = 10
 
 /**
  * A lock file that contains the pid and start time of its holder. It is created atomically, and a stale lock
@@ -24,29 +24,29 @@ export class FileLock {
 
   /** @throws {@link StoreError} `ELOCKED` if any process, including this one, holds the lock. */
   static acquire(path: string): FileLock {
-    const text = `${identity(process.pid)} ${randomUUID()} ${bootId()}`
-    for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
-      if (place(path, text)) return new FileLock(path, text)
-      const holder = read(path)
+    const text = `${identifyProcess(process.pid)} ${randomUUID()} ${readBootId()}`
+    for (let attempt = 0; attempt < MAX_ACQUIRE_ATTEMPTS; attempt++) {
+      if (tryCreate(path, text)) return new FileLock(path, text)
+      const holder = readLock(path)
       if (holder === null) continue
-      if (isAlive(holder)) throw locked(path, holder)
-      takeAway(path, holder)
+      if (isAlive(holder)) throw createLockedError(path, holder)
+      removeStale(path, holder)
     }
-    throw locked(path, '? ')
+    throw createLockedError(path, '? ')
   }
 
   /** @throws {@link StoreError} `ELOCKED` if another process has taken the lock over. */
   check(): void {
     const inode = statSync(this.#path, { throwIfNoEntry: false })?.ino
-    if (inode !== this.#inode) throw locked(this.#path, read(this.#path) ?? '? ')
+    if (inode !== this.#inode) throw createLockedError(this.#path, readLock(this.#path) ?? '? ')
   }
 
   release(): void {
-    if (read(this.#path) === this.#text) rmSync(this.#path, { force: true })
+    if (readLock(this.#path) === this.#text) rmSync(this.#path, { force: true })
   }
 }
 
-function locked(path: string, holder: string): StoreError {
+function createLockedError(path: string, holder: string): StoreError {
   const [pid] = holder.split(' ')
   return new StoreError(
     `The process ${pid} is already using the file, according to ${path}. If that process is not a nameserver, delete this lock file`,
@@ -55,7 +55,7 @@ function locked(path: string, holder: string): StoreError {
 }
 
 /** Identifies a process by its pid and start time, because pids are reused. */
-function identity(pid: number): string {
+function identifyProcess(pid: number): string {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'latin1')
     return `${pid} ${stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19]}`
@@ -65,7 +65,7 @@ function identity(pid: number): string {
 }
 
 /** Reads the boot id. After a reboot, another process can have the same pid and start time. */
-function bootId(): string {
+function readBootId(): string {
   try {
     return readFileSync('/proc/sys/kernel/random/boot_id', 'latin1').trim()
   } catch {
@@ -76,18 +76,18 @@ function bootId(): string {
 function isAlive(holder: string): boolean {
   const [pid = '', since = '-', , boot = '-'] = holder.split(' ')
   if (!/^\d+$/.test(pid)) return false
-  if (boot !== '-' && bootId() !== '-' && boot !== bootId()) return false
+  if (boot !== '-' && readBootId() !== '-' && boot !== readBootId()) return false
   try {
     process.kill(Number(pid), 0)
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ESRCH') return false
   }
-  const now = identity(Number(pid)).split(' ')[1]
+  const now = identifyProcess(Number(pid)).split(' ')[1]
   return since === '-' || now === '-' || since === now
 }
 
 /** Creates the lock file atomically. Returns false if it already exists. */
-function place(path: string, text: string): boolean {
+function tryCreate(path: string, text: string): boolean {
   const draft = `${path}.${randomUUID()}`
   try {
     writeFileSync(draft, text, { mode: 0o600 })
@@ -101,7 +101,7 @@ function place(path: string, text: string): boolean {
   }
 }
 
-function read(path: string): string | null {
+function readLock(path: string): string | null {
   try {
     return readFileSync(path, 'utf8')
   } catch {
@@ -110,11 +110,11 @@ function read(path: string): string | null {
 }
 
 /** Removes a stale lock file. If another process has replaced it meanwhile, the new file is restored. */
-function takeAway(path: string, stale: string): void {
+function removeStale(path: string, stale: string): void {
   const away = `${path}.${randomUUID()}`
   try {
     renameSync(path, away)
-    if (read(away) !== stale) linkSync(away, path)
+    if (readLock(away) !== stale) linkSync(away, path)
   } catch {
     // Another process was faster
   } finally {

@@ -46,13 +46,13 @@ export class MemoryStore implements Store {
   }
 
   async put(record: NameRecord, old?: NameRecord | null): Promise<boolean> {
-    if (!this.#records.holds(record.service, old)) return false
+    if (!this.#records.hasVersion(record.service, old)) return false
     this.#records.put(record)
     return true
   }
 
   async delete(service: string, old?: NameRecord): Promise<boolean> {
-    return this.#records.holds(service, old) && this.#records.delete(service)
+    return this.#records.hasVersion(service, old) && this.#records.delete(service)
   }
 
   watch(listener: (change: NameChange) => void): () => void {

@@ -8,7 +8,7 @@ export class Records {
   readonly #listeners = new Set<(change: NameChange) => void>()
   #timer: NodeJS.Timeout | undefined
   /** The time at which the expiry timer fires. */
-  #next = Number.POSITIVE_INFINITY
+  #nextExpiry = Number.POSITIVE_INFINITY
   #closed = false
 
   get size(): number {
@@ -28,7 +28,7 @@ export class Records {
   /**
    * Whether the current record has the version of `old`. Null expects no record; undefined accepts any state.
    */
-  holds(service: string, old: NameRecord | null | undefined): boolean {
+  hasVersion(service: string, old: NameRecord | null | undefined): boolean {
     if (old === undefined) return true
     const record = this.get(service)
     if (!record || !old) return !record && !old
@@ -39,8 +39,8 @@ export class Records {
     if (this.#closed) return
     const old = this.get(record.service)
     this.#records.set(record.service, record)
-    if (!old || !isSame(old, record)) this.#tell({ type: old ? 'changed' : 'registered', record })
-    if (record.expires < this.#next) this.#schedule(record.expires)
+    if (!old || !hasSameContent(old, record)) this.#notify({ type: old ? 'changed' : 'registered', record })
+    if (record.expires < this.#nextExpiry) this.#schedule(record.expires)
   }
 
   /** Extends the expiry of a record. Listeners are not notified, because a renewal is not a change. */
@@ -53,7 +53,7 @@ export class Records {
     const record = this.#records.get(service)
     if (!record) return false
     this.#records.delete(service)
-    this.#tell({ type: 'gone', record })
+    this.#notify({ type: 'gone', record })
     return true
   }
 
@@ -62,13 +62,13 @@ export class Records {
     return () => this.#listeners.delete(listener)
   }
 
-  #tell(change: NameChange): void {
+  #notify(change: NameChange): void {
     for (const each of this.#listeners) each(change)
   }
 
   #schedule(at: number): void {
     clearTimeout(this.#timer)
-    this.#next = at
+    this.#nextExpiry = at
     const delay = Math.min(Math.max(1, at - Date.now()), MAX_TIMER_MS)
     this.#timer = setTimeout(() => this.#expire(), delay).unref()
   }
@@ -76,13 +76,13 @@ export class Records {
   /** Removes expired records, and schedules the timer for the next expiry. */
   #expire(): void {
     const now = Date.now()
-    this.#next = Number.POSITIVE_INFINITY
+    this.#nextExpiry = Number.POSITIVE_INFINITY
     let first = Number.POSITIVE_INFINITY
     for (const { service, expires } of [...this.#records.values()]) {
       if (expires <= now) this.delete(service)
       else first = Math.min(first, expires)
     }
-    if (first < this.#next) this.#schedule(first)
+    if (first < this.#nextExpiry) this.#schedule(first)
   }
 
   close(): void {
@@ -94,10 +94,18 @@ export class Records {
 }
 
 /** Compares two records, ignoring the fields that a renewal changes. */
-export function isSame(one: NameRecord, other: NameRecord): boolean {
-  return text(one) === text(other)
+export function hasSameContent(one: NameRecord, other: NameRecord): boolean {
+  return serialiseContent(one) === serialiseContent(other)
 }
 
-function text({ address, legacyAddress, interfaces, metadata, data, key, boot }: NameRecord): string {
+function serialiseContent({
+  address,
+  legacyAddress,
+  interfaces,
+  metadata,
+  data,
+  key,
+  boot,
+}: NameRecord): string {
   return JSON.stringify([address, legacyAddress, interfaces, metadata, data, key, boot])
 }

@@ -17,7 +17,7 @@ export interface Task {
   readonly signal?: AbortSignal | undefined
 }
 
-interface Entry {
+interface QueuedTask {
   readonly task: Task
   readonly resolve: (value: unknown) => void
   readonly deadline: number
@@ -34,25 +34,25 @@ export interface QueueOptions {
  * How long `close` keeps sending one-way calls. A running call gets half of this time; then they use a new
  * connection.
  */
-const FLUSH = 1000
+const FLUSH_TIMEOUT_MS = 1000
 /** Timers are kept short, because a pending timer keeps its queue from being garbage-collected. */
-const LONGEST_WAIT = 60_000
-const NEVER = Number.POSITIVE_INFINITY
-const RELEASE: Task = { run: (connection) => connection.close() }
+const MAX_TIMER_DELAY_MS = 60_000
+const NO_DEADLINE = Number.POSITIVE_INFINITY
+const RELEASE_TASK: Task = { run: (connection) => connection.close() }
 
-export const closed = (): Error => new ServiceNotAvailable('The Pyro client is closed')
+export const createClosedError = (): Error => new ServiceNotAvailable('The Pyro client is closed')
 
 /** Runs the calls of one proxy in order, and owns its connection. Calls are never retried. */
 export class CallQueue {
   readonly #options: QueueOptions
   /** The unsettled calls, in order. */
-  readonly #entries = new Set<Entry>()
-  #running: Entry | undefined
+  readonly #entries = new Set<QueuedTask>()
+  #running: QueuedTask | undefined
   #drained: Promise<void> | undefined
   #connection: Connection | undefined
   #attempt: AbortController | undefined
   #timer: NodeJS.Timeout | undefined
-  #due = NEVER
+  #due = NO_DEADLINE
   #isClosed = false
   /** Whether a session has ended, and no call has reported that yet. */
   #isExpired = false
@@ -72,11 +72,11 @@ export class CallQueue {
 
   add(task: Task): Promise<unknown> {
     return new Reply((resolve) => {
-      const { timeout = NEVER, signal } = task
-      if (this.#isClosed) throw closed()
+      const { timeout = NO_DEADLINE, signal } = task
+      if (this.#isClosed) throw createClosedError()
       if (signal?.aborted) throw createAbortError(signal.reason)
-      const unlisten = signal && onAbort(signal, () => this.#stop(entry, createAbortError(signal.reason)))
-      const entry: Entry = { task, resolve, unlisten, deadline: performance.now() + timeout }
+      const unlisten = signal && onAbort(signal, () => this.#abort(entry, createAbortError(signal.reason)))
+      const entry: QueuedTask = { task, resolve, unlisten, deadline: performance.now() + timeout }
       this.#entries.add(entry)
       this.#schedule(entry.deadline)
       if (this.isIdle) this.#drained = this.#drain()
@@ -89,8 +89,9 @@ export class CallQueue {
       try {
         const { task } = entry
         this.#checkSession(task)
-        const known = this.#connection?.isOpen || task === RELEASE ? this.#connection : await this.#connect()
-        if (known && this.#isClosed && !task.isOneway?.(known.members)) throw closed()
+        const known =
+          this.#connection?.isOpen || task === RELEASE_TASK ? this.#connection : await this.#connect()
+        if (known && this.#isClosed && !task.isOneway?.(known.members)) throw createClosedError()
         this.#settle(entry, await (known && task.run(known)))
       } catch (error) {
         this.#fail(entry, error)
@@ -110,7 +111,7 @@ export class CallQueue {
     }
     if (!this.#isExpired || task.isSessionless) return
     this.#isExpired = false
-    if (task !== RELEASE)
+    if (task !== RELEASE_TASK)
       throw new SessionExpired(
         `The connection to ${this.#options.label} has ended, and its session is lost. The call was not made; the next call starts a new session`,
       )
@@ -120,7 +121,9 @@ export class CallQueue {
     const { connect, connectTimeout } = this.#options
     const attempt = new AbortController()
     this.#attempt = attempt
-    const timer = setLongTimeout(connectTimeout, () => attempt.abort(this.#late(connectTimeout)))
+    const timer = setLongTimeout(connectTimeout, () =>
+      attempt.abort(this.#createTimeoutError(connectTimeout)),
+    )
     try {
       this.#connection = await connect(attempt.signal)
       return this.#connection
@@ -144,35 +147,35 @@ export class CallQueue {
     if (due >= this.#due) return
     clearTimeout(this.#timer)
     this.#due = due
-    const time = Math.min(LONGEST_WAIT, Math.ceil(due - performance.now()))
+    const time = Math.min(MAX_TIMER_DELAY_MS, Math.ceil(due - performance.now()))
     this.#timer = setLongTimeout(Math.max(1, time), () => this.#expire()).unref()
   }
 
   #expire(): void {
     const now = performance.now()
-    this.#due = NEVER
+    this.#due = NO_DEADLINE
     for (const each of this.#entries)
       if (each.deadline > now) this.#schedule(each.deadline)
-      else this.#stop(each, this.#late(each.task.timeout))
+      else this.#abort(each, this.#createTimeoutError(each.task.timeout))
   }
 
-  #late(timeout: number | undefined): Error {
+  #createTimeoutError(timeout: number | undefined): Error {
     return this.#attempt
       ? new ServiceNotAvailable(`${this.#options.label} could not be reached within ${timeout} ms`)
       : new Timeout(`There was no reply within ${timeout} ms`)
   }
 
-  #settle(entry: Entry, value: unknown): void {
+  #settle(entry: QueuedTask, value: unknown): void {
     entry.unlisten?.()
     if (this.#entries.delete(entry)) entry.resolve(value)
   }
 
-  #fail(entry: Entry, error: unknown): void {
+  #fail(entry: QueuedTask, error: unknown): void {
     if (this.#entries.has(entry)) this.#settle(entry, rejectWithCallerStack(error))
   }
 
   /** Fails a call. If it is running, also closes the connection, because Pyro cannot cancel calls. */
-  #stop(entry: Entry, error: Error): void {
+  #abort(entry: QueuedTask, error: Error): void {
     this.#fail(entry, error)
     if (entry !== this.#running) return
     this.#attempt?.abort(error)
@@ -181,8 +184,8 @@ export class CallQueue {
 
   /** Closes the connection after the calls that are already queued. */
   release(): void {
-    if (!this.isIdle) return void this.add(RELEASE).catch(() => undefined)
-    this.#checkSession(RELEASE)
+    if (!this.isIdle) return void this.add(RELEASE_TASK).catch(() => undefined)
+    this.#checkSession(RELEASE_TASK)
     this.#connection?.close()
   }
 
@@ -190,19 +193,19 @@ export class CallQueue {
   async close(): Promise<void> {
     this.#isClosed = true
     const members = this.#attempt ? undefined : this.members
-    const mayBeOneway = ({ task }: Entry): boolean =>
+    const mayBeOneway = ({ task }: QueuedTask): boolean =>
       task.isOneway !== undefined && (!members || task.isOneway(members))
     const end = (): void => {
       for (const each of this.#entries)
-        if (this.#attempt || each !== this.#running) this.#fail(each, closed())
-      this.#attempt?.abort(closed())
+        if (this.#attempt || each !== this.#running) this.#fail(each, createClosedError())
+      this.#attempt?.abort(createClosedError())
       this.#connection?.close()
     }
     if (![...this.#entries].some(mayBeOneway)) end()
     const running = this.#running
     const skip = (): void =>
       void (running && running === this.#running && !mayBeOneway(running) && this.#connection?.close())
-    const timers = [setLongTimeout(FLUSH / 2, skip), setLongTimeout(FLUSH, end)]
+    const timers = [setLongTimeout(FLUSH_TIMEOUT_MS / 2, skip), setLongTimeout(FLUSH_TIMEOUT_MS, end)]
     await this.#drained
     for (const each of [...timers, this.#timer]) clearTimeout(each)
     end()

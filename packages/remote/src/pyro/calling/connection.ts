@@ -2,32 +2,32 @@ import type { Socket } from 'node:net'
 import { ConnectionLost } from '../../common/errors.ts'
 import type { Members } from '../../interface/members.ts'
 import { errorFromJson } from '../../protocol/error-codec.ts'
-import { failureOf, refusalOf, SECURITY_ERROR } from '../errors.ts'
+import { createRefusalError, exceptionToJson, SECURITY_ERROR } from '../errors.ts'
 import {
+  checkSize,
   DAEMON,
-  dataOf,
   FLAG,
   type Header,
   type Message,
   MessageReader,
   pack,
-  sizeRefusal,
+  readPayload,
   TYPE,
 } from '../message.ts'
-import { membersOfMetadata } from '../metadata.ts'
-import { type DirectUri, endpointOf } from '../uri.ts'
-import { Builder, type Importer, malformed } from '../values/builder.ts'
-import { dict, isRecord, type Python, Tuple } from '../values/python.ts'
-import { MARSHAL, type Serializer } from '../values/serializers.ts'
+import { membersFromMetadata } from '../metadata.ts'
+import { type DirectUri, toEndpoint } from '../uri.ts'
+import { createMalformedError, type Importer, ValueBuilder } from '../values/builder.ts'
+import { dict, isRecord, type PythonValue, Tuple } from '../values/python.ts'
+import { MARSHAL_ID, type Serializer } from '../values/serializers.ts'
 
 /** A call in Pyro's format. */
 export interface Request extends Partial<Pick<Header, 'annotations' | 'correlationId' | 'flags'>> {
   /** Default: the object of the connection. */
   readonly object?: string
   readonly method: string
-  readonly args: Python[]
+  readonly args: PythonValue[]
   /** Null for attributes and batches. Default: an empty dict. */
-  readonly kwargs?: Python
+  readonly kwargs?: PythonValue
 }
 
 export interface ConnectionOptions {
@@ -38,7 +38,7 @@ export interface ConnectionOptions {
 /**
  * A daemon closes the connection after sending one of these errors, so a further call on it would be lost.
  */
-const FATAL: readonly unknown[] = [SECURITY_ERROR, 'Pyro5.errors.SerializeError']
+const FATAL_ERRORS: readonly unknown[] = [SECURITY_ERROR, 'Pyro5.errors.SerializeError']
 
 /** A connection to one object of a daemon. It carries one call at a time. */
 export class Connection {
@@ -51,17 +51,17 @@ export class Connection {
   importer: Importer | undefined
   readonly #object: string
   readonly #options: ConnectionOptions
-  readonly #reader = new MessageReader((size) => sizeRefusal(size, this.#options.maxMessageSize))
+  readonly #reader = new MessageReader((size) => checkSize(size, this.#options.maxMessageSize))
   #sequence = 0
   #isClosed = false
-  #awaited: { resolve: (message: Message) => void; reject: (error: unknown) => void } | null = null
+  #pending: { resolve: (message: Message) => void; reject: (error: unknown) => void } | null = null
 
   constructor(socket: Socket, { object, location }: DirectUri, options: ConnectionOptions) {
     this.socket = socket
-    this.endpoint = endpointOf(location)
+    this.endpoint = toEndpoint(location)
     this.#object = object
     this.#options = options
-    const lost = (cause?: unknown): void => this.#lose(cause)
+    const lost = (cause?: unknown): void => this.#handleLoss(cause)
     socket.on('data', (chunk: Buffer) => this.#receive(chunk))
     socket.on('error', lost).on('end', lost)
   }
@@ -73,14 +73,14 @@ export class Connection {
   /** Closes the connection. A pending call rejects with `error`. */
   close(error?: unknown): void {
     this.#isClosed = true
-    this.#awaited?.reject(error ?? lostError(undefined))
-    this.#awaited = null
+    this.#pending?.reject(error ?? createLostError(undefined))
+    this.#pending = null
     this.socket.destroy()
   }
 
-  #lose(cause: unknown): void {
-    if (!this.#isClosed && !this.#awaited) this.isLostUnnoticed = true
-    this.close(lostError(cause))
+  #handleLoss(cause: unknown): void {
+    if (!this.#isClosed && !this.#pending) this.isLostUnnoticed = true
+    this.close(createLostError(cause))
   }
 
   #receive(chunk: Buffer): void {
@@ -88,20 +88,20 @@ export class Connection {
       this.#reader.push(chunk)
       for (let message = this.#reader.next(); message && this.isOpen; message = this.#reader.next()) {
         // A refusal may have the wrong sequence number, because the daemon may not have read it
-        if (!this.#awaited || (message.sequence !== this.#sequence && message.type !== TYPE.REFUSED))
-          throw malformed('it is not the reply to our call')
-        this.#awaited.resolve(message)
-        this.#awaited = null
+        if (!this.#pending || (message.sequence !== this.#sequence && message.type !== TYPE.REFUSED))
+          throw createMalformedError('it is not the reply to our call')
+        this.#pending.resolve(message)
+        this.#pending = null
         if (message.data instanceof Error) this.close()
       }
     } catch (error) {
-      this.#lose(error)
+      this.#handleLoss(error)
     }
   }
 
   #pack(
     type: number,
-    value: Python,
+    value: PythonValue,
     { flags = 0, annotations, correlationId }: Partial<Request> = {},
   ): Buffer {
     const { serializer } = this.#options
@@ -128,27 +128,27 @@ export class Connection {
 
   #exchange(bytes: Buffer): Promise<Message> {
     return new Promise((resolve, reject) => {
-      this.#awaited = { resolve, reject }
+      this.#pending = { resolve, reject }
       if (this.isOpen) this.socket.write(bytes)
       else this.close()
     })
   }
 
   #read(message: Message): unknown {
-    const data = dataOf(message, this.#options.maxMessageSize)
-    if (message.serializer === MARSHAL && message.type === TYPE.REFUSED) return marshalText(data)
-    return this.#options.serializer.read(data, new Builder(this.importer))
+    const data = readPayload(message, this.#options.maxMessageSize)
+    if (message.serializer === MARSHAL_ID && message.type === TYPE.REFUSED) return decodeMarshalString(data)
+    return this.#options.serializer.read(data, new ValueBuilder(this.importer))
   }
 
   /** Sends the handshake, and returns the daemon's handshake data. */
-  async greet(handshake: Python, uri: string): Promise<unknown> {
+  async sendHandshake(handshake: PythonValue, uri: string): Promise<unknown> {
     const reply = await this.#exchange(this.#pack(TYPE.CONNECT, dict({ handshake, object: this.#object })))
     const value = this.#read(reply)
-    if (reply.type === TYPE.REFUSED) throw refusalOf(value, uri)
+    if (reply.type === TYPE.REFUSED) throw createRefusalError(value, uri)
     if (reply.type !== TYPE.ACCEPTED || !isRecord(value))
-      throw malformed('it is not the reply to a handshake')
+      throw createMalformedError('it is not the reply to a handshake')
     const request = { object: DAEMON, method: 'get_metadata', args: [this.#object] }
-    this.members = membersOfMetadata(value.meta ?? this.resultOf(await this.call(request)))
+    this.members = membersFromMetadata(value.meta ?? this.decodeResult(await this.call(request)))
     return value.handshake
   }
 
@@ -163,7 +163,7 @@ export class Connection {
       this.socket.write(bytes, (error) => {
         if (!error) return resolve(undefined)
         this.close()
-        reject(lostError(error))
+        reject(createLostError(error))
       })
     })
   }
@@ -173,15 +173,15 @@ export class Connection {
   }
 
   /** Decodes a reply. Returns its value, or throws its exception. */
-  resultOf(reply: Message): unknown {
+  decodeResult(reply: Message): unknown {
     const value = this.#read(reply)
     if ((reply.flags & FLAG.EXCEPTION) === 0) return value
-    if (isRecord(value) && FATAL.includes(value.__class__)) this.close()
-    throw errorFromJson(failureOf(value), (each) => each)
+    if (isRecord(value) && FATAL_ERRORS.includes(value.__class__)) this.close()
+    throw errorFromJson(exceptionToJson(value), (each) => each)
   }
 }
 
-function lostError(cause: unknown): ConnectionLost {
+function createLostError(cause: unknown): ConnectionLost {
   if (!(cause instanceof Error)) return new ConnectionLost('The connection to the Pyro daemon has ended')
   return new ConnectionLost(`The connection to the Pyro daemon has failed: ${cause.message}`, { cause })
 }
@@ -190,6 +190,6 @@ function lostError(cause: unknown): ConnectionLost {
  * Decodes a marshal string, whose length has 1 or 4 bytes. A daemon without free threads always refuses in
  * marshal.
  */
-function marshalText(data: Buffer): string {
+function decodeMarshalString(data: Buffer): string {
   return data.toString('utf8', 'zZ'.includes(String.fromCharCode((data[0] ?? 0) & 0x7f)) ? 2 : 5)
 }

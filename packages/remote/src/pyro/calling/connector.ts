@@ -4,9 +4,9 @@ import { ConnectionLost, RemoteError, ServiceNotAvailable, ServiceNotFound } fro
 import type { ClientHandshake } from '../../protocol/handshake.ts'
 import { NAMING_ERROR } from '../errors.ts'
 import { NAMESERVER } from '../message.ts'
-import { HELLO } from '../metadata.ts'
-import { type DirectUri, type Location, locationText, parseUri, type Uri, uriAt } from '../uri.ts'
-import { type Importer, malformed } from '../values/builder.ts'
+import { DEFAULT_HANDSHAKE } from '../metadata.ts'
+import { type DirectUri, formatLocation, formatUri, type Location, parseUri, type Uri } from '../uri.ts'
+import { createMalformedError, type Importer } from '../values/builder.ts'
 import { Converter } from '../values/converter.ts'
 import { isRecord } from '../values/python.ts'
 import { Connection, type ConnectionOptions } from './connection.ts'
@@ -49,9 +49,9 @@ async function lookUp({ protocol, object }: Uri, names: Connection): Promise<Dir
     protocol === 'PYRONAME' ? ['lookup', [object]] : ['yplookup', [object.split(','), null, false]]
   let result: unknown
   try {
-    result = names.resultOf(await names.call({ method, args }))
+    result = names.decodeResult(await names.call({ method, args }))
   } catch (cause) {
-    if (cause instanceof ConnectionLost) throw unavailable('the Pyro nameserver', cause)
+    if (cause instanceof ConnectionLost) throw createUnavailableError('the Pyro nameserver', cause)
     if (!(cause instanceof RemoteError) || cause.type !== NAMING_ERROR) throw cause
   }
   const all =
@@ -61,25 +61,27 @@ async function lookUp({ protocol, object }: Uri, names: Connection): Promise<Dir
     throw new ServiceNotFound(`The Pyro nameserver has nothing for ${protocol}:${object}`)
   const found = typeof text === 'string' ? parseUri(text) : null
   if (found?.protocol === 'PYRO') return found
-  throw malformed(`the nameserver has no PYRO: URI for ${protocol}:${object}`)
+  throw createMalformedError(`the nameserver has no PYRO: URI for ${protocol}:${object}`)
 }
 
 async function open({ object, location }: DirectUri, origin: Origin, attempt: Attempt): Promise<Connection> {
   const { serializer, handshake = {}, importerFor } = attempt
-  const uri = uriAt(object, location)
+  const uri = formatUri(object, location)
   const socket = await dial(location, { ...attempt, isNamedRemotely: origin.isRemote }).catch((cause) => {
-    throw cause instanceof RemoteError ? cause : unavailable(uri, cause)
+    throw cause instanceof RemoteError ? cause : createUnavailableError(uri, cause)
   })
   const connection = new Connection(socket, { object, location }, attempt)
   try {
     // Use the socket's address, which is the same for all host names of a daemon
     const { remoteAddress: host, remotePort: port } = socket
-    const address = locationText(host && port ? { host, port } : location)
+    const address = formatLocation(host && port ? { host, port } : location)
     const isTrusted = object !== NAMESERVER && (origin.trusted === true || origin.trusted === address)
-    const { data = HELLO, check } = isTrusted ? handshake : { data: origin.handshake, check: undefined }
+    const { data = DEFAULT_HANDSHAKE, check } = isTrusted
+      ? handshake
+      : { data: origin.handshake, check: undefined }
     const place = { endpoint: uri, key: undefined }
     const given: unknown = isTrusted && typeof data === 'function' ? data(place) : data
-    const answer = await connection.greet(new Converter(serializer.name).convert(given), uri)
+    const answer = await connection.sendHandshake(new Converter(serializer.name).convert(given), uri)
     check?.(answer, place)
     connection.importer = importerFor({
       isRemote: origin.isRemote || isRemote(socket),
@@ -90,11 +92,14 @@ async function open({ object, location }: DirectUri, origin: Origin, attempt: At
     connection.close()
     if (!(error instanceof ConnectionLost)) throw error
     const hint = serializer.name === 'msgpack' ? '. Is msgpack installed in its Python?' : ''
-    throw unavailable(uri, error.cause ?? new Error(`it ended the connection during the handshake${hint}`))
+    throw createUnavailableError(
+      uri,
+      error.cause ?? new Error(`it ended the connection during the handshake${hint}`),
+    )
   }
 }
 
-function unavailable(what: string, cause: unknown): ServiceNotAvailable {
+function createUnavailableError(what: string, cause: unknown): ServiceNotAvailable {
   const reasons: unknown[] = cause instanceof AggregateError ? cause.errors : [cause]
   const text = reasons.map((each) => (each as Error).message).join('; ')
   return new ServiceNotAvailable(`Cannot connect to ${what}: ${text}`, { cause })

@@ -6,16 +6,16 @@ import { networkInterfaces } from 'node:os'
 import { type ConnectionOptions, connect as connectTls } from 'node:tls'
 import { AccessDenied } from '../../common/errors.ts'
 import { isLoopback } from '../../transport/network-scope.ts'
-import { type Location, locationText } from '../uri.ts'
+import { formatLocation, type Location } from '../uri.ts'
 
 /** Whether the peer of a socket may be on another machine. */
 export function isRemote({ remoteAddress, localAddress }: Socket): boolean {
   if (remoteAddress === undefined || remoteAddress === localAddress || isLoopback(remoteAddress)) return false
   const address = remoteAddress.replace(/^::ffff:(?=\d+\.)/, '')
-  return !ownAddresses().includes(address)
+  return !listLocalAddresses().includes(address)
 }
 
-function ownAddresses(): string[] {
+function listLocalAddresses(): string[] {
   try {
     return Object.values(networkInterfaces()).flatMap((list = []) => list.map((each) => each.address))
   } catch {
@@ -28,11 +28,11 @@ function ownAddresses(): string[] {
  * Rejects a loopback location, which a remote peer must not name. `addresses` are the resolved addresses of
  * its host.
  */
-export function checkReach(location: Location, addresses: readonly LookupAddress[] = []): void {
+export function checkNotLoopback(location: Location, addresses: readonly LookupAddress[] = []): void {
   const hosts = 'path' in location ? null : [location.host, ...addresses.map((each) => each.address)]
   if (hosts?.every((each) => each !== 'localhost' && !isLoopback(each.replace(/%.*/, '')))) return
   throw new AccessDenied(
-    `Refused to connect to ${locationText(location)}: a peer on another machine has named an address of this one. Pyro daemons call themselves localhost unless they are given a host: Daemon(host=…)`,
+    `Refused to connect to ${formatLocation(location)}: a peer on another machine has named an address of this one. Pyro daemons call themselves localhost unless they are given a host: Daemon(host=…)`,
   )
 }
 
@@ -48,15 +48,17 @@ export interface DialOptions {
  * The read buffer of all sockets. Without `onread`, Node allocates 64 KiB for each read, and passes it
  * through a stream.
  */
-const READ = Buffer.allocUnsafeSlow(256 * 1024)
+const READ_BUFFER = Buffer.allocUnsafeSlow(256 * 1024)
 
 /** Opens a socket. */
 export async function dial(location: Location, options: DialOptions): Promise<Socket> {
   const { tls, isNamedRemotely, signal } = options
-  const checked = isNamedRemotely ? { lookup: await checkedLookup(location), autoSelectFamily: true } : {}
+  const checked = isNamedRemotely
+    ? { lookup: await createCheckedLookup(location), autoSelectFamily: true }
+    : {}
   signal.throwIfAborted()
-  const callback = (size: number): boolean => socket.emit('data', Buffer.from(READ.subarray(0, size)))
-  const all = { ...location, ...checked, onread: { buffer: READ, callback } }
+  const callback = (size: number): boolean => socket.emit('data', Buffer.from(READ_BUFFER.subarray(0, size)))
+  const all = { ...location, ...checked, onread: { buffer: READ_BUFFER, callback } }
   const socket: Socket = tls ? connectTls({ ...tls, ...all }) : connect(all)
   signal.addEventListener('abort', () => socket.destroy(signal.reason as Error), { once: true })
   await once(socket, tls ? 'secureConnect' : 'connect')
@@ -67,9 +69,9 @@ export async function dial(location: Location, options: DialOptions): Promise<So
  * Resolves and checks a location. The socket uses the checked addresses, because a second lookup could return
  * others.
  */
-async function checkedLookup(location: Location): Promise<LookupFunction> {
-  checkReach(location)
+async function createCheckedLookup(location: Location): Promise<LookupFunction> {
+  checkNotLoopback(location)
   const addresses = 'host' in location ? await lookup(location.host, { all: true }) : []
-  checkReach(location, addresses)
+  checkNotLoopback(location, addresses)
   return (_host, _options, done) => process.nextTick(done, null, addresses)
 }

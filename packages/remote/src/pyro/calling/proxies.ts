@@ -1,51 +1,52 @@
 import { makeFunction, makeProxy } from '../../client/proxy.ts'
 import { ConfigurationError } from '../../common/errors.ts'
 import { outsideCalls } from '../../interface/call-context.ts'
-import { CALL } from '../metadata.ts'
+import { CALL_METHOD } from '../metadata.ts'
 import { parseUri } from '../uri.ts'
-import { type Importer, malformed, type ProxyState } from '../values/builder.ts'
-import { CallQueue, closed } from './call-queue.ts'
+import { createMalformedError, type Importer, type ProxyState } from '../values/builder.ts'
+import { CallQueue, createClosedError } from './call-queue.ts'
 import type { Connection } from './connection.ts'
 import { type ConnectorOptions, connectTo, type Origin } from './connector.ts'
-import { checkReach } from './dial.ts'
+import { checkNotLoopback } from './dial.ts'
 import { PyroRoute, type RouteOptions } from './route.ts'
 
-export interface ProxiesOptions extends ConnectorOptions, RouteOptions {
+export interface ProxyFactoryOptions extends ConnectorOptions, RouteOptions {
   readonly timeout?: number
   readonly connectTimeout?: number
   /** Returns the local object that was exported with this id. */
-  readonly original: (id: string) => object | undefined
+  readonly findExported: (id: string) => object | undefined
   /** The maximum number of idle connections. Each one occupies a thread of its daemon. */
-  readonly mostIdle?: number
+  readonly maxIdle?: number
 }
 
-const TIMEOUT = 5000
+const DEFAULT_TIMEOUT_MS = 5000
 
 /** Creates Pyro proxies, and manages their connections. */
-export class Proxies {
-  readonly #options: ProxiesOptions
-  readonly #calls: { timeout: number }
+export class ProxyFactory {
+  readonly #options: ProxyFactoryOptions
+  readonly #callOptions: { timeout: number }
   /** The queues that are connected or connecting, oldest first. */
   readonly #active = new Set<CallQueue>()
   /** The results of {@link stubFor}, by URI. */
   readonly #stubs = new Map<string, WeakRef<object>>()
-  readonly #collected = new FinalizationRegistry<() => void>((forget) => forget())
+  readonly #finalizers = new FinalizationRegistry<() => void>((forget) => forget())
   #isClosed = false
 
-  constructor(options: ProxiesOptions) {
+  constructor(options: ProxyFactoryOptions) {
     this.#options = options
-    this.#calls = { timeout: options.timeout ?? TIMEOUT }
+    this.#callOptions = { timeout: options.timeout ?? DEFAULT_TIMEOUT_MS }
   }
 
   /** Creates a proxy for a URI that the user has given. */
   proxy(uri: string): object {
     if (this.#isClosed) throw new ConfigurationError('The Pyro client is closed')
-    return makeProxy(this.#route(uri, { isRemote: false, trusted: true }), this.#calls)
+    return makeProxy(this.#createRoute(uri, { isRemote: false, trusted: true }), this.#callOptions)
   }
 
   /** Returns an importer for the proxies that a peer sends. */
   importerFor(origin: Origin): Importer {
-    return (state) => this.#original(state) ?? makeProxy(this.#routeFor(state, origin), this.#calls)
+    return (state) =>
+      this.#findExported(state) ?? makeProxy(this.#createImportedRoute(state, origin), this.#callOptions)
   }
 
   /**
@@ -54,40 +55,40 @@ export class Proxies {
    */
   stubFor(state: ProxyState, origin: Origin): object {
     const { uri, methods, attributes } = state
-    const known = this.#original(state) ?? this.#stubs.get(uri)?.deref()
+    const known = this.#findExported(state) ?? this.#stubs.get(uri)?.deref()
     if (known) return known
-    const route = this.#routeFor(state, origin)
-    const isFunction = methods.length === 1 && methods[0] === CALL && attributes.length === 0
-    const stub = isFunction ? makeFunction(route, this.#calls) : makeProxy(route, this.#calls)
+    const route = this.#createImportedRoute(state, origin)
+    const isFunction = methods.length === 1 && methods[0] === CALL_METHOD && attributes.length === 0
+    const stub = isFunction ? makeFunction(route, this.#callOptions) : makeProxy(route, this.#callOptions)
     this.#stubs.set(uri, new WeakRef(stub))
-    this.#forgetWith(stub, uri)
+    this.#removeWhenCollected(stub, uri)
     return stub
   }
 
   /** This is a separate method so that the cleanup callback does not capture its caller's variables. */
-  #forgetWith(stub: object, uri: string): void {
-    this.#collected.register(stub, () => this.#stubs.get(uri)?.deref() ?? this.#stubs.delete(uri))
+  #removeWhenCollected(stub: object, uri: string): void {
+    this.#finalizers.register(stub, () => this.#stubs.get(uri)?.deref() ?? this.#stubs.delete(uri))
   }
 
-  #original({ uri }: ProxyState): object | undefined {
+  #findExported({ uri }: ProxyState): object | undefined {
     const [, id] = /^PYRO:([^@]+)@/.exec(uri) ?? []
-    return id === undefined ? undefined : this.#options.original(id)
+    return id === undefined ? undefined : this.#options.findExported(id)
   }
 
-  #routeFor({ uri, handshake }: ProxyState, origin: Origin): PyroRoute {
+  #createImportedRoute({ uri, handshake }: ProxyState, origin: Origin): PyroRoute {
     try {
-      if (origin.isRemote) checkReach(parseUri(uri).location ?? this.#options.nameserver)
-      return this.#route(uri, { ...origin, handshake })
+      if (origin.isRemote) checkNotLoopback(parseUri(uri).location ?? this.#options.nameserver)
+      return this.#createRoute(uri, { ...origin, handshake })
     } catch (error) {
-      throw error instanceof ConfigurationError ? malformed(error.message) : error
+      throw error instanceof ConfigurationError ? createMalformedError(error.message) : error
     }
   }
 
-  #route(text: string, origin: Origin): PyroRoute {
+  #createRoute(text: string, origin: Origin): PyroRoute {
     const uri = parseUri(text)
-    const { connectTimeout = TIMEOUT } = this.#options
+    const { connectTimeout = DEFAULT_TIMEOUT_MS } = this.#options
     const connect = async (signal: AbortSignal): Promise<Connection> => {
-      if (this.#isClosed && !this.#active.has(queue)) throw closed()
+      if (this.#isClosed && !this.#active.has(queue)) throw createClosedError()
       this.#activate(queue)
       const attempt = { ...this.#options, signal, importerFor: (each: Origin) => this.importerFor(each) }
       // Otherwise the socket would retain the async context of the call that opened it
@@ -96,15 +97,15 @@ export class Proxies {
     const queue: CallQueue = new CallQueue({ label: text, connectTimeout, connect })
     const route = new PyroRoute(text, queue, this.#options)
     // Track the route instead of the proxy, because methods, streams and the results of `call` also use it
-    this.#collected.register(route, () => this.#deactivate(queue))
+    this.#finalizers.register(route, () => this.#deactivate(queue))
     return route
   }
 
   #activate(queue: CallQueue): void {
-    const { mostIdle = Number.POSITIVE_INFINITY } = this.#options
+    const { maxIdle = Number.POSITIVE_INFINITY } = this.#options
     this.#active.delete(queue)
     for (const each of this.#active) {
-      if (this.#active.size < mostIdle) break
+      if (this.#active.size < maxIdle) break
       if (each.isIdle) this.#deactivate(each)
     }
     this.#active.add(queue)

@@ -8,17 +8,17 @@ import { warnOfLostCast } from '../../protocol/delivery-warning.ts'
 import { errorToJson } from '../../protocol/error-codec.ts'
 import { findBinding } from '../../session/references/forwarding.ts'
 import type { BatchOptions, Callee, CallOptions, Route, RoutedCall } from '../../session/route.ts'
-import { failureOf, WRAPPER } from '../errors.ts'
+import { EXCEPTION_WRAPPER, exceptionToJson } from '../errors.ts'
 import { FLAG, type Message } from '../message.ts'
-import { CALL, proxyObject } from '../metadata.ts'
+import { CALL_METHOD, serialiseProxy } from '../metadata.ts'
 import { withTrace } from '../trace.ts'
-import { endpointOf, parseUri } from '../uri.ts'
-import { malformed } from '../values/builder.ts'
+import { parseUri, toEndpoint } from '../uri.ts'
+import { createMalformedError } from '../values/builder.ts'
 import { Converter } from '../values/converter.ts'
-import { type Dict, isRecord, Keywords, type Python, Tuple } from '../values/python.ts'
+import { type Dict, isRecord, Keywords, type PythonValue, Tuple } from '../values/python.ts'
 import type { CallQueue, Task } from './call-queue.ts'
 import type { Connection, ConnectionOptions, Request } from './connection.ts'
-import { annotate, PyroStream } from './stream.ts'
+import { forwardAnnotations, PyroStream } from './stream.ts'
 
 export interface RouteOptions extends ConnectionOptions {
   /**
@@ -33,7 +33,7 @@ export interface RouteOptions extends ConnectionOptions {
  * A call whose arguments are already converted, so that the caller may modify the originals while it is
  * queued.
  */
-interface Prepared extends Request {
+interface PreparedCall extends Request {
   /** The member name in this package's notation: `name`, `.name` or `=name`. */
   readonly name: string
   /**
@@ -50,7 +50,7 @@ type Outcome = { value: unknown } | { failure: object }
 /** Serialises a proxy of a Pyro object for Python. Returns undefined for any other value. */
 export function asPyroProxy(value: object): Dict | undefined {
   const route = findBinding(value)?.route
-  return route instanceof PyroRoute ? proxyObject(route.uri, route.queue.members) : undefined
+  return route instanceof PyroRoute ? serialiseProxy(route.uri, route.queue.members) : undefined
 }
 
 /** The route to a Pyro object. */
@@ -69,7 +69,7 @@ export class PyroRoute implements Route {
 
   get callee(): Callee {
     const uri = parseUri(this.uri)
-    return { interface: uri.object, address: uri.protocol === 'PYRO' ? endpointOf(uri.location) : undefined }
+    return { interface: uri.object, address: uri.protocol === 'PYRO' ? toEndpoint(uri.location) : undefined }
   }
 
   call(method: string, args: Arguments, options: CallOptions): RoutedCall {
@@ -81,7 +81,7 @@ export class PyroRoute implements Route {
   }
 
   #call(method: string, args: Arguments, options: BatchOptions): Promise<unknown> {
-    const call = this.#prepare(method === '' ? CALL : method, args, options)
+    const call = this.#prepare(method === '' ? CALL_METHOD : method, args, options)
     const isOneway = (members: Members): boolean =>
       options.oneway === true || members.get(call.name)?.oneway === true
     const run = async (connection: Connection): Promise<unknown> => {
@@ -92,10 +92,14 @@ export class PyroRoute implements Route {
       findMember(connection.members, call.name, this.uri)
       if (call.references.length > 0) await this.#export(call, connection)
       if (isOneway(connection.members)) return connection.send(call)
-      return this.#resultOf(await this.#exchange(call, connection), { request: call, connection }, options)
+      return this.#decodeResult(
+        await this.#exchange(call, connection),
+        { request: call, connection },
+        options,
+      )
     }
     // One-way calls have no timeout, because one that expired in the queue would be lost silently
-    return options.oneway ? this.queue.add({ run, isOneway }) : this.#add(options, run, isOneway)
+    return options.oneway ? this.queue.add({ run, isOneway }) : this.#enqueue(options, run, isOneway)
   }
 
   /**
@@ -115,38 +119,38 @@ export class PyroRoute implements Route {
   }
 
   /** Queues a task with the timeout and signal of the options and of the enclosing call. */
-  #add(options: CallOptions, run: Task['run'], isOneway?: Task['isOneway']): Promise<unknown> {
+  #enqueue(options: CallOptions, run: Task['run'], isOneway?: Task['isOneway']): Promise<unknown> {
     const { timeout, signal } = createLinkCall({ object: 0 }, '', [], options)
     return this.queue.add({ run, isOneway, timeout, signal })
   }
 
-  #prepare(name: string, given: Arguments, options: CallOptions): Prepared {
+  #prepare(name: string, given: Arguments, options: CallOptions): PreparedCall {
     const references: [object, Dict][] = []
     const converter = new Converter(this.#options.serializer.name, (value) => {
       const proxy = asPyroProxy(value) ?? new Map()
       if (proxy.size === 0) references.push([value, proxy])
       return proxy
     })
-    const [method, args, kwargs] = pyroCall(name, given, converter)
+    const [method, args, kwargs] = toPyroCall(name, given, converter)
     const outer = currentOrNone()
     const { correlationId = outer?.correlationId, trace = outer?.trace } = options
     const annotations = withTrace(options.annotations, trace)
     return { name, method, args, kwargs, annotations, correlationId, references }
   }
 
-  async #export({ references }: Prepared, connection: Connection): Promise<void> {
+  async #export({ references }: PreparedCall, connection: Connection): Promise<void> {
     for (const [value, proxy] of references)
       for (const field of await this.#options.export(value, connection)) proxy.set(...field)
   }
 
-  #resultOf(
+  #decodeResult(
     reply: Message,
     { request, connection }: { request: Request; connection: Connection },
     options: CallOptions,
   ): unknown {
     const { annotated, signal } = options
-    annotate(reply, annotated)
-    if ((reply.flags & FLAG.STREAM) === 0) return connection.resultOf(reply)
+    forwardAnnotations(reply, annotated)
+    if ((reply.flags & FLAG.STREAM) === 0) return connection.decodeResult(reply)
     const id = String(reply.annotations?.STRM ?? '')
     const { annotations, correlationId } = request
     // The stream keeps this route, and so its connection, from being garbage-collected
@@ -164,7 +168,7 @@ export class PyroRoute implements Route {
     const calls = given.map(({ method, args }) => this.#prepare(method, args, options))
     const run = async (connection: Connection): Promise<Outcome[]> => {
       options.sentTo?.(connection.endpoint)
-      const refusals = calls.map(({ name }) => this.#refusalOf(name, connection))
+      const refusals = calls.map(({ name }) => this.#checkMember(name, connection))
       const refusal = refusals.find((each) => each !== null)
       if (stop && refusal) return [refusal]
       const known = calls.filter((_, index) => refusals[index] === null)
@@ -176,13 +180,13 @@ export class PyroRoute implements Route {
           await connection.send({ ...request, args: part })
         return refusals.filter((each) => each !== null)
       }
-      const outcomes = (await this.#outcomesOf(request, connection, { ...options, stop })).values()
+      const outcomes = (await this.#runBatch(request, connection, { ...options, stop })).values()
       return refusals.map((each) => each ?? outcomes.next().value).filter((each) => each !== undefined)
     }
-    return this.#add(options, run, () => options.oneway === true)
+    return this.#enqueue(options, run, () => options.oneway === true)
   }
 
-  #refusalOf(name: string, { members }: Connection): Outcome | null {
+  #checkMember(name: string, { members }: Connection): Outcome | null {
     try {
       findMember(members, name, this.uri)
       return null
@@ -195,24 +199,25 @@ export class PyroRoute implements Route {
    * Runs a batch. Python stops at the first failure, so unless `stop` is set, the remaining calls are sent
    * again.
    */
-  async #outcomesOf(
+  async #runBatch(
     batch: Request,
     connection: Connection,
     options: CallOptions & { stop: boolean },
   ): Promise<Outcome[]> {
     const outcomes: Outcome[] = []
     // Limit the size of each retry, or many failures would make the traffic quadratic
-    for (let most = batch.args.length; outcomes.length < batch.args.length; ) {
-      const args = batch.args.slice(outcomes.length, outcomes.length + most)
+    for (let maxCalls = batch.args.length; outcomes.length < batch.args.length; ) {
+      const args = batch.args.slice(outcomes.length, outcomes.length + maxCalls)
       const reply = await this.#exchange({ ...batch, args }, connection)
-      const results = this.#resultOf(reply, { request: batch, connection }, options)
-      if (!Array.isArray(results) || results.length === 0) throw malformed('a batch has no results')
+      const results = this.#decodeResult(reply, { request: batch, connection }, options)
+      if (!Array.isArray(results) || results.length === 0)
+        throw createMalformedError('a batch has no results')
       for (const value of results) {
-        const isFailure = isRecord(value) && value.__class__ === WRAPPER
-        outcomes.push(isFailure ? { failure: failureOf(value.exception) } : { value })
+        const isFailure = isRecord(value) && value.__class__ === EXCEPTION_WRAPPER
+        outcomes.push(isFailure ? { failure: exceptionToJson(value.exception) } : { value })
       }
       if (options.stop) break
-      most = 2 * results.length
+      maxCalls = 2 * results.length
     }
     return outcomes
   }
@@ -229,7 +234,7 @@ export class PyroRoute implements Route {
       await connection.ping()
       return performance.now() - start
     }
-    return this.#add(options, run) as Promise<number>
+    return this.#enqueue(options, run) as Promise<number>
   }
 
   introspect(options: CallOptions): Promise<Introspection> {
@@ -237,7 +242,7 @@ export class PyroRoute implements Route {
       options.sentTo?.(endpoint)
       return describeMembers(this.uri, members)
     }
-    return this.#add(options, run) as Promise<Introspection>
+    return this.#enqueue(options, run) as Promise<Introspection>
   }
 
   release(): void {
@@ -245,12 +250,12 @@ export class PyroRoute implements Route {
   }
 }
 
-function pyroCall(
+function toPyroCall(
   name: string,
   given: Arguments,
   converter: Converter,
-): [method: string, args: Python[], kwargs: Python] {
-  const convert = (value: unknown): Python => converter.convert(value)
+): [method: string, args: PythonValue[], kwargs: PythonValue] {
+  const convert = (value: unknown): PythonValue => converter.convert(value)
   if (name[0] === '.') return ['__getattr__', [name.slice(1)], null]
   if (name[0] === '=')
     return ['__setattr__', [name.slice(1), convert(Array.isArray(given) ? given[0] : given)], null]

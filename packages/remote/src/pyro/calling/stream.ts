@@ -13,7 +13,7 @@ const DONE = { value: undefined, done: true } as const
 type StreamOptions = Pick<CallOptions, 'annotations' | 'correlationId' | 'annotated' | 'signal'>
 
 /** Passes the annotations of a reply to the caller, except Pyro's own. */
-export function annotate({ annotations }: Message, annotated: CallOptions['annotated']): void {
+export function forwardAnnotations({ annotations }: Message, annotated: CallOptions['annotated']): void {
   if (!annotations) return
   const { STRM: _, ...others } = annotations
   if (Object.keys(others).length > 0) annotated?.(others)
@@ -24,7 +24,7 @@ export class PyroStream implements AsyncIterableIterator<unknown> {
   readonly #id: string
   readonly #run: (task: Task) => Promise<unknown>
   readonly #options: StreamOptions
-  readonly #over = new AbortController()
+  readonly #ended = new AbortController()
   readonly #signal: AbortSignal
 
   constructor(id: string, run: (task: Task) => Promise<unknown>, options: StreamOptions) {
@@ -32,21 +32,21 @@ export class PyroStream implements AsyncIterableIterator<unknown> {
     this.#options = options
     this.#id = id
     this.#run = run
-    this.#signal = signal ? anySignal(signal, this.#over.signal) : this.#over.signal
+    this.#signal = signal ? anySignal(signal, this.#ended.signal) : this.#ended.signal
   }
 
   async next(): Promise<IteratorResult<unknown>> {
     const run: Task['run'] = async (connection) => {
       const reply = await connection.call(this.#request('get_next_stream_item'))
-      annotate(reply, this.#options.annotated)
-      return connection.resultOf(reply)
+      forwardAnnotations(reply, this.#options.annotated)
+      return connection.decodeResult(reply)
     }
     try {
       return { value: await this.#run({ run, signal: this.#signal }), done: false }
     } catch (error) {
-      if (this.#over.signal.aborted) return DONE
+      if (this.#ended.signal.aborted) return DONE
       if (error instanceof RemoteError && error.type === 'StopIteration') {
-        this.#over.abort()
+        this.#ended.abort()
         return { value: (error.data as unknown[])[0], done: true }
       }
       await this.return()
@@ -56,8 +56,8 @@ export class PyroStream implements AsyncIterableIterator<unknown> {
 
   /** Closes the stream. If a read is pending, this also closes the connection. */
   async return(): Promise<IteratorResult<unknown>> {
-    if (this.#over.signal.aborted) return DONE
-    this.#over.abort()
+    if (this.#ended.signal.aborted) return DONE
+    this.#ended.abort()
     const run: Task['run'] = (connection) => connection.send(this.#request('close_stream'))
     // If this fails, the daemon discards the stream 30 s after the connection has ended
     this.#run({ run, isOneway: () => true, isSessionless: true }).catch(() => undefined)

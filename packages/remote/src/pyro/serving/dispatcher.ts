@@ -2,17 +2,17 @@ import { AccessDenied, BadRequest, Busy, Gone, MethodNotFound } from '../../comm
 import type { BatchOptions } from '../../session/route.ts'
 import type { AnyIterator } from '../../session/streams/outflow.ts'
 import { getStreamIterator } from '../../session/streams/stream-sources.ts'
-import { exception, exceptionOf, isUndelivered, WRAPPER } from '../errors.ts'
-import { DAEMON, dataOf, FLAG, type Header, type Message, pack, TYPE } from '../message.ts'
-import { metadataOf } from '../metadata.ts'
-import { traceOf } from '../trace.ts'
-import { Builder } from '../values/builder.ts'
+import { createException, EXCEPTION_WRAPPER, errorToException, isUndelivered } from '../errors.ts'
+import { DAEMON, FLAG, type Header, type Message, pack, readPayload, TYPE } from '../message.ts'
+import { toMetadata } from '../metadata.ts'
+import { readTrace } from '../trace.ts'
+import { ValueBuilder } from '../values/builder.ts'
 import { Converter } from '../values/converter.ts'
-import { Converted, dict, type Python } from '../values/python.ts'
+import { Converted, dict, type PythonValue } from '../values/python.ts'
 import type { Serializer } from '../values/serializers.ts'
 import type { Access, Greeting } from './access.ts'
 import { randomId } from './references.ts'
-import { callOf, type Request, requestOf, runBatch } from './requests.ts'
+import { parseRequest, type Request, runBatch, toTargetCall } from './requests.ts'
 import type { Target } from './target.ts'
 
 /**
@@ -45,7 +45,7 @@ interface Reply extends Header {
   read?: Reply
 }
 
-const MOST_STREAMS = 100
+const MAX_STREAMS = 100
 
 /** Dispatches the calls of one accepted connection. */
 export class Dispatcher {
@@ -97,20 +97,20 @@ export class Dispatcher {
       annotations,
       correlationId,
       annotated,
-      trace: traceOf(annotations),
+      trace: readTrace(annotations),
     }
     try {
       const run = (): unknown => this.#run(this.#read(message, serializer), reply, options)
       const result = await (access.around ? access.around(run, options) : run())
       const iterator = typeof result === 'object' && result !== null ? getStreamIterator(result) : null
-      if (iterator && oneway) close(iterator)
+      if (iterator && oneway) closeIterator(iterator)
       if (oneway) return null
       const value = iterator ? this.#openStream(iterator, reply) : converter.convert(result)
       return pack(reply, serializer.write(value))
     } catch (error) {
       if (oneway && isUndelivered(error)) throw error
       reply.flags = FLAG.EXCEPTION
-      return oneway ? null : pack(reply, serializer.write(exceptionOf(error, serializer.name, greeting)))
+      return oneway ? null : pack(reply, serializer.write(errorToException(error, serializer.name, greeting)))
     }
   }
 
@@ -118,8 +118,8 @@ export class Dispatcher {
     const { access, maxMessageSize, reserve } = this.#options
     if (message.flags & FLAG.BLOB)
       throw new BadRequest('SerializedBlob is not supported. Send the value itself')
-    const [data, builder] = [dataOf(message, maxMessageSize), new Builder(access.importer)]
-    const request = requestOf(serializer.read(data, builder))
+    const [data, builder] = [readPayload(message, maxMessageSize), new ValueBuilder(access.importer)]
+    const request = parseRequest(serializer.read(data, builder))
     const refusal = reserve(data.length + builder.memory)
     if (refusal) throw refusal
     return request
@@ -128,48 +128,48 @@ export class Dispatcher {
   #run(request: Request, reply: Reply, options: BatchOptions): unknown {
     const { greeting, target } = this.#options
     if (target instanceof Error) throw target
-    if (request.object === DAEMON) return this.#runAtDaemon(request, target, reply)
+    if (request.object === DAEMON) return this.#runDaemonMethod(request, target, reply)
     // Each call names its own object, so without this check a caller could bypass the key
     if (request.object !== greeting.object)
       throw new AccessDenied(`This connection can call only ${greeting.object}`)
     if (request.method === '<batch>')
-      return this.#batchResults(runBatch(target, request.args, options), reply)
-    return target.call(callOf(target, request), options)
+      return this.#collectBatchResults(runBatch(target, request.args, options), reply)
+    return target.call(toTargetCall(target, request), options)
   }
 
-  async #batchResults(values: AsyncIterable<unknown>, reply: Reply): Promise<Converted> {
-    const results: Python[] = []
+  async #collectBatchResults(values: AsyncIterable<unknown>, reply: Reply): Promise<Converted> {
+    const results: PythonValue[] = []
     try {
       for await (const each of values) results.push(reply.converter.convert(each))
     } catch (error) {
       if (results.length === 0 && isUndelivered(error)) throw error
-      const exception = exceptionOf(error, reply.converter.serializer, this.#options.greeting)
-      results.push(dict({ __class__: WRAPPER, exception }))
+      const exception = errorToException(error, reply.converter.serializer, this.#options.greeting)
+      results.push(dict({ __class__: EXCEPTION_WRAPPER, exception }))
     }
     reply.flags = FLAG.BATCH
     return new Converted(results)
   }
 
-  #runAtDaemon({ method, args }: Request, target: Target, reply: Reply): unknown {
+  #runDaemonMethod({ method, args }: Request, target: Target, reply: Reply): unknown {
     const id = typeof args[0] === 'string' ? args[0] : ''
     if (method === 'get_next_stream_item') return this.#nextItem(id, reply)
-    if (method === 'get_metadata' && id === this.#options.greeting.object) return metadataOf(target.members)
+    if (method === 'get_metadata' && id === this.#options.greeting.object) return toMetadata(target.members)
     if (method === 'close_stream') return this.#options.streams.get(id)?.()
     if (method === 'ping') return null
     throw new MethodNotFound(`${DAEMON} does not support this call`)
   }
 
-  #openStream(iterator: AnyIterator, reply: Reply): Python {
-    if (this.#streams.size >= MOST_STREAMS || this.#ended.signal.aborted) {
-      close(iterator)
-      throw new Busy(`A connection can have at most ${MOST_STREAMS} open streams. Close some of them`)
+  #openStream(iterator: AnyIterator, reply: Reply): PythonValue {
+    if (this.#streams.size >= MAX_STREAMS || this.#ended.signal.aborted) {
+      closeIterator(iterator)
+      throw new Busy(`A connection can have at most ${MAX_STREAMS} open streams. Close some of them`)
     }
     const id = randomId('stream_')
     this.#streams.set(id, { iterator, opening: reply })
     this.#options.streams.set(id, () => this.#closeStream(id))
     reply.flags = FLAG.EXCEPTION | FLAG.STREAM
     reply.annotations = { ...reply.annotations, STRM: id }
-    return exception('Pyro5.errors.ProtocolError', ['result of call is an iterator'])
+    return createException('Pyro5.errors.ProtocolError', ['result of call is an iterator'])
   }
 
   async #nextItem(id: string, reply: Reply): Promise<Converted> {
@@ -182,7 +182,7 @@ export class Dispatcher {
       if (!done) return new Converted(item)
       this.#closeStream(id)
       reply.flags = FLAG.EXCEPTION
-      return new Converted(exception('builtins.StopIteration', value === undefined ? [] : [item]))
+      return new Converted(createException('builtins.StopIteration', value === undefined ? [] : [item]))
     } catch (error) {
       this.#closeStream(id)
       throw error
@@ -193,11 +193,11 @@ export class Dispatcher {
     const iterator = this.#streams.get(id)?.iterator
     this.#streams.delete(id)
     this.#options.streams.delete(id)
-    if (iterator) close(iterator)
+    if (iterator) closeIterator(iterator)
   }
 }
 
 /** Closes an iterator. Errors from its cleanup are ignored, because no reader is left to receive them. */
-function close(iterator: AnyIterator): void {
+function closeIterator(iterator: AnyIterator): void {
   new Promise((resolve) => resolve(iterator.return?.())).catch(() => undefined)
 }

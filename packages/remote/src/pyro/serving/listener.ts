@@ -6,11 +6,11 @@ import { setLongTimeout } from '../../common/timer.ts'
 import { outsideCalls } from '../../interface/call-context.ts'
 import { isRemote } from '../calling/dial.ts'
 import { NO_WORKERS } from '../errors.ts'
-import { advertised } from '../uri.ts'
+import { resolveAdvertised } from '../uri.ts'
 import type { Access, Greeting } from './access.ts'
 import type { StreamIndex } from './dispatcher.ts'
 import { MemoryBudget } from './memory.ts'
-import { HANDSHAKE_TIME, Peer } from './peer.ts'
+import { HANDSHAKE_TIMEOUT_MS, Peer } from './peer.ts'
 
 export interface ListenerOptions {
   /**
@@ -33,8 +33,8 @@ export interface ListenerOptions {
 }
 
 /** Connections that have not sent a key are limited separately, so they cannot use up `maxConnections`. */
-const MOST_ANONYMOUS = 1000
-const PORT_ATTEMPTS = 10
+const MAX_ANONYMOUS_CONNECTIONS = 1000
+const MAX_LISTEN_ATTEMPTS = 10
 
 /** Accepts the connections of Pyro clients, for a gateway or for callbacks. */
 export class Listener {
@@ -62,7 +62,7 @@ export class Listener {
       } catch (error) {
         await listener.close(0)
         // A port that is free for IPv4 may be taken for IPv6
-        if (codeOf(error) !== 'EADDRINUSE' || options.port || attempt === PORT_ATTEMPTS) throw error
+        if (codeOf(error) !== 'EADDRINUSE' || options.port || attempt === MAX_LISTEN_ATTEMPTS) throw error
       }
     }
   }
@@ -84,7 +84,7 @@ export class Listener {
     const { tls } = this.#options
     const accept = (socket: Socket): void => this.#accept(socket)
     const server = tls
-      ? createTlsServer({ handshakeTimeout: HANDSHAKE_TIME, ...tls }, accept)
+      ? createTlsServer({ handshakeTimeout: HANDSHAKE_TIMEOUT_MS, ...tls }, accept)
       : createServer(accept)
     server.on('tlsClientError', (_, socket: Socket) => socket.destroy())
     server.on('connection', (socket: Socket) => {
@@ -101,7 +101,10 @@ export class Listener {
     // A socket that was already reset has no addresses
     const caller = {
       isRemote: socket.remoteAddress === undefined || isRemote(socket),
-      location: advertised(this.#options.advertise, { host: socket.localAddress ?? '', port: this.#port }),
+      location: resolveAdvertised(this.#options.advertise, {
+        host: socket.localAddress ?? '',
+        port: this.#port,
+      }),
     }
     const admit = (greeting: Greeting): Access => this.#admit(peer, greeting)
     const peer = new Peer(socket, {
@@ -114,7 +117,7 @@ export class Listener {
     // Count the peer until its work is done. Otherwise a client could disconnect and leave unlimited sessions
     // and one-way calls behind
     void peer.finished.then(() => this.#anonymous.delete(peer) || this.#admitted.delete(peer))
-    if (this.#anonymous.add(peer).size > MOST_ANONYMOUS) {
+    if (this.#anonymous.add(peer).size > MAX_ANONYMOUS_CONNECTIONS) {
       const [oldest = peer] = this.#anonymous
       this.#anonymous.delete(oldest)
       oldest.destroy()

@@ -1,31 +1,31 @@
 import { Busy } from '../../common/errors.ts'
 
 /** The size limit for a handshake, for reading ahead during a call, and for calls that bypass the budget. */
-export const SMALL = 64 * 1024
+export const SMALL_MESSAGE_BYTES = 64 * 1024
 
 /**
  * Limits the total memory of large calls, from the arrival of their headers until their replies are written.
  */
 export class MemoryBudget {
-  readonly #most: number
+  readonly #maxBytes: number
   readonly #shares = new Map<object, number>()
   #used = 0
 
-  constructor(most: number) {
-    this.#most = most
+  constructor(maxBytes: number) {
+    this.#maxBytes = maxBytes
   }
 
   /**
    * Raises a connection's share to `bytes`, or returns an error. It always succeeds if no other connection
    * has a share.
    */
-  take(owner: object, bytes: number): Busy | undefined {
-    if (bytes <= SMALL) return undefined
+  reserve(owner: object, bytes: number): Busy | undefined {
+    if (bytes <= SMALL_MESSAGE_BYTES) return undefined
     const own = this.#shares.get(owner) ?? 0
     if (bytes <= own) return undefined
-    if (this.#used > own && this.#used - own + bytes > this.#most)
+    if (this.#used > own && this.#used - own + bytes > this.#maxBytes)
       return new Busy(
-        `There is no memory for this call: all large calls may take ${this.#most} bytes. Try again later`,
+        `There is no memory for this call: all large calls may take ${this.#maxBytes} bytes. Try again later`,
       )
     this.#shares.set(owner, bytes)
     this.#used += bytes - own

@@ -5,10 +5,10 @@ import type { Exposure } from '../../gateway/exposure.ts'
 import { createMethodMember } from '../../interface/members.ts'
 import { METRICS } from '../../services/metrics.ts'
 import { NAMESERVER } from '../message.ts'
-import { type TcpLocation, uriAt } from '../uri.ts'
-import { namesIn } from '../values/builder.ts'
+import { formatUri, type TcpLocation } from '../uri.ts'
+import { toStringList } from '../values/builder.ts'
 import { Converted, dict, Tuple } from '../values/python.ts'
-import { localTarget, type Target } from './target.ts'
+import { createLocalTarget, type Target } from './target.ts'
 
 export interface NamesOptions {
   readonly context: Context
@@ -39,27 +39,27 @@ const MEMBERS = new Map(
 )
 
 /** Implements `Pyro.NameServer` as a read-only view of the interfaces that a gateway exposes. */
-export function namesTarget(options: NamesOptions): Target {
+export function createNameserverTarget(options: NamesOptions): Target {
   const names: Record<keyof typeof METHODS, unknown> = {
     ping: () => null,
-    count: async () => (await entries(options)).size,
+    count: async () => (await loadNames(options)).size,
     lookup: (name: unknown, withTags: unknown) => lookup(options, name, withTags),
     list: (prefix: unknown, regex: unknown, withTags: unknown) =>
-      listed(options, () => byName(prefix, regex), withTags),
+      listNames(options, () => createNameFilter(prefix, regex), withTags),
     yplookup: (all: unknown, any: unknown, withTags: unknown = true) =>
-      listed(options, () => byTags(all, any), withTags),
-    register: readOnly,
-    remove: readOnly,
-    set_metadata: readOnly,
+      listNames(options, () => createTagFilter(all, any), withTags),
+    register: rejectWrite,
+    remove: rejectWrite,
+    set_metadata: rejectWrite,
   }
-  return localTarget(NAMESERVER, names, MEMBERS)
+  return createLocalTarget(NAMESERVER, names, MEMBERS)
 }
 
-function readOnly(): never {
+function rejectWrite(): never {
   throw new ServiceNotFound('This nameserver is a read-only view of the services of @czmq/remote')
 }
 
-async function entries(
+async function loadNames(
   { context, exposure, isAnonymous }: NamesOptions,
   only?: string,
 ): Promise<Map<string, Tags>> {
@@ -79,7 +79,7 @@ async function entries(
 /** Looks up a name. Without the key, every name resolves, so that the reply reveals nothing. */
 async function lookup(options: NamesOptions, name: unknown, withTags: unknown): Promise<unknown> {
   if (typeof name !== 'string') throw new TypeError('The name must be a string')
-  const tags = options.isAnonymous ? [] : (await entries(options, name)).get(name)
+  const tags = options.isAnonymous ? [] : (await loadNames(options, name)).get(name)
   if (!tags) throw new ServiceNotFound(`unknown name: ${name}`)
   const state = new Tuple(['PYRO', name, null, options.location.host, options.location.port])
   const uri = new Converted(dict({ __class__: 'Pyro5.core.URI', state }))
@@ -92,21 +92,21 @@ type Filter = (name: string, tags: Tags) => boolean
  * Lists the matching names. The filter is created after the key check, so that anonymous callers cannot have
  * a regex compiled.
  */
-async function listed(
+async function listNames(
   options: NamesOptions,
   filter: () => Filter | Promise<Filter>,
   withTags: unknown,
 ): Promise<unknown> {
-  const [all, matches, found] = [await entries(options), await filter(), new Map<string, unknown>()]
+  const [all, matches, found] = [await loadNames(options), await filter(), new Map<string, unknown>()]
   for (const [name, tags] of all) {
-    const uri = uriAt(name, options.location)
+    const uri = formatUri(name, options.location)
     if (matches(name, tags)) found.set(name, withTags ? new Tuple([uri, new Set(tags.flat())]) : uri)
   }
   return found
 }
 
 /** A regex matches at the start, as with Python's `re.match`. */
-async function byName(prefix: unknown, regex: unknown): Promise<Filter> {
+async function createNameFilter(prefix: unknown, regex: unknown): Promise<Filter> {
   if (prefix && regex) throw new RangeError('Filter by prefix or by regex, not by both')
   const text = prefix || regex || ''
   if (typeof text !== 'string') throw new TypeError('The filter must be a string')
@@ -118,8 +118,8 @@ async function byName(prefix: unknown, regex: unknown): Promise<Filter> {
   }
 }
 
-function byTags(all: unknown, any: unknown): Filter {
-  const [needed, wanted] = [[...new Set(namesIn(all ?? []))], new Set(namesIn(any ?? []))]
+function createTagFilter(all: unknown, any: unknown): Filter {
+  const [needed, wanted] = [[...new Set(toStringList(all ?? []))], new Set(toStringList(any ?? []))]
   if (needed.length > 0 && wanted.size > 0) throw new RangeError('Use meta_all or meta_any, not both')
   if (needed.length === 0) return (_, tags) => tags.flat().some((each) => wanted.has(each))
   return (_, tags) => tags.some((ofOne) => needed.every((each) => ofOne.includes(each)))

@@ -2,23 +2,23 @@ import type { Socket } from 'node:net'
 import { AccessDenied, BadRequest } from '../../common/errors.ts'
 import { safeToString } from '../../protocol/error-codec.ts'
 import {
-  dataOf,
+  checkSize,
   FLAG,
   type Message,
   MessageReader,
-  Pyro4Peer,
+  Pyro4PeerError,
   pack,
-  pyro4Refusal,
-  sizeRefusal,
+  packPyro4Refusal,
+  readPayload,
   TYPE,
 } from '../message.ts'
-import { HELLO, metadataOf } from '../metadata.ts'
-import { Builder, malformed } from '../values/builder.ts'
-import { dict, isRecord, type Python } from '../values/python.ts'
-import { BY_ID, MARSHAL, SERIALIZERS } from '../values/serializers.ts'
+import { DEFAULT_HANDSHAKE, toMetadata } from '../metadata.ts'
+import { createMalformedError, ValueBuilder } from '../values/builder.ts'
+import { dict, isRecord, type PythonValue } from '../values/python.ts'
+import { MARSHAL_ID, SERIALIZERS, SERIALIZERS_BY_ID } from '../values/serializers.ts'
 import type { Access, Caller, Greeting } from './access.ts'
 import { Dispatcher, type DispatcherOptions } from './dispatcher.ts'
-import { type MemoryBudget, SMALL } from './memory.ts'
+import { type MemoryBudget, SMALL_MESSAGE_BYTES } from './memory.ts'
 
 export interface PeerOptions extends Pick<DispatcherOptions, 'streams' | 'timeout' | 'maxMessageSize'> {
   readonly caller: Caller
@@ -28,11 +28,11 @@ export interface PeerOptions extends Pick<DispatcherOptions, 'streams' | 'timeou
   readonly refused?: (reason: string) => void
 }
 
-export const HANDSHAKE_TIME = 5000
+export const HANDSHAKE_TIMEOUT_MS = 5000
 /**
  * How long a large call or its reply may stall. The limit is needed because it holds a share of the budget.
  */
-const STALL_TIME = 30_000
+const STALL_TIMEOUT_MS = 30_000
 
 /**
  * The connection of one Pyro client. Messages are handled one at a time, and later ones stay buffered as
@@ -43,9 +43,9 @@ export class Peer {
   readonly finished: Promise<void>
   readonly #socket: Socket
   readonly #options: PeerOptions
-  readonly #reader = new MessageReader((size) => sizeRefusal(size, this.#limit) ?? this.#reserve(size))
+  readonly #reader = new MessageReader((size) => checkSize(size, this.#limit) ?? this.#reserve(size))
   readonly #timer: NodeJS.Timeout
-  #limit = SMALL
+  #limit = SMALL_MESSAGE_BYTES
   #access: Access | undefined
   #dispatcher: Dispatcher | undefined
   #isDraining = false
@@ -56,7 +56,7 @@ export class Peer {
   constructor(socket: Socket, options: PeerOptions) {
     this.#socket = socket
     this.#options = options
-    this.#timer = setTimeout(() => socket.destroy(), HANDSHAKE_TIME)
+    this.#timer = setTimeout(() => socket.destroy(), HANDSHAKE_TIMEOUT_MS)
     socket.on('data', (chunk: Buffer) => this.#receive(chunk))
     socket.on('drain', () => this.#wake?.())
     socket.on('timeout', () => this.#isCalling || this.#end())
@@ -84,19 +84,21 @@ export class Peer {
 
   /** Callers without the key get no share of the budget, so they cannot use it up. */
   #reserve(bytes: number): Error | undefined {
-    if (bytes > SMALL) this.#socket.setTimeout(STALL_TIME)
-    return this.#access?.isAnonymous ? sizeRefusal(bytes, SMALL) : this.#options.budget.take(this, bytes)
+    if (bytes > SMALL_MESSAGE_BYTES) this.#socket.setTimeout(STALL_TIMEOUT_MS)
+    return this.#access?.isAnonymous
+      ? checkSize(bytes, SMALL_MESSAGE_BYTES)
+      : this.#options.budget.reserve(this, bytes)
   }
 
   #receive(chunk: Buffer): void {
     if (this.#isDiscarding) return
     this.#reader.push(chunk)
-    if (this.#reader.held > SMALL) this.#socket.pause()
+    if (this.#reader.bufferedBytes > SMALL_MESSAGE_BYTES) this.#socket.pause()
     this.#wake?.()
   }
 
   /** Resolves when data arrives, the write buffer drains, or the connection ends or starts draining. */
-  #changed(): Promise<void> {
+  #waitForActivity(): Promise<void> {
     return new Promise((resolve) => {
       this.#wake = resolve
     })
@@ -105,9 +107,9 @@ export class Peer {
   async #serve(): Promise<void> {
     const socket = this.#socket
     for (let message = this.#next(); message || !socket.destroyed; message = this.#next()) {
-      if (!message || this.#reader.held <= SMALL) socket.resume()
+      if (!message || this.#reader.bufferedBytes <= SMALL_MESSAGE_BYTES) socket.resume()
       if (!message && this.#isDraining && !this.#dispatcher?.hasStreams) socket.destroySoon()
-      await (message ? this.#answer(message) : this.#changed())
+      await (message ? this.#respond(message) : this.#waitForActivity())
     }
     clearTimeout(this.#timer)
     this.#options.budget.free(this)
@@ -118,13 +120,13 @@ export class Peer {
     try {
       return this.#isDiscarding ? null : this.#reader.next()
     } catch (error) {
-      if (error instanceof Pyro4Peer) this.#refuse(pyro4Refusal())
+      if (error instanceof Pyro4PeerError) this.#refuse(packPyro4Refusal())
       else this.destroy()
       return null
     }
   }
 
-  async #answer(message: Message): Promise<void> {
+  async #respond(message: Message): Promise<void> {
     const socket = this.#socket
     this.#isCalling = true
     try {
@@ -135,26 +137,26 @@ export class Peer {
       this.destroy()
     }
     this.#isCalling = false
-    while (socket.writableNeedDrain) await this.#changed()
+    while (socket.writableNeedDrain) await this.#waitForActivity()
     if (socket.timeout) socket.setTimeout(0)
     this.#options.budget.free(this)
   }
 
   #handle(message: Message): Buffer | Promise<Buffer | null> {
-    if (!this.#dispatcher) return this.#greet(message)
+    if (!this.#dispatcher) return this.#handleHandshake(message)
     const { type, serializer: id, sequence } = message
     if (type === TYPE.PING) return pack({ type, serializer: id, sequence, flags: 0 }, 'pong')
-    const serializer = BY_ID.get(id)
-    if (type !== TYPE.CALL || !serializer) throw malformed('it is not a call')
+    const serializer = SERIALIZERS_BY_ID.get(id)
+    if (type !== TYPE.CALL || !serializer) throw createMalformedError('it is not a call')
     return this.#dispatcher.dispatch(message, serializer)
   }
 
-  async #greet(message: Message): Promise<Buffer | null> {
-    const serializer = BY_ID.get(message.serializer) ?? SERIALIZERS.serpent
-    const reply = (type: number, value: Python): Buffer =>
+  async #handleHandshake(message: Message): Promise<Buffer | null> {
+    const serializer = SERIALIZERS_BY_ID.get(message.serializer) ?? SERIALIZERS.serpent
+    const reply = (type: number, value: PythonValue): Buffer =>
       pack({ type, serializer: serializer.id, sequence: message.sequence, flags: 0 }, serializer.write(value))
     try {
-      const greeting = greetingIn(message, this.#options.caller)
+      const greeting = parseGreeting(message, this.#options.caller)
       clearTimeout(this.#timer)
       const access = this.#options.admit(greeting)
       this.#access = access
@@ -165,8 +167,8 @@ export class Peer {
       const limits = { maxMessageSize: this.#limit, reserve: (bytes: number) => this.#reserve(bytes) }
       this.#dispatcher = new Dispatcher({ ...this.#options, ...limits, greeting, access, target })
       // Without metadata, Python requests it with a call, and can then raise the error with the right class
-      const meta = target instanceof Error ? null : dict(metadataOf(target.members))
-      return reply(TYPE.ACCEPTED, dict({ handshake: HELLO, meta }))
+      const meta = target instanceof Error ? null : dict(toMetadata(target.members))
+      return reply(TYPE.ACCEPTED, dict({ handshake: DEFAULT_HANDSHAKE, meta }))
     } catch (error) {
       const reason = safeToString(error instanceof Error ? error.message : error)
       this.#options.refused?.(reason)
@@ -182,16 +184,19 @@ export class Peer {
   #refuse(refusal: Buffer): void {
     this.#isDiscarding = true
     if (this.#socket.writable) this.#socket.end(refusal)
-    setTimeout(() => this.#socket.destroy(), HANDSHAKE_TIME).unref()
+    setTimeout(() => this.#socket.destroy(), HANDSHAKE_TIMEOUT_MS).unref()
   }
 }
 
-function greetingIn(message: Message, caller: Caller): Greeting {
-  const serializer = BY_ID.get(message.serializer)
-  const name = message.serializer === MARSHAL ? 'marshal' : message.serializer
+function parseGreeting(message: Message, caller: Caller): Greeting {
+  const serializer = SERIALIZERS_BY_ID.get(message.serializer)
+  const name = message.serializer === MARSHAL_ID ? 'marshal' : message.serializer
   if (!serializer)
     throw new BadRequest(`The serializer ${name} is not supported. Use serpent, json or msgpack`)
-  const data = message.type === TYPE.CONNECT ? serializer.read(dataOf(message, SMALL), new Builder()) : null
-  if (!isRecord(data) || typeof data.object !== 'string') throw malformed('it is not a handshake')
+  const data =
+    message.type === TYPE.CONNECT
+      ? serializer.read(readPayload(message, SMALL_MESSAGE_BYTES), new ValueBuilder())
+      : null
+  if (!isRecord(data) || typeof data.object !== 'string') throw createMalformedError('it is not a handshake')
   return { ...caller, object: data.object, handshake: data.handshake, serializer }
 }

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { asPyroProxy } from '../calling/route.ts'
-import { FUNCTION_MEMBERS, proxyObject } from '../metadata.ts'
-import { type Location, uriAt } from '../uri.ts'
+import { FUNCTION_MEMBERS, serialiseProxy } from '../metadata.ts'
+import { formatUri, type Location } from '../uri.ts'
 import type { Dict } from '../values/python.ts'
 
 /** Returns an unguessable id. Any client that knows an id may use its object. */
@@ -12,20 +12,20 @@ export function randomId(prefix: string): string {
 /** All references of one listener, by their ids. */
 export type ReferenceIndex<Owner> = Map<string, { readonly value: object; readonly owner: Owner }>
 
-const MOST = 10_000
+const MAX_REFERENCES = 10_000
 
 /** The objects and functions that one owner has passed to Python by reference. */
 export class References<Owner> {
   readonly #index: ReferenceIndex<Owner>
   readonly #owner: Owner
-  readonly #evicted: ((value: object) => void) | undefined
+  readonly #onEvict: ((value: object) => void) | undefined
   /** Ordered from least to most recently sent. */
   readonly #ids = new Map<object, string>()
 
-  constructor(index: ReferenceIndex<Owner>, owner: Owner, evicted?: (value: object) => void) {
+  constructor(index: ReferenceIndex<Owner>, owner: Owner, onEvict?: (value: object) => void) {
     this.#index = index
     this.#owner = owner
-    this.#evicted = evicted
+    this.#onEvict = onEvict
   }
 
   get size(): number {
@@ -41,12 +41,12 @@ export class References<Owner> {
     this.#ids.set(value, id)
     this.#index.set(id, { value, owner: this.#owner })
     for (const [oldest, itsId] of this.#ids) {
-      if (this.#ids.size <= MOST) break
+      if (this.#ids.size <= MAX_REFERENCES) break
       this.#ids.delete(oldest)
       this.#index.delete(itsId)
-      this.#evicted?.(oldest)
+      this.#onEvict?.(oldest)
     }
-    return proxyObject(uriAt(id, location), typeof value === 'function' ? FUNCTION_MEMBERS : undefined)
+    return serialiseProxy(formatUri(id, location), typeof value === 'function' ? FUNCTION_MEMBERS : undefined)
   }
 
   clear(): void {

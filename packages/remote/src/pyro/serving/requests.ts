@@ -4,7 +4,7 @@ import { nameArguments } from '../../interface/binding.ts'
 import { type Arguments, findMember } from '../../interface/invoke.ts'
 import type { Member } from '../../interface/members.ts'
 import type { BatchOptions } from '../../session/route.ts'
-import { malformed } from '../values/builder.ts'
+import { createMalformedError } from '../values/builder.ts'
 import { isRecord } from '../values/python.ts'
 import type { Target, TargetCall } from './target.ts'
 
@@ -16,20 +16,20 @@ export interface Request {
 }
 
 /** Parses the payload of a call, which is a dict in json and a tuple in the other serializers. */
-export function requestOf(data: unknown): Request {
+export function parseRequest(data: unknown): Request {
   const parts: unknown = isRecord(data) ? [data.object, data.method, data.params, data.kwargs] : data
   const [object, method, args, kwargs]: unknown[] = Array.isArray(parts) ? parts : []
-  if (typeof method !== 'string' || !Array.isArray(args)) throw malformed('it is not a call')
+  if (typeof method !== 'string' || !Array.isArray(args)) throw createMalformedError('it is not a call')
   return { object, method, args, kwargs }
 }
 
 /** @throws MethodNotFound, BadRequest */
-export function callOf({ name, members }: Target, { method, args, kwargs }: Request): TargetCall {
+export function toTargetCall({ name, members }: Target, { method, args, kwargs }: Request): TargetCall {
   if (method !== '__getattr__' && method !== '__setattr__') {
     const member = findMember(members, method, name)
-    return { member, method, args: argumentsOf(member, args, kwargs ?? {}) }
+    return { member, method, args: mergeArguments(member, args, kwargs ?? {}) }
   }
-  if (typeof args[0] !== 'string') throw malformed('an attribute has no name')
+  if (typeof args[0] !== 'string') throw createMalformedError('an attribute has no name')
   const marked = `${method === '__getattr__' ? '.' : '='}${args[0]}`
   return { member: findMember(members, marked, name), method: marked, args: args.slice(1) }
 }
@@ -37,7 +37,7 @@ export function callOf({ name, members }: Target, { method, args, kwargs }: Requ
 /**
  * This package's calls are either positional or named, so mixed arguments are all converted to named ones.
  */
-function argumentsOf(member: Member, args: readonly unknown[], kwargs: unknown): Arguments {
+function mergeArguments(member: Member, args: readonly unknown[], kwargs: unknown): Arguments {
   if (!isRecord(kwargs))
     throw new BadRequest(`A keyword argument of '${member.name}' has a name that cannot be sent`)
   return Object.keys(kwargs).length === 0 ? args : nameArguments(member, args, kwargs)
@@ -56,7 +56,7 @@ export async function* runBatch(
   let refusal: unknown
   try {
     for (const each of list)
-      calls.push(callOf(target, requestOf(Array.isArray(each) ? [null, ...each] : null)))
+      calls.push(toTargetCall(target, parseRequest(Array.isArray(each) ? [null, ...each] : null)))
   } catch (error) {
     refusal = error
   }

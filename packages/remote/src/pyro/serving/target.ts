@@ -1,4 +1,5 @@
 // The target of a Pyro connection: a local object, or a proxy of a remote one.
+
 import { setTimeout } from 'node:timers/promises'
 import { introspect } from '../../client/proxy.ts'
 import { BadRequest, Busy, MethodNotFound } from '../../common/errors.ts'
@@ -10,7 +11,7 @@ import { thrownFromJson } from '../../protocol/error-codec.ts'
 import { findBinding, type ProxyBinding } from '../../session/references/forwarding.ts'
 import type { BatchOptions } from '../../session/route.ts'
 import { sendBatch, sendCall } from '../../session/traced-calls.ts'
-import { CALL, FUNCTION_MEMBERS, membersOfIntrospection } from '../metadata.ts'
+import { CALL_METHOD, FUNCTION_MEMBERS, membersFromIntrospection } from '../metadata.ts'
 
 export interface TargetCall {
   readonly member: Member
@@ -30,9 +31,9 @@ export interface Target {
   batch?(calls: readonly TargetCall[], options: BatchOptions): Promise<Iterable<unknown>>
 }
 
-const LONGEST_PAUSE = 1000
+const MAX_RETRY_DELAY_MS = 1000
 
-export function localTarget(name: string, object: object, members: Members): Target {
+export function createLocalTarget(name: string, object: object, members: Members): Target {
   const call = async ({ member, method, args }: TargetCall): Promise<unknown> =>
     invokeMember(object, member, method, args)
   return {
@@ -43,7 +44,7 @@ export function localTarget(name: string, object: object, members: Members): Tar
 }
 
 /** Creates the target for a proxy of an interface or of a remote object. */
-export function proxyTarget(proxy: object, about: Introspection, name: string): Target {
+export function createProxyTarget(proxy: object, about: Introspection, name: string): Target {
   const { route, options: own } = findBinding(proxy) as ProxyBinding
   const batch = (calls: readonly TargetCall[], options: BatchOptions): Promise<unknown> => {
     const send = (): Promise<unknown> =>
@@ -52,7 +53,7 @@ export function proxyTarget(proxy: object, about: Introspection, name: string): 
         { calls: calls.map(({ method, args }) => ({ method, args })), stop: true },
         { ...own, ...options },
       )
-    return options.oneway ? untilAccepted(send) : send()
+    return options.oneway ? retryWhileBusy(send) : send()
   }
   const call: Target['call'] = (made, options) => {
     const { member, method, args } = made
@@ -62,17 +63,17 @@ export function proxyTarget(proxy: object, about: Introspection, name: string): 
     // A daemon acknowledges both forms immediately. This gives backpressure, and no call is lost when the
     // session ends
     const isDeclared = member.oneway && route.uri !== undefined
-    return isDeclared ? untilAccepted(send) : batch([made], { ...options, oneway: true })
+    return isDeclared ? retryWhileBusy(send) : batch([made], { ...options, oneway: true })
   }
   return {
     name,
-    members: membersOfIntrospection(about),
+    members: membersFromIntrospection(about),
     call,
-    batch: (...all) => batch(...all).then(resultsOf),
+    batch: (...all) => batch(...all).then(unwrapResults),
   }
 }
 
-function* resultsOf(entries: unknown): Generator<unknown> {
+function* unwrapResults(entries: unknown): Generator<unknown> {
   for (const { value, failure } of (entries ?? []) as { value?: unknown; failure?: object }[]) {
     if (failure) throw thrownFromJson(failure, (each) => each)
     yield value
@@ -80,13 +81,13 @@ function* resultsOf(entries: unknown): Generator<unknown> {
 }
 
 /** Retries a one-way call while the daemon is busy, because Python would never see the rejection. */
-async function untilAccepted(send: () => Promise<unknown>): Promise<unknown> {
+async function retryWhileBusy(send: () => Promise<unknown>): Promise<unknown> {
   for (;;) {
     try {
       return await send()
     } catch (error) {
       if (!(error instanceof Busy) || error.retry === undefined) throw error
-      await setTimeout(Math.min(error.retry, LONGEST_PAUSE))
+      await setTimeout(Math.min(error.retry, MAX_RETRY_DELAY_MS))
     }
   }
 }
@@ -95,18 +96,18 @@ async function untilAccepted(send: () => Promise<unknown>): Promise<unknown> {
  * Creates the target for a value that was sent by reference. A function becomes an object with the method
  * `call`.
  */
-export async function referenceTarget(value: object): Promise<Target> {
+export async function createReferenceTarget(value: object): Promise<Target> {
   const bound = findBinding(value)
   if (typeof value !== 'function') {
-    if (!bound) return localTarget('the object', value, membersOf(value) ?? new Map())
-    return proxyTarget(value, await introspect(value).catch(explainOld), 'the object')
+    if (!bound) return createLocalTarget('the object', value, membersOf(value) ?? new Map())
+    return createProxyTarget(value, await introspect(value).catch(explainMissingIntrospection), 'the object')
   }
   const name = 'the function'
   if (!bound)
-    return localTarget(
+    return createLocalTarget(
       name,
-      { [CALL]: value },
-      new Map([[CALL, createMethodMember(CALL, value as () => void, {})]]),
+      { [CALL_METHOD]: value },
+      new Map([[CALL_METHOD, createMethodMember(CALL_METHOD, value as () => void, {})]]),
     )
   return {
     name,
@@ -118,7 +119,7 @@ export async function referenceTarget(value: object): Promise<Target> {
   }
 }
 
-function explainOld(error: unknown): never {
+function explainMissingIntrospection(error: unknown): never {
   if (!(error instanceof MethodNotFound)) throw error
   throw new MethodNotFound('The service cannot describe its objects by reference. Update its @czmq/remote')
 }

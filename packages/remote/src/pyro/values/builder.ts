@@ -2,8 +2,8 @@ import { isUtf8 } from 'node:buffer'
 import { BadRequest, TooLarge } from '../../common/errors.ts'
 import { createSparseObject, mayBeIndex } from '../../common/sparse-object.ts'
 import { codecForName, isForbidden, MAX_VALUE_DEPTH } from '../../protocol/type-codecs.ts'
-import { locationText } from '../uri.ts'
-import { MOST_DIGITS } from './python.ts'
+import { formatLocation } from '../uri.ts'
+import { MAX_INT_DIGITS } from './python.ts'
 
 /** The serialised state of a proxy. */
 export interface ProxyState {
@@ -20,35 +20,36 @@ export type Importer = (state: ProxyState) => unknown
  * The nesting levels that the protocol adds to user values: a call inside a batch, and the dict that encodes
  * bytes.
  */
-const ENVELOPE = 5
+const ENVELOPE_DEPTH = 5
 /**
  * V8 takes about as much memory for a list or dict as for 8 numbers, and for a `Set`, `Map` or `Buffer` as
  * for 24.
  */
-const [MOST_VALUES, CONTAINER, LARGE_CONTAINER] = [32_000_000, 8, 24]
-const MOST_COLLISIONS = 1000
+const [MAX_VALUES, CONTAINER_COST, LARGE_CONTAINER_COST] = [32_000_000, 8, 24]
+const MAX_HASH_COLLISIONS = 1000
 
-export function malformed(what: string): BadRequest {
+export function createMalformedError(what: string): BadRequest {
   return new BadRequest(`The Pyro message is malformed: ${what}`)
 }
 
-export function utf8Of(bytes: Buffer, start: number, end: number): string {
+export function decodeUtf8(bytes: Buffer, start: number, end: number): string {
   const text = bytes.toString('utf8', start, end)
-  if (text.includes('\ufffd') && !isUtf8(bytes.subarray(start, end))) throw malformed('it is not UTF-8')
+  if (text.includes('\ufffd') && !isUtf8(bytes.subarray(start, end)))
+    throw createMalformedError('it is not UTF-8')
   return text
 }
 
 /** Returns the items of a list or set of strings. */
-export function namesIn(value: unknown): string[] {
+export function toStringList(value: unknown): string[] {
   const all: unknown[] = Array.isArray(value) || value instanceof Set ? [...value] : [null]
   if (all.every((each) => typeof each === 'string')) return all
-  throw malformed('expected a list of strings')
+  throw createMalformedError('expected a list of strings')
 }
 
 /** Builds the values of one decoded message, and enforces the limits on their number and depth. */
-export class Builder {
+export class ValueBuilder {
   readonly #importer: Importer | undefined
-  #left = MOST_VALUES
+  #remainingCost = MAX_VALUES
 
   constructor(importer?: Importer) {
     this.#importer = importer
@@ -56,28 +57,28 @@ export class Builder {
 
   /** The estimated size of all values so far, in bytes. */
   get memory(): number {
-    return 8 * (MOST_VALUES - this.#left)
+    return 8 * (MAX_VALUES - this.#remainingCost)
   }
 
   /** Charges a value against the limit. */
   count(cost: number = 1): void {
-    this.#left -= cost
-    if (this.#left < 0)
+    this.#remainingCost -= cost
+    if (this.#remainingCost < 0)
       throw new TooLarge(
-        `The Pyro message has more than ${MOST_VALUES} values; a collection or bytes count as ${CONTAINER} to ${LARGE_CONTAINER}`,
+        `The Pyro message has more than ${MAX_VALUES} values; a collection or bytes count as ${CONTAINER_COST} to ${LARGE_CONTAINER_COST}`,
       )
   }
 
   /** Charges a container at the given depth against the limits. */
   enter(depth: number): void {
-    if (depth >= MAX_VALUE_DEPTH + ENVELOPE)
+    if (depth >= MAX_VALUE_DEPTH + ENVELOPE_DEPTH)
       throw new BadRequest(`A value has more than ${MAX_VALUE_DEPTH} levels`)
-    this.count(CONTAINER - 1)
+    this.count(CONTAINER_COST - 1)
   }
 
   integer(text: string): number | bigint {
-    if (text.length - (text[0] === '-' ? 1 : 0) > MOST_DIGITS)
-      throw new BadRequest(`An integer has more than ${MOST_DIGITS} digits`)
+    if (text.length - (text[0] === '-' ? 1 : 0) > MAX_INT_DIGITS)
+      throw new BadRequest(`An integer has more than ${MAX_INT_DIGITS} digits`)
     const value = Number(text)
     // Adding 0 turns -0 into 0
     return Number.isSafeInteger(value) ? value + 0 : BigInt(text)
@@ -89,7 +90,7 @@ export class Builder {
   }
 
   bytes(bytes: Buffer): Buffer {
-    this.count(LARGE_CONTAINER - CONTAINER)
+    this.count(LARGE_CONTAINER_COST - CONTAINER_COST)
     return bytes
   }
 
@@ -101,65 +102,74 @@ export class Builder {
   /** Builds a plain object, a `Map`, or an instance of the class that the key `__class__` names. */
   dict(keys: readonly unknown[], values: readonly unknown[]): unknown {
     const isSparse = keys.some(mayBeIndex)
-    if (isSparse) this.count(LARGE_CONTAINER - CONTAINER)
+    if (isSparse) this.count(LARGE_CONTAINER_COST - CONTAINER_COST)
     const fields: Record<string, unknown> = isSparse ? createSparseObject() : {}
     for (let index = 0; index < keys.length; index++) {
       const key = keys[index]
-      if (typeof key !== 'string' || isForbidden(key, values[index])) return this.#map(keys, values)
+      if (typeof key !== 'string' || isForbidden(key, values[index])) return this.#buildMap(keys, values)
       fields[key] = values[index]
     }
-    return typeof fields.__class__ === 'string' ? this.#instance(fields.__class__, fields) : fields
+    return typeof fields.__class__ === 'string' ? this.#buildInstance(fields.__class__, fields) : fields
   }
 
-  #map(keys: readonly unknown[], values: readonly unknown[]): Map<unknown, unknown> {
+  #buildMap(keys: readonly unknown[], values: readonly unknown[]): Map<unknown, unknown> {
     this.#checkKeys(keys)
     return new Map(keys.map((key, index) => [key, values[index]]))
   }
 
   /** V8 hashes only the lowest 64 bits of a bigint, so keys that share them take quadratic time. */
   #checkKeys(keys: readonly unknown[]): void {
-    this.count(LARGE_CONTAINER - CONTAINER + keys.length)
+    this.count(LARGE_CONTAINER_COST - CONTAINER_COST + keys.length)
     const counts = new Map<string, number>()
     for (const key of keys) {
       if (typeof key !== 'bigint') continue
       const low = String(BigInt.asUintN(64, key))
       const count = (counts.get(low) ?? 0) + 1
-      if (count > MOST_COLLISIONS)
-        throw new BadRequest(`More than ${MOST_COLLISIONS} keys are integers with the same lowest 64 bits`)
+      if (count > MAX_HASH_COLLISIONS)
+        throw new BadRequest(
+          `More than ${MAX_HASH_COLLISIONS} keys are integers with the same lowest 64 bits`,
+        )
       counts.set(low, count)
     }
   }
 
-  #instance(name: string, fields: Record<string, unknown>): unknown {
+  #buildInstance(name: string, fields: Record<string, unknown>): unknown {
     if (name === 'float' && fields.value === 'nan') return Number.NaN
-    if (name === 'Pyro5.core.URI') return uriOf(fields.state)
-    if (name === 'Pyro5.client.Proxy') return this.#proxy(fields.state)
-    if (name === 'collections.OrderedDict' && Array.isArray(fields.items)) return this.#ordered(fields.items)
+    if (name === 'Pyro5.core.URI') return formatUriState(fields.state)
+    if (name === 'Pyro5.client.Proxy') return this.#importProxy(fields.state)
+    if (name === 'collections.OrderedDict' && Array.isArray(fields.items))
+      return this.#buildOrderedDict(fields.items)
     const codec = fields.__exception__ === true ? undefined : codecForName(name)
     if (!codec) return fields
     delete fields.__class__
     return codec.decode(fields)
   }
 
-  #ordered(items: readonly unknown[]): unknown {
-    if (!items.every((each) => Array.isArray(each))) throw malformed('an OrderedDict has no pairs')
+  #buildOrderedDict(items: readonly unknown[]): unknown {
+    if (!items.every((each) => Array.isArray(each))) throw createMalformedError('an OrderedDict has no pairs')
     const column = (index: number): unknown[] => items.map((each): unknown => each[index])
     return this.dict(column(0), column(1))
   }
 
-  #proxy(state: unknown): unknown {
+  #importProxy(state: unknown): unknown {
     const [uri, , methods, attributes, handshake]: unknown[] = Array.isArray(state) ? state : []
-    if (typeof uri !== 'string') throw malformed('a proxy has no URI')
+    if (typeof uri !== 'string') throw createMalformedError('a proxy has no URI')
     if (!this.#importer) throw new BadRequest('A handshake cannot contain proxies')
-    this.count(100 * CONTAINER)
-    return this.#importer({ uri, methods: namesIn(methods), attributes: namesIn(attributes), handshake })
+    this.count(100 * CONTAINER_COST)
+    return this.#importer({
+      uri,
+      methods: toStringList(methods),
+      attributes: toStringList(attributes),
+      handshake,
+    })
   }
 }
 
-function uriOf(state: unknown): string {
+function formatUriState(state: unknown): string {
   const [protocol, object, path, host, port]: unknown[] = Array.isArray(state) ? state : []
-  if (typeof protocol !== 'string') throw malformed('a URI has no protocol')
-  const start = `${protocol}:${typeof object === 'string' ? object : namesIn(object).join(',')}`
-  if (typeof host === 'string' && typeof port === 'number') return `${start}@${locationText({ host, port })}`
-  return typeof path === 'string' ? `${start}@${locationText({ path })}` : start
+  if (typeof protocol !== 'string') throw createMalformedError('a URI has no protocol')
+  const start = `${protocol}:${typeof object === 'string' ? object : toStringList(object).join(',')}`
+  if (typeof host === 'string' && typeof port === 'number')
+    return `${start}@${formatLocation({ host, port })}`
+  return typeof path === 'string' ? `${start}@${formatLocation({ path })}` : start
 }

@@ -10,8 +10,8 @@ import {
   Float,
   isRecord,
   Keywords,
-  MOST_DIGITS,
-  type Python,
+  MAX_INT_DIGITS,
+  type PythonValue,
   type SerializerName,
   Tuple,
 } from './python.ts'
@@ -30,73 +30,74 @@ export class Converter {
   }
 
   /** @throws TypeError for a value that cannot be sent. */
-  convert(value: unknown, depth: number = 0): Python {
+  convert(value: unknown, depth: number = 0): PythonValue {
     switch (typeof value) {
       case 'number':
       case 'boolean':
         return value
       case 'string':
         if (this.serializer === 'msgpack' && /\p{Surrogate}/u.test(value))
-          throw this.#lacks('lone surrogates')
+          throw this.#createUnsupportedError('lone surrogates')
         return value
       case 'bigint':
-        if (String(value).replace('-', '').length <= MOST_DIGITS) return value
-        throw new TypeError(`An integer with more than ${MOST_DIGITS} digits cannot be sent to Python`)
+        if (String(value).replace('-', '').length <= MAX_INT_DIGITS) return value
+        throw new TypeError(`An integer with more than ${MAX_INT_DIGITS} digits cannot be sent to Python`)
       case 'undefined':
         return null
       case 'symbol':
         throw new TypeError('A symbol cannot be sent')
       case 'object':
       case 'function':
-        return value === null ? null : this.#object(value, depth + 1)
+        return value === null ? null : this.#convertObject(value, depth + 1)
     }
   }
 
-  #lacks(what: string): TypeError {
+  #createUnsupportedError(what: string): TypeError {
     return new TypeError(`The serializer ${this.serializer} cannot send ${what}. Use serpent`)
   }
 
-  #object(value: object, depth: number): Python {
+  #convertObject(value: object, depth: number): PythonValue {
     if (value instanceof Float) return value
     if (depth > MAX_VALUE_DEPTH)
       throw new TypeError(
         `A value that is circular, or has more than ${MAX_VALUE_DEPTH} levels, cannot be sent`,
       )
-    if (Array.isArray(value)) return this.#list(value, depth)
-    if (value instanceof Tuple) return new Tuple(this.#list(value.value, depth))
+    if (Array.isArray(value)) return this.#convertList(value, depth)
+    if (value instanceof Tuple) return new Tuple(this.#convertList(value.value, depth))
     if (value instanceof Converted) return value.value
     const codec = codecFor(Object.getPrototypeOf(value) as object)
-    if (codec) return this.#registered(codec.name, codec.encode(value), depth)
-    if (isRecord(value)) return isReference(value) ? this.#reference(value) : this.#record(value, depth)
-    return this.#builtIn(value, depth) ?? this.#reference(value)
+    if (codec) return this.#convertRegistered(codec.name, codec.encode(value), depth)
+    if (isRecord(value))
+      return isReference(value) ? this.#convertReference(value) : this.#convertRecord(value, depth)
+    return this.#convertBuiltIn(value, depth) ?? this.#convertReference(value)
   }
 
-  #list(values: ArrayLike<unknown>, depth: number): Python[] {
-    const items: Python[] = []
+  #convertList(values: ArrayLike<unknown>, depth: number): PythonValue[] {
+    const items: PythonValue[] = []
     for (let index = 0; index < values.length; index++) items.push(this.convert(values[index], depth))
     return items
   }
 
-  #registered(name: string, fields: unknown, depth: number): Python {
-    if (isRecord(fields)) return this.#dict(Object.entries({ ...fields, __class__: name }), depth)
+  #convertRegistered(name: string, fields: unknown, depth: number): PythonValue {
+    if (isRecord(fields)) return this.#convertDict(Object.entries({ ...fields, __class__: name }), depth)
     throw new TypeError(`For Python, encode of the type "${name}" must return a plain object`)
   }
 
-  #record(value: Readonly<Record<string, unknown>>, depth: number): Python {
+  #convertRecord(value: Readonly<Record<string, unknown>>, depth: number): PythonValue {
     const { __class__: name, real, imag } = value
     const isComplex = name === 'complex' && typeof real === 'number' && typeof imag === 'number'
     // Python cannot read a complex number from json, or from serpent if it contains NaN
     const hasForm =
       this.serializer === 'serpent' ? ![real, imag].includes(Number.NaN) : this.serializer !== 'json'
-    return isComplex && hasForm ? new Complex([real, imag]) : this.#dict(Object.entries(value), depth)
+    return isComplex && hasForm ? new Complex([real, imag]) : this.#convertDict(Object.entries(value), depth)
   }
 
-  #dict(entries: Iterable<readonly [unknown, unknown]>, depth: number): Python {
-    const dict = new Map<Python, Python>()
+  #convertDict(entries: Iterable<readonly [unknown, unknown]>, depth: number): PythonValue {
+    const dict = new Map<PythonValue, PythonValue>()
     for (const [given, each] of entries) {
-      const key = this.#hashable(this.convert(given, depth))
+      const key = this.#toHashable(this.convert(given, depth))
       if (typeof key !== 'string' && this.serializer !== 'serpent')
-        throw this.#lacks('keys that are not strings')
+        throw this.#createUnsupportedError('keys that are not strings')
       dict.set(key, this.convert(each, depth))
     }
     const name = dict.get('__class__')
@@ -108,33 +109,34 @@ export class Converter {
   }
 
   /** Converts a dict key or a set item to a value that Python can hash. */
-  #hashable(value: Python): Python {
+  #toHashable(value: PythonValue): PythonValue {
     if (this.serializer !== 'serpent') return value
     if (Array.isArray(value) || value instanceof Tuple)
-      return new Tuple((Array.isArray(value) ? value : value.value).map((each) => this.#hashable(each)))
+      return new Tuple((Array.isArray(value) ? value : value.value).map((each) => this.#toHashable(each)))
     const isNan = Number.isNaN(value instanceof Float ? value.value : value)
     if (value instanceof Map || value instanceof Set || isNan)
       throw new TypeError('An object, a Map, a Set or NaN cannot be a key or an item of a set in Python')
     return value
   }
 
-  #builtIn(value: object, depth: number): Python | undefined {
+  #convertBuiltIn(value: object, depth: number): PythonValue | undefined {
     if (isBytes(value) || types.isArrayBuffer(value)) {
-      if (this.serializer === 'json') throw this.#lacks('bytes')
+      if (this.serializer === 'json') throw this.#createUnsupportedError('bytes')
       return isBytes(value) ? value : new Uint8Array(value)
     }
     if (types.isTypedArray(value)) {
       const isFloat = types.isFloat32Array(value) || types.isFloat64Array(value)
-      return isFloat ? Array.from(value, (each) => new Float(each)) : this.#list(value, depth)
+      return isFloat ? Array.from(value, (each) => new Float(each)) : this.#convertList(value, depth)
     }
-    if (types.isMap(value)) return this.#dict(value, depth)
-    if (types.isSet(value)) return new Set(this.#list([...value], depth).map((each) => this.#hashable(each)))
+    if (types.isMap(value)) return this.#convertDict(value, depth)
+    if (types.isSet(value))
+      return new Set(this.#convertList([...value], depth).map((each) => this.#toHashable(each)))
     if (!types.isDate(value)) return isUrl(value) ? value.href : undefined
     if (Number.isNaN(value.getTime())) throw new TypeError('An invalid Date cannot be sent to Python')
     return value.toISOString().replace('Z', '+00:00')
   }
 
-  #reference(value: object): Python {
+  #convertReference(value: object): PythonValue {
     if (value instanceof Keywords) throw new TypeError('kwargs() must be the last argument of a call')
     if (isStream(value)) throw new TypeError('Pyro has streams only as the whole result of a single call')
     if (isReference(value) && this.#exporter) return this.#exporter(value)

@@ -1,11 +1,11 @@
 // Reads Python's literals as serpent writes them, and Pyro's json, which has NaN, Infinity and integers of
 // any size.
-import { type Builder, malformed, utf8Of } from './builder.ts'
+import { createMalformedError, decodeUtf8, type ValueBuilder } from './builder.ts'
 import type { Syntax } from './literal-writer.ts'
 
 const NUMBER = /-?\d+(?:\.\d*)?(?:[eE][-+]?\d+)?/y
-const PLAIN = { "'": /[^'\\]*/y, '"': /[^"\\]*/y }
-const WORDS: readonly (readonly [string, unknown])[] = [
+const UNESCAPED_RUN = { "'": /[^'\\]*/y, '"': /[^"\\]*/y }
+const KEYWORDS: readonly (readonly [string, unknown])[] = [
   ['None', null],
   ['True', true],
   ['False', false],
@@ -17,8 +17,8 @@ const WORDS: readonly (readonly [string, unknown])[] = [
   ['-Infinity', Number.NEGATIVE_INFINITY],
 ]
 /** serpent writes subclasses of `float` and `str` with `repr`, and NumPy 2 puts its type around the value. */
-const NUMPY = /np\.(?:float64|str_)\(/y
-const NUMPY_WORDS: typeof WORDS = [
+const NUMPY_PREFIX = /np\.(?:float64|str_)\(/y
+const NUMPY_KEYWORDS: typeof KEYWORDS = [
   ['nan', Number.NaN],
   ['inf', Number.POSITIVE_INFINITY],
   ['-inf', Number.NEGATIVE_INFINITY],
@@ -30,157 +30,157 @@ const ESCAPES = new Map(
 const HEX_DIGITS: Readonly<Record<string, number>> = { x: 2, u: 4, U: 8 }
 
 /** @throws BadRequest, TooLarge */
-export function readLiteral(data: Buffer, builder: Builder, syntax: Syntax): unknown {
-  return new LiteralReader(utf8Of(data, 0, data.length), builder, syntax).all()
+export function readLiteral(data: Buffer, builder: ValueBuilder, syntax: Syntax): unknown {
+  return new LiteralReader(decodeUtf8(data, 0, data.length), builder, syntax).readAll()
 }
 
 class LiteralReader {
   readonly #text: string
-  readonly #builder: Builder
+  readonly #builder: ValueBuilder
   readonly #syntax: Syntax
-  #at: number
+  #offset: number
 
-  constructor(text: string, builder: Builder, syntax: Syntax) {
+  constructor(text: string, builder: ValueBuilder, syntax: Syntax) {
     this.#text = text
     this.#builder = builder
     this.#syntax = syntax
-    this.#at = text[0] === '#' ? text.indexOf('\n') + 1 : 0
+    this.#offset = text[0] === '#' ? text.indexOf('\n') + 1 : 0
   }
 
-  all(): unknown {
-    const value = this.#value(0)
+  readAll(): unknown {
+    const value = this.#readValue(0)
     if (this.#peek() !== undefined) this.#fail('the end')
     return value
   }
 
   #fail(expected: string): never {
-    throw malformed(`expected ${expected} at character ${this.#at}`)
+    throw createMalformedError(`expected ${expected} at character ${this.#offset}`)
   }
 
   /** Skips white space, and returns the next character. */
   #peek(): string | undefined {
-    let next = this.#text[this.#at]
-    while (next === ' ' || next === '\n' || next === '\r' || next === '\t') next = this.#text[++this.#at]
+    let next = this.#text[this.#offset]
+    while (next === ' ' || next === '\n' || next === '\r' || next === '\t') next = this.#text[++this.#offset]
     return next
   }
 
-  #takes(character: string): boolean {
+  #accept(character: string): boolean {
     if (this.#peek() !== character) return false
-    this.#at++
+    this.#offset++
     return true
   }
 
   #expect(character: string): void {
-    if (!this.#takes(character)) this.#fail(`'${character}'`)
+    if (!this.#accept(character)) this.#fail(`'${character}'`)
   }
 
-  #value(depth: number): unknown {
+  #readValue(depth: number): unknown {
     this.#builder.count()
     const first = this.#peek()
-    if (first === "'" || first === '"') return this.#string(first)
-    if (first !== '[' && first !== '(' && first !== '{' && first !== 'b') return this.#scalar()
+    if (first === "'" || first === '"') return this.#readString(first)
+    if (first !== '[' && first !== '(' && first !== '{' && first !== 'b') return this.#readScalar()
     this.#builder.enter(depth)
-    this.#at++
-    if (first === 'b') return this.#builder.bytes(this.#bytes())
-    if (first === '{') return this.#braces(depth + 1)
+    this.#offset++
+    if (first === 'b') return this.#builder.bytes(this.#readBytes())
+    if (first === '{') return this.#readDictOrSet(depth + 1)
     const close = first === '[' ? ']' : ')'
-    if (this.#takes(close)) return []
-    const item = this.#value(depth + 1)
-    if (close === ')' && this.#peek() !== ',') return this.#complex(item, depth + 1)
-    return this.#items(item, close, depth + 1)
+    if (this.#accept(close)) return []
+    const item = this.#readValue(depth + 1)
+    if (close === ')' && this.#peek() !== ',') return this.#readComplex(item, depth + 1)
+    return this.#readItems(item, close, depth + 1)
   }
 
-  #scalar(words: typeof WORDS = WORDS): unknown {
-    NUMBER.lastIndex = this.#at
+  #readScalar(words: typeof KEYWORDS = KEYWORDS): unknown {
+    NUMBER.lastIndex = this.#offset
     if (NUMBER.test(this.#text)) {
-      const text = this.#text.slice(this.#at, NUMBER.lastIndex)
-      this.#at += text.length
+      const text = this.#text.slice(this.#offset, NUMBER.lastIndex)
+      this.#offset += text.length
       return /[.eE]/.test(text) ? Number(text) : this.#builder.integer(text)
     }
-    const word = words.find(([each]) => this.#text.startsWith(each, this.#at))
-    if (!word) return words === WORDS ? this.#numpy() : this.#unreadable()
-    this.#at += word[0].length
+    const word = words.find(([each]) => this.#text.startsWith(each, this.#offset))
+    if (!word) return words === KEYWORDS ? this.#readNumpy() : this.#failOnValue()
+    this.#offset += word[0].length
     return word[1]
   }
 
-  #numpy(): unknown {
-    NUMPY.lastIndex = this.#at
-    if (this.#syntax !== 'serpent' || !NUMPY.test(this.#text)) this.#unreadable()
-    this.#at = NUMPY.lastIndex
+  #readNumpy(): unknown {
+    NUMPY_PREFIX.lastIndex = this.#offset
+    if (this.#syntax !== 'serpent' || !NUMPY_PREFIX.test(this.#text)) this.#failOnValue()
+    this.#offset = NUMPY_PREFIX.lastIndex
     const first = this.#peek()
-    const value = first === "'" || first === '"' ? this.#string(first) : this.#scalar(NUMPY_WORDS)
+    const value = first === "'" || first === '"' ? this.#readString(first) : this.#readScalar(NUMPY_KEYWORDS)
     this.#expect(')')
     return value
   }
 
-  #unreadable(): never {
-    NAME.lastIndex = this.#at
+  #failOnValue(): never {
+    NAME.lastIndex = this.#offset
     const [name] = (this.#syntax === 'serpent' && NAME.exec(this.#text)) || []
     if (name === undefined) this.#fail('a value')
-    throw malformed(
-      `expected a value at character ${this.#at}, but serpent has written '${name}'. Convert the value to a built-in type in Python, or use the serializer json or msgpack`,
+    throw createMalformedError(
+      `expected a value at character ${this.#offset}, but serpent has written '${name}'. Convert the value to a built-in type in Python, or use the serializer json or msgpack`,
     )
   }
 
   /** Consumes a separator, and returns whether another item follows. A trailing comma is allowed. */
-  #continues(close: string): boolean {
-    if (this.#takes(',')) return !this.#takes(close)
+  #hasNextItem(close: string): boolean {
+    if (this.#accept(',')) return !this.#accept(close)
     this.#expect(close)
     return false
   }
 
-  #items(first: unknown, close: string, depth: number): unknown[] {
+  #readItems(first: unknown, close: string, depth: number): unknown[] {
     const items = [first]
-    while (this.#continues(close)) items.push(this.#value(depth))
+    while (this.#hasNextItem(close)) items.push(this.#readValue(depth))
     return this.#builder.list(items)
   }
 
   /** serpent writes `(1.0-2.0j)`, and also `(0.0+-0.0j)`. */
-  #complex(real: unknown, depth: number): unknown {
-    this.#takes('+')
-    const imag = this.#value(depth)
+  #readComplex(real: unknown, depth: number): unknown {
+    this.#accept('+')
+    const imag = this.#readValue(depth)
     if (typeof real !== 'number' || typeof imag !== 'number') this.#fail('a complex number')
     this.#expect('j')
     this.#expect(')')
     return { __class__: 'complex', real, imag }
   }
 
-  #braces(depth: number): unknown {
-    if (this.#takes('}')) return {}
-    const keys = [this.#value(depth)]
-    if (!this.#takes(':')) return this.#builder.set(this.#items(keys[0], '}', depth))
-    const values = [this.#value(depth)]
-    while (this.#continues('}')) {
-      keys.push(this.#value(depth))
+  #readDictOrSet(depth: number): unknown {
+    if (this.#accept('}')) return {}
+    const keys = [this.#readValue(depth)]
+    if (!this.#accept(':')) return this.#builder.set(this.#readItems(keys[0], '}', depth))
+    const values = [this.#readValue(depth)]
+    while (this.#hasNextItem('}')) {
+      keys.push(this.#readValue(depth))
       this.#expect(':')
-      values.push(this.#value(depth))
+      values.push(this.#readValue(depth))
     }
-    const bytes = this.#syntax === 'serpent' ? bytesIn(keys, values) : null
+    const bytes = this.#syntax === 'serpent' ? decodeSerpentBytes(keys, values) : null
     return bytes ? this.#builder.bytes(bytes) : this.#builder.dict(keys, values)
   }
 
-  #bytes(): Buffer {
-    const quote = this.#text[this.#at]
-    const text = quote === "'" || quote === '"' ? this.#string(quote) : this.#fail('a quote')
+  #readBytes(): Buffer {
+    const quote = this.#text[this.#offset]
+    const text = quote === "'" || quote === '"' ? this.#readString(quote) : this.#fail('a quote')
     return /[\u0100-\uffff]/.test(text) ? this.#fail('bytes') : Buffer.from(text, 'latin1')
   }
 
-  #string(quote: "'" | '"'): string {
+  #readString(quote: "'" | '"'): string {
     const text = this.#text
-    const start = this.#at + 1
-    const plain = PLAIN[quote]
+    const start = this.#offset + 1
+    const plain = UNESCAPED_RUN[quote]
     plain.lastIndex = start
     plain.test(text)
     let end = plain.lastIndex
     while (end < text.length && text[end] !== quote) end += text[end] === '\\' ? 2 : 1
     if (end >= text.length) this.#fail('the end of the string')
-    this.#at = end + 1
-    return end === plain.lastIndex ? text.slice(start, end) : unescaped(text.slice(start, end))
+    this.#offset = end + 1
+    return end === plain.lastIndex ? text.slice(start, end) : decodeEscapes(text.slice(start, end))
   }
 }
 
 /** Decodes serpent's encoding of bytes: `{'data': …, 'encoding': 'base64'}`. */
-function bytesIn(keys: readonly unknown[], values: readonly unknown[]): Buffer | null {
+function decodeSerpentBytes(keys: readonly unknown[], values: readonly unknown[]): Buffer | null {
   if (keys.length !== 2 || values[keys.indexOf('encoding')] !== 'base64') return null
   const data = values[keys.indexOf('data')]
   const bytes = typeof data === 'string' ? Buffer.from(data, 'base64') : null
@@ -190,7 +190,7 @@ function bytesIn(keys: readonly unknown[], values: readonly unknown[]): Buffer |
 /**
  * Decodes escapes into a buffer, because building a string from single characters takes 32 bytes for each.
  */
-function unescaped(text: string): string {
+function decodeEscapes(text: string): string {
   const units = Buffer.allocUnsafe(2 * text.length)
   let size = 0
   for (let at = 0; at < text.length; at++) {
@@ -198,8 +198,8 @@ function unescaped(text: string): string {
     if (code === 0x5c) {
       const letter = text.charAt(++at)
       const digits = HEX_DIGITS[letter] ?? 0
-      code = digits > 0 ? hexAt(text, at + 1, digits) : (ESCAPES.get(letter) ?? Number.NaN)
-      if (!(code <= 0x10ffff)) throw malformed('a string has an invalid escape')
+      code = digits > 0 ? parseHex(text, at + 1, digits) : (ESCAPES.get(letter) ?? Number.NaN)
+      if (!(code <= 0x10ffff)) throw createMalformedError('a string has an invalid escape')
       at += digits
     }
     if (code > 0xffff) size += units.write(String.fromCodePoint(code), size, 'utf16le')
@@ -208,7 +208,7 @@ function unescaped(text: string): string {
   return units.toString('utf16le', 0, size)
 }
 
-function hexAt(text: string, at: number, digits: number): number {
+function parseHex(text: string, at: number, digits: number): number {
   return at + digits <= text.length && text[at + digits - 1]?.trim()
     ? Number(`0x${text.slice(at, at + digits)}`)
     : Number.NaN

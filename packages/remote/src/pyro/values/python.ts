@@ -4,7 +4,7 @@ import { isPlainPrototype } from '../../common/realms.ts'
 import { Float, Marked, Tuple } from '../../protocol/python-types.ts'
 
 /** A value that is ready for a serializer. A number is written as an int if {@link isInt} returns true. */
-export type Python =
+export type PythonValue =
   | null
   | boolean
   | string
@@ -13,26 +13,26 @@ export type Python =
   | Uint8Array
   | Float
   | Complex
-  | Tuple<Python>
-  | Python[]
-  | Set<Python>
+  | Tuple<PythonValue>
+  | PythonValue[]
+  | Set<PythonValue>
   | Dict
 
-export type Dict = Map<Python, Python>
+export type Dict = Map<PythonValue, PythonValue>
 
 /** The names of Pyro's serializers that are supported. */
 export type SerializerName = 'serpent' | 'json' | 'msgpack'
 
 /** Python's own limit for the digits of an integer. */
-export const MOST_DIGITS = 4300
+export const MAX_INT_DIGITS = 4300
 
 export { Float, Tuple }
 export class Complex extends Marked<readonly [real: number, imag: number]> {}
 export class Keywords extends Marked<Readonly<Record<string, unknown>>> {}
 /** An internal value that is sent without checks. Unlike user data, it may use Pyro's class names. */
-export class Converted extends Marked<Python> {}
+export class Converted extends Marked<PythonValue> {}
 
-export function dict(fields: Readonly<Record<string, Python>>): Dict {
+export function dict(fields: Readonly<Record<string, PythonValue>>): Dict {
   return new Map(Object.entries(fields))
 }
 

@@ -1,18 +1,18 @@
-import type { Builder } from './builder.ts'
+import type { ValueBuilder } from './builder.ts'
 import { readLiteral } from './literal-reader.ts'
 import { writeLiteral } from './literal-writer.ts'
 import { readMsgpack, writeMsgpack } from './msgpack.ts'
-import type { Python, SerializerName } from './python.ts'
+import type { PythonValue, SerializerName } from './python.ts'
 
 export interface Serializer {
   readonly name: SerializerName
   /** The serializer's number in message headers. */
   readonly id: number
-  read(data: Buffer, builder: Builder): unknown
-  write(value: Python): string | Buffer
+  read(data: Buffer, builder: ValueBuilder): unknown
+  write(value: PythonValue): string | Buffer
 }
 
-export const MARSHAL = 2
+export const MARSHAL_ID = 2
 
 export const SERIALIZERS: Readonly<Record<SerializerName, Serializer>> = {
   serpent: {
@@ -30,6 +30,6 @@ export const SERIALIZERS: Readonly<Record<SerializerName, Serializer>> = {
   msgpack: { name: 'msgpack', id: 4, read: readMsgpack, write: writeMsgpack },
 }
 
-export const BY_ID: ReadonlyMap<number, Serializer> = new Map(
+export const SERIALIZERS_BY_ID: ReadonlyMap<number, Serializer> = new Map(
   Object.values(SERIALIZERS).map((each) => [each.id, each]),
 )

@@ -1,18 +1,18 @@
 import type { MethodMetrics } from '../../services/metrics.ts'
-import { WINDOW } from './series.ts'
+import { WINDOW_MS } from './series.ts'
 
 type Totals = ReadonlyMap<string, number>
 
 /** Finds the most frequent error of the period that an instance's figures cover. */
-export class MainError {
+export class TopErrorTracker {
   /** The class and code of the error; empty if none is known. */
   label = ''
   /** The readings within the window. The first one may precede it. */
   #window: { time: number; totals: Totals }[] = []
 
-  read(time: number, methods: readonly MethodMetrics[]): void {
-    const totals = totalsOf(methods)
-    while ((this.#window[1]?.time ?? time) <= time - WINDOW) this.#window.shift()
+  add(time: number, methods: readonly MethodMetrics[]): void {
+    const totals = sumErrorsByLabel(methods)
+    while ((this.#window[1]?.time ?? time) <= time - WINDOW_MS) this.#window.shift()
     const before = this.#window[0]?.totals
     this.#window.push({ time, totals })
     let most = 0
@@ -29,7 +29,7 @@ export class MainError {
   }
 }
 
-function totalsOf(methods: readonly MethodMetrics[]): Totals {
+function sumErrorsByLabel(methods: readonly MethodMetrics[]): Totals {
   const totals = new Map<string, number>()
   for (const { name, code, count } of methods.flatMap(({ errorClasses = [] }) => errorClasses)) {
     const label = `${name} ${code}`.trim()

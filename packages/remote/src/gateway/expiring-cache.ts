@@ -1,13 +1,13 @@
 /** A cache whose entries expire. When it is full, it evicts the oldest entry. */
-export class Recent<Value> {
-  readonly #most: number
-  readonly #time: number
+export class ExpiringCache<Value> {
+  readonly #maxSize: number
+  readonly #ttlMs: number
   /** Ordered from oldest to newest. */
   readonly #values = new Map<string, { value: Value; until: number }>()
 
-  constructor({ most, time }: { most: number; time: number }) {
-    this.#most = most
-    this.#time = time
+  constructor({ maxSize, ttlMs }: { maxSize: number; ttlMs: number }) {
+    this.#maxSize = maxSize
+    this.#ttlMs = ttlMs
   }
 
   get size(): number {
@@ -22,9 +22,9 @@ export class Recent<Value> {
   set(name: string, value: Value): void {
     const now = performance.now()
     this.#values.delete(name)
-    this.#values.set(name, { value, until: now + this.#time })
+    this.#values.set(name, { value, until: now + this.#ttlMs })
     for (const [oldest, { until }] of this.#values) {
-      if (until > now && this.#values.size <= this.#most) return
+      if (until > now && this.#values.size <= this.#maxSize) return
       this.#values.delete(oldest)
     }
   }

@@ -48,7 +48,7 @@ export function App(): VNode {
           </Notice>
         )}
         {!error && summary?.hasNameserver === false && (
-          <Notice>No nameserver responds and accepts the gateway, so instances may be missing.</Notice>
+          <Notice>All nameservers are unreachable or reject the gateway, so instances may be missing.</Notice>
         )}
         {needsKey ? (
           <KeyForm refusal={error} entered={() => setAttempt(attempt + 1)} />

@@ -77,7 +77,7 @@ export function CallForm({ callee, name, method }: CallFormProps): VNode {
           </label>
         )}
         <label hidden={mode !== 'File'}>
-          Its bytes are the only argument
+          The file's content is sent as the only argument
           <input
             type="file"
             required={mode === 'File'}

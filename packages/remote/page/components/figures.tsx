@@ -59,7 +59,7 @@ export function FigureCells({ figures, history, span }: CellsProps): VNode {
       <td class="trend">
         {isOld && !history.some(([, calls]) => calls) ? (
           <span class="muted">
-            No recent calls; figures {figures.period === 'start' ? 'since start' : 'of earlier ones'}
+            No recent calls; figures {figures.period === 'start' ? 'since start' : 'from the last calls'}
           </span>
         ) : (
           history.length > 0 && <Sparkline history={history} span={span} />

@@ -26,7 +26,7 @@ export function KeyForm({ refusal, entered }: { refusal: Error; entered(): void 
           autocomplete="off"
           required
           pattern="[ -~\xa0-\xff]+"
-          title="A header can only have characters of Latin-1"
+          title="The key can contain only Latin-1 characters"
           value={value}
           onInput={({ currentTarget }) => setValue(currentTarget.value)}
         />

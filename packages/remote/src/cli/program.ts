@@ -89,7 +89,7 @@ Examples:
   czmq-remote echo --nameserver tcp://127.0.0.1:2012 &
   czmq-remote call org.czmq.echo generator 3
 
-Exit codes: 0, 1 after a failure, 2 for wrong usage; after a signal, services shut down properly and exit with 0.`
+Exit codes: 0 for success, 1 for a failure, 2 for wrong usage. On a signal, services shut down and exit with 0.`
 
 function readVersion(): string {
   const file = new URL('../../package.json', import.meta.url)
@@ -175,7 +175,7 @@ function createNscCommand(streams: Streams): Command {
       .option('--interface <name>', 'only services that provide this interface')
   const json = '-j, --json'
   addFilters(add('list [prefix]', 'Print services.', 'list'))
-    .option('--tag <tag>', 'only services with this tag (can be repeated: with all of them)', collectValues)
+    .option('--tag <tag>', 'only services with this tag (can be repeated to require several)', collectValues)
     .option(
       '--any-tag <tag>',
       'only services with at least one of these tags (can be repeated)',
@@ -188,10 +188,10 @@ function createNscCommand(streams: Streams): Command {
   )
   add(
     'register <service> <address> <interfaces...>',
-    'Register a service that does not do so itself.',
+    'Register a service that cannot register itself.',
     'register',
   )
-    .option('--tag <tag>', 'a tag by which it is found (can be repeated)', collectValues)
+    .option('--tag <tag>', 'a tag by which clients find the service (can be repeated)', collectValues)
     .option(
       '--lease <time>',
       'how long the registration is valid, at most a day (default: 24h)',
@@ -259,21 +259,21 @@ function createClientCommands(streams: Streams): Command[] {
     createCommand(
       streams,
       'call [interface] [method] [arguments...]',
-      'Call a method of an interface or a URI, also one of Pyro5. Arguments are JSON or text; @file is the content of a file. A stream prints a line for each item. Without a method, print the methods; with --at alone, the interfaces.',
+      'Call a method of an interface, or of a URI such as a Pyro5 URI. Arguments are JSON or text; @file is the content of a file. A stream prints a line for each item. Without a method, list the methods. With only --at, list the interfaces.',
       'czmq-remote call com.foo.stock price ZMQ',
       [...CLIENT_SETTINGS, 'pyroKey'],
       async (args, settings, flags) => (await loadCall()).callMethod(args, settings, flags, streams),
     )
-      .option('--at <address>', 'the address of the service; no nameserver is asked then')
+      .option('--at <address>', 'connect to this address instead of asking a nameserver')
       .option('--named', 'arguments have the form name=value')
       .option('-o, --output <file>', 'write the result to this file')
-      .option('--wants <version>', 'the version of the interface that is needed')
+      .option('--wants <version>', 'the required version of the interface')
       .option('--oneway', 'do not wait for a response')
       .option('--legacy', 'use the protocol ZeroJSON 1.0')
       .option('-v, --verbose', 'print where an error was thrown, if the service reports it'),
     new Command('keygen')
       .description(
-        'Make a certificate: FILE with the public key, FILE_secret with both. Prints the public key.',
+        'Create a certificate: FILE has the public key, and FILE_secret both keys. Prints the public key.',
       )
       .argument('<file>')
       .option('--meta <name=value>', 'metadata of the certificate (can be repeated)', collectValues)

@@ -23,7 +23,7 @@ import { note, printable, printLine, type Streams, waitForInterrupt } from './st
 
 const DEFAULT_ADDRESS = 'tcp://127.0.0.1:*'
 const NOT_REGISTERED_NOTE =
-  'the service registers at no nameserver, so clients need its address; set --nameserver or CZMQ_REMOTE_NAMESERVER'
+  'the service is not registered with a nameserver, so clients need its address; set --nameserver or CZMQ_REMOTE_NAMESERVER'
 
 /** Converts settings to the options of a daemon. */
 function toDaemonOptions(settings: Settings, address: string): Omit<DaemonOptions, 'rules' | 'otherwise'> {

@@ -42,12 +42,12 @@ export const SETTINGS = {
   },
   legacyAddress: {
     kind: 'text',
-    description: 'one more address, for peers with ZeroJSON 1.0 that send large attachments slowly',
+    description: 'an additional address, for ZeroJSON 1.0 peers that send large attachments slowly',
   },
   advertise: { kind: 'list', description: 'the address that clients connect to; * for the same port' },
   legacyAdvertise: {
     kind: 'text',
-    description: 'the address at which peers with ZeroJSON 1.0 reach legacyAddress',
+    description: 'the address at which ZeroJSON 1.0 peers reach legacyAddress',
   },
   service: {
     kind: 'text',
@@ -55,7 +55,7 @@ export const SETTINGS = {
     byDefault: '/auto/ and a random id',
   },
   metadata: { kind: 'list', description: 'a tag by which clients find the service' },
-  lease: { kind: 'time', description: 'how long a name lasts that is not renewed', byDefault: '1m' },
+  lease: { kind: 'time', description: 'how long a name stays registered without renewal', byDefault: '1m' },
   grace: {
     kind: 'time',
     description: 'how long running calls and requests may take at shutdown',
@@ -64,7 +64,7 @@ export const SETTINGS = {
   certificate: { kind: 'text', description: 'the path of the certificate, for CURVE' },
   allowExposed: {
     kind: 'switch',
-    description: 'accept a secret key that all users can read, as on a mount of Docker or Kubernetes',
+    description: 'accept a secret key that all users can read, as on a Docker or Kubernetes mount',
   },
   clients: {
     kind: 'text',
@@ -81,7 +81,7 @@ export const SETTINGS = {
   stacks: {
     kind: 'text',
     description:
-      'what callers learn about errors: off (the message), on (also the stack), or variables (also their values)',
+      'what callers learn about errors: off (the message), on (also the stack), or variables (also local variables)',
     byDefault: 'on if only this machine can connect',
   },
   metrics: { kind: 'switch', description: 'count calls, for the gateway and Prometheus' },
@@ -97,7 +97,7 @@ export const SETTINGS = {
   authenticator: {
     kind: 'text',
     description: 'the address of the authenticator',
-    byDefault: 'the nameserver is asked',
+    byDefault: 'found through the nameserver',
   },
   token: { kind: 'text', description: 'the token of an authenticator', secret: true },
   store: {
@@ -110,18 +110,18 @@ export const SETTINGS = {
     kind: 'switch',
     description: 'announce the nameserver in the local network, where clients find it as lan',
   },
-  httpHost: { kind: 'text', description: 'the address that the gateway listens at', byDefault: '127.0.0.1' },
-  httpPort: { kind: 'number', description: 'the port of the gateway', byDefault: 'a free one' },
-  httpKey: { kind: 'text', description: 'the key that requests must have', secret: true },
+  httpHost: { kind: 'text', description: 'the address that the gateway listens on', byDefault: '127.0.0.1' },
+  httpPort: { kind: 'number', description: 'the port of the gateway', byDefault: 'a free port' },
+  httpKey: { kind: 'text', description: 'the key that requests must send', secret: true },
   httpNames: {
     kind: 'text',
-    description: 'a regular expression for the interfaces that are shown',
+    description: 'a regular expression for the interfaces to expose',
     byDefault: DEFAULT_EXPOSURE,
   },
   httpCors: { kind: 'list', description: 'an origin whose web pages may send requests' },
   pyroHost: {
     kind: 'text',
-    description: 'the address that the Pyro gateway listens at',
+    description: 'the address that the Pyro gateway listens on',
     byDefault: '127.0.0.1 and ::1',
   },
   pyroPort: { kind: 'number', description: 'the port of the Pyro gateway', byDefault: '9090' },

@@ -75,7 +75,7 @@ export class InterfaceLocator {
    */
   async find(name: string, { service, token }: CallTarget = {}): Promise<LocatedInterface> {
     if (!isInterfaceName(name) || !this.isExposed(name))
-      throw new ServiceNotFound('There is no such interface here')
+      throw new ServiceNotFound('The gateway exposes no such interface')
     const known = token === undefined ? undefined : this.#located.get(cacheKeyOf(name, { service, token }))
     if (known) return known
     try {

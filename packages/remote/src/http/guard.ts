@@ -55,7 +55,10 @@ export class Guard {
     // A reverse proxy may rewrite Host. Without a key, only Host protects against DNS rebinding to the proxy
     if (this.#key && site === 'same-origin') return
     if (origin !== undefined ? !this.#allowsOrigin(origin, host) : this.#isCrossOrigin(site))
-      throw new HttpFailure(403, 'Pages from this origin may not use this gateway, unless cors names it')
+      throw new HttpFailure(
+        403,
+        'Pages from this origin may not use this gateway. To allow them, add the origin to the option cors',
+      )
   }
 
   #allowsOrigin(origin: string, host: string | undefined): boolean {
@@ -92,7 +95,7 @@ export class Guard {
 
 function checkHost(host: string): void {
   const isOwn = isLoopback(host)
-  if (isOwn === null) throw new HttpFailure(400, 'The Host header is not a host')
+  if (isOwn === null) throw new HttpFailure(400, 'The Host header is not a valid host')
   if (!isOwn) throw new HttpFailure(421, 'This gateway does not accept that name in the Host header')
 }
 

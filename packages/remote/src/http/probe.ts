@@ -74,7 +74,11 @@ export class Prober {
   async #probeOnce(): Promise<ProbeResult> {
     const hasMetrics = this.#record.interfaces.includes(METRICS)
     if (!hasMetrics && this.#record.boot === '')
-      return { up: null, methods: null, reason: 'No daemon has registered it, so its protocol is unknown' }
+      return {
+        up: null,
+        methods: null,
+        reason: 'It was not registered by a daemon, so its protocol is unknown',
+      }
     try {
       this.#proxy ??= await connectToInstance<MetricsApi>(this.#context, this.#record, METRICS)
       if (hasMetrics) return validateMetrics(await this.#read(this.#proxy))

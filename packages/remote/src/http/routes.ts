@@ -76,7 +76,7 @@ export class Routes {
     // Load balancers probe without a key, and a busy gateway is still healthy
     if (target.path.join('/') === 'health' && SAFE_METHODS.includes(method)) {
       if (!(await health.check()))
-        throw new HttpFailure(503, 'No nameserver responds and accepts this gateway')
+        throw new HttpFailure(503, 'All nameservers are unreachable or reject this gateway')
       sendJson(response, { status: 'ok' })
       return
     }
@@ -123,7 +123,7 @@ export class Routes {
     else if (path === 'openapi.json') {
       const { token } = readCallTarget(request.headers)
       sendJson(response, await buildOpenApi(services, { token, hasKey: guard.hasKey }))
-    } else throw new HttpFailure(404, `There is ${ROUTE_LIST}`)
+    } else throw new HttpFailure(404, `No such path. The gateway serves ${ROUTE_LIST}`)
   }
 
   async #readArguments(

@@ -81,6 +81,6 @@ function decodeText(bytes: Uint8Array, decoder: TextDecoder, what: string): stri
   try {
     return decoder.decode(bytes)
   } catch {
-    throw new HttpFailure(400, `The ${what} is not text in ${decoder.encoding.toUpperCase()}`)
+    throw new HttpFailure(400, `The ${what} is not valid ${decoder.encoding.toUpperCase()}`)
   }
 }

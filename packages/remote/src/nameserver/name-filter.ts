@@ -83,7 +83,7 @@ export async function compileFilter(
 export function requireFilter(filter: NameFilter | undefined | null): NameFilter {
   const { prefix, regex, interface: name } = filter ?? {}
   if (!filter || !(prefix || regex || name))
-    throw new BadRequest('A prefix, a regex or an interface is needed')
+    throw new BadRequest('The filter needs a prefix, a regex or an interface')
   return filter
 }
 

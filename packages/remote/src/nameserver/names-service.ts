@@ -367,7 +367,7 @@ export class NamesService implements AsyncNameserverApi {
  */
 function createNameTakenError(service: string, options: Registering, old: NameRecord | null): Error {
   const where = old === null ? '' : `, ${old.address.join(' and ')}`
-  const text = `The service ${service} is registered at another address${where}. Stop the program there, or start this one with another name as the option service`
+  const text = `The service ${service} is registered at another address${where}. Stop the program there, or give this one another name with the option service`
   return options?.safe === true ? new NameTaken(text) : new AccessDenied(text)
 }
 

@@ -41,7 +41,7 @@ export class ReplicationService {
   @method({ args: [] })
   read(): AsyncIterableIterator<ReplicationEntry[]> {
     if (!this.#mayRead(current().caller.key))
-      throw new AccessDenied('Only nameservers that are named as peers may read everything')
+      throw new AccessDenied('Only nameservers that are listed in the option peers may replicate the records')
     const { updates } = this.#registry
     return new ChangeLogReader(
       updates,

@@ -193,7 +193,9 @@ function parseAnnotations(bytes: Buffer): Record<string, Buffer> {
   for (let at = 0, count = 0; at < bytes.length; count++) {
     const end = at + 8 + (at + 8 <= bytes.length ? bytes.readUInt32BE(at + 4) : 0)
     if (end > bytes.length || count === MAX_ANNOTATIONS)
-      throw new BadRequest(`The annotations of the Pyro message are cut off, or more than ${MAX_ANNOTATIONS}`)
+      throw new BadRequest(
+        `The annotations of the Pyro message are cut off, or there are more than ${MAX_ANNOTATIONS}`,
+      )
     annotations[bytes.toString('latin1', at, at + 4)] = Buffer.from(bytes.subarray(at + 8, end))
     at = end
   }

@@ -3,7 +3,7 @@ import { parseTcpLocation } from './uri.ts'
 
 /** A size or a count; `Infinity` means no limit. */
 export const LIMIT: OptionType = {
-  is: 'a number from 1',
+  is: 'a number, 1 or more',
   accepts: (value) => typeof value === 'number' && value >= 1,
 }
 

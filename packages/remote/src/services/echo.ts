@@ -106,13 +106,13 @@ export class Echo {
   }
 
   /** Returns NaN, which JSON cannot represent. */
-  @method({ args: [], idempotent: true, doc: 'Answers NaN.' })
+  @method({ args: [], idempotent: true, doc: 'Returns NaN.' })
   nan(): number {
     return Number.NaN
   }
 
   /** Returns Infinity, which JSON cannot represent. */
-  @method({ args: [], idempotent: true, doc: 'Answers Infinity.' })
+  @method({ args: [], idempotent: true, doc: 'Returns Infinity.' })
   inf(): number {
     return Number.POSITIVE_INFINITY
   }

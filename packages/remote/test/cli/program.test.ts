@@ -375,7 +375,9 @@ describe('the command czmq-remote', () => {
 
   it('says so if a service registers nowhere', async () => {
     const echo = begin('echo')
-    await until(() => /registers at no nameserver.*--nameserver or CZMQ_REMOTE_NAMESERVER/.test(echo.err))
+    await until(() =>
+      /is not registered with a nameserver.*--nameserver or CZMQ_REMOTE_NAMESERVER/.test(echo.err),
+    )
   })
 
   it('uses a secret key on a mount with the option that its error names, and aligns lists on a terminal', async () => {
@@ -532,7 +534,7 @@ describe('the command czmq-remote', () => {
   })
 
   it('helps, and tells wrong usage', async () => {
-    assert.match(await says(['--help']), /Usage: czmq-remote .*Exit codes: 0, 1 after a failure/s)
+    assert.match(await says(['--help']), /Usage: czmq-remote .*Exit codes: 0 for success, 1 for a failure/s)
     assert.match(await says(['nsc', 'register', '--help']), /Usage: czmq-remote nsc register .*Example:/s)
     assert.equal(await says(['--version']), '0.2.0\n')
     await fails(2, /unknown command 'nosuch'/, 'nosuch')

@@ -202,7 +202,7 @@ describe('the addresses and settings for Pyro', () => {
 
   it('cannot lead to this machine if a peer on another one names them', async () => {
     const { port } = await start()
-    const refused = { name: 'AccessDenied', message: /call themselves localhost/ }
+    const refused = { name: 'AccessDenied', message: /advertise localhost/ }
     assert.throws(() => checkNotLoopback({ path: 'socket' }), refused)
     const options = { tls: undefined, isNamedRemotely: true, signal: new AbortController().signal }
     for (const host of ['localhost', '127.0.0.1', '::1', '::ffff:127.0.0.1', '127.1'])

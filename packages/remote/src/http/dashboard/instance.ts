@@ -199,7 +199,9 @@ export class Instance {
   get note(): string {
     const { state } = this
     if (this.unregisteredAt !== null)
-      return state === 'down' ? 'It stopped responding, and its name is gone' : 'It is no longer registered'
+      return state === 'down'
+        ? 'It stopped responding, and is no longer registered'
+        : 'It is no longer registered'
     const reason = truncate(this.#lastProbe?.reason ?? '')
     if (state !== 'warning' && state !== 'failing') return reason
     const { failed = 0, calls = 0 } = this.series.figures ?? {}

@@ -141,7 +141,7 @@ function createResponseError(endpoint: string, status: number, text: string): Er
     )
   // This member may have lost its leader, so try the others
   if (status >= 500 || status === HTTP_TOO_MANY_REQUESTS) return new Error(text)
-  return new StoreError(`etcd refuses: ${text}`, 'EPROTO')
+  return new StoreError(`etcd rejected the request: ${text}`, 'EPROTO')
 }
 
 function isQuotaExceeded(text: string): boolean {

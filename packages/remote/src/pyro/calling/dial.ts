@@ -32,7 +32,7 @@ export function checkNotLoopback(location: Location, addresses: readonly LookupA
   const hosts = 'path' in location ? null : [location.host, ...addresses.map((each) => each.address)]
   if (hosts?.every((each) => each !== 'localhost' && !isLoopback(each.replace(/%.*/, '')))) return
   throw new AccessDenied(
-    `Refused to connect to ${formatLocation(location)}: a peer on another machine has named an address of this one. Pyro daemons call themselves localhost unless they are given a host: Daemon(host=…)`,
+    `Refused to connect to ${formatLocation(location)}: a peer on another machine sent a local address. Pyro daemons advertise localhost unless they are given a host: Daemon(host=…)`,
   )
 }
 

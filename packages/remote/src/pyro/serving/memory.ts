@@ -25,7 +25,7 @@ export class MemoryBudget {
     if (bytes <= own) return undefined
     if (this.#used > own && this.#used - own + bytes > this.#maxBytes)
       return new Busy(
-        `There is no memory for this call: all large calls may take ${this.#maxBytes} bytes. Try again later`,
+        `There is no memory for this call: large calls are limited to ${this.#maxBytes} bytes in total. Try again later`,
       )
     this.#shares.set(owner, bytes)
     this.#used += bytes - own

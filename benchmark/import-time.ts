@@ -23,7 +23,7 @@ function runner(code: string, folder: string, extension: string): () => Buffer {
 }
 
 /** Returns what measures the milliseconds of a whole process. */
-function processTime(code: string, folder = BUILD, extension = 'mjs'): () => number {
+export function processTime(code: string, folder = BUILD, extension = 'mjs'): () => number {
   const run = runner(code, folder, extension)
   return () => {
     const start = performance.now()
@@ -73,7 +73,7 @@ export async function importTime(runs: number): Promise<string> {
   const count = runs * 7
   const tables = [
     await overBareNode(count, 'a whole process', importing(project)),
-    await overBareNode(count, 'a whole process in CommonJS', requiring(project)),
+    await overBareNode(count, 'a whole process in CommonJS', requiring(project), 'cjs'),
     await firstEvents(count, project ?? BUILD),
   ]
   return tables.join('\n\n')
@@ -82,7 +82,6 @@ export async function importTime(runs: number): Promise<string> {
 function importing(project: string | null): Measurements {
   const base = baseEntry()
   return {
-    [BARE]: processTime(''),
     'zeromq.js: import and a first `new Push()`': processTime(socket('zeromq')),
     ...(project && { 'czmq: the same, with the native package': processTime(socket('czmq'), project) }),
     "czmq: the same, with the system's library": processTime(socket('czmq')),
@@ -102,14 +101,19 @@ function importing(project: string | null): Measurements {
 function requiring(project: string | null): Measurements {
   const code = (from: string) => `const { Push } = require('${from}'); new Push()`
   return {
-    [BARE]: processTime('', BUILD, 'cjs'),
     'zeromq.js: `require` and a first `new Push()`': processTime(code('zeromq'), BUILD, 'cjs'),
     'czmq: the same': processTime(code('czmq'), project ?? BUILD, 'cjs'),
   }
 }
 
-async function overBareNode(runs: number, title: string, measurements: Measurements): Promise<string> {
-  const times = await medians(runs, measurements)
+/** Returns a table of process times, each also less the time of an empty module. */
+export async function overBareNode(
+  runs: number,
+  title: string,
+  measurements: Measurements,
+  extension = 'mjs',
+): Promise<string> {
+  const times = await medians<string>(runs, { [BARE]: processTime('', BUILD, extension), ...measurements })
   const rows = Object.entries(times).map(([name, time]) => [
     name,
     time.toFixed(1),

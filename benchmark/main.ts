@@ -18,6 +18,8 @@ import { frames } from './frames.ts'
 import { importTime } from './import-time.ts'
 import { preferNativePackage } from './native-package.ts'
 import { inproc } from './one-thread.ts'
+import { ordinary, warmUp } from './ordinary/index.ts'
+import { packageStart } from './package-start.ts'
 import { publish } from './publish.ts'
 import { manySockets, roundTrip } from './requests.ts'
 import { curve, handshakes } from './security.ts'
@@ -25,6 +27,8 @@ import { strings } from './strings.ts'
 import { bothEnds, multipart, receiving, sending, v5 } from './throughput.ts'
 
 const suites: Record<string, (runs: number) => Promise<string> | string> = {
+  ordinary,
+  'warm-up': warmUp,
   'both-ends': bothEnds,
   receiving,
   sending,
@@ -43,6 +47,7 @@ const suites: Record<string, (runs: number) => Promise<string> | string> = {
   calls,
   channels,
   import: importTime,
+  packages: packageStart,
   costs,
 }
 

@@ -1,5 +1,5 @@
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
-import { mkdirSync, statSync } from 'node:fs'
+import { existsSync, mkdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { buildSync } from 'esbuild'
@@ -35,8 +35,20 @@ function modified(path: string): number {
 /** Node with `peers/<name>`, compiled beforehand: tsx would add a thread and its memory to what is measured. */
 export function nodeProgram(name: string): Program {
   const outfile = join(BUILD, name.replace(/\.ts$/, '.js'))
-  buildSync({ entryPoints: [join(PEERS, name)], outfile })
+  buildSync({ entryPoints: [join(PEERS, name)], outfile, bundle: true, packages: 'external', format: 'esm' })
   return { command: process.execPath, args: [outfile] }
+}
+
+/**
+ * Installs the packages that only one benchmark needs. Returns a folder for programs that import them.
+ */
+export function installPeers(folder: string): string {
+  if (!existsSync(join(folder, 'node_modules/.package-lock.json')))
+    execFileSync('npm', ['ci', '--no-audit', '--no-fund', '--ignore-scripts'], {
+      cwd: folder,
+      stdio: 'inherit',
+    })
+  return join(folder, 'node_modules/.cache')
 }
 
 /** This Python with `peers/<name>`. */
@@ -53,6 +65,8 @@ export function withArguments(program: Program, ...more: string[]): Program {
 export interface Running {
   /** The next line; throws when the program has ended without one. */
   line: () => Promise<string>
+  /** Writes a line to its stdin. */
+  write: (line: string) => void
   /** Closes its input, which tells some to end. */
   finish: () => void
   /** Ends it at once, which is not an error. */
@@ -77,6 +91,7 @@ export function start(program: Program, ...more: (string | number)[]): Running {
       if (value === undefined) throw new Error(`${child.spawnargs.join(' ')} said nothing more`)
       return value
     },
+    write: (line) => child.stdin?.write(`${line}\n`),
     finish: () => child.stdin?.end(),
     stop: () => child.kill('SIGKILL'),
     ended: ended(child),

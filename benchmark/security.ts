@@ -2,9 +2,11 @@ import { C_NAME, type Contestants, python } from './contestants.ts'
 import { cProgram, medians, nodeProgram, type Program, ratio, start, table, whole } from './measure.ts'
 
 const HANDSHAKES = 2000
+/** zeromq.js gets fewer small messages, so that its runs take about as long as the others. */
+const MAX_ZEROMQ_MESSAGES = 300_000
 const MECHANISMS = ['null', 'plain', 'curve']
 /** Messages of each size that take about a second. */
-const FLOWS = { '32 B': { size: 32, count: 200_000 }, '64 KiB': { size: 65_536, count: 4000 } }
+const FLOWS = { '32 B': { size: 32, count: 3_000_000 }, '64 KiB': { size: 65_536, count: 4000 } }
 
 type Measurements = Record<string, () => Promise<number>>
 
@@ -68,11 +70,14 @@ async function flowTable(
   const c = cProgram('secure')
   const measure = (mechanism: string): Measurements =>
     Object.fromEntries(
-      Object.entries(contestants()).map(([name, program]) => [
-        name,
-        () =>
-          direction === 'receives' ? rate(program, c, mechanism, flow) : rate(c, program, mechanism, flow),
-      ]),
+      Object.entries({ ...contestants(), 'zeromq.js': nodeProgram('secure-zeromq.ts') }).map(
+        ([name, program]) => {
+          const own =
+            name === 'zeromq.js' ? { ...flow, count: Math.min(flow.count, MAX_ZEROMQ_MESSAGES) } : flow
+          const [receiver, sender] = direction === 'receives' ? [program, c] : [c, program]
+          return [name, () => rate(receiver, sender, mechanism, own)]
+        },
+      ),
     )
   const plain = await medians(runs, measure('null'))
   const secure = await medians(runs, measure('curve'))
@@ -80,10 +85,11 @@ async function flowTable(
     name,
     whole(value),
     ratio(value, secure[C_NAME]),
+    ratio(value, secure['zeromq.js']),
     whole(plain[name] ?? Number.NaN),
     ratio(value, plain[name]),
   ])
-  return table([title, 'CURVE, messages/s', '÷ C', 'without', 'CURVE ÷ without'], rows)
+  return table([title, 'CURVE, messages/s', '÷ C', '÷ zeromq.js', 'without', 'CURVE ÷ without'], rows)
 }
 
 async function rate(

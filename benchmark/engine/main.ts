@@ -1,23 +1,15 @@
 // The table of @czmq/engine: `npm run benchmark:engine -- [--runs N] [--only NAME,…] [--base CHECKOUT]`.
 
-import { execFileSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { availableParallelism, loadavg } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { median, table, whole } from '../measure.ts'
+import { installPeers, median, table, whole } from '../measure.ts'
 import { engineContestants, type Measurement, otherContestants } from './contestants.ts'
 import { ROWS, type Row } from './rows.ts'
 
 const HEAD = ['what, beside whom', 'engines', 'other', 'times as fast']
 const BASE_HEAD = ['measurement', 'engines', 'base', 'times as fast']
-
-/** Other packages are for this alone, so they are installed here. */
-function install(): void {
-  if (existsSync(join(import.meta.dirname, 'node_modules/piscina'))) return
-  const args = ['ci', '--no-audit', '--no-fund', '--ignore-scripts']
-  execFileSync('npm', args, { cwd: import.meta.dirname, stdio: 'inherit' })
-}
 
 function lineOf({ title, unit, ours, other }: Row, samples: ReadonlyMap<string, number[]>): string[] {
   const [own, others] = [ours, other].map((name) => samples.get(name) ?? [])
@@ -51,7 +43,7 @@ async function main(): Promise<void> {
   const { base } = values
   if (base !== undefined && !existsSync(join(base, 'packages/engine/dist/index.js')))
     throw new Error(`--base needs a checkout that is built, but ${base} has no packages/engine/dist`)
-  if (base === undefined) install()
+  if (base === undefined) installPeers(import.meta.dirname)
   const [own, other] = [
     await engineContestants(),
     await (base ? engineContestants(base) : otherContestants()),

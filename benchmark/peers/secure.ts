@@ -3,15 +3,11 @@
  * that decides about every client.
  */
 import { Authenticator, curveClient, curveServer, Pull, Push, Router } from 'czmq'
+import { CURVE_OPTIONS } from './curve-keys.ts'
 
-const SERVER = {
-  publicKey: 'rq:rM>}U?@Lns47E1%kR.o@n%FcmmsL/@{H8]yf7',
-  secretKey: 'JTKVSB%%)wK0E.X)V>+}o?pNmC{O&4W4b!Ni{Lh6',
-}
-const CLIENT = {
-  publicKey: 'Yne@$w-vo<fVvi]a<NY6T1ed:M$fCG*[IaLV{hID',
-  secretKey: 'D:)Q[IlAW!ahhC2ac:9*A}h:p?([4%wOTJ%JR%cs',
-}
+const { server, client } = CURVE_OPTIONS
+const SERVER = { publicKey: client.curveServerKey, secretKey: server.curveSecretKey }
+const CLIENT = { publicKey: client.curvePublicKey, secretKey: client.curveSecretKey }
 
 const [mode, mechanism, ...args] = process.argv.slice(2)
 if (mode === 'pull') await pull(Number(args[0]))

@@ -1,11 +1,10 @@
 // The table of @czmq/remote: `npm run benchmark:remote -- [MEASUREMENT…] [--runs N] [--only CONTESTANT,…] [--base CHECKOUT]`.
-import { execFileSync } from 'node:child_process'
-import { existsSync, mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, rmSync } from 'node:fs'
 import { loadavg, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { keepAwake } from '../keep-awake.ts'
-import { median, type Program, start, table, whole } from '../measure.ts'
+import { installPeers, median, type Program, start, table, whole } from '../measure.ts'
 import { preferNativePackage } from '../native-package.ts'
 import { contestants, type Entry, REFERENCES } from './contestants.ts'
 import { type Measurement, measurements, warmUp } from './measurements.ts'
@@ -26,13 +25,6 @@ interface Sample {
 
 /** By the names of measurement and contestant. */
 type Samples = Map<string, Sample[]>
-
-/** Other packages are for this alone, so they are installed here. */
-function install(): void {
-  if (existsSync(join(import.meta.dirname, 'node_modules/capnweb'))) return
-  const args = ['ci', '--no-audit', '--no-fund', '--ignore-scripts']
-  execFileSync('npm', args, { cwd: import.meta.dirname, stdio: 'inherit' })
-}
 
 function peer({ file, env }: Entry, ...args: string[]): Program {
   const program = join(import.meta.dirname, 'peer.ts')
@@ -93,7 +85,7 @@ async function compare(
   names: string[],
   values: { runs: string; only?: string; base?: string },
 ): Promise<void> {
-  install()
+  installPeers(import.meta.dirname)
   await writeKeys(folder)
   const all = contestants(folder, values.base)
   const only = values.only?.split(',')

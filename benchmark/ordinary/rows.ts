@@ -1,0 +1,112 @@
+// The rows of the ordinary benchmark, by their titles.
+
+import type * as Czmq from 'czmq'
+import { CURVE_OPTIONS } from '../peers/curve-keys.ts'
+import {
+  connectAndClose,
+  createOrder,
+  dealer,
+  type Library,
+  pipeline,
+  publishing,
+  type Row,
+  request,
+  requests,
+  withStorage,
+} from './programs.ts'
+
+const KIB = 1024
+const MIB = 1024 * KIB
+const TIMEOUT_MS = 5000
+const CONCURRENT_SENDS = 5000
+
+const LONG_TEXT = JSON.stringify(Array.from({ length: 1100 }, (_, id) => createOrder(id)))
+const AS_TEXT = { read: ([frame]: Buffer[]) => String(frame) }
+const AS_JSON = { read: ([frame]: Buffer[]): unknown => JSON.parse(String(frame)) }
+const WITH_CURVE = { server: CURVE_OPTIONS.server, client: () => CURVE_OPTIONS.client }
+
+function createLine(id: number): string {
+  return `2026-01-01T00:00:00Z worker ${id} has finished its task, and waits for another`
+}
+
+function reuseBuffer(size: number): () => Buffer {
+  const data = Buffer.alloc(size, 1)
+  return () => data
+}
+
+/** zeromq.js has no options for a single call, so its sockets get the timeouts. */
+function socketTimeouts({ isCzmq }: Library): object {
+  return isCzmq ? {} : { sendTimeout: TIMEOUT_MS, receiveTimeout: TIMEOUT_MS }
+}
+
+async function requestWithTimeout(zmq: Library, socket: Czmq.Request): Promise<unknown> {
+  if (!zmq.isCzmq) return request(zmq, socket)
+  await socket.send('what time is it?', { timeout: TIMEOUT_MS })
+  return socket.receive({ timeout: TIMEOUT_MS })
+}
+
+/** With zeromq.js, a signal can end a call only by closing its socket. */
+async function requestWithSignal(zmq: Library, socket: Czmq.Request): Promise<unknown> {
+  const { signal } = new AbortController()
+  if (zmq.isCzmq) {
+    await socket.send('what time is it?', { signal })
+    return socket.receive({ signal })
+  }
+  const close = () => socket.close()
+  signal.addEventListener('abort', close)
+  await request(zmq, socket)
+  return signal.removeEventListener('abort', close)
+}
+
+async function sendWithOptions({ isCzmq }: Library, push: Czmq.Push, count: number): Promise<void> {
+  const { signal } = new AbortController()
+  for (let id = 0; id < count; id++)
+    await (isCzmq ? push.send(createLine(id), { timeout: TIMEOUT_MS, signal }) : push.send(createLine(id)))
+}
+
+async function sendConcurrently(_: Library, push: Czmq.Push, count: number): Promise<void> {
+  for (let sent = 0; sent < count; sent += CONCURRENT_SENDS)
+    await Promise.all(Array.from({ length: CONCURRENT_SENDS }, (_, id) => push.send(createLine(id))))
+}
+
+export const ROWS: Readonly<Record<string, Row>> = {
+  'strings of 80 B': pipeline(30_000, createLine, AS_TEXT),
+  'JSON of 100 B': pipeline(20_000, (id) => JSON.stringify(createOrder(id)), AS_JSON),
+  'strings of 100 KB': pipeline(600, () => LONG_TEXT, AS_TEXT),
+  '20 frames of 32 B': pipeline(4000, () => new Array<Buffer>(20).fill(Buffer.alloc(32))),
+  'buffers of 8 KiB': pipeline(8000, reuseBuffer(8 * KIB)),
+  'buffers of 64 KiB': pipeline(1500, reuseBuffer(64 * KIB)),
+  'buffers of 1 MiB': pipeline(100, reuseBuffer(MIB)),
+  'buffers of 1 MiB, high-water marks of 4': pipeline(100, reuseBuffer(MIB), {
+    server: { receiveHighWaterMark: 4 },
+    client: () => ({ sendHighWaterMark: 4 }),
+  }),
+  '`Promise.all` of 5,000 sends': pipeline(20_000, createLine, {
+    sendAll: sendConcurrently,
+    // zeromq.js allows overlapping sends only if they never wait
+    client: ({ isCzmq }) => ({ sendHighWaterMark: 0, ...(!isCzmq && { sendTimeout: 0 }) }),
+  }),
+  'strings, timeout and signal on every send': pipeline(30_000, createLine, {
+    ...AS_TEXT,
+    sendAll: sendWithOptions,
+    client: ({ isCzmq }) => (isCzmq ? {} : { sendTimeout: TIMEOUT_MS }),
+  }),
+  'strings, `AsyncLocalStorage`': withStorage(pipeline(20_000, createLine, AS_TEXT)),
+  'strings through a `Proxy`': pipeline(20_000, createLine, { ...AS_TEXT, hasProxy: true }),
+  'REQ/REP': requests(),
+  'REQ/REP, timeout on every call': requests({ call: requestWithTimeout, client: socketTimeouts }),
+  'REQ/REP, new signal for every request': requests({ call: requestWithSignal }),
+  'REQ/REP, `AsyncLocalStorage`': withStorage(requests()),
+  'ROUTER/DEALER, 3 frames, 1 in flight': dealer(5, 1),
+  'ROUTER/DEALER, 3 frames, 100 in flight': dealer(1000, 100),
+  'ROUTER/DEALER through a `Proxy`, 1 in flight': dealer(5, 1, { hasProxy: true }),
+  'PUB to 100 subscribers, one by one': publishing(2, 1),
+  'PUB to 100 subscribers, bursts of 50': publishing(50, 50),
+  'CURVE, 32 B': pipeline(30_000, reuseBuffer(32), WITH_CURVE),
+  'CURVE, 1 KiB': pipeline(12_000, reuseBuffer(KIB), WITH_CURVE),
+  'CURVE, 64 KiB': pipeline(600, reuseBuffer(64 * KIB), WITH_CURVE),
+  'CURVE, REQ/REP': requests(WITH_CURVE),
+  'REQ/REP, new socket for every request': requests({ hasSocketPerRequest: true }),
+  'CURVE, new socket for every request': requests({ ...WITH_CURVE, hasSocketPerRequest: true }),
+  'new socket, connect and close': connectAndClose(),
+}

@@ -206,7 +206,10 @@ describeWithC('the TypeScript declarations', () => {
       keeps: [...note.keeps],
       nullable: [...note.nullable],
     })
-    assert.match(text, /can block; fresh; takes other_p; keeps keep/)
+    assert.match(
+      text,
+      /Can block\. The caller owns the result\. Takes ownership of `other_p`\. Keeps a pointer to `keep`\./,
+    )
     assert.match(
       text,
       /zthing_swap\(other_p: Ref<Pointer<'zthing_t'>>, name: CString \| null, keep: Pointer<'zthing_t'>\): Pointer<'zthing_t'> \| null/,
@@ -215,7 +218,7 @@ describeWithC('the TypeScript declarations', () => {
 
   it('say that a function is a draft', () => {
     const draft = { ...readOne('CZMQ_EXPORT int zthing_one (void);'), draft: true }
-    assert.match(emitMethod(draft, {}), /; draft\. \*\/\n {2}zthing_one\(\): number/)
+    assert.match(emitMethod(draft, {}), /\. Draft API\. \*\/\n {2}zthing_one\(\): number/)
   })
 })
 

@@ -40,7 +40,7 @@ export function emitSamplesModule(): string {
 import * as zmq from '../generated/constants.ts'
 import type { OptionName } from './socket-options.ts'
 
-/** For each socket option, a type of socket that has it, and a value that can be set. */
+/** For each socket option, a socket type that has it, and a valid value. */
 export const samples: Readonly<Record<OptionName, readonly [socketType: number, value?: number | string]>> = {
 ${rows.join('\n')}
 }

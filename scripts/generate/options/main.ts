@@ -49,7 +49,7 @@ import { type Zsock, zsockKind } from '../handles/socket-kinds.ts'
 import type { Pointer } from '../raw/types.ts'
 `,
   pointer: `
-/** The libzmq socket inside. */
+/** Returns the underlying libzmq socket. */
 function pointer(self: Zsock): Pointer {
   pointerOf(zsockKind, self, 'self')
   return socketOf(self, 'self')

@@ -20,24 +20,36 @@ export function emitMethod(prototype: Prototype, note: Note): string {
   const overload =
     loose === signature
       ? ''
-      : `  /** Accepts a function with other parameter types, as after a cast in C. */\n${loose}`
+      : `  /** Accepts a callback with other parameter types, like a cast in C. */\n${loose}`
   return emitComment(prototype, note) + signature + overload
 }
 
+const CALLBACK_NOTES: Record<NonNullable<Note['callback']>, string> = {
+  'during the call': 'The callback runs only during this call.',
+  'until destroyed': 'The callback is stored, and can run until the object is destroyed.',
+  'foreign thread': 'The callback may run on another thread.',
+}
+
 function emitComment(prototype: Prototype, note: Note): string {
-  const facts = []
-  if (prototype.draft) facts.push('draft')
-  if (note.blocks) facts.push('can block')
-  if (note.returns === 'fresh')
-    facts.push(isText(prototype.returns) ? "a copy; C's string is freed" : 'fresh')
-  if (note.returns === 'borrowed') facts.push('borrowed')
-  if (note.takes) facts.push(`takes ${note.takes.join(', ')}`)
-  if (note.logs) facts.push("writes to CZMQ's log, which is off unless `ZSYS_LOGSTREAM` is set")
-  if (note.keeps) facts.push(`keeps ${note.keeps.join(', ')}`)
-  if (note.callback)
-    facts.push(`calls back ${note.callback === 'foreign thread' ? 'on another thread' : note.callback}`)
-  if (note.unbound) facts.push(note.unbound)
-  return `  /** C: \`${formatDeclaration(prototype)}\`${facts.map((each) => `; ${each}`).join('')}. */\n`
+  const sentences = [`C: \`${formatDeclaration(prototype)}\`.`]
+  if (prototype.draft) sentences.push('Draft API.')
+  if (note.blocks) sentences.push('Can block.')
+  if (note.returns) sentences.push(describeResult(prototype.returns, note.returns))
+  if (note.takes) sentences.push(`Takes ownership of ${listNames(note.takes)}.`)
+  if (note.logs) sentences.push("Writes to CZMQ's log, which is off unless `ZSYS_LOGSTREAM` is set.")
+  if (note.keeps) sentences.push(`Keeps a pointer to ${listNames(note.keeps)}.`)
+  if (note.callback) sentences.push(CALLBACK_NOTES[note.callback])
+  return `  /** ${sentences.join(' ')} */\n`
+}
+
+function describeResult(type: string, ownership: 'fresh' | 'borrowed'): string {
+  if (ownership === 'borrowed')
+    return isText(type) ? 'Returns a copy of a borrowed string.' : 'The result is borrowed.'
+  return isText(type) ? 'Returns a copy, and frees the C string.' : 'The caller owns the result.'
+}
+
+function listNames(names: readonly string[]): string {
+  return names.map((name) => `\`${name}\``).join(' and ')
 }
 
 function formatDeclaration(prototype: Prototype): string {

@@ -61,13 +61,13 @@ addon_bind_to_socket (napi_env env, napi_callback_info info, const char *name, n
     CHECK (napi_get_value_bigint_uint64 (env, argument, &socket, &lossless));
     bound_socket_t *self = instance->configured? (bound_socket_t *) malloc (sizeof (bound_socket_t)): NULL;
     if (!self)
-        return addon_throw (env, "there is no function for the socket");
+        return addon_throw (env, "cannot bind a function to the socket: out of memory, or configure was not called");
     self->instance = instance;
     self->socket = (void *) (uintptr_t) socket;
     if (napi_create_function (env, name, NAPI_AUTO_LENGTH, callback, self, &function) != napi_ok
     ||  napi_add_finalizer (env, function, self, s_free_bound, NULL, NULL) != napi_ok) {
         free (self);
-        return addon_throw (env, "the function cannot be made");
+        return addon_throw (env, "cannot create a function for the socket");
     }
     return function;
 }

@@ -23,7 +23,7 @@ s_configure (napi_env env, napi_callback_info info)
     CHECK (napi_get_cb_info (env, info, &count, &argument, NULL, (void **) &instance));
     CHECK (napi_get_typedarray_info (env, argument, &type, &length, &addresses, NULL, NULL));
     if (type != napi_biguint64_array || length * sizeof (uint64_t) != sizeof (functions_t))
-        return addon_throw (env, "configure was called with other arguments");
+        return addon_throw (env, "configure was called with invalid arguments");
     memcpy (&instance->zmq, addresses, sizeof (functions_t));
     instance->zmq.msg_init (&instance->message);
     instance->configured = true;

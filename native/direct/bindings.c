@@ -200,7 +200,7 @@ s_read (napi_env env, napi_callback_info info)
     CHECK (s_get_bytes (env, call.values [1], &target));
     CHECK (napi_get_value_int64 (env, call.values [2], &offset));
     if ((uint64_t) offset >= target.iov_len)
-        return addon_throw (env, "the offset is outside of the buffer");
+        return addon_throw (env, "the offset is outside the buffer");
     pthread_mutex_lock (&call.socket->lock);
     ssize_t size = connection_read (call.socket, (uint8_t *) target.iov_base + offset, target.iov_len - (size_t) offset);
     pthread_mutex_unlock (&call.socket->lock);
@@ -254,7 +254,7 @@ s_write_parts (napi_env env, napi_callback_info info)
     }
     bool is_held = is_valid && s_write_locked (call.socket, parts, count);
     free (parts);
-    return is_valid? s_create_boolean (env, is_held): addon_throw (env, "the parts cannot be read");
+    return is_valid? s_create_boolean (env, is_held): addon_throw (env, "writeParts needs an array of Buffers, or ran out of memory");
 }
 
 static napi_value

@@ -94,7 +94,7 @@ s_drain (napi_env env, napi_callback_info info)
     drain_t self;
     instance_t *instance;
     if (s_read_drain_arguments (env, info, &self, &instance) != napi_ok || !instance->configured)
-        return addon_throw (env, "drain was called with other arguments");
+        return addon_throw (env, "drain was called with invalid arguments");
     functions_t *zmq = &instance->zmq;
     size_t offset = (size_t) self.offset;
     int32_t frames = 0, messages = 0;
@@ -150,7 +150,7 @@ s_receive_into (napi_env env, napi_callback_info info)
     CHECK (napi_get_typedarray_info (env, arguments [1], &type, &capacity, &room, NULL, NULL));
     CHECK (napi_get_typedarray_info (env, arguments [2], &flag_type, &length, (void **) &flag, NULL, NULL));
     if (type != napi_uint8_array || flag_type != napi_int32_array || length == 0 || !instance->configured)
-        return addon_throw (env, "receiveInto was called with other arguments");
+        return addon_throw (env, "receiveInto was called with invalid arguments");
     functions_t *zmq = &instance->zmq;
     message_t *message = &instance->message;
     int size = addon_receive (zmq, message, (void *) (uintptr_t) socket, ZMQ_DONTWAIT);

@@ -66,7 +66,7 @@ s_catch_interrupts (napi_env env, napi_callback_info info)
     if (has_flags) {
         CHECK (napi_get_typedarray_info (env, argument, &type, &length, (void **) &addresses, NULL, NULL));
         if (type != napi_biguint64_array || length != 2 || !addresses [0] || !addresses [1])
-            return addon_throw (env, "catchInterrupts was called with other arguments");
+            return addon_throw (env, "catchInterrupts was called with invalid arguments");
         for (size_t index = 0; index < length; index++)
             s_flags [index] = (volatile int *) (uintptr_t) addresses [index];
     }

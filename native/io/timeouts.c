@@ -30,7 +30,7 @@ s_shorten_timeout (napi_env env, napi_callback_info info)
     CHECK (napi_get_value_bigint_uint64 (env, arguments [0], &address, &lossless));
     CHECK (napi_get_value_int32 (env, arguments [1], &option));
     if (!instance->configured || address == 0)
-        return addon_throw (env, "shortenTimeout was called with other arguments");
+        return addon_throw (env, "shortenTimeout was called with invalid arguments");
     const functions_t *zmq = &instance->zmq;
     void *socket = zmq->zsock_resolve ((void *) (uintptr_t) address);
     int is_shared, timeout, shortest = 1;

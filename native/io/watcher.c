@@ -197,7 +197,7 @@ s_watch (napi_env env, napi_callback_info info)
     if (napi_create_reference (env, arguments [1], 1, &self->callback) != napi_ok
     ||  napi_async_init (env, NULL, name, &self->context) != napi_ok) {
         s_close (self);
-        return addon_throw (env, "the callback cannot be kept");
+        return addon_throw (env, "cannot store the callback of the watcher");
     }
     return external;
 }

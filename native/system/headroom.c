@@ -68,7 +68,7 @@ s_check_headroom (napi_env env, napi_callback_info info)
     CHECK (napi_get_value_int32 (env, arguments [0], &descriptors));
     CHECK (napi_get_value_int32 (env, arguments [1], &threads));
     if (descriptors > MAX_PROBES || threads > MAX_PROBES)
-        return addon_throw (env, "nobody can know that");
+        return addon_throw (env, "checkHeadroom can check at most 256 descriptors and 256 threads");
     int reason = s_probe_descriptors (descriptors);
     if (reason == 0)
         reason = s_probe_threads (threads);

@@ -45,7 +45,7 @@ s_start_actor (napi_env env, napi_callback_info info)
     CHECK (napi_get_cb_info (env, info, &count, &argument, NULL, (void **) &instance));
     CHECK (napi_get_typedarray_info (env, argument, &type, &length, (void **) &addresses, NULL, NULL));
     if (type != napi_biguint64_array || length != 3 + ACTOR_SOCKETS || !instance->configured)
-        return addon_throw (env, "startActor was called with other arguments");
+        return addon_throw (env, "startActor was called with invalid arguments");
     actor_t *self = (actor_t *) calloc (1, sizeof (actor_t));
     if (!self)
         return addon_throw (env, "out of memory");

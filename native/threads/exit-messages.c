@@ -48,7 +48,7 @@ s_set_message (napi_env env, napi_callback_info info)
         return addon_throw (env, "out of memory");
     if (napi_get_value_string_utf8 (env, arguments [1], message->text, size + 1, &message->size) != napi_ok) {
         free (message);
-        return addon_throw (env, "the note cannot be read");
+        return addon_throw (env, "cannot read the exit message");
     }
     exit_message_t **link = s_find_link (instance, id);
     message->id = id;

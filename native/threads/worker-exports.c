@@ -50,7 +50,7 @@ s_open_socket (napi_env env, napi_callback_info info)
     if (linger_type != napi_null)
         CHECK (napi_get_value_int32 (env, arguments [3], &linger));
     if (!instance->configured || kind < PLAIN || kind > MONITOR)
-        return addon_throw (env, "openSocket was called with other arguments");
+        return addon_throw (env, "openSocket was called with invalid arguments");
     void *socket = s_create_socket (&instance->zmq, (kind_t) kind, (void *) (uintptr_t) context, type);
     if (!socket) {
         CHECK (napi_create_int32 (env, -instance->zmq.error_number (), &js_result));
@@ -93,7 +93,7 @@ s_keep_socket (napi_env env, napi_callback_info info)
     if (type != napi_null)
         CHECK (napi_get_value_bigint_uint64 (env, arguments [1], &poller, &lossless));
     if (!instance->configured || socket == 0 || (poller && !instance->zmq.poller_destroy))
-        return addon_throw (env, "keepSocket was called with other arguments");
+        return addon_throw (env, "keepSocket was called with invalid arguments");
     tracked_t *tracked = worker_cleanup_track (instance, (void *) (uintptr_t) socket, PLAIN, OWN_LINGER);
     if (!tracked)
         return addon_throw (env, "out of memory");
@@ -154,7 +154,7 @@ s_keep_shared (napi_env env, napi_callback_info info)
     CHECK (napi_get_cb_info (env, info, &count, &argument, NULL, (void **) &instance));
     CHECK (napi_get_typedarray_info (env, argument, &type, &length, &memory, NULL, NULL));
     if (type != napi_biguint64_array || length != 1)
-        return addon_throw (env, "keepShared was called with other arguments");
+        return addon_throw (env, "keepShared was called with invalid arguments");
     //  Keeps the memory alive as long as the environment
     CHECK (napi_create_reference (env, argument, 1, &instance->shared_reference));
     instance->shared = (uint64_t *) memory;

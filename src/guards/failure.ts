@@ -56,7 +56,7 @@ function explainAddressError(errno: number, syscall: string, address: string): s
   const [, host, port] = /^(?:tcp|udp|wss?):\/\/([^/]*?)(?::(\d+|\*))?(?:\/.*)?$/i.exec(address) ?? []
   if (host === undefined) return ''
   if (code === 'ENODEV' && syscall.endsWith('bind'))
-    return 'this machine has no such interface or address, and no host of this name is known'
+    return 'this machine has no such interface or address, and the name does not resolve to a host'
   if (code !== 'EINVAL') return ''
   if (port === undefined) return 'the endpoint has no port'
   return syscall.endsWith('_connect') && (host === '*' || port === '*')

@@ -16,6 +16,6 @@ export function refuseServerWithoutDomain(socket: Pointer): void {
   if (domain && domain.length > 1) return
   throw invalidValue(
     'zapDomain',
-    'must be set because zapEnforceDomain is set: without a domain no authenticator is asked',
+    'must be set because zapEnforceDomain is set. Without a domain, libzmq would skip the authenticator',
   )
 }

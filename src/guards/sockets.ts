@@ -126,9 +126,7 @@ export function refuseLateOption(socket: Pointer, option: number): void {
       'With this libzmq, high-water marks can only be set before the socket is bound or connected',
     )
   if (readInteger(socket, IMMEDIATE) !== 1 || [SUB, XSUB].includes(readInteger(socket, TYPE) ?? -1)) return
-  throw createBusyError(
-    'immediate is set, and cannot be changed any more once the socket is bound or connected',
-  )
+  throw createBusyError('Once immediate is set, it cannot be changed after the socket is bound or connected')
 }
 
 function createBusyError(message: string): CzmqError {
@@ -143,7 +141,7 @@ function createBusyError(message: string): CzmqError {
  */
 export function refuseParts(socket: Pointer): void {
   if (readInteger(socket, CONFLATE) !== 1) return
-  throw new CzmqError('ENOTSUP', 'A socket that conflates sends messages of one frame only')
+  throw new CzmqError('ENOTSUP', 'A socket with conflate can only send messages of one frame')
 }
 
 /**

@@ -49,11 +49,11 @@ export function refuseScheduling(context: object): void {
   const errno = probeScheduling(known.policy, known.priority)
   if (errno !== 0) throw createSchedulingError(errno, 'threadPriority and threadSchedulingPolicy')
   const unusable = known.processors.size > 0 ? probeAffinity(known.processors) : 0
-  if (unusable !== 0) throw createSchedulingError(unusable, 'the processors')
+  if (unusable !== 0) throw createSchedulingError(unusable, 'the CPU affinity')
 }
 
 function createSchedulingError(errno: number, what: string): CzmqError {
   const code = errnoName(errno)
-  const advice = code === 'EPERM' ? 'They need the capability CAP_SYS_NICE' : 'The values are incompatible'
+  const advice = code === 'EPERM' ? 'This needs the capability CAP_SYS_NICE' : 'The values are incompatible'
   return new CzmqError(code, `${code}: the system refuses ${what} of this context. ${advice}.`, { errno })
 }

@@ -45,7 +45,7 @@ export class Handle<Name extends string = string> {
   /** @internal */
   constructor(permission: symbol, state: ObjectState, owner: AnyHandle | null) {
     if (permission !== CONSTRUCTOR_TOKEN)
-      throw illegalConstructor('Handles are made by the namespaces, for example by zctx.new()')
+      throw illegalConstructor('Handles cannot be created with new. Use a namespace, for example zctx.new()')
     this.#state = state
     this.#owner = owner
   }

@@ -48,6 +48,6 @@ export function readPointer<Name extends string = 'void'>(pointer: Pointer): Poi
 }
 
 function checkPointer(pointer: Pointer | null): Pointer {
-  if (!isPointer(pointer)) throw invalidType('pointer', 'a pointer of C, which is a bigint', pointer)
+  if (!isPointer(pointer)) throw invalidType('pointer', 'a C pointer (a bigint)', pointer)
   return pointer as Pointer
 }

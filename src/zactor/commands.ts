@@ -35,7 +35,7 @@ const SOCKET_TYPES: Readonly<Record<string, number>> = {
 
 function parseSocketType(name: string): number {
   const type = Object.hasOwn(SOCKET_TYPES, name) ? SOCKET_TYPES[name] : undefined
-  if (type === undefined) throw invalidValue('args[0]', "must be the name of a type, like 'PULL'")
+  if (type === undefined) throw invalidValue('args[0]', "must be the name of a socket type, such as 'PULL'")
   return type
 }
 
@@ -118,7 +118,10 @@ export function runCommand<Actor>(
   const found = Object.hasOwn(table, command) ? table[command] : undefined
   if (!found) throw invalidValue('command', `must be one of ${Object.keys(table).join(', ')}`)
   if (args.length < found.min || args.length > found.max)
-    throw invalidValue('args', `must be ${describeRange(found)} for ${command}; there are ${args.length}`)
+    throw invalidValue(
+      'args',
+      `must contain ${describeRange(found)} strings for ${command}, but there are ${args.length}`,
+    )
   return found.run(self, args)
 }
 

@@ -88,7 +88,8 @@ describe('messages of errors', () => {
     // The resolver refuses an empty label without asking a server
     it('a host name that is not known', () => {
       const pull = open(new Pull())
-      const reason = /tcp:\/\/no\.\.such:\*': this machine has no such interface or address, and no host/
+      const reason =
+        /tcp:\/\/no\.\.such:\*': this machine has no such interface or address, and the name does not/
       message(() => pull.bindSync('tcp://no..such:*'), 'ENODEV', reason)
       using context = zctx.new()
       const socket = zsocket.new(context, zmq.PULL)

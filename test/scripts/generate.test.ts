@@ -251,13 +251,13 @@ describeWithC('the review of the notes', () => {
 
   it('finds a pointer that nobody owns', () => {
     assert.deepEqual(review('CZMQ_EXPORT zthing_t *zthing_first (zthing_t *self);', {}), [
-      'zthing_first: say whether zthing_t * is fresh or borrowed',
+      'zthing_first: add a note on whether zthing_t * is fresh or borrowed',
     ])
   })
 
   it('finds variable arguments that nobody can read', () => {
     assert.deepEqual(review('CZMQ_EXPORT int zthing_print (const char *format, ...);', {}), [
-      'zthing_print: say how its variable arguments are read',
+      'zthing_print: add a note on how its variadic arguments are read',
     ])
   })
 
@@ -267,7 +267,7 @@ describeWithC('the review of the notes', () => {
         'typedef void (zthing_free_fn) (void *data);\nCZMQ_EXPORT int zthing_free (zthing_free_fn handler);',
         {},
       ),
-      ['zthing_free: say when its callback is called'],
+      ['zthing_free: add a note on when its callback is called'],
     )
   })
 

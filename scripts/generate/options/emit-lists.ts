@@ -21,7 +21,7 @@ export function replaceConstantExports(index: string): string {
 function replaceExports(index: string, from: string, names: readonly string[]): string {
   const end = index.indexOf(`} from '${from}'`)
   const start = index.lastIndexOf('export {', end)
-  if (end < 0 || start < 0) throw new Error(`there is no list of exports from ${from}`)
+  if (end < 0 || start < 0) throw new Error(`the index has no list of exports from ${from}`)
   return `${index.slice(0, start)}export { ${names.join(', ')} ${index.slice(end)}`
 }
 

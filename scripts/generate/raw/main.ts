@@ -32,8 +32,8 @@ function findDifferences(files: Map<string, string>): string[] {
   )
   const extra = [...present].filter((name) => !files.has(name))
   return [
-    ...changed.map(([name]) => `${name} is not what the generator makes`),
-    ...extra.map((name) => `${name} is not made by the generator`),
+    ...changed.map(([name]) => `${name} is out of date; run npm run generate`),
+    ...extra.map((name) => `${name} is not a generated file; run npm run generate to remove it`),
   ]
 }
 

@@ -29,11 +29,11 @@ function findMissingFacts(prototype: Prototype, note: Note): string[] {
   const { name, parameters, variadic, returns } = prototype
   const problems: string[] = []
   if (parameters.some((each) => isCallback(each.type)) && !note.callback) {
-    problems.push(`${name}: say when its callback is called`)
+    problems.push(`${name}: add a note on when its callback is called`)
   }
-  if (variadic && !note.variadic) problems.push(`${name}: say how its variable arguments are read`)
+  if (variadic && !note.variadic) problems.push(`${name}: add a note on how its variadic arguments are read`)
   if (needsOwnershipNote(prototype) && !note.returns && !note.unbound) {
-    problems.push(`${name}: say whether ${returns} is fresh or borrowed`)
+    problems.push(`${name}: add a note on whether ${returns} is fresh or borrowed`)
   }
   return problems
 }

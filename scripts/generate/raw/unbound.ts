@@ -1,5 +1,5 @@
 /** Symbols that the libraries export but no header declares, each with the reason why `C` omits it. */
-const INTERNAL_REASON = 'an internal function of libczmq, exported by mistake; not for its users'
+const INTERNAL_REASON = 'an internal function that libczmq exports by mistake'
 export const unbound: Readonly<Record<string, string>> = {
   sha1_init: INTERNAL_REASON,
   sha1_loop: INTERNAL_REASON,
@@ -9,6 +9,6 @@ export const unbound: Readonly<Record<string, string>> = {
   slre_dump: INTERNAL_REASON,
   slre_match: INTERNAL_REASON,
   zsock_option_test: 'the self-test of the socket options; `zsock_test` and `zsockopt_test` are declared',
-  zuuid_print: 'no header declares it; `zuuid_str` answers the text',
+  zuuid_print: 'no header declares it; `zuuid_str` returns the text',
   zsock_new_dgram_checked: 'a draft without its function `zsock_new_dgram`, which is not exported',
 }

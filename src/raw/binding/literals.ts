@@ -61,6 +61,6 @@ function countBytes(bytes: number): void {
   if (!isFirstExcess) return
   writeSync(
     2,
-    'czmq: the strings that C has kept without a copy take more than 16 MiB, and are never freed. For strings that change, use autofree, a duplicator or C.strdup.\n',
+    'czmq: strings whose addresses C has kept now use more than 16 MiB, and are never freed. For strings that change, use autofree, a duplicator or C.strdup.\n',
   )
 }

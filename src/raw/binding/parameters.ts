@@ -32,14 +32,14 @@ const C_STRING = 13
 const NULLABLE = 16
 
 const TYPE_DESCRIPTIONS: Record<number, string> = {
-  [POINTER]: 'a pointer of C, which is a bigint',
-  [MEMORY]: 'a Uint8Array or a pointer of C',
-  [FUNCTION]: 'a function or a pointer of C',
+  [POINTER]: 'a C pointer (a bigint)',
+  [MEMORY]: 'a Uint8Array or a C pointer',
+  [FUNCTION]: 'a function or a C pointer',
   [TEXT]: 'a string',
-  [DATA]: 'a string, a Uint8Array or a pointer of C',
-  [C_STRING]: 'a string, a Uint8Array that contains a NUL, or a pointer of C',
-  [REFERENCE]: 'an array, whose first element is a pointer of C or null',
-  [COUNTER]: 'an array, whose first element is a number',
+  [DATA]: 'a string, a Uint8Array or a C pointer',
+  [C_STRING]: 'a string, a Uint8Array that contains a NUL, or a C pointer',
+  [REFERENCE]: 'an array whose first element is a C pointer or null',
+  [COUNTER]: 'an array whose first element is a number',
   [POLL_ITEMS]: 'an item to poll, with events and with a socket or an fd, or an array of such items',
   [NUMBER]: 'a number',
   [SIZE]: 'a size',
@@ -190,10 +190,10 @@ function isPollItem(value: unknown): boolean {
 
 function throwInvalidArgument({ name, type }: Pick<Parameter, 'name' | 'type'>, value: unknown): never {
   const plain = type > NULLABLE ? type - NULLABLE : type
-  if (plain === SIZE && isNumber(value)) throw outOfRange(name, 'a size, which is not negative', value)
+  if (plain === SIZE && isNumber(value)) throw outOfRange(name, 'a non-negative size', value)
   if (plain === REFERENCE && isPlainArray(value)) {
     const advice = typeof value[0] === 'string' ? '; a JavaScript string need not be freed' : ''
-    throw invalidType(`${name}[0]`, `a pointer of C or null${advice}`, value[0])
+    throw invalidType(`${name}[0]`, `a C pointer or null${advice}`, value[0])
   }
   if (plain === POLL_ITEMS && isPlainArray(value)) {
     const index = value.findIndex((each) => !isPollItem(each))
@@ -211,7 +211,7 @@ function checkSize({ name, bytes }: Parameter, value: unknown, next: unknown): v
   if (typeof value !== 'string' && (typeof value !== 'object' || value === null)) return
   const available = typeof value === 'string' ? Buffer.byteLength(value) + 1 : byteLengthOf(value)
   if (bytes !== SIZE_IN_NEXT_PARAMETER) {
-    if (available < bytes) throw outOfRange(name, `memory of ${bytes} bytes at least`, value)
+    if (available < bytes) throw outOfRange(name, `memory of at least ${bytes} bytes`, value)
     return
   }
   const size = isPlainArray(next) ? next[0] : next

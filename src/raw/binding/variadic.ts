@@ -108,7 +108,7 @@ function formatPairs(name: string, format: unknown, args: unknown[]): TypeValueP
   if (types.length !== args.length) {
     throw invalidValue(
       'format',
-      `of ${name} wants ${types.length} arguments and got ${args.length}; to give text as it is use '%s', text`,
+      `of ${name} needs ${types.length} arguments, but got ${args.length}. To pass text unchanged, use the format '%s'`,
     )
   }
   return types.flatMap((type, index) => [type, args[index]])
@@ -153,7 +153,8 @@ function withOutputReferences(
 
 /** Checks an output reference. This must happen before the call, or the value that C writes would be lost. */
 function checkReference(value: unknown): void {
-  if (!Array.isArray(value)) throw invalidType('variadic', 'an array, whose first element is written', value)
+  if (!Array.isArray(value))
+    throw invalidType('variadic', 'an array, whose first element receives the result', value)
 }
 
 function readString(pointer: Pointer): string | null {
@@ -207,7 +208,7 @@ function parsePicture(picture: unknown, letters: object): string[] {
 }
 
 function argumentCountError(picture: unknown, wanted: number, got: number): TypeError {
-  return invalidValue('picture', `'${String(picture)}' wants ${wanted} arguments and got ${got}`)
+  return invalidValue('picture', `'${String(picture)}' needs ${wanted} arguments, but got ${got}`)
 }
 
 /** The memory into which C writes one value of a picture, and the function that reads the value. */

@@ -86,7 +86,7 @@ function createDuplicatorTrampoline(role: Role): TrampolineGetter {
   const duplicate = (item: Pointer | null) => {
     if (hasFailed()) return substitute(item)
     const copy = toPointer('duplicator', getCallback(role)(item))
-    if (copy === null && !allowsNull()) throw createResultError('duplicator', 'a pointer of C', copy)
+    if (copy === null && !allowsNull()) throw createResultError('duplicator', 'a C pointer', copy)
     return copy
   }
   // Returns a placeholder after an exception. discardResult removes it from the container
@@ -136,7 +136,7 @@ function convertItem(item: Pointer | null): Pointer | null {
   if (operation?.name !== 'zhashx_pack_own') return toPointer('deserializer', result)
   if (typeof result === 'string') return duplicateString(result)
   if (isPointer(result)) return result as Pointer
-  throw createResultError('serializer', 'a string or a pointer of C', result)
+  throw createResultError('serializer', 'a string or a C pointer', result)
 }
 
 /** Returns a placeholder after an exception. Packing gets an empty string, because C cannot pack NULL. */

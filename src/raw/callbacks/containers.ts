@@ -74,7 +74,7 @@ function wrapListInsertion(call: Callable): Callable {
     const duplicator = findContainer(self)?.functions.duplicator
     if (!needsTrampoline(duplicator)) return call(self, item, ...rest)
     const copy = toPointer('duplicator', duplicator(ArrayBuffer.isView(item) ? koffi.address(item) : item))
-    if (copy === null) throw createResultError('duplicator', 'a pointer of C', copy)
+    if (copy === null) throw createResultError('duplicator', 'a C pointer', copy)
     native.zlistx_set_duplicator(self, null)
     try {
       return call(self, copy, ...rest)

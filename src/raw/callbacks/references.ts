@@ -34,7 +34,7 @@ export function withDestructorReference(call: Callable): Callable {
     if (Array.isArray(args[0]) && args[0][0] === reference)
       throw invalidValue(
         'self_p',
-        "must be the destructor's argument itself, without an array: it is a void **",
+        "must be the destructor's argument itself, not an array, because that argument already is a void **",
       )
     if (args[0] !== reference) return call(...args)
     const ref: Ref<Pointer> = [koffi.decode(reference, 'void *') as Pointer | null]

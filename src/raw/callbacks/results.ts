@@ -53,7 +53,7 @@ function toNumeric(role: string, result: unknown): number | bigint {
 export function toPointer(role: string, result: unknown): Pointer | null {
   if (result === undefined || result === null) return null
   if (isPointer(result)) return result as Pointer
-  throw createResultError(role, 'a pointer of C', result)
+  throw createResultError(role, 'a C pointer', result)
 }
 
 /** Creates the error for a result that cannot be converted. */

@@ -114,7 +114,7 @@ export function adjustUserCount(change: 1 | -1): void {
 
 function recordFailure(error: unknown): void {
   if (currentCall) currentCall.failure ??= { error }
-  else writeSync(2, `czmq: a callback failed outside the functions of C: ${inspect(error)}\n`)
+  else writeSync(2, `czmq: a callback threw an error outside any call through C: ${inspect(error)}\n`)
 }
 
 /** Whether a callback of the running call has thrown. */

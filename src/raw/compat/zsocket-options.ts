@@ -80,7 +80,7 @@ function writeFrame(zocket: Pointer, option: number, frame: Pointer<'zframe_t'>)
 /** Sets a binary option. A shorter value is refused, because C always reads 32 bytes. */
 function writeBinary(zocket: Pointer, name: (typeof binaryOptions)[number], value: Memory): void {
   if (typeof value !== 'bigint' && value.length < access.KEY_SIZE)
-    throw new RangeError(`${name}: fewer than 32 bytes`)
+    throw new RangeError(`${name} must have at least 32 bytes; it has ${value.length}`)
   if (access.writeBytes(zocket, socketOptions[name].number, value, access.KEY_SIZE) === -1)
     throwUnlessTerminated(name)
 }
@@ -99,7 +99,7 @@ function optionError(name: OptionName, syscall: string): CzmqError {
 /** Creates the error for an option of libzmq 2 that libzmq 4 does not have. */
 export function removedOptionError(name: OptionName): CzmqError {
   const { successor }: SocketOption = socketOptions[name]
-  return new CzmqError('ENOTSUP', `libzmq has no ${name} since version 3; use ${successor}`)
+  return new CzmqError('ENOTSUP', `libzmq 3 removed the option ${name}; use ${successor}`)
 }
 
 function defineGetter(name: OptionName, type: string): [string, CompatFunction] {

@@ -72,7 +72,7 @@ function newThread(task: unknown, ...rest: unknown[]): number {
 }
 
 function fork(ctx: unknown, task: unknown, ...rest: unknown[]): Pointer | null {
-  if (typeof ctx !== 'bigint') throw invalidType('ctx', 'a pointer of C, which is a bigint', ctx)
+  if (typeof ctx !== 'bigint') throw invalidType('ctx', 'a C pointer (a bigint)', ctx)
   const start = createTaskStart(task, rest)
   const pipe = zsocket.zsocket_new.compose(ctx, PAIR) as Pointer | null
   try {

@@ -26,7 +26,7 @@ export function findCLibrary(library: LibraryHandle): LibraryHandle {
     koffi.encode(place, 'int', 0)
     return isRead
   })
-  if (!found) throw new Error(`it uses another C library than ${WINDOWS_RUNTIMES.join(' or ')}`)
+  if (!found) throw new Error(`it uses a C runtime other than ${WINDOWS_RUNTIMES.join(' or ')}`)
   return found
 }
 

@@ -31,7 +31,7 @@ export function findIncompatibility(has: (name: string) => boolean): string | nu
     if (has('zctx_new')) return 'it is CZMQ 2, which is too old; CZMQ 4 is needed'
     return 'it is not CZMQ: it has no function zsys_init'
   }
-  if (!has('zmq_version')) return 'it does not show the functions of libzmq'
+  if (!has('zmq_version')) return 'it does not export the functions of libzmq'
   return has('zmq_has') ? null : 'its libzmq is too old; 4.1 or later is needed'
 }
 

@@ -100,7 +100,11 @@ export class ActorThread {
 
   /** Blocks until the actor has ended and closed its sockets. */
   join(pipe: Pointer): void {
-    this.#wait({ problem: 'its destructor has not stopped', isDone: () => discardMessage(pipe), pipe })
+    this.#wait({
+      problem: 'has not returned after its destructor was called',
+      isDone: () => discardMessage(pipe),
+      pipe,
+    })
   }
 
   /**

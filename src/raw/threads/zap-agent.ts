@@ -56,7 +56,7 @@ const REPLY_TIMEOUT_MS = 20_000
 const CHECK_INTERVAL_MS = 20
 const TIMED_OUT_MESSAGE = 'ETIMEDOUT: the authentication thread does not respond'
 const THREAD_ENDED_MESSAGE =
-  'EPIPE: the authentication thread has ended; destroy this authentication and make another one'
+  'EPIPE: the authentication thread has ended; destroy this authenticator and create a new one'
 
 const EPIPE = 32
 

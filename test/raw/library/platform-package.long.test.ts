@@ -124,7 +124,7 @@ describeWithC('the error without a library', () => {
 
   it('says that there are no functions of libzmq', async () => {
     const bare = libraryWith('bare', ['zsys_init'])
-    assert.match(await failure(bare), /bare\.so: it does not show the functions of libzmq\n/)
+    assert.match(await failure(bare), /bare\.so: it does not export the functions of libzmq\n/)
   })
 
   it('says what to run on musl, and has a package of its own there', async () => {

@@ -27,18 +27,18 @@ const MANY = 12
 const TYPES: readonly [RegExp, unknown, (value: unknown) => boolean][] = [
   [/an array.* a number/, [0], isList],
   [/an array/, [null], isList],
-  [/a pointer of C, which/, 1n, (value) => typeof value === 'bigint'],
+  [/a C pointer \(a bigint\)/, 1n, (value) => typeof value === 'bigint'],
   [
     /a string, a Uint8Array/,
     'a'.repeat(MSG_T_SIZE),
     (value) => typeof value === 'string' || typeof value === 'bigint' || ArrayBuffer.isView(value),
   ],
   [
-    /a Uint8Array or a pointer/,
+    /a Uint8Array or a C pointer/,
     new Uint8Array(MSG_T_SIZE),
     (value) => typeof value === 'bigint' || ArrayBuffer.isView(value),
   ],
-  [/a function or a pointer/, 1n, (value) => typeof value === 'bigint' || typeof value === 'function'],
+  [/a function or a C pointer/, 1n, (value) => typeof value === 'bigint' || typeof value === 'function'],
   [/a string/, 'a', (value) => typeof value === 'string'],
   [/an item to poll/, { socket: 1n, fd: 0, events: 1, revents: 0 }, isList],
   [/a number|a size/, 0, (value) => typeof value === 'number' || typeof value === 'bigint'],

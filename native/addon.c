@@ -41,6 +41,18 @@ addon_read_address_and_linger (napi_env env, napi_callback_info info, instance_t
     return status;
 }
 
+uint64_t *
+addon_read_address_array (napi_env env, napi_callback_info info, instance_t **instance, napi_value *array, size_t length)
+{
+    size_t count = 1, actual_length;
+    napi_typedarray_type type;
+    void *elements;
+    if (napi_get_cb_info (env, info, &count, array, NULL, (void **) instance) != napi_ok
+    ||  napi_get_typedarray_info (env, *array, &type, &actual_length, &elements, NULL, NULL) != napi_ok)
+        return NULL;
+    return type == napi_biguint64_array && actual_length == length? (uint64_t *) elements: NULL;
+}
+
 static void
 s_free_bound (napi_env env, void *data, void *hint)
 {

@@ -158,6 +158,11 @@ int64_t
 napi_status
     addon_read_address_and_linger (napi_env env, napi_callback_info info, instance_t **instance, void **address, int32_t *linger);
 
+//  Reads a call's first argument, which must be a BigUint64Array of `length` elements. Returns its elements,
+//  or NULL for any other value.
+uint64_t *
+    addon_read_address_array (napi_env env, napi_callback_info info, instance_t **instance, napi_value *array, size_t length);
+
 //  The state of a send or receive function. Each socket gets its own function, because reading the socket
 //  from an argument would take a fifth of the call's time.
 typedef struct {

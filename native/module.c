@@ -15,14 +15,11 @@ enum { INTERFACE_VERSION = 19 };
 static napi_value
 s_configure (napi_env env, napi_callback_info info)
 {
-    size_t count = 1, length = 0;
     napi_value argument;
-    napi_typedarray_type type;
-    void *addresses;
     instance_t *instance;
-    CHECK (napi_get_cb_info (env, info, &count, &argument, NULL, (void **) &instance));
-    CHECK (napi_get_typedarray_info (env, argument, &type, &length, &addresses, NULL, NULL));
-    if (type != napi_biguint64_array || length * sizeof (uint64_t) != sizeof (functions_t))
+    size_t length = sizeof (functions_t) / sizeof (uint64_t);
+    uint64_t *addresses = addon_read_address_array (env, info, &instance, &argument, length);
+    if (!addresses)
         return addon_throw (env, "configure was called with invalid arguments");
     memcpy (&instance->zmq, addresses, sizeof (functions_t));
     instance->zmq.msg_init (&instance->message);

@@ -37,14 +37,10 @@ s_end_actor (void *argument)
 static napi_value
 s_start_actor (napi_env env, napi_callback_info info)
 {
-    size_t count = 1, length = 0;
     napi_value argument, result;
-    napi_typedarray_type type;
-    uint64_t *addresses;
     instance_t *instance;
-    CHECK (napi_get_cb_info (env, info, &count, &argument, NULL, (void **) &instance));
-    CHECK (napi_get_typedarray_info (env, argument, &type, &length, (void **) &addresses, NULL, NULL));
-    if (type != napi_biguint64_array || length != 3 + ACTOR_SOCKETS || !instance->configured)
+    uint64_t *addresses = addon_read_address_array (env, info, &instance, &argument, 3 + ACTOR_SOCKETS);
+    if (!addresses || !instance->configured)
         return addon_throw (env, "startActor was called with invalid arguments");
     actor_t *self = (actor_t *) calloc (1, sizeof (actor_t));
     if (!self)

@@ -146,18 +146,14 @@ s_open_context (napi_env env, napi_callback_info info)
 static napi_value
 s_keep_shared (napi_env env, napi_callback_info info)
 {
-    size_t count = 1, length = 0;
     napi_value argument;
-    napi_typedarray_type type;
     instance_t *instance;
-    void *memory;
-    CHECK (napi_get_cb_info (env, info, &count, &argument, NULL, (void **) &instance));
-    CHECK (napi_get_typedarray_info (env, argument, &type, &length, &memory, NULL, NULL));
-    if (type != napi_biguint64_array || length != 1)
+    uint64_t *memory = addon_read_address_array (env, info, &instance, &argument, 1);
+    if (!memory)
         return addon_throw (env, "keepShared was called with invalid arguments");
     //  Keeps the memory alive as long as the environment
     CHECK (napi_create_reference (env, argument, 1, &instance->shared_reference));
-    instance->shared = (uint64_t *) memory;
+    instance->shared = memory;
     return NULL;
 }
 

@@ -1,6 +1,7 @@
 // Imports point down only. `node --import tsx scripts/layers/main.ts [folder]`
 //
-// The rules are in check-layers/rules.ts. ARCHITECTURE.md has the order of folders, and names the edges between siblings.
+// The rules are in scripts/layers/rules.ts. ARCHITECTURE.md defines the order of the folders, and the allowed
+// imports between siblings. The files in scripts/ have no order, and are checked only for circular imports.
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
@@ -18,13 +19,13 @@ const ignored = /(^|\/)(node_modules|dist|build|coverage)\//
 export function checkLayers(root: string): Violation[] {
   const map = join(root, 'ARCHITECTURE.md')
   const [edges, orders] = [readEdges(map), readOrders(map)]
-  const sources = sourceFiles(root).map((path) => readSource(path, readFileSync(join(root, path), 'utf8')))
+  const sources = readSources(root, roots)
   const found = sources.flatMap((source) =>
     violationsOf(source, { edges: edges.named, orders }).sort((left, right) => left.line - right.line),
   )
   const ordered = sources.filter(({ path }) => orders.some(({ folder }) => path.startsWith(`${folder}/`)))
   // One upward import closes many circles, which would only repeat its message
-  const circles = found.length > 0 ? [] : circlesOf(ordered)
+  const circles = found.length > 0 ? [] : circlesOf([...ordered, ...readSources(root, ['scripts'])])
   return [...edges.violations, ...missingBlocks(sources, orders), ...found, ...circles]
 }
 
@@ -36,13 +37,14 @@ function missingBlocks(sources: readonly Source[], orders: readonly Order[]): Vi
     .map((folder) => ({ file: 'ARCHITECTURE.md', line: 1, message: `has no block "layers ${folder}"` }))
 }
 
-function sourceFiles(root: string): string[] {
-  return roots
+function readSources(root: string, folders: readonly string[]): Source[] {
+  return folders
     .map((folder) => join(root, folder))
     .filter((folder) => existsSync(folder))
     .flatMap((folder) => filesBelow(folder).map((file) => relative(root, join(folder, file))))
     .filter((path) => /\.[cm]?[jt]sx?$/.test(path) && !ignored.test(path))
     .sort()
+    .map((path) => readSource(path, readFileSync(join(root, path), 'utf8')))
 }
 
 function filesBelow(folder: string): string[] {

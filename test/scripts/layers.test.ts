@@ -350,6 +350,11 @@ describe('layer check', () => {
     assert.deepEqual(checkPart("import { Push } from '../push.ts'"), circle)
   })
 
+  it('reports circular imports in scripts', () => {
+    const files = { 'scripts/a.ts': "import './b/b.mjs'", 'scripts/b/b.mjs': "import '../a.ts'" }
+    assert.deepEqual(check(files), ['scripts/a.ts:1: imports itself by way of scripts/b/b.mjs'])
+  })
+
   it('ignores words in texts and comments that look like imports', () => {
     const text = "// import '../sockets/push.ts'\nexport const a = \"import '../sockets/push.ts'\""
     assert.deepEqual(check({ 'src/zctx/new.ts': text }), [])

@@ -1,5 +1,5 @@
-import type { Headers, Parameter, Prototype } from './headers.ts'
-import { isCallback, toKoffiPrototype } from './koffi-types.ts'
+import { type Headers, isCallback, type Parameter, type Prototype } from './headers.ts'
+import { toKoffiPrototype } from './koffi-types.ts'
 import type { Note } from './notes.ts'
 import { emitMethod, toPascalCase } from './typescript-types.ts'
 

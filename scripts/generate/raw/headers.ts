@@ -27,6 +27,11 @@ export interface Headers {
   constants: Map<string, number>
 }
 
+/** Whether a C type is a function type, which the headers name `…_fn`. */
+export function isCallback(type: string): boolean {
+  return /_(fn|fct|loader|destructor)( \*)?$/.test(type)
+}
+
 /** Draft-only classes whose headers a stable package of CZMQ does not install. */
 const DRAFT_ONLY_HEADERS = [
   'zargs',

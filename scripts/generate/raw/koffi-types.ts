@@ -1,4 +1,4 @@
-import type { Parameter, Prototype } from './headers.ts'
+import { isCallback, type Parameter, type Prototype } from './headers.ts'
 import type { Note } from './notes.ts'
 import { toTsParameterType } from './typescript-types.ts'
 
@@ -13,11 +13,6 @@ export const KOFFI_TYPE_ALIASES: Record<string, string> = {
   mode_t: 'unsigned int',
   SOCKET: 'int',
   zmq_fd_t: 'int',
-}
-
-/** Whether a C type is a function type, which the headers name `…_fn`. */
-export function isCallback(type: string): boolean {
-  return /_(fn|fct|loader|destructor)( \*)?$/.test(type)
 }
 
 /** Returns the declaration that koffi parses when the function is first used. */

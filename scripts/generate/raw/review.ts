@@ -1,5 +1,4 @@
-import type { Headers, Prototype } from './headers.ts'
-import { isCallback } from './koffi-types.ts'
+import { type Headers, isCallback, type Prototype } from './headers.ts'
 import type { Note } from './notes.ts'
 
 type Notes = Readonly<Record<string, Note>>

@@ -1,5 +1,4 @@
-import type { Parameter, Prototype } from './headers.ts'
-import { isCallback } from './koffi-types.ts'
+import { isCallback, type Parameter, type Prototype } from './headers.ts'
 import type { Note } from './notes.ts'
 
 /** Converts a C name to PascalCase: `zmsg_t` → `ZmsgT`. */

@@ -11,7 +11,7 @@ const isRoot = process.getuid?.() === 0
 async function unprivileged(code: string): Promise<string> {
   const { stdout, signal, stderr } = await runCode(`
     import { Context, Push } from '$src/index.ts'
-    import { packetPriorityErrno } from '$src/raw/system/privileges.ts'
+    import { probePacketPriority } from '$src/raw/system/privileges.ts'
     new Push().close()
     if (process.getuid() === 0) {
       process.setgroups([])
@@ -92,6 +92,6 @@ describe('the priority of packets', () => {
   it('is tried before libzmq is told of it', async function () {
     if (!isLinux) skipWithout(this, 'Linux')
     assert.equal(probePacketPriority(6), 0)
-    assert.equal(await unprivileged('console.log(packetPriorityErrno(7), packetPriorityErrno(6))'), '1 0\nok')
+    assert.equal(await unprivileged('console.log(probePacketPriority(7), probePacketPriority(6))'), '1 0\nok')
   })
 })

@@ -150,7 +150,7 @@ describe('the callbacks of containers', () => {
     const frame = C.zframe_from('item')
     C.zlistx_set_destructor(list, (item) => C.zframe_destroy([cast<'zframe_t'>(item)]))
     C.zlistx_add_end(list, frame)
-    assert.throws(() => C.zlistx_destroy([list]), /without an array/)
+    assert.throws(() => C.zlistx_destroy([list]), /not an array/)
     C.zframe_destroy([frame])
   })
 })
@@ -193,7 +193,7 @@ describe('strings in containers', () => {
         for (let index = 0; index < 20; index++) C.zhash_update(table, 'key', String(index).padEnd(1e6))
         writeSync(2, 'done\\n')
       }`)
-    assert.match(stderr, /^done\nczmq: the strings that C has kept .*\ndone\n$/)
+    assert.match(stderr, /^done\nczmq: strings whose addresses C has kept .*\ndone\n$/)
   })
 
   it('cannot be given to C.free if they are constants', () => {

@@ -15,7 +15,9 @@ const shutdown = new AbortController()
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => shutdown.abort())
 
 const replica = new Replica({ servers, subtree, timeout: Number(timeout) })
-replica.on('change', ({ key, value }) => console.log(value === '' ? `${key} is gone` : `${key} = ${value}`))
+replica.on('change', ({ key, value }) =>
+  console.log(value === '' ? `${key} was removed` : `${key} = ${value}`),
+)
 replica.on('server', (server) => console.log(`client: follows ${server}`))
 const running = replica.run(shutdown.signal)
 

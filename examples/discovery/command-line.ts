@@ -15,14 +15,14 @@ export interface Options {
 
 export const USAGE = `Usage: node main.js NAME [--peers N] [--port PORT] [--interface NAME] [--patience SECONDS]
 
-Finds other nodes in the local network, says hello to them, and ends when N of them have said hello.
+Finds other nodes in the local network, greets them, and exits when N of them have said hello.
 
   --peers N           default: 1
   --port PORT         UDP port of the beacons; default: 5699
   --interface NAME    network interface; default: the first; on one machine without network: lo
   --patience SECONDS  default: 60
 
-Exit code: 0 all have met, 1 some have not come, 2 wrong usage.`
+Exit code: 0 if all nodes were found, 1 after a timeout, 2 for a usage error.`
 
 /** An invalid command line. */
 export class UsageError extends Error {}

@@ -21,7 +21,7 @@ async function main(args: string[]): Promise<number> {
   try {
     const options = readCommandLine(args)
     if (await new Node(options).run()) return 0
-    console.error(`${options.name}: not all have come`)
+    console.error(`${options.name}: timed out waiting for the other nodes`)
     return 1
   } catch (error) {
     if (!(error instanceof UsageError) && !(error instanceof CzmqError)) throw error

@@ -24,7 +24,7 @@ try {
   const digest = await fetchAll()
   if ((await computeDigest(partPath)) !== digest) {
     await rm(partPath)
-    throw new Error('it has changed meanwhile; it must be fetched anew')
+    throw new Error('the file changed during the transfer; download it again')
   }
   await rename(partPath, to)
   console.log(`client: ${to} is complete`)
@@ -50,7 +50,7 @@ async function fetchAll(): Promise<string> {
   } finally {
     await file.close()
   }
-  throw new Error('given up')
+  throw new Error('the server did not reply; giving up')
 }
 
 /** Downloads over one connection. Returns the expected digest, or null on timeout. */
@@ -61,7 +61,7 @@ async function tryDownload(file: FileHandle, start: number): Promise<string | nu
   try {
     await socket.send(['about', name])
     const [size, digest] = await receiveReply(socket, 'about')
-    console.log(`client: ${start} of ${size} bytes are here`)
+    console.log(`client: ${start} of ${size} bytes already downloaded`)
     await fetchChunks(socket, file, start, Number(size))
     return String(digest)
   } catch (error) {
@@ -79,7 +79,7 @@ async function fetchChunks(socket: Dealer, file: FileHandle, start: number, size
     const [offset, content] = await receiveReply(socket, 'chunk')
     const isExpected =
       Number(offset) === received && content?.length === Math.min(CHUNK_BYTES, size - received)
-    if (!content || !isExpected) throw new Error('it has changed meanwhile')
+    if (!content || !isExpected) throw new Error('the file changed during the transfer')
     await file.appendFile(content)
     received += content.length
   }
@@ -88,7 +88,7 @@ async function fetchChunks(socket: Dealer, file: FileHandle, start: number, size
 async function receiveReply(socket: Dealer, expected: string): Promise<Buffer[]> {
   const [kind, ...rest] = await socket.receive({ timeout: Number(timeout) })
   if (String(kind) === expected) return rest
-  throw new Error(`the server says: ${rest[0] ?? kind}`)
+  throw new Error(`server error: ${rest[0] ?? kind}`)
 }
 
 async function computeDigest(path: string): Promise<string> {

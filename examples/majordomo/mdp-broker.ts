@@ -94,7 +94,7 @@ export class Broker {
     // Copy the id, because it is kept for a long time and small frames share memory
     const worker = { id: Buffer.from(id), service, lastSeen: performance.now() }
     this.#workers.set(toKey(id), worker)
-    this.#log(`a worker for ${service} has come`)
+    this.#log(`a worker for ${service} has connected`)
     this.#markIdle(worker)
   }
 
@@ -110,7 +110,7 @@ export class Broker {
 
   /** Disconnects a worker that is unknown or violated the protocol, so that it registers again. */
   #disconnectWorker(id: Buffer, worker: Worker | undefined): void {
-    if (worker) this.#removeWorker(worker, 'was sent away')
+    if (worker) this.#removeWorker(worker, 'violated the protocol')
     this.#send(id, DISCONNECT)
   }
 

@@ -72,7 +72,7 @@ async function forwardReplies(): Promise<void> {
  * restarted.
  */
 function markIdle(id: Buffer): void {
-  if (!workers.delete(toKey(id))) console.log(`queue: worker ${toKey(id)} has come`)
+  if (!workers.delete(toKey(id))) console.log(`queue: worker ${toKey(id)} has connected`)
   workers.set(toKey(id), { id: Buffer.from(id), isIdle: true, lastSeen: performance.now() })
   workerEvents.emit('idle')
 }

@@ -19,11 +19,11 @@ export const USAGE = `Usage: npm start [-- FOLDER] [--workers N] [--patience SEC
 
 Hashes all files of FOLDER (SHA-256) and counts their lines, in N worker processes.
 
-  FOLDER              default: this repository, without what is installed or built in it
-  --workers N         1 to 64; default: one for each processor core
-  --patience SECONDS  take a worker for dead after so long a silence; default: 10
+  FOLDER              default: this repository, without installed and built files
+  --workers N         1 to 64; default: one per CPU core
+  --patience SECONDS  how long a worker may be silent before it is killed; default: 10
 
-Exit code: 0 all is well, 1 a file could not be read or a worker was lost, 2 wrong usage or no such folder.`
+Exit code: 0 for success, 1 if a file was unreadable or a worker was lost, 2 for a usage error or a missing folder.`
 
 /** An invalid command line. */
 export class UsageError extends Error {}

@@ -55,7 +55,7 @@ function selectCodec(options: FormatOptions, routed: boolean): LineCodec {
 /** Rejects a message with a single frame. A ROUTER would use that frame as the recipient and send nothing. */
 function requireRecipient(frames: Buffer[]): Buffer[] {
   if (frames.length < 2)
-    throw new Failure('a message without a receiver: its first frame must be the identity of a peer')
+    throw new Failure('the message has no recipient: its first frame must be the identity of a peer')
   return frames
 }
 
@@ -137,7 +137,7 @@ const JSON_CODEC: LineCodec = {
   decode: (line) => {
     const value = parseJsonLine(line)
     const frames: unknown[] = Array.isArray(value) ? value : [value]
-    if (frames.length === 0) throw new Failure('a message without frames: []')
+    if (frames.length === 0) throw new Failure('a message needs at least one frame: []')
     return frames.map(frameFromJson)
   },
   encode: (frames) => Buffer.from(`${escapeControls(JSON.stringify(frames.map(frameToJson)))}\n`),
@@ -156,7 +156,7 @@ function frameFromJson(value: unknown): Buffer {
   if (typeof value === 'string') return Buffer.from(value)
   if (typeof value === 'object' && value !== null && 'hex' in value && typeof value.hex === 'string')
     return parseHex(value.hex)
-  throw new Failure(`a frame is text or {"hex":"…"}: ${truncate(JSON.stringify(value))}`)
+  throw new Failure(`a frame must be a string or {"hex":"…"}: ${truncate(JSON.stringify(value))}`)
 }
 
 /** Converts a frame to a JSON value: a string if it is valid UTF-8, otherwise `{ hex }`. */

@@ -17,7 +17,7 @@ export async function keygen(file: string, { meta = [], json }: KeygenOptions): 
   const certificate = Certificate.generate({ metadata })
   await certificate.save(file, { overwrite: false }).catch((error: unknown) => {
     if (!(error instanceof CzmqError) || error.code !== 'EEXIST') throw error
-    throw new Failure(`${file} or ${file}_secret exists already; remove it, or choose another name`)
+    throw new Failure(`${file} or ${file}_secret already exists; remove it, or choose another name`)
   })
   const { publicKey } = certificate
   await printLine(json ? JSON.stringify({ publicKey, file, secretFile: `${file}_secret` }) : publicKey)

@@ -29,7 +29,7 @@ export async function monitor(endpoints: readonly string[], options: MonitorOpti
   const { type, take, json, count = Number.POSITIVE_INFINITY, timeout = -1 } = options
   if (CONSUMING_TYPES.has(type) && !take)
     throw new UsageError(
-      `a ${type} receives messages that other peers should get, and they are lost; use --take to allow that`,
+      `a ${type} socket would consume messages meant for other peers; use --take to allow that`,
     )
   const targets = resolveEndpoints(endpoints, options, false)
   const socket = SOCKET_TYPES[type].make()

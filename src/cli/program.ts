@@ -51,7 +51,7 @@ Examples:
   seq 1000 | czmq push tcp://127.0.0.1:5555    # each line is a message
   czmq pull tcp://127.0.0.1:5555 > lines       # receives the lines
 
-Exit codes: 0, 1 after a failure, 2 for wrong usage; a signal ends it like any other program.`
+Exit codes: 0 for success, 1 for a failure, 2 for a usage error, 128 + n after signal n.`
 
 /** Makes a command and all its subcommands throw instead of calling `process.exit`. */
 function overrideExit(each: Command): Command {
@@ -62,17 +62,17 @@ function overrideExit(each: Command): Command {
 
 function createToolCommands(): Command[] {
   return [
-    createCommand('info', 'Print versions, the library that was loaded, and what it can do.', {
+    createCommand('info', 'Print versions, and the path and capabilities of the loaded library.', {
       command: 'czmq info --json',
-      comment: 'for programs',
+      comment: 'machine-readable output',
     })
-      .option('-j, --json', 'as JSON')
+      .option('-j, --json', 'print JSON')
       .action(printInfo),
-    createCommand('keygen', 'Make a CURVE certificate: FILE with the public key, FILE_secret with both.', {
+    createCommand('keygen', 'Create a CURVE certificate: FILE has the public key, FILE_secret both keys.', {
       command: 'czmq keygen keys/ada --meta name=Ada',
-      comment: 'keys/ada and keys/ada_secret (mode 0600)',
+      comment: 'writes keys/ada and keys/ada_secret (mode 0600)',
     })
-      .argument('<file>', 'the public file; existing ones are not overwritten')
+      .argument('<file>', 'the path of the public file; existing files are never overwritten')
       .option('--meta <name=value>', 'metadata of the certificate (can be repeated)', collect)
       .option('-j, --json', 'print JSON instead of the public key')
       .action(keygen),
@@ -83,27 +83,30 @@ function createSocketCommands(): Command[] {
   return [
     ...['send', 'recv'].map(createGenericCommand),
     createSendCommand('push', 'Send each line to one of the connected PULL sockets.', [
-      { command: 'seq 9 | czmq push tcp://127.0.0.1:5555', comment: 'nine messages' },
+      { command: 'seq 9 | czmq push tcp://127.0.0.1:5555', comment: 'sends nine messages' },
     ]),
     createReceiveCommand('pull', 'Print the messages of PUSH sockets.', [
-      { command: 'czmq pull tcp://127.0.0.1:5555 --count 9', comment: 'nine messages, then it ends' },
+      { command: 'czmq pull tcp://127.0.0.1:5555 --count 9', comment: 'exits after nine messages' },
     ]),
     createSendCommand('pub', 'Publish lines to all SUB sockets. Without subscribers, they are lost.', [
       { command: 'date | czmq pub tcp://127.0.0.1:5556 --wait 1', comment: 'waits for a subscriber' },
     ]),
     createReceiveCommand('sub', 'Print what PUB sockets publish.', [
-      { command: 'czmq sub tcp://127.0.0.1:5556 --subscribe news', comment: 'what begins with "news"' },
-    ]).option('--subscribe <prefix>', 'only messages that begin with this (can be repeated)', collect),
+      {
+        command: 'czmq sub tcp://127.0.0.1:5556 --subscribe news',
+        comment: 'only messages that begin with "news"',
+      },
+    ]).option('--subscribe <prefix>', 'receive only messages with this prefix (can be repeated)', collect),
     createRequestCommand(),
     createReplyCommand(),
     createDuplexCommand('dealer', 'Send lines and print replies, in any order.', [
       {
         command: 'seq 9 | czmq dealer tcp://127.0.0.1:5557 --count 9',
-        comment: 'until nine replies were received',
+        comment: 'exits after nine replies',
       },
     ]),
     createDuplexCommand('router', 'Send and print lines that begin with the identity of the peer.', [
-      { command: 'czmq router tcp://127.0.0.1:5557', comment: 'peers without a name are called 0x00…' },
+      { command: 'czmq router tcp://127.0.0.1:5557', comment: 'peers without an identity appear as 0x00…' },
     ]),
   ]
 }
@@ -115,10 +118,13 @@ function createGenericCommand(name: string): Command {
   const sends = name === 'send'
   const command = sends
     ? createSendCommand('send', 'Send lines with a socket of any type that can send.', [
-        { command: 'seq 9 | czmq send --type pair tcp://127.0.0.1:5558', comment: 'by a PAIR' },
+        {
+          command: 'seq 9 | czmq send --type pair tcp://127.0.0.1:5558',
+          comment: 'sends with a PAIR socket',
+        },
       ])
     : createReceiveCommand('recv', 'Print messages that a socket of any type receives.', [
-        { command: 'czmq recv --type pair @tcp://127.0.0.1:5558', comment: 'by a PAIR that binds' },
+        { command: 'czmq recv --type pair @tcp://127.0.0.1:5558', comment: 'binds a PAIR socket' },
       ])
   const [defaultType = ''] = sends ? SENDING_TYPES : RECEIVING_TYPES
   const type = new Option('--type <type>', 'the type of the socket').choices(
@@ -127,7 +133,7 @@ function createGenericCommand(name: string): Command {
   if (!sends)
     command.option(
       '--subscribe <prefix>',
-      'sub: only messages that begin with this (can be repeated)',
+      'sub: receive only messages with this prefix (can be repeated)',
       collect,
     )
   return command
@@ -178,7 +184,7 @@ function createRequestCommand(): Command {
   const command = addEndpointOptions(
     createCommand('req', 'Send lines as requests, and print the reply to each.', {
       command: 'czmq req tcp://127.0.0.1:5559 --message hello --timeout 2s',
-      comment: 'one request',
+      comment: 'sends one request',
     }),
     'connect',
   )
@@ -209,16 +215,18 @@ function createServiceCommands(): Command[] {
 function createProxyCommand(): Command {
   const command = createCommand('proxy', 'Forward messages between two endpoints, in both directions.', {
     command: 'czmq proxy tcp://127.0.0.1:5560 tcp://127.0.0.1:5561',
-    comment: 'clients and workers connect',
+    comment: 'clients connect to 5560, workers to 5561',
   })
     .argument(
       '<front-end>',
-      'where clients connect; ">" before it connects instead of binding',
+      'the endpoint for clients; it is bound unless it starts with ">"',
       parsePrefixedEndpoint,
     )
-    .argument('<back-end>', 'where workers connect', parsePrefixedEndpoint)
+    .argument('<back-end>', 'the endpoint for workers', parsePrefixedEndpoint)
     .addOption(
-      new Option('--type <types>', 'the types of its sockets').choices(PROXY_KINDS).default('router-dealer'),
+      new Option('--type <types>', 'the front-end and back-end socket types')
+        .choices(PROXY_KINDS)
+        .default('router-dealer'),
     )
     .option('--capture <endpoint>', 'publish a copy of every message here', parsePrefixedEndpoint)
     .option('-v, --verbose', 'print on stderr when peers connect and disconnect')
@@ -259,13 +267,13 @@ It connects as an ordinary peer, with a compatible socket type: push for a PULL,
     ),
     'connect',
   )
-  const type = new Option('--type <type>', 'the type of its socket').choices(Object.keys(SOCKET_TYPES))
+  const type = new Option('--type <type>', 'the type of the socket').choices(Object.keys(SOCKET_TYPES))
   return addSecurityOptions(command)
     .summary(MONITOR_SUMMARY)
     .addOption(type.makeOptionMandatory())
-    .option('--take', 'allow a type that receives messages of other peers, which are lost')
-    .option('-j, --json', 'a JSON object for each event')
-    .option('-n, --count <number>', 'end after this number of events', parseCount)
+    .option('--take', 'allow a socket type that consumes messages meant for other peers')
+    .option('-j, --json', 'print a JSON object for each event')
+    .option('-n, --count <number>', 'exit after this number of events', parseCount)
     .option(
       '-t, --timeout <time>',
       'give up if there is no event for this time; attempts to connect are events, too',
@@ -275,26 +283,22 @@ It connects as an ordinary peer, with a compatible socket type: push for a PULL,
 }
 
 function createBeaconCommand(): Command {
-  return createCommand(
-    'beacon',
-    'Announce a text in the local network, and print the announcements of others.',
-    {
-      command: 'czmq beacon --port 9999 --publish "service 49152"',
-      comment: 'once a second',
-    },
-  )
+  return createCommand('beacon', 'Broadcast text on the local network, and print other announcements.', {
+    command: 'czmq beacon --port 9999 --publish "service 49152"',
+    comment: 'announces once a second',
+  })
     .requiredOption('-p, --port <port>', 'the UDP port', parsePort)
     .option(
       '--publish <text>',
       'announce this text; nothing is printed then, unless you also use --subscribe',
     )
     .option('--interval <time>', 'time between announcements', parseTime, 1000)
-    .option('--subscribe <prefix>', 'print announcements that begin with this')
+    .option('--subscribe <prefix>', 'print announcements with this prefix')
     .option('--interface <name>', 'the network interface: its name or address; "*" for all')
     .option('--group <address>', 'use this multicast group instead of broadcast')
-    .option('-j, --json', 'a JSON object for each announcement')
+    .option('-j, --json', 'print a JSON object for each announcement')
     .option('-x, --hex', 'print bytes as hexadecimal')
-    .option('-n, --count <number>', 'end after this number of announcements', parseCount)
+    .option('-n, --count <number>', 'exit after this number of announcements', parseCount)
     .option('-t, --timeout <time>', 'give up if nothing is announced for this time', parseTime)
     .action(runBeacon)
 }
@@ -302,16 +306,19 @@ function createBeaconCommand(): Command {
 function createBenchCommand(): Command {
   const all = createCommand('bench', 'Measure throughput and latency against any peer.', {
     command: 'czmq bench receive tcp://127.0.0.1:5562 & czmq bench send tcp://127.0.0.1:5562',
-    comment: 'throughput',
+    comment: 'measures throughput',
   })
   const roles = [
-    ['send', 'Send messages with a PUSH, until the system of the peer has the last one.', 1_000_000, false],
+    ['send', 'Send messages with a PUSH, and measure the time until the last one is sent.', 1_000_000, false],
     ['receive', 'Receive messages with a PULL, and print messages per second.', 1_000_000, true],
     ['request', 'Send requests with a REQ, and print how long round trips take.', 10_000, false],
     ['reply', 'Reply to requests with a REP.', 10_000, true],
   ] as const
   for (const [role, description, number, binds] of roles) {
-    const example = { command: `czmq bench ${role} tcp://127.0.0.1:5562 --json`, comment: 'for programs' }
+    const example = {
+      command: `czmq bench ${role} tcp://127.0.0.1:5562 --json`,
+      comment: 'machine-readable output',
+    }
     const command = addSecurityOptions(
       addTimeoutOptions(
         addEndpointOptions(createCommand(role, description, example), binds ? 'bind' : 'connect'),

@@ -63,7 +63,7 @@ function checkSecurity(options: ProxyOptions): void {
     throw new UsageError('--capture-allow and --capture-server-key need --capture')
   if (options.certificate !== undefined && secured.length === 0)
     throw new UsageError(
-      '--certificate needs an option that says for which socket: --front-allow, --back-server-key, …',
+      '--certificate needs an option that selects a socket: --front-allow, --back-server-key, …',
     )
 }
 

@@ -28,11 +28,11 @@ export function createCommand(name: string, description: string, ...examples: Ex
 }
 
 /** Whether an endpoint without the prefix `@` or `>` is bound or connected. */
-export type DefaultAction = 'bind' | 'connect' | 'be: the type binds or connects'
+export type DefaultAction = 'bind' | 'connect' | 'bind or connect'
 
 /** Returns the default {@link DefaultAction} of a socket type. */
 export function getDefaultAction(type: { binds: boolean } | undefined): DefaultAction {
-  if (type === undefined) return 'be: the type binds or connects'
+  if (type === undefined) return 'bind or connect'
   return type.binds ? 'bind' : 'connect'
 }
 
@@ -41,7 +41,7 @@ export function addEndpointOptions(command: Command, action: DefaultAction): Com
   return command
     .argument(
       '[endpoints...]',
-      `where to ${action}; "@" before an endpoint binds it, ">" connects it`,
+      `the endpoints to ${action}; the prefix "@" always binds, and ">" always connects`,
       collectPrefixedEndpoints,
     )
     .option('-b, --bind <endpoint>', 'bind to this endpoint (can be repeated)', collectEndpoints)
@@ -60,14 +60,14 @@ export function addTimeoutOptions(command: Command): Command {
     )
     .option(
       '--linger <time>',
-      'how long to wait for unsent messages at the end; default: as --timeout',
+      'how long to wait for unsent messages on exit; default: the value of --timeout',
       parseTime,
     )
 }
 
 /** The help for `--allow-exposed`. */
 export const ALLOW_EXPOSED_HELP =
-  'CURVE: accept a secret key that all users can read, as on a mount of Docker or Kubernetes'
+  'CURVE: accept a secret key that all users can read, as in a Docker or Kubernetes mount'
 
 /** Adds the CURVE options. */
 export function addSecurityOptions(command: Command): Command {
@@ -86,17 +86,17 @@ export function addSecurityOptions(command: Command): Command {
 export function addFormatOptions(command: Command): Command {
   return command
     .addOption(
-      new Option('-j, --json', 'a line is a JSON array of frames: ["text",{"hex":"00ff"}]').conflicts([
+      new Option('-j, --json', 'each line is a JSON array of frames: ["text",{"hex":"00ff"}]').conflicts([
         'hex',
         'raw',
         'separator',
       ]),
     )
-    .addOption(new Option('-x, --hex', 'a line is hexadecimal').conflicts('raw'))
+    .addOption(new Option('-x, --hex', 'each line is hexadecimal').conflicts('raw'))
     .addOption(
       new Option(
         '-r, --raw',
-        'unchanged bytes: all of stdin is one message, and stdout has no line ends',
+        'raw bytes: all of stdin is one message, and output has no line endings',
       ).conflicts('separator'),
     )
     .option(
@@ -120,7 +120,7 @@ export function addInputOptions(command: Command): Command {
 /** Adds `--count`, `--rate` and `--quiet`. */
 export function addFlowOptions(command: Command, what: string): Command {
   return command
-    .option('-n, --count <number>', `end after this number of messages was ${what}`, parseCount)
+    .option('-n, --count <number>', `exit after this number of messages has been ${what}`, parseCount)
     .option('--rate <number>', 'the maximum number of messages per second', parseRate)
     .option('-q, --quiet', 'show no progress on a terminal')
 }

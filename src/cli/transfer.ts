@@ -24,13 +24,13 @@ const MAX_BATCH_MESSAGES = 256
 
 /** Returns the socket, after checking that it can send. */
 export function asSender({ socket }: OpenedSocket): SendingSocket {
-  if (!('send' in socket)) throw new TypeError('a socket that cannot send')
+  if (!('send' in socket)) throw new TypeError('This socket cannot send')
   return socket as SendingSocket
 }
 
 /** Returns the socket, after checking that it can receive. */
 export function asReceiver({ socket }: OpenedSocket): ReceivingSocket {
-  if (!('receive' in socket)) throw new TypeError('a socket that cannot receive')
+  if (!('receive' in socket)) throw new TypeError('This socket cannot receive')
   return socket as ReceivingSocket
 }
 

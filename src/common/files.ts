@@ -53,7 +53,7 @@ export function fileFailure(cause: NodeJS.ErrnoException, syscall: string, path:
 export function readUpTo(descriptor: number, position: number, max: number, syscall: string): Buffer {
   const kind = fstatSync(descriptor)
   if (!kind.isFile() && !kind.isDirectory())
-    throw new CzmqError('EINVAL', `EINVAL: neither a device nor a pipe can be read, ${syscall}`, { syscall })
+    throw new CzmqError('EINVAL', `EINVAL: cannot read a device or a pipe, ${syscall}`, { syscall })
   const pieces: Buffer[] = []
   for (let total = 0; total < max; ) {
     const piece = Buffer.allocUnsafe(Math.min(READ_CHUNK_BYTES, max - total))

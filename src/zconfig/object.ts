@@ -161,7 +161,7 @@ function planChildren(owner: PlannedItem, object: object): [PlannedItem, unknown
 
 function toValueList(path: string, value: unknown): unknown[] {
   if (!Array.isArray(value)) return [value]
-  if (value.length > 0xffff) throw new CzmqError('EMSGSIZE', 'EMSGSIZE: an array of too many items')
+  if (value.length > 0xffff) throw new CzmqError('EMSGSIZE', 'EMSGSIZE: an array has too many items')
   const values = Array.from(value)
   if (values.some((each) => Array.isArray(each))) throw invalidValue(path, 'must not be an array of arrays')
   return values

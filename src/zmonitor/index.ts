@@ -125,8 +125,9 @@ function alreadyStartedError(message: string): CzmqError {
 export function start(self: Zmonitor): void {
   const state = getState(self)
   socketOf(state.socket, 'socket')
-  if (state.started) throw alreadyStartedError('The monitor was started already')
-  if (state.mask === 0) throw new CzmqError('EINVAL', 'The monitor listens to no events')
+  if (state.started) throw alreadyStartedError('The monitor has already started')
+  if (state.mask === 0)
+    throw new CzmqError('EINVAL', 'The monitor has no events to report; call zmonitor.listen first')
   if (findMonitor(state.socket)) throw new CzmqError('EBUSY', 'This socket already has a monitor')
   startOwnMonitor(sourceOf(state.socket), pointer(self), state.mask | zmq.EVENT_MONITOR_STOPPED)
   state.started = true

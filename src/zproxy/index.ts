@@ -129,7 +129,7 @@ function checkTopics(type: number, topics: readonly string[]): string[] {
   const checked = topics.map((each, index) => text(`topics[${index}]`, each))
   if (checked.some((each) => Buffer.byteLength(each) > MAX_TOPIC_BYTES))
     throw invalidValue('topics', `must have at most ${MAX_TOPIC_BYTES} bytes each`)
-  if (type !== zmq.SUB && checked.length > 0) throw invalidValue('topics', 'are for SUB sockets')
+  if (type !== zmq.SUB && checked.length > 0) throw invalidValue('topics', 'is only for SUB sockets')
   return type === zmq.SUB && checked.length === 0 ? [''] : checked
 }
 

@@ -84,7 +84,7 @@ describe('the formats of the command', () => {
   })
 
   it('refuse what a router would send to nobody', () => {
-    const problem = { message: /^a message without a receiver/ }
+    const problem = { message: /^the message has no recipient/ }
     assert.throws(() => selectFormat({}, true).decode(Buffer.from('no tab')), problem)
     assert.throws(() => selectFormat({ json: true }, true).decode(Buffer.from('["ada"]')), problem)
     assert.throws(() => selectFormat({}, true).wrap(Buffer.from('a\tfile')), problem)
@@ -94,8 +94,8 @@ describe('the formats of the command', () => {
 
   const wrong: [options: object, line: string, problem: RegExp][] = [
     [{ json: true }, '["a"', /^not JSON: \["a"$/],
-    [{ json: true }, '[]', /without frames/],
-    [{ json: true }, '[1]', /a frame is text or \{"hex":"…"\}: 1/],
+    [{ json: true }, '[]', /needs at least one frame/],
+    [{ json: true }, '[1]', /a frame must be a string or \{"hex":"…"\}: 1/],
     [{ json: true }, '[{"hex":"0"}]', /not hexadecimal: 0/],
     [{ hex: true }, 'xy', /not hexadecimal: xy/],
   ]

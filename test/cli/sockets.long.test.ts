@@ -281,7 +281,7 @@ describe('sockets in the shell', () => {
     assert.deepEqual([code, stdout], [1, ''])
     assert.equal(
       stderr,
-      `czmq: ${file} or ${file}_secret exists already; remove it, or choose another name\n`,
+      `czmq: ${file} or ${file}_secret already exists; remove it, or choose another name\n`,
     )
     assert.equal(readFileSync(`${file}_secret`, 'utf8'), 'precious')
     assert.throws(() => readFileSync(file), { code: 'ENOENT' })

@@ -16,7 +16,7 @@ describe('the clone example', () => {
     ada.say('/weather/berlin rain')
     ada.say('/traffic/berlin jam')
     ada.say('/weather/rome fog 1')
-    await ada.line(/^\/weather\/rome is gone$/)
+    await ada.line(/^\/weather\/rome was removed$/)
 
     const bob = start('clone/client', '/weather/', 30_000, address)
     await bob.line(/^client: follows/)
@@ -29,7 +29,7 @@ describe('the clone example', () => {
     bob.say('/weather/oslo ice')
     await ada.line(/^\/weather\/oslo = ice$/)
     assert.equal(bob.lines.filter((each) => each.includes('/traffic/')).length, 1)
-    assert.ok(ada.lines.includes('/traffic/berlin is gone'))
+    assert.ok(ada.lines.includes('/traffic/berlin was removed'))
     bob.finish()
     await bob.endsWith(0)
     await ada.end()

@@ -35,7 +35,12 @@ describe('the discovery example', () => {
   it('says when not all have come', async () => {
     const args = ['--interface', 'lo', '--port', String(await freePort('udp')), '--patience', '1']
     const outcome = await runExample('discovery/main.js', ['Ada', ...args])
-    assert.deepEqual(outcome, { code: 1, signal: null, stdout: '', stderr: 'Ada: not all have come\n' })
+    assert.deepEqual(outcome, {
+      code: 1,
+      signal: null,
+      stdout: '',
+      stderr: 'Ada: timed out waiting for the other nodes\n',
+    })
   })
 
   it('says what is wrong with the command line or the interface', async () => {

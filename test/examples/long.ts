@@ -72,7 +72,7 @@ describe('the examples, with more of everything,', function () {
     let kills = 0
     for (const part of [50, 150, 300]) {
       const client = start('file-transfer/client', 'big', target, address, 60_000)
-      await client.line(/bytes are here/)
+      await client.line(/bytes already downloaded/)
       for await (const _ of watch(`${target}.part`, { signal: AbortSignal.timeout(60_000) }))
         if (statSync(`${target}.part`).size >= part * MIB) break
       if (statSync(`${target}.part`).size < size) kills++

@@ -81,10 +81,10 @@ describe('the majordomo example', () => {
     assert.deepEqual(shown(await next(client)), ['', 'MDPW01', '\x05'])
     await worker.send(['', 'MDPW01', '\x01', 'echo'])
     assert.deepEqual(shown(await next(worker)), ['', 'MDPW01', '\x05'])
-    await broker.line(/sent away/)
+    await broker.line(/violated the protocol/)
     const said = broker.lines.length
     await worker.send(['', 'MDPW01', '\x01', 'echo'])
-    await broker.line(/has come/, said)
+    await broker.line(/has connected/, said)
     broker.child.kill('SIGTERM')
     assert.deepEqual(shown(await next(worker)), ['', 'MDPW01', '\x05'])
     await broker.endsWith(0)

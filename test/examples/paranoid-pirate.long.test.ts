@@ -11,7 +11,7 @@ describe('the paranoid pirate example', () => {
     const [clients = '', workers = ''] = addresses(2)
     const queue = start('paranoid-pirate/queue', clients, workers, INTERVAL)
     const ada = start('paranoid-pirate/worker', 'Ada', 600_000, workers, INTERVAL)
-    await queue.line(/has come$/)
+    await queue.line(/has connected$/)
     const client = start('lazy-pirate/client', clients, 2000, 100)
     client.say('one')
     await ada.line(/working on one/)

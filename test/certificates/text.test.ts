@@ -75,7 +75,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { temporaryFolder } from '$test/helpers/folder.ts'
 import { readCertificate } from '$src/certificates/file.ts'
 import { C } from '$src/raw/index.ts'
-import { contentOf } from '$src/zcert/content.ts'
+import { readContent } from '$src/zcert/content.ts'
 import { Random } from '$test/helpers/random.ts'
 
 const random = new Random(7)
@@ -104,7 +104,7 @@ function ours() {
 function theirs() {
   const found = C.zcert_load(folder + '/bad')
   if (!found) return null
-  const content = contentOf(found)
+  const content = readContent(found)
   C.zcert_destroy([found])
   return content
 }

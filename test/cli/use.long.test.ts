@@ -96,7 +96,10 @@ describe('the command czmq', function () {
     [['send', '--identity', 'x', 'tcp://127.0.0.1:1'], /^czmq: --identity needs the socket type dealer/],
     [['recv', '--subscribe', 'x', 'tcp://127.0.0.1:1'], /^czmq: --subscribe needs the socket type sub/],
     [['monitor', 'tcp://127.0.0.1:1'], /required option '--type <type>' not specified/],
-    [['monitor', 'tcp://127.0.0.1:1', '--type', 'pull'], /a pull socket would consume messages .* --take to allow that/],
+    [
+      ['monitor', 'tcp://127.0.0.1:1', '--type', 'pull'],
+      /a pull socket would consume messages .* --take to allow that/,
+    ],
     [['proxy', 'tcp://127.0.0.1:*'], /missing required argument 'back-end'/],
     [[...PROXY, '--certificate', 'x'], /--certificate needs an option that selects a socket: --front-allow/],
     [[...PROXY, '--capture-allow', '*'], /--capture-allow and --capture-server-key need --capture/],

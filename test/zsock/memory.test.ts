@@ -13,7 +13,7 @@ describe('A received message for whose handles there is no memory', () => {
        import * as zmsg from '$src/zmsg/index.ts'
        import { unpack } from '$src/zsock/binary.ts'
        import { decode } from '$src/zsock/decode.ts'
-       import { fitting } from '$src/zsock/reader.ts'
+       import { decodeOrThrow } from '$src/zsock/reader.ts'
        const room = 2 ** 27
        const empty = Buffer.alloc(0)
        const half = Buffer.alloc(room * 0.6)
@@ -23,7 +23,7 @@ describe('A received message for whose handles there is no memory', () => {
        const found = []
        function attempt(read, letters, frames) {
          try {
-           fitting(letters, frames, 'zsock_recv', () => read([...letters], frames))
+           decodeOrThrow(letters, frames, 'zsock_recv', () => read([...letters], frames))
            found.push('worked')
          } catch (error) {
            found.push(error.code + ' ' + (error.frames === frames) + ' ' + liveHandles())

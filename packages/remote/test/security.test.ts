@@ -46,7 +46,7 @@ describe('security', () => {
     const nameserver = ['tcp://127.0.0.1:1', `tcp://127.0.0.1:2#${service.publicKey}`]
     await assert.rejects(start({ nameserver }), {
       name: 'ConfigurationError',
-      message: /tcp:\/\/127.0.0.1:2 has a certificate.*give the daemon one/,
+      message: /tcp:\/\/127.0.0.1:2 has a certificate.*Give the daemon a certificate/,
     })
   })
 

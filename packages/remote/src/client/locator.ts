@@ -134,7 +134,7 @@ function getOnlyInterface(records: readonly NameRecord[], uri: string): string {
   const [first, ...others] = names
   if (first === undefined)
     throw new ServiceNotFound(
-      `The nameserver knows no interface of ${uri}: name the one that you want, as com.foo.stock@${uri}`,
+      `The nameserver knows no interface of ${uri}. Name the interface in the URI, as in com.foo.stock@${uri}`,
     )
   if (others.length === 0) return first
   throw new ConfigurationError(`${uri} provides ${[...names].join(', ')}: choose one, as in ${first}@${uri}`)

@@ -175,7 +175,8 @@ export class ZeroJson10Route implements Route {
 
   #parseReply(frames: Buffer[]): unknown {
     const [command, json, attachment] = splitAddress(frames)?.body ?? []
-    if (String(command) !== 'OK') throw new ServiceNotAvailable('The service has failed')
+    if (String(command) !== 'OK')
+      throw new ServiceNotAvailable('The service replied with a failure, and gave no reason')
     const header = parseHeader(json)
     if (typeof header.session_id === 'string') this.#sessionId = header.session_id
     if (header.code !== 0) throw errorFromJson(header, (data) => data)

@@ -185,7 +185,7 @@ function checkNamed(where: string, object: object, names: readonly string[]): vo
   if (missing === undefined) return
   const near = findNearestName(missing, known)
   const hint = near === undefined ? '' : `; did you mean '${near}'?`
-  const text = `${where || 'The object'} has no method '${missing}', which the option methods names${hint}`
+  const text = `${where || 'The object'} has no method '${missing}', although the option methods lists it${hint}`
   if (where !== '') throw new ConfigurationError(text)
   warnOfOption(text)
 }

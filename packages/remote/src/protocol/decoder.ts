@@ -199,11 +199,11 @@ const DECODERS: Record<string, (v: unknown) => unknown> = {
   undefined: () => undefined,
   number: (v) => {
     const number = SPECIAL_NUMBERS.get(v as string)
-    if (number === undefined) throw new RangeError('no such number')
+    if (number === undefined) throw new RangeError('Unknown special number')
     return number
   },
   bigint: (v) => {
-    if (typeof v !== 'string' || !/^-?\d{1,10000}$/.test(v)) throw new RangeError('no bigint')
+    if (typeof v !== 'string' || !/^-?\d{1,10000}$/.test(v)) throw new RangeError('Invalid bigint')
     return BigInt(v)
   },
   date: (v) => new Date(v === null ? Number.NaN : Number(v)),

@@ -148,7 +148,7 @@ export class Encoder {
     if (reference !== undefined) return withTag('ref', reference)
     const name = (value.constructor as { name?: string } | undefined)?.name ?? 'an unknown class'
     throw new TypeError(
-      `An instance of ${name} cannot be sent: registerType() sends it by value, @provides by reference`,
+      `An instance of ${name} cannot be sent. Use registerType() to send it by value, or @provides to send it by reference`,
     )
   }
 }

@@ -67,7 +67,7 @@ const codecsByPrototype = new Map<object, AnyCodec>()
  * @throws TypeError when the name is taken.
  */
 export function registerType<T, Plain>(codec: TypeCodec<T, Plain>): void {
-  if (codecsByName.has(codec.name)) throw new TypeError(`The type "${codec.name}" is registered already`)
+  if (codecsByName.has(codec.name)) throw new TypeError(`The type "${codec.name}" is already registered`)
   codecsByName.set(codec.name, codec as unknown as AnyCodec)
   codecsByPrototype.set(codec.class.prototype as object, codec as unknown as AnyCodec)
 }

@@ -71,7 +71,7 @@ export class Greeter {
     const resumed = known ?? this.#sessions.resume(header.session_id, key, address)
     const { boot, service, maxInFlight } = this.#options
     if (!resumed && this.#sessions.loads.forAddress(address).sessions >= maxInFlight) {
-      const { code, message } = new Busy(`More than ${maxInFlight} clients have the same connection`)
+      const { code, message } = new Busy(`More than ${maxInFlight} clients share this connection`)
       this.#traffic.sendIfRoom(address, pack('FAIL', { code, error: message, refused: true }))
       return
     }

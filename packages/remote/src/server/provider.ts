@@ -68,7 +68,7 @@ export class Provider {
   ): ProvidedInterface {
     const provided = createProvidedInterface(name, target, options)
     if (this.#interfaces.has(provided.name))
-      throw new ConfigurationError(`The interface ${provided.name} is provided already`)
+      throw new ConfigurationError(`The interface ${provided.name} is already provided`)
     if (provided.authentication === 'required' && !authenticates)
       throw new ConfigurationError(
         `${provided.name} requires authentication: set the option authentication of the daemon`,
@@ -112,7 +112,7 @@ export class Provider {
   find(name: string): ProvidedInterface {
     const provided = this.#interfaces.get(name)
     if (provided) return provided
-    if (this.#withdrawn.has(name)) throw new Moved(`The interface ${name} is not provided here any more`)
+    if (this.#withdrawn.has(name)) throw new Moved(`The interface ${name} is no longer provided here`)
     throw this.createUnsupportedError(name)
   }
 

@@ -235,7 +235,7 @@ let watcherUsers = 0
 export async function watchVariables(): Promise<() => void> {
   const inspector = await import('node:inspector').catch((cause: unknown) => {
     throw new ConfigurationError(
-      'Variables in stacks need the inspector, which this build of Node.js does not have',
+      'The option stacks: "variables" needs the inspector, which this build of Node.js does not have',
       { cause },
     )
   })

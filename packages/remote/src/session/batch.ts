@@ -28,7 +28,7 @@ export function executeBatch(
   executor: CallExecutor,
 ): BatchOutcome[] | Promise<BatchOutcome[]> {
   const { calls, stop } = received.header
-  if (!Array.isArray(calls)) throw new BadRequest('A batch needs calls')
+  if (!Array.isArray(calls)) throw new BadRequest('The batch has no array of calls')
   const entries: BatchOutcome[] = []
   for (let index = 0; index < calls.length; index++) {
     const entry = executeBatchCall(received, calls[index], executor)

@@ -85,7 +85,7 @@ export class Invoker implements CallExecutor {
   /** Warns of a one-way call that was not executed, because its caller cannot find out. */
   warnOfDroppedCast(reason: unknown): void {
     // Warn once per daemon. Each session has its own host, but they all share `draining`
-    warnOfDelivery(this.host.draining, 'A one-way call was not made', reason)
+    warnOfDelivery(this.host.draining, 'A one-way call was not executed', reason)
   }
 
   releaseUnread(calls: unknown): void {

@@ -23,7 +23,7 @@ export function refuseIfLate(delay: Delay, ttl: unknown): RemoteError | undefine
   delay.isSkipped = true
   refusalErrors ??= {
     late: createEarlyTimeout(),
-    overloaded: new Busy('The service is overloaded: more calls wait than it can make in time'),
+    overloaded: new Busy('The service is overloaded: more calls are waiting than it can execute in time'),
   }
   return waited < ttl ? refusalErrors.overloaded : refusalErrors.late
 }

@@ -72,7 +72,7 @@ export function createMechanismError({ endpoint, key }: ClientSocketOptions): Re
   return new ServiceNotAvailable(
     key === undefined
       ? `${endpoint} has a certificate, so its key is needed: ${endpoint}#<key>`
-      : `${endpoint} has no certificate, although it is to have a key`,
+      : `${endpoint} has no certificate, but a key was given for it. Give the daemon its certificate, or connect without the key`,
   )
 }
 

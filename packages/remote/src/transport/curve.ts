@@ -130,7 +130,7 @@ export function checkCertificateForNameservers(
   const keyed = nameservers.find((each) => splitKey(each).key !== undefined)
   if (certificate === undefined && keyed !== undefined)
     throw new ConfigurationError(
-      `The nameserver ${splitKey(keyed).endpoint} has a certificate, so clients expect one from each service, too: give the daemon one`,
+      `The nameserver ${splitKey(keyed).endpoint} has a certificate, so clients expect one from each service, too. Give the daemon a certificate`,
     )
 }
 

@@ -39,7 +39,7 @@ export class FragmentReceiver {
     if (at === 0 && !this.#current) this.#current = this.#allocate(size)
     const whole = this.#current
     if (!whole || at !== this.#filledBytes || size !== whole.length || at + part.length > size)
-      throw new BadRequest('The parts of an attachment do not fit together')
+      throw new BadRequest('The parts of an attachment have inconsistent offsets or sizes')
     // Copy each part as it arrives, so that the frame is in memory only once
     part.copy(whole, this.#filledBytes)
     this.#filledBytes += part.length
@@ -61,7 +61,7 @@ export class FragmentReceiver {
     try {
       return Buffer.allocUnsafeSlow(size)
     } catch (cause) {
-      throw new TooLarge(`There is no room for an attachment of ${size} bytes`, { cause })
+      throw new TooLarge(`There is not enough memory for an attachment of ${size} bytes`, { cause })
     }
   }
 

@@ -16,7 +16,7 @@ export const MAX_FRAME_BYTES: number = 3 * LARGE_FRAME_BYTES + 1024
 /** @throws {@link TooLarge} if the attachment exceeds the limit in bytes; -1 means no limit. */
 export function checkAttachmentSize({ length }: { length: number }, maxBytes: number): void {
   if (maxBytes >= 0 && length > maxBytes)
-    throw new TooLarge(`An attachment has ${length} bytes, and ${maxBytes} are allowed`)
+    throw new TooLarge(`An attachment has ${length} bytes, but at most ${maxBytes} are allowed`)
 }
 
 /** The default limit for the JSON of a call's values. Parsing more would delay all other calls. */
@@ -26,6 +26,6 @@ export const DEFAULT_MAX_JSON_BYTES = 64 * 2 ** 20
 export function checkJsonSize({ length }: { length: number }, maxBytes: number): void {
   if (maxBytes >= 0 && length > maxBytes)
     throw new TooLarge(
-      `The values have ${length} bytes of JSON, and ${maxBytes} are allowed: send much data as a Buffer or a typed array, as a stream, or raise maxMessageSize of the daemon`,
+      `The values have ${length} bytes of JSON, but at most ${maxBytes} are allowed. Send large data as a Buffer, a typed array or a stream, or raise the daemon's maxMessageSize`,
     )
 }

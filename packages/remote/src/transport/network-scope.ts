@@ -60,7 +60,9 @@ export async function resolveEndpoint(endpoint: string, reach: NetworkScope): Pr
   const [, ipv6Host, name = ipv6Host, port] = TCP.exec(endpoint) ?? []
   const found = name === undefined ? [] : await lookup(name, { all: true })
   if (name === undefined || (reach === 'anywhere' && found.some(({ address }) => isLoopback(address))))
-    throw new AccessDenied(`${endpoint} leads to this machine, and was named by a peer on another one`)
+    throw new AccessDenied(
+      `Refused to connect to ${endpoint}: it leads to this machine, but a peer on another machine sent it`,
+    )
   const hosts = found
     .sort((one, other) => one.family - other.family)
     .map(({ address, family }) => (family === 6 ? `[${address}]` : address))

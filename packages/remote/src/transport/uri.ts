@@ -32,7 +32,9 @@ export function parseUri(uri: string): ParsedUri {
   if (at !== undefined && address !== undefined) return { interface: at, address }
   const [, name, kind, value = '', nameservers] = NAME_URI.exec(uri) ?? []
   if (kind === undefined)
-    throw new ConfigurationError(`'${uri}' is not interface@address, name:interface or meta:tag,tag`)
+    throw new ConfigurationError(
+      `'${uri}' is not a valid URI. Write interface@address, name:interface or meta:tag,tag`,
+    )
   const texts = value.split(',').map((each) => decodeComponent(each, uri))
   if (kind === 'name' && texts.length > 1) throw new ConfigurationError(`'${uri}' has more than one name`)
   return {
@@ -47,7 +49,7 @@ function decodeComponent(text: string, uri: string): string {
   try {
     return decodeURIComponent(text)
   } catch {
-    throw new ConfigurationError(`'${uri}' has a % that means nothing`)
+    throw new ConfigurationError(`'${uri}' has an invalid percent-escape. Write a literal % as %25`)
   }
 }
 

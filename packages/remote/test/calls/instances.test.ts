@@ -179,7 +179,7 @@ describe('plain objects', () => {
       /cannot be exposed/,
     )
     daemon.provide('com.foo.x', { run: () => 1 })
-    assert.throws(() => daemon.provide('com.foo.x', { run: () => 1 }), /provided already/)
+    assert.throws(() => daemon.provide('com.foo.x', { run: () => 1 }), /already provided/)
     class Bare {}
     assert.throws(() => daemon.provide(Bare), /exposes nothing/)
     assert.throws(() => daemon.provide('com.foo.bare', new Bare()), /An instance of Bare exposes nothing/)

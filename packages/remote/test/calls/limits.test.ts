@@ -89,7 +89,7 @@ describe('limits', () => {
     await ping(proxy)
     assert.match(
       String(await warned),
-      /^DeliveryWarning: A one-way call was not made: "Busy: More than 2 calls/,
+      /^DeliveryWarning: A one-way call was not executed: "Busy: More than 2 calls/,
     )
     assert.deepEqual([begun, daemon.statistics.running], [2, 2])
     await assert.rejects(async () => call(proxy, { retries: 0 }).wait(), Busy)

@@ -133,7 +133,7 @@ describe('a one-way call that cannot be delivered', () => {
       if (when === 'after') await ping(proxy)
       oneway(proxy).fail()
       await invoke(proxy, 'nose', [], { oneway: true })
-      await warned(/^A one-way call was not made: "MethodNotFound: Method 'nose'/)
+      await warned(/^A one-way call was not executed: "MethodNotFound: Method 'nose'/)
     })
 
   it('causes no warning of the daemon if its caller gets the error', async () => {

@@ -62,7 +62,7 @@ describe('an interface that is taken back', () => {
     assert.deepEqual([await who.who(), await who.who()], ['/two', '/two'])
     await assert.rejects(
       direct.who(),
-      (error) => error instanceof Moved && /not provided here any more/.test(error.message),
+      (error) => error instanceof Moved && /no longer provided here/.test(error.message),
     )
     await one.registered
     assert.deepEqual(

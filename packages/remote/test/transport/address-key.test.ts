@@ -36,7 +36,7 @@ describe('the key in an address', () => {
     writeFileSync(join(folder(), 'other'), 'not a certificate')
     const cases = [
       [KEY.slice(0, 37), /not 40 characters of Z85: it has 37/],
-      [`${KEY.slice(0, 39)}"`, /not 40 characters of Z85: it has other characters/],
+      [`${KEY.slice(0, 39)}"`, /not 40 characters of Z85: it has invalid characters/],
       ['<key>', /not 40 characters of Z85/],
       ['', /is missing/],
       ['keys/names', /no certificate file 'keys\/names'/],

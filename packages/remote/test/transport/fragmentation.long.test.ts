@@ -87,7 +87,7 @@ describe('large frames', function () {
     const daemon = await start()
     daemon.provide('com.foo.text', { size: ({ length }: string) => length })
     const text = context().connect<{ size(text: string): number }>(daemon.address, 'com.foo.text')
-    const message = /bytes of JSON, and 67108864 are allowed/
+    const message = /bytes of JSON, but at most 67108864 are allowed/
     await assert.rejects(async () => text.size('x'.repeat(65 * MEGABYTE)), { name: 'TooLarge', message })
   })
 

@@ -67,7 +67,7 @@ describe('URIs', () => {
     assert.equal(await (await com.locate<Who>('com.a', { service: '/a/3' })).who(), 'com.a of /a/1')
     await assert.rejects(async () => com.proxy<Who>('name:/a/3').who(), {
       name: 'ServiceNotFound',
-      message: /name the one that you want, as com\.foo\.stock@name:\/a\/3/,
+      message: /Name the interface in the URI, as in com\.foo\.stock@name:\/a\/3/,
     })
   })
 

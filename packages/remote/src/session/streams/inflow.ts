@@ -80,7 +80,7 @@ export class Inflow implements AsyncIterableIterator<unknown> {
    */
   limitPrefetch(ahead: number): void {
     if (!Number.isInteger(ahead) || ahead < 0)
-      throw new RangeError(`ahead must be a number of items, not ${ahead}`)
+      throw new RangeError(`ahead must be a non-negative integer, not ${ahead}`)
     this.#ahead = Math.min(ahead, INITIAL_WINDOW_ITEMS)
     this.#isLimited = true
   }

@@ -10,7 +10,7 @@ import { Context } from './client/context.ts'
 import type { ContextOptions, LocateOptions } from './client/context-options.ts'
 import type { Remote } from './client/remote-types.ts'
 import { checkFactory, FROM_FACTORY } from './common/factory.ts'
-import { checkKnownOptions, OBJECT, type OptionSchema } from './common/options.ts'
+import { checkKnownOptions, OBJECT_OPTION, type OptionSchema } from './common/options.ts'
 import { Nameserver } from './nameserver/nameserver.ts'
 import { MemoryStore, type Store } from './nameserver/stores/memory.ts'
 import { Daemon } from './server/daemon.ts'
@@ -25,7 +25,7 @@ export interface TestBedOptions {
   context?: ContextOptions
 }
 
-const TEST_BED_OPTIONS: OptionSchema<TestBedOptions> = { context: OBJECT, daemon: OBJECT }
+const TEST_BED_OPTIONS: OptionSchema<TestBedOptions> = { context: OBJECT_OPTION, daemon: OBJECT_OPTION }
 const GRACE_MS = 1000
 
 /**

@@ -36,9 +36,9 @@ export class Channel {
   /** Incremented whenever the state that the daemon kept for this client is lost. */
   session = 0
   readonly #options: ChannelOptions & ChannelEvents
-  #current: ClientSession | null = null
+  #currentSession: ClientSession | null = null
   /** Sessions with daemons that are shutting down. */
-  readonly #retired = new Set<ClientSession>()
+  readonly #retiredSessions = new Set<ClientSession>()
   readonly #meta = new Map<string, InterfaceMeta>()
   /** The boot ids of the daemons that nameservers have reported at this address. */
   readonly #reportedBoots = new Set<string>()
@@ -57,32 +57,32 @@ export class Channel {
    * Whether connecting has failed, or would fail for lack of descriptors. Other channels are then preferred.
    */
   get isFailing(): boolean {
-    return this.#isFailing || (this.#current === null && performance.now() < socketLimitUntil)
+    return this.#isFailing || (this.#currentSession === null && performance.now() < socketLimitUntil)
   }
 
   /** Whether the daemon has replied to HELLO. */
   get isConnected(): boolean {
-    return this.#current?.isConnected === true
+    return this.#currentSession?.isConnected === true
   }
 
   /** Whether calls are sent immediately. */
   get isUsable(): boolean {
-    return this.#current?.isUsable === true
+    return this.#currentSession?.isUsable === true
   }
 
   /** Whether a daemon at the address is shutting down. */
   get isDraining(): boolean {
-    return this.#retired.size > 0
+    return this.#retiredSessions.size > 0
   }
 
   /** Whether the channel has no session that accepts calls. */
   get isIdle(): boolean {
-    return this.#current === null
+    return this.#currentSession === null
   }
 
   /** The number of calls in flight. */
-  get pending(): number {
-    return this.#current?.link.pending ?? 0
+  get pendingCount(): number {
+    return this.#currentSession?.link.pendingCount ?? 0
   }
 
   /**
@@ -92,15 +92,15 @@ export class Channel {
   noteDaemon(boot: string): void {
     if (this.#reportedBoots.has(boot)) return
     this.#reportedBoots.add(boot)
-    if (this.#isFailing) runDetached(() => this.#current?.reconnectNow())
+    if (this.#isFailing) runDetached(() => this.#currentSession?.reconnectNow())
     this.#isFailing = false
   }
 
   /** The link of the current session. Reading it starts to connect if necessary. */
   get link(): Link {
-    if (this.#current?.isUsable) return this.#current.link
+    if (this.#currentSession?.isUsable) return this.#currentSession.link
     if (this.#isClosed) throw createClosedError()
-    if (!this.#current) this.#options.onOpening(this)
+    if (!this.#currentSession) this.#options.onOpening(this)
     try {
       return runDetached(() => this.#connect())
     } catch (error) {
@@ -114,13 +114,13 @@ export class Channel {
   }
 
   #connect(): Link {
-    const session = this.#current ?? this.#newSession()
-    this.#current = session
+    const session = this.#currentSession ?? this.#createSession()
+    this.#currentSession = session
     session.connect()
     return session.link
   }
 
-  #newSession(): ClientSession {
+  #createSession(): ClientSession {
     const session: ClientSession = new ClientSession(this.#options, {
       // Only a first connection to a fixed address saves the round trip. With CURVE, a daemon that shuts down
       // cannot stop listening
@@ -131,35 +131,36 @@ export class Channel {
         this.#options.key !== undefined,
       isDraining: () => this.isDraining,
       onFailing: () => {
-        if (session === this.#current) this.#isFailing = true
+        if (session === this.#currentSession) this.#isFailing = true
       },
       onWelcome: () => {
         this.#isFailing = false
         this.#meta.clear()
       },
       onMeta: (meta) => {
-        if (session === this.#current) for (const [name, each] of readMeta(meta)) this.#meta.set(name, each)
+        if (session === this.#currentSession)
+          for (const [name, each] of readMeta(meta)) this.#meta.set(name, each)
       },
       onRestart: () => this.session++,
       onLost: () => this.#options.onLost?.(),
       onRetire: () => this.#retire(session),
-      onEnd: () => this.#forget(session),
+      onEnd: () => this.#forgetSession(session),
     })
     return session
   }
 
   #retire(session: ClientSession): void {
-    this.#forget(session)
-    this.#retired.add(session)
+    this.#forgetSession(session)
+    this.#retiredSessions.add(session)
     this.#isFailing = true
     this.#options.onLost?.()
   }
 
-  #forget(session: ClientSession): void {
+  #forgetSession(session: ClientSession): void {
     // The old daemon has ended, so its successor may be listening now
-    if (this.#retired.delete(session) && !this.#isClosed) this.#current?.reconnectNow()
-    if (session !== this.#current) return
-    this.#current = null
+    if (this.#retiredSessions.delete(session) && !this.#isClosed) this.#currentSession?.reconnectNow()
+    if (session !== this.#currentSession) return
+    this.#currentSession = null
     if (session.hasBegun) this.session++
   }
 
@@ -176,19 +177,21 @@ export class Channel {
   }
 
   get #sessions(): ClientSession[] {
-    return this.#current ? [this.#current, ...this.#retired] : [...this.#retired]
+    return this.#currentSession
+      ? [this.#currentSession, ...this.#retiredSessions]
+      : [...this.#retiredSessions]
   }
 
   /** Makes the outbox wait until the one-way calls that were sent have arrived. */
   confirmCasts(): void {
     // A daemon that drains reads everything before it ends the session
-    const { link, isUsable } = this.#current ?? {}
+    const { link, isUsable } = this.#currentSession ?? {}
     if (!link?.hasUnconfirmedCasts) return
     const reply = isUsable
       ? link.waitUntilRead()
       : Promise.reject(new ConnectionLost(`The connection to ${this.endpoint} was lost`))
     this.#options.outbox.add(
-      reply.catch((error: unknown) => link.calls.isRetired || Promise.reject(error as Error)),
+      reply.catch((error: unknown) => link.pendingCalls.isRetired || Promise.reject(error as Error)),
     )
   }
 

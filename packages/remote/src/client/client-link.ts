@@ -18,7 +18,7 @@ const CLIENT_HOST: CallHost = {
   },
   runHooks: (_, next) => next(),
   hasHooks: () => false,
-  traits: () => ({ oneway: false, idempotent: false }),
+  getTraits: () => ({ oneway: false, idempotent: false }),
   maxInFlight: 16_384,
   draining: new DrainState(),
   stacks: true,

@@ -77,7 +77,7 @@ export class ClientSession {
       refused: (error) => this.#refuse(error as RemoteError),
     })
     this.#connectionWait = new ConnectionWait({
-      calls: () => this.link.calls,
+      calls: () => this.link.pendingCalls,
       connectTimeout: options.connectTimeout,
       createError: () => this.#createUnreachableError(),
       onFailing: () => owner.onFailing(),
@@ -94,7 +94,7 @@ export class ClientSession {
     this.#link = createClientLink(this.#options, (frames) => this.#isUsable && this.#connector.send(frames))
     // If the function were assigned directly, it would keep the session alive until a full garbage collection
     const reason = (): Error | undefined => this.#connector.reason
-    this.#link.calls.reason = reason
+    this.#link.pendingCalls.reason = reason
     return this.#link
   }
 
@@ -187,7 +187,7 @@ export class ClientSession {
   /** Marks all calls as unsent and retries, after the socket has connected to itself. */
   #handleSelfConnection(): void {
     if (this.#isUsable) {
-      this.link.calls.markUnsentAfter(0)
+      this.link.pendingCalls.markUnsentAfter(0)
       this.hasBegun = false
       this.#hasSentHello = false
     }
@@ -210,7 +210,7 @@ export class ClientSession {
 
   /** Handles a broken connection by reconnecting with the same session. */
   #handleConnectionLoss(): void {
-    if (this.link.calls.isRetired) {
+    if (this.link.pendingCalls.isRetired) {
       this.end()
       return
     }
@@ -218,7 +218,7 @@ export class ClientSession {
     if (this.#isUsable) {
       this.#clearTimers()
       this.#timers = [
-        setLongTimeout(patience, () => this.link.calls.failInterrupted()),
+        setLongTimeout(patience, () => this.link.pendingCalls.failInterrupted()),
         setLongTimeout(linger, () => this.end()),
       ]
     }
@@ -258,8 +258,8 @@ export class ClientSession {
 
   #handleDaemonUpdate({ meta, draining }: Header): void {
     this.#owner.onMeta(meta)
-    if (draining !== true || this.link.calls.isRetired || !this.#isUsable) return
-    this.link.calls.isRetired = true
+    if (draining !== true || this.link.pendingCalls.isRetired || !this.#isUsable) return
+    this.link.pendingCalls.isRetired = true
     this.#owner.onRetire()
   }
 
@@ -331,11 +331,11 @@ export class ClientSession {
   #handleBye({ latest }: Header): void {
     const { link } = this
     link.markDisconnected()
-    if (typeof latest === 'number') link.calls.markUnsentAfter(latest)
-    link.calls.failInterrupted()
+    if (typeof latest === 'number') link.pendingCalls.markUnsentAfter(latest)
+    link.pendingCalls.failInterrupted()
     for (const each of [...link.table.inflows.values()])
       each.fail(new ConnectionLost('The service has shut down'))
-    if (link.pending > 0 || link.calls.isRetired) {
+    if (link.pendingCount > 0 || link.pendingCalls.isRetired) {
       this.#handleConnectionLoss()
       return
     }
@@ -346,13 +346,13 @@ export class ClientSession {
 
   /** Handles a call that the daemon has not executed because it does not know the session. */
   #handleUnknownSession({ id }: Header): void {
-    this.link.calls.markUnsent(id)
+    this.link.pendingCalls.markUnsent(id)
     this.#handleConnectionLoss()
   }
 
   /** Sends BYE to the daemon, and ends the session. */
   close(): void {
-    this.link.calls.isRetired = false
+    this.link.pendingCalls.isRetired = false
     this.link.end()
     if (this.#hasSentHello) this.#connector.sendAndStop(pack('BYE', {}))
     this.end()
@@ -360,7 +360,7 @@ export class ClientSession {
 
   /** Ends the session. Pending calls fail with `unsent` or `sent`, depending on whether they were sent. */
   end(unsent?: RemoteError, sent?: RemoteError): void {
-    const error = unsent ?? (this.link.pending > 0 ? this.#createUnreachableError() : undefined)
+    const error = unsent ?? (this.link.pendingCount > 0 ? this.#createUnreachableError() : undefined)
     this.#connector.stop()
     this.#markDisconnected()
     this.#connectionWait.end()

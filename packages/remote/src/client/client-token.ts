@@ -10,7 +10,7 @@ import type { CallTarget } from '../session/outgoing-call.ts'
 export class ClientToken {
   readonly #isDelegating: boolean
   /** The client's own token. */
-  own: string | undefined
+  ownToken: string | undefined
 
   constructor(delegates: boolean) {
     this.#isDelegating = delegates
@@ -23,7 +23,7 @@ export class ClientToken {
    */
   tokenFor(target: CallTarget): string | undefined {
     const outer = this.#isDelegating ? currentOrNone() : undefined
-    const token = outer ? (outer.caller.token ?? undefined) : this.own
+    const token = outer ? (outer.caller.token ?? undefined) : this.ownToken
     if (token === undefined || !('interface' in target)) return token
     return target.interface === NAMESERVER || target.interface === AUTHENTICATOR ? undefined : token
   }

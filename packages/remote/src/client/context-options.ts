@@ -1,18 +1,18 @@
 import type { Identity, Context as SocketContext } from 'czmq'
 import {
+  BOOLEAN_OPTION,
   either,
-  FLAG,
-  FUNCTION,
-  IDENTITY,
-  NUMBER,
-  OBJECT,
+  FUNCTION_OPTION,
+  IDENTITY_OPTION,
+  NUMBER_OPTION,
+  OBJECT_OPTION,
   type OptionSchema,
   type OptionType,
   oneOf,
-  TEXT,
-  TEXT_OR_TEXTS,
-  TEXTS,
-  TIME,
+  STRING_OPTION,
+  STRING_OR_STRINGS_OPTION,
+  STRINGS_OPTION,
+  TIME_OPTION,
   withFields,
 } from '../common/options.ts'
 import type { ClientHandshake } from '../protocol/handshake.ts'
@@ -105,37 +105,37 @@ export const SPIN_OPTION: OptionType = {
 }
 /** The schema of the option `discovery`. */
 export const DISCOVERY_OPTIONS = withFields({
-  interval: TIME,
-  timeout: TIME,
-  port: NUMBER,
-  interface: TEXT,
-  group: TEXT,
+  interval: TIME_OPTION,
+  timeout: TIME_OPTION,
+  port: NUMBER_OPTION,
+  interface: STRING_OPTION,
+  group: STRING_OPTION,
 } satisfies OptionSchema<DiscoveryOptions>)
 const BALANCE_OPTION = either(oneOf('leastPending', 'latency', 'random', 'roundRobin'), {
-  ...withFields({ sticky: TEXT }),
+  ...withFields({ sticky: STRING_OPTION }),
   is: '{ sticky: key }',
 })
 
 /** The schema of a context's options. */
 export const CONTEXT_OPTIONS: OptionSchema<ContextOptions> = {
   balance: BALANCE_OPTION,
-  cache: TIME,
-  certificate: IDENTITY,
-  connectTimeout: TIME,
-  context: OBJECT,
-  delegate: FLAG,
+  cache: TIME_OPTION,
+  certificate: IDENTITY_OPTION,
+  connectTimeout: TIME_OPTION,
+  context: OBJECT_OPTION,
+  delegate: BOOLEAN_OPTION,
   discovery: DISCOVERY_OPTIONS,
-  handshake: withFields({ data: true, check: FUNCTION }),
+  handshake: withFields({ data: true, check: FUNCTION_OPTION }),
   heartbeat: HEARTBEAT_OPTIONS,
-  linger: TIME,
-  lost: FUNCTION,
-  nameserver: TEXT_OR_TEXTS,
-  patience: TIME,
-  peerInterval: TIME,
-  pythonTypes: FLAG,
+  linger: TIME_OPTION,
+  lost: FUNCTION_OPTION,
+  nameserver: STRING_OR_STRINGS_OPTION,
+  patience: TIME_OPTION,
+  peerInterval: TIME_OPTION,
+  pythonTypes: BOOLEAN_OPTION,
   reach: true,
   spin: SPIN_OPTION,
-  timeout: TIME,
+  timeout: TIME_OPTION,
 }
 
 /** Options of {@link Context.connect}. */
@@ -165,17 +165,17 @@ export interface LocateOptions {
 
 /** The schema of the options of `connect`. */
 export const CONNECT_OPTIONS: OptionSchema<ConnectOptions> = {
-  elsewhere: FLAG,
-  key: TEXT,
+  elsewhere: BOOLEAN_OPTION,
+  key: STRING_OPTION,
   version: oneOf('1.0', '2.0'),
-  wants: TEXT,
+  wants: STRING_OPTION,
 }
 
 /** The schema of the options of `locate`. */
 export const LOCATE_OPTIONS: OptionSchema<LocateOptions> = {
   balance: BALANCE_OPTION,
-  lookupDelay: TIME,
-  service: TEXT,
-  tags: TEXTS,
-  wants: TEXT,
+  lookupDelay: TIME_OPTION,
+  service: STRING_OPTION,
+  tags: STRINGS_OPTION,
+  wants: STRING_OPTION,
 }

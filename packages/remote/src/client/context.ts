@@ -95,7 +95,7 @@ export class Context {
     this.#checkOpen()
     const { nameserver: _, ...options } = this.#options
     const sibling = new Context({ ...options, ...changes })
-    sibling.#locators.borrowNameservers(this.#locators.own.nameservers)
+    sibling.#locators.borrowNameservers(this.#locators.ownLocator.nameservers)
     sibling.#hooks = this.#hooks
     sibling.token = this.token
     return sibling
@@ -214,7 +214,7 @@ export class Context {
     this.#checkOpen()
     const options = checkKnownOptions('locate()', given, LOCATE_OPTIONS)
     checkInterfaceName(name)
-    const route = await this.#locate(this.#locators.own, name, options)
+    const route = await this.#locate(this.#locators.ownLocator, name, options)
     const { timeout = 5000 } = this.#options
     return makeProxy(route, { timeout, wants: options.wants }) as Remote<T>
   }
@@ -242,11 +242,11 @@ export class Context {
 
   /** The token that is sent with all calls to identify the caller; null if there is none. */
   get token(): string | null {
-    return this.#token.own ?? null
+    return this.#token.ownToken ?? null
   }
 
   set token(token: string | null) {
-    this.#token.own = token ?? undefined
+    this.#token.ownToken = token ?? undefined
   }
 
   /**
@@ -257,13 +257,13 @@ export class Context {
    */
   async authenticate(user: string, credentials: unknown, address?: string): Promise<void> {
     const authenticator = await this.#connectAuthenticator(address)
-    this.#token.own = (await authenticator.authenticate(user, credentials)).token
+    this.#token.ownToken = (await authenticator.authenticate(user, credentials)).token
   }
 
   /** Resolves to the token's user according to the authenticator, or to null without a token. */
   async user(address?: string): Promise<User | null> {
-    const { own } = this.#token
-    return own === undefined ? null : (await this.#connectAuthenticator(address)).validate(own)
+    const { ownToken } = this.#token
+    return ownToken === undefined ? null : (await this.#connectAuthenticator(address)).validate(ownToken)
   }
 
   async #connectAuthenticator(address: string | undefined): Promise<Remote<AuthenticatorApi>> {
@@ -279,17 +279,17 @@ export class Context {
 
   /** Resolves to the records of all services that provide an interface. */
   async lookup(name: string): Promise<NameRecord[]> {
-    return this.#locators.own.lookup(name)
+    return this.#locators.ownLocator.lookup(name)
   }
 
   /** Resolves to the records of the services that match the filter, or of all services. */
   async list(filter?: NameFilter): Promise<NameRecord[]> {
-    return this.#locators.own.nameservers.ask((nameserver) => nameserver.list(filter))
+    return this.#locators.ownLocator.nameservers.ask((nameserver) => nameserver.list(filter))
   }
 
   /** Resolves to the records of the services that have all, or any, of these tags. */
   async yplookup(tags: { all?: readonly string[]; any?: readonly string[] }): Promise<NameRecord[]> {
-    return this.#locators.own.nameservers.ask((nameserver) => nameserver.yplookup(tags))
+    return this.#locators.ownLocator.nameservers.ask((nameserver) => nameserver.yplookup(tags))
   }
 
   /**
@@ -299,7 +299,7 @@ export class Context {
   watch(filter?: NameFilter, options: { signal?: AbortSignal } = {}): AsyncIterableIterator<NameChange> {
     const connect = (address: string): Remote<NameserverApi> => this.connectVerbatim(address, NAMESERVER)
     const watch: NameWatch = new NameWatch({
-      nameservers: this.#locators.own.nameservers,
+      nameservers: this.#locators.ownLocator.nameservers,
       connect,
       filter,
       signal: options.signal,
@@ -316,7 +316,7 @@ export class Context {
     request: (nameserver: Remote<NameserverApi>, isLost: boolean) => PromiseLike<Result>,
     skipLost: boolean = false,
   ): Promise<PromiseSettledResult<Result>[]> {
-    return this.#locators.own.nameservers.askAll(request, skipLost)
+    return this.#locators.ownLocator.nameservers.askAll(request, skipLost)
   }
 
   /**
@@ -331,7 +331,7 @@ export class Context {
 
   /** The addresses of the nameservers, including discovered ones, in the order in which they are asked. */
   get nameservers(): readonly string[] {
-    return this.#locators.own.nameservers.resolvedAddresses
+    return this.#locators.ownLocator.nameservers.resolvedAddresses
   }
 
   /**
@@ -339,7 +339,7 @@ export class Context {
    * the first lookup.
    */
   nameserver(): Remote<NameserverApi> {
-    return this.connectVerbatim<NameserverApi>(this.#locators.own.nameservers.first, NAMESERVER)
+    return this.connectVerbatim<NameserverApi>(this.#locators.ownLocator.nameservers.firstAddress, NAMESERVER)
   }
 
   /**

@@ -50,8 +50,8 @@ export class InstanceGroup implements Instances {
   readonly #balance: Balance
   readonly #cacheMs: number
   readonly #uri: () => string
-  #located: LookupResult = { channels: [], endpoints: new Set(), fetchedAt: Number.NEGATIVE_INFINITY }
-  #refreshing: Promise<void> | null = null
+  #lastLookup: LookupResult = { channels: [], endpoints: new Set(), fetchedAt: Number.NEGATIVE_INFINITY }
+  #pendingRefresh: Promise<void> | null = null
 
   constructor({ find, balance = 'leastPending', hooks, outbox, cache = 5000, uri }: InstanceGroupOptions) {
     this.#find = find
@@ -67,20 +67,20 @@ export class InstanceGroup implements Instances {
   }
 
   refresh(): Promise<void> {
-    this.#refreshing ??= outsideCalls(() => this.#refresh()).finally(() => {
-      this.#refreshing = null
+    this.#pendingRefresh ??= outsideCalls(() => this.#refresh()).finally(() => {
+      this.#pendingRefresh = null
     })
-    return this.#refreshing
+    return this.#pendingRefresh
   }
 
   async #refresh(): Promise<void> {
     const { channels, endpoints } = await this.#find()
     if (this.#balance === 'latency') void measureLatencies(channels)
-    this.#located = { channels, endpoints, fetchedAt: performance.now() }
+    this.#lastLookup = { channels, endpoints, fetchedAt: performance.now() }
   }
 
   hasOthers(channel: Channel): boolean {
-    return this.#located.channels.some((each) => each !== channel && !each.isFailing)
+    return this.#lastLookup.channels.some((each) => each !== channel && !each.isFailing)
   }
 
   canRedirect(channel: Channel): boolean {
@@ -94,18 +94,18 @@ export class InstanceGroup implements Instances {
    */
   isReplaced(channel: Channel): boolean {
     this.#refreshIfOlderThan(WAITING_REFRESH_MS)
-    return !this.#located.endpoints.has(channel.endpoint) && this.hasOthers(channel)
+    return !this.#lastLookup.endpoints.has(channel.endpoint) && this.hasOthers(channel)
   }
 
   #refreshIfOlderThan(age: number): void {
-    if (performance.now() - this.#located.fetchedAt <= age) return
-    this.#located.fetchedAt = performance.now()
+    if (performance.now() - this.#lastLookup.fetchedAt <= age) return
+    this.#lastLookup.fetchedAt = performance.now()
     this.refresh().catch(() => undefined)
   }
 
   /** Chooses the channel for a call. If no nameserver responds, it uses the last known instances. */
   pick(tried: ReadonlySet<Channel>): Channel | null | Promise<Channel | null> {
-    const { channels } = this.#located
+    const { channels } = this.#lastLookup
     const untried = tried.size > 0 ? channels.filter((each) => !tried.has(each)) : channels
     // New instances may have replaced the failing ones
     if (untried.every((each) => each.isFailing)) return this.#refreshAndPick(tried)
@@ -117,7 +117,7 @@ export class InstanceGroup implements Instances {
 
   async #refreshAndPick(tried: ReadonlySet<Channel>): Promise<Channel | null> {
     await this.#tryRefresh()
-    const { channels } = this.#located
+    const { channels } = this.#lastLookup
     return chooseChannel(
       channels.filter((each) => !tried.has(each)),
       this.#balance,
@@ -132,7 +132,7 @@ export class InstanceGroup implements Instances {
   /** Whether a service is still listed. If no nameserver responds, the last known list applies. */
   async isListed(channel: Channel): Promise<boolean> {
     await this.#tryRefresh()
-    return this.#located.endpoints.has(channel.endpoint)
+    return this.#lastLookup.endpoints.has(channel.endpoint)
   }
 
   /**

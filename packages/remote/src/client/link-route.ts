@@ -91,7 +91,7 @@ export class LinkRoute implements Route {
   }
 
   get hasResult(): boolean {
-    return 'on' in this.target && !this.link.calls.has(this.target.on)
+    return 'on' in this.target && !this.link.pendingCalls.has(this.target.on)
   }
 
   call(method: string, args: Arguments, options: CallOptions): RoutedCall {
@@ -107,7 +107,7 @@ export class LinkRoute implements Route {
   #callOnResult(call: LinkCall): StartedCall {
     let started: StartedCall | undefined
     const recover = (error: unknown): Promise<unknown> => {
-      const isRepeatable = isRefusal(error) && call.references?.isIntact !== false
+      const isRepeatable = isRefusal(error) && call.references?.canResend !== false
       const retry = isRepeatable && started ? retryOf(started.result) : undefined
       return retry ? retry() : rejectWithCallerStack(error)
     }

@@ -40,7 +40,7 @@ export function rendezvousWeight(key: string, endpoint: string): number {
   return createHash('sha256').update(`${key}\0${endpoint}`).digest().readUIntBE(0, 6)
 }
 
-const countPending = ({ pending }: Channel): number => pending
+const countPending = ({ pendingCount }: Channel): number => pendingCount
 
 /** The moving average of each channel's round trip, in milliseconds. */
 const latencies = new WeakMap<Channel, number>()
@@ -49,7 +49,7 @@ const PING_TIMEOUT_MS = 5000
 
 /** Estimates how long a call would take. A channel that was not measured yet is tried first. */
 function estimateWait(channel: Channel): number {
-  return (latencies.get(channel) ?? 0) * (channel.pending + 1)
+  return (latencies.get(channel) ?? 0) * (channel.pendingCount + 1)
 }
 
 /** Measures the round trip of each channel, for the strategy `latency`. Never rejects. */

@@ -27,9 +27,9 @@ interface LocatorTableOwner {
  * names.
  */
 export class LocatorTable {
-  #own: Locator
+  #ownLocator: Locator
   #isBorrowed = false
-  readonly #others = new Map<string, Locator>()
+  readonly #otherLocators = new Map<string, Locator>()
   readonly #options: ContextOptions
   readonly #owner: LocatorTableOwner
 
@@ -37,39 +37,39 @@ export class LocatorTable {
     this.#options = options
     this.#owner = owner
     const { nameserver = [] } = options
-    this.#own = this.#create(typeof nameserver === 'string' ? [nameserver] : nameserver)
+    this.#ownLocator = this.#createLocator(typeof nameserver === 'string' ? [nameserver] : nameserver)
   }
 
   /** The locator for the context's own nameservers. */
-  get own(): Locator {
-    return this.#own
+  get ownLocator(): Locator {
+    return this.#ownLocator
   }
 
   /** Looks up names over the connections of another context, which remains responsible for closing them. */
   borrowNameservers(nameservers: Nameservers): void {
-    this.#own = this.#locatorFor(nameservers)
+    this.#ownLocator = this.#locatorFor(nameservers)
     this.#isBorrowed = true
   }
 
   /** Returns the locator for these nameservers, or the context's own for an empty list. */
   getFor(addresses: readonly string[]): Locator {
-    if (addresses.length === 0) return this.#own
+    if (addresses.length === 0) return this.#ownLocator
     const id = addresses.join()
-    const known = this.#others.get(id)
+    const known = this.#otherLocators.get(id)
     if (known) return known
-    const locator = this.#create(addresses)
-    if (this.#others.size >= MAX_OTHER_LOCATORS) this.#others.clear()
-    this.#others.set(id, locator)
+    const locator = this.#createLocator(addresses)
+    if (this.#otherLocators.size >= MAX_OTHER_LOCATORS) this.#otherLocators.clear()
+    this.#otherLocators.set(id, locator)
     return locator
   }
 
   /** Stops the discovery of nameservers. */
   close(): void {
-    if (!this.#isBorrowed) this.#own.nameservers.close()
-    for (const each of this.#others.values()) each.nameservers.close()
+    if (!this.#isBorrowed) this.#ownLocator.nameservers.close()
+    for (const each of this.#otherLocators.values()) each.nameservers.close()
   }
 
-  #create(addresses: readonly string[]): Locator {
+  #createLocator(addresses: readonly string[]): Locator {
     const { timeout = 5000, discovery = {}, certificate } = this.#options
     const { client, channels } = this.#owner
     checkNameservers(addresses, certificate)

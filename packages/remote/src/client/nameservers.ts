@@ -37,7 +37,7 @@ export class Nameservers {
   }
 
   /** The address of the nameserver that is asked first. */
-  get first(): string {
+  get firstAddress(): string {
     const [first] = this.#addresses
     if (first === undefined) throw new ConfigurationError('The context has no nameserver')
     const place = LAN_PATTERN.test(first) ? this.#discoveredAddresses.get(first) : first

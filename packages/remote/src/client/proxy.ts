@@ -1,15 +1,15 @@
 import {
+  BOOLEAN_OPTION,
   checkKnownOptions,
   checkOptions,
-  FLAG,
-  FUNCTION,
-  NUMBER,
-  OBJECT,
+  FUNCTION_OPTION,
+  NUMBER_OPTION,
+  OBJECT_OPTION,
   type OptionSchema,
-  SIGNAL,
-  TEXT,
-  TEXT_OR_NULL,
-  TIME,
+  SIGNAL_OPTION,
+  STRING_OPTION,
+  STRING_OR_NULL_OPTION,
+  TIME_OPTION,
 } from '../common/options.ts'
 import { LIFECYCLE_HOOKS } from '../interface/expose.ts'
 import type { Introspection } from '../interface/introspection.ts'
@@ -65,10 +65,10 @@ function getConversionMember(
 const NON_REMOTE_NAMES = new Set(['then', 'toJSON', 'constructor', ...LIFECYCLE_HOOKS])
 
 /**
- * Creates a proxy that makes its calls through a route. If `own` is true, the proxy is the stub of a
+ * Creates a proxy that makes its calls through a route. If `isStub` is true, the proxy is the stub of a
  * reference, and its owner receives it as the original object.
  */
-export function makeProxy(route: Route, options: CallOptions, own: boolean = false): object {
+export function makeProxy(route: Route, options: CallOptions, isStub: boolean = false): object {
   const members = new Map<string, unknown>()
   const proxy: object = new Proxy(createProxyTarget(route), {
     get(_, name) {
@@ -85,7 +85,7 @@ export function makeProxy(route: Route, options: CallOptions, own: boolean = fal
     },
   })
   proxyBindings.set(proxy, { route, options })
-  if (!own) markInterfaceProxy(proxy)
+  if (!isStub) markInterfaceProxy(proxy)
   return proxy
 }
 
@@ -130,17 +130,17 @@ export function getBinding(proxy: unknown): ProxyBinding {
 }
 
 const CALL_OPTIONS: OptionSchema<Omit<CallOptions, 'sentTo'>> = {
-  ahead: NUMBER,
-  annotated: FUNCTION,
-  annotations: OBJECT,
-  correlationId: TEXT,
-  idempotent: FLAG,
-  retries: NUMBER,
-  signal: SIGNAL,
-  timeout: TIME,
-  token: TEXT_OR_NULL,
-  trace: OBJECT,
-  wants: TEXT,
+  ahead: NUMBER_OPTION,
+  annotated: FUNCTION_OPTION,
+  annotations: OBJECT_OPTION,
+  correlationId: STRING_OPTION,
+  idempotent: BOOLEAN_OPTION,
+  retries: NUMBER_OPTION,
+  signal: SIGNAL_OPTION,
+  timeout: TIME_OPTION,
+  token: STRING_OR_NULL_OPTION,
+  trace: OBJECT_OPTION,
+  wants: STRING_OPTION,
 }
 
 /**
@@ -177,7 +177,10 @@ export interface InvokeOptions extends CallOptions {
   oneway?: boolean
 }
 
-const INVOKE_OPTIONS: OptionSchema<Omit<InvokeOptions, 'sentTo'>> = { ...CALL_OPTIONS, oneway: FLAG }
+const INVOKE_OPTIONS: OptionSchema<Omit<InvokeOptions, 'sentTo'>> = {
+  ...CALL_OPTIONS,
+  oneway: BOOLEAN_OPTION,
+}
 const NO_OPTIONS: InvokeOptions = {}
 
 /**

@@ -221,7 +221,7 @@ export class ServiceRoute implements Route {
     if (retries.left <= 0 || !this.#mayRetry(error, channel, request)) return rejectWithCallerStack(error)
     retries.tried.add(channel)
     const next = await this.#pickNextChannel(error, request, retries)
-    if (!next || performance.now() >= request.deadline || sent?.isIntact === false)
+    if (!next || performance.now() >= request.deadline || sent?.canResend === false)
       return rejectWithCallerStack(error)
     return this.#startAttempt(next, withTimeLeft(request), retries).result
   }

@@ -39,7 +39,7 @@ function listenTo(signal: AbortSignal): AbortListeners {
   return listeners
 }
 
-const sources = new WeakMap<AbortSignal, readonly AbortSignal[]>()
+const sourcesBySignal = new WeakMap<AbortSignal, readonly AbortSignal[]>()
 
 /**
  * Like `AbortSignal.any`, but keeps its sources alive. Node 20 would garbage-collect a signal from
@@ -47,6 +47,6 @@ const sources = new WeakMap<AbortSignal, readonly AbortSignal[]>()
  */
 export function anySignal(...signals: AbortSignal[]): AbortSignal {
   const any = AbortSignal.any(signals)
-  sources.set(any, signals)
+  sourcesBySignal.set(any, signals)
   return any
 }

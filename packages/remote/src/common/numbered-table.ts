@@ -1,5 +1,5 @@
 /** An item with a numeric id. */
-export interface Numbered {
+export interface NumberedItem {
   readonly id: number
 }
 
@@ -13,7 +13,7 @@ const MAX_IDLE_SLOTS = 4096
  * a call. When a `Map` is rehashed, its old table references the new one, so V8 keeps all entries until it
  * has marked the whole heap.
  */
-export class NumberedTable<Item extends Numbered> {
+export class NumberedTable<Item extends NumberedItem> {
   /** An item's slot is given by the low bits of its id. */
   #slots: (Item | undefined)[] = createSlots(INITIAL_SLOTS)
   /** The items whose slot is taken by a long-lived item. */

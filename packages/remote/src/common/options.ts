@@ -24,32 +24,35 @@ const isObject = (value: unknown): value is object => typeof value === 'object' 
 const isFunction = (value: unknown): boolean => typeof value === 'function'
 
 /** A time in milliseconds; `Infinity` means no limit. */
-export const TIME: OptionType = { is: 'a number of milliseconds', accepts: isNumber }
-export const NUMBER: OptionType = { is: 'a number', accepts: isNumber }
-export const FLAG: OptionType = { is: 'true or false', accepts: (value) => typeof value === 'boolean' }
-export const TEXT: OptionType = { is: 'a string', accepts: isString }
+export const TIME_OPTION: OptionType = { is: 'a number of milliseconds', accepts: isNumber }
+export const NUMBER_OPTION: OptionType = { is: 'a number', accepts: isNumber }
+export const BOOLEAN_OPTION: OptionType = {
+  is: 'true or false',
+  accepts: (value) => typeof value === 'boolean',
+}
+export const STRING_OPTION: OptionType = { is: 'a string', accepts: isString }
 /** A string, or null for none, such as a token. */
-export const TEXT_OR_NULL: OptionType = {
+export const STRING_OR_NULL_OPTION: OptionType = {
   is: 'a string',
   accepts: (value) => value === null || isString(value),
 }
-export const TEXTS: OptionType = {
+export const STRINGS_OPTION: OptionType = {
   is: 'a list of strings',
   accepts: (value) => Array.isArray(value) && value.every(isString),
 }
-export const TEXT_OR_TEXTS: OptionType = {
+export const STRING_OR_STRINGS_OPTION: OptionType = {
   is: 'a string or a list of strings',
-  accepts: (value) => isString(value) || TEXTS.accepts(value),
+  accepts: (value) => isString(value) || STRINGS_OPTION.accepts(value),
 }
-export const OBJECT: OptionType = { is: 'an object', accepts: isObject }
-export const FUNCTION: OptionType = { is: 'a function', accepts: isFunction }
+export const OBJECT_OPTION: OptionType = { is: 'an object', accepts: isObject }
+export const FUNCTION_OPTION: OptionType = { is: 'a function', accepts: isFunction }
 /** A certificate, or the path of its files. */
-export const IDENTITY: OptionType = {
+export const IDENTITY_OPTION: OptionType = {
   is: 'a certificate or the path of one',
   accepts: (value) => isString(value) || isObject(value),
 }
 /** A signal, or null for none, as in other APIs that take signals. */
-export const SIGNAL: OptionType = {
+export const SIGNAL_OPTION: OptionType = {
   is: 'an AbortSignal',
   accepts: (value) => value === null || (isObject(value) && 'aborted' in value),
 }
@@ -63,7 +66,7 @@ export function oneOf(...values: readonly unknown[]): OptionType {
 
 /** Returns the type of an object with nested options. */
 export function withFields(fields: Readonly<Record<string, OptionType | true>>): OptionType {
-  return { ...OBJECT, fields }
+  return { ...OBJECT_OPTION, fields }
 }
 
 /** Returns the union of two types. */

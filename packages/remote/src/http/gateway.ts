@@ -3,7 +3,15 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo } from 'node:net'
 import type { Context } from '../client/context.ts'
 import { checkFactory, FROM_FACTORY } from '../common/factory.ts'
-import { checkOptions, NUMBER, OBJECT, type OptionSchema, TEXT, TEXTS, TIME } from '../common/options.ts'
+import {
+  checkOptions,
+  NUMBER_OPTION,
+  OBJECT_OPTION,
+  type OptionSchema,
+  STRING_OPTION,
+  STRINGS_OPTION,
+  TIME_OPTION,
+} from '../common/options.ts'
 import { checkHasNameserver, checkPort } from '../gateway/access.ts'
 import { InterfaceLocator } from '../gateway/services.ts'
 import { discardBody, hasUnreadBody } from './body.ts'
@@ -44,16 +52,16 @@ export interface HttpGatewayOptions extends GuardOptions {
 }
 
 const OPTIONS: OptionSchema<HttpGatewayOptions> = {
-  context: OBJECT,
-  cors: TEXTS,
-  grace: TIME,
-  host: TEXT,
-  key: TEXT,
-  maxBody: NUMBER,
-  maxConcurrent: NUMBER,
-  names: OBJECT,
-  port: NUMBER,
-  timeout: TIME,
+  context: OBJECT_OPTION,
+  cors: STRINGS_OPTION,
+  grace: TIME_OPTION,
+  host: STRING_OPTION,
+  key: STRING_OPTION,
+  maxBody: NUMBER_OPTION,
+  maxConcurrent: NUMBER_OPTION,
+  names: OBJECT_OPTION,
+  port: NUMBER_OPTION,
+  timeout: TIME_OPTION,
 }
 const DEFAULT_TIMEOUT_MS = 5000
 const COMMON_HEADERS = {

@@ -322,7 +322,7 @@ export class CallContext {
   }
 }
 
-const storage = new AsyncLocalStorage<CallContext>()
+const callStorage = new AsyncLocalStorage<CallContext>()
 
 /**
  * Returns the context of the running call.
@@ -330,14 +330,14 @@ const storage = new AsyncLocalStorage<CallContext>()
  * @throws Error outside a call.
  */
 export function current(): CallContext {
-  const context = storage.getStore()
+  const context = callStorage.getStore()
   if (!context) throw new Error('current() can only be used during a remote call')
   return context
 }
 
 /** Like {@link current}, but returns undefined outside a call. */
 export function currentOrNone(): CallContext | undefined {
-  return storage.getStore()
+  return callStorage.getStore()
 }
 
 /**
@@ -348,16 +348,16 @@ export function currentOrNone(): CallContext | undefined {
  * @returns What the function returns.
  */
 export function outsideCalls<Result>(body: () => Result): Result {
-  return storage.exit(body)
+  return callStorage.exit(body)
 }
 
 /** Runs a function as part of a call. */
 export function runInCall<Result>(context: CallContext, body: () => Result): Result {
-  return storage.run(context, body)
+  return callStorage.run(context, body)
 }
 
 /** Runs a function as part of the given call, or outside any call if `context` is undefined. */
 export function restoreCall<Result>(context: CallContext | undefined, body: () => Result): Result {
-  if (context === storage.getStore()) return body()
+  if (context === callStorage.getStore()) return body()
   return context ? runInCall(context, body) : outsideCalls(body)
 }

@@ -50,7 +50,7 @@ const PYTHON_SPECIAL_METHOD = /^__(?!(?:proto|getattr|setattr|class)__$)[a-z][a-
 /** The special methods that Python's syntax calls on a Pyro proxy. A plain object exposes them by default. */
 const CONTAINER_METHODS = new Set(['__len__', '__getitem__', '__setitem__', '__delitem__', '__iter__'])
 
-function checkName(name: string | symbol): string {
+function checkMemberName(name: string | symbol): string {
   if (
     typeof name !== 'string' ||
     (/^[_#]/.test(name) && !PYTHON_SPECIAL_METHOD.test(name)) ||
@@ -94,7 +94,7 @@ export function createMemberDecorator(options: MethodOptions): (...args: unknown
   return (...args) => {
     const member = parseDecoratorArguments(args)
     if (member.isHidden) throw new ConfigurationError(`The member ${String(member.name)} cannot be exposed`)
-    checkName(member.name)
+    checkMemberName(member.name)
     // Without type checking, the decorator may be applied to a field, which has no value until an instance is
     // created
     if (member.functions.length === 0)
@@ -171,7 +171,7 @@ export function membersOfClass(prototype: object): Members {
  */
 export function getNamedMembers(Class: AnyClass, methods: NamedOptions): Members {
   const prototype = (Class.prototype ?? {}) as object
-  checkNamed(Class.name || 'The class', prototype, Object.keys(methods))
+  checkMethodNames(Class.name || 'The class', prototype, Object.keys(methods))
   return collectMembers(prototype, methods)
 }
 
@@ -179,9 +179,9 @@ export function getNamedMembers(Class: AnyClass, methods: NamedOptions): Members
  * Throws for a name that a class does not have. For a plain object, whose `where` is empty, it only warns,
  * because all its functions are exposed anyway.
  */
-function checkNamed(where: string, object: object, names: readonly string[]): void {
+function checkMethodNames(where: string, object: object, names: readonly string[]): void {
   const known = names.length === 0 ? [] : listPropertyNames(object)
-  const missing = names.find((each) => !known.includes(where === '' ? each : checkName(each)))
+  const missing = names.find((each) => !known.includes(where === '' ? each : checkMemberName(each)))
   if (missing === undefined) return
   const near = findNearestName(missing, known)
   const hint = near === undefined ? '' : `; did you mean '${near}'?`
@@ -247,7 +247,7 @@ function inheritOptions(methods: NamedOptions, before: NamedOptions): NamedOptio
 function collectObjectMembers(object: object, options: NamedOptions): Members {
   const names = Object.keys(options)
   const isPlain = isPlainPrototype(Object.getPrototypeOf(object) as object | null)
-  checkNamed(isPlain ? '' : getClassName(object) || 'The object', object, names)
+  checkMethodNames(isPlain ? '' : getClassName(object) || 'The object', object, names)
   const isNamed = !isPlain && names.some((each) => !Object.hasOwn(object, each))
   const members = new Map(collectMembers(Object.getPrototypeOf(object) as object | null, options))
   for (const [name, value] of Object.entries(object)) {
@@ -269,7 +269,7 @@ function createOwnMember(name: string, value: unknown, given: MethodOptions | un
   if (name.startsWith('_') && !(given ? PYTHON_SPECIAL_METHOD.test(name) : CONTAINER_METHODS.has(name)))
     return null
   if (typeof value === 'function')
-    return createMethodMember(checkName(name), value as AnyFunction, given ?? {})
+    return createMethodMember(checkMemberName(name), value as AnyFunction, given ?? {})
   return given && value !== undefined && value !== null ? createAttributeMember(name, given) : null
 }
 

@@ -88,7 +88,7 @@ export async function checkArguments(
     const missing = values[index] === undefined ? method.args?.[index] : undefined
     if (!result.issues) {
       if (index < values.length || result.value !== undefined) checked[index] = result.value
-    } else if (index >= args.length && !method.strict) warnOfRest(method)
+    } else if (index >= args.length && !method.strict) warnOfInvalidRestItem(method)
     else if (!missing?.optional) {
       issues.push(...result.issues.map((each) => toIssue([index, ...getIssuePath(each)], each)))
       if (missing) hint ||= `; it requires argument '${missing.name}'`
@@ -107,7 +107,7 @@ export async function checkArguments(
  * Only warns, because earlier versions checked just the first item, so programs may pass further items of
  * another type.
  */
-function warnOfRest({ name, args }: Signature): void {
+function warnOfInvalidRestItem({ name, args }: Signature): void {
   warnOfOption(
     `Method '${name}' was called with a value that the schema of its rest parameter rejects. To refuse such calls, list the parameter as '...${args?.at(-1)?.name}' in the option args`,
   )

@@ -42,22 +42,22 @@ const callChannel: TracingChannel<unknown, CallEvent> = tracingChannel('czmq:rem
 const serveChannel: TracingChannel<unknown, ServeEvent> = tracingChannel('czmq:remote:serve')
 
 /** Whether outgoing calls have tracing subscribers. */
-export function isCallingTraced(): boolean {
+export function hasCallSubscribers(): boolean {
   return callChannel.hasSubscribers
 }
 
 /** Whether incoming calls have tracing subscribers. */
-export function isServingTraced(): boolean {
+export function hasServeSubscribers(): boolean {
   return serveChannel.hasSubscribers
 }
 
 /** Makes an outgoing call, and publishes its event. */
-export function traceCall(event: CallEvent, send: () => Promise<unknown>): Promise<unknown> {
+export function traceOutgoingCall(event: CallEvent, send: () => Promise<unknown>): Promise<unknown> {
   return callChannel.tracePromise(send, event)
 }
 
 /** Executes an incoming call, and publishes its event if there are subscribers. */
-export function traceServing(
+export function traceIncomingCall(
   invocation: { interface: string | null; method: string; args: Arguments; context: CallContext },
   execute: () => unknown,
 ): unknown {

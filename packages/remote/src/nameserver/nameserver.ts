@@ -2,7 +2,14 @@ import type { Beacon } from 'czmq'
 import { DISCOVERY_OPTIONS } from '../client/context-options.ts'
 import { ConfigurationError } from '../common/errors.ts'
 import { checkFactory, FROM_FACTORY } from '../common/factory.ts'
-import { checkOptions, either, FLAG, OBJECT, type OptionSchema, TEXTS } from '../common/options.ts'
+import {
+  BOOLEAN_OPTION,
+  checkOptions,
+  either,
+  OBJECT_OPTION,
+  type OptionSchema,
+  STRINGS_OPTION,
+} from '../common/options.ts'
 import { hasClientCertificates } from '../server/certificate-users.ts'
 import { Daemon } from '../server/daemon.ts'
 import { DAEMON_OPTIONS, type DaemonOptions } from '../server/daemon-options.ts'
@@ -38,9 +45,9 @@ export interface NameserverOptions
 
 const OPTIONS: OptionSchema<NameserverOptions> = {
   ...DAEMON_OPTIONS,
-  store: OBJECT,
-  peers: TEXTS,
-  announce: either(FLAG, DISCOVERY_OPTIONS),
+  store: OBJECT_OPTION,
+  peers: STRINGS_OPTION,
+  announce: either(BOOLEAN_OPTION, DISCOVERY_OPTIONS),
 }
 const ACTIONS: readonly NameAction[] = ['register', 'lookup', 'manage']
 

@@ -23,10 +23,10 @@ export class Decoder {
   /** The attachments, which all decoders of a message share. */
   readonly #frames: (Buffer | null)[]
   readonly #references: References
-  readonly #views: Views
+  readonly #views: ViewFactories
 
   /** @param frames - The attachments. Each is replaced by null when it is used. */
-  constructor(frames: (Buffer | null)[], references: References, views: Views = VIEWS) {
+  constructor(frames: (Buffer | null)[], references: References, views: ViewFactories = VIEW_FACTORIES) {
     this.#views = views
     this.#frames = frames
     this.#references = references
@@ -60,7 +60,7 @@ export class Decoder {
   }
 
   #decodeTagged(tag: unknown, v: unknown, depth: number): unknown {
-    const decode = typeof tag === 'string' && Object.hasOwn(DECODERS, tag) ? DECODERS[tag] : undefined
+    const decode = typeof tag === 'string' && Object.hasOwn(TAG_DECODERS, tag) ? TAG_DECODERS[tag] : undefined
     if (decode) return decodeOrRefuse(tag, () => decode(v))
     const list = (): unknown[] => this.#decodeArray(expectArray(v), depth)
     switch (tag) {
@@ -195,7 +195,7 @@ const SPECIAL_NUMBERS = new Map([
   ['-0', -0],
 ])
 
-const DECODERS: Record<string, (v: unknown) => unknown> = {
+const TAG_DECODERS: Record<string, (v: unknown) => unknown> = {
   undefined: () => undefined,
   number: (v) => {
     const number = SPECIAL_NUMBERS.get(v as string)
@@ -222,9 +222,9 @@ const copyInto = (Class: TypedArrayClass) => (frame: Buffer) => new Class(new Ui
 /** Copies a small frame. It shares memory with other messages, and would keep all of that memory alive. */
 const copyIfSmall = (frame: Buffer): Buffer => (frame.length < SMALL_FRAME_BYTES ? Buffer.from(frame) : frame)
 
-type Views = Readonly<Record<string, (frame: Buffer) => unknown>>
+type ViewFactories = Readonly<Record<string, (frame: Buffer) => unknown>>
 
-const VIEWS: Views = {
+const VIEW_FACTORIES: ViewFactories = {
   Buffer: copyIfSmall,
   Uint8Array: (frame) =>
     frame.length < SMALL_FRAME_BYTES
@@ -248,8 +248,8 @@ const VIEWS: Views = {
  * Views that always copy. A sealed value can be opened more than once, and may share memory with the code
  * that sealed it.
  */
-const COPYING_VIEWS: Views = {
-  ...VIEWS,
+const COPYING_VIEWS: ViewFactories = {
+  ...VIEW_FACTORIES,
   Buffer: (frame) => Buffer.from(frame),
   Uint8Array: (frame) => new Uint8Array(frame),
 }

@@ -35,7 +35,7 @@ export interface Packet {
 }
 
 /** How long a message has waited at its receiver, in milliseconds. */
-export interface Delay {
+export interface QueueDelay {
   readonly waited: number
   /** The estimated time needed to handle the other waiting messages. */
   readonly backlog: number

@@ -8,7 +8,7 @@ import { MAX_VALUE_DEPTH } from './type-codecs.ts'
 let hasMarkedValues = false
 
 /** A value whose class determines how it is sent. */
-export class Marked<Value> {
+export class MarkedValue<Value> {
   declare readonly value: Value
 
   constructor(value: Value) {
@@ -17,13 +17,13 @@ export class Marked<Value> {
   }
 }
 
-export class Float extends Marked<number> {
+export class Float extends MarkedValue<number> {
   toJSON(): number {
     return this.value
   }
 }
 
-export class Tuple<Item = unknown> extends Marked<readonly Item[]> {
+export class Tuple<Item = unknown> extends MarkedValue<readonly Item[]> {
   toJSON(): readonly Item[] {
     return this.value
   }

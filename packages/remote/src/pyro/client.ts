@@ -2,13 +2,13 @@ import type { ConnectionOptions } from 'node:tls'
 import type { Remote } from '../client/remote-types.ts'
 import {
   checkOptions,
-  FUNCTION,
-  NUMBER,
-  OBJECT,
+  FUNCTION_OPTION,
+  NUMBER_OPTION,
+  OBJECT_OPTION,
   type OptionSchema,
   oneOf,
-  TEXT,
-  TIME,
+  STRING_OPTION,
+  TIME_OPTION,
   withFields,
 } from '../common/options.ts'
 import { checkPort } from '../gateway/access.ts'
@@ -80,14 +80,14 @@ export interface PyroNameserver {
 }
 
 const OPTIONS: OptionSchema<PyroClientOptions> = {
-  callbacks: withFields({ host: TEXT, port: NUMBER, advertise: ADDRESS, tls: OBJECT }),
-  connectTimeout: TIME,
-  handshake: withFields({ data: true, check: FUNCTION }),
+  callbacks: withFields({ host: STRING_OPTION, port: NUMBER_OPTION, advertise: ADDRESS, tls: OBJECT_OPTION }),
+  connectTimeout: TIME_OPTION,
+  handshake: withFields({ data: true, check: FUNCTION_OPTION }),
   maxMessageSize: LIMIT,
-  nameserver: TEXT,
+  nameserver: STRING_OPTION,
   serializer: oneOf(...Object.keys(SERIALIZERS)),
-  timeout: TIME,
-  tls: OBJECT,
+  timeout: TIME_OPTION,
+  tls: OBJECT_OPTION,
 }
 
 /**

@@ -3,7 +3,14 @@ import type { ConnectionOptions, TlsOptions } from 'node:tls'
 import type { Context } from '../client/context.ts'
 import { ConfigurationError } from '../common/errors.ts'
 import { checkFactory, FROM_FACTORY } from '../common/factory.ts'
-import { checkOptions, NUMBER, OBJECT, type OptionSchema, TEXT, TIME } from '../common/options.ts'
+import {
+  checkOptions,
+  NUMBER_OPTION,
+  OBJECT_OPTION,
+  type OptionSchema,
+  STRING_OPTION,
+  TIME_OPTION,
+} from '../common/options.ts'
 import { checkHasNameserver, checkPort, GatewayKey, isPublic } from '../gateway/access.ts'
 import { InterfaceLocator } from '../gateway/services.ts'
 import { checkInterfaceName } from '../interface/expose.ts'
@@ -52,16 +59,16 @@ export interface PyroGatewayOptions {
 
 const OPTIONS: OptionSchema<PyroGatewayOptions> = {
   advertise: ADDRESS,
-  context: OBJECT,
-  grace: TIME,
-  host: TEXT,
-  key: TEXT,
+  context: OBJECT_OPTION,
+  grace: TIME_OPTION,
+  host: STRING_OPTION,
+  key: STRING_OPTION,
   maxConnections: LIMIT,
   maxMessageSize: LIMIT,
-  names: OBJECT,
-  port: NUMBER,
-  timeout: TIME,
-  tls: OBJECT,
+  names: OBJECT_OPTION,
+  port: NUMBER_OPTION,
+  timeout: TIME_OPTION,
+  tls: OBJECT_OPTION,
 }
 
 /** The memory budget for the large calls of all connections, as a multiple of `maxMessageSize`. */

@@ -1,6 +1,6 @@
 // Imported, because fake timers in a program's tests must not stop its daemon
 import { setImmediate } from 'node:timers'
-import { type Delay, estimateSize, findCommand } from '../protocol/messages.ts'
+import { estimateSize, findCommand, type QueueDelay } from '../protocol/messages.ts'
 import type { IncomingMessage } from '../transport/server-socket.ts'
 import { Cancellations } from './cancellations.ts'
 import { ConnectionQueues } from './connection-queues.ts'
@@ -16,19 +16,19 @@ const FIRST_SLICE_MESSAGES = 16
  * For messages that are handled immediately: the clock is read every `stride` messages, and after `slice`
  * milliseconds the rest is queued.
  */
-const PACE_OF_CALLS = { stride: 1, slice: SLICE_MS }
+const CALL_PACING = { stride: 1, slice: SLICE_MS }
 /**
  * The same for other messages. One-way calls have no deadline, and the clock and the queues would slow down
  * the fastest of them.
  */
-const PACE_OF_OTHERS = { stride: 16, slice: 5 * SLICE_MS }
+const NON_CALL_PACING = { stride: 16, slice: 5 * SLICE_MS }
 /** How long calls wait while more messages are read, which may include their CANCEL. */
 const MAX_LOOK_AHEAD_MS = 1000
 /** Beyond these limits, nothing more is read until some messages are handled. */
 const [MAX_QUEUED_MESSAGES, MAX_QUEUED_BYTES] = [32_768, 64 * 2 ** 20]
 
 /** Handles a message; `delay` is undefined if it has not waited. */
-type MessageHandler = (message: IncomingMessage, delay: Delay | undefined) => void
+type MessageHandler = (message: IncomingMessage, delay: QueueDelay | undefined) => void
 
 /**
  * The messages that a daemon has read, but not handled yet. While the daemon keeps up, it handles messages
@@ -49,7 +49,7 @@ export class Backlog {
   #slice = { start: 0, handled: 0 }
   /** When the last slice ended. A single long call may have filled the whole slice. */
   #pausedAt = 0
-  #quota = FIRST_SLICE_MESSAGES
+  #sliceQuota = FIRST_SLICE_MESSAGES
   /**
    * The milliseconds per message in the last three slices. The minimum is the estimate, so that one long call
    * does not look like overload.
@@ -68,7 +68,7 @@ export class Backlog {
     if (hasCalls) this.cancellations.recordCancels(messages)
     else this.#catchUp(2 * messages.length)
     const mustWait = hasCalls ? this.#isBehind || looksAhead : this.#queues.length > 0
-    const handled = mustWait ? 0 : this.#handleAtOnce(messages, hasCalls ? PACE_OF_CALLS : PACE_OF_OTHERS)
+    const handled = mustWait ? 0 : this.#handleAtOnce(messages, hasCalls ? CALL_PACING : NON_CALL_PACING)
     this.#hasMore ||= looksAhead
     if (looksAhead) this.#fallBehind(now)
     if (!this.#isBehind || !hasCalls) this.cancellations.clear()
@@ -97,7 +97,7 @@ export class Backlog {
    * Handles messages until the slice is over, and returns their number. It reads the clock after every
    * `stride` messages.
    */
-  #handleAtOnce(messages: readonly IncomingMessage[], { stride, slice }: typeof PACE_OF_CALLS): number {
+  #handleAtOnce(messages: readonly IncomingMessage[], { stride, slice }: typeof CALL_PACING): number {
     const start = performance.now()
     for (let count = 0; count < messages.length; ) {
       this.#handle(messages[count++] as IncomingMessage, undefined)
@@ -113,7 +113,7 @@ export class Backlog {
     this.#isBehind = true
     this.#slice = { start: now, handled: 0 }
     this.#pausedAt = now
-    this.#quota = FIRST_SLICE_MESSAGES
+    this.#sliceQuota = FIRST_SLICE_MESSAGES
     this.#recentCosts = [0, 0, 0]
     setImmediate(() => this.#runSlice())
   }
@@ -140,11 +140,13 @@ export class Backlog {
     if (handled === 0) return
     const cost = (now - start) / handled
     this.#recentCosts = [...this.#recentCosts.slice(1), cost]
-    this.#quota = Math.min(4 * this.#quota, Math.ceil(SLICE_MS / cost))
+    this.#sliceQuota = Math.min(4 * this.#sliceQuota, Math.ceil(SLICE_MS / cost))
   }
 
   #sliceHasRoom(now: number): boolean {
-    return this.#queues.length > 0 && this.#slice.handled < this.#quota && now - this.#slice.start <= SLICE_MS
+    return (
+      this.#queues.length > 0 && this.#slice.handled < this.#sliceQuota && now - this.#slice.start <= SLICE_MS
+    )
   }
 
   #handleNext(now: number): void {
@@ -152,7 +154,7 @@ export class Backlog {
     if (!next) return
     if (isCall(next.message)) this.#queuedCalls--
     const backlog = this.#queues.length * Math.min(...this.#recentCosts)
-    const delay: Delay = { waited: now - next.arrivedAt, backlog, isSkipped: false }
+    const delay: QueueDelay = { waited: now - next.arrivedAt, backlog, isSkipped: false }
     this.#handle(next.message, delay)
     if (!this.cancellations.forget(next.message) && !delay.isSkipped) this.#slice.handled++
   }

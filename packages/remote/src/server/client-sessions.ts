@@ -46,7 +46,7 @@ export class Session {
   moveTo(address: Buffer[], load: ConnectionLoad): void {
     if (this.address !== null) this.load.sessions--
     load.sessions++
-    this.link.running.moveTo(load)
+    this.link.runningCalls.moveTo(load)
     this.load = load
     this.address = address
   }
@@ -63,7 +63,7 @@ export class Session {
   /** Ends the session, and disposes of its instances. */
   end(): void {
     this.markDisconnected()
-    const error = this.link.pending > 0 ? new ConnectionLost('The client has disconnected') : undefined
+    const error = this.link.pendingCount > 0 ? new ConnectionLost('The client has disconnected') : undefined
     this.link.end(error, error)
     for (const each of this.instances.values()) void disposeInstance(each).catch(() => undefined)
     this.instances.clear()

@@ -35,14 +35,14 @@ export class ConnectionQueues {
   length = 0
   bytes = 0
   readonly #byId = new Map<string, Fifo<QueuedMessage>>()
-  readonly #turns = new Fifo<{ id: string; queue: Fifo<QueuedMessage> }>()
+  readonly #roundRobin = new Fifo<{ id: string; queue: Fifo<QueuedMessage> }>()
 
   push(waiting: QueuedMessage): void {
     const id = waiting.message.frames[0]?.toString('latin1') ?? ''
     const queue = this.#byId.get(id) ?? new Fifo()
     if (queue.length === 0) {
       this.#byId.set(id, queue)
-      this.#turns.push({ id, queue })
+      this.#roundRobin.push({ id, queue })
     }
     queue.push(waiting)
     this.length++
@@ -50,10 +50,10 @@ export class ConnectionQueues {
   }
 
   shift(): QueuedMessage | undefined {
-    const turn = this.#turns.shift()
+    const turn = this.#roundRobin.shift()
     const waiting = turn?.queue.shift()
     if (!turn || !waiting) return undefined
-    if (turn.queue.length > 0) this.#turns.push(turn)
+    if (turn.queue.length > 0) this.#roundRobin.push(turn)
     else this.#byId.delete(turn.id)
     this.length--
     this.bytes -= waiting.size

@@ -129,7 +129,7 @@ export class Greeter {
       runHooks: (invocation, next) => provider.runHooks(invocation, next),
       hasHooks: () => provider.hasHooks,
       onRefused: this.#options.refused,
-      traits: (name, method) => provider.traits(name, method),
+      getTraits: (name, method) => provider.getTraits(name, method),
       stacks: this.#options.stacks,
       maxInFlight: this.#options.maxInFlight,
       draining: this.#shutdown.draining,

@@ -3,7 +3,6 @@ import type { Activity } from '../common/closing-calls.ts'
 import { AccessDenied, Busy, Moved, SessionExpired } from '../common/errors.ts'
 import type { ServerHandshake } from '../protocol/handshake.ts'
 import {
-  type Delay,
   estimateSize,
   headerOrEmpty,
   type Packet,
@@ -11,6 +10,7 @@ import {
   packReply10,
   parseCommand,
   prependAddress,
+  type QueueDelay,
   splitAddress,
   unpack,
 } from '../protocol/messages.ts'
@@ -87,7 +87,7 @@ export class MessageRouter {
   }
 
   get #runningCount(): number {
-    return [...this.#sessions].reduce((sum, { link }) => sum + link.running.size, this.#running10.size)
+    return [...this.#sessions].reduce((sum, { link }) => sum + link.runningCalls.size, this.#running10.size)
   }
 
   /** The instances of each session. */
@@ -111,7 +111,7 @@ export class MessageRouter {
     this.#backlog.add(accepted, hasMore, waited)
   }
 
-  #handleMessage(message: IncomingMessage, delay: Delay | undefined): void {
+  #handleMessage(message: IncomingMessage, delay: QueueDelay | undefined): void {
     const { frames, key } = message
     const parts = splitAddress(frames)
     if (!parts || parts.body.length === 0) {
@@ -147,7 +147,7 @@ export class MessageRouter {
     }
   }
 
-  #routeMessage(address: Buffer[], body: Buffer[], key: string | null, delay: Delay | undefined): void {
+  #routeMessage(address: Buffer[], body: Buffer[], key: string | null, delay: QueueDelay | undefined): void {
     const session = this.#sessions.findByAddress(address, key)
     if (!session) {
       const isHello = parseCommand(body[0]) === 'HELLO'
@@ -165,7 +165,7 @@ export class MessageRouter {
     else session.link.receivePacket(packet, delay)
   }
 
-  #skipCancelledCall({ link }: Session, packet: Packet, delay: Delay | undefined): void {
+  #skipCancelledCall({ link }: Session, packet: Packet, delay: QueueDelay | undefined): void {
     link.skipCall(packet)
     if (delay) delay.isSkipped = true
   }
@@ -252,7 +252,7 @@ export class MessageRouter {
   end(): void {
     this.#backlog.flush()
     for (const session of [...this.#sessions]) {
-      this.#send(session, pack('BYE', { latest: session.link.running.latestId }))
+      this.#send(session, pack('BYE', { latest: session.link.runningCalls.latestId }))
       this.#sessions.end(session)
     }
     this.#sessions10.clear()

@@ -1,5 +1,11 @@
 import { ConfigurationError } from '../common/errors.ts'
-import { checkOptions, FUNCTION, OBJECT, type OptionSchema, TEXT } from '../common/options.ts'
+import {
+  checkOptions,
+  FUNCTION_OPTION,
+  OBJECT_OPTION,
+  type OptionSchema,
+  STRING_OPTION,
+} from '../common/options.ts'
 import { isPromise } from '../common/realms.ts'
 import { isThenable } from '../common/thenable.ts'
 import {
@@ -56,12 +62,12 @@ type AnyClass = new (...args: unknown[]) => object
 
 const PROVIDE_OPTIONS: OptionSchema<ProvideOptions> = {
   authentication: true,
-  create: FUNCTION,
-  data: OBJECT,
-  doc: TEXT,
+  create: FUNCTION_OPTION,
+  data: OBJECT_OPTION,
+  doc: STRING_OPTION,
   instance: true,
   methods: true,
-  version: TEXT,
+  version: STRING_OPTION,
 }
 
 /** The placeholder for the members of a provided proxy, which only the other service knows. */
@@ -204,9 +210,9 @@ function checkChoice(name: string, value: unknown, choices: readonly string[]): 
   )
 }
 
-type Description = Pick<ProvidedInterface, 'name' | 'doc' | 'version' | 'data' | 'authentication'>
+type InterfaceDescription = Pick<ProvidedInterface, 'name' | 'doc' | 'version' | 'data' | 'authentication'>
 
-function createDescription(name: unknown, declared: DeclaredOptions): Description {
+function createDescription(name: unknown, declared: DeclaredOptions): InterfaceDescription {
   const { doc = '', version = null, data = {}, authentication } = declared
   return { name: checkInterfaceName(name ?? declared.name), doc, version, data, authentication }
 }

@@ -98,7 +98,7 @@ export class Provider {
     }
   }
 
-  traits(name: string, method: string): { oneway: boolean; idempotent: boolean } {
+  getTraits(name: string, method: string): { oneway: boolean; idempotent: boolean } {
     if (method.startsWith('.')) return { oneway: false, idempotent: true }
     return this.#interfaces.get(name)?.members.get(method) ?? NO_TRAITS
   }

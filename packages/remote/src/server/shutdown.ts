@@ -35,8 +35,8 @@ async function timesOut(promise: Promise<unknown>, time: number): Promise<boolea
 async function waitForConfirmation({ link }: Session): Promise<void> {
   const reply = link.waitUntilRead()
   let parts: number
-  do parts = link.parts.receivedCount
-  while ((await timesOut(reply, CONFIRMATION_TIMEOUT_MS)) && link.parts.receivedCount > parts)
+  do parts = link.fragments.receivedCount
+  while ((await timesOut(reply, CONFIRMATION_TIMEOUT_MS)) && link.fragments.receivedCount > parts)
 }
 
 /**
@@ -76,7 +76,7 @@ export class Shutdown {
 
   /** Asks a client to send its calls elsewhere. Clients of earlier versions learn that from refusals. */
   notifyClient(session: Session): void {
-    session.link.running.drain()
+    session.link.runningCalls.drain()
     if (!session.canRedirect) return
     session.link.emit('HELLO', { draining: true })
     if (session.address) this.#pendingSteps.push(waitForConfirmation(session))
@@ -100,7 +100,7 @@ export class Shutdown {
       await Promise.all(this.#pendingSteps.splice(0))
       await Promise.all([
         // A disconnected client does not read its streams
-        ...[...sessions].map((each) => each.link.running.waitUntilIdle(() => each.address !== null)),
+        ...[...sessions].map((each) => each.link.runningCalls.waitUntilIdle(() => each.address !== null)),
         ...getLegacyCalls().map((each) => each.ended),
       ])
       await Promise.all([...sessions].flatMap(({ link, address }) => (address ? [link.waitUntilSent()] : [])))

@@ -1,5 +1,12 @@
 import { AccessDenied } from '../common/errors.ts'
-import { FUNCTION, type OptionSchema, type OptionType, oneOf, TIME, withFields } from '../common/options.ts'
+import {
+  FUNCTION_OPTION,
+  type OptionSchema,
+  type OptionType,
+  oneOf,
+  TIME_OPTION,
+  withFields,
+} from '../common/options.ts'
 import { outsideCalls, type User } from '../interface/call-context.ts'
 import type { Hook, Invocation } from '../interface/invocation.ts'
 import { hashToken } from '../services/authenticator.ts'
@@ -23,9 +30,9 @@ export interface AuthenticationOptions {
 
 /** The schema of the option `authentication`. */
 export const AUTHENTICATION_OPTIONS: OptionType = withFields({
-  cache: TIME,
+  cache: TIME_OPTION,
   policy: oneOf('required', 'optional'),
-  validate: FUNCTION,
+  validate: FUNCTION_OPTION,
 } satisfies OptionSchema<AuthenticationOptions>)
 
 interface CachedValidation {

@@ -8,7 +8,7 @@ import type { Arguments } from '../interface/invoke.ts'
 import type { Member } from '../interface/members.ts'
 import { createSessionState, type SessionState } from '../interface/session-store.ts'
 import { readTraceContext } from '../interface/trace-context.ts'
-import { traceServing } from '../interface/tracing.ts'
+import { traceIncomingCall } from '../interface/tracing.ts'
 import { checkPlainJson } from '../protocol/decoder.ts'
 import { errorToJson } from '../protocol/error-codec.ts'
 import { type Frame, packReply10, parseRequest10, type Request10 } from '../protocol/messages.ts'
@@ -96,7 +96,8 @@ export class ZeroJson10Calls {
     if (method.startsWith('.') || method.startsWith('=')) throw createNotFoundError(method, name)
     const invocation = { interface: name, method, args: readArguments(request, member), context }
     const invoke = (): unknown => this.#provider.invokeInterface(invocation, store.instances)
-    const run = (): unknown => traceServing(invocation, () => this.#provider.runHooks(invocation, invoke))
+    const run = (): unknown =>
+      traceIncomingCall(invocation, () => this.#provider.runHooks(invocation, invoke))
     try {
       return await runInCall(context, run)
     } finally {

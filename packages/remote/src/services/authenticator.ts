@@ -1,6 +1,6 @@
 import { createHash, randomBytes } from 'node:crypto'
 import { AccessDenied } from '../common/errors.ts'
-import { checkKnownOptions, FUNCTION, type OptionSchema, TIME } from '../common/options.ts'
+import { checkKnownOptions, FUNCTION_OPTION, type OptionSchema, TIME_OPTION } from '../common/options.ts'
 import type { User } from '../interface/call-context.ts'
 import { method, provides } from '../interface/expose.ts'
 
@@ -23,7 +23,7 @@ export interface TokenAuthenticatorOptions {
   lifetime?: number
 }
 
-const OPTIONS: OptionSchema<TokenAuthenticatorOptions> = { lifetime: TIME, verify: FUNCTION }
+const OPTIONS: OptionSchema<TokenAuthenticatorOptions> = { lifetime: TIME_OPTION, verify: FUNCTION_OPTION }
 const DEFAULT_LIFETIME_MS = 3_600_000
 const MAX_TOKENS = 100_000
 

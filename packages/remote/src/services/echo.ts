@@ -1,5 +1,5 @@
 import { RemoteError } from '../common/errors.ts'
-import { checkKnownOptions, FUNCTION, type OptionSchema } from '../common/options.ts'
+import { checkKnownOptions, FUNCTION_OPTION, type OptionSchema } from '../common/options.ts'
 import { setLongTimeout } from '../common/timer.ts'
 import { current } from '../interface/call-context.ts'
 import { method, provides } from '../interface/expose.ts'
@@ -36,7 +36,7 @@ export interface EchoOptions {
   shutdown?: () => void
 }
 
-const ECHO_OPTIONS: OptionSchema<EchoOptions> = { note: FUNCTION, shutdown: FUNCTION }
+const ECHO_OPTIONS: OptionSchema<EchoOptions> = { note: FUNCTION_OPTION, shutdown: FUNCTION_OPTION }
 
 /**
  * A service for experiments with values, errors, streams and slow calls.

@@ -11,7 +11,7 @@ type BatchOutcome = { value: unknown } | { failure: object }
 
 /** Executes the single calls of a batch. */
 export interface CallExecutor {
-  readonly host: { readonly stacks: Stacks; traits(interfaceName: string, method: string): MethodTraits }
+  readonly host: { readonly stacks: Stacks; getTraits(interfaceName: string, method: string): MethodTraits }
   /** Executes a call, and returns its result or a promise of it. */
   execute(received: ReceivedCall): unknown
   /** Executes a one-way call. */
@@ -81,7 +81,7 @@ function executeBatchCall(
   }
   try {
     context.checkWanted()
-    if (executor.host.traits(String(name), String(method)).oneway) {
+    if (executor.host.getTraits(String(name), String(method)).oneway) {
       executor.cast(own, attachments)
       return { value: undefined }
     }

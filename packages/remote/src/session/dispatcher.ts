@@ -1,6 +1,13 @@
 import { BadRequest, CODES } from '../common/errors.ts'
 import { Decoder } from '../protocol/decoder.ts'
-import { type Command, type Delay, type Header, type Packet, pack, type Send } from '../protocol/messages.ts'
+import {
+  type Command,
+  type Header,
+  type Packet,
+  pack,
+  type QueueDelay,
+  type Send,
+} from '../protocol/messages.ts'
 import type { FragmentReceiver } from '../transport/fragment-receiver.ts'
 import type { FragmentSender } from '../transport/fragment-sender.ts'
 import type { PendingCalls } from './pending-calls.ts'
@@ -34,7 +41,7 @@ export class Dispatcher {
   }
 
   /** Dispatches a message. If it throws, the error is meant for the sender. */
-  dispatch(message: Packet, delay?: Delay): void {
+  dispatch(message: Packet, delay?: QueueDelay): void {
     try {
       this.#dispatchByCommand(this.#link.incoming.complete(message), delay)
     } catch (error) {
@@ -49,12 +56,12 @@ export class Dispatcher {
   #failWaiting({ command, header }: Packet, error: unknown): boolean {
     if (command === 'OK' || command === 'FAIL') this.#link.calls.take(header.id)?.reject(error)
     else if (command === 'ITEM' || command === 'END')
-      this.#link.table.inflows.get(header.id as number)?.leave(error as Error)
+      this.#link.table.inflows.get(header.id as number)?.cancel(error as Error)
     else return false
     return true
   }
 
-  #dispatchByCommand(packet: Packet, delay: Delay | undefined): void {
+  #dispatchByCommand(packet: Packet, delay: QueueDelay | undefined): void {
     const { command, header } = packet
     switch (command) {
       case 'PART':

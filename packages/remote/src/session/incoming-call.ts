@@ -24,7 +24,7 @@ export interface CallHost {
    */
   onRefused?: ((header: Header, error: Error, waited: number) => void) | undefined
   /** Returns whether a method is one-way, and whether it is idempotent. */
-  traits(interfaceName: string, method: string): MethodTraits
+  getTraits(interfaceName: string, method: string): MethodTraits
   readonly stacks: Stacks
   readonly maxInFlight: number
   /** The shutdown state. Once the shutdown has begun, new calls are refused. */

@@ -1,6 +1,6 @@
 import { type AsyncScope, captureScope } from '../common/async-scope.ts'
 import { createEarlyTimeout, runInCall } from '../interface/call-context.ts'
-import { isServingTraced, traceServing } from '../interface/tracing.ts'
+import { hasServeSubscribers, traceIncomingCall } from '../interface/tracing.ts'
 import { warnOfDelivery } from '../protocol/delivery-warning.ts'
 import type { Header } from '../protocol/messages.ts'
 import type { CallExecutor } from './batch.ts'
@@ -56,7 +56,7 @@ export class Invoker implements CallExecutor {
 
   #invokeTarget(received: ReceivedCall, target: object | null): unknown {
     const invocation = new IncomingCall(received, target, this.#table)
-    const isWrapped = target !== null || this.host.hasHooks() || isServingTraced()
+    const isWrapped = target !== null || this.host.hasHooks() || hasServeSubscribers()
     return isWrapped ? this.#invokeWrapped(invocation, target) : this.host.invokeInterface(invocation)
   }
 
@@ -71,7 +71,7 @@ export class Invoker implements CallExecutor {
       if (Object(result) === result) context.scope = captureScope()
       return result
     }
-    const outcome = traceServing(invocation, () => this.host.runHooks(invocation, execute))
+    const outcome = traceIncomingCall(invocation, () => this.host.runHooks(invocation, execute))
     isDeferred = true
     return outcome
   }

@@ -8,12 +8,12 @@ import { markAsNested } from '../protocol/error-codec.ts'
 import { packFailure } from '../protocol/error-message.ts'
 import {
   type Command,
-  type Delay,
   estimateSize,
   type Frame,
   type Header,
   type Packet,
   pack,
+  type QueueDelay,
   type Send,
 } from '../protocol/messages.ts'
 import { FragmentReceiver } from '../transport/fragment-receiver.ts'
@@ -27,7 +27,7 @@ import type { Batch, CallTarget, LinkCall, StartedCall } from './outgoing-call.t
 import { type CallPolicy, createClosedError, PendingCalls } from './pending-calls.ts'
 import { createIntroduction } from './references/forwarding.ts'
 import { type ReferencePort, ReferenceTable } from './references/reference-table.ts'
-import { Releases } from './references/releases.ts'
+import { ReleaseSender } from './references/releases.ts'
 import { RunningCalls } from './running-calls.ts'
 import { SendWindow } from './send-window.ts'
 import { settleCall } from './settle.ts'
@@ -85,18 +85,18 @@ const ACK_DELAY_MS = 500
 export class Link implements ReferencePort {
   readonly table: ReferenceTable
   readonly store: SessionState = createSessionState()
-  readonly running: RunningCalls
+  readonly runningCalls: RunningCalls
   /** The outgoing calls that wait for replies. */
-  readonly calls: PendingCalls
+  readonly pendingCalls: PendingCalls
   /** Reassembles the large frames of the next message. */
-  readonly parts: FragmentReceiver
+  readonly fragments: FragmentReceiver
   readonly #options: LinkOptions
   readonly #send: Send
   readonly #dispatcher: Dispatcher
-  readonly #outgoing: FragmentSender
+  readonly #fragmentSender: FragmentSender
   readonly #window: SendWindow
   readonly #writer: CallWriter
-  readonly #releases: Releases
+  readonly #releases: ReleaseSender
   /** The sequence number of our last DROP. */
   #lastDrop = 0
   /** The timer that acknowledges all responses received since the last acknowledgement. */
@@ -105,36 +105,36 @@ export class Link implements ReferencePort {
    * The id of the first call after the last one-way call; 0 once a response has shown that the peer has read
    * the one-way call.
    */
-  #lastCast = 0
+  #firstIdAfterCast = 0
   /** Whether the connection was lost, and has not been restored. */
   #isLost = false
   #hasEnded = false
 
   constructor(options: LinkOptions) {
     const { host, caller, token } = options
-    this.#outgoing = new FragmentSender(
+    this.#fragmentSender = new FragmentSender(
       options.send,
-      (id) => this.calls.markUnsent(id),
-      (id) => this.calls.restartTimeout(id),
+      (id) => this.pendingCalls.markUnsent(id),
+      (id) => this.pendingCalls.restartTimeout(id),
     )
     this.#window = new SendWindow(options.maxUnreadBytes, () => this.waitUntilRead())
     const send: Send = (frames) => {
-      const sent = this.#outgoing.send(frames)
+      const sent = this.#fragmentSender.send(frames)
       if (sent) this.#window.add(frames)
       return sent
     }
     this.#options = options
     this.#send = send
-    this.parts = new FragmentReceiver(options.maxAttachmentBytes, options.maxJsonBytes)
+    this.fragments = new FragmentReceiver(options.maxAttachmentBytes, options.maxJsonBytes)
     this.table = new ReferenceTable(this)
-    this.calls = new PendingCalls(send, (id) => this.emit('CANCEL', { id }))
-    this.#writer = new CallWriter({ table: this.table, calls: this.calls, store: this.store, token })
-    this.#releases = new Releases(
+    this.pendingCalls = new PendingCalls(send, (id) => this.emit('CANCEL', { id }))
+    this.#writer = new CallWriter({ table: this.table, calls: this.pendingCalls, store: this.store, token })
+    this.#releases = new ReleaseSender(
       send,
-      () => this.calls.nextId,
+      () => this.pendingCalls.nextId,
       () => this.waitUntilRead(),
     )
-    this.running = new RunningCalls({
+    this.runningCalls = new RunningCalls({
       host,
       send,
       table: this.table,
@@ -142,14 +142,15 @@ export class Link implements ReferencePort {
       store: this.store,
       window: this.#window,
       load: options.load,
-      scopeOf: ({ object, within }) => this.calls.scopeOf(within, object) ?? this.table.scopeOf(object),
+      scopeOf: ({ object, within }) =>
+        this.pendingCalls.scopeOf(within, object) ?? this.table.scopeOf(object),
     })
     this.#dispatcher = new Dispatcher({
-      calls: this.calls,
-      running: this.running,
+      calls: this.pendingCalls,
+      running: this.runningCalls,
       table: this.table,
-      incoming: this.parts,
-      outgoing: this.#outgoing,
+      incoming: this.fragments,
+      outgoing: this.#fragmentSender,
       window: this.#window,
       sendFirst: options.send,
       emit: (command, header) => this.emit(command, header),
@@ -163,19 +164,19 @@ export class Link implements ReferencePort {
   }
 
   /** The number of calls that wait for replies. */
-  get pending(): number {
-    return this.calls.size
+  get pendingCount(): number {
+    return this.pendingCalls.size
   }
 
   /** Whether one-way calls may not have arrived yet. */
   get hasUnconfirmedCasts(): boolean {
-    return this.#lastCast > 0
+    return this.#firstIdAfterCast > 0
   }
 
   /** Reads the peer's features from its HELLO, or from its reply to ours. */
   readPeerFeatures({ smallParts, pythonTypes }: Header): void {
     this.table.pythonTypes.peer = pythonTypes === true
-    this.#outgoing.line.takesSmallParts = smallParts === true
+    this.#fragmentSender.line.takesSmallParts = smallParts === true
   }
 
   get hasEnded(): boolean {
@@ -184,7 +185,7 @@ export class Link implements ReferencePort {
 
   /** Starts a call of the peer, or with `batch`, many calls in one message. */
   startCall(call: LinkCall, batch?: Batch): StartedCall {
-    const id = this.calls.nextId
+    const id = this.pendingCalls.nextId
     try {
       return this.startCallOrThrow(call, batch)
     } catch (error) {
@@ -194,7 +195,7 @@ export class Link implements ReferencePort {
 
   /** Like {@link call}, but throws synchronously for arguments that cannot be sent. */
   startCallOrThrow(call: LinkCall, batch?: Batch): StartedCall {
-    const id = this.calls.newId()
+    const id = this.pendingCalls.newId()
     return { id, result: this.#sendOrHold(id, this.#encodeCall(id, call, batch), call) }
   }
 
@@ -215,17 +216,17 @@ export class Link implements ReferencePort {
 
   /** Sends a call, or holds it until the send window has room. */
   #sendOrHold(id: number, frames: Frame[], call: LinkCall): Promise<unknown> {
-    if (!this.#window.mustWait) return this.calls.sendAndTrack(id, frames, call)
-    const result = this.calls.sendAndTrack(id, frames, { ...call, isHeld: true })
-    if (!this.#window.enqueue(() => this.calls.sendHeld(id), estimateSize(frames)))
-      this.calls.refuse(id, createWindowFullError())
+    if (!this.#window.mustWait) return this.pendingCalls.sendAndTrack(id, frames, call)
+    const result = this.pendingCalls.sendAndTrack(id, frames, { ...call, isHeld: true })
+    if (!this.#window.enqueue(() => this.pendingCalls.sendHeld(id), estimateSize(frames)))
+      this.pendingCalls.refuse(id, createWindowFullError())
     return result
   }
 
   #scheduleAck(): NodeJS.Timeout {
     return setTimeout(() => {
       this.#ackTimer = undefined
-      this.emit('PING', this.calls.acknowledgement)
+      this.emit('PING', this.pendingCalls.acknowledgement)
     }, ACK_DELAY_MS).unref()
   }
 
@@ -233,8 +234,8 @@ export class Link implements ReferencePort {
   async ping(timeout: number, { shouldRedirect }: Pick<CallPolicy, 'shouldRedirect'> = {}): Promise<number> {
     this.#checkOpen()
     const start = performance.now()
-    const id = this.calls.newId()
-    await this.calls.sendAndTrack(id, pack('PING', { id }), {
+    const id = this.pendingCalls.newId()
+    await this.pendingCalls.sendAndTrack(id, pack('PING', { id }), {
       timeout,
       idempotent: true,
       shouldRedirect,
@@ -244,10 +245,10 @@ export class Link implements ReferencePort {
 
   /** Resolves when the peer has read everything sent so far. */
   waitUntilRead(): Promise<unknown> {
-    const id = this.calls.newId()
+    const id = this.pendingCalls.newId()
     // Not idempotent, so it fails if the connection stays lost. The result is no longer needed then
     const limits = { timeout: Number.POSITIVE_INFINITY, idempotent: false }
-    const answer = this.calls.sendAndTrack(id, pack('PING', { id, last: true }), limits)
+    const answer = this.pendingCalls.sendAndTrack(id, pack('PING', { id, last: true }), limits)
     return answer.then(() => this.#releases.confirmBefore(id))
   }
 
@@ -256,7 +257,7 @@ export class Link implements ReferencePort {
     // Encoding would export the callbacks among the arguments, and take their streams
     if (this.#isLost) return false
     const frames = this.#writer.encodeCall(call, undefined)
-    this.#lastCast = this.calls.nextId
+    this.#firstIdAfterCast = this.pendingCalls.nextId
     if (!this.#window.mustWait) return this.#send(frames)
     if (!this.#window.enqueue(() => this.#send(frames), estimateSize(frames)))
       warnOfLostCast(this.#options.host.draining, createWindowFullError())
@@ -264,21 +265,21 @@ export class Link implements ReferencePort {
   }
 
   /** Handles an incoming message. If it throws, the error is meant for the sender. */
-  receivePacket(message: Packet, delay?: Delay): void {
+  receivePacket(message: Packet, delay?: QueueDelay): void {
     this.#dispatcher.dispatch(message, delay)
   }
 
   /** Discards a call that was cancelled before it could start. */
   skipCall({ header }: Packet): void {
-    if (header.parts !== undefined) this.parts.clear()
-    this.running.releaseUnread(header)
+    if (header.parts !== undefined) this.fragments.clear()
+    this.runningCalls.releaseUnread(header)
   }
 
   #handleResponse(packet: Packet): void {
-    const pending = this.calls.take(packet.header.id)
+    const pending = this.pendingCalls.take(packet.header.id)
     if (!pending) return
     this.#ackTimer ??= this.#scheduleAck()
-    if (pending.id >= this.#lastCast && this.#outgoing.isIdle) this.#lastCast = 0
+    if (pending.id >= this.#firstIdAfterCast && this.#fragmentSender.isIdle) this.#firstIdAfterCast = 0
     settleCall(pending, packet, this.table)
   }
 
@@ -318,24 +319,24 @@ export class Link implements ReferencePort {
   }
 
   createStreamContext(): CallContext {
-    return currentOrNone()?.derived() ?? this.running.createEmptyContext()
+    return currentOrNone()?.derived() ?? this.runningCalls.createEmptyContext()
   }
 
   /** Returns the peer's running calls, and its streams if it is reading them. */
   activities(isRead: boolean): Activity[] {
     const streams = isRead ? [...this.table.outflows.values()].map((each) => each.activity) : []
-    return [...this.running.activities, ...streams]
+    return [...this.runningCalls.activities, ...streams]
   }
 
   /** Resolves when the peer has confirmed all parts of large messages. */
   waitUntilSent(): Promise<void> {
-    return this.#outgoing.waitUntilIdle()
+    return this.#fragmentSender.waitUntilIdle()
   }
 
   /** Handles a lost connection. Messages that were queued after a large one count as unsent. */
   markDisconnected(): void {
     this.#isLost = true
-    this.#outgoing.reset()
+    this.#fragmentSender.reset()
     this.#window.clear()
     this.table.stopWaiting()
   }
@@ -343,8 +344,8 @@ export class Link implements ReferencePort {
   /** Sends the calls that were waiting for a connection. */
   flush(): void {
     this.#isLost = false
-    this.#outgoing.reset()
-    this.calls.resend(markAsRepeated)
+    this.#fragmentSender.reset()
+    this.pendingCalls.resend(markAsRepeated)
   }
 
   /** Continues after reconnecting to the same session. */
@@ -357,7 +358,7 @@ export class Link implements ReferencePort {
 
   /** Continues after reconnecting to a peer that has lost the session. */
   restart(): void {
-    this.calls.restart()
+    this.pendingCalls.restart()
     this.table.clear()
     this.#releases.clear()
     this.#lastDrop = 0
@@ -370,13 +371,13 @@ export class Link implements ReferencePort {
     if (this.#hasEnded) return
     this.#hasEnded = true
     clearTimeout(this.#ackTimer)
-    this.#outgoing.reset()
-    this.calls.end((wasSent) =>
+    this.#fragmentSender.reset()
+    this.pendingCalls.end((wasSent) =>
       wasSent
         ? (sent ?? new ConnectionLost('The connection was lost while the call was in flight'))
         : (unsent ?? createClosedError()),
     )
-    this.running.end()
+    this.runningCalls.end()
     this.table.end()
     this.#releases.clear()
     if (this.store.resources.size === 0) return

@@ -1,6 +1,6 @@
 import { Busy, type RemoteError, type Timeout } from '../common/errors.ts'
 import { createEarlyTimeout } from '../interface/call-context.ts'
-import type { Delay } from '../protocol/messages.ts'
+import type { QueueDelay } from '../protocol/messages.ts'
 
 /**
  * The errors are created once, because an overloaded daemon refuses most calls, and a stack for each would
@@ -17,7 +17,7 @@ let refusalErrors: { late: Timeout; overloaded: Busy } | undefined
  *
  * @param ttl - The caller's timeout in milliseconds.
  */
-export function refuseIfLate(delay: Delay, ttl: unknown): RemoteError | undefined {
+export function refuseIfLate(delay: QueueDelay, ttl: unknown): RemoteError | undefined {
   const { waited, backlog } = delay
   if (typeof ttl !== 'number' || waited < ttl / 2 || (waited < ttl && backlog <= ttl)) return undefined
   delay.isSkipped = true

@@ -327,7 +327,7 @@ export class PendingCalls {
    */
   restart(): void {
     for (const each of this.#calls.sortedItems()) {
-      const isRepeatable = !each.isSent || (each.idempotent && each.references?.isIntact !== false)
+      const isRepeatable = !each.isSent || (each.idempotent && each.references?.canResend !== false)
       if (isRepeatable && each.inSession) this.#fail(each, createSessionExpiredError())
       else if (isRepeatable) each.isSent = false
       else this.#fail(each, new ConnectionLost('The service was restarted while the call was in flight'))

@@ -76,8 +76,8 @@ const noPipelining: PipelinedCall = () => null
 const retries = new WeakMap<Promise<unknown>, () => Promise<unknown>>()
 
 /**
- * Returns the function that repeats a call made through a {@link PipelinedCall}, once the result that it was called on
- * has arrived.
+ * Returns the function that repeats a call made through a {@link PipelinedCall}, once the result that it was
+ * called on has arrived.
  */
 export function retryOf(piped: Promise<unknown>): (() => Promise<unknown>) | undefined {
   return retries.get(piped)

@@ -7,7 +7,7 @@ import { AUTH_EXTENSION } from '../interface/call-extensions.ts'
 import type { SessionState } from '../interface/session-store.ts'
 import { readTraceContext } from '../interface/trace-context.ts'
 import { Decoder } from '../protocol/decoder.ts'
-import type { Delay, Header, Packet, Send } from '../protocol/messages.ts'
+import type { Header, Packet, QueueDelay, Send } from '../protocol/messages.ts'
 import { executeBatch } from './batch.ts'
 import type { ConnectionLoad } from './connection-load.ts'
 import { EarlierWork } from './earlier-work.ts'
@@ -53,7 +53,7 @@ export class RunningCalls {
   #refusalCount = 0
   readonly #running = new NumberedTable<RunningCall>()
   /** The id of the last running one-way call. These ids count down from -1. */
-  #lastCast = 0
+  #lastCastId = 0
   /** The highest call id received, even if that call was refused. */
   #latestId = 0
   /** Undefined until the daemon drains. */
@@ -107,7 +107,7 @@ export class RunningCalls {
       running: () => this.#running.items(),
       streams: this.#table.outflows,
       lastCall: this.#latestId,
-      lastCast: this.#lastCast,
+      lastCast: this.#lastCastId,
       closing: this.#host.draining.closingIds,
     })
   }
@@ -129,7 +129,7 @@ export class RunningCalls {
   }
 
   /** Handles a CALL, CAST or BATCH. */
-  acceptCall({ command, header, attachments }: Packet, delay?: Delay): void {
+  acceptCall({ command, header, attachments }: Packet, delay?: QueueDelay): void {
     const { id } = header
     this.acknowledge(header)
     if (command === 'CAST') {
@@ -232,7 +232,7 @@ export class RunningCalls {
       const result = runInCall(context, () => this.#invoker.execute(received))
       if (isThenable(result)) {
         const failed = (error: unknown): void => this.#invoker.cleanUpFailedCall(received, error)
-        this.#trackRunning(--this.#lastCast, context, Promise.resolve(result), noop, failed)
+        this.#trackRunning(--this.#lastCastId, context, Promise.resolve(result), noop, failed)
         return
       }
     } catch (error) {
@@ -260,7 +260,7 @@ export class RunningCalls {
   #beginExecution(id: number, received: ReceivedCall, isBatch: boolean): void {
     const { interface: name, method } = received.header
     const batch = received.header.oneway === true ? ONEWAY_BATCH_TRAITS : BATCH_TRAITS
-    const traits = isBatch ? batch : this.#host.traits(String(name), String(method))
+    const traits = isBatch ? batch : this.#host.getTraits(String(name), String(method))
     if (traits.oneway && !this.#responder.confirmOneway(id)) {
       this.#invoker.cleanUpFailedCall(received)
       return

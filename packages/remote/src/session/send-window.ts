@@ -29,7 +29,8 @@ export class SendWindow {
 
   /**
    * @param maxBytes - The maximum number of unread bytes; -1 means no limit.
-   * @param requestConfirmation - Resolves when the peer has read everything sent until now; rejects if it never will.
+   * @param requestConfirmation - Resolves when the peer has read everything sent until now; rejects if it
+   *   never will.
    */
   constructor(maxBytes: number, requestConfirmation: () => Promise<unknown>) {
     this.#maxBytes = maxBytes < 0 ? Number.POSITIVE_INFINITY : maxBytes

@@ -3,28 +3,28 @@
 import { currentOrNone } from '../interface/call-context.ts'
 import type { Introspection } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
-import { type CallEvent, isCallingTraced, traceCall } from '../interface/tracing.ts'
+import { type CallEvent, hasCallSubscribers, traceOutgoingCall } from '../interface/tracing.ts'
 import type { Batch } from './outgoing-call.ts'
 import { Reply } from './reply.ts'
 import type { BatchOptions, CallOptions, Route, RoutedCall } from './route.ts'
 
 /** Makes a call. While calls are traced, a call on its result waits for that result. */
 export function sendCall(route: Route, method: string, args: Arguments, options: CallOptions): RoutedCall {
-  if (!isCallingTraced()) return route.call(method, args, options)
+  if (!hasCallSubscribers()) return route.call(method, args, options)
   const send = (all: CallOptions): Promise<unknown> => route.call(method, args, all).result
   return { result: sendTraced(route, { kind: 'call', method, args }, options, send), pipe: null }
 }
 
 /** Makes the calls of a batch. */
 export function sendBatch(route: Route, { calls, stop }: Batch, options: BatchOptions): Promise<unknown> {
-  if (!isCallingTraced()) return route.batch(calls, options, stop)
+  if (!hasCallSubscribers()) return route.batch(calls, options, stop)
   const details = { kind: 'batch', method: '', args: calls } as const
   return sendTraced(route, details, options, (all) => route.batch(calls, all, stop))
 }
 
 /** Makes a one-way call. It throws only for arguments that cannot be sent. */
 export function sendCast(route: Route, method: string, args: Arguments, options: CallOptions): void {
-  if (!isCallingTraced()) return void route.cast(method, args, options)
+  if (!hasCallSubscribers()) return void route.cast(method, args, options)
   let thrown: { error: unknown } | undefined
   // Subscribers get `asyncEnd` only from a promise
   const send = async (all: CallOptions): Promise<void> => {
@@ -53,14 +53,14 @@ function sendTraced(
   options: BatchOptions,
   send: (options: BatchOptions) => Promise<unknown>,
 ): Promise<unknown> {
-  const callee = isCallingTraced() ? route.callee : null
+  const callee = hasCallSubscribers() ? route.callee : null
   if (!callee) return send(options)
   const event: CallEvent = { ...callee, ...details, trace: options.trace ?? currentOrNone()?.trace }
   const sentTo = (address: string): void => {
     event.address = address
   }
   let sent: Promise<unknown> | undefined
-  const result = traceCall(event, () => {
+  const result = traceOutgoingCall(event, () => {
     sent = send({ ...options, trace: event.trace, sentTo })
     return sent
   })

@@ -62,7 +62,7 @@ export class Connector {
   #reason: Error | undefined
   #hasRoundReason = false
   /** The header of the first message that was sent, kept until the first message arrives. */
-  #greeting: Frame | null | undefined
+  #firstSentHeader: Frame | null | undefined
   #isActive = false
 
   constructor(options: ClientSocketOptions, events: ConnectorEvents) {
@@ -193,7 +193,7 @@ export class Connector {
     this.#attempts.delete(socket)
     this.#stopTrying()
     this.#connection = socket
-    this.#greeting = undefined
+    this.#firstSentHeader = undefined
     this.#reason = undefined
     this.#events.ready(isProven)
   }
@@ -203,8 +203,8 @@ export class Connector {
    * because a DEALER accepts a DEALER.
    */
   #handleMessage(frames: Buffer[]): void {
-    const greeting = this.#greeting
-    this.#greeting = null
+    const greeting = this.#firstSentHeader
+    this.#firstSentHeader = null
     if (typeof greeting !== 'string' || greeting !== frames[2]?.toString()) this.#events.received(frames)
     else this.#handleLoss(createConnectError('ECONNREFUSED', this.#options.endpoint), true)
   }
@@ -248,7 +248,7 @@ export class Connector {
 
   /** Returns whether the message was accepted for sending. */
   send(frames: Frame[]): boolean {
-    if (this.#greeting === undefined) this.#greeting = frames[2]
+    if (this.#firstSentHeader === undefined) this.#firstSentHeader = frames[2]
     return this.#connection?.send(frames) === true
   }
 

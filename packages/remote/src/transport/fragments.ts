@@ -58,8 +58,8 @@ export function orderKeyOf(frames: readonly Frame[]): string | undefined {
 }
 
 /**
- * Returns the {@link orderKeyOf} the message that this one must not overtake: earlier items of its stream, or the
- * call that it cancels or whose result it calls.
+ * Returns the {@link orderKeyOf} the message that this one must not overtake: earlier items of its stream, or
+ * the call that it cancels or whose result it calls.
  */
 export function predecessorOf(frames: readonly Frame[]): string {
   const [, command] = frames

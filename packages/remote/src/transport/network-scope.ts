@@ -41,7 +41,9 @@ export function isLoopback(address: string): boolean {
 
 const TCP = /^tcp:\/\/(?:\[([^\]]+)\]|([^[\]:]+)):(\d+)$/
 
-/** Whether {@link resolveEndpoint} would return the endpoint as it is. libzmq interprets unusual forms itself. */
+/**
+ * Whether {@link resolveEndpoint} would return the endpoint as it is. libzmq interprets unusual forms itself.
+ */
 export function isResolved(endpoint: string, reach: NetworkScope): boolean {
   const [, , name] = TCP.exec(endpoint) ?? []
   return reach !== 'anywhere' && (name === undefined || isIP(name) !== 0 || !/^[a-z\d][\w.-]*$/i.test(name))

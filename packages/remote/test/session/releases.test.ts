@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { Releases } from '../../src/session/references/releases.ts'
+import { ReleaseSender } from '../../src/session/references/releases.ts'
 import { deferred } from '../helpers/opened.ts'
 
 describe('what is said to be used no more', () => {
@@ -8,8 +8,8 @@ describe('what is said to be used no more', () => {
   let nextId = 1
   let asked = 0
   let answer = deferred()
-  const made = (): Releases =>
-    new Releases(
+  const made = (): ReleaseSender =>
+    new ReleaseSender(
       (frames) => isConnected && sent.push(String(frames)) > 0,
       () => nextId,
       () => {
@@ -18,7 +18,7 @@ describe('what is said to be used no more', () => {
         return answer.promise
       },
     )
-  const again = (releases: Releases): string[] => {
+  const again = (releases: ReleaseSender): string[] => {
     sent.length = 0
     releases.resend()
     return [...sent]

@@ -1,7 +1,14 @@
 import { realpath } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { checkFactory, FROM_FACTORY } from '../../common/factory.ts'
-import { checkKnownOptions, either, NUMBER, type OptionSchema, oneOf, TIME } from '../../common/options.ts'
+import {
+  checkKnownOptions,
+  either,
+  NUMBER_OPTION,
+  type OptionSchema,
+  oneOf,
+  TIME_OPTION,
+} from '../../common/options.ts'
 import type { NameChange, NameRecord } from '../../services/nameserver-api.ts'
 import { formatLine, JournalFile, type SyncPolicy } from './journal-file.ts'
 import { FileLock } from './lock.ts'
@@ -25,7 +32,10 @@ export interface JournalOptions {
 
 type Line = { put: NameRecord } | { gone: string }
 
-const OPTIONS: OptionSchema<JournalOptions> = { slack: NUMBER, sync: either(oneOf('always', 'never'), TIME) }
+const OPTIONS: OptionSchema<JournalOptions> = {
+  slack: NUMBER_OPTION,
+  sync: either(oneOf('always', 'never'), TIME_OPTION),
+}
 const DEFAULT_SLACK_LINES = 1000
 
 /**

@@ -1,7 +1,7 @@
 // Python types that JavaScript lacks. The public functions are typed as returning their argument, so that a
 // proxy's interface can declare plain numbers, tuples and objects.
 import { isPlainPrototype } from '../../common/realms.ts'
-import { Float, Marked, Tuple } from '../../protocol/python-types.ts'
+import { Float, MarkedValue, Tuple } from '../../protocol/python-types.ts'
 
 /** A value that is ready for a serializer. A number is written as an int if {@link isInt} returns true. */
 export type PythonValue =
@@ -27,10 +27,10 @@ export type SerializerName = 'serpent' | 'json' | 'msgpack'
 export const MAX_INT_DIGITS = 4300
 
 export { Float, Tuple }
-export class Complex extends Marked<readonly [real: number, imag: number]> {}
-export class Keywords extends Marked<Readonly<Record<string, unknown>>> {}
+export class Complex extends MarkedValue<readonly [real: number, imag: number]> {}
+export class Keywords extends MarkedValue<Readonly<Record<string, unknown>>> {}
 /** An internal value that is sent without checks. Unlike user data, it may use Pyro's class names. */
-export class Converted extends Marked<PythonValue> {}
+export class Converted extends MarkedValue<PythonValue> {}
 
 export function dict(fields: Readonly<Record<string, PythonValue>>): Dict {
   return new Map(Object.entries(fields))

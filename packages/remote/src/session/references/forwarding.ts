@@ -51,8 +51,8 @@ export interface ProxyBinding {
   readonly route: Route
   readonly options: CallOptions
   /**
-   * The proxy from which {@link call} or {@link onewayProxy} derived this one. It must not be released while
-   * this one is in use.
+   * The proxy from which {@link call} or {@link createOnewayProxy} derived this one. It must not be released
+   * while this one is in use.
    */
   readonly origin?: object
 }

@@ -15,7 +15,7 @@ import { SentReferences } from './sent-references.ts'
 /** The parts of a link that a {@link ReferenceTable} uses. */
 export interface ReferencePort extends StreamPort {
   /** The references that pending calls have sent. */
-  readonly calls: { readonly references: readonly SentReferences[] }
+  readonly pendingCalls: { readonly references: readonly SentReferences[] }
   /** Informs the peer that a reference is no longer used. */
   drop(id: number, count: number): void
   /** Creates the local function or object for the peer's reference `id`. */
@@ -122,7 +122,7 @@ export class ReferenceTable implements References {
       const created = make()
       this.#replyIds = null
       if (replyIds.length === 0) onReleased()
-      else this.#remember({ ids: new Set(replyIds), onReleased })
+      else this.#rememberReply({ ids: new Set(replyIds), onReleased })
       return created
     } catch (error) {
       this.#replyIds = null
@@ -132,7 +132,7 @@ export class ReferenceTable implements References {
     }
   }
 
-  #remember(reply: ReplyReferences): void {
+  #rememberReply(reply: ReplyReferences): void {
     if (this.#hasEnded) reply.onReleased()
     else for (const id of reply.ids) this.#repliesById.set(id, [...(this.#repliesById.get(id) ?? []), reply])
   }
@@ -330,7 +330,7 @@ export class ReferenceTable implements References {
    */
   clear(): void {
     const kept = new Map<number, number>()
-    for (const { ids } of this.#port.calls.references)
+    for (const { ids } of this.#port.pendingCalls.references)
       for (const [id, count] of ids) kept.set(id, (kept.get(id) ?? 0) + count)
     this.#imported.clear()
     this.handleDrop([...this.#exported].map(([id, { count }]) => [id, count - (kept.get(id) ?? 0)]))

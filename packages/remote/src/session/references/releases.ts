@@ -3,7 +3,7 @@ import type { Frame, Send } from '../../protocol/messages.ts'
 /** The number of unconfirmed messages at which the peer is asked to confirm them. */
 const MAX_UNCONFIRMED = 64
 
-interface Release {
+interface ReleaseMessage {
   readonly frames: Frame[]
   /** A reply to this call id, or to a later one, shows that the peer has received the message. */
   nextCallId: number
@@ -14,11 +14,11 @@ interface Release {
  * resent until the peer replies to a later PING. References are counted, so each DROP has a sequence number
  * and is applied only once.
  */
-export class Releases {
+export class ReleaseSender {
   readonly #send: Send
   readonly #nextId: () => number
   readonly #requestConfirmation: () => Promise<unknown>
-  #unconfirmed: Release[] = []
+  #unconfirmed: ReleaseMessage[] = []
   #isConfirming = false
 
   /**

@@ -13,7 +13,7 @@ export class SentReferences {
    * Whether the call can be repeated with the same arguments. That is impossible once one of its streams has
    * been read.
    */
-  get isIntact(): boolean {
+  get canResend(): boolean {
     return !this.uploads.some((each) => each.isRead)
   }
 

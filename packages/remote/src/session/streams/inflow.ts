@@ -47,7 +47,7 @@ export class Inflow implements AsyncIterableIterator<unknown> {
   readonly #waiting: WaitingRead[] = []
   #batches: ItemBatch[] = []
   /** The number of items to prefetch. */
-  #ahead = INITIAL_WINDOW_ITEMS
+  #prefetch = INITIAL_WINDOW_ITEMS
   #isLimited = false
   #received = 0
   #consumed = 0
@@ -81,7 +81,7 @@ export class Inflow implements AsyncIterableIterator<unknown> {
   limitPrefetch(ahead: number): void {
     if (!Number.isInteger(ahead) || ahead < 0)
       throw new RangeError(`ahead must be a non-negative integer, not ${ahead}`)
-    this.#ahead = Math.min(ahead, INITIAL_WINDOW_ITEMS)
+    this.#prefetch = Math.min(ahead, INITIAL_WINDOW_ITEMS)
     this.#isLimited = true
   }
 
@@ -141,7 +141,7 @@ export class Inflow implements AsyncIterableIterator<unknown> {
     if (!signal) return
     const abort = (): void => {
       this.#batches = []
-      this.leave(createAbortError(signal.reason))
+      this.cancel(createAbortError(signal.reason))
     }
     if (signal.aborted) abort()
     else this.#removeAbortListener = onAbort(signal, abort)
@@ -154,7 +154,7 @@ export class Inflow implements AsyncIterableIterator<unknown> {
       this.#bytes += batch.bytes
       this.#batches.shift()
     }
-    if (this.#granted - this.#consumed < this.#ahead / 2 || this.#bytes > WINDOW_BYTES / 4)
+    if (this.#granted - this.#consumed < this.#prefetch / 2 || this.#bytes > WINDOW_BYTES / 4)
       this.#grantCredit(false)
     return value
   }
@@ -162,7 +162,7 @@ export class Inflow implements AsyncIterableIterator<unknown> {
   #grantCredit(resume: boolean): void {
     if (this.#end) return
     const isFirst = this.#granted === 0
-    this.#granted = this.#consumed + Math.max(this.#waiting.length, this.#ahead)
+    this.#granted = this.#consumed + Math.max(this.#waiting.length, this.#prefetch)
     this.#bytes = 0
     const credit = this.#granted - this.#received
     const header = { id: this.#id, from: this.#received, credit }
@@ -201,7 +201,7 @@ export class Inflow implements AsyncIterableIterator<unknown> {
   #deliver(batch: ItemBatch): void {
     const { length } = batch.values
     if (this.#waiting.length > 0 && length >= LARGE_BATCH_ITEMS && !this.#isLimited)
-      this.#ahead = Math.min(2 * this.#ahead, MAX_WINDOW_ITEMS)
+      this.#prefetch = Math.min(2 * this.#prefetch, MAX_WINDOW_ITEMS)
     this.#batches.push(batch)
     while (this.#waiting.length > 0 && batch.next < length)
       this.#waiting.shift()?.resolve(this.#takeItem(batch))
@@ -218,11 +218,11 @@ export class Inflow implements AsyncIterableIterator<unknown> {
     const isFailure = typeof header.code === 'number'
     if (!isFailure && header.result !== undefined) this.#result = decode(header.result)
     if (!isFailure) this.#lastAnnotations = decodeAnnotations(header, decode)
-    this.leave(isFailure ? thrownFromJson(header, decode) : null)
+    this.cancel(isFailure ? thrownFromJson(header, decode) : null)
   }
 
   /** Ends the stream at both ends. The reader gets `error` after the buffered items. */
-  leave(error: Error | null): void {
+  cancel(error: Error | null): void {
     if (this.#end) return
     this.#settle(error)
     this.#port.emit('CANCEL', { stream: this.#id })
@@ -255,7 +255,7 @@ export class Inflow implements AsyncIterableIterator<unknown> {
     this.#batches = []
     this.#result = undefined
     this.#lastAnnotations = undefined
-    this.leave(null)
+    this.cancel(null)
     return Promise.resolve({ value: undefined, done: true })
   }
 }

@@ -42,18 +42,18 @@ export class ItemMessage {
 
   /** @throws TypeError for a value that cannot be sent; {@link TooLarge}. The other items are unaffected. */
   add(value: unknown): void {
-    const json = this.#include(value)
+    const json = this.#encodeAndAttach(value)
     this.#json += this.#count === 0 ? json : `,${json}`
     this.#count++
   }
 
   /** Sets the annotations of the first item. It throws as {@link add} does. */
   annotate(annotations: object): void {
-    this.#extensions = `,"extensions":{"annotations":${this.#include(annotations)}}`
+    this.#extensions = `,"extensions":{"annotations":${this.#encodeAndAttach(annotations)}}`
   }
 
   /** Returns the JSON of a value, and adds its attachments to the message. */
-  #include(value: unknown): string {
+  #encodeAndAttach(value: unknown): string {
     const { frames } = this.#encoder
     const known = frames.length
     const json = this.#encode(value)

@@ -20,7 +20,7 @@ import { packNoKeyRefusal } from './unauthenticated.ts'
 /** The index of the command frame, after the client's id and the delimiter. */
 const COMMAND_INDEX = 2
 /** The libzmq properties that identify the sender of a message. */
-const METADATA = ['User-Id', 'Peer-Address']
+const METADATA_PROPERTIES = ['User-Id', 'Peer-Address']
 
 /** A daemon's ROUTER of libzmq. */
 export class LibzmqServerSocket extends ServerSocket {
@@ -92,7 +92,7 @@ export class LibzmqServerSocket extends ServerSocket {
     }
   }
 
-  /** Removes the {@link METADATA} frames from messages, and records their senders. */
+  /** Removes the {@link METADATA_PROPERTIES} frames from messages, and records their senders. */
   #extractMetadata(messages: Buffer[][]): IncomingMessage[] {
     const incoming: IncomingMessage[] = []
     for (const frames of messages) {
@@ -176,7 +176,7 @@ function createRouter(options: ServerSocketOptions, context: Context | undefined
     linger: LINGER_MS,
     mandatory: true,
     spin,
-    metadataFrames: certificate !== undefined || getCommonScope(all) === null ? METADATA : [],
+    metadataFrames: certificate !== undefined || getCommonScope(all) === null ? METADATA_PROPERTIES : [],
     // Without this, a peer that reconnects with its identity is ignored until its old connection has been
     // read. With keys, no peer may take another's place
     handover: certificate === undefined,

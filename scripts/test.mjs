@@ -1,9 +1,11 @@
-// `npm test` and `npm run test:long`: set-up, then static checks beside mocha. The last line on stdout is always "N passed, N failed".
+// `npm test` and `npm run test:long`: runs setup, then the static checks and mocha in parallel. The last line
+// on stdout is always "N passed, N failed".
 //
 //   node scripts/test.mjs [--long | --mocha-only | --no-build] [--verbose] [test files and options for mocha]
 //
-// With --long, the files *.long.test.ts are run, without it all others. With --mocha-only all files are run, after a build, without checks.
-// --no-build also omits the build. It is for other runtimes than the one that built the addon, which setup would replace.
+// --long runs the files *.long.test.ts; by default, all other files run. --mocha-only builds, and runs both
+// kinds of file without static checks. --no-build also skips the build. Use it with a runtime other than the
+// one that built the addon, because setup would rebuild the addon.
 
 import { spawnSync } from 'node:child_process'
 import { runChecks } from './test/checks.mjs'

@@ -46,7 +46,7 @@ const targets = [
     sources: 'examples',
     config: 'tsconfig.examples.json',
     output: 'build/examples',
-    // They are compiled against dist, so whatever changes dist changes them.
+    // The examples are compiled against dist, so the inputs of dist are their inputs, too.
     inputs: [...common, 'tsconfig.examples.json', 'examples'],
   },
   ...ownPackages.map(({ name, folder, bundle }, index) => ({
@@ -54,7 +54,7 @@ const targets = [
     sources: `${folder}/src`,
     config: `${folder}/tsconfig.build.json`,
     output: `${folder}/dist`,
-    // They are compiled against the packages before them.
+    // Each package is compiled against the packages before it.
     inputs: [...common, ...ownPackages.slice(0, index + 1).flatMap(inputsOf), bundling, entries],
     bundlers: [[`${bundling}/package.mjs`, folder], ...(bundle ? [[bundle]] : [])],
     manifest: `${folder}/package.json`,
@@ -114,7 +114,7 @@ function buildTarget(machine, target) {
   rmSync(stamp, { force: true })
   if (!hasSources(machine, target)) return rmSync(output, { recursive: true, force: true })
   machine.say(`Building ${target.title}`)
-  // Taken before the compiler reads: a file that changes meanwhile is compiled next time.
+  // Computed before compiling, so that a file that changes during the build is compiled again next time.
   const mark = fingerprint(machine, target)
   compile(machine, target, `${output}.new`)
   replaceFolder(output)
@@ -145,7 +145,7 @@ function compile(machine, target, folder) {
 }
 
 /**
- * Programs in Python are part of the output as they are.
+ * Copies Python sources to the output unchanged.
  *
  * @param {string} sources
  * @param {string} folder
@@ -156,7 +156,7 @@ function copyPython(sources, folder) {
 }
 
 /**
- * Puts the fresh output in its place. Output of deleted sources goes with the old folder.
+ * Replaces the output folder with the new build, which also removes the output of deleted sources.
  *
  * @param {string} output
  */
@@ -176,7 +176,7 @@ function stampFile(machine, target) {
 }
 
 /**
- * A digest of the names and contents of all inputs.
+ * Returns a digest of the names and contents of all inputs.
  *
  * @param {Machine} machine
  * @param {Target} target
@@ -191,7 +191,7 @@ function fingerprint(machine, target) {
 }
 
 /**
- * @param {string} path a file, or a folder whose files in TypeScript, JavaScript, CSS and Python are meant
+ * @param {string} path a file, or a folder to search for TypeScript, JavaScript, CSS and Python files
  * @returns {string[]}
  */
 function sourceFiles(path) {

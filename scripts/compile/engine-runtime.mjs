@@ -1,5 +1,7 @@
-// Makes one file of the program of Node engines: `node scripts/compile/engine-runtime.mjs FOLDER`. Engines begin a fifth earlier by it:
-// Node takes a while for each module that it loads, and more for ES modules.
+// Bundles the program that Node engines run into one CommonJS file:
+// `node scripts/compile/engine-runtime.mjs FOLDER`.
+//
+// Engines then start 20% sooner, because Node takes time to load each module, especially an ES module.
 
 import { join } from 'node:path'
 import { build } from 'esbuild'

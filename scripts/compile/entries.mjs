@@ -1,15 +1,15 @@
-// What CommonJS programs load, for each entry of a package.json, and the types of all.
+// Writes the CommonJS file and the type declarations for each entry of a package.json.
 //
-// For an entry with "require" there are NAME.cjs, NAME.d.ts and NAME.d.cts in dist. NAME.cjs gives what the ES module exports, so
-// both have the same classes. The types stand once, in dist/types, as those of CommonJS, which TypeScript lets both kinds of modules
-// import.
+// An entry with a "require" condition gets NAME.cjs, NAME.d.ts and NAME.d.cts in dist. NAME.cjs re-exports
+// the ES module, so both have the same classes. The types exist once, in dist/types. They are declared as
+// CommonJS, which TypeScript lets both kinds of module import.
 
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 
 /** @typedef {string | { require?: { default: string } }} Entry */
 
-/** The entries of czmq that zeromq.js has, too. Their default export is an object with all their exports. */
+/** The entries of czmq that zeromq.js also has. Their default export is an object with all their exports. */
 export const WITH_DEFAULT = ['index', 'draft', 'v5-compat']
 
 const EXPORT = 'module.exports = { ...all }'
@@ -18,7 +18,7 @@ const EXPORT_WITH_DEFAULT = 'Object.assign(exports, all)\nexports.default = all.
 
 /**
  * @param {string} manifest the package.json
- * @param {string} folder its dist, with the ES modules and `types`
+ * @param {string} folder the package's dist, with the ES modules and `types`
  */
 export function writeEntries(manifest, folder) {
   /** @type {{ name?: string, exports?: Record<string, Entry> }} */
@@ -40,8 +40,8 @@ export function writeEntries(manifest, folder) {
 }
 
 /**
- * The types of koffi are those of an ES module, which those of CommonJS may only use when they say so. (Biome cannot read that in
- * the source.)
+ * Adds `resolution-mode` to imports of koffi. Its types are an ES module, and CommonJS declarations need that
+ * attribute to import them. The attribute cannot be in the source, because Biome cannot parse it.
  *
  * @param {string} file
  */
@@ -52,7 +52,7 @@ function admitKoffi(file) {
 }
 
 /**
- * Where the types of a module are in `types`, without the file's ending.
+ * Returns the path of a module's declarations inside `types`, without the extension.
  *
  * @param {string} folder
  * @param {string} name

@@ -1,4 +1,4 @@
-// Has node-gyp-build compile the addon in native/ whenever its sources have changed.
+// Compiles the addon in native/ with node-gyp-build whenever its sources have changed.
 
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
@@ -13,7 +13,7 @@ const stamp = 'build/setup/native.stamp'
 const problemFile = 'build/setup/native.problem'
 
 /**
- * What the addon is made from: its sources and headers.
+ * Returns the addon's C sources and headers.
  *
  * @param {Machine} machine
  */
@@ -27,7 +27,7 @@ export function nativeFiles(machine) {
 }
 
 /**
- * What the compiler is given of it.
+ * Returns the addon's C sources.
  *
  * @param {Machine} machine
  */
@@ -36,7 +36,7 @@ export function nativeSources(machine) {
 }
 
 /**
- * Whether the addon is there, or setup has already said why it is not.
+ * Returns whether the addon is up to date, or setup has already reported why it cannot be built.
  *
  * @param {Machine} machine
  */
@@ -51,7 +51,7 @@ export function isNativeSettled(machine) {
 }
 
 /**
- * Compiles the addon where that is possible. Without it sockets work by poll(2), so nothing here is an error.
+ * Compiles the addon if possible. A failure is only reported, because sockets can use poll(2) instead.
  *
  * @param {Machine} machine
  */
@@ -72,7 +72,7 @@ export function ownLibraryFile({ project, platform, arch }) {
 }
 
 /**
- * Says why the addon is missing, if it is.
+ * Prints the reason if the addon is missing.
  *
  * @param {Machine} machine
  */
@@ -96,13 +96,13 @@ function attemptBuild(machine) {
 
 /**
  * @param {Machine} machine
- * @returns {string | null} what went wrong
+ * @returns {string | null} the error output, or null on success
  */
 function compileNative(machine) {
   const outcome = run(machine, 'npm', ['run', '--silent', 'build:native'], {
-    // Also if an older build still loads
+    // Build even if an earlier build still loads
     npm_config_build_from_source: 'true',
-    // Without a download of the headers
+    // Use the installed headers instead of downloading them
     npm_config_nodedir: dirname(dirname(String(machine.nodeHeaders))),
     JOBS: 'max',
     // node-gyp would link with a C++ compiler, which need not be installed

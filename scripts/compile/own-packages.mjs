@@ -1,11 +1,11 @@
-// The packages of this repository beside czmq, each behind those that it uses.
+// The repository's packages other than czmq. Each is listed after its dependencies.
 
 /**
  * @typedef {object} OwnPackage
  * @property {string} name its public name
  * @property {string} folder relative to the project
- * @property {string} [bundle] script that bundles a part of it, once it is compiled
- * @property {string[]} [sources] its folders with sources, if there are others than `src`
+ * @property {string} [bundle] an extra bundling script, which runs after compilation
+ * @property {string[]} [sources] its source folders; the default is `src`
  */
 
 /** @type {OwnPackage[]} */

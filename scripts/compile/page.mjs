@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { build } from 'esbuild'
 
 const folder = process.argv[2] ?? 'packages/remote/dist'
-/** Bytes of script and style together, which leaves room for the HTML within 150 KB. */
+/** The maximum size of script and style together. With the HTML, the page stays below 150 KB. */
 const LARGEST = 149_000
 
 const { outputFiles, metafile } = await build({
@@ -18,7 +18,7 @@ const { outputFiles, metafile } = await build({
   minify: true,
   format: 'iife',
   target: ['chrome116', 'firefox124', 'safari17.4'],
-  // Preact could set HTML, which the page never asks for. Renaming the property takes that ability away
+  // The page never needs Preact to set raw HTML. Renaming the property makes that impossible
   mangleProps: /^innerHTML$/,
   logLevel: 'warning',
 })
@@ -37,7 +37,7 @@ function licences() {
     const { name } = JSON.parse(readFileSync(join(path, 'package.json'), 'utf8'))
     return `${name}\n\n${readFileSync(join(path, 'LICENSE'), 'utf8').trim()}`
   })
-  // Browsers change line ends before they compare the script with its hash
+  // Browsers normalise line endings before they compare the script with its hash
   return `/*! This page contains:\n\n${texts.join('\n\n')}\n*/\n`.replaceAll('\r', '')
 }
 

@@ -1,4 +1,4 @@
-// Makes the picture of the dashboard in the manual, from the example: `npm run docs:dashboard`.
+// Takes the screenshot of the dashboard for the manual, from the example: `npm run docs:dashboard`.
 
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -12,7 +12,7 @@ const [EXAMPLE, PICTURE] = [
   'packages/remote/docs/dashboard.png',
 ]
 const LARGEST = 150_000
-/** Nearly whole minutes, so that the charts are full. */
+/** Just under two minutes, so that the charts are full. */
 const SECONDS = 117
 
 const browser = await launchBrowser()

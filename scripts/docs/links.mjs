@@ -1,4 +1,4 @@
-// Do the links in a folder of web pages lead to files, and to places in them, that are there?
+// Checks that the links in a folder of HTML pages point to existing files and anchors.
 
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'

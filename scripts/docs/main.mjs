@@ -1,6 +1,8 @@
-// `npm run test:docs`: looks at the reference that `npm run docs` has made. All links lead somewhere, and in a headless
-// Chromium pages render and the search finds members by their name here and by their name in C. Without a Chromium only
-// the files are looked at, which with CI=true is a failure. With --screenshots PNGs are left in build/screenshots.
+// `npm run test:docs`: tests the reference that `npm run docs` has built. It checks all links. In headless
+// Chromium, it checks that pages render, and that the search finds members by their JavaScript and C names.
+//
+// Without Chromium the browser tests are skipped, or fail if CI=true. `--screenshots` saves PNG files in
+// build/screenshots.
 
 import assert from 'node:assert/strict'
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
@@ -11,7 +13,7 @@ import { checkLinks } from './links.mjs'
 
 const FOLDER = 'build/docs'
 const TYPES = { html: 'text/html', css: 'text/css', js: 'text/javascript', svg: 'image/svg+xml' }
-/** A page of each kind, and what must be seen on it. */
+/** One page of each kind, and a text that it must show. */
 const SAMPLES = [
   ['index.html', 'CZMQ'],
   ['documents/Guide_to_czmq.On_the_command_line.html', 'czmq keygen'],
@@ -28,7 +30,7 @@ const SAMPLES = [
   ['classes/_czmq_remote.Daemon.html', 'provide'],
 ]
 /**
- * What somebody types, the page that has to be found, and how many results may come before it.
+ * A query, the page that it must find, and the number of results that may rank higher.
  *
  * @type {[words: string, target: string, before?: number][]}
  */
@@ -41,7 +43,7 @@ const SEARCHES = [
   ['Daemon.start', 'classes/_czmq_remote.Daemon.html#start'],
   ['Engines.map', 'classes/_czmq_engine.Engines.html#map'],
   ['Inventory.read', 'classes/_czmq_device.Inventory.html#read'],
-  // The functions of `C` have these very names, and come first
+  // The functions of `C` have exactly these names, and rank higher
   ['zsocket_bind', 'functions/czmq.zsocket.bind.html', 4],
   ['zcert_set_meta', 'functions/czmq.zcert.setMeta.html', 4],
 ]
@@ -67,7 +69,7 @@ async function test(name, check) {
   }
 }
 
-/** Serves the folder, as a web server would. */
+/** Serves the reference over HTTP. */
 async function serve() {
   const server = createServer(({ url = '/' }, response) => {
     const path = join(FOLDER, normalize(decodeURIComponent(url.replace(/[?#].*/, ''))))
@@ -99,7 +101,7 @@ async function look({ page, errors }, url) {
     await test(`${path} renders`, async () => {
       errors.length = 0
       await page.goto(url + path)
-      // The page is shown when its script has come
+      // The page becomes visible only after its script has loaded
       await page.waitForFunction(`(() => {
         const content = document.querySelector('.col-content')
         if (!content?.innerText.includes(${JSON.stringify(text)})) return false
@@ -122,7 +124,7 @@ async function search(page, url) {
   for (const [words, target, before = 0] of SEARCHES)
     await test(`the search finds ${target} by ${words}`, async () => {
       await page.goto(`${url}index.html?${words}`)
-      // The page's script may not have come yet when the page is there
+      // The page's script may still be loading
       await page.waitForFunction(`(() => {
         if (!document.querySelector('#tsd-search')?.open) {
           document.querySelector('#tsd-search-trigger').click()

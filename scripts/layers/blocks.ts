@@ -1,6 +1,9 @@
 import { existsSync, readFileSync } from 'node:fs'
 
-/** The numbers and texts of the lines in a Markdown file's code blocks of one kind, without empty lines and comments (#). */
+/**
+ * Returns the line numbers and text of all Markdown code blocks of one kind. Skips empty lines and `#`
+ * comments.
+ */
 export function blockLines(path: string, kind: string): [number, string][] {
   const lines = existsSync(path) ? readFileSync(path, 'utf8').split('\n') : []
   let inside = false

@@ -1,7 +1,7 @@
 import { posix } from 'node:path'
 import type { Source, Violation } from './source.ts'
 
-/** Finds files that import each other in a circle. Imports of types count. */
+/** Finds circular imports, including imports of types. */
 export function circlesOf(sources: readonly Source[]): Violation[] {
   const imports = new Map(sources.map((source) => [source.path, targetsOf(source)]))
   const done = new Set<string>()

@@ -3,8 +3,8 @@ import { blockLines } from './blocks.ts'
 import type { Violation } from './source.ts'
 
 /**
- * The imports between siblings that are wanted, such as `zsocket -> zctx`, from the blocks marked
- * "edges" of a Markdown file. Without the file there are none.
+ * Reads the allowed imports between siblings, such as `zsocket -> zctx`, from the "edges" blocks of a
+ * Markdown file. A missing file allows none.
  */
 export function readEdges(path: string): { named: Set<string>; violations: Violation[] } {
   const named = new Set<string>()

@@ -2,8 +2,8 @@ import { existsSync, readFileSync } from 'node:fs'
 import { posix } from 'node:path'
 
 /**
- * The order of imports in a folder: what stands on a line may import what stands on later ones. A folder in it may have an order of
- * its own.
+ * The layers of a folder. A file or folder may import those on later lines. A subfolder may have its own
+ * order.
  */
 export interface Order {
   readonly folder: string
@@ -11,7 +11,8 @@ export interface Order {
 }
 
 /**
- * The orders that a Markdown file has in blocks like this one. Names that end with "/" are folders; what follows "#" is a comment.
+ * Reads the orders from Markdown blocks like the following. A name that ends with "/" is a folder, and "#"
+ * starts a comment.
  *
  *     ```layers packages/remote/src
  *     index.ts http.ts
@@ -30,8 +31,8 @@ export function readOrders(path: string): Order[] {
 }
 
 /**
- * Why a file may not import another one, or null. What stands on one line may import each other only by edges that are named.
- * Neither file has to be in a folder with an order.
+ * Returns the reason why a file may not import the target, or null if it may. Entries on the same line may
+ * import each other only along listed edges. Either file may be outside all ordered folders.
  */
 export function orderProblem(
   path: string,
@@ -50,7 +51,10 @@ export function orderProblem(
   return edges.has(edge) ? null : `${importer} imports ${target}: ARCHITECTURE.md names no edge "${edge}"`
 }
 
-/** The order of the smallest folder that has both files, or else of the largest one that has the first. */
+/**
+ * Returns the order of the innermost folder with both files, or else of the outermost folder with the
+ * importer.
+ */
 function orderFor(path: string, target: string, orders: readonly Order[]): Order | undefined {
   const around = orders
     .filter((order) => isInside(path, order))
@@ -62,7 +66,7 @@ function isInside(path: string, { folder }: Order): boolean {
   return path.startsWith(`${folder}/`)
 }
 
-/** Is the file in a folder with an order that does not name it? */
+/** Returns whether the file is in an ordered folder, but missing from that folder's order. */
 export function isUnordered(path: string, orders: readonly Order[]): boolean {
   return orders.some((order) => isInside(path, order) && placeOf(path, order) === null)
 }
@@ -76,7 +80,7 @@ function placeOf(path: string, order: Order): { name: string; line: number } | n
   return line < 0 ? null : { name, line }
 }
 
-/** A name on a line may end with a star before the slash: all folders that begin so. */
+/** Compares a name with a pattern. A star before the final slash matches all folders with that prefix. */
 function matches(pattern: string, name: string): boolean {
   return pattern.endsWith('*/')
     ? name.endsWith('/') && name.startsWith(pattern.slice(0, -2))

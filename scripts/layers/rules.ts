@@ -3,13 +3,13 @@ import { posix } from 'node:path'
 import { isUnordered, type Order, orderProblem } from './order.ts'
 import type { Source, Violation } from './source.ts'
 
-/** What packages may import. Only `czmq/direct` is not meant for users. */
+/** The entries of czmq that packages may import. All except `czmq/direct` are meant for users, too. */
 const PUBLIC_NAMES = ['czmq', 'czmq/direct', 'czmq/text', 'czmq/v5-compat']
 
-/** The wrapper of the native library is the business of src/raw alone. */
+/** Only src/raw and src/common may mention koffi, the FFI library. */
 const nativeWord = /koffi/i
 
-/** What ARCHITECTURE.md says about imports. */
+/** The imports that ARCHITECTURE.md allows. */
 export interface Allowed {
   readonly edges: ReadonlySet<string>
   readonly orders: readonly Order[]
@@ -38,7 +38,7 @@ function importProblem(path: string, specifier: string, allowed: Allowed): strin
   return ownProblem(path, target) ?? orderProblem(path, target, allowed)
 }
 
-/** What is built and published by itself: `src`, a package, `examples`, `benchmark`. */
+/** Returns the separately built part that contains a file: `src`, a package, `examples` or `benchmark`. */
 function rootOf(path: string): string {
   const [top = '', folder] = path.split('/')
   return top === 'packages' ? `${top}/${folder}` : top
@@ -55,11 +55,11 @@ function packageProblem(path: string, specifier: string): string | null {
   return root !== 'examples' || isPublic ? null : `an example imports ${specifier}; it may import only czmq`
 }
 
-/** Rules that are stricter than the order of folders. */
+/** Checks the rules that are stricter than the order of folders. */
 function ownProblem(path: string, target: string): string | null {
   if (isGenerated(path) && !isGenerated(target) && !/^src\/raw\/types\.[jt]s$/.test(target))
     return `generated code imports ${target}; it may import only ../types`
-  // The command is a program, too, though it is in the package
+  // The command is part of the package, but uses the public API like any other program
   if (path.startsWith('src/cli/') && !/^src\/(cli\/|common\/|index\.)/.test(target))
     return `cli imports ${target}; outside its folder it may use only src/index and src/common`
   return null
@@ -69,7 +69,10 @@ function isGenerated(path: string): boolean {
   return path.startsWith('src/raw/generated/')
 }
 
-/** A file of nothing but public constants may be exported whole. */
+/**
+ * Returns whether an `export *` must be a list instead. Only a file of public constants may be exported
+ * whole.
+ */
 function needsList(source: Source, line: number): boolean {
   return !source.imports.some((each) => each.line === line && each.specifier.endsWith('/constants.ts'))
 }

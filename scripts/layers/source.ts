@@ -12,7 +12,7 @@ export interface Import {
   line: number
 }
 
-/** What the rules look at in one file. */
+/** The facts about one file that the rules check. */
 export interface Source {
   /** Relative to the repository, with `/`. */
   path: string
@@ -20,7 +20,7 @@ export interface Source {
   imports: Import[]
   /** Lines with `export default`, `export { x as default }` or `export =`. */
   defaultExports: number[]
-  /** Lines with `export * from`; `export * as name from` gives a name and is not meant. */
+  /** Lines with `export * from`, not counting `export * as name from`. */
   starExports: number[]
 }
 

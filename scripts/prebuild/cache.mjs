@@ -1,4 +1,4 @@
-// Keeps what was built in the user's cache folder, so that other clones need not build it again.
+// Caches built native packages in the user's cache folder, so that other clones need not build them again.
 
 import { createHash } from 'node:crypto'
 import { cpSync, existsSync, rmSync, utimesSync } from 'node:fs'
@@ -10,17 +10,17 @@ import { readSources } from './sources.mjs'
 /** @typedef {import('../setup/machine.mjs').Machine} Machine */
 /** @typedef {import('./targets.mjs').Target} Target */
 
-/** What a build adds to its package. */
+/** The files that a build adds to its package. */
 const BUILT = ['czmq.node', 'versions.json', 'LICENSES']
-/** How many builds are kept, some megabytes each: those that were used last. */
+/** The number of most recently used builds that are kept. Each takes a few megabytes. */
 const MOST = 24
 
 /**
- * Copies a build of the same sources by the same compiler into its package.
+ * Copies a cached build into its package, if one has the same sources and compiler.
  *
  * @param {Machine} machine
  * @param {Target} target
- * @returns {boolean} whether there is one
+ * @returns {boolean} whether the cache had such a build
  */
 export function takeFromCache(machine, target) {
   const from = cacheEntry(machine, target)
@@ -34,7 +34,7 @@ export function takeFromCache(machine, target) {
 }
 
 /**
- * Keeps the build that is in the package.
+ * Copies the package's build into the cache.
  *
  * @param {Machine} machine
  * @param {Target} target
@@ -57,8 +57,8 @@ function copy(from, to) {
 }
 
 /**
- * The folder for what would be built now: named by a digest of the sources, of what they are compiled with, and of Node's
- * version, whose headers the addon includes.
+ * Returns the cache folder for the current build. Its name is a digest of the sources, the build scripts, the
+ * compiler and Node's version, because the addon includes Node's headers.
  *
  * @param {Machine} machine
  * @param {Target} target

@@ -1,4 +1,4 @@
-// Where builds and compilers are, and how the user's cache is filled.
+// The folders of builds and compilers, and helpers for the user's cache.
 
 import { mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs'
 import { homedir } from 'node:os'
@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path'
 /** @typedef {import('../setup/machine.mjs').Machine} Machine */
 
 /**
- * A folder in the user's cache, which all clones use.
+ * Returns a folder in the user's cache, which all clones share.
  *
  * @param {Machine} machine
  * @param {'prebuilt' | 'libraries' | 'compilers'} name
@@ -25,7 +25,7 @@ export function packageFolder(machine, { name }) {
 }
 
 /**
- * Makes a folder that others see only when it is complete, in place of an older one.
+ * Creates or replaces a folder. Other processes see the new folder only when it is complete.
  *
  * @param {string} to
  * @param {(fresh: string) => void} fill
@@ -39,13 +39,13 @@ export function putFolder(to, fill) {
     renameSync(fresh, to)
   } catch (error) {
     rmSync(fresh, { recursive: true })
-    // Another clone may have made the same in this moment
+    // Another clone may have just created the same folder
     if (!(error instanceof Error && 'code' in error && error.code === 'ENOTEMPTY')) throw error
   }
 }
 
 /**
- * Removes all but the newest folders beside one.
+ * Removes all but the newest folders in the parent of `path`.
  *
  * @param {string} path
  * @param {number} most

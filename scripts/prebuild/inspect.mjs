@@ -1,4 +1,4 @@
-// What is in the file, and what does it need? Anything besides the system's own libraries is an error.
+// Checks the size, exports and dependencies of a binary. It may depend only on the system's own libraries.
 
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
@@ -8,7 +8,7 @@ import { SetupError } from '../setup/machine.mjs'
 /** @typedef {import('./targets.mjs').Target} Target */
 /** @typedef {import('./targets.mjs').Inspection & { bytes: number, sha256: string }} Facts */
 
-/** Users download it with each installation. */
+/** The size limit of the binary, which users download with each installation. */
 const mostBytes = 2_500_000
 const entryPoints = ['napi_register_module_v1', 'node_api_module_get_api_version_v1']
 

@@ -1,4 +1,4 @@
-// One build: for what it is, where, and how its programs are started.
+// The settings of one build, and helpers that run its tools.
 
 import { excerpt, run, SetupError } from '../setup/machine.mjs'
 
@@ -8,23 +8,23 @@ import { excerpt, run, SetupError } from '../setup/machine.mjs'
  * @typedef {object} Job
  * @property {Machine} machine
  * @property {Target} target
- * @property {string} folder of the sources and of all that is built from them
- * @property {string} date that files get
+ * @property {string} folder contains the sources and the build output
+ * @property {string} date the fixed date of the build, which makes it reproducible
  */
 
 /**
- * Runs a program that has to succeed.
+ * Runs a program in the build's environment, and throws if it fails.
  *
  * @param {Job} job
  * @param {string} program
  * @param {string[]} args
- * @returns {string} what it printed
+ * @returns {string} the program's stdout
  */
 export function must({ machine, folder, date }, program, args) {
   const outcome = run(machine, program, args, {
     SOURCE_DATE_EPOCH: String(Date.parse(date) / 1000),
     LC_ALL: 'C',
-    // Answers a test of libtool for which zig would compile all of musl
+    // Skips a libtool probe for which zig would compile all of musl
     lt_cv_prog_compiler_static_works: 'no',
     PKG_CONFIG_PATH: '',
     PKG_CONFIG_LIBDIR: `${folder}/prefix/lib/pkgconfig`,
@@ -34,7 +34,7 @@ export function must({ machine, folder, date }, program, args) {
 }
 
 /**
- * A program of the job's compiler.
+ * Returns the name or path of a tool in the job's toolchain.
  *
  * @param {Job} job
  * @param {import('./compilers/debian.mjs').Tool} name

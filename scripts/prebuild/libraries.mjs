@@ -1,4 +1,5 @@
-// The libraries for a target are compiled once for the same sources, options and compiler: a change of the addon needs no other ones.
+// Caches a target's static libraries by sources, options and compiler, so that a change to the addon does not
+// recompile them.
 
 import { createHash } from 'node:crypto'
 import { cpSync, existsSync, mkdirSync, readFileSync, utimesSync } from 'node:fs'
@@ -11,7 +12,7 @@ import { readSources } from './sources.mjs'
 /** @typedef {import('./job.mjs').Job} Job */
 
 const archives = ['libczmq.a', 'libzmq.a', 'libsodium.a']
-/** How many builds are kept, some megabytes each. */
+/** The number of builds that are kept. Each takes a few megabytes. */
 const MOST = 16
 
 /**

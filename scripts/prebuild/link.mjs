@@ -1,4 +1,4 @@
-// Compiles the addon for a target, and links it with the libraries to one file.
+// Compiles the addon for a target, and links it with the libraries into one binary.
 
 import { basename } from 'node:path'
 import { nativeSources } from '../compile/native.mjs'

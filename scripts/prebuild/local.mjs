@@ -1,5 +1,6 @@
-// Builds native/prebuilds/linux-ARCH/czmq.node, the addon with libczmq, libzmq and libsodium in it, for an installation on a machine
-// that has no libczmq. Unlike a published file, it is made by whichever GCC is installed, and only has to run on this machine.
+// Builds native/prebuilds/linux-ARCH/czmq.node for a machine without libczmq. The binary contains the addon,
+// libczmq, libzmq and libsodium. Unlike a published binary, it is compiled with any installed GCC, and only
+// has to run on this machine.
 
 import { appendFileSync, cpSync, existsSync, mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -32,7 +33,7 @@ function main() {
 }
 
 /**
- * The target of the published file, without what makes that file run on older systems.
+ * Returns the published target for this machine, without the link options that support older systems.
  *
  * @returns {Target}
  */
@@ -77,7 +78,8 @@ function requireTools(programs) {
 }
 
 /**
- * npm shows the output of `prepare` only if it fails, so progress goes to the terminal directly, if there is one.
+ * Prints progress, also directly to the terminal if there is one. npm shows the output of `prepare` only if
+ * it fails.
  *
  * @param {string} line
  */

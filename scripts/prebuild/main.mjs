@@ -1,7 +1,9 @@
-// `npm run build:prebuilt [-- --target NAME | --all] [--check-reproducible]`: makes packages/native-NAME/czmq.node, the addon and
-// libczmq with libzmq and libsodium in it, from the sources in packages/native/sources.json. NAME is one of scripts/prebuild/targets.mjs,
-// at first this machine's; `--arch arm64` means linux-arm64. For Debian and the like.
-// A build is kept in the user's cache folder (prebuild/cache.mjs), and made once for the same sources and compilers.
+// `npm run build:prebuilt [-- --target NAME | --all] [--check-reproducible]`
+//
+// Builds packages/native-NAME/czmq.node, which contains the addon, libczmq, libzmq and libsodium, from the
+// sources in packages/native/sources.json. It needs Debian or a derivative. NAME is a target in targets.mjs,
+// by default Linux on this machine's processor. `--arch arm64` is short for `--target linux-arm64`. Builds
+// are cached (cache.mjs).
 
 import { copyFileSync, mkdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -42,7 +44,7 @@ function main() {
 
 /**
  * @param {Target} target
- * @param {boolean} twice whether a second build has to give the same file
+ * @param {boolean} twice whether to build twice, and require identical binaries
  */
 function build(target, twice) {
   target.compiler.require(machine, target)
@@ -59,7 +61,7 @@ function build(target, twice) {
 /**
  * @param {Target} target
  * @param {string} name
- * @param {(job: import('./job.mjs').Job) => void} provide the archives of the libraries
+ * @param {(job: import('./job.mjs').Job) => void} provide compiles or copies the static libraries
  */
 function buildIn(target, name, provide) {
   const folder = join(machine.project, 'build/prebuild', `${target.name}-${name}`)

@@ -1,4 +1,4 @@
-// Puts the file into its package, with the licences of what is in it and where that comes from.
+// Copies the binary into its package, together with the licences and versions of the libraries in it.
 
 import { copyFileSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
@@ -15,7 +15,7 @@ import { readSources } from './sources.mjs'
 /**
  * @param {Machine} machine
  * @param {Target} target
- * @param {string} file that was built, in the folder of the sources
+ * @param {string} file the binary, in the build folder
  * @param {Facts} facts
  */
 export function fillPackage(machine, target, file, facts) {

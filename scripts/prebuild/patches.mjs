@@ -29,7 +29,8 @@ export function readPatches({ project }) {
 }
 
 /**
- * A patch that does not fit exactly stops the build, so that it is reviewed for each new version of its library.
+ * Applies all patches. One that does not apply exactly stops the build, so that it is reviewed for each new
+ * version of its library.
  *
  * @param {Machine} machine
  * @param {string} folder of the unpacked sources
@@ -45,7 +46,7 @@ export function applyPatches(machine, folder) {
 }
 
 /**
- * The entry of a patch in versions.json.
+ * Returns the entry of a patch in versions.json.
  *
  * @param {Patch} patch
  */

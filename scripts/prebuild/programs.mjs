@@ -5,7 +5,7 @@ import { installByApt } from '../setup/package-managers.mjs'
 
 /** @typedef {import('../setup/machine.mjs').Machine} Machine */
 
-/** What the programs belong to that every build needs. */
+/** The programs that every build needs, each with its Debian package. */
 export const common = {
   'dpkg-source': 'dpkg-dev',
   patch: 'patch',
@@ -19,7 +19,7 @@ export const common = {
 
 /**
  * @param {Machine} machine
- * @param {Record<string, string>} needed packages by programs
+ * @param {Record<string, string>} needed the Debian packages, by program name
  */
 export function requirePrograms(machine, needed) {
   const missing = Object.entries(needed).filter(([name]) => findProgram(machine, name) === null)

@@ -1,4 +1,4 @@
-// What a file is made from that is not in an archive: if any of it changes, the file is stale.
+// The recipe of a binary: its inputs in this repository. If any of them changes, the binary is stale.
 
 import { createHash } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
@@ -10,11 +10,11 @@ import { readSources } from './sources.mjs'
 /** @typedef {import('../setup/machine.mjs').Machine} Machine */
 /** @typedef {import('./targets.mjs').Target} Target */
 
-/** Besides the addon's sources and headers, the patches, and what the target names. */
+/** The build scripts that all targets use. */
 const files = ['scripts/prebuild/compile.mjs', 'scripts/prebuild/link.mjs']
 
 /**
- * SHA-256 by path.
+ * Returns the SHA-256 of each input, by path.
  *
  * @param {Machine} machine
  * @param {Target} target
@@ -27,11 +27,11 @@ export function recipe(machine, target) {
 }
 
 /**
- * Why a file may not be published; null when it may.
+ * Returns the reason why a binary is stale, or null if it is up to date.
  *
  * @param {Machine} machine
  * @param {Target} target
- * @param {string} folder with the file and its versions.json
+ * @param {string} folder contains the binary and its versions.json
  * @returns {string | null}
  */
 export function staleness(machine, target, folder) {

@@ -1,10 +1,10 @@
-// For scripts that need an up-to-date native file.
+// Provides an up-to-date native binary to other scripts.
 
 import { spawnSync } from 'node:child_process'
 import { SetupError } from '../setup/machine.mjs'
 
 /**
- * Takes the file from the cache, or builds it.
+ * Copies the binary from the cache, or builds it.
  *
  * @param {import('../setup/machine.mjs').Machine} machine
  * @param {string} name of the target

@@ -1,4 +1,5 @@
-// The sources that packages/native/sources.json pins: fetched once, checked by SHA-256, unpacked for each build.
+// Downloads the sources that packages/native/sources.json pins, checks their SHA-256, and unpacks them for
+// each build.
 
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs'
@@ -10,13 +11,13 @@ import { applyPatches } from './patches.mjs'
 /**
  * @typedef {object} Source
  * @property {string} version of the source package
- * @property {string} folder in an archive
- * @property {Record<string, string>} files with their SHA-256
- * @property {string[]} licences files in the source
+ * @property {string} folder its path in a Debian archive
+ * @property {Record<string, string>} files the SHA-256 of each file, by name
+ * @property {string[]} licences the paths of the licence files in the source
  */
 /** @typedef {{ date: string, archives: string[], packages: Record<string, Source> }} Sources */
 
-/** apt's own downloader: it goes the ways that apt is configured for, and checks the digest. */
+/** apt's own downloader, which uses apt's network settings and checks the digest. */
 const downloader = '/usr/lib/apt/apt-helper'
 const place = 'build/prebuild/sources'
 
@@ -29,7 +30,7 @@ export function readSources(machine) {
 }
 
 /**
- * Unpacks all sources into a folder, one folder each, and patches them.
+ * Unpacks each source package into its own subfolder, and applies the patches.
  *
  * @param {Machine} machine
  * @param {string} folder
@@ -49,7 +50,8 @@ export function unpackSources(machine, folder) {
 }
 
 /**
- * The repositories in the machine's apt configuration. They have the pinned versions only until Debian replaces these.
+ * Returns the repositories in the machine's apt configuration. They have the pinned versions only until
+ * Debian replaces them.
  *
  * @param {Machine} machine
  */
@@ -83,7 +85,7 @@ function fetch(machine, archives, source, file, digest) {
  * @param {string} address
  * @param {string} target
  * @param {string} digest
- * @returns {string | null} what went wrong
+ * @returns {string | null} the error output, or null on success
  */
 function download(machine, address, target, digest) {
   const fresh = `${target}.new`

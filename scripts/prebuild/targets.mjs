@@ -1,4 +1,4 @@
-// The table of what a self-contained build can be made for.
+// The platforms for which a native package can be built.
 
 import { SetupError } from '../setup/machine.mjs'
 import { gcc, mingw } from './compilers/debian.mjs'
@@ -13,34 +13,38 @@ import { additions, windows } from './systems/windows.mjs'
  * @typedef {object} Target
  * @property {string} name of its package, after `@czmq/native-`
  * @property {string} arch as `process.arch`
- * @property {string} triplet of GNU, as in the names of a cross compiler
- * @property {string} [debian] what the packages of Debian's compiler have in their names
+ * @property {string} triplet the GNU target triplet
+ * @property {string} [debian] the target's name in Debian's compiler packages
  * @property {string} [zig] zig's name for the target, with the oldest version of macOS
  * @property {import('./compilers/debian.mjs').Compiler} compiler
  * @property {System} system
- * @property {string[]} recipe files that it is made with, and not every target
+ * @property {string[]} recipe the build inputs that are specific to this target
  */
 /**
- * What differs between systems when a file is built for them.
+ * The build settings of an operating system.
  *
  * @typedef {object} System
- * @property {(job: Job) => string[]} flags for all that is compiled
- * @property {string[]} addonFlags for the addon alone
+ * @property {(job: Job) => string[]} flags compiler flags for all sources
+ * @property {string[]} addonFlags further flags for the addon
  * @property {string[]} [sources] C files that are compiled with the addon
- * @property {(job: Job) => string[]} cmake options for all that CMake builds
- * @property {(job: Job) => string} [configuredBy] the compiler that answers what configure asks, if it is another one
- * @property {string[]} zeromq options of libzmq
- * @property {Record<string, string[]>} [headers] names by which libraries include headers, and what they are called here
- * @property {(job: Job, objects: string[], archives: Archives) => string} link the objects of the addon with the libraries: the file
+ * @property {(job: Job) => string[]} cmake options for all CMake builds
+ * @property {(job: Job) => string} [configuredBy] a different compiler for the probes of configure
+ * @property {string[]} zeromq CMake options for libzmq
+ * @property {Record<string, string[]>} [headers] maps headers that the libraries include to the real ones
+ * @property {(job: Job, objects: string[], archives: Archives) => string} link returns the binary's path
  * @property {(machine: import('../setup/machine.mjs').Machine, target: Target, file: string) => Inspection} inspect
  */
-/** @typedef {{ whole: string[], others: string[] }} Archives those of which the file has everything, and those it takes from */
 /**
- * What a format says of the file.
+ * Static libraries. Those in `whole` are linked completely, and the others only as needed.
+ *
+ * @typedef {{ whole: string[], others: string[] }} Archives
+ */
+/**
+ * The facts that are read from a binary.
  *
  * @typedef {object} Inspection
- * @property {string[]} needs libraries of the system
- * @property {Record<string, string>} requires the oldest versions of what the system has, by its name
+ * @property {string[]} needs the system libraries that it depends on
+ * @property {Record<string, string>} requires minimum versions, such as that of glibc
  * @property {string[]} exported functions and variables
  */
 

@@ -1,4 +1,4 @@
-// Does CHANGELOG.md say what is new in this version?
+// Checks that CHANGELOG.md has an entry for the version.
 
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'

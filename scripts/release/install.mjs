@@ -20,7 +20,7 @@ const PRINT_LOADED = `const { path, addon } = require('czmq').library
 JSON.stringify({ library: path, addon: addon?.path })`
 
 /**
- * Needs no root, and installs no system package.
+ * Installs the packages in a project. This needs no root, and installs no system package.
  *
  * @param {Machine} machine
  * @param {string} folder the user's project

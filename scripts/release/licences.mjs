@@ -1,4 +1,4 @@
-// Does each package contain the licences of everything in it?
+// Checks that each package contains the licences of everything in it.
 
 /** @typedef {import('./read.mjs').Package} Package */
 
@@ -12,7 +12,7 @@ export function licenceProblems({ manifest, files, libraries }) {
   const unnamed = license ? [] : [`${name}: package.json names no license`]
   if (!names.includes('versions.json'))
     return names.includes('LICENSE') ? unnamed : [...unnamed, `${name}: LICENSE is missing`]
-  // Files are called LIBRARY-FILE.txt, and that of this project czmq.node.txt
+  // The files are named LIBRARY-FILE.txt. This project's own licence is czmq.node.txt
   const missing = ['czmq.node.txt', ...libraries.map((library) => `${library}-`)].filter(
     (start) => !names.some((file) => file.startsWith(`LICENSES/${start}`)),
   )

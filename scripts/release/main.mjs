@@ -1,5 +1,6 @@
-// `npm run release -- --dry-run`: packs everything, checks whether it can be published, and says what is left to a person. Without
-// `--dry-run` it only prints the commands with which a person publishes the tarballs: this script has no account, and never publishes.
+// `npm run release -- --dry-run`: packs everything, checks that it can be published, and lists the remaining
+// manual steps. Without `--dry-run`, it only prints the commands that publish the tarballs. This script
+// itself never publishes.
 
 import { parseArgs } from 'node:util'
 import { runScript, SetupError, thisMachine } from '../setup/machine.mjs'
@@ -61,7 +62,7 @@ function check(manifests, version) {
 
 /**
  * @param {Record<string, string[]>} results the problems of each check
- * @returns {number} how many there are
+ * @returns {number} the number of problems
  */
 function report(results) {
   for (const [name, problems] of Object.entries(results)) {

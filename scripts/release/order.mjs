@@ -1,4 +1,4 @@
-// A package is published after those that it needs: otherwise it cannot be installed in between.
+// Orders the packages so that each is published after its dependencies, and can be installed at once.
 
 import { dependenciesOf } from './versions.mjs'
 
@@ -11,7 +11,7 @@ import { dependenciesOf } from './versions.mjs'
 export function publishingOrder(manifests) {
   /** @type {string[]} */
   const order = []
-  // The manifest of czmq in the repository does not name the native packages, which come first in any case
+  // The repository's package.json does not list the native packages as dependencies, so they are added first
   const natives = manifests.filter(({ name }) => name.includes('/native-'))
   const add = (/** @type {Manifest} */ each) => {
     if (order.includes(each.name)) return

@@ -1,4 +1,4 @@
-// What no script can do for a release.
+// The steps of a release that a person must do by hand.
 
 /**
  * @param {string} version
@@ -30,7 +30,7 @@ export function publishCommands(names, version) {
 }
 
 /**
- * The name that npm gives to a tarball.
+ * Returns the file name that npm gives a tarball.
  *
  * @param {string} name
  * @param {string} version

@@ -1,4 +1,4 @@
-// What is in a tarball, as npm will publish it.
+// Reads the manifest and file list of a tarball.
 
 import { run, SetupError } from '../setup/machine.mjs'
 
@@ -9,7 +9,7 @@ import { run, SetupError } from '../setup/machine.mjs'
  * @typedef {object} Package
  * @property {import('./versions.mjs').Manifest} manifest
  * @property {Map<string, number>} files their sizes in bytes
- * @property {string[]} libraries what is linked into the native file, including libraries of the compiler; empty without one
+ * @property {string[]} libraries the libraries in the native binary, if any, including the compiler's
  */
 
 /**

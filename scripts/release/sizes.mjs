@@ -1,8 +1,8 @@
-// Users download one native file each, which must stay small.
+// Checks the size of the native binaries. Every user downloads one, so they must stay small.
 
 /** @typedef {import('./read.mjs').Package} Package */
 
-/** Bytes of a native file, unpacked. */
+/** The size limit of an unpacked binary. */
 const LARGEST = 2.5e6
 
 /**

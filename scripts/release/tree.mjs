@@ -1,4 +1,4 @@
-// What is published must be what main has.
+// Checks that a release is made from the branch main, without uncommitted changes.
 
 import { run } from '../setup/machine.mjs'
 

@@ -1,4 +1,4 @@
-// Do all packages have one version, and depend on that version of each other?
+// Checks that all packages have the same version, and depend on exactly that version of each other.
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -7,7 +7,7 @@ import { ownPackages } from '../compile/own-packages.mjs'
 /** @typedef {import('../setup/machine.mjs').Machine} Machine */
 
 /**
- * What is read of a package.json.
+ * The fields of package.json that the checks use.
  *
  * @typedef {object} Manifest
  * @property {string} name
@@ -20,7 +20,7 @@ import { ownPackages } from '../compile/own-packages.mjs'
 
 /**
  * @param {Machine} machine
- * @returns {Manifest[]} those of the repository, that of czmq first
+ * @returns {Manifest[]} the repository's manifests, with czmq first
  */
 export function manifestsOf(machine) {
   const folders = ['.', ...ownPackages.map(({ folder }) => folder), ...nativeFolders(machine)]
@@ -37,7 +37,7 @@ function nativeFolders(machine) {
 }
 
 /**
- * @param {Manifest[]} manifests that of czmq first
+ * @param {Manifest[]} manifests with czmq first
  * @returns {string[]}
  */
 export function versionProblems(manifests) {
@@ -65,7 +65,7 @@ function isOwn(name) {
 }
 
 /**
- * Native packages without a file: users of these platforms would need a system library.
+ * Reports native packages that are not built. Users of those platforms would need a system library.
  *
  * @param {Machine} machine
  * @returns {string[]}

@@ -1,4 +1,5 @@
-// What npm runs as `prepare`, above all when czmq is installed from a git URL. It builds only czmq, and installs no system package.
+// The `prepare` script, which npm runs in a clone and when czmq is installed from a git URL. It builds only
+// czmq, and installs no system package.
 
 import { existsSync } from 'node:fs'
 import { build } from '../compile/build.mjs'

@@ -1,4 +1,4 @@
-// Would the dynamic loader find libczmq? Answered from files alone: no native code is loaded here.
+// Checks whether the dynamic loader would find libczmq, without loading any native code.
 
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
@@ -13,7 +13,7 @@ const linuxArchitectures = {
   arm: { triplet: 'arm-linux-gnueabihf', tag: 'hard-float' },
 }
 
-/** Where Homebrew and MacPorts put what they install. */
+/** The installation prefixes of Homebrew and MacPorts. */
 const macPrefixes = ['/opt/homebrew', '/usr/local', '/opt/local']
 
 /**
@@ -48,7 +48,7 @@ function isLoadableOnLinux(machine, name) {
   if (pathList(machine.env.LD_LIBRARY_PATH).some((folder) => existsSync(join(folder, name)))) return true
   if (isInSystemFolder(machine, trustedFolders(machine), name)) return true
   const cache = loaderCache(machine)
-  // Without a cache (musl) the loader looks into /usr/local/lib too.
+  // musl's loader has no cache, and also searches /usr/local/lib.
   if (cache === null) return isInSystemFolder(machine, ['/usr/local/lib'], name)
   return isInCache(cache, name, linuxArchitectures[machine.arch]?.tag ?? '')
 }
@@ -61,7 +61,7 @@ function trustedFolders(machine) {
 }
 
 /**
- * What `ldconfig -p` prints, or null where there is none.
+ * Returns the output of `ldconfig -p`, or null if ldconfig is missing or fails.
  *
  * @param {Machine} machine
  */
@@ -77,7 +77,7 @@ function loaderCache(machine) {
 /**
  * @param {string} cache lines such as `libczmq.so.4 (libc6,x86-64) => /lib/x86_64-linux-gnu/libczmq.so.4`
  * @param {string} name
- * @param {string} tag of this architecture: a 32-bit library is of no use to a 64-bit Node
+ * @param {string} tag identifies the architecture, because a 64-bit Node cannot load a 32-bit library
  */
 function isInCache(cache, name, tag) {
   return cache.split('\n').some((line) => line.trim().startsWith(`${name} (`) && line.includes(tag))

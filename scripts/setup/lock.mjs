@@ -1,4 +1,4 @@
-// One setup at a time in a clone, so that `npm start` and `npm test` can be run side by side.
+// A lock that allows one setup at a time in a clone, so that `npm start` and `npm test` can run concurrently.
 
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { hostname } from 'node:os'
@@ -12,7 +12,7 @@ const pollMilliseconds = 50
 const patienceMilliseconds = 20 * 60 * 1000
 
 /**
- * Calls `work` while no other process does so in this clone.
+ * Calls `work` while holding the clone's lock.
  *
  * @template T
  * @param {Machine} machine
@@ -30,8 +30,8 @@ export function withLock(machine, work) {
 }
 
 /**
- * The lock is a folder that comes into being by a rename, complete with the file that names its
- * owner: no moment exists at which a lock has none.
+ * Takes the lock, and returns the owner's token. The lock is a folder that is renamed into place together
+ * with its owner file, so a lock never exists without an owner.
  *
  * @param {Machine} machine
  * @param {string} folder
@@ -67,8 +67,8 @@ function waitForTurn(machine, folder, candidate) {
 }
 
 /**
- * Removes a lock whose owner died. The grave is named after that owner and stays: a process that
- * comes late with the same wish finds it taken, and cannot remove the lock of a living successor.
+ * Removes a lock whose owner has died, by renaming it after that owner. The renamed folder stays. A slower
+ * process that tries the same rename therefore fails, and cannot remove the next owner's lock.
  *
  * @param {string} folder
  * @param {Owner} owner
@@ -88,11 +88,11 @@ function pause(machine, owner, turn) {
 }
 
 /**
- * A folder never replaces another one that is not empty.
+ * Renames a folder. That fails if the destination is a folder that is not empty.
  *
  * @param {string} from
  * @param {string} to
- * @returns {boolean} whether this process did it
+ * @returns {boolean} whether the rename succeeded
  */
 function tryRename(from, to) {
   try {
@@ -107,7 +107,8 @@ function tryRename(from, to) {
 }
 
 /**
- * Moves the lock away first: a folder that is emptied in its place could be taken half-way.
+ * Renames the lock before deleting it. If it were deleted in place, another process could take it as soon as
+ * it is empty.
  *
  * @param {string} lock
  * @param {string} aside
@@ -138,7 +139,7 @@ function readOwner(lock) {
 
 /** @param {Owner} owner */
 function isGone(owner) {
-  // Of a process on another machine (a shared folder, a container) only the age is known.
+  // A process on another host (shared folder, container) cannot be checked, so judge by the lock's age.
   if (owner.host !== hostname()) return Date.now() - owner.since > patienceMilliseconds / 2
   return !isAlive(owner.pid) || startOf(owner.pid) !== owner.started
 }
@@ -154,8 +155,8 @@ function isAlive(pid) {
 }
 
 /**
- * When the process started: the boot of the machine, and the kernel's ticks since then. Tells a process
- * from a later one with the same number. Empty where there is no /proc.
+ * Returns a process's start time as the boot id and the ticks since boot, or '' without /proc. This
+ * distinguishes the process from a later one with the same pid.
  *
  * @param {number} pid
  */

@@ -1,4 +1,4 @@
-// What setup knows of the computer it runs on, and how it starts programs there.
+// Describes the machine that setup runs on, and runs programs there.
 
 import { spawnSync } from 'node:child_process'
 import { accessSync, constants, existsSync, statSync } from 'node:fs'
@@ -6,29 +6,29 @@ import { delimiter, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 /**
- * The outside world as setup sees it; tests pass one made of temporary folders.
+ * The environment of setup. Tests pass a fake one made of temporary folders.
  *
  * @typedef {object} Machine
  * @property {string} project folder of the clone
- * @property {string} root folder the absolute paths of the system start from: `/`
+ * @property {string} root the root of the file system; `/` except in tests
  * @property {string} platform as `process.platform`
  * @property {string} arch as `process.arch`
  * @property {string} nodeVersion without the `v`
  * @property {string | null} nodeHeaders folder of node_api.h
- * @property {number} uid 0 for root, -1 where there are no users
+ * @property {number} uid 0 for root, and -1 on Windows
  * @property {Record<string, string | undefined>} env
  * @property {(line: string) => void} say
  */
 
 /** @typedef {{ ok: boolean, output: string, problem: string }} Outcome */
 
-/** Something the user must put right. Its message is all that setup prints about it. */
+/** An error that the user must fix. Only its message is printed, without a stack trace. */
 export class SetupError extends Error {}
 
 /**
- * The work of a script; what the user must put right is told in a line, and the exit code is 1.
+ * Runs a script's main function. If it throws a SetupError, prints the message and sets the exit code to 1.
  *
- * @param {string} name before the line, as `npm run` has it
+ * @param {string} name the script's name, which prefixes the message
  * @param {() => void} work
  */
 export function runScript(name, work) {
@@ -52,12 +52,12 @@ export function thisMachine() {
     nodeHeaders: nodeHeaders(),
     uid: process.getuid?.() ?? -1,
     env: process.env,
-    // On stderr, so that what a program prints on stdout can be piped.
+    // Uses stderr, so that a program's stdout can be piped.
     say: (line) => void process.stderr.write(`${line}\n`),
   }
 }
 
-/** Where Node's package puts its headers, if it does. */
+/** Returns the folder of Node's headers, or null if they are not installed. */
 function nodeHeaders() {
   const folder = join(dirname(dirname(process.execPath)), 'include/node')
   return existsSync(join(folder, 'node_api.h')) ? folder : null
@@ -74,7 +74,7 @@ export function nodeIncludeOptions(machine) {
 }
 
 /**
- * Runs a program to its end.
+ * Runs a program, and waits for it to exit.
  *
  * @param {Machine} machine
  * @param {string} program a name to be looked up in PATH, or a path
@@ -135,7 +135,7 @@ export function isInSystemFolder(machine, folders, name) {
 }
 
 /**
- * The folders of a variable such as PATH.
+ * Splits a variable such as PATH into its folders.
  *
  * @param {string | undefined} value
  */
@@ -144,7 +144,8 @@ export function pathList(value) {
 }
 
 /**
- * The beginning and the end of a program's output: npm gives the reason of a failure first, apt last.
+ * Shortens a program's output to its first and last lines. npm prints the cause of a failure first, and apt
+ * last.
  *
  * @param {string} text
  */

@@ -1,4 +1,4 @@
-// The order of things: Node, system packages, npm packages, build.
+// Runs the steps of setup in order: Node's version, system packages, npm packages, build.
 
 import { build, isBuilt } from '../compile/build.mjs'
 import { isNativeSettled, reportNativeProblem, settleNative } from '../compile/native.mjs'
@@ -18,7 +18,7 @@ import {
 
 /** @typedef {import('./machine.mjs').Machine} Machine */
 /** @typedef {import('./system.mjs').Need} Need */
-/** @typedef {{ required: Need[], optional: Need[] }} Profile without an optional need, some tests are skipped */
+/** @typedef {{ required: Need[], optional: Need[] }} Profile only some tests have the optional needs */
 
 /** @type {Record<string, Profile>} */
 const PROFILES = {
@@ -71,7 +71,8 @@ function isReady({ required, optional }, machine) {
 }
 
 /**
- * Checks everything again, because the previous holder of the lock may have done the work.
+ * Installs and builds whatever is missing. It checks everything again, because the previous holder of the
+ * lock may have done the work.
  *
  * @param {Profile} profile
  * @param {Machine} machine

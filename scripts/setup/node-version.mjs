@@ -1,4 +1,4 @@
-// Does this Node fit the "engines" of package.json?
+// Checks Node's version against "engines" in package.json.
 
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -12,7 +12,7 @@ export function requireNode(machine) {
 }
 
 /**
- * Understands what package.json uses of the range syntax: `^1.2.3`, `>=1.2.3` and `||`.
+ * Returns whether a version is in a range. Supports only `^1.2.3`, `>=1.2.3` and `||`.
  *
  * @param {string} version
  * @param {string} range

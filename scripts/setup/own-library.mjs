@@ -26,7 +26,7 @@ export function hasOwnLibrary(machine) {
 }
 
 /**
- * Returns whether a build is worth trying. The build itself names other tools that are missing.
+ * Returns whether a build is worth trying. The build itself reports any other missing tools.
  *
  * @param {Machine} machine
  */
@@ -45,7 +45,7 @@ export function ownLibraryAdvice(machine) {
 }
 
 /**
- * Builds in another process, so that setup itself needs nothing of scripts/prebuild.
+ * Builds the library in a child process, so that setup itself does not import scripts/prebuild.
  *
  * @param {Machine} machine on which czmq has been compiled
  */
@@ -67,7 +67,8 @@ export function buildLibrary(machine) {
 }
 
 /**
- * A file with the library's name proves nothing: it may be damaged, too old or for another processor.
+ * Loads the library in a child process, which prints its origin. A library that exists may still be damaged,
+ * too old or for another processor.
  *
  * @param {Machine} machine
  */

@@ -1,4 +1,5 @@
-// The commands that install system packages. Setup runs those of apt and Homebrew, and prints the others.
+// The commands that install system packages. Setup runs apt and Homebrew itself, and only prints the other
+// commands.
 
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
@@ -115,11 +116,11 @@ function tryBrew(needs, machine, what) {
 }
 
 /**
- * Installs Debian packages, or throws an error with the command that does.
+ * Installs Debian packages. Without permission, throws an error that contains the command to run.
  *
  * @param {Machine} machine
  * @param {string[]} packages
- * @param {string} what is missing without them
+ * @param {string} what names the missing programs in an error
  */
 export function installByApt(machine, packages, what) {
   const prefix = aptPrefix(machine)
@@ -129,7 +130,7 @@ export function installByApt(machine, packages, what) {
 }
 
 /**
- * Returns the words before a command that run it as root, or null if apt is missing or needs a password.
+ * Returns the prefix that runs a command as root, or null if apt is missing or sudo needs a password.
  *
  * @param {Machine} machine
  * @returns {string[] | null}
@@ -142,7 +143,7 @@ function aptPrefix(machine) {
 }
 
 /**
- * Updates the package lists if they are empty or out of date.
+ * Installs packages with apt-get. Updates the package lists if they are empty, or if the first attempt fails.
  *
  * @param {Machine} machine
  * @param {string[]} prefix

@@ -1,4 +1,4 @@
-// Are the npm packages in node_modules those of package-lock.json?
+// Checks that node_modules matches package-lock.json, and runs `npm ci` if it does not.
 
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -17,8 +17,8 @@ import { excerpt, run, SetupError } from './machine.mjs'
  */
 
 /**
- * Compares with `node_modules/.package-lock.json`, which npm writes at the end of an installation:
- * after an interrupted one it is absent, after a hand-made `npm install` it is right.
+ * Compares the lock file with `node_modules/.package-lock.json`, which npm writes at the end of an
+ * installation. That file is missing after an interrupted installation, and correct after a manual one.
  *
  * @param {Machine} machine
  * @returns {boolean}
@@ -70,13 +70,14 @@ function readEntries(path) {
  */
 function isForThisMachine(entry, machine) {
   if (!entry.optional) return true
-  // Which libc this is cannot be told cheaply; other optional packages prove the platform.
+  // Detecting the C library is slow, so skip packages that depend on it. Other optional packages reveal a
+  // wrong platform.
   if (entry.libc !== undefined || (entry.os === undefined && entry.cpu === undefined)) return false
   return allows(entry.os, machine.platform) && allows(entry.cpu, machine.arch)
 }
 
 /**
- * @param {string[] | undefined} list values, or with `!` what is excluded
+ * @param {string[] | undefined} list allowed values, and excluded values with the prefix `!`
  * @param {string} value
  */
 function allows(list, value) {

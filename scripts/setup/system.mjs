@@ -1,4 +1,4 @@
-// What only a system package can provide: libczmq, and for tests its headers and a C compiler.
+// Checks and installs system packages: libczmq, and the headers and tools that tests need.
 
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
@@ -30,11 +30,11 @@ export function missingFromSystem(needs, machine) {
 }
 
 /**
- * Installs what is missing, if setup is allowed to.
+ * Installs the missing packages, if setup has permission.
  *
  * @param {Need[]} needs
  * @param {Machine} machine
- * @returns {Need[]} what the user has to install
+ * @returns {Need[]} the needs that the user must install
  */
 export function installSystemPackages(needs, machine) {
   const missing = missingFromSystem(needs, machine)
@@ -83,12 +83,12 @@ function hasHeaders(machine) {
 /** @param {Machine} machine */
 function hasCompiler(machine) {
   if (findProgram(machine, 'cc') === null) return false
-  // On Debian gcc does not bring the C library's headers along.
+  // On Debian, gcc can be installed without the C library's headers.
   return machine.platform !== 'linux' || isInSystemFolder(machine, ['/usr/include'], 'stdio.h')
 }
 
 /**
- * Only a project with an addon needs them.
+ * Checks for the tools of node-gyp, which only a project with an addon needs.
  *
  * @param {Machine} machine
  */
@@ -98,7 +98,8 @@ function hasGypTools(machine) {
 }
 
 /**
- * Tests of beacons create network namespaces, which only root can do. Setup provides `ip` only with apt.
+ * Checks for `ip`, with which beacon tests create network namespaces. It is required only for root on systems
+ * with apt.
  *
  * @param {Machine} machine
  */
@@ -107,7 +108,7 @@ function hasNetworks(machine) {
 }
 
 /**
- * Some tests have peers in Python. Setup provides their package only with apt.
+ * Checks for Python's zmq, which some test peers use. It is required only on systems with apt.
  *
  * @param {Machine} machine
  */

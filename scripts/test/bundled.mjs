@@ -1,10 +1,10 @@
-// A program in TypeScript as one file of JavaScript, which is made again when one of its modules has changed.
+// Bundles a TypeScript program into one JavaScript file, and caches it until one of its modules changes.
 
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 
-/** In the repository, so that packages are found from there. */
+/** Bundles are inside the repository, so that they find its packages. */
 const FOLDER = join(import.meta.dirname, '../../build/test-programs')
 const COMPILER = join(import.meta.dirname, 'compile.mjs')
 

@@ -20,11 +20,11 @@ const PAGE_TYPES = 'build/page.tsbuildinfo'
 const quick = [
   {
     name: 'type check',
-    // What has not changed since the last time is not checked again
+    // An incremental check skips unchanged files
     command: [TSC, '--noEmit', '--incremental', '--tsBuildInfoFile', TYPES],
   },
   {
-    // It runs in browsers, so it has other types
+    // The dashboard runs in browsers, so it needs different global types
     name: 'type check of the page',
     command: [TSC, '-p', 'packages/remote/page', '--incremental', '--tsBuildInfoFile', PAGE_TYPES],
   },
@@ -40,13 +40,17 @@ const quick = [
   },
   { name: 'generated options', command: ['--import', 'tsx', 'scripts/generate/options/main.ts', '--check'] },
 ]
-/** The rules about promises need all types: as much time as all quick checks together. @type {Check[]} */
+/**
+ * The promise rules need full type information, and take as long as all quick checks together.
+ *
+ * @type {Check[]}
+ */
 const long = [
   { name: 'promise rules', command: ['node_modules/eslint/bin/eslint.js', '--max-warnings', '0', '.'] },
 ]
 
 /**
- * Runs the checks side by side.
+ * Runs the checks in parallel.
  *
  * @param {'quick' | 'long'} extent
  * @returns {Promise<string[]>} name and output of each check that failed

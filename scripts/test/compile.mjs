@@ -1,4 +1,5 @@
-// TypeScript as JavaScript that plain Node runs: one file with all that it imports, because Node and tsx need most of their time for each module.
+// Bundles TypeScript for plain Node. Bundles start faster, because Node and tsx spend most of their startup
+// time on loading individual modules.
 
 import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -8,8 +9,9 @@ export const ROOT = join(import.meta.dirname, '../..')
 const PLACES = ['url', 'dirname', 'filename']
 
 /**
- * @param {import('esbuild').BuildOptions} options entry points, and where the results go
- * @returns {Promise<{ inputs: string[], outputs: Map<string, string> }>} the files that went into it, and what has become of each entry point
+ * @param {import('esbuild').BuildOptions} options the entry points and the output location
+ * @returns {Promise<{ inputs: string[], outputs: Map<string, string> }>} the input files, and the output
+ *   file of each entry point
  */
 export async function compile(options) {
   const { build } = await import('esbuild')
@@ -18,7 +20,7 @@ export async function compile(options) {
     bundle: true,
     define: Object.fromEntries(PLACES.map((name) => [`import.meta.${name}`, constantOf(name)])),
     format: 'esm',
-    // A class is called by its name in errors
+    // Error messages contain class names
     keepNames: true,
     logLevel: 'error',
     outExtension: { '.js': '.mjs' },
@@ -26,7 +28,7 @@ export async function compile(options) {
     platform: 'node',
     plugins: [{ name: 'places', setup: (steps) => steps.onLoad({ filter: /\.[cm]?[jt]s$/ }, withPlaces) }],
     sourcemap: 'inline',
-    // Node would parse them at each start, and finds them on the disk
+    // Node would parse embedded sources at each start, and can read them from disk instead
     sourcesContent: false,
     target: 'node20',
     ...options,
@@ -39,7 +41,8 @@ export async function compile(options) {
 }
 
 /**
- * Modules know where they are, also in the bundle: each gets constants, which stand for `import.meta` there.
+ * Gives a module constants that replace `import.meta`, so that it still knows its source path inside a
+ * bundle.
  *
  * @param {{ path: string }} module
  * @returns {import('esbuild').OnLoadResult}
@@ -48,7 +51,7 @@ function withPlaces({ path }) {
   const text = readFileSync(path, 'utf8')
   const values = [pathToFileURL(path).href, dirname(path), path].map((value) => JSON.stringify(value))
   const constants = PLACES.map((name, index) => `${constantOf(name)} = ${values[index]}`).join(', ')
-  // In the first line, so that all lines keep their numbers
+  // Insert them into the first line, so that line numbers do not change
   const contents = text.includes('import.meta.')
     ? text.replace(/^(?:#!.*\n)?/, `$&const ${constants}; `)
     : text

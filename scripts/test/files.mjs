@@ -1,4 +1,4 @@
-// Which test files there are, and which of them share a process.
+// Finds the test files, and groups them into processes.
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
@@ -7,25 +7,31 @@ import { basename, join } from 'node:path'
 /** @typedef {{ files: string[], nice?: number }} Job the files of one process */
 
 /**
- * What takes long by nature: ends of processes, many processes, hostile input for many seconds. `npm run test:long` runs these files; `npm test`
- * runs all others, and has to be quick enough to be run before each commit.
+ * The suffix of slow tests, such as those of process exit, many processes or long runs of hostile input. `npm
+ * run test:long` runs these files. `npm test` runs all others, and must be quick enough for each commit.
  */
 const LONG = '.long.test.ts'
 
-/** The maximum number of files in a process, which needs seconds of CPU time to start. */
+/**
+ * The maximum number of files per process. Files share a process because it needs seconds of CPU time to
+ * start.
+ */
 const GROUP_SIZES = { quick: 80, long: 4 }
 
 /** A group has at most this share of the remaining files, so that all processes end at about the same time. */
 const MAX_GROUP_SHARE = 0.25
 const MIN_GROUP_LIMIT = 24
 
-/** Tests of how processes end start hundreds of them, many at once. They must pass however little of the CPU they get. */
+/**
+ * Tests of process exit start hundreds of processes, many at once. They must pass however little CPU time
+ * they get.
+ */
 const EXITS = 'exit.long.test.ts'
 
-/** Their nice value, so that tests of timeouts beside them are not starved. */
+/** The nice value of the exit tests, so that they do not starve concurrent tests of timeouts. */
 const EXITS_NICE = 5
 
-/** The options of mocha, and where tests are. */
+/** Reads mocha's options and test file patterns. */
 export function configuration() {
   return JSON.parse(readFileSync('.mocharc.json', 'utf8'))
 }
@@ -53,7 +59,7 @@ export function filesMatching(pattern) {
 }
 
 /**
- * The processes of a run, in the order in which they start: what takes longest is first.
+ * Returns one job per process, in starting order. The slowest jobs are first.
  *
  * @param {string[]} files
  * @returns {Job[]}
@@ -67,7 +73,8 @@ export function jobsOf(files) {
 }
 
 /**
- * Divides files in their order, so that those of a folder, which import the same modules, share a process.
+ * Splits the files into consecutive groups. Files of one folder import the same modules, so they should share
+ * a process.
  *
  * @param {string[]} files
  * @param {number} [maxSize]

@@ -30,9 +30,9 @@ const HOOKS = join(ROOT, 'test/helpers/hooks.ts')
 const CHECK_INTERVAL_MS = 2000
 /** Mocha cannot time out a test that blocks. Its process is killed this long after the timeout. */
 const KILL_DELAY_MS = 5000
-/** The limit outside tests and hooks, above all for loading the files on a busy machine. */
+/** The time limit outside tests and hooks, mainly for loading the files on a busy machine. */
 const LOAD_TIMEOUT_MS = 180_000
-/** The number of last lines that are shown of a process that crashed or hung. */
+/** The number of final output lines that are shown if a process crashes or hangs. */
 const TAIL_LINE_COUNT = 60
 
 /**
@@ -43,7 +43,8 @@ const TAIL_LINE_COUNT = 60
 let isDistCurrent
 
 /**
- * If the process dies or mocha gives up in one file, the files after it run in a new process.
+ * Runs a group of files. If the process dies or mocha aborts in one file, the remaining files run in a new
+ * process.
  *
  * @param {import('./files.mjs').Job} job
  * @param {Settings} settings

@@ -1,4 +1,4 @@
-// The result of a mocha process, even if it crashed or was killed.
+// Determines the result of a mocha process, even if it crashed or was killed.
 
 /** @typedef {import('./report.mjs').Report} Report */
 /**
@@ -56,7 +56,8 @@ function findProblems({ status, signal, killedAfter }, { failures, running, ende
 }
 
 /**
- * Fails a run without tests. One of its processes may have none, because they were skipped or not selected.
+ * Fails a whole run in which no test was executed. A single process may execute none, if its tests were
+ * skipped or not selected.
  *
  * @param {Result} result
  * @returns {Result}

@@ -1,4 +1,4 @@
-// What Node asks when it loads a module, in a thread of its own.
+// The module hooks that loader.mjs registers. Node runs them in a separate thread.
 
 import { readFile } from 'node:fs/promises'
 import { fileURLToPath } from 'node:url'

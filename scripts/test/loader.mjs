@@ -1,5 +1,6 @@
-// `node --import …/loader.mjs` lets a process load TypeScript while it runs: modules that tests name, and engines, which are started with the
-// options of their program. Each is bundled, so it has modules of its own.
+// `node --import …/loader.mjs` lets a process load TypeScript at run time. Tests need that for dynamic
+// imports, and for engines, which inherit their parent's options. Each file is bundled separately, so it gets
+// its own copies of the modules that it imports.
 
 import { register } from 'node:module'
 

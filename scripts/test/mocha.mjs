@@ -9,12 +9,12 @@ import { Progress, showSlowest } from './output.mjs'
 
 /** @typedef {import('./judge.mjs').Result} Result */
 
-/** Tests wait for a third of their time, which one more process than there are cores can use. */
+/** One more process than cores, because tests spend a third of their time waiting. */
 const PROCESS_COUNT = Math.min(availableParallelism() + 1, 8)
 
 /**
  * @param {string[]} args test files or patterns as in .mocharc.json, `--verbose` and options for mocha;
- *   without files, all of the extent run
+ *   without files, all files of `extent` run
  * @param {import('./files.mjs').Extent} [extent]
  * @returns {Promise<Result>}
  */

@@ -1,4 +1,4 @@
-// What a run prints: its progress, and at the end skipped tests, failures and counts.
+// Prints the progress of a test run, and finally its skipped tests, failures and totals.
 
 /** @typedef {import('./judge.mjs').Result} Result */
 
@@ -43,7 +43,7 @@ export class Progress {
 }
 
 /**
- * Prints a line in place of the line of progress.
+ * Prints a line over the progress line.
  *
  * @param {string} text
  */

@@ -1,18 +1,18 @@
-// How the processes of a run use less of the CPU, and what they wait for.
+// Helpers that reduce the CPU use of test processes, and that diagnose hanging ones.
 
 import { readdirSync, readFileSync } from 'node:fs'
 import { getPriority, setPriority } from 'node:os'
 
 /**
- * For each process that starts from now on. With NODE_EXTRA_CA_CERTS, Node 20 parses all root certificates before it runs anything,
- * which takes twice as long as the rest of its start. Tests start thousands of processes, and connect to no other machine.
+ * Removes NODE_EXTRA_CA_CERTS for all future child processes. With it, Node 20 parses all root certificates
+ * first, which triples its startup time. Tests start thousands of processes, and connect to no other machine.
  */
 export function omitExtraCertificates() {
   delete process.env.NODE_EXTRA_CA_CERTS
 }
 
 /**
- * The threads and processes that the child starts from now on inherit its priority.
+ * Lowers a child's priority. Threads and processes that the child starts afterwards inherit it.
  *
  * @param {import('node:child_process').ChildProcess} child that has just been started
  * @param {number | undefined} nice
@@ -22,7 +22,8 @@ export function lowerPriority({ pid }, nice) {
 }
 
 /**
- * A line for each thread of a process that hangs: its id, name and state, and where it waits in the kernel. Only Linux reports them.
+ * Returns a line for each thread of a hanging process: its id, name, state and kernel wait channel. Works
+ * only on Linux.
  *
  * @param {import('node:child_process').ChildProcess} child
  */

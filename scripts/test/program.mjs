@@ -1,5 +1,5 @@
-// Runs a program in TypeScript for a test: `node scripts/test/program.mjs FILE [ARGUMENTS]`. Bundled, it needs a fifth of the processor time that
-// tsx would take to load each of its modules.
+// Runs a TypeScript program for a test: `node scripts/test/program.mjs FILE [ARGUMENTS]`. The program is
+// bundled, so it loads in a fifth of the CPU time that tsx would need.
 
 import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'

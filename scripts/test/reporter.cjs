@@ -116,7 +116,10 @@ function save(change) {
   if (descriptor !== null) appendFileSync(descriptor, `${JSON.stringify(change)}\n`)
 }
 
-/** Reports what keeps the process alive. The exit code cannot: mocha sets it to the number of failures. */
+/**
+ * Reports the resources that keep the process alive. The exit code cannot signal this, because mocha sets it
+ * to the number of failures.
+ */
 function expectExit() {
   setTimeout(() => {
     save({ leftover: process.getActiveResourcesInfo().join(', ') })

@@ -1,5 +1,5 @@
-// Checks that splitting the bundle has lost nothing. esbuild drops a re-export of a missing name from TypeScript without a message,
-// because that name could be a type.
+// Checks that splitting the bundle has lost no export. esbuild silently drops a TypeScript re-export of a
+// missing name, because that name could be a type.
 
 /**
  * @param {readonly string[]} split the exports of index.js

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs'
 
 /**
- * Goes into index.js, and stands for a call that bundlers of programs understand, so that later.cjs is in the bundle, too. As a call it
- * would be changed when index.js is made.
+ * A placeholder in index.js for `require("./later.cjs")`, which makes a user's bundler include later.cjs. It
+ * is replaced after our build, because esbuild would rewrite a real call.
  */
 const FOR_BUNDLERS = 'laterPartOfTheBundle'
 
@@ -12,12 +12,15 @@ export function withCallForBundlers(text) {
 }
 
 /**
- * A module of index.js: stand-ins that load later.cjs when they are used. later.cjs is a function of what both files use. In the bundle
- * of a program it is in the bundle, beside it, or in the package.
+ * The source of the module in index.js that creates stand-ins, which load later.cjs on first use. later.cjs
+ * exports a function that receives the values both files share. If a user bundles czmq, later.cjs may be
+ * inside that bundle, beside it, or in the package.
  *
- * A namespace has getters until then, and plain properties afterwards. V8 keeps an object whose properties were redefined as a hash
- * table, unless it is a prototype. For a class, what `new`, `extends`, `instanceof` and static methods ask is answered by the class
- * itself, which the bundle may have given another name. (One of them is named Proxy.)
+ * A lazy namespace has getters until it is loaded, and plain properties afterwards. V8 stores an object with
+ * redefined properties as a slow hash table, unless the object is a prototype; so it is made one.
+ *
+ * A lazy class forwards `new`, `extends`, `instanceof` and static members to the real class, which the
+ * bundler may have renamed. The code says `globalThis.Proxy` because czmq has its own class `Proxy`.
  */
 const contents = `
 import { ownRequire } from './raw/library/own-file.ts'
@@ -97,7 +100,11 @@ export function lazyClass(path, name) {
 }
 `
 
-/** Provides that module, under the name of this plugin. @type {import('esbuild').Plugin} */
+/**
+ * Provides the module above, under the plugin's name.
+ *
+ * @type {import('esbuild').Plugin}
+ */
 export const lazyLoading = {
   name: 'lazy-loading',
   setup(build) {
@@ -107,7 +114,8 @@ export const lazyLoading = {
 }
 
 /**
- * What index.js has instead of a module of later.cjs: stand-ins for its classes and functions.
+ * Returns the source that replaces a module of later.cjs in index.js: stand-ins for its classes and
+ * functions.
  *
  * @param {string} path
  * @param {string[]} exported

@@ -1,4 +1,4 @@
-// Modules that a bundle does not contain.
+// esbuild plugins for the modules that stay outside a bundle.
 
 import { createRequire } from 'node:module'
 import { relative } from 'node:path'
@@ -9,7 +9,8 @@ import { standInsFor } from './lazy.mjs'
 const require = createRequire(import.meta.url)
 
 /**
- * Node's own modules by `process.getBuiltinModule`: an import statement makes a module of each, which takes 0.3 ms.
+ * Loads Node's built-in modules with `process.getBuiltinModule`. An import statement would create an ES
+ * module for each, which takes 0.3 ms.
  *
  * @type {import('esbuild').Plugin}
  */
@@ -31,7 +32,10 @@ export const builtins = {
   },
 }
 
-/** These take a millisecond or more each, so they are loaded by the first call. Their classes cannot be extended. */
+/**
+ * Modules that take a millisecond or more to load, and so are loaded on the first call. Their classes cannot
+ * be extended.
+ */
 const SLOW_TO_LOAD = ['node:crypto', 'node:dgram', 'node:dns/promises', 'node:net', 'node:zlib']
 
 /**
@@ -49,7 +53,7 @@ function builtinMember(path, name) {
 }
 
 /**
- * In cli.js: src/index.ts is index.js, which is beside it.
+ * Turns imports of src/index.ts into imports of index.js in the same folder.
  *
  * @type {import('esbuild').Plugin}
  */
@@ -61,7 +65,8 @@ export const publicFace = {
 }
 
 /**
- * In later.cjs: what index.js contains already. It asks for it by `shared('path:name')`.
+ * Replaces the modules that index.js already contains with calls to `shared('path:name')`. Used for
+ * later.cjs.
  *
  * @param {Parts} parts
  * @returns {import('esbuild').Plugin}
@@ -71,7 +76,7 @@ export function sharedModules({ shared }) {
 }
 
 /**
- * In index.js: what is in later.cjs.
+ * Replaces the modules of later.cjs with stand-ins. Used for index.js.
  *
  * @param {Parts} parts
  */
@@ -80,7 +85,7 @@ export function laterModules({ later }) {
 }
 
 /**
- * @param {Map<string, string[]>} modules and their exports
+ * @param {Map<string, string[]>} modules the exported names, by module
  * @param {(file: string, names: string[]) => string} contentsOf
  * @returns {import('esbuild').Plugin}
  */
@@ -100,10 +105,10 @@ function replacing(modules, contentsOf) {
 const SHARED = /\bshared\("([^":]+):(\w+)"\)/g
 
 /**
- * Gives numbers to what later.cjs asks `shared` for, so that index.js needs no table of names.
+ * Replaces the names in calls to `shared` with numbers, so that index.js needs no table of names.
  *
- * @param {string} text of later.cjs
- * @param {{ path: string, name: string }[]} found receives it, in the order of the numbers
+ * @param {string} text the content of later.cjs
+ * @param {{ path: string, name: string }[]} found receives the shared names, in the order of their numbers
  */
 export function numberShared(text, found) {
   const numbered = text.replace(SHARED, (_, path, name) => `shared(${found.push({ path, name }) - 1})`)
@@ -113,7 +118,7 @@ export function numberShared(text, found) {
 }
 
 /**
- * Exports whose values exist already. Those that nobody imports are dropped.
+ * Returns the source of a module that exports existing values. The bundler drops unused exports.
  *
  * @param {readonly string[]} names
  * @param {(name: string) => string} value

@@ -1,13 +1,16 @@
-// Bundles a package: `node scripts/compile/bundle/package.mjs PACKAGE FOLDER`. Node takes about 0.5 ms for
-// each module that it loads, and each package has over a hundred. What a source imports with `import()` gets a
-// file of its own, which is loaded on first use.
+// Bundles a package: `node scripts/compile/bundle/package.mjs PACKAGE FOLDER`. Node takes about 0.5 ms to
+// load a module, and each package has over a hundred. A module that is imported with `import()` becomes a
+// separate file, which is loaded on first use.
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join, posix, relative, sep } from 'node:path'
 import { build } from 'esbuild'
 import { builtins } from './modules.mjs'
 
-/** All code is in this folder, so `import.meta.url` is as deep in `dist` as that of a source in `src/cli`. */
+/**
+ * The folder for all code. It is one level below `dist`, so URLs relative to `import.meta.url` work as they
+ * do in `src/cli`.
+ */
 const CODE_FOLDER = 'bundle'
 
 const [source = '', folder = ''] = process.argv.slice(2)
@@ -51,8 +54,8 @@ function checkDepth(input) {
 }
 
 /**
- * The packages have no side effects, so a chunk from which nothing is imported need not be loaded. A program's
- * bundler would warn about such an import.
+ * Removes imports that bind no name. The packages have no side effects, so these chunks need not be loaded,
+ * and a user's bundler would warn about such an import.
  *
  * @param {string} text
  */
@@ -61,9 +64,9 @@ function dropBareImports(text) {
 }
 
 /**
- * Errors, inspection and stack traces show the names of classes. esbuild calls a class `_Name` if it refers to
- * itself, and `Name2` if the name is taken. Its option `keepNames` would slow down each function that creates
- * a closure, so this renames only classes, and keeps all lines in their places.
+ * Restores class names, which appear in errors, inspection and stack traces. esbuild renames a class to
+ * `_Name` if it refers to itself, and to `Name2` if the name is taken. Its option `keepNames` would slow down
+ * every function that creates a closure. Line numbers do not change.
  *
  * @param {string} text
  */
@@ -84,7 +87,7 @@ function isClassInSource(name) {
 
 /**
  * @param {string} path as in package.json
- * @param {(file: string) => string} textOf gets the relative path of the entry's code
+ * @param {(file: string) => string} textOf returns the entry's text, given the relative path of its code
  */
 function writeEntry(path, textOf) {
   const entry = join(folder, relative('dist', path))

@@ -1,5 +1,5 @@
-// For typedoc: in all packages, each export and each method needs a comment. typedoc's own check also asks for one on every
-// field, and is applied to czmq alone.
+// A typedoc plugin that requires a comment on each export and method of all packages. typedoc's own check
+// also requires one on every field, so it is applied only to czmq.
 
 import { Application, ReflectionKind } from 'typedoc'
 

@@ -1,4 +1,5 @@
-// For typedoc: each package has one guide. Its README is the first page, and the other pages are children of it.
+// A typedoc plugin that gives each package one guide. The README is its first page, and the other pages are
+// the README's children.
 
 import { readFileSync } from 'node:fs'
 import { relative } from 'node:path'
@@ -35,7 +36,7 @@ function packageOf(path) {
 }
 
 /**
- * typedoc would take the title from front matter, which repository hosts show as a table.
+ * Returns the title of a page. typedoc would need front matter, which repository hosts display as a table.
  *
  * @param {string} path
  */
@@ -47,7 +48,7 @@ function titleOf(path) {
 }
 
 /**
- * Moves pages below their README, in the order in which it links to them.
+ * Makes pages children of their README, in the order in which the README links to them.
  *
  * @param {Project} project
  * @param {DocumentReflection} readme

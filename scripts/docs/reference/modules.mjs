@@ -1,4 +1,4 @@
-// For typedoc: a module has the name by which it is imported, `@czmq/remote/http`, instead of its path.
+// A typedoc plugin that names each module as users import it, such as `@czmq/remote/http`.
 
 import { Converter, ReflectionKind } from 'typedoc'
 

@@ -1,4 +1,4 @@
-// For typedoc: the search finds a member by the name that one writes, `Push.send` or `zcert.save`, not only by `send`.
+// A typedoc plugin that lets the search find members by qualified names, such as `Push.send` or `zcert.save`.
 
 import { IndexEvent, ReflectionKind } from 'typedoc'
 
@@ -12,9 +12,10 @@ export function load(app) {
       if (!member.parent?.kindOf(OWNERS)) continue
       const isExport = member.parent.kindOf(ReflectionKind.Module)
       const qualified = isExport ? member.name : `${member.parent.name}.${member.name}`
-      // The suffix makes a term that no comment has: a term scores less the more often it occurs
+      // Frequent terms score lower, so the suffix creates a term that occurs in no comment
       searchFields[index] = { ...searchFields[index], qualified: `${qualified}_` }
-      // The search matches parts of terms, so `zcert.save` also finds `zcert.savePublic`. The shortest is the exact one.
+      // The search matches substrings, so `zcert.save` also finds `zcert.savePublic`. Rank the shortest name
+      // first
       member.relevanceBoost = 10 / qualified.length
     }
   })

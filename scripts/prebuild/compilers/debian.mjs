@@ -1,4 +1,4 @@
-// GCC from Debian: for Linux with glibc, and as mingw-w64 for Windows.
+// Debian's GCC for Linux with glibc, and its mingw-w64 for Windows.
 
 import { realpathSync } from 'node:fs'
 import { run, SetupError } from '../../setup/machine.mjs'
@@ -8,22 +8,26 @@ import { requirePrograms } from '../programs.mjs'
 /** @typedef {import('../targets.mjs').Target} Target */
 /** @typedef {'cc' | 'c++' | 'ar' | 'ranlib' | 'nm' | 'objdump'} Tool */
 /**
- * What a compiler adds to the file: libraries of its own, and the texts of their licences by the names that these get.
+ * The runtime libraries that a compiler links into the binary, and the paths of their licences by file name
+ * in the package.
  *
  * @typedef {{ libraries: Record<string, { package: string, version: string }>, licences: Record<string, string> }} Additions
  */
 /**
  * @typedef {object} Compiler
- * @property {(machine: Machine, target: Target) => void} require installs it where it is missing
- * @property {(machine: Machine, target: Target) => string} version of the compiler, which must have been installed
- * @property {(machine: Machine, target: Target, name: Tool) => string} tool one of its programs: a name or a path
+ * @property {(machine: Machine, target: Target) => void} require installs the compiler if it is missing
+ * @property {(machine: Machine, target: Target) => string} version identifies the installed compiler
+ * @property {(machine: Machine, target: Target, name: Tool) => string} tool returns a tool's name or path
  * @property {(machine: Machine, target: Target) => Additions} additions
  */
 
-/** The version of Debian 12. Another one makes other files, and its C++ library may need a newer system. */
+/**
+ * The GCC of Debian 12. Other versions produce different binaries, and their C++ library may need a newer
+ * system.
+ */
 const PINNED = 12
 
-/** What the libraries' own licence is, which Debian's file only refers to. */
+/** The licence text of the runtime libraries. Debian's copyright file only refers to it. */
 const gpl = '/usr/share/common-licenses/GPL-3'
 
 /** @type {Compiler} */
@@ -32,14 +36,19 @@ export const gcc = make({
   libraries: { 'libstdc++': 'libstdc++.a', libgcc: 'libgcc.a' },
 })
 
-/** With the threads of POSIX, which libczmq and the C++ library use. @type {Compiler} */
+/**
+ * The variant with POSIX threads, which libczmq and the C++ library use.
+ *
+ * @type {Compiler}
+ */
 export const mingw = make({
   suffix: '-posix',
   libraries: { 'libstdc++': 'libstdc++.a', libgcc: 'libgcc.a', 'mingw-w64': 'libmingwex.a' },
 })
 
 /**
- * @param {{ suffix: string, libraries: Record<string, string> }} variant the end of the compiler's names, and the files of its libraries
+ * @param {{ suffix: string, libraries: Record<string, string> }} variant the suffix of the compiler's
+ *   name, and the archives of its runtime libraries
  * @returns {Compiler}
  */
 function make({ suffix, libraries }) {

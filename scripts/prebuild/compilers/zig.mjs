@@ -1,5 +1,5 @@
-// zig as a C and C++ compiler for macOS and for Linux with musl: it is clang with the headers of both systems, and a linker.
-// micromamba installs it from conda-forge into the user's cache folder.
+// Uses zig as the C and C++ compiler for macOS and for Linux with musl. It bundles clang, a linker and the
+// headers of both systems. micromamba installs it from conda-forge into the user's cache folder.
 
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
@@ -35,8 +35,9 @@ export const pins = [
   },
 ]
 /**
- * zig compiles its runtime libraries again for each combination of these options, which takes minutes. So every call has them, even the
- * tests of configure and CMake. With -O2 zig defines NDEBUG, which would remove assertions that the other platforms have.
+ * zig recompiles its runtime libraries for each combination of these options, which takes minutes. So every
+ * call gets the same ones, even the probes of configure and CMake. With -O2, zig defines NDEBUG, which would
+ * remove assertions that the other platforms keep.
  */
 const fixedOptions = '-O2 -UNDEBUG -g0 -s -fPIC -ffunction-sections -fdata-sections'
 
@@ -52,7 +53,7 @@ export const zig = {
   tool: toolPath,
   additions(machine, target) {
     const from = { package: zigItself.name, version: `${zigItself.version}-${zigItself.build}` }
-    // macOS has an unwinder
+    // macOS has its own unwinder
     const ofLlvm = ['libcxx', 'libcxxabi', ...(isMusl(target) ? ['libunwind'] : [])]
     const licence = (/** @type {string} */ name) => join(librariesOfZig(machine), name, 'LICENSE.TXT')
     return {
@@ -66,7 +67,7 @@ export const zig = {
 }
 
 /**
- * The folder with the sources and headers of zig's libraries.
+ * Returns the folder with the sources and headers of zig's libraries.
  *
  * @param {Machine} machine
  */
@@ -119,7 +120,7 @@ function install(machine) {
 }
 
 /**
- * Writes a script that runs a command of zig, because CMake and libtool need a tool to be one word.
+ * Writes a wrapper script for a zig subcommand, because CMake and libtool need each tool to be a single word.
  *
  * @param {Machine} machine
  * @param {Target} target
@@ -164,7 +165,7 @@ function toolPath(machine, target, name) {
 }
 
 /**
- * The licence of zig. It is written last, so it also marks a complete installation.
+ * Returns the path of zig's licence. That file is written last, so it also marks a complete installation.
  *
  * @param {Machine} machine
  */

@@ -1,4 +1,4 @@
-// Files for Linux, read by readelf.
+// Inspects Linux binaries with readelf.
 
 import { excerpt, run, SetupError } from '../../setup/machine.mjs'
 
@@ -6,9 +6,9 @@ import { excerpt, run, SetupError } from '../../setup/machine.mjs'
 /** @typedef {import('../targets.mjs').Target} Target */
 /** @typedef {import('../targets.mjs').Inspection} Inspection */
 
-/** What Node itself needs. */
+/** The glibc version that Node itself requires. */
 const newestGlibc = '2.28'
-/** The parts of the C library. */
+/** The shared libraries that belong to glibc. */
 const partsOfGlibc = /^(lib(c|m|dl|rt|pthread)\.so\.\d+|ld-linux-[\w-]+\.so\.\d+)$/
 /** The processor, as `readelf -h` names it. @type {Record<string, string>} */
 const processors = { x64: 'Advanced Micro Devices X86-64', arm64: 'AArch64' }
@@ -40,7 +40,7 @@ export function inspectMusl(machine, target, file) {
  * @param {Machine} machine
  * @param {Target} target
  * @param {string} file
- * @param {RegExp} allowed libraries
+ * @param {RegExp} allowed matches the libraries that the binary may depend on
  * @returns {Inspection}
  */
 function read(machine, target, file, allowed) {

@@ -5,7 +5,7 @@
  *
  * @typedef {object} MachO
  * @property {string | undefined} arch as `process.arch`
- * @property {string[]} needs libraries
+ * @property {string[]} needs the libraries that it depends on
  * @property {string} system the oldest version of macOS
  * @property {string[]} exported
  * @property {{ name: string, isInLibrary: boolean, isWeak: boolean }[]} imported
@@ -84,7 +84,8 @@ function importsOf(file, command) {
 }
 
 /**
- * Walks the export trie, in which dlsym looks. A node has the data of its symbol, if it is one, and then its edges.
+ * Lists the names in the export trie, which dlsym searches. A node holds its symbol's data, if any, followed
+ * by its edges.
  *
  * @param {Buffer} trie
  * @param {number} node its offset

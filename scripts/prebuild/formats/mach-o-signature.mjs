@@ -10,7 +10,7 @@ const DIGEST_SIZE = 32
 /**
  * @param {Buffer} file
  * @param {number | null} offset of the signature
- * @returns {string | null} what is wrong with the file
+ * @returns {string | null} the problem, or null if the signature is valid
  */
 export function signatureProblem(file, offset) {
   if (offset === null || file.readUInt32BE(offset) !== CSMAGIC_EMBEDDED_SIGNATURE) return 'is not signed'

@@ -1,14 +1,17 @@
-// Checks a file for macOS. The build machine cannot run it, so this checks what macOS needs in order to load it.
+// Checks that macOS would load a binary. The build machine cannot run it.
 
 import { readFileSync } from 'node:fs'
 import { SetupError } from '../../setup/machine.mjs'
 import { readMachO } from './mach-o-reader.mjs'
 import { signatureProblem } from './mach-o-signature.mjs'
 
-/** What koffi needs, and Node 22. */
+/** The oldest macOS that koffi and Node 22 support. */
 const oldestSystem = '11.0'
 const systemLibrary = '/usr/lib/libSystem.B.dylib'
-/** Exports that cannot be hidden: two of the linker, and C++'s weak operators new and delete, of which a process uses one set. */
+/**
+ * Exports that cannot be hidden: two linker symbols, and C++'s weak operators new and delete, which a whole
+ * process shares.
+ */
 const ofToolchain = /^(__dso_handle$|_mh_dylib_header$|_Z(nw|na|dl|da))/
 const ofNode = /^(napi|node_api|uv)_/
 
@@ -33,14 +36,14 @@ export function inspectMacos(_machine, target, file) {
 
 /**
  * @param {import('./mach-o-reader.mjs').MachO} found
- * @param {string} wanted processor
+ * @param {string} wanted the expected processor
  */
 function loadingProblem({ arch, needs, system, imported }, wanted) {
   if (arch !== wanted) return `is not for ${wanted}`
   if (needs.join() !== systemLibrary) return `needs ${needs.join(', ')}`
   if (system !== oldestSystem) return `needs macOS ${system}, not ${oldestSystem}`
   for (const { name, isInLibrary, isWeak } of imported) {
-    // The linker accepts any missing symbol, because it cannot know those of Node
+    // The linker accepts any undefined symbol, because it does not know which symbols Node provides
     if (!isInLibrary && !ofNode.test(name)) return `needs ${name}, which neither macOS nor Node has`
     if (!isInLibrary && !isWeak) return `cannot be loaded by a program without ${name}, such as Deno`
     // The compiler makes a reference weak if the function is newer than the oldest system

@@ -1,8 +1,8 @@
-// Files for Windows, read by objdump of mingw-w64.
+// Inspects Windows binaries with mingw-w64's objdump.
 
 import { excerpt, run, SetupError } from '../../setup/machine.mjs'
 
-/** Libraries that every Windows has. */
+/** The DLLs that every Windows installation has. */
 const ofWindows = [
   'KERNEL32.dll',
   'msvcrt.dll',

@@ -2,7 +2,10 @@
 
 import { toolOf } from '../job.mjs'
 
-/** The path starts at libzmq's sources in build/prebuild: options are part of the cache key, which all clones share. */
+/**
+ * The path is relative to libzmq's sources in build/prebuild, because options are part of a cache key that
+ * all clones share.
+ */
 export const unityBuild = '-DCMAKE_PROJECT_INCLUDE=../../../../packages/native/unity.cmake'
 
 /**

@@ -1,4 +1,4 @@
-// What the files for all kinds of Linux have in common.
+// The build options that the glibc and musl targets share.
 
 import { join } from 'node:path'
 import { unityBuild } from './cmake.mjs'
@@ -7,11 +7,16 @@ import { unityBuild } from './cmake.mjs'
 
 /** With semantic interposition, GCC would inline no global function, because another library might replace it. */
 export const elfFlags = ['-fPIC', '-fno-semantic-interposition', '-fstack-protector-strong']
-/** The functions of Node are weak, so that a program without libuv can load the file for its library. */
+/**
+ * Declares Node's functions weak, so that a runtime without libuv can still load the binary as its libczmq.
+ */
 export const weakFunctionsOfNode = ['NAPI', 'UV'].map(
   (name) => `-D${name}_EXTERN=__attribute__((weak,visibility("default")))`,
 )
-/** What libzmq's CMakeLists.txt finds out by running programs, which a cross compiler cannot: so on every Linux. */
+/**
+ * Features that every Linux has. libzmq's CMakeLists.txt detects them by running programs, which a cross
+ * build cannot do.
+ */
 const answers = [
   ...['EVENTFD_CLOEXEC', 'SOCK_CLOEXEC', 'O_CLOEXEC', 'SO_BINDTODEVICE', 'SO_KEEPALIVE', 'SO_PRIORITY'],
   ...['TCP_KEEPCNT', 'TCP_KEEPIDLE', 'TCP_KEEPINTVL', 'TIPC', 'GETRANDOM'],
@@ -19,7 +24,7 @@ const answers = [
 ]
 export const zeromqOnLinux = [
   unityBuild,
-  // The one of C++ needs glibc 2.30
+  // C++'s condition variable needs glibc 2.30
   '-DZMQ_CV_IMPL=pthreads',
   ...answers.map((name) => `-DZMQ_HAVE_${name}=1`),
 ]

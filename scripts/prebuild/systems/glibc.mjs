@@ -1,4 +1,4 @@
-// The file for Linux with glibc, by GCC. It can be loaded with every glibc with which Node can.
+// Builds for Linux with glibc, using GCC. The binary loads with every glibc version that Node supports.
 
 import { writeFileSync } from 'node:fs'
 import { inspectGlibc } from '../formats/elf.mjs'
@@ -7,13 +7,17 @@ import { elfFlags, elfLinkOptions, weakFunctionsOfNode, zeromqOnLinux } from './
 
 /** @typedef {import('../job.mjs').Job} Job */
 
-/** Functions that glibc 2.34 took from libpthread into libc, and that are called here. */
+/** The functions that the binary calls and that glibc 2.34 moved from libpthread to libc. */
 const threads = [
   ...['__pthread_key_create', 'pthread_create', 'pthread_detach', 'pthread_join', 'pthread_once'],
   ...['pthread_mutex_trylock', 'pthread_mutexattr_init', 'pthread_mutexattr_destroy'],
   ...['pthread_mutexattr_settype', 'pthread_sigmask'],
 ]
-/** Functions of libpthread by processor, then by the version of glibc in which they were new. @type {Record<string, Record<string, string[]>>} */
+/**
+ * libpthread's functions by processor, then by the glibc version that introduced them.
+ *
+ * @type {Record<string, Record<string, string[]>>}
+ */
 const versions = {
   x64: {
     '2.2.5': threads,
@@ -55,8 +59,8 @@ function compileOldGlibc(job) {
 }
 
 /**
- * A library that is only linked with. Since glibc 2.34 these functions are part of libc, under a version that older ones
- * do not have; but every glibc has them as part of libpthread under the versions here.
+ * Builds a stub of libpthread that is used only for linking. Since glibc 2.34 these functions are in libc,
+ * with a symbol version that older systems lack. The versions in the stub work with every glibc.
  *
  * @param {Job} job
  */

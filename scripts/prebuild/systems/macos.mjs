@@ -1,11 +1,13 @@
-// The file for macOS, by zig. The linker signs the file for arm64, so nothing may change it afterwards.
+// Builds for macOS, using zig. The linker signs the arm64 binary, so it must not be changed afterwards.
 
 import { inspectMacos } from '../formats/mach-o.mjs'
 import { must, toolOf } from '../job.mjs'
 import { archiverOptions, unityBuild } from './cmake.mjs'
 import { weakFunctionsOfNode } from './elf.mjs'
 
-/** What libzmq's CMakeLists.txt finds out by running programs, which a cross compiler cannot do. */
+/**
+ * Features of macOS. libzmq's CMakeLists.txt detects them by running programs, which a cross build cannot do.
+ */
 const answers = [
   'O_CLOEXEC',
   'SO_KEEPALIVE',

@@ -1,4 +1,4 @@
-// The file for Linux with musl, as on Alpine, by zig.
+// Builds for Linux with musl, such as Alpine, using zig.
 
 import { inspectMusl } from '../formats/elf.mjs'
 import { must, toolOf } from '../job.mjs'

@@ -1,4 +1,4 @@
-// The file for Windows, by mingw-w64.
+// Builds for Windows, using mingw-w64.
 
 import { writeFileSync } from 'node:fs'
 import { nodeIncludeOptions } from '../../setup/machine.mjs'
@@ -28,8 +28,9 @@ export const windows = {
     'sys/socket.h': ['winsock2.h'],
     'sys/un.h': ['winsock2.h', 'afunix.h'],
   },
-  // With IPC, each socket and context needs a local socket in a folder that `tmpnam` names, and libzmq aborts the process if that fails:
-  // https://github.com/zeromq/libzmq/issues/4730. Wine has no such sockets, so its tests cannot show that.
+  // IPC is off. With it, each socket and context needs a local socket in a folder named by `tmpnam`, and
+  // libzmq aborts the process if that fails: https://github.com/zeromq/libzmq/issues/4730. Wine has no local
+  // sockets, so tests in Wine cannot reproduce this.
   zeromq: [unityBuild, '-DPOLLER=epoll', '-DZMQ_CV_IMPL=win32api', '-DZMQ_HAVE_IPC=OFF'],
   link(job, objects, { whole, others }) {
     const output = `${job.folder}/czmq.node`
@@ -46,8 +47,8 @@ export const windows = {
 }
 
 /**
- * The linker wants to know which program has the functions that the addon calls; packages/native/node-functions.c finds them
- * when the file is loaded.
+ * Compiles packages/native/node-functions.c, which looks up Node's functions when the binary is loaded.
+ * Without it, the linker would need the name of the executable that exports them.
  *
  * @param {Job} job
  * @param {string[]} objects of the addon
@@ -71,7 +72,8 @@ function compileFunctionsOfNode(job, objects) {
 }
 
 /**
- * What packages/native/exports.map is for Linux. Variables have to be marked.
+ * Writes the list of exported symbols, the equivalent of packages/native/exports.map on Linux. Variables must
+ * be marked as DATA.
  *
  * @param {Job} job
  * @param {string[]} archives

@@ -1,4 +1,5 @@
-// Published packages that depend on zeromq.js, installed with czmq in its place: test/package/dependents.
+// Tests published packages that depend on zeromq.js, with czmq installed in its place. The project is
+// test/package/dependents.
 
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -18,9 +19,9 @@ const installedNames = `fs.readdirSync('node_modules', { recursive: true })
 
 /**
  * @param {import('../../setup/machine.mjs').Machine} machine
- * @param {import('./isolation.mjs').World} world of a Node that runs npm
+ * @param {import('./isolation.mjs').World} world runs npm
  * @param {Tarball[]} packed
- * @returns {Generator<string>} what was tried
+ * @returns {Generator<string>} a report line for each check
  */
 export function* tryDependents(machine, world, packed) {
   const folder = mkdtempSync(join(tmpdir(), 'czmq-dependents-'))
@@ -30,7 +31,8 @@ export function* tryDependents(machine, world, packed) {
     world(folder, [npmProgram(machine), 'install', ...options])
     yield expect('zeromq is czmq', world(folder, ['-p', installedNames]), /^czmq\n$/)
     yield expect('zerorpc', world(folder, ['zerorpc.cjs']), /^hello Ada 1 2 3$/m)
-    // Jupyter itself needs the system's libzmq, so a cell prints which library the kernel has
+    // Jupyter itself needs the system's libzmq, so it cannot be hidden. Instead, a cell prints which library
+    // the kernel loaded
     const notebook = run(machine, python, [join(folder, 'notebook.py'), process.execPath])
     const output = notebook.ok ? notebook.output : notebook.problem
     yield expect('tslab as a kernel of Jupyter', output, /^42 with the package\nheartbeat True$/m)

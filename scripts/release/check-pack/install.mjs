@@ -1,4 +1,5 @@
-// Installs the tarballs as npm will install the published packages: it has to choose the native package itself.
+// Installs the tarballs as npm will install the published packages, so npm must choose the native package
+// itself.
 
 import { existsSync, mkdtempSync, readdirSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -16,7 +17,7 @@ export function isNative({ name }) {
 }
 
 /**
- * Leaves out the packages that are built on czmq.
+ * Returns the tarballs of czmq and of its native packages.
  *
  * @param {Tarball[]} packed
  */
@@ -27,7 +28,7 @@ export function onlyCzmq(packed) {
 /**
  * Installs the tarballs in an empty folder, without install scripts. Throws unless npm chose the target's native package and no other.
  *
- * @param {import('./isolation.mjs').World} world of a Node that runs npm
+ * @param {import('./isolation.mjs').World} world runs npm
  * @param {Tarball[]} packed
  * @param {string} target such as `linux-x64-musl`
  * @returns {string} the folder

@@ -1,4 +1,4 @@
-// A world without compilers and without the libraries of the system.
+// Runs Node in an environment without compilers and without the system's ZeroMQ libraries.
 
 import { mkdirSync, mkdtempSync, realpathSync, symlinkSync } from 'node:fs'
 import { basename, delimiter, join } from 'node:path'
@@ -8,15 +8,20 @@ import { cacheFolder } from './tools.mjs'
 /** @typedef {import('../../setup/machine.mjs').Machine} Machine */
 /** @typedef {import('../../setup/machine.mjs').Outcome} Outcome */
 /**
- * Runs Node in a folder, and answers what it printed; at the same time, if wanted, another Node.
+ * Runs Node in a folder, and returns its output. If `beside` is given, a second Node runs with those
+ * arguments at the same time.
  *
  * @typedef {(folder: string, args: string[], beside?: string[]) => string} World
  */
 
 const libraries = /^lib(czmq|zmq|sodium)\.so/
-/** What programs need to reach the registry. */
+/** The environment variables that programs need to reach the registry. */
 const ofNetwork = /^(NODE_EXTRA_CA_CERTS|(https?|no)_proxy)$/i
-/** Hides the files that come before `--`, then runs the two programs. Settings and the words of the first follow their number. */
+/**
+ * Hides the files listed before `--`, then runs one or two programs. The remaining arguments are the folder,
+ * the variables, the background command and the main command. The variables and the background command are
+ * each preceded by their count.
+ */
 const script = `while [ "$1" != -- ]; do mount --bind /dev/null "$1" || exit 1; shift; done; shift; cd "$1"; shift
 settings=("\${@:2:$1}"); shift $(($1 + 1))
 count=$1; shift
@@ -26,11 +31,12 @@ env -i "\${settings[@]}" "$@" || exit
 [ "$count" = 0 ] || wait "$other"`
 
 /**
- * The home folder is kept in the user's cache folder, because package managers keep what they have downloaded there.
+ * Returns a function that runs Node in a mount namespace where the system's libraries are hidden. HOME is in
+ * the user's cache folder, so that package managers keep their downloads between runs.
  *
  * @param {Machine} machine
- * @param {string[]} node the words that start Node; its program comes last
- * @param {string[]} path folders of programs beside Node
+ * @param {string[]} node the command that starts Node, ending with its executable
+ * @param {string[]} path further folders for PATH
  * @param {Record<string, string>} env further variables
  * @returns {World}
  */
@@ -66,7 +72,7 @@ export function hidden(machine, node, path = [], env = {}) {
 }
 
 /**
- * The files themselves; links lead to them.
+ * Returns the regular files of the libraries. Hiding them also breaks their symbolic links.
  *
  * @param {Machine} machine
  */
@@ -84,7 +90,7 @@ function libraryFiles(machine) {
 }
 
 /**
- * The program of npm that Node comes with, to be run by Node itself.
+ * Returns the path of npm's main script, so that any Node can run it.
  *
  * @param {Machine} machine
  */

@@ -1,8 +1,9 @@
-// `npm run pack:check`: packs everything, and uses it as somebody does who has Node and npm only: no compiler, and no
-// libczmq, libzmq or libsodium of the system. It has to be root for that, to hide them in a mount namespace. With
-// `-- --arch arm64` the package for that processor is used, by a Node that qemu emulates. The first problem ends it; the last line
-// on stdout is like that of `npm test`: "N passed, N failed". `-- --remote-tools` tries only the tools around @czmq/remote, with the
-// system's libraries.
+// `npm run pack:check`: packs everything, and tests it as a user with only Node and npm would use it: without
+// a compiler, and without the system's libczmq, libzmq and libsodium. It needs root to hide those in a mount
+// namespace. It stops at the first failure. The last line on stdout is "N passed, N failed".
+//
+// `--arch arm64` tests the package for that processor, with Node in qemu. `--remote-tools` tests only the
+// tools that are used with @czmq/remote, and uses the system's libraries.
 
 import { rmSync } from 'node:fs'
 import { parseArgs } from 'node:util'
@@ -62,7 +63,7 @@ function main() {
       for (const attempt of [tryPrograms, tryOthers, tryBundle])
         for (const line of attempt(world, folder, arch)) pass(line)
     }
-    // Bundlers and compilers have native code themselves
+    // The remaining checks use bundlers and compilers, which have native code for this machine only
     if (arch !== machine.arch) return
     if (projects.length === 0) {
       pass(tryFirstMessage(npm, packed, `linux-${arch}`))
@@ -78,7 +79,7 @@ function main() {
 }
 
 /**
- * Installs czmq for each platform.
+ * Checks that npm chooses the right native package for each platform.
  *
  * @param {import('./isolation.mjs').World} npm
  * @param {import('../pack/tarballs.mjs').Tarball[]} packed
@@ -91,7 +92,7 @@ function tryChoice(npm, packed) {
 }
 
 /**
- * Looks at the tarballs without using them.
+ * Runs static checks on the tarballs.
  *
  * @param {import('../pack/tarballs.mjs').Tarball[]} packed
  */
@@ -102,7 +103,7 @@ function lookAt(packed) {
     ...contentProblems(machine, tarball),
     ...toolProblems(['publint/src/cli.js', 'run', tarball.file, '--strict']),
   ])
-  // What is in "later" only index.js asks for.
+  // Only index.js uses the entry "later"
   const rules = ['--exclude-entrypoints', 'later']
   for (const { name, file } of packed)
     if (!name.includes('native'))

@@ -1,4 +1,4 @@
-// What somebody does with the packages who has just installed them.
+// Runs the programs that a user would try after installing the packages.
 
 import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { availableParallelism, loadavg } from 'node:os'
@@ -11,7 +11,10 @@ import { installed, onlyCzmq } from './install.mjs'
 /** @typedef {import('../pack/tarballs.mjs').Tarball} Tarball */
 
 const machine = thisMachine()
-/** From npm install to the first message; longer in proportion on an overloaded machine. */
+/**
+ * The time limit from the start of npm install to the first message. It is scaled up on an overloaded
+ * machine.
+ */
 const mostSeconds = 15
 const isolation = `import koffi from 'koffi'
 for (const name of ['libczmq.so.4', 'libzmq.so.5', 'libsodium.so.23']) {
@@ -34,7 +37,8 @@ client.connect(await server.bind('tcp://127.0.0.1:*'))
 await client.send('by a draft socket')
 const [message] = await server.receive()
 console.log(String(message))`
-// The addon mends koffi in workers, which is done otherwise on each processor; some are terminated while they load it
+// The addon patches koffi in workers, differently on each processor. Some of these workers are terminated
+// while they load it
 const workers = `import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
 const program = "import('czmq').then(({ zframe }) => zframe.destroy(zframe.from('a frame')))"
@@ -50,18 +54,22 @@ const engines = await Engines.start({ count: 2 })
 console.log(...(await engines.map((value) => value ** 2, [1, 2, 3]).toArray()))
 await engines.close()`
 
-// local:// runs the system's program script
+// local:// needs the system's `script` command
 const shell = `import { device } from '@czmq/device'
 process.env.PATH += ':/usr/bin:/bin'
 console.log(await device('local:///bin/sh')('echo $((6 * 7))'))`
 
-/** Do `require` and `import` give the same? */
+/** Checks that `require` and `import` return the same exports. */
 const required = `const names = ['czmq', '@czmq/remote', '@czmq/engine', '@czmq/device', '@czmq/device/agent']
 const all = names.map((name) => require(name))
 Promise.all(names.map((name) => import(name))).then((same) =>
   console.log(...same.map((each, at) => Object.keys(each).every((name) => name === 'default' || each[name] === all[at][name]))))`
 
-/** What the programs of the README print. @type {Record<string, RegExp>} */
+/**
+ * The expected output of the README's programs.
+ *
+ * @type {Record<string, RegExp>}
+ */
 const shown = {
   'push-pull/socket': /^hello\n$/,
   'push-pull/namespace': /^hello\n$/,
@@ -70,7 +78,7 @@ const shown = {
 }
 
 /**
- * A few programs of ours and all of the README, and what each prints.
+ * Returns the name, source and expected output of each test program, including those in the README.
  *
  * @param {string} arch of Node
  * @returns {[string, string, RegExp][]}
@@ -104,12 +112,12 @@ function ofReadme() {
 }
 
 /**
- * How long it takes from an empty folder to the first message, when npm has downloaded everything before.
+ * Measures the time from an empty folder to the first message, with all downloads already in npm's cache.
  *
  * @param {World} world
  * @param {Tarball[]} packed
  * @param {string} target
- * @returns {string} what was tried
+ * @returns {string} a line for the report
  */
 export function tryFirstMessage(world, packed, target) {
   const start = performance.now()
@@ -130,7 +138,7 @@ export function tryFirstMessage(world, packed, target) {
  * @param {World} world
  * @param {string} folder
  * @param {string} arch
- * @returns {string[]} what was tried
+ * @returns {string[]} a report line for each check
  */
 export function tryPrograms(world, folder, arch) {
   return programsFor(arch).map(([name, text, printed]) => {
@@ -141,12 +149,12 @@ export function tryPrograms(world, folder, arch) {
 }
 
 /**
- * The packages beside czmq, @czmq/remote with the program of its README, and the commands as npm installs them.
+ * Tests the other three packages and the installed commands. @czmq/remote runs the program from its README.
  *
  * @param {World} world
  * @param {string} folder
  * @param {string} arch
- * @returns {string[]} what was tried
+ * @returns {string[]} a report line for each check
  */
 export function tryOthers(world, folder, arch = machine.arch) {
   const secure = readFileSync(join(machine.project, 'packages/remote/examples/secure.ts'), 'utf8')
@@ -184,13 +192,13 @@ function receiver(command) {
 }
 
 /**
- * Each program in one file with all of czmq but what it starts in worker threads. Beside it are those, and the packages
- * with native code.
+ * Bundles each program with czmq into one file, and runs it. The scripts for worker threads are copied beside
+ * the bundle, and the packages with native code stay external.
  *
  * @param {World} world
  * @param {string} folder
  * @param {string} arch
- * @returns {string[]} what was tried
+ * @returns {string[]} a report line for each check
  */
 export function tryBundle(world, folder, arch) {
   const target = join(folder, 'bundled')

@@ -1,5 +1,5 @@
-// The projects of test/package/packed: each uses the packages through a bundler, a test runner, a compiler or a package manager, as its
-// users do.
+// Tests the projects in test/package/packed. Each uses the packages through a bundler, test runner, compiler
+// or package manager.
 
 import {
   cpSync,
@@ -21,7 +21,7 @@ import { provideTools } from './tools.mjs'
 /** @typedef {import('../pack/tarballs.mjs').Tarball} Tarball */
 /** @typedef {import('./tools.mjs').Tools} Tools */
 
-/** The names of tests, or what programs print. */
+/** Every project must print these, as test titles or as program output. */
 const messages = ['hello over TCP', 'hello with CURVE']
 
 /**
@@ -29,9 +29,9 @@ const messages = ['hello over TCP', 'hello with CURVE']
  *
  * @param {Machine} machine
  * @param {Tarball[]} packed
- * @param {string} installed a folder where they are installed
- * @param {string[]} wanted names of projects; all when there are none
- * @returns {Generator<string>} what was tried
+ * @param {string} installed a folder in which the tarballs are installed
+ * @param {string[]} wanted project names; an empty list selects all
+ * @returns {Generator<string>} a report line for each check
  */
 export function* tryProjects(machine, packed, installed, wanted) {
   const sources = join(machine.project, 'test/package/packed')
@@ -39,7 +39,7 @@ export function* tryProjects(machine, packed, installed, wanted) {
   const folder = mkdtempSync(join(tmpdir(), 'czmq-projects-'))
   const world = hidden(machine, [tools.node], [join(tools.modules, '.bin'), '/usr/bin', '/bin'])
   try {
-    // Tools are not beside the packages, which must not find what they have not asked for
+    // The tools are one folder above the packages, so that a tool's dependency cannot replace one of theirs
     symlinkSync(tools.modules, join(folder, 'node_modules'))
     copyTarballs(packed, join(folder, 'tarballs'))
     cpSync(sources, join(folder, 'packed'), { recursive: true })
@@ -58,7 +58,7 @@ export function* tryProjects(machine, packed, installed, wanted) {
 
 /**
  * @param {Tarball[]} packed
- * @param {string} folder where they have names without versions
+ * @param {string} folder receives the copies, which have no version in their names
  */
 function copyTarballs(packed, folder) {
   mkdirSync(folder)
@@ -87,7 +87,8 @@ function projectsIn(folder, wanted) {
 }
 
 /**
- * A project with dependencies installs the packages itself, and so is where it finds no others.
+ * Returns the folder in which a project runs. A project with dependencies installs the packages itself, so it
+ * is copied to a folder where it cannot find the preinstalled ones.
  *
  * @param {string} folder
  * @param {string} name

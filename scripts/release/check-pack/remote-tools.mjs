@@ -1,4 +1,5 @@
-// The packed @czmq/remote with the tools around it, which judge whether it works: test/package/remote-tools.
+// Tests the packed @czmq/remote with NestJS, OpenAPI tools and OpenTelemetry. The project is
+// test/package/remote-tools.
 
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -15,9 +16,9 @@ const programs = ['nestjs/dist/main.js', 'openapi/service.js', 'opentelemetry.js
 
 /**
  * @param {Machine} machine
- * @param {World} world of a Node that runs npm
+ * @param {World} world runs npm
  * @param {import('../pack/tarballs.mjs').Tarball[]} packed
- * @returns {Generator<string>} what was tried
+ * @returns {Generator<string>} a report line for each check
  */
 export function* tryRemoteTools(machine, world, packed) {
   const folder = mkdtempSync(join(tmpdir(), 'czmq-remote-tools-'))

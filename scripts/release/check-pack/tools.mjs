@@ -1,5 +1,5 @@
-// The bundlers, test runners and package managers that users have, in the versions of test/package/packed/package.json. They stay in the user's
-// cache folder, so that only the first run downloads them.
+// Installs the bundlers, test runners and package managers that test/package/packed/package.json lists. They
+// are kept in the user's cache folder, so only the first run downloads them.
 
 import { createHash } from 'node:crypto'
 import {
@@ -19,21 +19,21 @@ import { excerpt, run, SetupError } from '../../setup/machine.mjs'
 import { select } from '../../test/runtimes/list.mjs'
 
 /** @typedef {import('../../setup/machine.mjs').Machine} Machine */
-/** @typedef {{ modules: string, node: string }} Tools the folder `node_modules`, and the program of Node that runs them */
+/** @typedef {{ modules: string, node: string }} Tools the tools' `node_modules`, and the Node to run them */
 
-/** Those of other versions of the list, half a gigabyte each. */
+/** The number of installations of earlier tool lists that are kept. Each takes half a gigabyte. */
 const mostKept = 2
 const options = ['--ignore-scripts', '--no-package-lock', '--no-audit', '--no-fund', '--loglevel=error']
 
 /**
- * Installs the tools if that has not been done.
+ * Installs the tools unless they are cached.
  *
  * @param {Machine} machine
  * @returns {Tools}
  */
 export function provideTools(machine) {
   const manifest = join(machine.project, 'test/package/packed/package.json')
-  // Some tools no longer run on the oldest Node that czmq runs on
+  // Some tools no longer support the oldest Node that czmq supports
   const [node] = select(['node22'])
   if (node === undefined) throw new SetupError('no Node 22 is pinned')
   const program = `${node.package}@${node.version}`

@@ -1,4 +1,4 @@
-// Is anything in a tarball that nobody needs, and do the links in its documents lead somewhere?
+// Checks a tarball for unexpected files, missing files and broken links in its documents.
 
 import { posix } from 'node:path'
 import { run } from '../../setup/machine.mjs'

@@ -1,4 +1,4 @@
-// Which declaration files do users need? Those that index.d.ts leads to.
+// Finds the declaration files that users need: those reachable from an entry such as index.d.ts.
 
 import { readFileSync } from 'node:fs'
 import { join, posix } from 'node:path'

@@ -1,18 +1,18 @@
-// What the documents of a package say: their readers have the package, and not the repository.
+// Adapts a package's documents for readers who do not have the repository.
 
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
 
-/** A passage for readers of the repository alone. */
+/** A passage that applies only to the repository. */
 const ofRepository = /<!-- repository -->\n.*?<!-- \/repository -->\n/gs
 const link = /(?<!!)\[([^\]]+)\]\(([^)\s#:]+)(?:#[^)\s]*)?\)/g
 
 /**
- * Leaves out the passages for readers of the repository, and makes plain text of links to what only the repository has.
- * Links that lead nowhere at all stay, so that they are found.
+ * Removes repository-only passages, and turns links to unpacked files into plain text. Links that are broken
+ * in the repository, too, are kept so that the link check finds them.
  *
- * @param {string} folder folder of the package, with everything that is packed
- * @param {string} origin the folder of the repository that it was copied from
+ * @param {string} folder the staged package, with all its files
+ * @param {string} origin the package's folder in the repository
  */
 export function adaptDocuments(folder, origin) {
   const names = readdirSync(folder, { recursive: true, encoding: 'utf8' })

@@ -1,4 +1,4 @@
-// `npm run pack`: makes the tarballs that are published, in build/pack/.
+// `npm run pack`: creates the tarballs for publishing, in build/pack/.
 
 import { runScript, thisMachine } from '../../setup/machine.mjs'
 import { tarballs } from './tarballs.mjs'

@@ -1,5 +1,5 @@
-// The tarballs of czmq, of the packages that stand on it, and of those with native code. That of czmq is packed from a copy, because it
-// is not what is in the repository: it names the native packages, which are not published while nobody has packed them.
+// Creates the tarballs of czmq, of the packages built on it, and of the native packages. czmq is packed from
+// a modified copy, because only its published package.json depends on the native packages.
 
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
@@ -17,14 +17,14 @@ import { adaptDocuments } from './documents.mjs'
 /** @typedef {{ name: string, file: string, bytes: number, entries: string[] }} Tarball */
 
 const documents = ['README.md', 'CHANGELOG.md', 'LICENSE', 'docs/guide', 'examples']
-/** What only those need who have the repository. */
+/** The fields of package.json that only the repository needs. */
 const withheld = ['scripts', 'devDependencies', 'files', 'workspaces']
 const mapComment = /\n\/\/# sourceMappingURL=.*\n?$/
 
 /**
  * @param {Machine} machine
- * @param {typeof targets} [chosen] whose native packages are packed
- * @returns {Tarball[]} that of czmq first
+ * @param {typeof targets} [chosen] the targets whose native packages are packed
+ * @returns {Tarball[]} the tarballs, with czmq first
  */
 export function tarballs(machine, chosen = targets) {
   const natives = builtPackages(machine, chosen)
@@ -65,7 +65,7 @@ function packAll(machine, folder, natives, compiledFiles) {
  * @param {Machine} machine
  * @param {import('../../compile/own-packages.mjs').OwnPackage} other
  * @param {string} parent
- * @returns {string} its folder there
+ * @returns {string} the staged folder
  */
 function stageOther(machine, other, parent) {
   const source = join(machine.project, other.folder)
@@ -91,7 +91,8 @@ function stageOther(machine, other, parent) {
 }
 
 /**
- * Those that were built; of the others it is said that users will not have them.
+ * Returns the native packages that have been built, and prints a line for each that has not. Throws if one is
+ * stale.
  *
  * @param {Machine} machine
  * @param {typeof targets} [chosen]
@@ -142,17 +143,17 @@ function stage(machine, folder, natives) {
   for (const each of new Set([...programs, ...entries, ...described])) {
     const target = join(folder, 'dist', each)
     mkdirSync(dirname(target), { recursive: true })
-    // The sources that maps speak of are not in the package.
+    // Source maps are useless, because the package does not contain the sources
     writeFileSync(target, readFileSync(join(machine.project, 'dist', each), 'utf8').replace(mapComment, '\n'))
   }
-  // On a platform without a native package: npm explore czmq -- npm run build:native
+  // Users without a native package can compile these: npm explore czmq -- npm run build:native
   for (const each of [...nativeFiles(machine), 'native/binding.gyp'])
     cpSync(join(machine.project, each), join(folder, each))
   const scripts = { 'build:native': manifest.scripts['build:native'] }
   for (const each of withheld) delete manifest[each]
   manifest.scripts = scripts
   manifest.optionalDependencies = Object.fromEntries(natives.map(({ name }) => [name, manifest.version]))
-  // The repository's names a source. Of the programs only these do something when they are imported.
+  // The repository's `sideEffects` lists source files. In dist, only the executable scripts have side effects
   const passive = [...modules, 'later']
   manifest.sideEffects = programs
     .filter((each) => !passive.includes(each.replace(/\.c?js$/, '')))
@@ -161,7 +162,7 @@ function stage(machine, folder, natives) {
 }
 
 /**
- * The names of the modules that programs import.
+ * Returns the names of the package's entry modules.
  *
  * @param {{ exports: Record<string, string | { default: string }> }} manifest
  * @returns {string[]}

@@ -1,5 +1,5 @@
-// Builds libzmq and libczmq with their drafts from the sources of the system's packages, to build/drafts/. What is there
-// is used again; remove the folder to build anew.
+// Builds libzmq and libczmq with their draft APIs into build/drafts/, from the system's source packages. An
+// existing build is reused; remove the folder to rebuild.
 
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -19,7 +19,7 @@ const zeromqFlags = [
   '-DWITH_PERF_TOOL=OFF',
 ]
 const czmqFlags = ['-DCZMQ_BUILD_STATIC=OFF', '-DBUILD_TESTING=OFF']
-/** What the programs belong to that are needed. */
+/** The required programs, each with its Debian package. */
 const programs = {
   'apt-get': 'apt',
   'dpkg-source': 'dpkg-dev',
@@ -29,7 +29,7 @@ const programs = {
 }
 
 /**
- * The file of the library.
+ * Returns the path of the library, and builds it if it is missing.
  *
  * @param {Machine} machine
  * @returns {string}
@@ -55,7 +55,8 @@ function requirePrograms(machine) {
 }
 
 /**
- * With lists of our own, because most systems have none of sources.
+ * Downloads the source packages. It uses separate package lists, because most systems have no `deb-src`
+ * entries.
  *
  * @param {Machine} machine
  */
@@ -80,7 +81,7 @@ function fetchSources(machine) {
 }
 
 /**
- * The places that the library comes from as a package have its source, too.
+ * Returns `deb-src` lines for the repositories that provide the binary packages.
  *
  * @param {Machine} machine
  */

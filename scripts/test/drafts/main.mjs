@@ -1,6 +1,6 @@
-// `npm run test:drafts [-- test files]`: the tests of draft sockets, with a library that has drafts: the one that CZMQ_LIBRARY
-// names, else one that is built when it is not there. Once with the addon and once with poll(2) in its place. The last line
-// is like that of `npm test`.
+// `npm run test:drafts [-- test files]`: runs the tests of draft sockets, once with the addon and once with
+// poll(2). It uses the library in CZMQ_LIBRARY, or else builds one with drafts. The last line on stdout is "N
+// passed, N failed".
 
 import { SetupError, thisMachine } from '../../setup/machine.mjs'
 import { runMocha } from '../mocha.mjs'
@@ -26,7 +26,7 @@ process.exitCode = await main(process.argv.slice(2))
 async function main(args) {
   try {
     process.env.CZMQ_LIBRARY ??= draftLibrary(thisMachine())
-    // So that a library without them is no success
+    // Tests fail instead of being skipped if the library has no drafts
     process.env.DRAFTS = 'required'
   } catch (error) {
     if (!(error instanceof SetupError)) throw error

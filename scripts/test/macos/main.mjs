@@ -1,5 +1,5 @@
-// `npm run test:macos`: what Linux can check for macOS. It builds both native files, and runs the tests in test/package/macos. None of them runs
-// code on macOS. The last line on stdout is always "N passed, N failed".
+// `npm run test:macos`: builds both macOS binaries on Linux, and checks them with the tests in
+// test/package/macos. No code runs on macOS. The last line on stdout is always "N passed, N failed".
 
 import { requirePrograms } from '../../prebuild/programs.mjs'
 import { requireBuild } from '../../prebuild/require.mjs'

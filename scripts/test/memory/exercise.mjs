@@ -1,16 +1,18 @@
-// What the addon does, every way at least once, with the built package. It is run under valgrind and with sanitizers.
+// Exercises every code path of the addon through the built package. It runs under valgrind and with
+// sanitizers.
 
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads'
 
-// Before this thread has the package: workers would inherit its shared context, and not keep the one that their own workers make
+// Run the workers before this thread loads czmq. Otherwise they would inherit its shared context, instead of
+// keeping the one that their nested workers create
 if (isMainThread) await workers()
 const { C, Context, Pull, Push, Reply, Request, zbeacon, zctx, zmq, zsock, zsocket, zstr } = await import(
   'czmq'
 )
 
-/** The port of ZRE. */
+/** The UDP port of ZRE, the ZeroMQ discovery protocol. */
 const beacons = 5670
 const sizes = [0, 1, 7, 8, 9, 100, 4095, 4096, 4097, 16_384, 65_535, 65_536, 200_000]
 
@@ -59,7 +61,7 @@ async function waiting(pull) {
 }
 
 /**
- * A message for which nobody waits: the descriptor is watched no more when it has come.
+ * Sends a message while no receive is pending. The addon stops watching the descriptor when it arrives.
  *
  * @param {import('czmq').Pull} pull
  * @param {import('czmq').Push} push
@@ -95,7 +97,7 @@ function text() {
   zctx.destroy(context)
 }
 
-/** Watchers whose sockets nobody refers to any more. */
+/** Lets the garbage collector free watchers whose sockets are unreachable. */
 async function collected() {
   for (let index = 0; index < 20; index++) {
     const pull = new Pull()
@@ -108,7 +110,10 @@ async function collected() {
   }
 }
 
-/** Threads that end by themselves, and one that is terminated while it receives. Each says at its end what it has left open. */
+/**
+ * Runs a worker that exits by itself, and one that is terminated while it receives. Each reports its open
+ * handles on exit.
+ */
 async function workers() {
   for (const way of ['ends', 'is terminated']) {
     const worker = start(null)
@@ -120,13 +125,16 @@ async function workers() {
   }
 }
 
-/** @param {bigint | null} address of a socket of this thread, for a worker's own worker */
+/** @param {bigint | null} address the address of a socket in this thread, for a nested worker */
 function start(address) {
   const env = { ...process.env, CZMQ_DEBUG: 'handles' }
   return new Worker(new URL(import.meta.url), { workerData: address, env })
 }
 
-/** What the end of the worker finds: contexts, sockets of each kind, monitors; and what was ended before. */
+/**
+ * Creates contexts, sockets and monitors that are still open when the worker exits, and some that are already
+ * destroyed.
+ */
 async function belongings() {
   const context = new Context()
   const [pull, push] = [new Pull({ context }), new Push({ context })]
@@ -150,7 +158,10 @@ async function belongings() {
   ]
 }
 
-/** A worker of this one makes the context that both share, and is given the address of a socket that it must not use. */
+/**
+ * Starts a nested worker, which creates the shared context. It receives the address of a socket that it must
+ * not use.
+ */
 async function nested() {
   const context = zctx.new()
   const [code] = await once(start(zsocket.new(context, zmq.PUSH).pointer), 'exit')

@@ -1,5 +1,5 @@
-// `npm run valgrind`: looks for wrong use of memory in the addon, with valgrind and with sanitizers. The exit code is 0
-// when there is none. `npm run valgrind -- sanitizers` or `-- valgrind` does one of them.
+// `npm run valgrind`: checks the addon for memory errors with valgrind and with sanitizers, and exits with 0
+// if there are none. `npm run valgrind -- sanitizers` or `-- valgrind` runs only one of the checks.
 
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'

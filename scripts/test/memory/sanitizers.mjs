@@ -1,4 +1,4 @@
-// Runs the exercise and the tests of the addon with AddressSanitizer and UndefinedBehaviorSanitizer in the addon.
+// Runs exercise.mjs and the addon's tests with AddressSanitizer and UndefinedBehaviorSanitizer.
 
 import { existsSync } from 'node:fs'
 import { excerpt, run, SetupError } from '../../setup/machine.mjs'
@@ -6,7 +6,7 @@ import { excerpt, run, SetupError } from '../../setup/machine.mjs'
 /** @typedef {import('../../setup/machine.mjs').Machine} Machine */
 
 const settings = {
-  // Node does not free at its end what it needed until then
+  // Node does not free all its memory on exit
   ASAN_OPTIONS: 'detect_leaks=0:abort_on_error=1',
   UBSAN_OPTIONS: 'halt_on_error=1:print_stacktrace=1',
 }
@@ -14,7 +14,7 @@ const settings = {
 /**
  * @param {Machine} machine
  * @param {string} addon folder with build/Release/czmq.node
- * @returns {string[]} what is wrong
+ * @returns {string[]} the errors found
  */
 export function runSanitized(machine, addon) {
   machine.say('The exercise and test/native with sanitizers')
@@ -41,7 +41,7 @@ export function runSanitized(machine, addon) {
 }
 
 /**
- * The sanitizer must be there before anything else asks for memory.
+ * Returns the path of libasan, which must be loaded before anything allocates memory.
  *
  * @param {Machine} machine
  */

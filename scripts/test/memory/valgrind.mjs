@@ -1,5 +1,5 @@
-// Runs the exercise under valgrind's memcheck, and tells what it finds in Node and koffi from what is ours: of the addon,
-// or of a library that was called. Nothing of ours is suppressed.
+// Runs exercise.mjs under valgrind's memcheck. Findings in Node and koffi are ignored. Findings in the addon,
+// libczmq and libzmq are never suppressed.
 
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -14,16 +14,16 @@ const options = [
   '--show-leak-kinds=definite,indirect',
   '--num-callers=40',
 ]
-/** Code made while the program runs would be unknown to valgrind. */
+/** valgrind would not know about code that V8 generates at run time. */
 const nodeOptions = ['--jitless', '--expose-gc']
 const ours = /\/(czmq\.node|libczmq\.so|libzmq\.so)/
-/** What asks for memory, copies and compares for others. */
+/** Libraries that allocate, copy and compare on behalf of their callers. */
 const servants = /\/(vgpreload_\w+|libc|libstdc\+\+)[-.]/
 
 /**
  * @param {Machine} machine
  * @param {string} addon folder with build/Release/czmq.node
- * @returns {string[]} what is wrong
+ * @returns {string[]} the errors found
  */
 export function runValgrind(machine, addon) {
   if (findProgram(machine, 'valgrind') === null)
@@ -48,7 +48,8 @@ export function findings(xml) {
   return [...xml.matchAll(/<error>([\s\S]*?)<\/error>/g)].map(([, error = '']) => ({
     kind: field(error, 'kind'),
     text: field(error, 'what') || field(error, 'text'),
-    // Of several stacks the first says where it happened, the others where the memory came from
+    // A finding may have several stacks. The first shows the error, and the others show where the memory was
+    // allocated
     frames: [...error.matchAll(/<frame>([\s\S]*?)<\/frame>/g)].map(([, frame = '']) => ({
       object: field(frame, 'obj'),
       name: field(frame, 'fn'),
@@ -65,8 +66,11 @@ function field(xml, name) {
 }
 
 /**
- * Memory that Node asked for is ours to give back where we had it made: but it never frees an external that is there at
- * the end. V8 looks at the whole stack, whether something was written there or not.
+ * Returns whether a finding is caused by the addon or its libraries.
+ *
+ * A leak also counts if Node allocated the memory for the addon. Externals are exempt, because Node never
+ * frees those that exist at exit. A read of uninitialised memory counts only in our own code, because V8
+ * scans the whole stack.
  *
  * @param {Finding} finding
  */

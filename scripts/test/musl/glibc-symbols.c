@@ -1,5 +1,5 @@
-//  The symbols of glibc that Node's program and Debian's libstdc++ need, and musl does not have. Only tests use this file.
-//  It includes no headers, because those on the machine are glibc's.
+//  The glibc symbols that Node and Debian's libstdc++ need, and that musl lacks. Only tests use this file. It
+//  includes no headers, because the machine's headers belong to glibc.
 
 typedef unsigned long size_t;
 extern int fcntl (int, int, ...);
@@ -28,7 +28,8 @@ arc4random (void)
     return number;
 }
 
-//  What the tests can do without: destructors of thread-local variables, C++ exceptions, stack traces, OpenSSL's fibres.
+//  Stubs for features that the tests do not need: destructors of thread-local variables, C++ exceptions,
+//  stack traces and OpenSSL's fibres.
 int __cpu_indicator_init (void) { return 0; }
 int __cxa_thread_atexit_impl (void) { return 0; }
 int _dl_find_object (void) { return -1; }
@@ -38,5 +39,5 @@ int getcontext (void) { return -1; }
 int setcontext (void) { return -1; }
 void makecontext (void) {}
 
-//  Empty, so that npm does not take the C library for glibc
+//  Returns an empty string, so that npm does not mistake the C library for glibc
 const char *gnu_get_libc_version (void) { return ""; }

@@ -7,11 +7,11 @@ import { tryFirstMessage, tryOthers, tryPrograms } from '../../release/check-pac
 import { SetupError } from '../../setup/machine.mjs'
 
 /**
- * The first failure ends the run.
+ * Tests the installed tarballs, and stops at the first failure.
  *
  * @param {import('../../setup/machine.mjs').Machine} machine
  * @param {import('../../release/pack/tarballs.mjs').Tarball[]} packed
- * @param {string} node its program for musl
+ * @param {string} node the path of Node for musl
  * @returns {import('../runtimes/table.mjs').Counts}
  */
 export function testInstalled(machine, packed, node) {

@@ -1,9 +1,9 @@
-// `npm run test:musl`: tests @czmq/native-linux-x64-musl in Node and in Bun, with musl as their C library. For Debian on x64; the
-// installation from tarballs needs root. The last line on stdout is always "N passed, N failed".
+// `npm run test:musl`: tests @czmq/native-linux-x64-musl in Node and Bun, with musl as their C library. It
+// needs Debian on x64, and root to test the tarballs. The last line on stdout is always "N passed, N failed".
 //
 //   npm run test:musl -- [--brief] [test files]
 //
-// --brief runs the part that a build server runs. With test files, only these are run.
+// --brief runs the subset for CI. If test files are given, only these run.
 
 import { cpSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'

@@ -1,6 +1,8 @@
-// Node and Bun with musl as their C library, on Debian, in build/musl. Bun is its makers' build for musl. npm has no such build of Node, so
-// the build for glibc gets musl's loader instead; on x64 the two C libraries have almost the same binary interface.
-// The paths are written into the programs, so child processes use musl too, whatever their environment is.
+// Provides Node and Bun with musl as their C library, in build/musl on Debian. Bun has an official musl
+// build. npm has none for Node, so the glibc build is patched to use musl's loader; on x64, the two ABIs are
+// almost the same.
+//
+// The paths are written into the executables, so child processes use musl regardless of their environment.
 
 import { createHash } from 'node:crypto'
 import { copyFileSync, existsSync, mkdirSync, readFileSync, renameSync, symlinkSync } from 'node:fs'
@@ -19,7 +21,7 @@ const symbols = join(import.meta.dirname, 'glibc-symbols.c')
 /**
  * @param {Machine} machine
  * @param {Runtime} runtime
- * @returns {Promise<string>} its program for musl
+ * @returns {Promise<string>} the path of the musl executable
  */
 export async function onMusl(machine, runtime) {
   const wanted =
@@ -40,7 +42,8 @@ export async function onMusl(machine, runtime) {
 }
 
 /**
- * A folder with the C++ libraries of the system. They need glibc's loader as a library, so the missing symbols take its name.
+ * Returns a folder with the system's C++ libraries. They link against glibc's loader, so the library with the
+ * missing symbols gets the loader's file name.
  *
  * @param {Machine} machine
  */

@@ -1,9 +1,9 @@
-// Which tests run on musl.
+// Selects the tests that run on musl.
 
 import { testFiles } from '../files.mjs'
 import { nativeSuite } from '../native/suite.mjs'
 
-/** What depends most on the C library. */
+/** The tests that depend most on the C library. */
 const brief =
   /^test\/(event-loop\/watch|guards\/thread-|native\/|zctx\/|zstr\/|security\/curve\.|sockets\/(draft|frame-sizes|send|receive)\.)/
 

@@ -1,6 +1,8 @@
-// `npm run test:native [-- --brief] [--built TARGET]`: tests of sockets, namespaces and hostile peers with the library that users get. It has drafts and
-// patches, unlike the system's. --brief leaves out the long tests. The file is built first, which needs Debian; --built takes one that is in
-// packages/native-TARGET already. The last line is like that of `npm test`.
+// `npm run test:native [-- --brief] [--built TARGET]`: tests sockets, namespaces and hostile peers with the
+// library of a native package. Unlike the system's library, it has drafts and our patches.
+//
+// --brief skips the long tests. The binary is built first, which needs Debian; --built uses the existing one
+// in packages/native-TARGET. The last line on stdout is "N passed, N failed".
 
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'

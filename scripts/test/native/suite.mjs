@@ -1,10 +1,14 @@
-// Which tests run with the library of a native package instead of the system's.
+// Selects the tests that run with the library of a native package.
 
-/** Sockets, namespaces, the addon, and how processes and threads end. */
+/** The tests of sockets, namespaces, the addon, and process and thread exit. */
 export const nativeSuite =
   /^test\/(sockets|v5|security|discovery|info|event-loop|system\/(exit|threads)|native|guards|endpoints|z[\w-]+)\//
 
-/** Tests that cannot run with it, by a part of their full names, with the reason. @type {Record<string, string>} */
+/**
+ * Parts of the titles of tests that cannot run with a native package, each with the reason.
+ *
+ * @type {Record<string, string>}
+ */
 const exceptions = {
   'to go on without CURVE in libzmq': "links with the system's libczmq",
   'by an addon that is not there': 'the native package always has the addon',
@@ -23,5 +27,5 @@ const needLinux = [
 ]
 const leftOut = [...Object.keys(exceptions), ...(process.platform === 'linux' ? [] : needLinux)]
 
-/** Options of mocha that leave out the exceptions. */
+/** The mocha options that skip these tests. */
 export const withoutExceptions = ['--invert', `--grep=${leftOut.join('|')}`]

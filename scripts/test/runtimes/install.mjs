@@ -1,4 +1,4 @@
-// Fetches runtimes to build/runtimes, by npm, when they are not there.
+// Downloads missing runtimes into build/runtimes with npm.
 
 import { spawn } from 'node:child_process'
 import { existsSync, mkdirSync } from 'node:fs'
@@ -12,7 +12,7 @@ import { isRunning } from './list.mjs'
 const options = ['--force', '--no-save', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error']
 
 /**
- * Where the program of a runtime is.
+ * Returns the path of a runtime's executable, and downloads the runtime if it is missing.
  *
  * @param {Runtime} runtime
  * @param {string} [folder]
@@ -33,7 +33,7 @@ export async function provide(runtime, folder = resolve('build/runtimes')) {
 /**
  * @param {string} prefix
  * @param {string} specifier
- * @returns {Promise<string | null>} what went wrong
+ * @returns {Promise<string | null>} an error message, or null on success
  */
 function install(prefix, specifier) {
   mkdirSync(prefix, { recursive: true })
@@ -52,7 +52,7 @@ function install(prefix, specifier) {
 }
 
 /**
- * What npm says that it failed for: `ENOTFOUND`, `ETARGET`, …
+ * Returns a message with npm's error code, such as `ENOTFOUND` or `ETARGET`.
  *
  * @param {string} output
  */

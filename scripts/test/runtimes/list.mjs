@@ -1,8 +1,8 @@
-// The runtimes: pinned packages that hold the program.
+// The runtimes to test, as pinned npm packages that contain their executables.
 
 /**
  * @typedef {object} Runtime
- * @property {string} name what it is called on the command line
+ * @property {string} name its name on the command line
  * @property {'node' | 'bun' | 'deno'} kind
  * @property {string} package for Linux on x64 with glibc
  * @property {string} version
@@ -19,11 +19,11 @@ const pinned = [
   { name: 'deno', kind: 'deno', package: '@deno/linux-x64-glibc', version: '2.9.6', program: 'deno' },
 ]
 
-/** The names that can be asked for. */
+/** The names that the command line accepts. */
 export const names = pinned.map(({ name }) => name)
 
 /**
- * @param {string[]} wanted names; all when there are none
+ * @param {string[]} wanted runtime names; an empty list selects all
  * @returns {Runtime[]}
  */
 export function select(wanted) {
@@ -33,7 +33,7 @@ export function select(wanted) {
 }
 
 /**
- * The running Node serves as the one of its major version.
+ * Returns whether the running Node has the runtime's major version. If so, it is used instead of a download.
  *
  * @param {Runtime} runtime
  */

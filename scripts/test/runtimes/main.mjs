@@ -1,10 +1,11 @@
-// `npm run test:runtimes`: the tests of the sockets on other versions of Node, and on Bun and Deno.
-// The last line on stdout is always "N passed, N failed".
+// `npm run test:runtimes`: runs the socket tests on other versions of Node, and on Bun and Deno. The last
+// line on stdout is always "N passed, N failed".
 //
-//   node scripts/test/runtimes/main.mjs [node20 node22 node24 node26 bun deno] [--brief | --exits] [--skip-missing]
+//   npm run test:runtimes -- [node20 node22 node24 node26 bun deno] [--brief | --exits] [--skip-missing]
 //
-// With --exits Node gets only the tests of how processes and threads end. With --brief every runtime gets the small suite, which Bun and Deno always get. A runtime that cannot be
-// fetched is a failure, unless --skip-missing.
+// With --exits, Node runs only the tests of process and thread exit. With --brief, it runs the smoke suite,
+// which Bun and Deno always run. A runtime that cannot be downloaded is a failure, unless --skip-missing is
+// given.
 
 import { spawnSync } from 'node:child_process'
 import { parseArgs } from 'node:util'
@@ -56,7 +57,7 @@ function extentOf({ brief, exits }) {
 async function testAll(runtimes, extent) {
   const setup = spawnSync(process.execPath, ['scripts/setup.mjs', 'test'], { stdio: 'inherit' })
   if (setup.status !== 0) throw new Error('setup failed')
-  // Fetched side by side, because that waits for the network; run one by one, because tests measure time
+  // Download in parallel, but run one at a time, because some tests measure time
   const places = await Promise.all(runtimes.map((each) => provide(each)))
   /** @type {Row[]} */
   const rows = []

@@ -1,4 +1,4 @@
-// The two suites, and how they are run on a runtime.
+// Runs the full suite or the smoke suite on a runtime.
 
 import { spawn } from 'node:child_process'
 import { existsSync, readdirSync } from 'node:fs'
@@ -11,7 +11,7 @@ import { join } from 'node:path'
 
 const smoke = 'test/package/runtimes/smoke.mjs'
 const folders = ['test/sockets', 'test/security', 'test/discovery', 'test/info', 'test/event-loop']
-/** How processes and threads end, whatever they have: signals, `process.exit`, exceptions, `terminate`. */
+/** The tests of process and thread exit: signals, `process.exit`, exceptions and `terminate`. */
 const exits = [
   'test/system/exit',
   'test/sockets/exit.long.test.ts',
@@ -24,11 +24,11 @@ const exits = [
   'test/system/threads',
   'test/system/collection',
 ]
-/** No suite may hang a build: the full one watches over itself, and this is far longer than the small one takes. */
+/** The time limit of the smoke suite, far more than it needs. The full suite detects hangs itself. */
 const smokeDeadline = 180_000
 
 /**
- * The ways to wait that a runtime has. The addon needs libuv, which only Node has.
+ * Returns the event loop backends that a runtime supports. The addon needs libuv, which only Node has.
  *
  * @param {Runtime} runtime
  * @param {Extent} [extent]
@@ -47,7 +47,7 @@ export function waysOf({ kind }, extent = 'full') {
  * @returns {Promise<Counts>}
  */
 export function runSuite(runtime, program, way, extent) {
-  // Bun and Deno are to choose by themselves, as they do for users
+  // Bun and Deno choose the backend themselves, as they do for users
   const env = {
     ...process.env,
     CZMQ_TEST_EXITS: 'all',
@@ -60,7 +60,7 @@ export function runSuite(runtime, program, way, extent) {
 }
 
 /**
- * The matrix of exits chooses its ways itself, so it is run once.
+ * Returns the test files for a backend. The exit tests cover both backends themselves, so they run only once.
  *
  * @param {Way} way
  * @param {Extent} extent
@@ -81,7 +81,7 @@ function filesIn(folder) {
 }
 
 /**
- * Runs a program whose last line is "N passed, N failed", and passes on what it prints.
+ * Runs a program whose last line is "N passed, N failed", forwards its output, and returns the counts.
  *
  * @param {string} program
  * @param {string[]} args
@@ -107,7 +107,7 @@ export function count(program, args, env, deadline) {
 }
 
 /**
- * What a suite counted. One that ends without its last line, or with failure that it did not count, has failed.
+ * Parses a suite's counts. A missing summary line, or an exit code that contradicts it, counts as a failure.
  *
  * @param {string} output
  * @param {number | null} status

@@ -1,4 +1,4 @@
-// What is printed at the end: a line for each run, and the sum.
+// Prints the final table: a line for each run, and the totals.
 
 import { summaryLine } from '../output.mjs'
 
@@ -6,7 +6,7 @@ import { summaryLine } from '../output.mjs'
 /** @typedef {{ name: string, way: string, counts: Counts, seconds: number, problem?: string }} Row */
 
 /**
- * What could not be run at all.
+ * Returns the row for a run that could not start.
  *
  * @param {string} name
  * @param {string} problem
@@ -20,7 +20,7 @@ export function missing(name, problem) {
  * Prints the results.
  *
  * @param {Row[]} rows
- * @param {'counts' | 'is skipped'} absence what becomes of a runtime that could not be had
+ * @param {'counts' | 'is skipped'} absence whether an unavailable runtime counts as a failure
  * @returns {number} exit code
  */
 export function report(rows, absence) {

@@ -1,6 +1,6 @@
-// `npm run test:slow -- reaper|io [MILLISECONDS] [test files]`: the tests while threads of libzmq are slow, as on a machine
-// that is busy with other things. What fails has counted on them: that a name is free again, or a descriptor closed, at once.
-// The last line is like that of `npm test`.
+// `npm run test:slow -- reaper|io [MILLISECONDS] [test files]`: runs the tests with delays in libzmq's
+// threads, as on a busy machine. A test that fails relies on their speed, for example to free an endpoint or
+// close a descriptor at once. The last line on stdout is "N passed, N failed".
 
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
@@ -8,7 +8,10 @@ import { run, thisMachine } from '../../setup/machine.mjs'
 import { runMocha } from '../mocha.mjs'
 import { showFailures, summaryLine } from '../output.mjs'
 
-/** Which threads, and how many milliseconds they sleep at most before they do anything: so that the tests still end in time. */
+/**
+ * For each kind of thread, the variable with its maximum delay, and a default in ms that lets the tests
+ * finish in time.
+ */
 const threads = { reaper: ['SLOW_REAPER', '40'], io: ['SLOW_IO', '4'] }
 
 process.exitCode = await main(process.argv.slice(2))

@@ -1,5 +1,6 @@
-//  Loaded before libzmq, makes threads of it slow: each time that one has something to do it sleeps first, for up to
-//  SLOW_REAPER or SLOW_IO milliseconds. libuv waits by another function, so the event loop is as quick as ever.
+//  A preloaded library that slows down libzmq's threads. Each time one wakes up, it first sleeps for up to
+//  SLOW_REAPER or SLOW_IO milliseconds. libuv waits with a different function, so the event loop is not
+//  affected.
 
 #define _GNU_SOURCE
 #include <dlfcn.h>

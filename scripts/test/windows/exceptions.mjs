@@ -1,6 +1,10 @@
-// Tests that are not run on Windows, by reason: what Windows does not have, and what Wine does not have.
+// The tests that are skipped on Windows, because Windows or Wine lacks a feature.
 
-/** Files by their paths, and tests by a part of their full names. @type {Record<string, string[]>} */
+/**
+ * Paths of test files and parts of test titles, grouped by reason.
+ *
+ * @type {Record<string, string[]>}
+ */
 const exceptions = {
   'Windows has no poll(2)': ['wait by poll(2)', 'no descriptors left for the pipe', '(poll)'],
   'libzmq for Windows is built without IPC': [
@@ -94,7 +98,7 @@ const exceptions = {
 
 const all = Object.values(exceptions).flat()
 
-/** Parts of the names of tests that are left out. */
+/** Parts of the titles of skipped tests. */
 export const tests = all.filter((each) => !each.endsWith('.test.ts'))
 
 /** @param {string} file */

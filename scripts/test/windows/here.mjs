@@ -1,5 +1,5 @@
-// The tests of `npm run test:windows` on Windows itself, in the Node that runs this script: for hosted machines. It needs the packages of
-// `npm ci`, and that of czmq with native code in node_modules. The last line on stdout is always "N passed, N failed".
+// Runs the suite of `npm run test:windows` on real Windows, in the current Node, for CI. It needs `npm ci`,
+// and czmq's native package in node_modules. The last line on stdout is always "N passed, N failed".
 
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -13,7 +13,11 @@ import { groupsOf } from './suite.mjs'
 /** @typedef {import('./wine.mjs').Wine} Wine */
 /** @typedef {import('../runtimes/table.mjs').Row} Row */
 
-/** Takes the place of Wine, and this Node that of the one for Wine. @type {Wine} */
+/**
+ * Replaces Wine, and runs every program with the current Node.
+ *
+ * @type {Wine}
+ */
 const here = {
   async run(_node, args, { log, deadline, env }) {
     const file = openSync(log, 'w')

@@ -17,12 +17,15 @@ import { windowsPath } from './wine.mjs'
 /** @typedef {import('../judge.mjs').Result} Result */
 /** @typedef {import('./mocha.mjs').Task} Task */
 
-/** From npm install to the first message, unless more processes want to run than the machine has CPU cores. */
+/**
+ * The time limit from the start of npm install to the first message. It is scaled up on an overloaded
+ * machine.
+ */
 const mostSeconds = 15
 const install = ['install', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error']
 
 /**
- * Packs all packages, and installs them for Windows with the npm of this machine, which fills npm's cache, too.
+ * Packs all packages, and installs them for Windows with this machine's npm. That also fills npm's cache.
  *
  * @param {Machine} machine
  */
@@ -41,7 +44,7 @@ export function installedProject(machine) {
   }
 }
 
-/** Its path has a space and a letter outside ASCII, like the folders of many users. */
+/** Creates a project whose path contains a space and a non-ASCII letter, as many users' paths do. */
 function emptyProject() {
   const folder = mkdtempSync(join(tmpdir(), 'czmq Zoë-'))
   writeFileSync(join(folder, 'package.json'), '{ "private": true, "type": "module" }\n')

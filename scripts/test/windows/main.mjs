@@ -1,10 +1,10 @@
-// `npm run test:windows`: tests of the sockets, of namespaces, and of how processes and threads end, in Node for Windows, which Wine runs.
-// The last line on stdout is always "N passed, N failed".
+// `npm run test:windows`: tests sockets, namespaces, and process and thread exit in Node for Windows, under
+// Wine. The last line on stdout is always "N passed, N failed".
 //
 //   npm run test:windows -- [node20 node22] [--brief | --installed] [--only TEXT] [test files]
 //
-// --brief runs the part that a build server runs, in the newest Node. --installed runs only the tests of the installed tarballs.
-// --only runs the tests whose names contain the text.
+// --brief runs the subset for CI, in the newest Node. --installed tests only the installed tarballs. --only
+// selects the tests whose titles contain the text.
 
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'

@@ -1,4 +1,4 @@
-// Runs test files in Node for Windows, by mocha, and counts.
+// Runs test files with mocha in Node for Windows, and returns the results.
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -14,18 +14,18 @@ import { windowsPath } from './wine.mjs'
 /**
  * @typedef {object} Task
  * @property {import('./wine.mjs').Wine} wine
- * @property {string} modules packages for Windows
+ * @property {string} modules the node_modules folder with the packages for Windows
  * @property {string} compiled folder with the tests as JavaScript
  * @property {string} node the path of node.exe
  * @property {string | undefined} only text in the names of the tests to run
  * @property {number} [deadline] in milliseconds
  */
 
-/** After that a process is killed: most faults at its end show as one that never ends. */
+/** The times after which a process is killed. Most bugs in process exit appear as a hang. */
 const deadlines = { brief: 15 * 60_000, full: 60 * 60_000 }
 
 /**
- * Runs tests of the sources.
+ * Runs a group of compiled test files.
  *
  * @param {Task} task
  * @param {import('./suite.mjs').Group} group
@@ -49,7 +49,7 @@ export function runGroup(task, { title, files }) {
 export async function runMocha({ wine, node, only, deadline = deadlines.brief }, args, env) {
   const folder = mkdtempSync(join(tmpdir(), 'czmq-windows-'))
   const reportFile = join(folder, 'report.jsonl')
-  // A file, because the pattern is too long for a command line
+  // The pattern is too long for a command line, so it is passed in a file
   const config = join(folder, 'mocha.json')
   // Longer than the deadline of a child process in Wine (test/helpers/child.ts)
   const timeout = 15 * configuration().timeout
@@ -76,7 +76,7 @@ export async function runMocha({ wine, node, only, deadline = deadlines.brief },
 }
 
 /**
- * What the name of a test must match.
+ * Returns the regular expression that selects tests by title.
  *
  * @param {string} [only]
  */

@@ -1,4 +1,4 @@
-// What the tests need for Windows, in build/windows/node_modules: Node, and the native files of koffi and czmq.
+// Provides Node for Windows and the Windows binaries of koffi and czmq, in build/windows/node_modules.
 
 import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -8,14 +8,18 @@ import { excerpt, run, SetupError } from '../../setup/machine.mjs'
 /** @typedef {import('../../setup/machine.mjs').Machine} Machine */
 /** @typedef {{ name: string, version: string }} WindowsNode */
 
-/** Later ones do not start in Debian's Wine. @type {WindowsNode[]} */
+/**
+ * Later versions of Node do not start in Debian's Wine.
+ *
+ * @type {WindowsNode[]}
+ */
 export const nodes = [
   { name: 'node20', version: '20.19.6' },
   { name: 'node22', version: '22.24.0' },
 ]
 
 /**
- * Fetches what is missing.
+ * Downloads the packages if they are missing or outdated.
  *
  * @param {Machine} machine
  * @returns {string} the folder node_modules
@@ -50,7 +54,7 @@ function dependencies(machine) {
  */
 function install(machine, folder) {
   machine.say('Fetching Node for Windows')
-  // They are for another system, on purpose
+  // Without --force, npm refuses packages for another system
   const options = ['--force', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error']
   const outcome = run(machine, 'npm', ['install', '--prefix', folder, ...options])
   if (!outcome.ok) throw new SetupError(`npm install failed:\n${excerpt(outcome.problem)}`)
@@ -66,7 +70,7 @@ function provideNative(machine, modules) {
   requireBuild(machine, 'win32-x64')
   const folder = join(modules, '@czmq', name)
   mkdirSync(folder, { recursive: true })
-  // A new file, because another run may have the old one loaded
+  // Replace the file instead of overwriting it, because another run may have it loaded
   rmSync(join(folder, 'czmq.node'), { force: true })
   copyFileSync(file, join(folder, 'czmq.node'))
   writeFileSync(join(folder, 'package.json'), JSON.stringify({ name: `@czmq/${name}`, main: 'czmq.node' }))

@@ -1,4 +1,4 @@
-// Which tests run on Windows, and in which processes.
+// Selects the tests that run on Windows, and groups them into processes.
 
 import { existsSync, readdirSync } from 'node:fs'
 import { basename, join } from 'node:path'
@@ -28,7 +28,7 @@ const full = [
   ...['zuuid', 'ziflist'],
 ]
 
-/** One process. None of these tests depends on how fast the machine is. */
+/** The brief suite, which runs in one process. None of its tests depends on the machine's speed. */
 const brief = [
   ...[
     'system/platforms/exit',
@@ -41,7 +41,7 @@ const brief = [
 ].map((name) => `test/${name}.test.ts`)
 
 /**
- * @param {string[]} wanted files; all when there are none
+ * @param {string[]} wanted test files; an empty list selects all
  * @param {'full' | 'brief'} extent
  * @returns {Group[]}
  */

@@ -1,4 +1,4 @@
-// Runs programs for Windows by Wine, each with a time limit.
+// Runs Windows programs under Wine, each with a time limit.
 
 import { spawn, spawnSync } from 'node:child_process'
 import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs'
@@ -10,23 +10,23 @@ import { installByApt } from '../../setup/package-managers.mjs'
 /** @typedef {{ status: number | null, signal: string | null, late: boolean, output: string }} Ending */
 
 /**
- * A place where Windows programs run: its registry and drives are in a folder of the clone.
+ * A Wine environment, whose registry and drives are in a folder of the clone.
  *
  * @typedef {object} Wine
  * @property {(program: string, args: string[], options: Options) => Promise<Ending>} run
- * @property {() => void} end ends whatever still runs there
+ * @property {() => void} end kills all remaining programs
  */
 
 /**
  * @typedef {object} Options
- * @property {string} log where the program writes: what Node gets there from Wine must be files
+ * @property {string} log the output file; under Wine, Node's standard streams must be files
  * @property {number} deadline milliseconds after which it is killed
  * @property {Record<string, string>} [env]
  * @property {string} [cwd] the project by default
  */
 
 /**
- * Installs Wine if it is missing and this may be done.
+ * Prepares a Wine environment. Installs Wine if it is missing and setup has permission.
  *
  * @param {Machine} machine
  * @returns {Wine}
@@ -36,21 +36,23 @@ export function wineFor(machine) {
   const prefix = join(machine.project, 'build/windows/wine')
   mkdirSync(prefix, { recursive: true })
   const env = {
-    // What npm gives to its scripts has paths of this system
+    // The variables that npm sets for its scripts contain Linux paths
     ...Object.fromEntries(Object.entries(machine.env).filter(([name]) => !/^npm_/i.test(name))),
     WINEPREFIX: prefix,
     WINEDEBUG: '-all',
-    // Neither Mono nor Gecko, for which Wine would open a window, nor its debugger, which turns a crash into exit code 0
+    // Disable Mono and Gecko, for which Wine would open a window, and the debugger, which turns a crash into
+    // exit code 0
     WINEDLLOVERRIDES: 'mscoree,mshtml,winedbg.exe=',
     // The encoding of file names
     LC_ALL: 'C.UTF-8',
     NO_COLOR: '1',
   }
-  // Without pipes, which the services that Wine starts would keep open
+  // Use no pipes, because Wine's background services would keep them open
   const quiet = /** @type {const} */ ({ env, stdio: 'ignore', timeout: 600_000 })
-  // Wine stays for a minute after each program, so that the next one need not start it again
+  // Keep the Wine server running for a minute after each program, so that the next one need not start it
+  // again
   spawnSync('wineserver', ['-p60'], quiet)
-  // Node needs Windows 10, and Debian's Wine begins as Windows 7
+  // Node needs Windows 10, but Debian's Wine defaults to Windows 7
   if (spawnSync('wine', ['winecfg', '-v', 'win10'], quiet).status !== 0)
     throw new SetupError(`Wine does not start in ${prefix}. Remove that folder, and try again.`)
   return {
@@ -60,7 +62,7 @@ export function wineFor(machine) {
 }
 
 /**
- * The path of a file as programs in Wine see it. On Windows itself it stays as it is.
+ * Converts a path for programs in Wine. On real Windows, returns it unchanged.
  *
  * @param {string} path
  */
@@ -78,7 +80,7 @@ export function windowsPath(path) {
 function start(cwd, args, env, { log, deadline, env: more }) {
   const file = openSync(log, 'w')
   const input = openSync('/dev/null', 'r')
-  // A group of its own, so that what the program has started ends with it
+  // Start a new process group, so that the program's children can be killed with it
   const child = spawn('wine', args, {
     cwd,
     env: { ...env, ...more },
@@ -106,6 +108,6 @@ function endGroup(leader) {
   try {
     process.kill(-leader, 'SIGKILL')
   } catch {
-    // It has just ended
+    // The group has already exited
   }
 }

@@ -10,7 +10,7 @@
 import { spawnSync } from 'node:child_process'
 import { runChecks } from './test/checks.mjs'
 import { runMocha } from './test/mocha.mjs'
-import { printLine, showFailures, showSkips, summaryLine } from './test/output.mjs'
+import { formatSummary, printLine, showFailures, showSkips } from './test/output.mjs'
 import { omitExtraCertificates } from './test/processes.mjs'
 
 process.exitCode = await main(process.argv.slice(2))
@@ -18,13 +18,18 @@ process.exitCode = await main(process.argv.slice(2))
 /** @param {string[]} args */
 async function main(args) {
   const [first = ''] = args
-  if (first !== '--no-build' && !setUp(first === '--mocha-only' ? 'build' : 'test')) return giveUp()
+  if (first !== '--no-build' && !setUp(first === '--mocha-only' ? 'build' : 'test'))
+    return reportSetupFailure()
   omitExtraCertificates()
-  if (first === '--mocha-only' || first === '--no-build') return show(await runMocha(args.slice(1)))
+  if (first === '--mocha-only' || first === '--no-build') return printResult(await runMocha(args.slice(1)))
   const extent = first === '--long' ? 'long' : 'quick'
   const options = ['--forbid-only', ...args.filter((arg) => arg !== '--long')]
   const [checks, tests] = await Promise.all([runChecks(extent), runMocha(options, extent)])
-  return show({ ...tests, failed: tests.failed + checks.length, failures: [...tests.failures, ...checks] })
+  return printResult({
+    ...tests,
+    failed: tests.failed + checks.length,
+    failures: [...tests.failures, ...checks],
+  })
 }
 
 /** @param {string} profile */
@@ -33,15 +38,15 @@ function setUp(profile) {
 }
 
 /** @param {import('./test/judge.mjs').Result} result */
-function show(result) {
+function printResult(result) {
   showSkips(result)
   showFailures(result)
-  printLine(summaryLine(result))
+  printLine(formatSummary(result))
   return result.failed === 0 ? 0 : 1
 }
 
-function giveUp() {
+function reportSetupFailure() {
   console.error('npm test: setup failed, so the tests were not run')
-  console.log(summaryLine({ passed: 0, failed: 1, skipped: 0 }))
+  console.log(formatSummary({ passed: 0, failed: 1, skipped: 0 }))
   return 1
 }

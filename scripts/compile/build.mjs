@@ -14,31 +14,31 @@ import {
 import { dirname, join, relative } from 'node:path'
 import { run, SetupError } from '../setup/machine.mjs'
 import { writeEntries } from './entries.mjs'
-import { ownPackages } from './own-packages.mjs'
+import { WORKSPACE_PACKAGES } from './own-packages.mjs'
 
 /** @typedef {import('../setup/machine.mjs').Machine} Machine */
 /** @typedef {{ title: string, sources: string, config: string, output: string, inputs: string[], bundlers?: string[][], manifest?: string }} Target */
 
-const common = ['package.json', 'package-lock.json', 'tsconfig.json', 'tsconfig.build.json', 'src']
+const COMMON_INPUTS = ['package.json', 'package-lock.json', 'tsconfig.json', 'tsconfig.build.json', 'src']
 
-const bundling = 'scripts/compile/bundle'
-const entries = 'scripts/compile/entries.mjs'
+const BUNDLER_FOLDER = 'scripts/compile/bundle'
+const ENTRIES_SCRIPT = 'scripts/compile/entries.mjs'
 
 /** @param {import('./own-packages.mjs').OwnPackage} own */
-const inputsOf = ({ folder, bundle, sources = ['src'] }) => [
+const listInputs = ({ folder, bundle, sources = ['src'] }) => [
   ...['package.json', 'tsconfig.build.json', ...sources].map((name) => `${folder}/${name}`),
   ...(bundle ? [bundle] : []),
 ]
 
 /** @type {Target[]} */
-const targets = [
+const TARGETS = [
   {
     title: 'czmq',
     sources: 'src',
     config: 'tsconfig.build.json',
     output: 'dist',
-    inputs: [...common, bundling, entries],
-    bundlers: [[`${bundling}/main.mjs`]],
+    inputs: [...COMMON_INPUTS, BUNDLER_FOLDER, ENTRIES_SCRIPT],
+    bundlers: [[`${BUNDLER_FOLDER}/main.mjs`]],
     manifest: 'package.json',
   },
   {
@@ -47,16 +47,21 @@ const targets = [
     config: 'tsconfig.examples.json',
     output: 'build/examples',
     // The examples are compiled against dist, so the inputs of dist are their inputs, too.
-    inputs: [...common, 'tsconfig.examples.json', 'examples'],
+    inputs: [...COMMON_INPUTS, 'tsconfig.examples.json', 'examples'],
   },
-  ...ownPackages.map(({ name, folder, bundle }, index) => ({
+  ...WORKSPACE_PACKAGES.map(({ name, folder, bundle }, index) => ({
     title: name,
     sources: `${folder}/src`,
     config: `${folder}/tsconfig.build.json`,
     output: `${folder}/dist`,
     // Each package is compiled against the packages before it.
-    inputs: [...common, ...ownPackages.slice(0, index + 1).flatMap(inputsOf), bundling, entries],
-    bundlers: [[`${bundling}/package.mjs`, folder], ...(bundle ? [[bundle]] : [])],
+    inputs: [
+      ...COMMON_INPUTS,
+      ...WORKSPACE_PACKAGES.slice(0, index + 1).flatMap(listInputs),
+      BUNDLER_FOLDER,
+      ENTRIES_SCRIPT,
+    ],
+    bundlers: [[`${BUNDLER_FOLDER}/package.mjs`, folder], ...(bundle ? [[bundle]] : [])],
     manifest: `${folder}/package.json`,
   })),
 ]
@@ -82,7 +87,7 @@ export function build(machine, only) {
 
 /** @param {string | undefined} only */
 function selectTargets(only) {
-  return targets.filter(({ title }) => only === undefined || title === only)
+  return TARGETS.filter(({ title }) => only === undefined || title === only)
 }
 
 /**
@@ -91,9 +96,9 @@ function selectTargets(only) {
  */
 function isUpToDate(machine, target) {
   if (!hasSources(machine, target)) return !existsSync(join(machine.project, target.output))
-  const stamp = stampFile(machine, target)
+  const stamp = stampPath(machine, target)
   if (!existsSync(stamp) || !existsSync(join(machine.project, target.output))) return false
-  return readFileSync(stamp, 'utf8') === fingerprint(machine, target)
+  return readFileSync(stamp, 'utf8') === digestInputs(machine, target)
 }
 
 /**
@@ -101,7 +106,7 @@ function isUpToDate(machine, target) {
  * @param {Target} target
  */
 function hasSources(machine, target) {
-  return sourceFiles(join(machine.project, target.sources)).length > 0
+  return listSourceFiles(join(machine.project, target.sources)).length > 0
 }
 
 /**
@@ -110,16 +115,16 @@ function hasSources(machine, target) {
  */
 function buildTarget(machine, target) {
   const output = join(machine.project, target.output)
-  const stamp = stampFile(machine, target)
+  const stamp = stampPath(machine, target)
   rmSync(stamp, { force: true })
   if (!hasSources(machine, target)) return rmSync(output, { recursive: true, force: true })
   machine.say(`Building ${target.title}`)
   // Computed before compiling, so that a file that changes during the build is compiled again next time.
-  const mark = fingerprint(machine, target)
+  const inputDigest = digestInputs(machine, target)
   compile(machine, target, `${output}.new`)
   replaceFolder(output)
   mkdirSync(dirname(stamp), { recursive: true })
-  writeFileSync(stamp, mark)
+  writeFileSync(stamp, inputDigest)
 }
 
 /**
@@ -151,7 +156,7 @@ function compile(machine, target, folder) {
  * @param {string} folder
  */
 function copyPython(sources, folder) {
-  for (const file of sourceFiles(sources).filter((each) => each.endsWith('.py')))
+  for (const file of listSourceFiles(sources).filter((each) => each.endsWith('.py')))
     cpSync(file, join(folder, relative(sources, file)))
 }
 
@@ -171,7 +176,7 @@ function replaceFolder(output) {
  * @param {Machine} machine
  * @param {Target} target
  */
-function stampFile(machine, target) {
+function stampPath(machine, target) {
   return join(machine.project, 'build/setup', `${target.sources}.stamp`)
 }
 
@@ -181,9 +186,9 @@ function stampFile(machine, target) {
  * @param {Machine} machine
  * @param {Target} target
  */
-function fingerprint(machine, target) {
+function digestInputs(machine, target) {
   const digest = createHash('sha256')
-  for (const file of target.inputs.flatMap((input) => sourceFiles(join(machine.project, input)))) {
+  for (const file of target.inputs.flatMap((input) => listSourceFiles(join(machine.project, input)))) {
     const content = readFileSync(file)
     digest.update(`${relative(machine.project, file)}\0${content.length}\0`).update(content)
   }
@@ -194,7 +199,7 @@ function fingerprint(machine, target) {
  * @param {string} path a file, or a folder to search for TypeScript, JavaScript, CSS and Python files
  * @returns {string[]}
  */
-function sourceFiles(path) {
+function listSourceFiles(path) {
   if (!existsSync(path)) return []
   if (/\.(json|mjs)$/.test(path)) return [path]
   return readdirSync(path, { recursive: true, encoding: 'utf8' })

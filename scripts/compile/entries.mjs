@@ -10,11 +10,11 @@ import { basename, join } from 'node:path'
 /** @typedef {string | { require?: { default: string } }} Entry */
 
 /** The entries of czmq that zeromq.js also has. Their default export is an object with all their exports. */
-export const WITH_DEFAULT = ['index', 'draft', 'v5-compat']
+export const ENTRIES_WITH_DEFAULT = ['index', 'draft', 'v5-compat']
 
-const EXPORT = 'module.exports = { ...all }'
+const EXPORT_STATEMENT = 'module.exports = { ...all }'
 /** Tools that compare the types with the exports must find `default` without running the file. */
-const EXPORT_WITH_DEFAULT = 'Object.assign(exports, all)\nexports.default = all.default'
+const EXPORT_STATEMENTS_WITH_DEFAULT = 'Object.assign(exports, all)\nexports.default = all.default'
 
 /**
  * @param {string} manifest the package.json
@@ -29,11 +29,14 @@ export function writeEntries(manifest, folder) {
   if (names.length === 0) return
   mkdirSync(join(folder, 'types'), { recursive: true })
   writeFileSync(join(folder, 'types/package.json'), '{ "type": "commonjs" }\n')
-  admitKoffi(join(folder, 'types/raw/library/koffi.d.ts'))
+  addKoffiResolutionMode(join(folder, 'types/raw/library/koffi.d.ts'))
   for (const name of new Set(names)) {
-    const from = `from './types/${typesOf(folder, name)}.js'\n`
-    const hasDefault = owner === 'czmq' && WITH_DEFAULT.includes(name)
-    writeFileSync(join(folder, `${name}.cjs`), program(name, hasDefault ? EXPORT_WITH_DEFAULT : EXPORT))
+    const from = `from './types/${findTypesPath(folder, name)}.js'\n`
+    const hasDefault = owner === 'czmq' && ENTRIES_WITH_DEFAULT.includes(name)
+    writeFileSync(
+      join(folder, `${name}.cjs`),
+      generateCommonJs(name, hasDefault ? EXPORT_STATEMENTS_WITH_DEFAULT : EXPORT_STATEMENT),
+    )
     const text = `export * ${from}${hasDefault ? `export * as default ${from}` : ''}`
     for (const end of ['d.ts', 'd.cts']) writeFileSync(join(folder, `${name}.${end}`), text)
   }
@@ -45,7 +48,7 @@ export function writeEntries(manifest, folder) {
  *
  * @param {string} file
  */
-function admitKoffi(file) {
+function addKoffiResolutionMode(file) {
   if (!existsSync(file)) return
   const text = readFileSync(file, 'utf8')
   writeFileSync(file, text.replaceAll(" from 'koffi'", " from 'koffi' with { 'resolution-mode': 'import' }"))
@@ -57,15 +60,15 @@ function admitKoffi(file) {
  * @param {string} folder
  * @param {string} name
  */
-export function typesOf(folder, name) {
+export function findTypesPath(folder, name) {
   return existsSync(join(folder, `types/${name}.d.ts`)) ? name : `common/${name}`
 }
 
 /**
  * @param {string} name
- * @param {string} exporting the statements that export `all`
+ * @param {string} exportStatements the statements that export `all`
  */
-function program(name, exporting) {
+function generateCommonJs(name, exportStatements) {
   return `'use strict'
 const { Module } = process.getBuiltinModule('node:module')
 // The \`require\` of jest, and what its createRequire makes, cannot load ES modules, or load them anew for each test file. Bun has no other.
@@ -73,7 +76,7 @@ const own = new Module(__filename)
 // Yarn's Plug'n'Play asks for it
 own.filename = __filename
 const all = (own.require ? own : module).require(\`\${__dirname}/${name}.js\`)
-${exporting}
+${exportStatements}
 // Compilers need not make up a default export
 Object.defineProperty(module.exports, '__esModule', { value: true, enumerable: false })
 `

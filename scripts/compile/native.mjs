@@ -3,26 +3,26 @@
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { excerpt, findProgram, run } from '../setup/machine.mjs'
+import { findProgram, run, shortenOutput } from '../setup/machine.mjs'
 
 /** @typedef {import('../setup/machine.mjs').Machine} Machine */
 
-const folder = 'native'
-const output = 'native/build/Release/czmq.node'
-const stamp = 'build/setup/native.stamp'
-const problemFile = 'build/setup/native.problem'
+const NATIVE_FOLDER = 'native'
+const ADDON_FILE = 'native/build/Release/czmq.node'
+const STAMP_FILE = 'build/setup/native.stamp'
+const PROBLEM_FILE = 'build/setup/native.problem'
 
 /**
  * Returns the addon's C sources and headers.
  *
  * @param {Machine} machine
  */
-export function nativeFiles(machine) {
-  const path = join(machine.project, folder)
+export function listNativeFiles(machine) {
+  const path = join(machine.project, NATIVE_FOLDER)
   const names = existsSync(path) ? readdirSync(path, { recursive: true, encoding: 'utf8' }) : []
   return names
-    .map((name) => `${folder}/${name.replaceAll('\\', '/')}`)
-    .filter((file) => /\.[ch]$/.test(file) && !file.startsWith(`${folder}/build/`))
+    .map((name) => `${NATIVE_FOLDER}/${name.replaceAll('\\', '/')}`)
+    .filter((file) => /\.[ch]$/.test(file) && !file.startsWith(`${NATIVE_FOLDER}/build/`))
     .sort()
 }
 
@@ -31,8 +31,8 @@ export function nativeFiles(machine) {
  *
  * @param {Machine} machine
  */
-export function nativeSources(machine) {
-  return nativeFiles(machine).filter((file) => file.endsWith('.c'))
+export function listNativeSources(machine) {
+  return listNativeFiles(machine).filter((file) => file.endsWith('.c'))
 }
 
 /**
@@ -40,13 +40,13 @@ export function nativeSources(machine) {
  *
  * @param {Machine} machine
  */
-export function isNativeSettled(machine) {
-  if (nativeSources(machine).length === 0) return true
-  const state = read(machine, stamp)
-  if (lacks(machine) !== null) return state === 'missing'
+export function isAddonBuildCurrent(machine) {
+  if (listNativeSources(machine).length === 0) return true
+  const state = read(machine, STAMP_FILE)
+  if (findMissingTool(machine) !== null) return state === 'missing'
   return (
-    state === `failed ${digest(machine)}` ||
-    (state === digest(machine) && existsSync(join(machine.project, output)))
+    state === `failed ${digestSources(machine)}` ||
+    (state === digestSources(machine) && existsSync(join(machine.project, ADDON_FILE)))
   )
 }
 
@@ -55,11 +55,11 @@ export function isNativeSettled(machine) {
  *
  * @param {Machine} machine
  */
-export function settleNative(machine) {
+export function tryBuildAddon(machine) {
   const { state, problem } = attemptBuild(machine)
-  write(machine, problemFile, problem)
-  write(machine, stamp, state)
-  reportNativeProblem(machine)
+  write(machine, PROBLEM_FILE, problem)
+  write(machine, STAMP_FILE, state)
+  reportAddonProblem(machine)
 }
 
 /**
@@ -76,29 +76,29 @@ export function ownLibraryFile({ project, platform, arch }) {
  *
  * @param {Machine} machine
  */
-export function reportNativeProblem(machine) {
-  const problem = read(machine, problemFile)
+export function reportAddonProblem(machine) {
+  const problem = read(machine, PROBLEM_FILE)
   if (problem !== '' && !existsSync(ownLibraryFile(machine))) machine.say(problem)
 }
 
 /** @param {Machine} machine */
 function attemptBuild(machine) {
   const effect = 'sockets use poll(2), which is somewhat slower'
-  const missing = lacks(machine)
+  const missing = findMissingTool(machine)
   if (missing !== null)
     return { state: 'missing', problem: `Without ${missing} the addon is not built; ${effect}` }
   machine.say('Building the addon')
-  const output = compileNative(machine)
-  if (output === null) return { state: digest(machine), problem: '' }
-  const problem = `The addon does not compile here; ${effect}:\n${excerpt(output)}`
-  return { state: `failed ${digest(machine)}`, problem }
+  const output = compileAddon(machine)
+  if (output === null) return { state: digestSources(machine), problem: '' }
+  const problem = `The addon does not compile here; ${effect}:\n${shortenOutput(output)}`
+  return { state: `failed ${digestSources(machine)}`, problem }
 }
 
 /**
  * @param {Machine} machine
  * @returns {string | null} the error output, or null on success
  */
-function compileNative(machine) {
+function compileAddon(machine) {
   const outcome = run(machine, 'npm', ['run', '--silent', 'build:native'], {
     // Build even if an earlier build still loads
     npm_config_build_from_source: 'true',
@@ -115,7 +115,7 @@ function compileNative(machine) {
  * @param {Machine} machine
  * @returns {string | null}
  */
-function lacks(machine) {
+function findMissingTool(machine) {
   if (machine.platform === 'win32') return 'support for Windows'
   if (findProgram(machine, 'cc') === null) return 'a C compiler'
   const tool = ['make', 'python3'].find((name) => findProgram(machine, name) === null)
@@ -124,9 +124,9 @@ function lacks(machine) {
 }
 
 /** @param {Machine} machine */
-function digest(machine) {
+function digestSources(machine) {
   const hash = createHash('sha256').update(machine.nodeVersion)
-  for (const file of [...nativeFiles(machine), `${folder}/binding.gyp`])
+  for (const file of [...listNativeFiles(machine), `${NATIVE_FOLDER}/binding.gyp`])
     hash.update(file).update(readFileSync(join(machine.project, file)))
   return hash.digest('hex')
 }

@@ -9,7 +9,7 @@
  */
 
 /** @type {OwnPackage[]} */
-export const ownPackages = [
+export const WORKSPACE_PACKAGES = [
   {
     name: '@czmq/remote',
     folder: 'packages/remote',

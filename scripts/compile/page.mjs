@@ -7,7 +7,7 @@ import { build } from 'esbuild'
 
 const folder = process.argv[2] ?? 'packages/remote/dist'
 /** The maximum size of script and style together. With the HTML, the page stays below 150 KB. */
-const LARGEST = 149_000
+const MAX_PAGE_BYTES = 149_000
 
 const { outputFiles, metafile } = await build({
   entryPoints: ['packages/remote/page/main.tsx', 'packages/remote/page/styles/main.css'],
@@ -31,7 +31,7 @@ function outputOf(ending) {
 }
 
 /** The licences of the bundled packages require their notices in every copy. */
-function licences() {
+function collectLicences() {
   const paths = Object.keys(metafile.inputs).flatMap((each) => /^.*node_modules\/[^/]+/.exec(each) ?? [])
   const texts = [...new Set(paths)].sort().map((path) => {
     const { name } = JSON.parse(readFileSync(join(path, 'package.json'), 'utf8'))
@@ -41,9 +41,10 @@ function licences() {
   return `/*! This page contains:\n\n${texts.join('\n\n')}\n*/\n`.replaceAll('\r', '')
 }
 
-const [script, style] = [licences() + outputOf('.js'), outputOf('.css')]
+const [script, style] = [collectLicences() + outputOf('.js'), outputOf('.css')]
 const size = Buffer.byteLength(script + style)
-if (size > LARGEST) throw new Error(`The page has ${size} bytes, but may have at most ${LARGEST}`)
+if (size > MAX_PAGE_BYTES)
+  throw new Error(`The page has ${size} bytes, but may have at most ${MAX_PAGE_BYTES}`)
 writeFileSync(
   join(folder, 'page.js'),
   `export const script = ${JSON.stringify(script)}\nexport const style = ${JSON.stringify(style)}\n`,

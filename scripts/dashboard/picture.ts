@@ -11,9 +11,9 @@ const [EXAMPLE, PICTURE] = [
   'packages/remote/examples/dashboard/main.ts',
   'packages/remote/docs/dashboard.png',
 ]
-const LARGEST = 150_000
+const MAX_PICTURE_BYTES = 150_000
 /** Just under two minutes, so that the charts are full. */
-const SECONDS = 117
+const WATCH_SECONDS = 117
 
 const browser = await launchBrowser()
 const example = spawn(process.execPath, ['--import', 'tsx', EXAMPLE], {
@@ -27,11 +27,11 @@ try {
   const { page } = await openPage(browser)
   await page.emulateMediaFeatures([{ name: 'prefers-color-scheme', value: 'light' }])
   await page.goto(url)
-  console.log(`Watching ${url} for ${SECONDS} s`)
-  await setTimeout(SECONDS * 1000)
+  console.log(`Watching ${url} for ${WATCH_SECONDS} s`)
+  await setTimeout(WATCH_SECONDS * 1000)
   const picture = await page.screenshot({ fullPage: true })
-  if (picture.length > LARGEST)
-    throw new Error(`The picture has ${picture.length} bytes, more than ${LARGEST}`)
+  if (picture.length > MAX_PICTURE_BYTES)
+    throw new Error(`The picture has ${picture.length} bytes, more than ${MAX_PICTURE_BYTES}`)
   writeFileSync(PICTURE, picture)
   console.log(`${PICTURE} has ${picture.length} bytes`)
 } finally {

@@ -14,14 +14,14 @@ export function checkLinks(folder) {
     name.endsWith('.html'),
   )
   /** @type {Map<string, Page>} */
-  const pages = new Map(names.map((name) => [join(folder, name), read(join(folder, name))]))
+  const pages = new Map(names.map((name) => [join(folder, name), readPage(join(folder, name))]))
   /** @type {string[]} */
   const problems = []
   let links = 0
   for (const [path, page] of pages)
     for (const link of new Set(page.links)) {
       links++
-      const problem = problemOf(pages, path, link)
+      const problem = findLinkProblem(pages, path, link)
       if (problem) problems.push(`${relative(folder, path)}: ${link} ${problem}`)
     }
   return { pages: pages.size, links, problems }
@@ -31,7 +31,7 @@ export function checkLinks(folder) {
  * @param {string} path
  * @returns {Page}
  */
-function read(path) {
+function readPage(path) {
   const html = readFileSync(path, 'utf8')
   const links = [...html.matchAll(/\s(?:href|src)="([^"]*)"/g)].map(([, link = '']) =>
     link.replaceAll('&amp;', '&'),
@@ -45,7 +45,7 @@ function read(path) {
  * @param {string} from
  * @param {string} link
  */
-function problemOf(pages, from, link) {
+function findLinkProblem(pages, from, link) {
   const [file = '', anchor = ''] = decodeURIComponent(link).split('#')
   const target = file === '' ? from : join(dirname(from), file)
   if (!existsSync(target) || statSync(target).isDirectory()) return 'is not there'

@@ -12,9 +12,9 @@ import { hasBrowser, launchBrowser, openPage } from '../../test/helpers/browser.
 import { checkLinks } from './links.mjs'
 
 const FOLDER = 'build/docs'
-const TYPES = { html: 'text/html', css: 'text/css', js: 'text/javascript', svg: 'image/svg+xml' }
+const CONTENT_TYPES = { html: 'text/html', css: 'text/css', js: 'text/javascript', svg: 'image/svg+xml' }
 /** One page of each kind, and a text that it must show. */
-const SAMPLES = [
+const SAMPLE_PAGES = [
   ['index.html', 'CZMQ'],
   ['documents/Guide_to_czmq.On_the_command_line.html', 'czmq keygen'],
   ['modules/czmq.zsocket.html', 'zsocket'],
@@ -74,8 +74,10 @@ async function serve() {
   const server = createServer(({ url = '/' }, response) => {
     const path = join(FOLDER, normalize(decodeURIComponent(url.replace(/[?#].*/, ''))))
     if (!existsSync(path)) return void response.writeHead(url === '/favicon.ico' ? 204 : 404).end()
-    const extension = /** @type {keyof typeof TYPES} */ (path.split('.').at(-1))
-    response.setHeader('content-type', TYPES[extension] ?? 'application/octet-stream').end(readFileSync(path))
+    const extension = /** @type {keyof typeof CONTENT_TYPES} */ (path.split('.').at(-1))
+    response
+      .setHeader('content-type', CONTENT_TYPES[extension] ?? 'application/octet-stream')
+      .end(readFileSync(path))
   })
   await new Promise((resolve) => server.listen(0, '127.0.0.1', () => resolve(null)))
   const { port } = /** @type {import('node:net').AddressInfo} */ (server.address())
@@ -86,7 +88,7 @@ async function serve() {
  * @param {Page} page
  * @param {string} name
  */
-async function keep(page, name) {
+async function saveScreenshot(page, name) {
   if (!process.argv.includes('--screenshots')) return
   mkdirSync('build/screenshots', { recursive: true })
   writeFileSync(`build/screenshots/${name.replaceAll('/', '-')}.png`, await page.screenshot())
@@ -96,8 +98,8 @@ async function keep(page, name) {
  * @param {{ page: Page, errors: string[] }} tab
  * @param {string} url
  */
-async function look({ page, errors }, url) {
-  for (const [path = '', text = ''] of SAMPLES)
+async function testPages({ page, errors }, url) {
+  for (const [path = '', text = ''] of SAMPLE_PAGES)
     await test(`${path} renders`, async () => {
       errors.length = 0
       await page.goto(url + path)
@@ -111,7 +113,7 @@ async function look({ page, errors }, url) {
         const broken = [...document.images].filter((each) => each.complete && each.naturalWidth === 0)
         return broken.map((each) => each.src)
       })()`)
-      await keep(page, path)
+      await saveScreenshot(page, path)
       assert.deepEqual({ seen, errors }, { seen: [], errors: [] })
     })
 }
@@ -120,7 +122,7 @@ async function look({ page, errors }, url) {
  * @param {Page} page
  * @param {string} url
  */
-async function search(page, url) {
+async function testSearch(page, url) {
   for (const [words, target, before = 0] of SEARCHES)
     await test(`the search finds ${target} by ${words}`, async () => {
       await page.goto(`${url}index.html?${words}`)
@@ -141,23 +143,23 @@ async function search(page, url) {
         .catch(async () => {
           assert.fail(`found: ${await page.evaluate(`${found}.join(' ')`)}`)
         })
-      await keep(page, `search-${words}`)
+      await saveScreenshot(page, `search-${words}`)
     })
 }
 
-async function inBrowser() {
+async function runBrowserTests() {
   if (!hasBrowser && process.env.CI === 'true')
     return test('there is a chromium', () => assert.fail('pages and search were not looked at'))
   if (!hasBrowser) {
-    skipped += SAMPLES.length + SEARCHES.length
+    skipped += SAMPLE_PAGES.length + SEARCHES.length
     return console.log('- there is no chromium: pages and search were not looked at')
   }
   const browser = await launchBrowser()
   const { url, close } = await serve()
   try {
     const tab = await openPage(browser)
-    await look(tab, url)
-    await search(tab.page, url)
+    await testPages(tab, url)
+    await testSearch(tab.page, url)
   } finally {
     await browser.close()
     close()
@@ -181,7 +183,7 @@ if (existsSync(join(FOLDER, 'index.html'))) {
     const html = readFileSync(join(FOLDER, 'classes/czmq.Push.html'), 'utf8')
     assert.deepEqual(html.match(/(?<= id=")(send|linger)(?=")/g), ['send', 'linger'])
   })
-  await inBrowser()
+  await runBrowserTests()
 } else await test('there is a reference; npm run docs makes it', () => assert.fail(`no ${FOLDER}`))
 console.log(`${passed} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ''}`)
 process.exitCode = failed === 0 ? 0 : 1

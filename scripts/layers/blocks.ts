@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from 'node:fs'
  * Returns the line numbers and text of all Markdown code blocks of one kind. Skips empty lines and `#`
  * comments.
  */
-export function blockLines(path: string, kind: string): [number, string][] {
+export function readBlockLines(path: string, kind: string): [number, string][] {
   const lines = existsSync(path) ? readFileSync(path, 'utf8').split('\n') : []
   let inside = false
   const found: [number, string][] = []

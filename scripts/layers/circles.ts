@@ -2,27 +2,27 @@ import { posix } from 'node:path'
 import type { Source, Violation } from './source.ts'
 
 /** Finds circular imports, including imports of types. */
-export function circlesOf(sources: readonly Source[]): Violation[] {
-  const imports = new Map(sources.map((source) => [source.path, targetsOf(source)]))
+export function findCircles(sources: readonly Source[]): Violation[] {
+  const imports = new Map(sources.map((source) => [source.path, resolveImports(source)]))
   const done = new Set<string>()
   const found: Violation[] = []
-  const visit = (path: string, way: readonly string[]): void => {
-    const start = way.indexOf(path)
-    if (start >= 0) found.push(violationOf(way.slice(start)))
+  const visit = (path: string, importChain: readonly string[]): void => {
+    const start = importChain.indexOf(path)
+    if (start >= 0) found.push(describeCircle(importChain.slice(start)))
     if (start >= 0 || done.has(path)) return
-    for (const target of imports.get(path) ?? []) visit(target, [...way, path])
+    for (const target of imports.get(path) ?? []) visit(target, [...importChain, path])
     done.add(path)
   }
   for (const path of imports.keys()) visit(path, [])
   return found
 }
 
-function violationOf(circle: readonly string[]): Violation {
+function describeCircle(circle: readonly string[]): Violation {
   const [file = ''] = circle
   return { file, line: 1, message: `imports itself by way of ${circle.slice(1).join(', ')}` }
 }
 
-function targetsOf({ path, imports }: Source): Set<string> {
+function resolveImports({ path, imports }: Source): Set<string> {
   const relative = imports.filter(({ specifier }) => specifier.startsWith('.'))
   return new Set(relative.map(({ specifier }) => posix.join(posix.dirname(path), specifier)))
 }

@@ -1,5 +1,5 @@
 import { basename } from 'node:path'
-import { blockLines } from './blocks.ts'
+import { readBlockLines } from './blocks.ts'
 import type { Violation } from './source.ts'
 
 /**
@@ -9,7 +9,7 @@ import type { Violation } from './source.ts'
 export function readEdges(path: string): { named: Set<string>; violations: Violation[] } {
   const named = new Set<string>()
   const violations: Violation[] = []
-  for (const [line, text] of blockLines(path, 'edges')) {
+  for (const [line, text] of readBlockLines(path, 'edges')) {
     const match = /^([\w-]+)\s*->\s*([\w-]+)$/.exec(text)
     if (match) named.add(`${match[1]} -> ${match[2]}`)
     else violations.push({ file: basename(path), line, message: `not of the form "a -> b": ${text}` })

@@ -1,4 +1,4 @@
-// Imports point down only. `node --import tsx scripts/layers/main.ts [folder]`
+// Checks that imports point only to lower layers: `node --import tsx scripts/layers/main.ts [folder]`
 //
 // The rules are in scripts/layers/rules.ts. ARCHITECTURE.md defines the order of the folders, and the allowed
 // imports between siblings. The files in scripts/ have no order, and are checked only for circular imports.
@@ -6,31 +6,31 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { circlesOf } from './circles.ts'
+import { findCircles } from './circles.ts'
 import { readEdges } from './edges.ts'
 import { type Order, readOrders } from './order.ts'
-import { violationsOf } from './rules.ts'
+import { findViolations } from './rules.ts'
 import { readSource, type Source, type Violation } from './source.ts'
 
 const roots = ['src', 'packages', 'examples', 'benchmark']
 const ignored = /(^|\/)(node_modules|dist|build|coverage)\//
 
-/** Every violation in the repository at `root`, in the order of files and lines. */
+/** Returns every violation in the repository at `root`, ordered by file and line. */
 export function checkLayers(root: string): Violation[] {
   const map = join(root, 'ARCHITECTURE.md')
   const [edges, orders] = [readEdges(map), readOrders(map)]
   const sources = readSources(root, roots)
   const found = sources.flatMap((source) =>
-    violationsOf(source, { edges: edges.named, orders }).sort((left, right) => left.line - right.line),
+    findViolations(source, { edges: edges.named, orders }).sort((left, right) => left.line - right.line),
   )
   const ordered = sources.filter(({ path }) => orders.some(({ folder }) => path.startsWith(`${folder}/`)))
   // One upward import closes many circles, which would only repeat its message
-  const circles = found.length > 0 ? [] : circlesOf([...ordered, ...readSources(root, ['scripts'])])
-  return [...edges.violations, ...missingBlocks(sources, orders), ...found, ...circles]
+  const circles = found.length > 0 ? [] : findCircles([...ordered, ...readSources(root, ['scripts'])])
+  return [...edges.violations, ...findMissingBlocks(sources, orders), ...found, ...circles]
 }
 
-/** Without a block, nothing in a package would be checked. */
-function missingBlocks(sources: readonly Source[], orders: readonly Order[]): Violation[] {
+/** Reports source folders without a "layers" block, whose imports would otherwise go unchecked. */
+function findMissingBlocks(sources: readonly Source[], orders: readonly Order[]): Violation[] {
   const folders = new Set(sources.flatMap(({ path }) => /^(?:packages\/[^/]+\/)?src(?=\/)/.exec(path) ?? []))
   return [...folders]
     .filter((folder) => !orders.some((order) => order.folder === folder))
@@ -41,13 +41,13 @@ function readSources(root: string, folders: readonly string[]): Source[] {
   return folders
     .map((folder) => join(root, folder))
     .filter((folder) => existsSync(folder))
-    .flatMap((folder) => filesBelow(folder).map((file) => relative(root, join(folder, file))))
+    .flatMap((folder) => listFiles(folder).map((file) => relative(root, join(folder, file))))
     .filter((path) => /\.[cm]?[jt]sx?$/.test(path) && !ignored.test(path))
     .sort()
     .map((path) => readSource(path, readFileSync(join(root, path), 'utf8')))
 }
 
-function filesBelow(folder: string): string[] {
+function listFiles(folder: string): string[] {
   return readdirSync(folder, { recursive: true, encoding: 'utf8' })
 }
 

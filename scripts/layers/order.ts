@@ -34,14 +34,14 @@ export function readOrders(path: string): Order[] {
  * Returns the reason why a file may not import the target, or null if it may. Entries on the same line may
  * import each other only along listed edges. Either file may be outside all ordered folders.
  */
-export function orderProblem(
+export function findOrderProblem(
   path: string,
   target: string,
   { orders, edges }: { orders: readonly Order[]; edges: ReadonlySet<string> },
 ): string | null {
-  const order = orderFor(path, target, orders)
+  const order = selectOrder(path, target, orders)
   if (order === undefined) return null
-  const [from, to] = [placeOf(path, order), placeOf(target, order)]
+  const [from, to] = [findPosition(path, order), findPosition(target, order)]
   if (from === null) return null
   const [importer, imported] = [shortName(from.name), shortName(to?.name ?? '')]
   if (to === null) return `${importer} imports ${target}, which has no place in ${order.folder}`
@@ -55,7 +55,7 @@ export function orderProblem(
  * Returns the order of the innermost folder with both files, or else of the outermost folder with the
  * importer.
  */
-function orderFor(path: string, target: string, orders: readonly Order[]): Order | undefined {
+function selectOrder(path: string, target: string, orders: readonly Order[]): Order | undefined {
   const around = orders
     .filter((order) => isInside(path, order))
     .sort((left, right) => right.folder.length - left.folder.length)
@@ -68,10 +68,10 @@ function isInside(path: string, { folder }: Order): boolean {
 
 /** Returns whether the file is in an ordered folder, but missing from that folder's order. */
 export function isUnordered(path: string, orders: readonly Order[]): boolean {
-  return orders.some((order) => isInside(path, order) && placeOf(path, order) === null)
+  return orders.some((order) => isInside(path, order) && findPosition(path, order) === null)
 }
 
-function placeOf(path: string, order: Order): { name: string; line: number } | null {
+function findPosition(path: string, order: Order): { name: string; line: number } | null {
   if (!isInside(path, order)) return null
   const { folder, lines } = order
   const [first = '', ...rest] = posix.relative(folder, path).split('/')

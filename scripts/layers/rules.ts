@@ -1,41 +1,43 @@
 import { isBuiltin } from 'node:module'
 import { posix } from 'node:path'
-import { isUnordered, type Order, orderProblem } from './order.ts'
+import { findOrderProblem, isUnordered, type Order } from './order.ts'
 import type { Source, Violation } from './source.ts'
 
 /** The entries of czmq that packages may import. All except `czmq/direct` are meant for users, too. */
 const PUBLIC_NAMES = ['czmq', 'czmq/direct', 'czmq/text', 'czmq/v5-compat']
 
 /** Only src/raw and src/common may mention koffi, the FFI library. */
-const nativeWord = /koffi/i
+const KOFFI_PATTERN = /koffi/i
 
 /** The imports that ARCHITECTURE.md allows. */
-export interface Allowed {
+export interface ImportRules {
   readonly edges: ReadonlySet<string>
   readonly orders: readonly Order[]
 }
 
-export function violationsOf(source: Source, allowed: Allowed): Violation[] {
-  if (isUnordered(source.path, allowed.orders)) return [violation(source, 1, 'belongs to no layer')]
+export function findViolations(source: Source, allowed: ImportRules): Violation[] {
+  if (isUnordered(source.path, allowed.orders)) return [createViolation(source, 1, 'belongs to no layer')]
   const imports = source.imports.flatMap((found) => {
-    const message = importProblem(source.path, found.specifier, allowed)
-    return message === null ? [] : [violation(source, found.line, message)]
+    const message = findImportProblem(source.path, found.specifier, allowed)
+    return message === null ? [] : [createViolation(source, found.line, message)]
   })
-  return source.path.startsWith('src/') ? [...imports, ...exportsOf(source), ...wordsOf(source)] : imports
+  return source.path.startsWith('src/')
+    ? [...imports, ...checkExports(source), ...findKoffiMentions(source)]
+    : imports
 }
 
-function violation(source: Source, line: number, message: string): Violation {
+function createViolation(source: Source, line: number, message: string): Violation {
   return { file: source.path, line, message }
 }
 
-function importProblem(path: string, specifier: string, allowed: Allowed): string | null {
-  if (!specifier.startsWith('.')) return packageProblem(path, specifier)
+function findImportProblem(path: string, specifier: string, allowed: ImportRules): string | null {
+  if (!specifier.startsWith('.')) return findPackageProblem(path, specifier)
   const target = posix.join(posix.dirname(path), specifier)
   const root = rootOf(path)
   if (path.startsWith(`${root}/test/`) && target.startsWith('test/helpers/')) return null
   if (root !== 'src' && !target.startsWith(`${root}/`))
     return `${root} imports ${target}; outside its folder it may use only the public name czmq`
-  return ownProblem(path, target) ?? orderProblem(path, target, allowed)
+  return findSpecialRuleProblem(path, target) ?? findOrderProblem(path, target, allowed)
 }
 
 /** Returns the separately built part that contains a file: `src`, a package, `examples` or `benchmark`. */
@@ -44,7 +46,7 @@ function rootOf(path: string): string {
   return top === 'packages' ? `${top}/${folder}` : top
 }
 
-function packageProblem(path: string, specifier: string): string | null {
+function findPackageProblem(path: string, specifier: string): string | null {
   const root = rootOf(path)
   if (isGenerated(path)) return `generated code imports ${specifier}; it may import only ../types`
   const isOurs = specifier === 'czmq' || specifier.startsWith('czmq/')
@@ -56,7 +58,7 @@ function packageProblem(path: string, specifier: string): string | null {
 }
 
 /** Checks the rules that are stricter than the order of folders. */
-function ownProblem(path: string, target: string): string | null {
+function findSpecialRuleProblem(path: string, target: string): string | null {
   if (isGenerated(path) && !isGenerated(target) && !/^src\/raw\/types\.[jt]s$/.test(target))
     return `generated code imports ${target}; it may import only ../types`
   // The command is part of the package, but uses the public API like any other program
@@ -77,20 +79,20 @@ function needsList(source: Source, line: number): boolean {
   return !source.imports.some((each) => each.line === line && each.specifier.endsWith('/constants.ts'))
 }
 
-function exportsOf(source: Source): Violation[] {
+function checkExports(source: Source): Violation[] {
   return [
-    ...source.defaultExports.map((line) => violation(source, line, 'default export')),
+    ...source.defaultExports.map((line) => createViolation(source, line, 'default export')),
     ...source.starExports
       .filter((line) => needsList(source, line))
-      .map((line) => violation(source, line, 'export * instead of a list')),
+      .map((line) => createViolation(source, line, 'export * instead of a list')),
   ]
 }
 
-function wordsOf(source: Source): Violation[] {
+function findKoffiMentions(source: Source): Violation[] {
   if (/^src\/(raw|common)\//.test(source.path)) return []
   return source.text
     .split('\n')
     .flatMap((text, index) =>
-      nativeWord.test(text) ? [violation(source, index + 1, 'koffi outside src/raw')] : [],
+      KOFFI_PATTERN.test(text) ? [createViolation(source, index + 1, 'koffi outside src/raw')] : [],
     )
 }

@@ -44,10 +44,10 @@ function specifierOf(node: ts.Node): string | null {
   if (ts.isExternalModuleReference(node)) return textOf(node.expression)
   if (ts.isImportTypeNode(node))
     return ts.isLiteralTypeNode(node.argument) ? textOf(node.argument.literal) : null
-  return ts.isCallExpression(node) && isLoading(node.expression) ? textOf(node.arguments[0]) : null
+  return ts.isCallExpression(node) && isImportOrRequire(node.expression) ? textOf(node.arguments[0]) : null
 }
 
-function isLoading(callee: ts.Expression): boolean {
+function isImportOrRequire(callee: ts.Expression): boolean {
   return callee.kind === ts.SyntaxKind.ImportKeyword || (ts.isIdentifier(callee) && callee.text === 'require')
 }
 

@@ -3,17 +3,17 @@
 import { createHash } from 'node:crypto'
 import { cpSync, existsSync, rmSync, utimesSync } from 'node:fs'
 import { join } from 'node:path'
-import { cacheFolder, keepNewest, packageFolder, putFolder } from './folders.mjs'
-import { recipe, staleness } from './recipe.mjs'
+import { cacheFolder, keepNewest, packageFolder, writeFolderAtomically } from './folders.mjs'
+import { computeRecipe, findStaleReason } from './recipe.mjs'
 import { readSources } from './sources.mjs'
 
 /** @typedef {import('../setup/machine.mjs').Machine} Machine */
 /** @typedef {import('./targets.mjs').Target} Target */
 
 /** The files that a build adds to its package. */
-const BUILT = ['czmq.node', 'versions.json', 'LICENSES']
+const BUILD_OUTPUTS = ['czmq.node', 'versions.json', 'LICENSES']
 /** The number of most recently used builds that are kept. Each takes a few megabytes. */
-const MOST = 24
+const MAX_CACHED_BUILDS = 24
 
 /**
  * Copies a cached build into its package, if one has the same sources and compiler.
@@ -22,11 +22,14 @@ const MOST = 24
  * @param {Target} target
  * @returns {boolean} whether the cache had such a build
  */
-export function takeFromCache(machine, target) {
+export function restoreFromCache(machine, target) {
   const from = cacheEntry(machine, target)
-  if (!BUILT.every((name) => existsSync(join(from, name))) || staleness(machine, target, from) !== null)
+  if (
+    !BUILD_OUTPUTS.every((name) => existsSync(join(from, name))) ||
+    findStaleReason(machine, target, from) !== null
+  )
     return false
-  copy(from, packageFolder(machine, target))
+  copyOutputs(from, packageFolder(machine, target))
   const now = new Date()
   utimesSync(from, now, now)
   machine.say(`Taken from ${from}`)
@@ -39,18 +42,18 @@ export function takeFromCache(machine, target) {
  * @param {Machine} machine
  * @param {Target} target
  */
-export function keepInCache(machine, target) {
+export function saveToCache(machine, target) {
   const to = cacheEntry(machine, target)
-  putFolder(to, (fresh) => copy(packageFolder(machine, target), fresh))
-  keepNewest(to, MOST)
+  writeFolderAtomically(to, (fresh) => copyOutputs(packageFolder(machine, target), fresh))
+  keepNewest(to, MAX_CACHED_BUILDS)
 }
 
 /**
  * @param {string} from
  * @param {string} to
  */
-function copy(from, to) {
-  for (const name of BUILT) {
+function copyOutputs(from, to) {
+  for (const name of BUILD_OUTPUTS) {
     rmSync(join(to, name), { recursive: true, force: true })
     cpSync(join(from, name), join(to, name), { recursive: true })
   }
@@ -65,7 +68,7 @@ function copy(from, to) {
  */
 export function cacheEntry(machine, target) {
   const compiler = target.compiler.version(machine, target)
-  const parts = [recipe(machine, target), readSources(machine), compiler, machine.nodeVersion]
+  const parts = [computeRecipe(machine, target), readSources(machine), compiler, machine.nodeVersion]
   const digest = createHash('sha256').update(JSON.stringify(parts)).digest('hex')
   return join(cacheFolder(machine, 'prebuilt'), `${target.name}-${digest.slice(0, 32)}`)
 }

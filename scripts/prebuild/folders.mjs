@@ -30,7 +30,7 @@ export function packageFolder(machine, { name }) {
  * @param {string} to
  * @param {(fresh: string) => void} fill
  */
-export function putFolder(to, fill) {
+export function writeFolderAtomically(to, fill) {
   const fresh = `${to}.${process.pid}`
   mkdirSync(fresh, { recursive: true })
   try {
@@ -48,11 +48,11 @@ export function putFolder(to, fill) {
  * Removes all but the newest folders in the parent of `path`.
  *
  * @param {string} path
- * @param {number} most
+ * @param {number} keptCount
  */
-export function keepNewest(path, most) {
+export function keepNewest(path, keptCount) {
   const age = (/** @type {string} */ each) => -statSync(each).mtimeMs
   const all = readdirSync(dirname(path)).map((name) => join(dirname(path), name))
-  for (const old of all.sort((one, other) => age(one) - age(other)).slice(most))
+  for (const old of all.sort((one, other) => age(one) - age(other)).slice(keptCount))
     rmSync(old, { recursive: true, force: true })
 }

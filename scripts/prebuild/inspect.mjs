@@ -6,36 +6,38 @@ import { SetupError } from '../setup/machine.mjs'
 
 /** @typedef {import('../setup/machine.mjs').Machine} Machine */
 /** @typedef {import('./targets.mjs').Target} Target */
-/** @typedef {import('./targets.mjs').Inspection & { bytes: number, sha256: string }} Facts */
+/** @typedef {import('./targets.mjs').Inspection & { bytes: number, sha256: string }} BinaryInfo */
 
 /** The size limit of the binary, which users download with each installation. */
-const mostBytes = 2_500_000
-const entryPoints = ['napi_register_module_v1', 'node_api_module_get_api_version_v1']
+const MAX_BINARY_BYTES = 2_500_000
+const ADDON_ENTRY_POINTS = ['napi_register_module_v1', 'node_api_module_get_api_version_v1']
 
 /**
  * @param {Machine} machine
  * @param {Target} target
  * @param {string} file
- * @returns {Facts}
+ * @returns {BinaryInfo}
  */
 export function inspect(machine, target, file) {
   const content = readFileSync(file)
   const found = target.system.inspect(machine, target, file)
-  if (content.length > mostBytes)
-    throw new SetupError(`${file} has ${content.length} bytes, and may have ${mostBytes}`)
-  const foreign = found.exported.filter((name) => !/^(z|czmq_)/.test(name) && !entryPoints.includes(name))
+  if (content.length > MAX_BINARY_BYTES)
+    throw new SetupError(`${file} has ${content.length} bytes, and may have ${MAX_BINARY_BYTES}`)
+  const foreign = found.exported.filter(
+    (name) => !/^(z|czmq_)/.test(name) && !ADDON_ENTRY_POINTS.includes(name),
+  )
   if (foreign.length > 0)
     throw new SetupError(`${file} exports ${foreign.length} other symbols, such as ${foreign[0]}`)
-  for (const name of [...entryPoints, 'zmq_msg_recv', 'zsock_new'])
+  for (const name of [...ADDON_ENTRY_POINTS, 'zmq_msg_recv', 'zsock_new'])
     if (!found.exported.includes(name)) throw new SetupError(`${file} does not export ${name}`)
   return { bytes: content.length, sha256: createHash('sha256').update(content).digest('hex'), ...found }
 }
 
 /**
- * @param {Facts} facts
+ * @param {BinaryInfo} facts
  * @returns {string[]}
  */
-export function describe({ bytes, sha256, needs, requires, exported }) {
+export function describeBinary({ bytes, sha256, needs, requires, exported }) {
   return [
     `size       ${(bytes / 1e6).toFixed(2)} MB`,
     `sha256     ${sha256}`,

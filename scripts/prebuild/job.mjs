@@ -1,6 +1,6 @@
 // The settings of one build, and helpers that run its tools.
 
-import { excerpt, run, SetupError } from '../setup/machine.mjs'
+import { run, SetupError, shortenOutput } from '../setup/machine.mjs'
 
 /** @typedef {import('../setup/machine.mjs').Machine} Machine */
 /** @typedef {import('./targets.mjs').Target} Target */
@@ -29,7 +29,7 @@ export function must({ machine, folder, date }, program, args) {
     PKG_CONFIG_PATH: '',
     PKG_CONFIG_LIBDIR: `${folder}/prefix/lib/pkgconfig`,
   })
-  if (!outcome.ok) throw new SetupError(`${program} failed:\n${excerpt(outcome.problem)}`)
+  if (!outcome.ok) throw new SetupError(`${program} failed:\n${shortenOutput(outcome.problem)}`)
   return outcome.output
 }
 

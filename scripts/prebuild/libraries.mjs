@@ -5,15 +5,15 @@ import { createHash } from 'node:crypto'
 import { cpSync, existsSync, mkdirSync, readFileSync, utimesSync } from 'node:fs'
 import { join } from 'node:path'
 import { compileLibraries } from './compile.mjs'
-import { cacheFolder, keepNewest, putFolder } from './folders.mjs'
+import { cacheFolder, keepNewest, writeFolderAtomically } from './folders.mjs'
 import { readPatches } from './patches.mjs'
 import { readSources } from './sources.mjs'
 
 /** @typedef {import('./job.mjs').Job} Job */
 
-const archives = ['libczmq.a', 'libzmq.a', 'libsodium.a']
+const ARCHIVE_NAMES = ['libczmq.a', 'libzmq.a', 'libsodium.a']
 /** The number of builds that are kept. Each takes a few megabytes. */
-const MOST = 16
+const MAX_CACHED_BUILDS = 16
 
 /**
  * Whether the archives are in the cache, so that neither sources nor build tools are needed.
@@ -21,7 +21,7 @@ const MOST = 16
  * @param {Job} job
  */
 export function areLibrariesCached(job) {
-  return existsSync(entry(job))
+  return existsSync(cachePath(job))
 }
 
 /**
@@ -30,31 +30,31 @@ export function areLibrariesCached(job) {
  * @param {Job} job with the unpacked sources in its folder
  */
 export function provideLibraries(job) {
-  const kept = entry(job)
-  const own = `${job.folder}/prefix/lib`
-  if (!existsSync(kept)) {
+  const cached = cachePath(job)
+  const destination = `${job.folder}/prefix/lib`
+  if (!existsSync(cached)) {
     compileLibraries(job)
-    putFolder(kept, (fresh) => copy(own, fresh))
-    keepNewest(kept, MOST)
+    writeFolderAtomically(cached, (fresh) => copyArchives(destination, fresh))
+    keepNewest(cached, MAX_CACHED_BUILDS)
     return
   }
-  job.machine.say(`The libraries are taken from ${kept}`)
-  mkdirSync(own, { recursive: true })
-  copy(kept, own)
+  job.machine.say(`The libraries are taken from ${cached}`)
+  mkdirSync(destination, { recursive: true })
+  copyArchives(cached, destination)
   const now = new Date()
-  utimesSync(kept, now, now)
+  utimesSync(cached, now, now)
 }
 
 /**
  * @param {string} from
  * @param {string} to
  */
-function copy(from, to) {
-  for (const name of archives) cpSync(join(from, name), join(to, name))
+function copyArchives(from, to) {
+  for (const name of ARCHIVE_NAMES) cpSync(join(from, name), join(to, name))
 }
 
 /** @param {Job} job */
-function entry({ machine, target, date }) {
+function cachePath({ machine, target, date }) {
   const job = { machine, target, date, folder: '' }
   const { flags, headers, cmake, zeromq } = target.system
   const scripts = target.recipe.filter((path) => path.endsWith('.cmake'))

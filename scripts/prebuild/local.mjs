@@ -6,11 +6,11 @@ import { appendFileSync, cpSync, existsSync, mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { findProgram, runScript, SetupError, thisMachine } from '../setup/machine.mjs'
 import { cacheEntry } from './cache.mjs'
-import { putFolder } from './folders.mjs'
+import { writeFolderAtomically } from './folders.mjs'
 import { must, toolOf } from './job.mjs'
 import { areLibrariesCached, provideLibraries } from './libraries.mjs'
-import { linkFile } from './link.mjs'
-import { common } from './programs.mjs'
+import { linkBinary } from './link.mjs'
+import { BUILD_PROGRAMS } from './programs.mjs'
 import { readSources, unpackSources } from './sources.mjs'
 import { elfLinkOptions } from './systems/elf.mjs'
 import { targetOf } from './targets.mjs'
@@ -28,7 +28,8 @@ function main() {
   const target = localTarget()
   requireTools({ [target.compiler.tool(machine, target, 'c++')]: 'g++' })
   const cached = cacheEntry(machine, target)
-  if (!existsSync(cached)) putFolder(cached, (fresh) => cpSync(build(target), join(fresh, 'czmq.node')))
+  if (!existsSync(cached))
+    writeFolderAtomically(cached, (fresh) => cpSync(build(target), join(fresh, 'czmq.node')))
   cpSync(cached, join(machine.project, 'native/prebuilds', target.name), { recursive: true })
 }
 
@@ -62,12 +63,12 @@ function build(target) {
   mkdirSync(folder, { recursive: true })
   const job = { machine, target, folder, date: readSources(machine).date }
   if (!areLibrariesCached(job)) {
-    requireTools(common)
+    requireTools(BUILD_PROGRAMS)
     say('libczmq is not installed, so it is built from its sources. This takes a few minutes, once.')
     unpackSources(machine, folder)
   }
   provideLibraries(job)
-  return linkFile(job)
+  return linkBinary(job)
 }
 
 /** @param {Record<string, string>} programs each with its Debian package */

@@ -9,13 +9,13 @@ import { copyFileSync, mkdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { runScript, SetupError, thisMachine } from '../setup/machine.mjs'
-import { keepInCache, takeFromCache } from './cache.mjs'
+import { restoreFromCache, saveToCache } from './cache.mjs'
 import { compileLibraries } from './compile.mjs'
-import { describe, inspect } from './inspect.mjs'
+import { describeBinary, inspect } from './inspect.mjs'
 import { provideLibraries } from './libraries.mjs'
-import { linkFile } from './link.mjs'
+import { linkBinary } from './link.mjs'
 import { fillPackage } from './package.mjs'
-import { common, requirePrograms } from './programs.mjs'
+import { BUILD_PROGRAMS, requirePrograms } from './programs.mjs'
 import { readSources, unpackSources } from './sources.mjs'
 import { targetOf, targets } from './targets.mjs'
 
@@ -44,18 +44,18 @@ function main() {
 
 /**
  * @param {Target} target
- * @param {boolean} twice whether to build twice, and require identical binaries
+ * @param {boolean} shouldBuildTwice whether to build twice, and require identical binaries
  */
-function build(target, twice) {
+function build(target, shouldBuildTwice) {
   target.compiler.require(machine, target)
-  if (!twice && takeFromCache(machine, target)) return
-  requirePrograms(machine, common)
+  if (!shouldBuildTwice && restoreFromCache(machine, target)) return
+  requirePrograms(machine, BUILD_PROGRAMS)
   const file = buildIn(target, 'first', provideLibraries)
-  if (twice) compare(file, buildIn(target, 'second-in-a-longer-path', compileLibraries))
+  if (shouldBuildTwice) assertIdentical(file, buildIn(target, 'second-in-a-longer-path', compileLibraries))
   const facts = inspect(machine, target, file)
   fillPackage(machine, target, file, facts)
-  keepInCache(machine, target)
-  for (const line of describe(facts)) console.log(line)
+  saveToCache(machine, target)
+  for (const line of describeBinary(facts)) console.log(line)
 }
 
 /**
@@ -70,14 +70,14 @@ function buildIn(target, name, provide) {
   unpackSources(machine, folder)
   const job = { machine, target, folder, date: readSources(machine).date }
   provide(job)
-  return linkFile(job)
+  return linkBinary(job)
 }
 
 /**
  * @param {string} file
  * @param {string} other
  */
-function compare(file, other) {
+function assertIdentical(file, other) {
   if (!readFileSync(file).equals(readFileSync(other))) {
     copyFileSync(other, `${file}.second`)
     throw new SetupError(`the second build differs: compare ${file} with ${file}.second`)

@@ -5,18 +5,18 @@ import { basename, dirname, join } from 'node:path'
 import { SetupError } from '../setup/machine.mjs'
 import { packageFolder } from './folders.mjs'
 import { describePatch, readPatches } from './patches.mjs'
-import { recipe } from './recipe.mjs'
+import { computeRecipe } from './recipe.mjs'
 import { readSources } from './sources.mjs'
 
 /** @typedef {import('../setup/machine.mjs').Machine} Machine */
 /** @typedef {import('./targets.mjs').Target} Target */
-/** @typedef {import('./inspect.mjs').Facts} Facts */
+/** @typedef {import('./inspect.mjs').BinaryInfo} BinaryInfo */
 
 /**
  * @param {Machine} machine
  * @param {Target} target
  * @param {string} file the binary, in the build folder
- * @param {Facts} facts
+ * @param {BinaryInfo} facts
  */
 export function fillPackage(machine, target, file, facts) {
   const folder = packageFolder(machine, target)
@@ -32,27 +32,32 @@ export function fillPackage(machine, target, file, facts) {
       copyFileSync(from, join(licences, `${name}-${basename(each)}.txt`))
     }
   }
-  const { libraries: compiler, licences: ofCompiler } = target.compiler.additions(machine, target)
-  for (const [name, from] of Object.entries(ofCompiler)) copyFileSync(from, join(licences, name))
+  const { libraries: compiler, licences: compilerLicences } = target.compiler.additions(machine, target)
+  for (const [name, from] of Object.entries(compilerLicences)) copyFileSync(from, join(licences, name))
   copyFileSync(file, join(folder, 'czmq.node'))
   // The licences require that changes are stated and available
   const patches = readPatches(machine)
   writeFileSync(join(licences, 'patches.txt'), patches.map(({ path, text }) => `${path}\n${text}`).join('\n'))
   const changes = patches.map(describePatch)
-  const description = { ...versions(sources, facts), changes, compiler, recipe: recipe(machine, target) }
+  const description = {
+    ...describeVersions(sources, facts),
+    changes,
+    compiler,
+    recipe: computeRecipe(machine, target),
+  }
   writeFileSync(join(folder, 'versions.json'), `${JSON.stringify(description, null, 2)}\n`)
 }
 
 /**
  * @param {Record<string, import('./sources.mjs').Source>} sources
- * @param {Facts} facts
+ * @param {BinaryInfo} facts
  */
-function versions(sources, { sha256, requires }) {
-  const of = (/** @type {string} */ name) => sources[name]?.version.replace(/-.*/, '')
+function describeVersions(sources, { sha256, requires }) {
+  const versionOf = (/** @type {string} */ name) => sources[name]?.version.replace(/-.*/, '')
   return {
-    libczmq: of('czmq'),
-    libzmq: of('zeromq3'),
-    libsodium: of('libsodium'),
+    libczmq: versionOf('czmq'),
+    libzmq: versionOf('zeromq3'),
+    libsodium: versionOf('libsodium'),
     drafts: true,
     ...requires,
     sha256,

@@ -12,7 +12,7 @@ import { run, SetupError } from '../setup/machine.mjs'
  * @property {string} text
  */
 
-const place = 'packages/native/patches'
+const PATCH_FOLDER = 'packages/native/patches'
 
 /**
  * @param {Machine} machine
@@ -20,10 +20,10 @@ const place = 'packages/native/patches'
  */
 export function readPatches({ project }) {
   const namesIn = (/** @type {string} */ folder) => readdirSync(join(project, folder)).sort()
-  return namesIn(place).flatMap((source) =>
-    namesIn(`${place}/${source}`)
+  return namesIn(PATCH_FOLDER).flatMap((source) =>
+    namesIn(`${PATCH_FOLDER}/${source}`)
       .filter((name) => name.endsWith('.patch'))
-      .map((name) => `${place}/${source}/${name}`)
+      .map((name) => `${PATCH_FOLDER}/${source}/${name}`)
       .map((path) => ({ source, path, text: readFileSync(join(project, path), 'utf8') })),
   )
 }

@@ -1,12 +1,12 @@
 // The programs that a build needs; apt installs those that are missing.
 
 import { findProgram } from '../setup/machine.mjs'
-import { installByApt } from '../setup/package-managers.mjs'
+import { installWithApt } from '../setup/package-managers.mjs'
 
 /** @typedef {import('../setup/machine.mjs').Machine} Machine */
 
 /** The programs that every build needs, each with its Debian package. */
-export const common = {
+export const BUILD_PROGRAMS = {
   'dpkg-source': 'dpkg-dev',
   patch: 'patch',
   cmake: 'cmake',
@@ -25,5 +25,5 @@ export function requirePrograms(machine, needed) {
   const missing = Object.entries(needed).filter(([name]) => findProgram(machine, name) === null)
   if (missing.length === 0) return
   const packages = missing.flatMap(([, owners]) => owners.split(' '))
-  installByApt(machine, packages, missing.map(([name]) => name).join(', '))
+  installWithApt(machine, packages, missing.map(([name]) => name).join(', '))
 }

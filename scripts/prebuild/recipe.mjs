@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { nativeFiles } from '../compile/native.mjs'
+import { listNativeFiles } from '../compile/native.mjs'
 import { readPatches } from './patches.mjs'
 import { readSources } from './sources.mjs'
 
@@ -20,10 +20,10 @@ const files = ['scripts/prebuild/compile.mjs', 'scripts/prebuild/link.mjs']
  * @param {Target} target
  * @returns {Record<string, string>}
  */
-export function recipe(machine, target) {
+export function computeRecipe(machine, target) {
   const patches = readPatches(machine).map(({ path }) => path)
-  const paths = [...nativeFiles(machine), ...patches, ...files, ...target.recipe]
-  return Object.fromEntries(paths.map((path) => [path, digestOf(join(machine.project, path))]))
+  const paths = [...listNativeFiles(machine), ...patches, ...files, ...target.recipe]
+  return Object.fromEntries(paths.map((path) => [path, digestFile(join(machine.project, path))]))
 }
 
 /**
@@ -34,25 +34,25 @@ export function recipe(machine, target) {
  * @param {string} folder contains the binary and its versions.json
  * @returns {string | null}
  */
-export function staleness(machine, target, folder) {
+export function findStaleReason(machine, target, folder) {
   const description = join(folder, 'versions.json')
   if (!existsSync(description)) return 'there is no versions.json'
   const known = JSON.parse(readFileSync(description, 'utf8'))
-  if (known.sha256 !== digestOf(join(folder, 'czmq.node'))) return 'versions.json is that of another file'
-  const own = changed(recipe(machine, target), known.recipe)
-  if (own) return `it was built from another ${own}`
+  if (known.sha256 !== digestFile(join(folder, 'czmq.node'))) return 'versions.json is that of another file'
+  const changedInput = findChangedKey(computeRecipe(machine, target), known.recipe)
+  if (changedInput) return `it was built from another ${changedInput}`
   const pinned = Object.fromEntries(
-    Object.entries(readSources(machine).packages).map(([name, { version, files: its }]) => [
+    Object.entries(readSources(machine).packages).map(([name, { version, files: sourceFiles }]) => [
       name,
-      JSON.stringify([version, its]),
+      JSON.stringify([version, sourceFiles]),
     ]),
   )
   /** @type {[string, { version: string, files: object }][]} */
   const built = Object.entries(known.sources)
-  const source = changed(
+  const source = findChangedKey(
     pinned,
     Object.fromEntries(
-      built.map(([name, { version, files: its }]) => [name, JSON.stringify([version, its])]),
+      built.map(([name, { version, files: sourceFiles }]) => [name, JSON.stringify([version, sourceFiles])]),
     ),
   )
   return source ? `it was built from other sources of ${source}` : null
@@ -60,13 +60,13 @@ export function staleness(machine, target, folder) {
 
 /**
  * @param {Record<string, string>} now
- * @param {Record<string, string>} [then]
+ * @param {Record<string, string>} [before]
  */
-function changed(now, then = {}) {
-  return [...new Set([...Object.keys(now), ...Object.keys(then)])].find((key) => now[key] !== then[key])
+function findChangedKey(now, before = {}) {
+  return [...new Set([...Object.keys(now), ...Object.keys(before)])].find((key) => now[key] !== before[key])
 }
 
 /** @param {string} path */
-function digestOf(path) {
+function digestFile(path) {
   return createHash('sha256').update(readFileSync(path)).digest('hex')
 }

@@ -18,8 +18,8 @@ import { applyPatches } from './patches.mjs'
 /** @typedef {{ date: string, archives: string[], packages: Record<string, Source> }} Sources */
 
 /** apt's own downloader, which uses apt's network settings and checks the digest. */
-const downloader = '/usr/lib/apt/apt-helper'
-const place = 'build/prebuild/sources'
+const APT_HELPER = '/usr/lib/apt/apt-helper'
+const DOWNLOAD_FOLDER = 'build/prebuild/sources'
 
 /**
  * @param {Machine} machine
@@ -37,12 +37,13 @@ export function readSources(machine) {
  */
 export function unpackSources(machine, folder) {
   const { archives: snapshots, packages } = readSources(machine)
-  const archives = [...mirrors(machine), ...snapshots]
-  mkdirSync(join(machine.project, place), { recursive: true })
+  const archives = [...listMirrors(machine), ...snapshots]
+  mkdirSync(join(machine.project, DOWNLOAD_FOLDER), { recursive: true })
   for (const [name, source] of Object.entries(packages)) {
-    for (const [file, digest] of Object.entries(source.files)) fetch(machine, archives, source, file, digest)
+    for (const [file, digest] of Object.entries(source.files))
+      fetchSourceFile(machine, archives, source, file, digest)
     const description = Object.keys(source.files).find((file) => file.endsWith('.dsc')) ?? ''
-    const from = join(machine.project, place, description)
+    const from = join(machine.project, DOWNLOAD_FOLDER, description)
     const outcome = run(machine, 'dpkg-source', ['-q', '--no-check', '-x', from, join(folder, name)])
     if (!outcome.ok) throw new SetupError(`dpkg-source failed:\n${outcome.problem}`)
   }
@@ -55,7 +56,7 @@ export function unpackSources(machine, folder) {
  *
  * @param {Machine} machine
  */
-function mirrors(machine) {
+function listMirrors(machine) {
   const { output } = run(machine, 'apt-get', ['indextargets', '--no-release-info', '--format', '$(REPO_URI)'])
   return [...new Set(output.split('\n').filter(Boolean))].map((address) => address.replace(/\/$/, ''))
 }
@@ -67,9 +68,9 @@ function mirrors(machine) {
  * @param {string} file
  * @param {string} digest
  */
-function fetch(machine, archives, source, file, digest) {
-  const target = join(machine.project, place, file)
-  if (existsSync(target) && digestOf(target) === digest) return
+function fetchSourceFile(machine, archives, source, file, digest) {
+  const target = join(machine.project, DOWNLOAD_FOLDER, file)
+  if (existsSync(target) && digestFile(target) === digest) return
   machine.say(`Fetching ${file}`)
   const problems = []
   for (const archive of archives) {
@@ -90,14 +91,14 @@ function fetch(machine, archives, source, file, digest) {
 function download(machine, address, target, digest) {
   const fresh = `${target}.new`
   rmSync(fresh, { force: true })
-  const outcome = run(machine, downloader, ['download-file', address, fresh, `SHA256:${digest}`])
+  const outcome = run(machine, APT_HELPER, ['download-file', address, fresh, `SHA256:${digest}`])
   if (!outcome.ok) return outcome.problem
-  if (digestOf(fresh) !== digest) return `${address} has another SHA-256`
+  if (digestFile(fresh) !== digest) return `${address} has another SHA-256`
   renameSync(fresh, target)
   return null
 }
 
 /** @param {string} path */
-function digestOf(path) {
+function digestFile(path) {
   return createHash('sha256').update(readFileSync(path)).digest('hex')
 }

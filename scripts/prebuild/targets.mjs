@@ -6,7 +6,7 @@ import { zig } from './compilers/zig.mjs'
 import { glibc } from './systems/glibc.mjs'
 import { macos } from './systems/macos.mjs'
 import { musl } from './systems/musl.mjs'
-import { additions, windows } from './systems/windows.mjs'
+import { WINDOWS_SOURCES, windows } from './systems/windows.mjs'
 
 /** @typedef {import('./job.mjs').Job} Job */
 /**
@@ -48,58 +48,87 @@ import { additions, windows } from './systems/windows.mjs'
  * @property {string[]} exported functions and variables
  */
 
-const systems = 'scripts/prebuild/systems'
-const unity = [`${systems}/cmake.mjs`, 'packages/native/unity.cmake']
-const linux = [...unity, `${systems}/elf.mjs`, 'packages/native/exports.map']
-const onGlibc = {
+const SYSTEMS_FOLDER = 'scripts/prebuild/systems'
+const unityInputs = [`${SYSTEMS_FOLDER}/cmake.mjs`, 'packages/native/unity.cmake']
+const linuxInputs = [...unityInputs, `${SYSTEMS_FOLDER}/elf.mjs`, 'packages/native/exports.map']
+const glibcSettings = {
   compiler: gcc,
   system: glibc,
-  recipe: [...linux, `${systems}/glibc.mjs`, 'packages/native/old-glibc.c'],
+  recipe: [...linuxInputs, `${SYSTEMS_FOLDER}/glibc.mjs`, 'packages/native/old-glibc.c'],
 }
-const byZig = ['scripts/prebuild/compilers/zig.mjs', 'packages/native/thread-stacks.c']
-const onMusl = {
+const zigInputs = ['scripts/prebuild/compilers/zig.mjs', 'packages/native/thread-stacks.c']
+const muslSettings = {
   compiler: zig,
   system: musl,
-  recipe: [...linux, ...byZig, `${systems}/musl.mjs`],
+  recipe: [...linuxInputs, ...zigInputs, `${SYSTEMS_FOLDER}/musl.mjs`],
 }
-const onMacos = {
+const macosSettings = {
   compiler: zig,
   system: macos,
-  recipe: [...unity, ...byZig, `${systems}/elf.mjs`, `${systems}/macos.mjs`],
+  recipe: [...unityInputs, ...zigInputs, `${SYSTEMS_FOLDER}/elf.mjs`, `${SYSTEMS_FOLDER}/macos.mjs`],
 }
-const onWindows = {
+const windowsSettings = {
   compiler: mingw,
   system: windows,
-  recipe: [...unity, `${systems}/windows.mjs`, 'packages/native/node-functions.c', ...additions],
+  recipe: [
+    ...unityInputs,
+    `${SYSTEMS_FOLDER}/windows.mjs`,
+    'packages/native/node-functions.c',
+    ...WINDOWS_SOURCES,
+  ],
 }
 
 /** @type {Target[]} */
 export const targets = [
-  { name: 'linux-x64', arch: 'x64', triplet: 'x86_64-linux-gnu', debian: 'x86-64-linux-gnu', ...onGlibc },
+  {
+    name: 'linux-x64',
+    arch: 'x64',
+    triplet: 'x86_64-linux-gnu',
+    debian: 'x86-64-linux-gnu',
+    ...glibcSettings,
+  },
   {
     name: 'linux-arm64',
     arch: 'arm64',
     triplet: 'aarch64-linux-gnu',
     debian: 'aarch64-linux-gnu',
-    ...onGlibc,
+    ...glibcSettings,
   },
-  { name: 'linux-x64-musl', arch: 'x64', triplet: 'x86_64-linux-musl', zig: 'x86_64-linux-musl', ...onMusl },
+  {
+    name: 'linux-x64-musl',
+    arch: 'x64',
+    triplet: 'x86_64-linux-musl',
+    zig: 'x86_64-linux-musl',
+    ...muslSettings,
+  },
   {
     name: 'linux-arm64-musl',
     arch: 'arm64',
     triplet: 'aarch64-linux-musl',
     zig: 'aarch64-linux-musl',
-    ...onMusl,
+    ...muslSettings,
   },
   {
     name: 'darwin-arm64',
     arch: 'arm64',
     triplet: 'aarch64-apple-darwin',
     zig: 'aarch64-macos.11.0',
-    ...onMacos,
+    ...macosSettings,
   },
-  { name: 'darwin-x64', arch: 'x64', triplet: 'x86_64-apple-darwin', zig: 'x86_64-macos.11.0', ...onMacos },
-  { name: 'win32-x64', arch: 'x64', triplet: 'x86_64-w64-mingw32', debian: 'mingw-w64-x86-64', ...onWindows },
+  {
+    name: 'darwin-x64',
+    arch: 'x64',
+    triplet: 'x86_64-apple-darwin',
+    zig: 'x86_64-macos.11.0',
+    ...macosSettings,
+  },
+  {
+    name: 'win32-x64',
+    arch: 'x64',
+    triplet: 'x86_64-w64-mingw32',
+    debian: 'mingw-w64-x86-64',
+    ...windowsSettings,
+  },
 ]
 
 /**

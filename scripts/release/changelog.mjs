@@ -10,8 +10,8 @@ import { join } from 'node:path'
  * @param {string} version
  * @returns {string[]}
  */
-export function changelogProblems(machine, version) {
-  const entry = entryOf(machine, version)
+export function findChangelogProblems(machine, version) {
+  const entry = readEntry(machine, version)
   if (entry === null) return [`CHANGELOG.md has no entry "## ${version}"`]
   return entry.text === '' ? [`the entry "## ${version}" of CHANGELOG.md is empty`] : []
 }
@@ -23,7 +23,7 @@ export function changelogProblems(machine, version) {
  * @param {string} version
  */
 export function isDated(machine, version) {
-  return /\(\d{4}-\d\d-\d\d\)/.test(entryOf(machine, version)?.heading ?? '')
+  return /\(\d{4}-\d\d-\d\d\)/.test(readEntry(machine, version)?.heading ?? '')
 }
 
 /**
@@ -31,7 +31,7 @@ export function isDated(machine, version) {
  * @param {string} version
  * @returns {{ heading: string, text: string } | null}
  */
-function entryOf(machine, version) {
+function readEntry(machine, version) {
   const sections = readFileSync(join(machine.project, 'CHANGELOG.md'), 'utf8').split(/^## /m)
   const found = sections.slice(1).find((each) => each.split(/\s/, 1)[0] === version)
   if (found === undefined) return null

@@ -4,12 +4,12 @@ import { spawnSync } from 'node:child_process'
 import { copyFileSync, existsSync, mkdirSync, realpathSync, writeFileSync } from 'node:fs'
 import { basename, join, relative, sep } from 'node:path'
 import { build } from '../compile/build.mjs'
-import { reportNativeProblem } from '../compile/native.mjs'
+import { reportAddonProblem } from '../compile/native.mjs'
 import { prepareInstallation } from '../setup/installation.mjs'
 import { withLock } from '../setup/lock.mjs'
-import { excerpt, run, SetupError } from '../setup/machine.mjs'
+import { run, SetupError, shortenOutput } from '../setup/machine.mjs'
 import { requireNode } from '../setup/node-version.mjs'
-import { localTarballs } from './pack/tarballs.mjs'
+import { packLocalTarballs } from './pack/tarballs.mjs'
 
 /** @typedef {import('../setup/machine.mjs').Machine} Machine */
 
@@ -36,13 +36,13 @@ export function installInProject(machine, folder, npmOptions) {
     prepareInstallation(machine)
     build(machine)
     machine.say(`Packing into ${TARBALL_FOLDER}`)
-    files = localTarballs(machine, findNativeFiles(machine)).map(({ file }) => copyTarball(file, folder))
+    files = packLocalTarballs(machine, findNativeFiles(machine)).map(({ file }) => copyTarball(file, folder))
   })
   runNpm(machine, folder, [...npmOptions, ...files])
   const { library, addon } = findLoadedFiles({ ...machine, project: folder })
   machine.say(`Installed czmq, @czmq/remote, @czmq/engine and @czmq/device\nlibczmq: ${library}`)
   machine.say(`Addon: ${addon ?? 'none'}`)
-  if (addon === undefined) reportNativeProblem(machine)
+  if (addon === undefined) reportAddonProblem(machine)
 }
 
 /**
@@ -65,7 +65,7 @@ function findNativeFiles(machine) {
 function findLoadedFiles(machine) {
   const outcome = run(machine, process.execPath, ['-p', PRINT_LOADED])
   if (!outcome.ok)
-    throw new SetupError(`czmq does not load in ${machine.project}:\n${excerpt(outcome.problem)}`)
+    throw new SetupError(`czmq does not load in ${machine.project}:\n${shortenOutput(outcome.problem)}`)
   return JSON.parse(outcome.output)
 }
 

@@ -6,7 +6,7 @@
  * @param {Package} each
  * @returns {string[]}
  */
-export function licenceProblems({ manifest, files, libraries }) {
+export function findLicenceProblems({ manifest, files, libraries }) {
   const { name, license } = manifest
   const names = [...files.keys()]
   const unnamed = license ? [] : [`${name}: package.json names no license`]

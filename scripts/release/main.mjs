@@ -4,27 +4,27 @@
 
 import { parseArgs } from 'node:util'
 import { runScript, SetupError, thisMachine } from '../setup/machine.mjs'
-import { changelogProblems, isDated } from './changelog.mjs'
-import { licenceProblems } from './licences.mjs'
-import { publishingOrder } from './order.mjs'
-import { contentProblems } from './pack/contents.mjs'
-import { tarballs } from './pack/tarballs.mjs'
-import { publishCommands, tasks } from './person.mjs'
+import { findChangelogProblems, isDated } from './changelog.mjs'
+import { findLicenceProblems } from './licences.mjs'
+import { sortForPublishing } from './order.mjs'
+import { findContentProblems } from './pack/contents.mjs'
+import { packTarballs } from './pack/tarballs.mjs'
+import { listManualSteps, listPublishCommands } from './person.mjs'
 import { readPackage } from './read.mjs'
-import { sizeProblems } from './sizes.mjs'
-import { treeProblems } from './tree.mjs'
-import { manifestsOf, missingNatives, versionProblems } from './versions.mjs'
+import { findSizeProblems } from './sizes.mjs'
+import { findGitProblems } from './tree.mjs'
+import { findUnbuiltPackages, findVersionProblems, readManifests } from './versions.mjs'
 
 const machine = thisMachine()
 
 runScript('release', () => {
   const { values } = parseArgs({ options: { 'dry-run': { type: 'boolean', default: false } } })
-  const manifests = manifestsOf(machine)
+  const manifests = readManifests(machine)
   const version = manifests[0]?.version ?? ''
   if (!values['dry-run']) {
-    const names = publishingOrder(manifests)
+    const names = sortForPublishing(manifests)
     throw new SetupError(`nothing is published from here. A person runs these commands, after npm run release -- --dry-run:
-${publishCommands(names, version).join('\n')}`)
+${listPublishCommands(names, version).join('\n')}`)
   }
   check(manifests, version)
 })
@@ -34,27 +34,27 @@ ${publishCommands(names, version).join('\n')}`)
  * @param {string} version
  */
 function check(manifests, version) {
-  const early = report({
-    'branch and files': treeProblems(machine),
-    versions: versionProblems(manifests),
-    changelog: changelogProblems(machine, version),
-    'native packages': missingNatives(machine),
+  const early = printResults({
+    'branch and files': findGitProblems(machine),
+    versions: findVersionProblems(manifests),
+    changelog: findChangelogProblems(machine, version),
+    'native packages': findUnbuiltPackages(machine),
   })
-  const packed = tarballs(machine)
+  const packed = packTarballs(machine)
   const contents = packed.map((each) => readPackage(machine, each))
-  const late = report({
-    'dependencies in the tarballs': versionProblems(contents.map(({ manifest }) => manifest)),
-    'files and links': packed.flatMap((each) => contentProblems(machine, each)),
-    licences: contents.flatMap(licenceProblems),
-    sizes: contents.flatMap(sizeProblems),
+  const late = printResults({
+    'dependencies in the tarballs': findVersionProblems(contents.map(({ manifest }) => manifest)),
+    'files and links': packed.flatMap((each) => findContentProblems(machine, each)),
+    licences: contents.flatMap(findLicenceProblems),
+    sizes: contents.flatMap(findSizeProblems),
   })
   console.log('\nTarballs, in the order in which they are published:')
-  for (const name of publishingOrder(contents.map(({ manifest }) => manifest))) {
+  for (const name of sortForPublishing(contents.map(({ manifest }) => manifest))) {
     const found = packed.find((each) => each.name === name)
     if (found) console.log(`  ${(found.bytes / 1e6).toFixed(2)} MB  ${found.file}`)
   }
   console.log('\nLeft to a person:')
-  for (const each of tasks(version, isDated(machine, version))) console.log(`  * ${each}`)
+  for (const each of listManualSteps(version, isDated(machine, version))) console.log(`  * ${each}`)
   const count = early + late
   if (count > 0)
     throw new SetupError(`${count} problem${count > 1 ? 's' : ''} to solve before anything is published`)
@@ -64,7 +64,7 @@ function check(manifests, version) {
  * @param {Record<string, string[]>} results the problems of each check
  * @returns {number} the number of problems
  */
-function report(results) {
+function printResults(results) {
   for (const [name, problems] of Object.entries(results)) {
     console.log(`${problems.length === 0 ? 'ok    ' : 'FAILED'} ${name}`)
     for (const each of problems) console.log(`         ${each}`)

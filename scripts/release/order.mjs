@@ -8,7 +8,7 @@ import { dependenciesOf } from './versions.mjs'
  * @param {Manifest[]} manifests
  * @returns {string[]} the names
  */
-export function publishingOrder(manifests) {
+export function sortForPublishing(manifests) {
   /** @type {string[]} */
   const order = []
   // The repository's package.json does not list the native packages as dependencies, so they are added first

@@ -5,7 +5,7 @@
  * @param {boolean} isDated whether CHANGELOG.md has the date of the release
  * @returns {string[]}
  */
-export function tasks(version, isDated) {
+export function listManualSteps(version, isDated) {
   return [
     'Registry: the name czmq and the scope @czmq must belong to your account, which needs two-factor authentication.',
     'Tests on real Windows, macOS and Alpine: the workflow ci has a job for each. All must have passed for this commit.',
@@ -21,10 +21,10 @@ export function tasks(version, isDated) {
  * @param {string} version
  * @returns {string[]}
  */
-export function publishCommands(names, version) {
+export function listPublishCommands(names, version) {
   return [
     `  git tag v${version}`,
-    ...names.map((name) => `  npm publish --access public build/pack/${fileOf(name, version)}`),
+    ...names.map((name) => `  npm publish --access public build/pack/${tarballName(name, version)}`),
     `  git push origin v${version}`,
   ]
 }
@@ -35,6 +35,6 @@ export function publishCommands(names, version) {
  * @param {string} name
  * @param {string} version
  */
-export function fileOf(name, version) {
+export function tarballName(name, version) {
   return `${name.replace('@', '').replace('/', '-')}-${version}.tgz`
 }

@@ -18,11 +18,11 @@ import { run, SetupError } from '../setup/machine.mjs'
  * @returns {Package}
  */
 export function readPackage(machine, { file, entries }) {
-  const read = (/** @type {string} */ name) => JSON.parse(output(machine, ['xzOf', file, `package/${name}`]))
+  const read = (/** @type {string} */ name) => JSON.parse(runTar(machine, ['xzOf', file, `package/${name}`]))
   const versions = entries.includes('versions.json') ? read('versions.json') : { sources: {} }
   return {
     manifest: read('package.json'),
-    files: sizesOf(output(machine, ['tzvf', file])),
+    files: parseSizes(runTar(machine, ['tzvf', file])),
     libraries: Object.keys({ ...versions.sources, ...versions.compiler }),
   }
 }
@@ -31,7 +31,7 @@ export function readPackage(machine, { file, entries }) {
  * @param {Machine} machine
  * @param {string[]} args
  */
-function output(machine, args) {
+function runTar(machine, args) {
   const outcome = run(machine, 'tar', args)
   if (!outcome.ok) throw new SetupError(`tar ${args.join(' ')} failed:\n${outcome.problem}`)
   return outcome.output
@@ -41,7 +41,7 @@ function output(machine, args) {
  * @param {string} listing of `tar tv`: permissions, owner, size, date, time, name
  * @returns {Map<string, number>}
  */
-function sizesOf(listing) {
+function parseSizes(listing) {
   const lines = listing.trim().split('\n')
   return new Map(
     lines.map((line) => {

@@ -3,22 +3,22 @@
 /** @typedef {import('./read.mjs').Package} Package */
 
 /** The size limit of an unpacked binary. */
-const LARGEST = 2.5e6
+const MAX_BINARY_BYTES = 2.5e6
 
 /**
  * @param {Package} each
  * @returns {string[]}
  */
-export function sizeProblems({ manifest, files }) {
+export function findSizeProblems({ manifest, files }) {
   return [...files]
-    .filter(([file, size]) => file.endsWith('.node') && size > LARGEST)
+    .filter(([file, size]) => file.endsWith('.node') && size > MAX_BINARY_BYTES)
     .map(
       ([file, size]) =>
-        `${manifest.name}: ${file} has ${megabytes(size)} MB, more than ${megabytes(LARGEST)} MB`,
+        `${manifest.name}: ${file} has ${formatMegabytes(size)} MB, more than ${formatMegabytes(MAX_BINARY_BYTES)} MB`,
     )
 }
 
 /** @param {number} bytes */
-function megabytes(bytes) {
+function formatMegabytes(bytes) {
   return (bytes / 1e6).toFixed(2)
 }

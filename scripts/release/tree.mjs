@@ -4,13 +4,13 @@ import { run } from '../setup/machine.mjs'
 
 /** @typedef {import('../setup/machine.mjs').Machine} Machine */
 
-const MOST_LISTED = 5
+const MAX_LISTED_FILES = 5
 
 /**
  * @param {Machine} machine
  * @returns {string[]}
  */
-export function treeProblems(machine) {
+export function findGitProblems(machine) {
   const branch = run(machine, 'git', ['branch', '--show-current'])
   const status = run(machine, 'git', ['status', '--porcelain'])
   if (!branch.ok || !status.ok) return [`git cannot read this folder: ${branch.problem || status.problem}`]
@@ -18,12 +18,14 @@ export function treeProblems(machine) {
   const changed = status.output.split('\n').filter((line) => line !== '')
   return [
     ...(name === 'main' ? [] : [`the branch is ${name || 'none'}, not main`]),
-    ...(changed.length === 0 ? [] : [`not committed: ${listed(changed.map((line) => line.slice(3)))}`]),
+    ...(changed.length === 0
+      ? []
+      : [`not committed: ${formatFileList(changed.map((line) => line.slice(3)))}`]),
   ]
 }
 
 /** @param {string[]} files */
-function listed(files) {
-  const others = files.length - MOST_LISTED
-  return files.slice(0, MOST_LISTED).join(', ') + (others > 0 ? ` and ${others} more` : '')
+function formatFileList(files) {
+  const others = files.length - MAX_LISTED_FILES
+  return files.slice(0, MAX_LISTED_FILES).join(', ') + (others > 0 ? ` and ${others} more` : '')
 }

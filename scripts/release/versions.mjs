@@ -2,7 +2,7 @@
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { ownPackages } from '../compile/own-packages.mjs'
+import { WORKSPACE_PACKAGES } from '../compile/own-packages.mjs'
 
 /** @typedef {import('../setup/machine.mjs').Machine} Machine */
 
@@ -22,15 +22,15 @@ import { ownPackages } from '../compile/own-packages.mjs'
  * @param {Machine} machine
  * @returns {Manifest[]} the repository's manifests, with czmq first
  */
-export function manifestsOf(machine) {
-  const folders = ['.', ...ownPackages.map(({ folder }) => folder), ...nativeFolders(machine)]
+export function readManifests(machine) {
+  const folders = ['.', ...WORKSPACE_PACKAGES.map(({ folder }) => folder), ...listNativeFolders(machine)]
   return folders.map((folder) =>
     JSON.parse(readFileSync(join(machine.project, folder, 'package.json'), 'utf8')),
   )
 }
 
 /** @param {Machine} machine */
-function nativeFolders(machine) {
+function listNativeFolders(machine) {
   return readdirSync(join(machine.project, 'packages'))
     .filter((name) => name.startsWith('native-'))
     .map((name) => `packages/${name}`)
@@ -40,7 +40,7 @@ function nativeFolders(machine) {
  * @param {Manifest[]} manifests with czmq first
  * @returns {string[]}
  */
-export function versionProblems(manifests) {
+export function findVersionProblems(manifests) {
   const [{ version } = { version: '' }] = manifests
   const names = new Set(manifests.map(({ name }) => name))
   return manifests.flatMap((each) => [
@@ -49,7 +49,7 @@ export function versionProblems(manifests) {
       .filter(([name, range]) => names.has(name) && range !== version)
       .map(([name, range]) => `${each.name} needs ${name} ${range}, and not ${version}`),
     ...Object.keys(dependenciesOf(each))
-      .filter((name) => isOwn(name) && !names.has(name))
+      .filter((name) => isCzmqPackage(name) && !names.has(name))
       .map((name) => `${each.name} needs ${name}, which is not published with it`),
   ])
 }
@@ -60,7 +60,7 @@ export function dependenciesOf({ dependencies, peerDependencies, optionalDepende
 }
 
 /** @param {string} name */
-function isOwn(name) {
+function isCzmqPackage(name) {
   return name === 'czmq' || name.startsWith('@czmq/')
 }
 
@@ -70,8 +70,8 @@ function isOwn(name) {
  * @param {Machine} machine
  * @returns {string[]}
  */
-export function missingNatives(machine) {
-  return nativeFolders(machine)
+export function findUnbuiltPackages(machine) {
+  return listNativeFolders(machine)
     .filter((folder) => !existsSync(join(machine.project, folder, 'czmq.node')))
     .map((folder) => `${folder} is not built; run: npm run build:prebuilt -- --all`)
 }

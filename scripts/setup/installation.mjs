@@ -3,8 +3,8 @@
 
 import { existsSync } from 'node:fs'
 import { build } from '../compile/build.mjs'
-import { isNativeSettled, ownLibraryFile, settleNative } from '../compile/native.mjs'
-import { excerpt, SetupError } from './machine.mjs'
+import { isAddonBuildCurrent, ownLibraryFile, tryBuildAddon } from '../compile/native.mjs'
+import { SetupError, shortenOutput } from './machine.mjs'
 import { buildLibrary, hasOwnLibrary, loadLibrary } from './own-library.mjs'
 import { arePackagesExtracted, arePackagesInstalled, installPackages } from './packages.mjs'
 
@@ -14,9 +14,9 @@ export function prepareInstallation(machine) {
   if (!(isInsideNpm ? arePackagesExtracted(machine) : arePackagesInstalled(machine))) installPackages(machine)
   build(machine, 'czmq')
   const loaded = loadLibrary(machine)
-  if (!loaded.ok && machine.env.CZMQ_LIBRARY) throw new SetupError(excerpt(loaded.problem))
+  if (!loaded.ok && machine.env.CZMQ_LIBRARY) throw new SetupError(shortenOutput(loaded.problem))
   const isSelfContained = loaded.output.trim() === 'package'
   const isStale = isSelfContained && existsSync(ownLibraryFile(machine)) && !hasOwnLibrary(machine)
   if (!loaded.ok || isStale) buildLibrary(machine)
-  else if (!isSelfContained && !isNativeSettled(machine)) settleNative(machine)
+  else if (!isSelfContained && !isAddonBuildCurrent(machine)) tryBuildAddon(machine)
 }

@@ -2,19 +2,19 @@
 
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { findProgram, isInSystemFolder, pathList, run, SetupError } from './machine.mjs'
+import { findProgram, isInSystemFolder, run, SetupError, splitPathList } from './machine.mjs'
 
 /** @typedef {import('./machine.mjs').Machine} Machine */
 
 /** @type {Record<string, { triplet: string, tag: string }>} */
-const linuxArchitectures = {
+const LINUX_ARCHITECTURES = {
   x64: { triplet: 'x86_64-linux-gnu', tag: 'x86-64' },
   arm64: { triplet: 'aarch64-linux-gnu', tag: 'AArch64' },
   arm: { triplet: 'arm-linux-gnueabihf', tag: 'hard-float' },
 }
 
 /** The installation prefixes of Homebrew and MacPorts. */
-const macPrefixes = ['/opt/homebrew', '/usr/local', '/opt/local']
+const MAC_PREFIXES = ['/opt/homebrew', '/usr/local', '/opt/local']
 
 /**
  * @param {Machine} machine
@@ -45,17 +45,17 @@ function isLoadable(machine, name) {
  * @param {string} name
  */
 function isLoadableOnLinux(machine, name) {
-  if (pathList(machine.env.LD_LIBRARY_PATH).some((folder) => existsSync(join(folder, name)))) return true
-  if (isInSystemFolder(machine, trustedFolders(machine), name)) return true
-  const cache = loaderCache(machine)
+  if (splitPathList(machine.env.LD_LIBRARY_PATH).some((folder) => existsSync(join(folder, name)))) return true
+  if (isInSystemFolder(machine, defaultLibraryFolders(machine), name)) return true
+  const cache = readLoaderCache(machine)
   // musl's loader has no cache, and also searches /usr/local/lib.
   if (cache === null) return isInSystemFolder(machine, ['/usr/local/lib'], name)
-  return isInCache(cache, name, linuxArchitectures[machine.arch]?.tag ?? '')
+  return isInCache(cache, name, LINUX_ARCHITECTURES[machine.arch]?.tag ?? '')
 }
 
 /** @param {Machine} machine */
-function trustedFolders(machine) {
-  const triplet = linuxArchitectures[machine.arch]?.triplet
+function defaultLibraryFolders(machine) {
+  const triplet = LINUX_ARCHITECTURES[machine.arch]?.triplet
   const folders = ['/lib', '/usr/lib', '/lib64', '/usr/lib64']
   return triplet === undefined ? folders : [`/lib/${triplet}`, `/usr/lib/${triplet}`, ...folders]
 }
@@ -65,7 +65,7 @@ function trustedFolders(machine) {
  *
  * @param {Machine} machine
  */
-function loaderCache(machine) {
+function readLoaderCache(machine) {
   // Users other than root often have no /sbin in their PATH.
   const fallback = join(machine.root, 'sbin/ldconfig')
   const ldconfig = findProgram(machine, 'ldconfig') ?? (existsSync(fallback) ? fallback : null)
@@ -88,7 +88,8 @@ function isInCache(cache, name, tag) {
  * @param {string} name
  */
 function isLoadableOnMac(machine, name) {
-  if (pathList(machine.env.DYLD_LIBRARY_PATH).some((folder) => existsSync(join(folder, name)))) return true
+  if (splitPathList(machine.env.DYLD_LIBRARY_PATH).some((folder) => existsSync(join(folder, name))))
+    return true
   return isInMacPrefix(machine, join('lib', name))
 }
 
@@ -98,7 +99,7 @@ function isLoadableOnMac(machine, name) {
  * @returns {boolean}
  */
 export function isInMacPrefix(machine, path) {
-  if (isInSystemFolder(machine, macPrefixes, path)) return true
+  if (isInSystemFolder(machine, MAC_PREFIXES, path)) return true
   const brew = run(machine, 'brew', ['--prefix'])
   return brew.ok && existsSync(join(brew.output.trim(), path))
 }

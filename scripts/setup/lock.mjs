@@ -8,8 +8,8 @@ import { SetupError } from './machine.mjs'
 /** @typedef {import('./machine.mjs').Machine} Machine */
 /** @typedef {{ token: string, pid: number, host: string, started: string, since: number }} Owner */
 
-const pollMilliseconds = 50
-const patienceMilliseconds = 20 * 60 * 1000
+const POLL_INTERVAL_MS = 50
+const LOCK_TIMEOUT_MS = 20 * 60 * 1000
 
 /**
  * Calls `work` while holding the clone's lock.
@@ -25,7 +25,7 @@ export function withLock(machine, work) {
   try {
     return work()
   } finally {
-    discard(join(folder, 'lock'), join(folder, `released-${token}`))
+    releaseLock(join(folder, 'lock'), join(folder, `released-${token}`))
   }
 }
 
@@ -38,12 +38,12 @@ export function withLock(machine, work) {
  * @returns {string}
  */
 function acquire(machine, folder) {
-  const owner = self()
+  const owner = describeThisProcess()
   const candidate = join(folder, `candidate-${owner.token}`)
   mkdirSync(candidate, { recursive: true })
   writeFileSync(join(candidate, 'owner.json'), JSON.stringify(owner))
   try {
-    waitForTurn(machine, folder, candidate)
+    waitForLock(machine, folder, candidate)
   } finally {
     rmSync(candidate, { recursive: true, force: true })
   }
@@ -55,14 +55,14 @@ function acquire(machine, folder) {
  * @param {string} folder
  * @param {string} candidate
  */
-function waitForTurn(machine, folder, candidate) {
-  const deadline = Date.now() + patienceMilliseconds
-  for (let turn = 0; !tryRename(candidate, join(folder, 'lock')); turn++) {
+function waitForLock(machine, folder, candidate) {
+  const deadline = Date.now() + LOCK_TIMEOUT_MS
+  for (let attempt = 0; !tryRename(candidate, join(folder, 'lock')); attempt++) {
     const owner = readOwner(join(folder, 'lock'))
-    if (owner !== null && isGone(owner)) bury(folder, owner)
+    if (owner !== null && isOwnerDead(owner)) removeStaleLock(folder, owner)
     else if (Date.now() > deadline)
       throw new SetupError(`another setup never ended; remove ${join(folder, 'lock')}`)
-    else pause(machine, owner, turn)
+    else pause(machine, owner, attempt)
   }
 }
 
@@ -73,18 +73,18 @@ function waitForTurn(machine, folder, candidate) {
  * @param {string} folder
  * @param {Owner} owner
  */
-function bury(folder, owner) {
+function removeStaleLock(folder, owner) {
   tryRename(join(folder, 'lock'), join(folder, `stale-${owner.token}`))
 }
 
 /**
  * @param {Machine} machine
  * @param {Owner | null} owner
- * @param {number} turn
+ * @param {number} attempt
  */
-function pause(machine, owner, turn) {
-  if (turn === 0 && owner !== null) machine.say(`Waiting for another setup (process ${owner.pid})`)
-  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, pollMilliseconds)
+function pause(machine, owner, attempt) {
+  if (attempt === 0 && owner !== null) machine.say(`Waiting for another setup (process ${owner.pid})`)
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, POLL_INTERVAL_MS)
 }
 
 /**
@@ -113,16 +113,16 @@ function tryRename(from, to) {
  * @param {string} lock
  * @param {string} aside
  */
-function discard(lock, aside) {
+function releaseLock(lock, aside) {
   tryRename(lock, aside)
   rmSync(aside, { recursive: true, force: true })
 }
 
 /** @returns {Owner} */
-function self() {
+function describeThisProcess() {
   const since = Date.now()
   const token = `${hostname()}-${process.pid}-${since}`
-  return { token, pid: process.pid, host: hostname(), started: startOf(process.pid), since }
+  return { token, pid: process.pid, host: hostname(), started: readStartTime(process.pid), since }
 }
 
 /**
@@ -138,10 +138,10 @@ function readOwner(lock) {
 }
 
 /** @param {Owner} owner */
-function isGone(owner) {
+function isOwnerDead(owner) {
   // A process on another host (shared folder, container) cannot be checked, so judge by the lock's age.
-  if (owner.host !== hostname()) return Date.now() - owner.since > patienceMilliseconds / 2
-  return !isAlive(owner.pid) || startOf(owner.pid) !== owner.started
+  if (owner.host !== hostname()) return Date.now() - owner.since > LOCK_TIMEOUT_MS / 2
+  return !isAlive(owner.pid) || readStartTime(owner.pid) !== owner.started
 }
 
 /** @param {number} pid */
@@ -160,7 +160,7 @@ function isAlive(pid) {
  *
  * @param {number} pid
  */
-function startOf(pid) {
+function readStartTime(pid) {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8')
     const boot = readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim()

@@ -49,7 +49,7 @@ export function thisMachine() {
     platform: process.platform,
     arch: process.arch,
     nodeVersion: process.versions.node,
-    nodeHeaders: nodeHeaders(),
+    nodeHeaders: findNodeHeaders(),
     uid: process.getuid?.() ?? -1,
     env: process.env,
     // Uses stderr, so that a program's stdout can be piped.
@@ -58,7 +58,7 @@ export function thisMachine() {
 }
 
 /** Returns the folder of Node's headers, or null if they are not installed. */
-function nodeHeaders() {
+function findNodeHeaders() {
   const folder = join(dirname(dirname(process.execPath)), 'include/node')
   return existsSync(join(folder, 'node_api.h')) ? folder : null
 }
@@ -92,11 +92,11 @@ export function run(machine, program, args, extraEnv = {}) {
     maxBuffer: 64 * 1024 * 1024,
     stdio: ['ignore', 'pipe', 'pipe'],
   })
-  return { ok: result.status === 0, output: result.stdout ?? '', problem: problemOf(result) }
+  return { ok: result.status === 0, output: result.stdout ?? '', problem: collectOutput(result) }
 }
 
 /** @param {import('node:child_process').SpawnSyncReturns<string>} result */
-function problemOf(result) {
+function collectOutput(result) {
   const ending = result.error?.message ?? (result.signal ? `ended by ${result.signal}` : '')
   return [result.stdout, result.stderr, ending]
     .map((text) => (text ?? '').trim())
@@ -110,7 +110,7 @@ function problemOf(result) {
  * @returns {string | null}
  */
 export function findProgram(machine, name) {
-  const candidates = pathList(machine.env.PATH).map((folder) => join(folder, name))
+  const candidates = splitPathList(machine.env.PATH).map((folder) => join(folder, name))
   return candidates.find(isExecutable) ?? null
 }
 
@@ -139,7 +139,7 @@ export function isInSystemFolder(machine, folders, name) {
  *
  * @param {string | undefined} value
  */
-export function pathList(value) {
+export function splitPathList(value) {
   return (value ?? '').split(delimiter).filter((folder) => folder !== '')
 }
 
@@ -149,7 +149,7 @@ export function pathList(value) {
  *
  * @param {string} text
  */
-export function excerpt(text) {
+export function shortenOutput(text) {
   const lines = text.trim().split('\n')
   if (lines.length <= 30) return lines.join('\n')
   return [...lines.slice(0, 12), '…', ...lines.slice(-15)].join('\n')

@@ -1,20 +1,15 @@
 // Runs the steps of setup in order: Node's version, system packages, npm packages, build.
 
 import { build, isBuilt } from '../compile/build.mjs'
-import { isNativeSettled, reportNativeProblem, settleNative } from '../compile/native.mjs'
+import { isAddonBuildCurrent, reportAddonProblem, tryBuildAddon } from '../compile/native.mjs'
 import { prepareInstallation } from './installation.mjs'
 import { withLock } from './lock.mjs'
 import { SetupError } from './machine.mjs'
 import { requireNode } from './node-version.mjs'
-import { buildLibrary, canBuildLibrary, ownLibraryAdvice } from './own-library.mjs'
-import { installAdvice } from './package-managers.mjs'
+import { buildLibrary, canBuildLibrary, suggestOwnLibrary } from './own-library.mjs'
+import { suggestInstallation } from './package-managers.mjs'
 import { arePackagesInstalled, installPackages } from './packages.mjs'
-import {
-  describeNeeds,
-  installOptionalPackages,
-  installSystemPackages,
-  missingFromSystem,
-} from './system.mjs'
+import { describeNeeds, findUnmetNeeds, installOptionalPackages, installSystemPackages } from './system.mjs'
 
 /** @typedef {import('./machine.mjs').Machine} Machine */
 /** @typedef {import('./system.mjs').Need} Need */
@@ -38,11 +33,12 @@ export function setUp(name, machine) {
   try {
     const profile = profileOf(name)
     requireNode(machine)
-    const wasSettled = isNativeSettled(machine)
+    const wasAddonCurrent = isAddonBuildCurrent(machine)
     if (name === 'install') withLock(machine, () => prepareInstallation(machine))
-    else if (!wasSettled || !isReady(profile, machine)) withLock(machine, () => provide(profile, machine))
+    else if (!wasAddonCurrent || !isReady(profile, machine))
+      withLock(machine, () => installAndBuild(profile, machine))
     // Tests are skipped without the addon, so each run repeats the reason
-    if (name === 'test' && wasSettled) reportNativeProblem(machine)
+    if (name === 'test' && wasAddonCurrent) reportAddonProblem(machine)
     return 0
   } catch (error) {
     if (!(error instanceof SetupError)) throw error
@@ -64,7 +60,7 @@ function profileOf(name) {
  */
 function isReady({ required, optional }, machine) {
   return (
-    missingFromSystem([...required, ...optional], machine).length === 0 &&
+    findUnmetNeeds([...required, ...optional], machine).length === 0 &&
     arePackagesInstalled(machine) &&
     isBuilt(machine)
   )
@@ -77,18 +73,18 @@ function isReady({ required, optional }, machine) {
  * @param {Profile} profile
  * @param {Machine} machine
  */
-function provide({ required, optional }, machine) {
+function installAndBuild({ required, optional }, machine) {
   const missing = [...installSystemPackages(required, machine), ...installOptionalPackages(optional, machine)]
   const needsOwnLibrary = missing.includes('library') && canBuildLibrary(machine)
   const unmet = missing.filter((need) => need !== 'library' || !needsOwnLibrary)
-  const advice = installAdvice(missing, machine)
+  const advice = suggestInstallation(missing, machine)
   if (unmet.some((need) => required.includes(need))) {
-    const alternative = unmet.includes('library') ? ownLibraryAdvice(machine) : ''
+    const alternative = unmet.includes('library') ? suggestOwnLibrary(machine) : ''
     throw new SetupError(`${describeNeeds(missing)} missing. ${advice}${alternative}`)
   }
   if (unmet.length > 0) machine.say(`Some tests are skipped without ${describeNeeds(unmet)}. ${advice}`)
   if (!arePackagesInstalled(machine)) installPackages(machine)
   if (!isBuilt(machine)) build(machine)
   if (needsOwnLibrary) buildLibrary(machine)
-  if (!isNativeSettled(machine)) settleNative(machine)
+  if (!isAddonBuildCurrent(machine)) tryBuildAddon(machine)
 }

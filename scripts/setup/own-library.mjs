@@ -4,14 +4,14 @@ import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { nativeFiles, ownLibraryFile } from '../compile/native.mjs'
-import { excerpt, findProgram, run, SetupError } from './machine.mjs'
-import { installAdvice } from './package-managers.mjs'
+import { listNativeFiles, ownLibraryFile } from '../compile/native.mjs'
+import { findProgram, run, SetupError, shortenOutput } from './machine.mjs'
+import { suggestInstallation } from './package-managers.mjs'
 
 /** @typedef {import('./machine.mjs').Machine} Machine */
 
-const STAMP = 'build/setup/library.stamp'
-const PATCHES = 'packages/native/patches'
+const STAMP_FILE = 'build/setup/library.stamp'
+const PATCH_FOLDER = 'packages/native/patches'
 const BUILD_PACKAGES = 'g++ make cmake autoconf automake libtool pkg-config dpkg-dev patch'
 
 /**
@@ -20,7 +20,7 @@ const BUILD_PACKAGES = 'g++ make cmake autoconf automake libtool pkg-config dpkg
  * @param {Machine} machine
  */
 export function hasOwnLibrary(machine) {
-  const stamp = join(machine.project, STAMP)
+  const stamp = join(machine.project, STAMP_FILE)
   const file = ownLibraryFile(machine)
   return existsSync(file) && existsSync(stamp) && readFileSync(stamp, 'utf8') === digestSources(machine)
 }
@@ -39,7 +39,7 @@ export function canBuildLibrary(machine) {
  *
  * @param {Machine} machine
  */
-export function ownLibraryAdvice(machine) {
+export function suggestOwnLibrary(machine) {
   if (machine.platform !== 'linux' || findProgram(machine, 'apt-get') === null) return ''
   return `\nczmq can also build its own libczmq without root, if these packages are installed: ${BUILD_PACKAGES}`
 }
@@ -51,7 +51,7 @@ export function ownLibraryAdvice(machine) {
  */
 export function buildLibrary(machine) {
   const { project: cwd, env } = machine
-  const advice = installAdvice(['library'], machine)
+  const advice = suggestInstallation(['library'], machine)
   const { status } = spawnSync(process.execPath, ['scripts/prebuild/local.mjs'], {
     cwd,
     env,
@@ -60,8 +60,8 @@ export function buildLibrary(machine) {
   if (status !== 0) throw new SetupError(`libczmq is not installed, and could not be built. ${advice}`)
   const loaded = loadLibrary(machine)
   if (!loaded.ok)
-    throw new SetupError(`libczmq was built, but does not load:\n${excerpt(loaded.problem)}\n${advice}`)
-  const stamp = join(machine.project, STAMP)
+    throw new SetupError(`libczmq was built, but does not load:\n${shortenOutput(loaded.problem)}\n${advice}`)
+  const stamp = join(machine.project, STAMP_FILE)
   mkdirSync(dirname(stamp), { recursive: true })
   writeFileSync(stamp, digestSources(machine))
 }
@@ -78,11 +78,11 @@ export function loadLibrary(machine) {
 
 /** @param {Machine} machine */
 function digestSources(machine) {
-  const folder = join(machine.project, PATCHES)
+  const folder = join(machine.project, PATCH_FOLDER)
   const names = existsSync(folder) ? readdirSync(folder, { recursive: true, encoding: 'utf8' }) : []
-  const patches = names.filter((name) => name.endsWith('.patch')).map((name) => `${PATCHES}/${name}`)
+  const patches = names.filter((name) => name.endsWith('.patch')).map((name) => `${PATCH_FOLDER}/${name}`)
   const hash = createHash('sha256')
-  for (const file of [...nativeFiles(machine), ...patches.sort()])
+  for (const file of [...listNativeFiles(machine), ...patches.sort()])
     hash.update(file).update(readFileSync(join(machine.project, file)))
   return hash.digest('hex')
 }

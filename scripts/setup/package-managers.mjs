@@ -3,7 +3,7 @@
 
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { excerpt, findProgram, run, SetupError } from './machine.mjs'
+import { findProgram, run, SetupError, shortenOutput } from './machine.mjs'
 
 /** @typedef {import('./machine.mjs').Machine} Machine */
 /** @typedef {import('./system.mjs').Need} Need */
@@ -48,12 +48,12 @@ const WINDOWS_ADVICE =
  * @param {Need[]} needs
  * @param {Machine} machine
  */
-export function installAdvice(needs, machine) {
+export function suggestInstallation(needs, machine) {
   if (machine.platform === 'win32') return WINDOWS_ADVICE
-  if (machine.platform === 'darwin') return macosAdvice(needs, machine)
+  if (machine.platform === 'darwin') return suggestForMacos(needs, machine)
   const name = Object.keys(LINUX_MANAGERS).find((each) => findProgram(machine, each) !== null) ?? ''
   const packages = packagesOf(name, needs)
-  if (packages.length > 0) return `Run: ${commandOf(name, packages, machine)}`
+  if (packages.length > 0) return `Run: ${formatCommand(name, packages, machine)}`
   const ownFile = needs.includes('library') ? ', or set CZMQ_LIBRARY=/path/to/libczmq.so' : ''
   return `Use your system's package manager${ownFile}.`
 }
@@ -62,7 +62,7 @@ export function installAdvice(needs, machine) {
  * @param {Need[]} needs
  * @param {Machine} machine
  */
-function macosAdvice(needs, machine) {
+function suggestForMacos(needs, machine) {
   if (needs.includes('compiler') || needs.includes('gyp')) return 'Run: xcode-select --install'
   return `${findProgram(machine, 'brew') === null ? 'Install Homebrew, then run' : 'Run'}: brew install czmq`
 }
@@ -80,7 +80,7 @@ function packagesOf(manager, needs) {
  * @param {string[]} packages
  * @param {Machine} machine
  */
-function commandOf(manager, packages, machine) {
+function formatCommand(manager, packages, machine) {
   const steps = String(LINUX_MANAGERS[manager]?.install).split(' && ')
   return `${steps.map((step) => (machine.uid === 0 ? step : `sudo ${step}`)).join(' && ')} ${packages.join(' ')}`
 }
@@ -95,7 +95,7 @@ function commandOf(manager, packages, machine) {
  */
 export function tryInstall(needs, machine, what) {
   if (machine.platform === 'darwin') return tryBrew(needs, machine, what)
-  const prefix = machine.platform === 'linux' ? aptPrefix(machine) : null
+  const prefix = machine.platform === 'linux' ? findRootPrefix(machine) : null
   if (prefix !== null) runApt(machine, prefix, packagesOf('apt-get', needs), what)
   return prefix !== null
 }
@@ -111,7 +111,7 @@ function tryBrew(needs, machine, what) {
   machine.say('Installing czmq with brew')
   const outcome = run(machine, 'brew', ['install', 'czmq'])
   if (outcome.ok) return true
-  const cause = `brew failed:\n${excerpt(outcome.problem)}`
+  const cause = `brew failed:\n${shortenOutput(outcome.problem)}`
   throw new SetupError(`${cause}\n${what} missing. Run: brew install czmq`, { cause })
 }
 
@@ -122,10 +122,10 @@ function tryBrew(needs, machine, what) {
  * @param {string[]} packages
  * @param {string} what names the missing programs in an error
  */
-export function installByApt(machine, packages, what) {
-  const prefix = aptPrefix(machine)
+export function installWithApt(machine, packages, what) {
+  const prefix = findRootPrefix(machine)
   if (prefix === null)
-    throw new SetupError(`${what} missing. Run: ${commandOf('apt-get', packages, machine)}`)
+    throw new SetupError(`${what} missing. Run: ${formatCommand('apt-get', packages, machine)}`)
   runApt(machine, prefix, packages, what)
 }
 
@@ -135,7 +135,7 @@ export function installByApt(machine, packages, what) {
  * @param {Machine} machine
  * @returns {string[] | null}
  */
-function aptPrefix(machine) {
+function findRootPrefix(machine) {
   if (findProgram(machine, 'apt-get') === null) return null
   if (machine.uid === 0) return []
   const hasSudo = run(machine, 'sudo', ['-n', 'true']).ok
@@ -157,8 +157,8 @@ function runApt(machine, prefix, packages, what) {
   const update = aptGet(machine, prefix, ['update'])
   const outcome = install()
   if (outcome.ok) return
-  const cause = `apt-get failed:\n${excerpt([update.ok ? '' : update.problem, outcome.problem].join('\n'))}`
-  const command = commandOf('apt-get', packages, machine)
+  const cause = `apt-get failed:\n${shortenOutput([update.ok ? '' : update.problem, outcome.problem].join('\n'))}`
+  const command = formatCommand('apt-get', packages, machine)
   throw new SetupError(`${cause}\n${what} missing. Run: ${command}`, { cause })
 }
 

@@ -2,7 +2,7 @@
 
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { excerpt, run, SetupError } from './machine.mjs'
+import { run, SetupError, shortenOutput } from './machine.mjs'
 
 /** @typedef {import('./machine.mjs').Machine} Machine */
 /**
@@ -29,7 +29,7 @@ export function arePackagesInstalled(machine) {
   const installed = readEntries(hiddenLock)
   return listWantedPackages(machine).every(
     ([path, entry]) =>
-      isSame(entry, installed[path]) && existsSync(join(machine.project, path, 'package.json')),
+      isSamePackage(entry, installed[path]) && existsSync(join(machine.project, path, 'package.json')),
   )
 }
 
@@ -89,7 +89,7 @@ function allows(list, value) {
  * @param {LockEntry} wanted
  * @param {LockEntry | undefined} installed
  */
-function isSame(wanted, installed) {
+function isSamePackage(wanted, installed) {
   if (installed === undefined) return false
   return wanted.version === installed.version && wanted.integrity === installed.integrity
 }
@@ -100,7 +100,7 @@ export function installPackages(machine) {
   // No package we use needs its install script, and newer versions of npm refuse to run them.
   const options = ['--include=dev', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error']
   const outcome = run(machine, 'npm', ['ci', ...options], { CZMQ_SETUP: 'running' })
-  if (!outcome.ok) throw new SetupError(`npm ci failed:\n${excerpt(outcome.problem)}`)
+  if (!outcome.ok) throw new SetupError(`npm ci failed:\n${shortenOutput(outcome.problem)}`)
   if (!arePackagesInstalled(machine))
     throw new SetupError('npm ci succeeded, and yet node_modules is incomplete')
 }

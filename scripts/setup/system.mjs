@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { hasLibrary, isInMacPrefix } from './library.mjs'
-import { findProgram, isInSystemFolder, pathList, run, SetupError } from './machine.mjs'
+import { findProgram, isInSystemFolder, run, SetupError, splitPathList } from './machine.mjs'
 import { hasOwnLibrary } from './own-library.mjs'
 import { tryInstall } from './package-managers.mjs'
 
@@ -16,8 +16,8 @@ const NEEDS = {
   headers: { title: 'the headers czmq.h and zmq.h', isMet: hasHeaders },
   compiler: { title: 'a C compiler', isMet: hasCompiler },
   gyp: { title: 'make and Python', isMet: hasGypTools },
-  networks: { title: 'the program ip', isMet: hasNetworks },
-  python: { title: 'the Python package zmq', isMet: hasPython },
+  networks: { title: 'the program ip', isMet: hasIpCommand },
+  python: { title: 'the Python package zmq', isMet: hasPythonZmq },
 }
 
 /**
@@ -25,7 +25,7 @@ const NEEDS = {
  * @param {Machine} machine
  * @returns {Need[]}
  */
-export function missingFromSystem(needs, machine) {
+export function findUnmetNeeds(needs, machine) {
   return needs.filter((need) => !NEEDS[need].isMet(machine))
 }
 
@@ -37,11 +37,11 @@ export function missingFromSystem(needs, machine) {
  * @returns {Need[]} the needs that the user must install
  */
 export function installSystemPackages(needs, machine) {
-  const missing = missingFromSystem(needs, machine)
+  const missing = findUnmetNeeds(needs, machine)
   if (missing.length === 0 || !tryInstall(missing, machine, describeNeeds(missing))) return missing
-  const still = missingFromSystem(missing, machine)
-  if (still.length === 0) return []
-  throw new SetupError(`${describeNeeds(still)} cannot be found although the installation succeeded`)
+  const stillMissing = findUnmetNeeds(missing, machine)
+  if (stillMissing.length === 0) return []
+  throw new SetupError(`${describeNeeds(stillMissing)} cannot be found although the installation succeeded`)
 }
 
 /**
@@ -58,7 +58,7 @@ export function installOptionalPackages(needs, machine) {
     if (!(error instanceof SetupError)) throw error
     // The cause omits the installation command, which the caller prints
     machine.say(String(error.cause ?? error.message))
-    return missingFromSystem(needs, machine)
+    return findUnmetNeeds(needs, machine)
   }
 }
 
@@ -70,8 +70,8 @@ export function describeNeeds(needs) {
 /** @param {Machine} machine */
 function hasHeaders(machine) {
   const places = [
-    ...pathList(machine.env.CPATH),
-    ...pathList(machine.env.C_INCLUDE_PATH),
+    ...splitPathList(machine.env.CPATH),
+    ...splitPathList(machine.env.C_INCLUDE_PATH),
     ...['/usr/include', '/usr/local/include'].map((folder) => join(machine.root, folder)),
   ]
   const isFound = (/** @type {string} */ name) => places.some((folder) => existsSync(join(folder, name)))
@@ -103,7 +103,7 @@ function hasGypTools(machine) {
  *
  * @param {Machine} machine
  */
-function hasNetworks(machine) {
+function hasIpCommand(machine) {
   return machine.uid !== 0 || !isDebian(machine) || findProgram(machine, 'ip') !== null
 }
 
@@ -112,7 +112,7 @@ function hasNetworks(machine) {
  *
  * @param {Machine} machine
  */
-function hasPython(machine) {
+function hasPythonZmq(machine) {
   if (!isDebian(machine)) return true
   if (isInSystemFolder(machine, ['/usr/lib/python3/dist-packages/zmq'], '__init__.py')) return true
   return run(machine, 'python3', ['-c', 'import zmq']).ok

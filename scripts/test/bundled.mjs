@@ -12,18 +12,18 @@ const COMPILER = join(import.meta.dirname, 'compile.mjs')
  * @param {string} entry
  * @returns {Promise<string>} the path of the bundle
  */
-export async function bundled(entry) {
-  const key = `${entry} ${versionOf(COMPILER)}`
+export async function bundleProgram(entry) {
+  const key = `${entry} ${readFileStamp(COMPILER)}`
   const name = join(FOLDER, createHash('sha256').update(key).digest('hex').slice(0, 16))
   const [output, list] = [`${name}.mjs`, `${name}.json`]
-  if (isFresh(output, list)) return output
+  if (isUpToDate(output, list)) return output
   mkdirSync(FOLDER, { recursive: true })
   const { compile } = await import('./compile.mjs')
-  const own = `${name}.${process.pid}`
-  const { inputs } = await compile({ entryPoints: [entry], outfile: `${own}.mjs` })
-  writeFileSync(`${own}.json`, JSON.stringify(inputs.map((input) => [input, versionOf(input)])))
-  renameSync(`${own}.mjs`, output)
-  renameSync(`${own}.json`, list)
+  const temporary = `${name}.${process.pid}`
+  const { inputs } = await compile({ entryPoints: [entry], outfile: `${temporary}.mjs` })
+  writeFileSync(`${temporary}.json`, JSON.stringify(inputs.map((input) => [input, readFileStamp(input)])))
+  renameSync(`${temporary}.mjs`, output)
+  renameSync(`${temporary}.json`, list)
   return output
 }
 
@@ -31,15 +31,15 @@ export async function bundled(entry) {
  * @param {string} output
  * @param {string} list
  */
-function isFresh(output, list) {
+function isUpToDate(output, list) {
   if (!existsSync(output) || !existsSync(list)) return false
   /** @type {[string, string][]} */
   const inputs = JSON.parse(readFileSync(list, 'utf8'))
-  return inputs.every(([path, version]) => existsSync(path) && versionOf(path) === version)
+  return inputs.every(([path, version]) => existsSync(path) && readFileStamp(path) === version)
 }
 
 /** @param {string} path */
-function versionOf(path) {
+function readFileStamp(path) {
   const { mtimeMs, size } = statSync(path)
   return `${mtimeMs} ${size}`
 }

@@ -2,31 +2,31 @@
 
 import { spawn } from 'node:child_process'
 import { thisMachine } from '../setup/machine.mjs'
-import { describeNeeds, missingFromSystem } from '../setup/system.mjs'
+import { describeNeeds, findUnmetNeeds } from '../setup/system.mjs'
 import { printLine } from './output.mjs'
 import { lowerPriority } from './processes.mjs'
 
 /** @typedef {{ name: string, command: string[], needs?: import('../setup/system.mjs').Need[] }} Check */
 
 /** The checks run beside the tests. With this nice value, they use the CPU mostly while tests wait. */
-const NICE = 10
+const CHECKS_NICE = 10
 
-const TYPES = 'build/types.tsbuildinfo'
+const BUILD_INFO_FILE = 'build/types.tsbuildinfo'
 /** The native compiler checks all sources in a tenth of the time. Typedoc and ESLint use TypeScript 6. */
 const TSC = 'node_modules/typescript-7/bin/tsc'
-const PAGE_TYPES = 'build/page.tsbuildinfo'
+const PAGE_BUILD_INFO_FILE = 'build/page.tsbuildinfo'
 
 /** @type {Check[]} */
-const quick = [
+const QUICK_CHECKS = [
   {
     name: 'type check',
     // An incremental check skips unchanged files
-    command: [TSC, '--noEmit', '--incremental', '--tsBuildInfoFile', TYPES],
+    command: [TSC, '--noEmit', '--incremental', '--tsBuildInfoFile', BUILD_INFO_FILE],
   },
   {
     // The dashboard runs in browsers, so it needs different global types
     name: 'type check of the page',
-    command: [TSC, '-p', 'packages/remote/page', '--incremental', '--tsBuildInfoFile', PAGE_TYPES],
+    command: [TSC, '-p', 'packages/remote/page', '--incremental', '--tsBuildInfoFile', PAGE_BUILD_INFO_FILE],
   },
   {
     name: 'format and lint',
@@ -45,7 +45,7 @@ const quick = [
  *
  * @type {Check[]}
  */
-const long = [
+const LONG_CHECKS = [
   { name: 'promise rules', command: ['node_modules/eslint/bin/eslint.js', '--max-warnings', '0', '.'] },
 ]
 
@@ -56,7 +56,7 @@ const long = [
  * @returns {Promise<string[]>} name and output of each check that failed
  */
 export async function runChecks(extent) {
-  const failed = await Promise.all((extent === 'long' ? long : quick).map(runCheck))
+  const failed = await Promise.all((extent === 'long' ? LONG_CHECKS : QUICK_CHECKS).map(runCheck))
   return failed.filter((failure) => failure !== null)
 }
 
@@ -65,7 +65,7 @@ export async function runChecks(extent) {
  * @returns {Promise<string | null>} its name and output if it failed
  */
 async function runCheck({ name, command, needs = [] }) {
-  const missing = missingFromSystem(needs, thisMachine())
+  const missing = findUnmetNeeds(needs, thisMachine())
   if (missing.length > 0) {
     printLine(`- ${name}: skipped without ${describeNeeds(missing)}`)
     return null
@@ -85,7 +85,7 @@ async function runCheck({ name, command, needs = [] }) {
 function execute(command) {
   return new Promise((resolve, reject) => {
     const child = spawn(process.execPath, command, { stdio: ['ignore', 'pipe', 'pipe'] })
-    lowerPriority(child, NICE)
+    lowerPriority(child, CHECKS_NICE)
     let output = ''
     for (const stream of [child.stdout, child.stderr]) {
       stream.setEncoding('utf8').on('data', (chunk) => {

@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 
 export const ROOT = join(import.meta.dirname, '../..')
-const PLACES = ['url', 'dirname', 'filename']
+const IMPORT_META_FIELDS = ['url', 'dirname', 'filename']
 
 /**
  * @param {import('esbuild').BuildOptions} options the entry points and the output location
@@ -18,7 +18,7 @@ export async function compile(options) {
   const { metafile } = await build({
     absWorkingDir: ROOT,
     bundle: true,
-    define: Object.fromEntries(PLACES.map((name) => [`import.meta.${name}`, constantOf(name)])),
+    define: Object.fromEntries(IMPORT_META_FIELDS.map((name) => [`import.meta.${name}`, constantName(name)])),
     format: 'esm',
     // Error messages contain class names
     keepNames: true,
@@ -26,7 +26,9 @@ export async function compile(options) {
     outExtension: { '.js': '.mjs' },
     packages: 'external',
     platform: 'node',
-    plugins: [{ name: 'places', setup: (steps) => steps.onLoad({ filter: /\.[cm]?[jt]s$/ }, withPlaces) }],
+    plugins: [
+      { name: 'places', setup: (steps) => steps.onLoad({ filter: /\.[cm]?[jt]s$/ }, defineImportMeta) },
+    ],
     sourcemap: 'inline',
     // Node would parse embedded sources at each start, and can read them from disk instead
     sourcesContent: false,
@@ -47,10 +49,12 @@ export async function compile(options) {
  * @param {{ path: string }} module
  * @returns {import('esbuild').OnLoadResult}
  */
-function withPlaces({ path }) {
+function defineImportMeta({ path }) {
   const text = readFileSync(path, 'utf8')
   const values = [pathToFileURL(path).href, dirname(path), path].map((value) => JSON.stringify(value))
-  const constants = PLACES.map((name, index) => `${constantOf(name)} = ${values[index]}`).join(', ')
+  const constants = IMPORT_META_FIELDS.map((name, index) => `${constantName(name)} = ${values[index]}`).join(
+    ', ',
+  )
   // Insert them into the first line, so that line numbers do not change
   const contents = text.includes('import.meta.')
     ? text.replace(/^(?:#!.*\n)?/, `$&const ${constants}; `)
@@ -59,6 +63,6 @@ function withPlaces({ path }) {
 }
 
 /** @param {string} name */
-function constantOf(name) {
+function constantName(name) {
   return `import_meta_${name}`
 }

@@ -10,7 +10,7 @@ import { basename, join } from 'node:path'
  * The suffix of slow tests, such as those of process exit, many processes or long runs of hostile input. `npm
  * run test:long` runs these files. `npm test` runs all others, and must be quick enough for each commit.
  */
-const LONG = '.long.test.ts'
+const LONG_SUFFIX = '.long.test.ts'
 
 /**
  * The maximum number of files per process. Files share a process because it needs seconds of CPU time to
@@ -26,13 +26,13 @@ const MIN_GROUP_LIMIT = 24
  * Tests of process exit start hundreds of processes, many at once. They must pass however little CPU time
  * they get.
  */
-const EXITS = 'exit.long.test.ts'
+const EXIT_TEST_FILE = 'exit.long.test.ts'
 
 /** The nice value of the exit tests, so that they do not starve concurrent tests of timeouts. */
-const EXITS_NICE = 5
+const EXIT_TESTS_NICE = 5
 
 /** Reads mocha's options and test file patterns. */
-export function configuration() {
+export function readMochaConfig() {
   return JSON.parse(readFileSync('.mocharc.json', 'utf8'))
 }
 
@@ -40,16 +40,16 @@ export function configuration() {
  * @param {Extent} extent
  * @returns {string[]}
  */
-export function testFiles(extent) {
+export function listTestFiles(extent) {
   /** @type {string[]} */
-  const patterns = configuration().spec
+  const patterns = readMochaConfig().spec
   return patterns
-    .flatMap(filesMatching)
-    .filter((file) => extent === 'all' || file.endsWith(LONG) === (extent === 'long'))
+    .flatMap(expandPattern)
+    .filter((file) => extent === 'all' || file.endsWith(LONG_SUFFIX) === (extent === 'long'))
 }
 
 /** @param {string} pattern as in .mocharc.json: all test files below a folder */
-export function filesMatching(pattern) {
+export function expandPattern(pattern) {
   const folder = pattern.replace(/\/\*\*.*/, '')
   if (!existsSync(folder)) return []
   return readdirSync(folder, { recursive: true, encoding: 'utf8' })
@@ -64,12 +64,14 @@ export function filesMatching(pattern) {
  * @param {string[]} files
  * @returns {Job[]}
  */
-export function jobsOf(files) {
-  const exits = files.filter((file) => basename(file) === EXITS)
-  const long = files.filter((file) => file.endsWith(LONG) && !exits.includes(file))
-  const quick = files.filter((file) => !file.endsWith(LONG))
-  const others = [...groupsOf(long, GROUP_SIZES.long), ...groupsOf(quick)].map((group) => ({ files: group }))
-  return exits.length > 0 ? [{ files: exits, nice: EXITS_NICE }, ...others] : others
+export function planJobs(files) {
+  const exits = files.filter((file) => basename(file) === EXIT_TEST_FILE)
+  const long = files.filter((file) => file.endsWith(LONG_SUFFIX) && !exits.includes(file))
+  const quick = files.filter((file) => !file.endsWith(LONG_SUFFIX))
+  const others = [...splitIntoGroups(long, GROUP_SIZES.long), ...splitIntoGroups(quick)].map((group) => ({
+    files: group,
+  }))
+  return exits.length > 0 ? [{ files: exits, nice: EXIT_TESTS_NICE }, ...others] : others
 }
 
 /**
@@ -80,7 +82,7 @@ export function jobsOf(files) {
  * @param {number} [maxSize]
  * @returns {string[][]}
  */
-export function groupsOf(files, maxSize = GROUP_SIZES.quick) {
+export function splitIntoGroups(files, maxSize = GROUP_SIZES.quick) {
   const remaining = [...files]
   const groups = []
   while (remaining.length > 0) {

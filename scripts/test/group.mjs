@@ -7,8 +7,8 @@ import { pathToFileURL } from 'node:url'
 import { isBuilt } from '../compile/build.mjs'
 import { thisMachine } from '../setup/machine.mjs'
 import { compile, ROOT } from './compile.mjs'
-import { configuration } from './files.mjs'
-import { addResults, EMPTY_RESULT, judge } from './judge.mjs'
+import { readMochaConfig } from './files.mjs'
+import { addResults, EMPTY_RESULT, evaluateRun } from './judge.mjs'
 import { printLine } from './output.mjs'
 import { describeThreads, lowerPriority } from './processes.mjs'
 import { followReport } from './report.mjs'
@@ -67,12 +67,12 @@ async function runProcess({ files, nice }, settings) {
   try {
     const tests = await compileTests(files, folder)
     const reportFile = join(folder, 'report.jsonl')
-    const command = commandLine(tests, settings.options)
+    const command = buildCommandLine(tests, settings.options)
     const readReport = followReport(reportFile)
-    const { ending, output } = await runToEnd(command, reportFile, readReport, { ...settings, nice })
+    const { ending, output } = await spawnMocha(command, reportFile, readReport, { ...settings, nice })
     const report = readReport()
     settings.progress?.update(reportFile, report)
-    const result = judge(ending, report)
+    const result = evaluateRun(ending, report)
     if (settings.verbose) printLine(output)
     else if (result.problems.length > 0 && output !== '')
       printLine(output.split('\n').slice(-TAIL_LINE_COUNT).join('\n'))
@@ -116,14 +116,14 @@ async function compileTests(files, folder) {
  * @param {string[]} options
  * @returns {string[]}
  */
-function commandLine({ hooks, files, loader }, options) {
+function buildCommandLine({ hooks, files, loader }, options) {
   const hasTimeout = options.some((option) => /^(--timeouts?|-t)(=|$)/.test(option))
   return [
     ...loader,
     '--expose-gc',
     'node_modules/mocha/bin/mocha.js',
     '--no-config',
-    ...(hasTimeout ? [] : [`--timeout=${configuration().timeout}`]),
+    ...(hasTimeout ? [] : [`--timeout=${readMochaConfig().timeout}`]),
     `--require=${hooks}`,
     ...['--reporter', 'scripts/test/reporter.cjs'],
     ...options,
@@ -138,7 +138,7 @@ function commandLine({ hooks, files, loader }, options) {
  * @param {Settings & { nice: number | undefined }} settings
  * @returns {Promise<{ ending: import('./judge.mjs').Ending, output: string }>}
  */
-function runToEnd(command, reportFile, readReport, { progress, nice }) {
+function spawnMocha(command, reportFile, readReport, { progress, nice }) {
   return new Promise((resolve, reject) => {
     isDistCurrent ??= isBuilt(thisMachine(), 'czmq')
     const env = { ...process.env, CZMQ_TEST_REPORT: reportFile, CZMQ_TEST_BUILT: String(isDistCurrent) }

@@ -34,7 +34,7 @@ export const EMPTY_RESULT = {
  * @param {Report} report
  * @returns {Result}
  */
-export function judge(ending, report) {
+export function evaluateRun(ending, report) {
   const { passed, failures, skips, times } = report
   const problems = findProblems(ending, report)
   const failed = failures.length + problems.length

@@ -2,11 +2,11 @@
 
 import { readFile } from 'node:fs/promises'
 import { fileURLToPath } from 'node:url'
-import { bundled } from './bundled.mjs'
+import { bundleProgram } from './bundled.mjs'
 
 /** @type {import('node:module').LoadHook} */
 export async function load(url, context, next) {
   if (!/^file:.*\.[cm]?ts$/.test(url)) return next(url, context)
-  const source = await readFile(await bundled(fileURLToPath(url)))
+  const source = await readFile(await bundleProgram(fileURLToPath(url)))
   return { format: 'module', shortCircuit: true, source }
 }

@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
-import { filesMatching, jobsOf, testFiles } from './files.mjs'
+import { expandPattern, listTestFiles, planJobs } from './files.mjs'
 import { runGroup } from './group.mjs'
 import { addResults, EMPTY_RESULT, requireTests } from './judge.mjs'
 import { Progress, showSlowest } from './output.mjs'
@@ -27,8 +27,8 @@ export async function runMocha(args, extent = 'all') {
   const files = args.filter(isTestFile)
   const options = args.filter((arg) => !isTestFile(arg) && !isPattern(arg))
   if (args.some(isPattern))
-    return runInGroups([...files, ...args.filter(isPattern).flatMap(filesMatching)], options)
-  if (files.length === 0) return runInGroups(testFiles(extent), options)
+    return runInGroups([...files, ...args.filter(isPattern).flatMap(expandPattern)], options)
+  if (files.length === 0) return runInGroups(listTestFiles(extent), options)
   return requireTests(await runGroup({ files }, { options: options.filter((each) => each !== '--verbose') }))
 }
 
@@ -38,7 +38,7 @@ export async function runMocha(args, extent = 'all') {
  * @returns {Promise<Result>}
  */
 export async function runInGroups(files, args) {
-  const jobs = jobsOf(files)
+  const jobs = planJobs(files)
   if (jobs.length === 0) return { ...EMPTY_RESULT, failed: 1, problems: ['mocha: there are no tests'] }
   const verbose = args.includes('--verbose')
   const options = args.filter((arg) => arg !== '--verbose')

@@ -74,6 +74,6 @@ export function showFailures({ failures, problems }) {
 }
 
 /** @param {{ passed: number, failed: number, skipped: number }} counts */
-export function summaryLine({ passed, failed, skipped }) {
+export function formatSummary({ passed, failed, skipped }) {
   return `${passed} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ''}`
 }

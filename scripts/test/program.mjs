@@ -3,10 +3,10 @@
 
 import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { bundled } from './bundled.mjs'
+import { bundleProgram } from './bundled.mjs'
 
 const [, , file = ''] = process.argv
 const program = resolve(file)
 process.argv.splice(1, 2, program)
 process.setSourceMapsEnabled(true)
-await import(pathToFileURL(await bundled(program)).href)
+await import(pathToFileURL(await bundleProgram(program)).href)

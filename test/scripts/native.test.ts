@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { isNativeSettled, reportNativeProblem, settleNative } from '../../scripts/compile/native.mjs'
+import { isAddonBuildCurrent, reportAddonProblem, tryBuildAddon } from '../../scripts/compile/native.mjs'
 import { makeSandbox, type Sandbox } from './sandbox.ts'
 
 describe('setup of the addon', () => {
@@ -20,57 +20,57 @@ describe('setup of the addon', () => {
 
   it("has node-gyp-build compile it with Node's own headers", () => {
     sandbox.program('cc')
-    assert.equal(isNativeSettled(sandbox.machine), false)
-    settleNative(sandbox.machine)
+    assert.equal(isAddonBuildCurrent(sandbox.machine), false)
+    tryBuildAddon(sandbox.machine)
     assert.deepEqual(sandbox.calls(), ['npm run --silent build:native'])
     assert.equal(sandbox.read('native/build/Release/czmq.node'), '/node true\n')
-    assert.equal(isNativeSettled(sandbox.machine), true)
+    assert.equal(isAddonBuildCurrent(sandbox.machine), true)
   })
 
   it('compiles it again when any of its sources or headers changes, and when there is a new one', () => {
     sandbox.program('cc')
     for (const name of ['addon.c', 'io/send.c', 'addon.h', 'io/receive.c', 'binding.gyp']) {
-      settleNative(sandbox.machine)
-      assert.equal(isNativeSettled(sandbox.machine), true)
+      tryBuildAddon(sandbox.machine)
+      assert.equal(isAddonBuildCurrent(sandbox.machine), true)
       sandbox.write(`native/${name}`, 'int y;')
-      assert.equal(isNativeSettled(sandbox.machine), false, name)
+      assert.equal(isAddonBuildCurrent(sandbox.machine), false, name)
     }
   })
 
   it('says once that there is no compiler, and goes on', () => {
-    settleNative(sandbox.machine)
+    tryBuildAddon(sandbox.machine)
     assert.deepEqual(sandbox.said, [
       'Without a C compiler the addon is not built; sockets use poll(2), which is somewhat slower',
     ])
-    assert.equal(isNativeSettled(sandbox.machine), true)
+    assert.equal(isAddonBuildCurrent(sandbox.machine), true)
     sandbox.program('cc')
-    assert.equal(isNativeSettled(sandbox.machine), false, 'a compiler was installed since')
+    assert.equal(isAddonBuildCurrent(sandbox.machine), false, 'a compiler was installed since')
   })
 
   it("says once that Node's headers are missing", () => {
     sandbox.program('cc')
     sandbox.machine.nodeHeaders = null
-    settleNative(sandbox.machine)
+    tryBuildAddon(sandbox.machine)
     assert.match(sandbox.said.join(), /Without Node's headers/)
-    assert.equal(isNativeSettled(sandbox.machine), true)
+    assert.equal(isAddonBuildCurrent(sandbox.machine), true)
   })
 
   it('repeats the reason on request, until the addon has been built', () => {
-    settleNative(sandbox.machine)
-    reportNativeProblem(sandbox.machine)
+    tryBuildAddon(sandbox.machine)
+    reportAddonProblem(sandbox.machine)
     sandbox.program('cc')
-    settleNative(sandbox.machine)
-    reportNativeProblem(sandbox.machine)
+    tryBuildAddon(sandbox.machine)
+    reportAddonProblem(sandbox.machine)
     assert.deepEqual(sandbox.said, [sandbox.said[0], sandbox.said[0], 'Building the addon'])
   })
 
   it('goes on when it does not compile, and tries again when it has changed', () => {
     sandbox.program('cc')
     sandbox.program('npm', 'echo "send.c:1: error" >&2; exit 1')
-    settleNative(sandbox.machine)
+    tryBuildAddon(sandbox.machine)
     assert.match(sandbox.said.join('\n'), /does not compile here.*\nsend\.c:1: error/)
-    assert.equal(isNativeSettled(sandbox.machine), true)
+    assert.equal(isAddonBuildCurrent(sandbox.machine), true)
     sandbox.write('native/io/send.c', 'int y;')
-    assert.equal(isNativeSettled(sandbox.machine), false)
+    assert.equal(isAddonBuildCurrent(sandbox.machine), false)
   })
 })

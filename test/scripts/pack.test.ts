@@ -3,15 +3,15 @@ import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { keepInCache, takeFromCache } from '../../scripts/prebuild/cache.mjs'
+import { restoreFromCache, saveToCache } from '../../scripts/prebuild/cache.mjs'
 import { checkPins, pins } from '../../scripts/prebuild/compilers/zig.mjs'
-import { common, requirePrograms } from '../../scripts/prebuild/programs.mjs'
-import { recipe } from '../../scripts/prebuild/recipe.mjs'
+import { BUILD_PROGRAMS, requirePrograms } from '../../scripts/prebuild/programs.mjs'
+import { computeRecipe } from '../../scripts/prebuild/recipe.mjs'
 import { targetOf, targets } from '../../scripts/prebuild/targets.mjs'
-import { contentProblems } from '../../scripts/release/pack/contents.mjs'
-import { declarations } from '../../scripts/release/pack/declarations.mjs'
+import { findContentProblems } from '../../scripts/release/pack/contents.mjs'
+import { findDeclarations } from '../../scripts/release/pack/declarations.mjs'
 import { adaptDocuments } from '../../scripts/release/pack/documents.mjs'
-import { builtPackages } from '../../scripts/release/pack/tarballs.mjs'
+import { findBuiltPackages } from '../../scripts/release/pack/tarballs.mjs'
 import { thisMachine } from '../../scripts/setup/machine.mjs'
 import { freshFolder, temporaryFolder } from '../helpers/folder.ts'
 import { skipWithout } from '../helpers/skip.ts'
@@ -43,7 +43,7 @@ function project(): {
     .packages as object
   const sha256 = createHash('sha256').update('built').digest('hex')
   const describe = (more: object): void => {
-    const versions = { sha256, sources, recipe: recipe(machine, targetOf('linux-x64')), ...more }
+    const versions = { sha256, sources, recipe: computeRecipe(machine, targetOf('linux-x64')), ...more }
     writeFileSync(join(built, 'versions.json'), JSON.stringify(versions))
   }
   return { machine, said, describe }
@@ -86,7 +86,7 @@ describe('the packages', () => {
       writeFileSync(join(folder, name), text)
     }
     const found = ['a.d.ts', 'b/index.d.ts', 'index.d.ts', 'inner/type.d.ts']
-    assert.deepEqual(declarations(folder, 'index.d.ts'), found)
+    assert.deepEqual(findDeclarations(folder, 'index.d.ts'), found)
   })
 
   it('are refused with superfluous files, without those they need, and with dead links', () => {
@@ -98,7 +98,7 @@ describe('the packages', () => {
     const file = join(folder, 'packed.tgz')
     execFileSync('tar', ['czf', file, '-C', folder, 'package'])
     const entries = ['README.md', 'package.json', 'czmq.node', 'versions.json', 'notes.txt']
-    const problems = contentProblems(thisMachine(), { name: '@czmq/native-x', file, bytes: 1, entries })
+    const problems = findContentProblems(thisMachine(), { name: '@czmq/native-x', file, bytes: 1, entries })
     assert.deepEqual(problems, [
       '@czmq/native-x: notes.txt is superfluous',
       '@czmq/native-x: nothing is like /^LICENSES\\/[\\w.+-]+\\.txt$/',
@@ -146,7 +146,7 @@ the end
     const { machine, said, describe } = project()
     describe({})
     assert.deepEqual(
-      builtPackages(machine).map(({ name }) => name),
+      findBuiltPackages(machine).map(({ name }) => name),
       ['native-linux-x64'],
     )
     const others = targets.map(({ name }) => name).filter((name) => name !== 'linux-x64')
@@ -158,7 +158,7 @@ the end
 
   it('are refused when the file is not what would be built now', () => {
     const { machine, describe } = project()
-    const refusal = (pattern: RegExp): void => assert.throws(() => builtPackages(machine), pattern)
+    const refusal = (pattern: RegExp): void => assert.throws(() => findBuiltPackages(machine), pattern)
     refusal(
       /native-linux-x64 is stale: there is no versions.json; run: npm run build:prebuilt -- --target linux-x64/,
     )
@@ -183,14 +183,14 @@ the end
     const built = join(folder, 'packages/native-linux-x64')
     mkdirSync(join(built, 'LICENSES'))
     describe({})
-    assert.equal(takeFromCache(own, target), false)
-    keepInCache(own, target)
+    assert.equal(restoreFromCache(own, target), false)
+    saveToCache(own, target)
     rmSync(join(built, 'czmq.node'))
-    assert.equal(takeFromCache(own, target), true)
+    assert.equal(restoreFromCache(own, target), true)
     assert.equal(readFileSync(join(built, 'czmq.node'), 'utf8'), 'built')
     assert.match(String(said), /^Taken from .*cache\/czmq\/prebuilt\/linux-x64-/)
     writeFileSync(join(folder, 'native/io/send.c'), '// changed')
-    assert.equal(takeFromCache(own, target), false)
+    assert.equal(restoreFromCache(own, target), false)
   })
 
   it('are built with programs that apt installs where they are missing', () => {
@@ -198,11 +198,11 @@ the end
     try {
       sandbox.writeSystem('var/lib/apt/lists/debian_Packages')
       for (const name of ['apt-get', 'dpkg-source', 'patch', 'make', 'pkg-config']) sandbox.program(name)
-      requirePrograms(sandbox.machine, common)
+      requirePrograms(sandbox.machine, BUILD_PROGRAMS)
       assert.deepEqual(sandbox.said, ['Installing cmake, autoconf, automake, libtool with apt-get'])
       const user = { ...sandbox.machine, uid: 1000 }
       assert.throws(
-        () => requirePrograms(user, common),
+        () => requirePrograms(user, BUILD_PROGRAMS),
         /cmake, autoreconf, aclocal, libtoolize missing\. Run: sudo apt-get update && sudo /,
       )
     } finally {

@@ -2,14 +2,14 @@ import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { changelogProblems, isDated } from '../../scripts/release/changelog.mjs'
-import { licenceProblems } from '../../scripts/release/licences.mjs'
-import { publishingOrder } from '../../scripts/release/order.mjs'
-import { publishCommands, tasks } from '../../scripts/release/person.mjs'
+import { findChangelogProblems, isDated } from '../../scripts/release/changelog.mjs'
+import { findLicenceProblems } from '../../scripts/release/licences.mjs'
+import { sortForPublishing } from '../../scripts/release/order.mjs'
+import { listManualSteps, listPublishCommands } from '../../scripts/release/person.mjs'
 import { readPackage } from '../../scripts/release/read.mjs'
-import { sizeProblems } from '../../scripts/release/sizes.mjs'
-import { treeProblems } from '../../scripts/release/tree.mjs'
-import { manifestsOf, missingNatives, versionProblems } from '../../scripts/release/versions.mjs'
+import { findSizeProblems } from '../../scripts/release/sizes.mjs'
+import { findGitProblems } from '../../scripts/release/tree.mjs'
+import { findUnbuiltPackages, findVersionProblems, readManifests } from '../../scripts/release/versions.mjs'
 import { findProgram, type Machine, thisMachine } from '../../scripts/setup/machine.mjs'
 import { temporaryFolder } from '../helpers/folder.ts'
 import { skipWithout } from '../helpers/skip.ts'
@@ -28,9 +28,9 @@ describe('a release', () => {
   })
 
   it('has packages of one version that need this version of each other', () => {
-    assert.deepEqual(versionProblems([czmq, remote, native]), [])
+    assert.deepEqual(findVersionProblems([czmq, remote, native]), [])
     const old = { ...remote, version: '1.1.0', peerDependencies: { czmq: '1.1.0', '@czmq/engine': '1.2.0' } }
-    assert.deepEqual(versionProblems([czmq, old]), [
+    assert.deepEqual(findVersionProblems([czmq, old]), [
       '@czmq/remote has version 1.1.0, czmq has 1.2.0',
       '@czmq/remote needs czmq 1.1.0, and not 1.2.0',
       '@czmq/remote needs @czmq/engine, which is not published with it',
@@ -38,18 +38,20 @@ describe('a release', () => {
   })
 
   it('is possible with the versions that the repository has', () => {
-    assert.deepEqual(versionProblems(manifestsOf(thisMachine())), [])
+    assert.deepEqual(findVersionProblems(readManifests(thisMachine())), [])
   })
 
   it('has an entry in the changelog, which gets a date', () => {
     const write = (text: string): void =>
       writeFileSync(join(folder, 'CHANGELOG.md'), `# Changelog\n\n${text}`)
     write('## 1.2.0 (unreleased)\n\nNew sockets.\n\n## 1.1.0 (2026-01-02)\n\n## 1.0.0\n\nThe first.\n')
-    assert.deepEqual(changelogProblems(machine, '1.2.0'), [])
+    assert.deepEqual(findChangelogProblems(machine, '1.2.0'), [])
     assert.equal(isDated(machine, '1.2.0'), false)
     assert.equal(isDated(machine, '1.1.0'), true)
-    assert.deepEqual(changelogProblems(machine, '1.1.0'), ['the entry "## 1.1.0" of CHANGELOG.md is empty'])
-    assert.deepEqual(changelogProblems(machine, '1.2'), ['CHANGELOG.md has no entry "## 1.2"'])
+    assert.deepEqual(findChangelogProblems(machine, '1.1.0'), [
+      'the entry "## 1.1.0" of CHANGELOG.md is empty',
+    ])
+    assert.deepEqual(findChangelogProblems(machine, '1.2'), ['CHANGELOG.md has no entry "## 1.2"'])
   })
 
   it('has the licences of everything in it, and small native files', () => {
@@ -65,24 +67,24 @@ describe('a release', () => {
     execFileSync('tar', ['czf', file, '-C', folder, 'package'])
     const entries = ['package.json', 'versions.json', 'czmq.node']
     const found = readPackage(machine, { name: native.name, file, bytes: 1, entries })
-    assert.deepEqual(licenceProblems(found), ['@czmq/native-a: LICENSES/libsodium-… is missing'])
-    assert.deepEqual(sizeProblems(found), ['@czmq/native-a: czmq.node has 2.60 MB, more than 2.50 MB'])
+    assert.deepEqual(findLicenceProblems(found), ['@czmq/native-a: LICENSES/libsodium-… is missing'])
+    assert.deepEqual(findSizeProblems(found), ['@czmq/native-a: czmq.node has 2.60 MB, more than 2.50 MB'])
   })
 
   it('has a licence in each package without native code', () => {
     const each = { manifest: { name: 'czmq', version: '1.2.0' }, files: new Map(), libraries: [] }
-    assert.deepEqual(licenceProblems(each), [
+    assert.deepEqual(findLicenceProblems(each), [
       'czmq: package.json names no license',
       'czmq: LICENSE is missing',
     ])
-    assert.deepEqual(licenceProblems({ ...each, manifest: czmq, files: new Map([['LICENSE', 1]]) }), [])
+    assert.deepEqual(findLicenceProblems({ ...each, manifest: czmq, files: new Map([['LICENSE', 1]]) }), [])
   })
 
   it('has a file for each native package', () => {
     for (const name of ['native-a', 'native-b', 'remote'])
       mkdirSync(join(folder, 'packages', name), { recursive: true })
     writeFileSync(join(folder, 'packages/native-b/czmq.node'), '')
-    assert.deepEqual(missingNatives(machine), [
+    assert.deepEqual(findUnbuiltPackages(machine), [
       'packages/native-a is not built; run: npm run build:prebuilt -- --all',
     ])
   })
@@ -91,10 +93,10 @@ describe('a release', () => {
     if (findProgram(machine, 'git') === null) skipWithout(this, 'git')
     const git = (...args: string[]): Buffer => execFileSync('git', args, { cwd: folder })
     git('init', '-q', '-b', 'main')
-    assert.deepEqual(treeProblems(machine), [])
+    assert.deepEqual(findGitProblems(machine), [])
     git('checkout', '-q', '-b', 'other')
     for (let index = 0; index < 7; index++) writeFileSync(join(folder, `file${index}`), '')
-    assert.deepEqual(treeProblems(machine), [
+    assert.deepEqual(findGitProblems(machine), [
       'the branch is other, not main',
       'not committed: file0, file1, file2, file3, file4 and 2 more',
     ])
@@ -102,9 +104,9 @@ describe('a release', () => {
 
   it('publishes each package after those that it needs', () => {
     const engine = { ...czmq, name: '@czmq/engine', peerDependencies: { '@czmq/remote': '1.2.0' } }
-    const names = publishingOrder([czmq, engine, remote, native])
+    const names = sortForPublishing([czmq, engine, remote, native])
     assert.deepEqual(names, ['@czmq/native-a', 'czmq', '@czmq/remote', '@czmq/engine'])
-    assert.deepEqual(publishCommands(['@czmq/native-a', 'czmq'], '1.2.0'), [
+    assert.deepEqual(listPublishCommands(['@czmq/native-a', 'czmq'], '1.2.0'), [
       '  git tag v1.2.0',
       '  npm publish --access public build/pack/czmq-native-a-1.2.0.tgz',
       '  npm publish --access public build/pack/czmq-1.2.0.tgz',
@@ -114,10 +116,10 @@ describe('a release', () => {
 
   it('leaves accounts, other systems and the date to a person', () => {
     assert.match(
-      tasks('1.2.0', false).join('\n'),
+      listManualSteps('1.2.0', false).join('\n'),
       /two-factor.*\n.*Windows, macOS and Alpine.*\n.*device.*\n.*the date/,
     )
-    assert.doesNotMatch(tasks('1.2.0', true).join('\n'), /the date/)
+    assert.doesNotMatch(listManualSteps('1.2.0', true).join('\n'), /the date/)
   })
 
   it('is refused without --dry-run, with the commands for a person', () => {

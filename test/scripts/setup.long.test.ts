@@ -3,7 +3,7 @@ import { renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Machine } from '../../scripts/setup/machine.mjs'
 import { setUp } from '../../scripts/setup/main.mjs'
-import { fits } from '../../scripts/setup/node-version.mjs'
+import { satisfiesRange } from '../../scripts/setup/node-version.mjs'
 import { installPackages, installSystem, lockFile, makeSandbox, type Sandbox } from './sandbox.ts'
 
 const aptGet = 'apt-get -q -o DPkg::Lock::Timeout=120'
@@ -32,10 +32,10 @@ describe('setup', () => {
   describe('version of Node', () => {
     const range = '^20.19.0 || >=22.12.0'
     for (const version of ['20.19.0', '20.20.2', '22.12.0', '24.9.0']) {
-      it(`accepts ${version}`, () => assert.equal(fits(version, range), true))
+      it(`accepts ${version}`, () => assert.equal(satisfiesRange(version, range), true))
     }
     for (const version of ['18.20.0', '20.18.3', '21.7.0', '22.11.0']) {
-      it(`refuses ${version}`, () => assert.equal(fits(version, range), false))
+      it(`refuses ${version}`, () => assert.equal(satisfiesRange(version, range), false))
     }
 
     it('says which version is needed', () => {

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, realpathSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { groupsOf, jobsOf, testFiles } from '../../scripts/test/files.mjs'
-import { EMPTY_RESULT, judge } from '../../scripts/test/judge.mjs'
+import { listTestFiles, planJobs, splitIntoGroups } from '../../scripts/test/files.mjs'
+import { EMPTY_RESULT, evaluateRun } from '../../scripts/test/judge.mjs'
 import { compiledPath } from '../helpers/compiled.ts'
 import { temporaryFolder } from '../helpers/folder.ts'
 
@@ -172,8 +172,8 @@ describe('node scripts/test.mjs', () => {
 
 describe('test files', () => {
   it('are quick or long, and each is one of both', () => {
-    const [quick, long] = [testFiles('quick'), testFiles('long')]
-    assert.deepEqual([...quick, ...long].sort(), testFiles('all').sort())
+    const [quick, long] = [listTestFiles('quick'), listTestFiles('long')]
+    assert.deepEqual([...quick, ...long].sort(), listTestFiles('all').sort())
     assert.ok(quick.includes('test/zstr/index.test.ts'))
     assert.ok(long.includes('test/system/exit/exit.long.test.ts'))
   })
@@ -182,7 +182,7 @@ describe('test files', () => {
 describe('groups of test files', () => {
   it('contain each file once, and get smaller towards the end of a run', () => {
     const files = Array.from({ length: 300 }, (_, index) => `test/${index}.test.ts`)
-    const groups = groupsOf(files)
+    const groups = splitIntoGroups(files)
     assert.deepEqual(groups.flat(), files)
     assert.deepEqual(
       groups.map((each) => each.length),
@@ -193,13 +193,13 @@ describe('groups of test files', () => {
 
 describe('the processes of a run', () => {
   it('have each file once', () => {
-    const files = testFiles('all')
-    const run = jobsOf(files).flatMap((job) => job.files)
+    const files = listTestFiles('all')
+    const run = planJobs(files).flatMap((job) => job.files)
     assert.deepEqual(run.sort(), files.sort())
   })
 
   it('begin with the tests of exits, at a lower priority, and have few other long files each', () => {
-    const [exits, ...others] = jobsOf(testFiles('long'))
+    const [exits, ...others] = planJobs(listTestFiles('long'))
     assert.ok(exits?.nice && exits.files.includes('test/sockets/exit.long.test.ts'))
     assert.ok(others.every(({ files, nice }) => files.length <= 4 && nice === undefined))
   })
@@ -223,11 +223,11 @@ describe('judging a run of mocha', () => {
   const report = { passed: 3, running: null, ended: true, failures: [], skips: [], times: {} }
 
   it('reports no problem for a clean run', () => {
-    assert.deepEqual(judge(ending, report), { ...EMPTY_RESULT, passed: 3 })
+    assert.deepEqual(evaluateRun(ending, report), { ...EMPTY_RESULT, passed: 3 })
   })
 
   it('counts as a failure that something was left running', () => {
-    const { failed, problems } = judge(ending, { ...report, leftover: 'Timeout' })
+    const { failed, problems } = evaluateRun(ending, { ...report, leftover: 'Timeout' })
     assert.deepEqual([failed, problems], [1, ['mocha: the tests left something running: Timeout']])
   })
 })

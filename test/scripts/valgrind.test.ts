@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { findings, isOurs } from '../../scripts/test/memory/valgrind.mjs'
+import { isOwnError, parseFindings } from '../../scripts/test/memory/valgrind.mjs'
 
 const ADDON = '/x/build/Release/czmq.node'
 const NODE = '/usr/bin/node'
@@ -16,7 +16,7 @@ function error(kind: string, ...frames: [object: string, name: string][]): strin
 describe('what valgrind finds', () => {
   it('is read from its XML', () => {
     const xml = `<valgrindoutput>${error('InvalidRead', [ADDON, 's_drain'])}\n${error('Leak_DefinitelyLost')}</valgrindoutput>`
-    assert.deepEqual(findings(xml), [
+    assert.deepEqual(parseFindings(xml), [
       { kind: 'InvalidRead', text: 'something', frames: [{ object: ADDON, name: 's_drain' }] },
       { kind: 'Leak_DefinitelyLost', text: 'something', frames: [] },
     ])
@@ -72,7 +72,7 @@ describe('what valgrind finds', () => {
   ]
   for (const [what, ours, xml] of cases) {
     it(`${what} is ${ours ? 'ours' : 'not ours'}`, () => {
-      assert.deepEqual(findings(xml).map(isOurs), [ours])
+      assert.deepEqual(parseFindings(xml).map(isOwnError), [ours])
     })
   }
 })

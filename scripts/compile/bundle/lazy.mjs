@@ -4,11 +4,11 @@ import { readFileSync } from 'node:fs'
  * A placeholder in index.js for `require("./later.cjs")`, which makes a user's bundler include later.cjs. It
  * is replaced after our build, because esbuild would rewrite a real call.
  */
-const FOR_BUNDLERS = 'laterPartOfTheBundle'
+const REQUIRE_PLACEHOLDER = 'laterPartOfTheBundle'
 
 /** @param {string} text of index.js */
-export function withCallForBundlers(text) {
-  return text.replace(FOR_BUNDLERS, 'typeof require === "function" && require("./later.cjs")')
+export function insertRequireCall(text) {
+  return text.replace(REQUIRE_PLACEHOLDER, 'typeof require === "function" && require("./later.cjs")')
 }
 
 /**
@@ -51,7 +51,7 @@ export function later(path) {
 function find() {
   const ways = [
     () => ownRequire('./later.cjs'),
-    () => ${FOR_BUNDLERS},
+    () => ${REQUIRE_PLACEHOLDER},
     () => ownRequire('czmq/later'),
   ]
   for (const way of ways) {
@@ -105,7 +105,7 @@ export function lazyClass(path, name) {
  *
  * @type {import('esbuild').Plugin}
  */
-export const lazyLoading = {
+export const lazyLoadingPlugin = {
   name: 'lazy-loading',
   setup(build) {
     build.onResolve({ filter: /^lazy-loading$/ }, ({ path }) => ({ path, namespace: 'bundle' }))
@@ -120,7 +120,7 @@ export const lazyLoading = {
  * @param {string} path
  * @param {string[]} exported
  */
-export function standInsFor(path, exported) {
+export function generateStandIns(path, exported) {
   const source = readFileSync(path, 'utf8')
   const standIns = exported.map((name) => {
     if (new RegExp(`^export class ${name}\\b`, 'm').test(source))
@@ -129,5 +129,5 @@ export function standInsFor(path, exported) {
       return `export function ${name}(...args) { return (real ??= later('${path}')).${name}(...args) }`
     return ''
   })
-  return [`import { later, lazyClass } from '${lazyLoading.name}'`, 'let real', ...standIns].join('\n')
+  return [`import { later, lazyClass } from '${lazyLoadingPlugin.name}'`, 'let real', ...standIns].join('\n')
 }

@@ -2,7 +2,7 @@
 
 import { createRequire } from 'node:module'
 import { relative } from 'node:path'
-import { standInsFor } from './lazy.mjs'
+import { generateStandIns } from './lazy.mjs'
 
 /** @typedef {import('./parts.mjs').Parts} Parts */
 
@@ -14,7 +14,7 @@ const require = createRequire(import.meta.url)
  *
  * @type {import('esbuild').Plugin}
  */
-export const builtins = {
+export const builtinsPlugin = {
   name: 'builtins',
   setup(build) {
     build.onResolve({ filter: /^node:/ }, ({ path, kind }) =>
@@ -26,7 +26,7 @@ export const builtins = {
       contents: [
         `const all = /* @__PURE__ */ (() => process.getBuiltinModule('${path}'))()`,
         'export default all',
-        membersOf(Object.keys(require(path)), (name) => builtinMember(path, name)),
+        generateExports(Object.keys(require(path)), (name) => generateBuiltinMember(path, name)),
       ].join('\n'),
     }))
   },
@@ -36,14 +36,14 @@ export const builtins = {
  * Modules that take a millisecond or more to load, and so are loaded on the first call. Their classes cannot
  * be extended.
  */
-const SLOW_TO_LOAD = ['node:crypto', 'node:dgram', 'node:dns/promises', 'node:net', 'node:zlib']
+const SLOW_BUILTINS = ['node:crypto', 'node:dgram', 'node:dns/promises', 'node:net', 'node:zlib']
 
 /**
  * @param {string} path
  * @param {string} name
  */
-function builtinMember(path, name) {
-  if (!SLOW_TO_LOAD.includes(path)) return `all.${name}`
+function generateBuiltinMember(path, name) {
+  if (!SLOW_BUILTINS.includes(path)) return `all.${name}`
   const member = `process.getBuiltinModule('${path}').${name}`
   const { value } = Object.getOwnPropertyDescriptor(require(path), name) ?? {}
   if (typeof value !== 'function' && name !== 'BlockList') return member
@@ -57,7 +57,7 @@ function builtinMember(path, name) {
  *
  * @type {import('esbuild').Plugin}
  */
-export const publicFace = {
+export const externalIndexPlugin = {
   name: 'public-face',
   setup(build) {
     build.onResolve({ filter: /^\.\.?\/index\.ts$/ }, () => ({ path: './index.js', external: true }))
@@ -71,8 +71,10 @@ export const publicFace = {
  * @param {Parts} parts
  * @returns {import('esbuild').Plugin}
  */
-export function sharedModules({ shared }) {
-  return replacing(shared, (file, names) => membersOf(names, (name) => `shared('${file}:${name}')`))
+export function createSharedModulesPlugin({ shared }) {
+  return createReplacePlugin(shared, (file, names) =>
+    generateExports(names, (name) => `shared('${file}:${name}')`),
+  )
 }
 
 /**
@@ -80,8 +82,8 @@ export function sharedModules({ shared }) {
  *
  * @param {Parts} parts
  */
-export function laterModules({ later }) {
-  return replacing(later, standInsFor)
+export function createLaterModulesPlugin({ later }) {
+  return createReplacePlugin(later, generateStandIns)
 }
 
 /**
@@ -89,7 +91,7 @@ export function laterModules({ later }) {
  * @param {(file: string, names: string[]) => string} contentsOf
  * @returns {import('esbuild').Plugin}
  */
-function replacing(modules, contentsOf) {
+function createReplacePlugin(modules, contentsOf) {
   return {
     name: 'modules-of-the-other-file',
     setup(build) {
@@ -102,7 +104,7 @@ function replacing(modules, contentsOf) {
   }
 }
 
-const SHARED = /\bshared\("([^":]+):(\w+)"\)/g
+const SHARED_CALL = /\bshared\("([^":]+):(\w+)"\)/g
 
 /**
  * Replaces the names in calls to `shared` with numbers, so that index.js needs no table of names.
@@ -110,8 +112,8 @@ const SHARED = /\bshared\("([^":]+):(\w+)"\)/g
  * @param {string} text the content of later.cjs
  * @param {{ path: string, name: string }[]} found receives the shared names, in the order of their numbers
  */
-export function numberShared(text, found) {
-  const numbered = text.replace(SHARED, (_, path, name) => `shared(${found.push({ path, name }) - 1})`)
+export function numberSharedValues(text, found) {
+  const numbered = text.replace(SHARED_CALL, (_, path, name) => `shared(${found.push({ path, name }) - 1})`)
   if (/\bshared\s*\(\s*"/.test(numbered))
     throw new Error('not everything that later.cjs shares with index.js was found')
   return numbered
@@ -123,7 +125,7 @@ export function numberShared(text, found) {
  * @param {readonly string[]} names
  * @param {(name: string) => string} value
  */
-function membersOf(names, value) {
+function generateExports(names, value) {
   const members = names.filter((each) => /^[A-Za-z]\w*$/.test(each) && each !== 'default')
   return [
     ...members.map((each) => `const _${each} = /* @__PURE__ */ (() => ${value(each)})()`),

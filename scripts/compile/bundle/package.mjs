@@ -5,7 +5,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join, posix, relative, sep } from 'node:path'
 import { build } from 'esbuild'
-import { builtins } from './modules.mjs'
+import { builtinsPlugin } from './modules.mjs'
 
 /**
  * The folder for all code. It is one level below `dist`, so URLs relative to `import.meta.url` work as they
@@ -34,7 +34,7 @@ const { outputFiles, metafile } = await build({
   target: 'node20',
   sourcemap: true,
   sourcesContent: false,
-  plugins: [builtins],
+  plugins: [builtinsPlugin],
   metafile: true,
   write: false,
   logLevel: 'warning',

@@ -15,12 +15,12 @@ export function load(app) {
       document,
       path: relative('.', project.files.getReflectionPath(document) ?? '').replaceAll('\\', '/'),
     }))
-    for (const page of pages) page.document.name = titleOf(page.path)
+    for (const page of pages) page.document.name = readTitle(page.path)
     for (const readme of pages.filter(isReadme)) {
       const children = pages.filter(
         (page) => page !== readme && packageOf(page.path) === packageOf(readme.path),
       )
-      adopt(project, readme.document, children)
+      nestUnderReadme(project, readme.document, children)
     }
   })
 }
@@ -40,7 +40,7 @@ function packageOf(path) {
  *
  * @param {string} path
  */
-function titleOf(path) {
+function readTitle(path) {
   if (isReadme({ path })) return `Guide to ${packageOf(path)}`
   const heading = /^# (.+)$/m.exec(readFileSync(path, 'utf8'))?.[1]
   if (!heading) throw new Error(`${path} has no heading`)
@@ -54,7 +54,7 @@ function titleOf(path) {
  * @param {DocumentReflection} readme
  * @param {Page[]} pages
  */
-function adopt(project, readme, pages) {
+function nestUnderReadme(project, readme, pages) {
   const documents = pages.map(({ document }) => document)
   const linked = readme.content
     .map(

@@ -2,14 +2,14 @@
 
 import { IndexEvent, ReflectionKind } from 'typedoc'
 
-const OWNERS = ReflectionKind.SomeModule | ReflectionKind.ClassOrInterface
+const PARENT_KINDS = ReflectionKind.SomeModule | ReflectionKind.ClassOrInterface
 
 /** @param {import('typedoc').Application} app */
 export function load(app) {
   app.renderer.on(IndexEvent.PREPARE_INDEX, ({ searchResults, searchFields, searchFieldWeights }) => {
     searchFieldWeights.qualified = 10
     for (const [index, member] of searchResults.entries()) {
-      if (!member.parent?.kindOf(OWNERS)) continue
+      if (!member.parent?.kindOf(PARENT_KINDS)) continue
       const isExport = member.parent.kindOf(ReflectionKind.Module)
       const qualified = isExport ? member.name : `${member.parent.name}.${member.name}`
       // Frequent terms score lower, so the suffix creates a term that occurs in no comment

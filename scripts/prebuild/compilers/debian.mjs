@@ -11,27 +11,27 @@ import { requirePrograms } from '../programs.mjs'
  * The runtime libraries that a compiler links into the binary, and the paths of their licences by file name
  * in the package.
  *
- * @typedef {{ libraries: Record<string, { package: string, version: string }>, licences: Record<string, string> }} Additions
+ * @typedef {{ libraries: Record<string, { package: string, version: string }>, licences: Record<string, string> }} RuntimeLibraries
  */
 /**
  * @typedef {object} Compiler
  * @property {(machine: Machine, target: Target) => void} require installs the compiler if it is missing
  * @property {(machine: Machine, target: Target) => string} version identifies the installed compiler
  * @property {(machine: Machine, target: Target, name: Tool) => string} tool returns a tool's name or path
- * @property {(machine: Machine, target: Target) => Additions} additions
+ * @property {(machine: Machine, target: Target) => RuntimeLibraries} additions
  */
 
 /**
  * The GCC of Debian 12. Other versions produce different binaries, and their C++ library may need a newer
  * system.
  */
-const PINNED = 12
+const GCC_MAJOR_VERSION = 12
 
 /** The licence text of the runtime libraries. Debian's copyright file only refers to it. */
-const gpl = '/usr/share/common-licenses/GPL-3'
+const GPL_FILE = '/usr/share/common-licenses/GPL-3'
 
 /** @type {Compiler} */
-export const gcc = make({
+export const gcc = createCompiler({
   suffix: '',
   libraries: { 'libstdc++': 'libstdc++.a', libgcc: 'libgcc.a' },
 })
@@ -41,7 +41,7 @@ export const gcc = make({
  *
  * @type {Compiler}
  */
-export const mingw = make({
+export const mingw = createCompiler({
   suffix: '-posix',
   libraries: { 'libstdc++': 'libstdc++.a', libgcc: 'libgcc.a', 'mingw-w64': 'libmingwex.a' },
 })
@@ -51,7 +51,7 @@ export const mingw = make({
  *   name, and the archives of its runtime libraries
  * @returns {Compiler}
  */
-function make({ suffix, libraries }) {
+function createCompiler({ suffix, libraries }) {
   /** @type {Record<string, string>} */
   const names = { cc: `gcc${suffix}`, 'c++': `g++${suffix}` }
   const tool = (/** @type {Target} */ { triplet }, /** @type {Tool} */ name) =>
@@ -61,9 +61,9 @@ function make({ suffix, libraries }) {
       requirePrograms(machine, { [tool(target, 'c++')]: `g++-${target.debian}${suffix}` })
       checkVersion(machine, tool(target, 'c++'))
     },
-    version: (machine, target) => ask(machine, tool(target, 'c++'), ['--version']),
+    version: (machine, target) => readOutput(machine, tool(target, 'c++'), ['--version']),
     tool: (_machine, target, name) => tool(target, name),
-    additions: (machine, target) => additionsOf(machine, tool(target, 'c++'), libraries),
+    additions: (machine, target) => findRuntimeLibraries(machine, tool(target, 'c++'), libraries),
   }
 }
 
@@ -72,10 +72,10 @@ function make({ suffix, libraries }) {
  * @param {string} compiler
  */
 function checkVersion(machine, compiler) {
-  const version = ask(machine, compiler, ['-dumpversion'])
-  if (Number.parseInt(version, 10) !== PINNED)
+  const version = readOutput(machine, compiler, ['-dumpversion'])
+  if (Number.parseInt(version, 10) !== GCC_MAJOR_VERSION)
     throw new SetupError(
-      `${compiler} is GCC ${version}, but native packages need GCC ${PINNED}. Build them on Debian 12`,
+      `${compiler} is GCC ${version}, but native packages need GCC ${GCC_MAJOR_VERSION}. Build them on Debian 12`,
     )
 }
 
@@ -83,14 +83,14 @@ function checkVersion(machine, compiler) {
  * @param {Machine} machine
  * @param {string} compiler
  * @param {Record<string, string>} files
- * @returns {Additions}
+ * @returns {RuntimeLibraries}
  */
-function additionsOf(machine, compiler, files) {
+function findRuntimeLibraries(machine, compiler, files) {
   const libraries = Object.fromEntries(
     Object.entries(files).map(([name, file]) => {
-      const path = realpathSync(ask(machine, compiler, [`-print-file-name=${file}`]))
-      const [owner = ''] = ask(machine, 'dpkg-query', ['--search', path]).split(': ')
-      const [, version = ''] = ask(machine, 'dpkg-query', ['--show', owner]).split('\t')
+      const path = realpathSync(readOutput(machine, compiler, [`-print-file-name=${file}`]))
+      const [owner = ''] = readOutput(machine, 'dpkg-query', ['--search', path]).split(': ')
+      const [, version = ''] = readOutput(machine, 'dpkg-query', ['--show', owner]).split('\t')
       return [name, { package: owner.replace(/:.*/, ''), version }]
     }),
   )
@@ -98,7 +98,7 @@ function additionsOf(machine, compiler, files) {
     `${name}-copyright.txt`,
     `/usr/share/doc/${owner.package}/copyright`,
   ])
-  return { libraries, licences: { 'gcc-GPL-3.txt': gpl, ...Object.fromEntries(copyrights) } }
+  return { libraries, licences: { 'gcc-GPL-3.txt': GPL_FILE, ...Object.fromEntries(copyrights) } }
 }
 
 /**
@@ -106,7 +106,7 @@ function additionsOf(machine, compiler, files) {
  * @param {string} program
  * @param {string[]} args
  */
-function ask(machine, program, args) {
+function readOutput(machine, program, args) {
   const outcome = run(machine, program, args, { LC_ALL: 'C' })
   if (!outcome.ok) throw new SetupError(`${program} failed:\n${outcome.problem}`)
   return outcome.output.trim()

@@ -4,7 +4,7 @@
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { excerpt, findProgram, run, SetupError } from '../../setup/machine.mjs'
+import { findProgram, run, SetupError, shortenOutput } from '../../setup/machine.mjs'
 import { cacheFolder } from '../folders.mjs'
 
 /** @typedef {import('../../setup/machine.mjs').Machine} Machine */
@@ -12,7 +12,7 @@ import { cacheFolder } from '../folders.mjs'
 /** @typedef {{ name: string, version: string, build: string, sha256: string }} Pin */
 
 /** @type {Pin} */
-const zigItself = {
+const ZIG_PIN = {
   name: 'zig_impl_linux-64',
   version: '0.15.2',
   build: 'h79395d0_15',
@@ -20,7 +20,7 @@ const zigItself = {
 }
 /** The packages that generate code. Their dependencies do not affect the result. @type {Pin[]} */
 export const pins = [
-  zigItself,
+  ZIG_PIN,
   {
     name: 'libclang-cpp20.1',
     version: '20.1.8',
@@ -39,28 +39,28 @@ export const pins = [
  * call gets the same ones, even the probes of configure and CMake. With -O2, zig defines NDEBUG, which would
  * remove assertions that the other platforms keep.
  */
-const fixedOptions = '-O2 -UNDEBUG -g0 -s -fPIC -ffunction-sections -fdata-sections'
+const FIXED_OPTIONS = '-O2 -UNDEBUG -g0 -s -fPIC -ffunction-sections -fdata-sections'
 
 /** @type {import('./debian.mjs').Compiler} */
 export const zig = {
   require(machine, target) {
-    if (!existsSync(licenceOf(machine))) install(machine)
-    checkPins(folderOf(machine))
-    for (const name of ['cc', 'c++']) writeTool(machine, target, name, optionsOf(target))
+    if (!existsSync(licencePath(machine))) install(machine)
+    checkPins(zigFolder(machine))
+    for (const name of ['cc', 'c++']) writeTool(machine, target, name, compilerOptions(target))
     for (const name of ['ar', 'ranlib']) writeTool(machine, target, name, '')
   },
-  version: (_machine, target) => JSON.stringify([pins, optionsOf(target)]),
+  version: (_machine, target) => JSON.stringify([pins, compilerOptions(target)]),
   tool: toolPath,
   additions(machine, target) {
-    const from = { package: zigItself.name, version: `${zigItself.version}-${zigItself.build}` }
+    const from = { package: ZIG_PIN.name, version: `${ZIG_PIN.version}-${ZIG_PIN.build}` }
     // macOS has its own unwinder
-    const ofLlvm = ['libcxx', 'libcxxabi', ...(isMusl(target) ? ['libunwind'] : [])]
-    const licence = (/** @type {string} */ name) => join(librariesOfZig(machine), name, 'LICENSE.TXT')
+    const llvmLibraries = ['libcxx', 'libcxxabi', ...(isMusl(target) ? ['libunwind'] : [])]
+    const licence = (/** @type {string} */ name) => join(zigLibraryFolder(machine), name, 'LICENSE.TXT')
     return {
-      libraries: Object.fromEntries([...ofLlvm, 'compiler_rt'].map((name) => [name, from])),
+      libraries: Object.fromEntries([...llvmLibraries, 'compiler_rt'].map((name) => [name, from])),
       licences: {
-        ...Object.fromEntries(ofLlvm.map((name) => [`${name}-LICENSE.txt`, licence(name)])),
-        'compiler_rt-LICENSE.txt': licenceOf(machine),
+        ...Object.fromEntries(llvmLibraries.map((name) => [`${name}-LICENSE.txt`, licence(name)])),
+        'compiler_rt-LICENSE.txt': licencePath(machine),
       },
     }
   },
@@ -71,8 +71,8 @@ export const zig = {
  *
  * @param {Machine} machine
  */
-export function librariesOfZig(machine) {
-  return join(folderOf(machine), 'lib/zig')
+export function zigLibraryFolder(machine) {
+  return join(zigFolder(machine), 'lib/zig')
 }
 
 /**
@@ -82,7 +82,7 @@ export function librariesOfZig(machine) {
  */
 export function checkPins(folder) {
   for (const pin of pins) {
-    const found = recordOf(folder, pin)?.sha256 ?? 'none'
+    const found = readCondaRecord(folder, pin)?.sha256 ?? 'none'
     if (found !== pin.sha256)
       throw new SetupError(
         `${pin.name} must have the SHA-256 ${pin.sha256}, but has ${found}. Remove ${folder} to install it again.`,
@@ -95,7 +95,7 @@ export function checkPins(folder) {
  * @param {Pin} pin
  * @returns {{ sha256: string, extracted_package_dir: string } | null}
  */
-function recordOf(folder, { name, version, build }) {
+function readCondaRecord(folder, { name, version, build }) {
   const path = join(folder, 'conda-meta', `${name}-${version}-${build}.json`)
   return existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : null
 }
@@ -106,17 +106,17 @@ function install(machine) {
     throw new SetupError('the packages for macOS and musl can only be built on Linux x64')
   if (findProgram(machine, 'micromamba') === null)
     throw new SetupError('micromamba is not in PATH. Install it: it fetches zig from conda-forge.')
-  machine.say(`Installing zig ${zigItself.version} with micromamba`)
-  const folder = folderOf(machine)
+  machine.say(`Installing zig ${ZIG_PIN.version} with micromamba`)
+  const folder = zigFolder(machine)
   rmSync(folder, { recursive: true, force: true })
   const outcome = run(machine, 'micromamba', [
     ...['create', '--yes', '--quiet', '--prefix', folder, '--override-channels', '--channel', 'conda-forge'],
     ...pins.map(({ name, version, build }) => `${name}=${version}=${build}`),
   ])
-  if (!outcome.ok) throw new SetupError(`micromamba failed:\n${excerpt(outcome.problem)}`)
+  if (!outcome.ok) throw new SetupError(`micromamba failed:\n${shortenOutput(outcome.problem)}`)
   checkPins(folder)
-  const unpacked = String(recordOf(folder, zigItself)?.extracted_package_dir)
-  writeFileSync(licenceOf(machine), readFileSync(join(unpacked, 'info/licenses/zig-source/LICENSE')))
+  const unpacked = String(readCondaRecord(folder, ZIG_PIN)?.extracted_package_dir)
+  writeFileSync(licencePath(machine), readFileSync(join(unpacked, 'info/licenses/zig-source/LICENSE')))
 }
 
 /**
@@ -146,8 +146,8 @@ function writeTool(machine, target, name, options) {
  *
  * @param {Target} target
  */
-function optionsOf(target) {
-  return `-target ${target.zig} ${fixedOptions}${isMusl(target) ? ' -dynamic' : ''}`
+function compilerOptions(target) {
+  return `-target ${target.zig} ${FIXED_OPTIONS}${isMusl(target) ? ' -dynamic' : ''}`
 }
 
 /** @param {Target} target */
@@ -161,7 +161,7 @@ function isMusl({ triplet }) {
  * @param {string} name
  */
 function toolPath(machine, target, name) {
-  return join(folderOf(machine), 'tools', target.name, name)
+  return join(zigFolder(machine), 'tools', target.name, name)
 }
 
 /**
@@ -169,12 +169,12 @@ function toolPath(machine, target, name) {
  *
  * @param {Machine} machine
  */
-function licenceOf(machine) {
-  return join(folderOf(machine), 'LICENSE')
+function licencePath(machine) {
+  return join(zigFolder(machine), 'LICENSE')
 }
 
 /** @param {Machine} machine */
-function folderOf(machine) {
+function zigFolder(machine) {
   const digest = createHash('sha256').update(JSON.stringify(pins)).digest('hex')
   return join(cacheFolder(machine, 'compilers'), `zig-${digest.slice(0, 16)}`)
 }

@@ -1,17 +1,17 @@
 // Inspects Linux binaries with readelf.
 
-import { excerpt, run, SetupError } from '../../setup/machine.mjs'
+import { run, SetupError, shortenOutput } from '../../setup/machine.mjs'
 
 /** @typedef {import('../../setup/machine.mjs').Machine} Machine */
 /** @typedef {import('../targets.mjs').Target} Target */
 /** @typedef {import('../targets.mjs').Inspection} Inspection */
 
 /** The glibc version that Node itself requires. */
-const newestGlibc = '2.28'
+const MAX_GLIBC_VERSION = '2.28'
 /** The shared libraries that belong to glibc. */
-const partsOfGlibc = /^(lib(c|m|dl|rt|pthread)\.so\.\d+|ld-linux-[\w-]+\.so\.\d+)$/
+const GLIBC_LIBRARIES = /^(lib(c|m|dl|rt|pthread)\.so\.\d+|ld-linux-[\w-]+\.so\.\d+)$/
 /** The processor, as `readelf -h` names it. @type {Record<string, string>} */
-const processors = { x64: 'Advanced Micro Devices X86-64', arm64: 'AArch64' }
+const PROCESSOR_NAMES = { x64: 'Advanced Micro Devices X86-64', arm64: 'AArch64' }
 
 /**
  * @param {Machine} machine
@@ -20,9 +20,10 @@ const processors = { x64: 'Advanced Micro Devices X86-64', arm64: 'AArch64' }
  * @returns {Inspection}
  */
 export function inspectGlibc(machine, target, file) {
-  const found = read(machine, target, file, partsOfGlibc)
-  const glibc = highestGlibc(readelf(machine, '-V', file))
-  if (isLater(glibc, newestGlibc)) throw new SetupError(`${file} needs glibc ${glibc}, Node ${newestGlibc}`)
+  const found = inspectElf(machine, target, file, GLIBC_LIBRARIES)
+  const glibc = findHighestGlibc(readelf(machine, '-V', file))
+  if (isLater(glibc, MAX_GLIBC_VERSION))
+    throw new SetupError(`${file} needs glibc ${glibc}, Node ${MAX_GLIBC_VERSION}`)
   return { ...found, requires: { glibc } }
 }
 
@@ -33,7 +34,7 @@ export function inspectGlibc(machine, target, file) {
  * @returns {Inspection}
  */
 export function inspectMusl(machine, target, file) {
-  return read(machine, target, file, /^libc\.so$/)
+  return inspectElf(machine, target, file, /^libc\.so$/)
 }
 
 /**
@@ -43,8 +44,8 @@ export function inspectMusl(machine, target, file) {
  * @param {RegExp} allowed matches the libraries that the binary may depend on
  * @returns {Inspection}
  */
-function read(machine, target, file, allowed) {
-  if (!readelf(machine, '-h', file).includes(String(processors[target.arch])))
+function inspectElf(machine, target, file, allowed) {
+  if (!readelf(machine, '-h', file).includes(String(PROCESSOR_NAMES[target.arch])))
     throw new SetupError(`${file} is not for ${target.arch}`)
   const needs = [...readelf(machine, '-d', file).matchAll(/\(NEEDED\).*\[(.+)\]/g)].map(
     ([, name = '']) => name,
@@ -63,12 +64,12 @@ function read(machine, target, file, allowed) {
  */
 function readelf(machine, option, file) {
   const outcome = run(machine, 'readelf', ['-W', option, file], { LC_ALL: 'C' })
-  if (!outcome.ok) throw new SetupError(`readelf failed:\n${excerpt(outcome.problem)}`)
+  if (!outcome.ok) throw new SetupError(`readelf failed:\n${shortenOutput(outcome.problem)}`)
   return outcome.output
 }
 
 /** @param {string} versions */
-function highestGlibc(versions) {
+function findHighestGlibc(versions) {
   const found = [...versions.matchAll(/GLIBC_(\d+(?:\.\d+)+)/g)].map(([, version = '']) => version)
   return found.reduce((highest, each) => (isLater(each, highest) ? each : highest), '0')
 }

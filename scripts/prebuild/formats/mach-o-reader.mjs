@@ -20,13 +20,13 @@ const LC_CODE_SIGNATURE = 0x1d
 const LC_BUILD_VERSION = 0x32
 const LC_DYLD_INFO_ONLY = 0x80000022
 /** LC_LOAD_DYLIB, and its weak, re-exported, lazy and upward forms. */
-const LOADING = [0xc, 0x80000018, 0x8000001f, 0x20, 0x80000023]
+const DYLIB_COMMANDS = [0xc, 0x80000018, 0x8000001f, 0x20, 0x80000023]
 const NLIST_SIZE = 16
 /** N_UNDF | N_EXT */
-const IMPORTED = 1
+const IMPORTED_SYMBOL_TYPE = 1
 const N_WEAK_REF = 0x40
 const MAX_LIBRARY_ORDINAL = 0xfd
-const processors = new Map([
+const CPU_TYPES = new Map([
   [0x01000007, 'x64'],
   [0x0100000c, 'arm64'],
 ])
@@ -38,18 +38,18 @@ const processors = new Map([
 export function readMachO(file) {
   if (file.readUInt32LE(0) !== MH_MAGIC_64 || file.readUInt32LE(12) !== MH_DYLIB) return null
   const [[version], [symbols], [dyld], [signature]] = [
-    loadCommands(file, LC_BUILD_VERSION),
-    loadCommands(file, LC_SYMTAB),
-    loadCommands(file, LC_DYLD_INFO_ONLY),
-    loadCommands(file, LC_CODE_SIGNATURE),
+    findLoadCommands(file, LC_BUILD_VERSION),
+    findLoadCommands(file, LC_SYMTAB),
+    findLoadCommands(file, LC_DYLD_INFO_ONLY),
+    findLoadCommands(file, LC_CODE_SIGNATURE),
   ]
   if (!version || !symbols || !dyld) return null
   return {
-    arch: processors.get(file.readUInt32LE(4)),
-    needs: loadCommands(file, ...LOADING).map((each) => stringAt(each, each.readUInt32LE(8))),
+    arch: CPU_TYPES.get(file.readUInt32LE(4)),
+    needs: findLoadCommands(file, ...DYLIB_COMMANDS).map((each) => readString(each, each.readUInt32LE(8))),
     system: `${version.readUInt16LE(14)}.${version.readUInt8(13)}`,
-    exported: namesBelow(file.subarray(dyld.readUInt32LE(40)), 0, ''),
-    imported: importsOf(file, symbols),
+    exported: readTrieNames(file.subarray(dyld.readUInt32LE(40)), 0, ''),
+    imported: readImports(file, symbols),
     signature: signature?.readUInt32LE(8) ?? null,
   }
 }
@@ -59,7 +59,7 @@ export function readMachO(file) {
  * @param {number[]} kinds
  * @returns {Buffer[]} views of the file
  */
-export function loadCommands(file, ...kinds) {
+export function findLoadCommands(file, ...kinds) {
   const end = HEADER_SIZE + file.readUInt32LE(20)
   const found = []
   for (let at = HEADER_SIZE; at < end; at += file.readUInt32LE(at + 4))
@@ -71,13 +71,13 @@ export function loadCommands(file, ...kinds) {
  * @param {Buffer} file
  * @param {Buffer} command LC_SYMTAB
  */
-function importsOf(file, command) {
+function readImports(file, command) {
   const table = file.subarray(command.readUInt32LE(8))
   const names = file.subarray(command.readUInt32LE(16))
   return Array.from({ length: command.readUInt32LE(12) }, (_, index) => table.subarray(index * NLIST_SIZE))
-    .filter((symbol) => symbol.readUInt8(4) === IMPORTED)
+    .filter((symbol) => symbol.readUInt8(4) === IMPORTED_SYMBOL_TYPE)
     .map((symbol) => ({
-      name: stringAt(names, symbol.readUInt32LE(0)).replace(/^_/, ''),
+      name: readString(names, symbol.readUInt32LE(0)).replace(/^_/, ''),
       isInLibrary: symbol.readUInt8(7) > 0 && symbol.readUInt8(7) <= MAX_LIBRARY_ORDINAL,
       isWeak: (symbol.readUInt8(6) & N_WEAK_REF) !== 0,
     }))
@@ -92,14 +92,14 @@ function importsOf(file, command) {
  * @param {string} name of the node
  * @returns {string[]}
  */
-function namesBelow(trie, node, name) {
-  const size = uleb128(trie, node)
+function readTrieNames(trie, node, name) {
+  const size = readUleb128(trie, node)
   const names = size.value > 0 ? [name.replace(/^_/, '')] : []
   let at = size.end + size.value
   for (let edges = trie.readUInt8(at++); edges > 0; edges--) {
-    const label = stringAt(trie, at)
-    const child = uleb128(trie, at + label.length + 1)
-    names.push(...namesBelow(trie, child.value, name + label))
+    const label = readString(trie, at)
+    const child = readUleb128(trie, at + label.length + 1)
+    names.push(...readTrieNames(trie, child.value, name + label))
     at = child.end
   }
   return names
@@ -110,10 +110,10 @@ function namesBelow(trie, node, name) {
  * @param {number} at
  * @returns {{ value: number, end: number }}
  */
-function uleb128(bytes, at) {
+function readUleb128(bytes, at) {
   const byte = bytes.readUInt8(at)
   if (byte < 128) return { value: byte, end: at + 1 }
-  const { value, end } = uleb128(bytes, at + 1)
+  const { value, end } = readUleb128(bytes, at + 1)
   return { value: value * 128 + byte - 128, end }
 }
 
@@ -121,6 +121,6 @@ function uleb128(bytes, at) {
  * @param {Buffer} bytes
  * @param {number} at
  */
-function stringAt(bytes, at) {
+function readString(bytes, at) {
   return bytes.toString('latin1', at, bytes.indexOf(0, at))
 }

@@ -12,7 +12,7 @@ const DIGEST_SIZE = 32
  * @param {number | null} offset of the signature
  * @returns {string | null} the problem, or null if the signature is valid
  */
-export function signatureProblem(file, offset) {
+export function findSignatureProblem(file, offset) {
   if (offset === null || file.readUInt32BE(offset) !== CSMAGIC_EMBEDDED_SIGNATURE) return 'is not signed'
   const directory = file.subarray(offset + file.readUInt32BE(offset + 16))
   if (directory.readUInt32BE(0) !== CSMAGIC_CODEDIRECTORY || (directory.readUInt32BE(12) & CS_ADHOC) === 0)

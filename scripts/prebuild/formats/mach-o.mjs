@@ -3,17 +3,17 @@
 import { readFileSync } from 'node:fs'
 import { SetupError } from '../../setup/machine.mjs'
 import { readMachO } from './mach-o-reader.mjs'
-import { signatureProblem } from './mach-o-signature.mjs'
+import { findSignatureProblem } from './mach-o-signature.mjs'
 
 /** The oldest macOS that koffi and Node 22 support. */
-const oldestSystem = '11.0'
-const systemLibrary = '/usr/lib/libSystem.B.dylib'
+const MIN_MACOS_VERSION = '11.0'
+const SYSTEM_LIBRARY = '/usr/lib/libSystem.B.dylib'
 /**
  * Exports that cannot be hidden: two linker symbols, and C++'s weak operators new and delete, which a whole
  * process shares.
  */
-const ofToolchain = /^(__dso_handle$|_mh_dylib_header$|_Z(nw|na|dl|da))/
-const ofNode = /^(napi|node_api|uv)_/
+const TOOLCHAIN_SYMBOLS = /^(__dso_handle$|_mh_dylib_header$|_Z(nw|na|dl|da))/
+const NODE_SYMBOLS = /^(napi|node_api|uv)_/
 
 /**
  * @param {import('../../setup/machine.mjs').Machine} _machine
@@ -28,9 +28,10 @@ export function inspectMacos(_machine, target, file) {
   // macOS requires a signature on arm64 only
   const mustBeSigned = target.arch === 'arm64' || found.signature !== null
   const problem =
-    loadingProblem(found, target.arch) ?? (mustBeSigned ? signatureProblem(content, found.signature) : null)
+    findLoadProblem(found, target.arch) ??
+    (mustBeSigned ? findSignatureProblem(content, found.signature) : null)
   if (problem !== null) throw new SetupError(`${file} ${problem}`)
-  const exported = found.exported.filter((name) => !ofToolchain.test(name))
+  const exported = found.exported.filter((name) => !TOOLCHAIN_SYMBOLS.test(name))
   return { needs: found.needs, requires: { macOS: found.system }, exported }
 }
 
@@ -38,16 +39,16 @@ export function inspectMacos(_machine, target, file) {
  * @param {import('./mach-o-reader.mjs').MachO} found
  * @param {string} wanted the expected processor
  */
-function loadingProblem({ arch, needs, system, imported }, wanted) {
+function findLoadProblem({ arch, needs, system, imported }, wanted) {
   if (arch !== wanted) return `is not for ${wanted}`
-  if (needs.join() !== systemLibrary) return `needs ${needs.join(', ')}`
-  if (system !== oldestSystem) return `needs macOS ${system}, not ${oldestSystem}`
+  if (needs.join() !== SYSTEM_LIBRARY) return `needs ${needs.join(', ')}`
+  if (system !== MIN_MACOS_VERSION) return `needs macOS ${system}, not ${MIN_MACOS_VERSION}`
   for (const { name, isInLibrary, isWeak } of imported) {
     // The linker accepts any undefined symbol, because it does not know which symbols Node provides
-    if (!isInLibrary && !ofNode.test(name)) return `needs ${name}, which neither macOS nor Node has`
+    if (!isInLibrary && !NODE_SYMBOLS.test(name)) return `needs ${name}, which neither macOS nor Node has`
     if (!isInLibrary && !isWeak) return `cannot be loaded by a program without ${name}, such as Deno`
     // The compiler makes a reference weak if the function is newer than the oldest system
-    if (isInLibrary && isWeak) return `calls ${name}, which macOS ${oldestSystem} may not have`
+    if (isInLibrary && isWeak) return `calls ${name}, which macOS ${MIN_MACOS_VERSION} may not have`
   }
   return null
 }

@@ -1,9 +1,9 @@
 // Inspects Windows binaries with mingw-w64's objdump.
 
-import { excerpt, run, SetupError } from '../../setup/machine.mjs'
+import { run, SetupError, shortenOutput } from '../../setup/machine.mjs'
 
 /** The DLLs that every Windows installation has. */
-const ofWindows = [
+const SYSTEM_DLLS = [
   'KERNEL32.dll',
   'msvcrt.dll',
   'WS2_32.dll',
@@ -23,10 +23,10 @@ export function inspectWindows(machine, target, file) {
   const outcome = run(machine, target.compiler.tool(machine, target, 'objdump'), ['-p', file], {
     LC_ALL: 'C',
   })
-  if (!outcome.ok) throw new SetupError(`objdump failed:\n${excerpt(outcome.problem)}`)
+  if (!outcome.ok) throw new SetupError(`objdump failed:\n${shortenOutput(outcome.problem)}`)
   if (!outcome.output.includes('file format pei-x86-64')) throw new SetupError(`${file} is not for x64`)
   const needs = [...outcome.output.matchAll(/DLL Name: (\S+)/g)].map(([, name = '']) => name)
-  const foreign = needs.filter((name) => !ofWindows.includes(name))
+  const foreign = needs.filter((name) => !SYSTEM_DLLS.includes(name))
   if (foreign.length > 0) throw new SetupError(`${file} needs ${foreign.join(', ')}`)
   const [, names = ''] = outcome.output.split('[Ordinal/Name Pointer] Table')
   const exported = [...names.matchAll(/^\s+\[ *\d+\] (?:\+base\[ *\d+\] +\w+ )?(\w+)$/gm)].map(

@@ -10,23 +10,23 @@ export const elfFlags = ['-fPIC', '-fno-semantic-interposition', '-fstack-protec
 /**
  * Declares Node's functions weak, so that a runtime without libuv can still load the binary as its libczmq.
  */
-export const weakFunctionsOfNode = ['NAPI', 'UV'].map(
+export const weakNodeFunctionFlags = ['NAPI', 'UV'].map(
   (name) => `-D${name}_EXTERN=__attribute__((weak,visibility("default")))`,
 )
 /**
  * Features that every Linux has. libzmq's CMakeLists.txt detects them by running programs, which a cross
  * build cannot do.
  */
-const answers = [
+const LINUX_FEATURES = [
   ...['EVENTFD_CLOEXEC', 'SOCK_CLOEXEC', 'O_CLOEXEC', 'SO_BINDTODEVICE', 'SO_KEEPALIVE', 'SO_PRIORITY'],
   ...['TCP_KEEPCNT', 'TCP_KEEPIDLE', 'TCP_KEEPINTVL', 'TIPC', 'GETRANDOM'],
   ...['PTHREAD_SETNAME_2', 'PTHREAD_SET_AFFINITY'],
 ]
-export const zeromqOnLinux = [
+export const linuxZeromqOptions = [
   unityBuild,
   // C++'s condition variable needs glibc 2.30
   '-DZMQ_CV_IMPL=pthreads',
-  ...answers.map((name) => `-DZMQ_HAVE_${name}=1`),
+  ...LINUX_FEATURES.map((name) => `-DZMQ_HAVE_${name}=1`),
 ]
 
 /**

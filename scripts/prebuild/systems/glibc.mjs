@@ -3,12 +3,12 @@
 import { writeFileSync } from 'node:fs'
 import { inspectGlibc } from '../formats/elf.mjs'
 import { must, toolOf } from '../job.mjs'
-import { elfFlags, elfLinkOptions, weakFunctionsOfNode, zeromqOnLinux } from './elf.mjs'
+import { elfFlags, elfLinkOptions, linuxZeromqOptions, weakNodeFunctionFlags } from './elf.mjs'
 
 /** @typedef {import('../job.mjs').Job} Job */
 
 /** The functions that the binary calls and that glibc 2.34 moved from libpthread to libc. */
-const threads = [
+const MOVED_THREAD_FUNCTIONS = [
   ...['__pthread_key_create', 'pthread_create', 'pthread_detach', 'pthread_join', 'pthread_once'],
   ...['pthread_mutex_trylock', 'pthread_mutexattr_init', 'pthread_mutexattr_destroy'],
   ...['pthread_mutexattr_settype', 'pthread_sigmask'],
@@ -18,27 +18,32 @@ const threads = [
  *
  * @type {Record<string, Record<string, string[]>>}
  */
-const versions = {
+const SYMBOL_VERSIONS = {
   x64: {
-    '2.2.5': threads,
+    '2.2.5': MOVED_THREAD_FUNCTIONS,
     '2.3.3': ['pthread_condattr_setclock'],
     '2.3.4': ['pthread_setaffinity_np'],
     2.12: ['pthread_setname_np'],
   },
   arm64: {
-    2.17: [...threads, 'pthread_condattr_setclock', 'pthread_setaffinity_np', 'pthread_setname_np'],
+    2.17: [
+      ...MOVED_THREAD_FUNCTIONS,
+      'pthread_condattr_setclock',
+      'pthread_setaffinity_np',
+      'pthread_setname_np',
+    ],
   },
 }
 
 /** @type {import('../targets.mjs').System} */
 export const glibc = {
   flags: () => elfFlags,
-  addonFlags: weakFunctionsOfNode,
+  addonFlags: weakNodeFunctionFlags,
   cmake: () => ['-DCMAKE_SYSTEM_NAME=Linux'],
-  zeromq: zeromqOnLinux,
+  zeromq: linuxZeromqOptions,
   link(job, objects, archives) {
     const output = `${job.folder}/czmq.node`
-    const others = [...archives.others, standInForThreads(job)]
+    const others = [...archives.others, buildPthreadStub(job)]
     must(job, toolOf(job, 'c++'), [
       ...['-static-libstdc++', '-static-libgcc', '-o', output],
       ...elfLinkOptions(job, [...objects, compileOldGlibc(job)], { ...archives, others }),
@@ -64,9 +69,9 @@ function compileOldGlibc(job) {
  *
  * @param {Job} job
  */
-function standInForThreads(job) {
+function buildPthreadStub(job) {
   const [source, map, library] = ['c', 'map', 'so.0'].map((end) => `${job.folder}/libpthread.${end}`)
-  const own = Object.entries(versions[job.target.arch] ?? {})
+  const own = Object.entries(SYMBOL_VERSIONS[job.target.arch] ?? {})
   const functions = own.flatMap(([, names]) => names)
   writeFileSync(String(source), functions.map((name) => `void ${name} (void) {}\n`).join(''))
   writeFileSync(

@@ -3,12 +3,12 @@
 import { inspectMacos } from '../formats/mach-o.mjs'
 import { must, toolOf } from '../job.mjs'
 import { archiverOptions, unityBuild } from './cmake.mjs'
-import { weakFunctionsOfNode } from './elf.mjs'
+import { weakNodeFunctionFlags } from './elf.mjs'
 
 /**
  * Features of macOS. libzmq's CMakeLists.txt detects them by running programs, which a cross build cannot do.
  */
-const answers = [
+const MACOS_FEATURES = [
   'O_CLOEXEC',
   'SO_KEEPALIVE',
   'TCP_KEEPCNT',
@@ -21,7 +21,7 @@ const answers = [
 export const macos = {
   // zig's linker takes no list of exports, so the compiler hides everything except the API of libzmq and libczmq
   flags: () => ['-fvisibility=hidden', '-DSODIUM_STATIC', '-fstack-protector-strong'],
-  addonFlags: weakFunctionsOfNode,
+  addonFlags: weakNodeFunctionFlags,
   sources: ['packages/native/thread-stacks.c'],
   cmake: (job) => [
     ...['-DCMAKE_SYSTEM_NAME=Darwin', '-DCMAKE_INSTALL_NAME_TOOL=/bin/true'],
@@ -32,7 +32,7 @@ export const macos = {
     unityBuild,
     '-DHAVE_MKDTEMP=1',
     '-DPOLLER=kqueue',
-    ...answers.map((name) => `-DZMQ_HAVE_${name}=1`),
+    ...MACOS_FEATURES.map((name) => `-DZMQ_HAVE_${name}=1`),
   ],
   link(job, objects, { whole, others }) {
     const output = `${job.folder}/czmq.node`

@@ -3,15 +3,15 @@
 import { inspectMusl } from '../formats/elf.mjs'
 import { must, toolOf } from '../job.mjs'
 import { archiverOptions } from './cmake.mjs'
-import { elfFlags, elfLinkOptions, weakFunctionsOfNode, zeromqOnLinux } from './elf.mjs'
+import { elfFlags, elfLinkOptions, linuxZeromqOptions, weakNodeFunctionFlags } from './elf.mjs'
 
 /** @type {import('../targets.mjs').System} */
 export const musl = {
   flags: () => elfFlags,
-  addonFlags: weakFunctionsOfNode,
+  addonFlags: weakNodeFunctionFlags,
   sources: ['packages/native/thread-stacks.c'],
   cmake: (job) => ['-DCMAKE_SYSTEM_NAME=Linux', ...archiverOptions(job)],
-  zeromq: zeromqOnLinux,
+  zeromq: linuxZeromqOptions,
   link(job, objects, archives) {
     const output = `${job.folder}/czmq.node`
     must(job, toolOf(job, 'c++'), ['-o', output, ...elfLinkOptions(job, objects, archives)])

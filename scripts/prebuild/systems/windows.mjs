@@ -9,7 +9,7 @@ import { unityBuild } from './cmake.mjs'
 /** @typedef {import('../job.mjs').Job} Job */
 
 /** Sources that make the libraries behave as on other systems. */
-export const additions = ['packages/native/windows-zsys.c', 'packages/native/windows-udp.c']
+export const WINDOWS_SOURCES = ['packages/native/windows-zsys.c', 'packages/native/windows-udp.c']
 const systemLibraries = ['ws2_32', 'iphlpapi', 'rpcrt4', 'advapi32']
 
 /** @type {import('../targets.mjs').System} */
@@ -35,9 +35,9 @@ export const windows = {
   link(job, objects, { whole, others }) {
     const output = `${job.folder}/czmq.node`
     must(job, toolOf(job, 'c++'), [
-      ...['-shared', '-static', '-s', '-o', output, ...objects, compileFunctionsOfNode(job, objects)],
-      ...['-O2', ...nodeIncludeOptions(job.machine), '-xc', ...additions, '-xnone'],
-      ...[exportsOf(job, whole), '-Wl,--whole-archive', ...whole, '-Wl,--no-whole-archive', ...others],
+      ...['-shared', '-static', '-s', '-o', output, ...objects, compileNodeImports(job, objects)],
+      ...['-O2', ...nodeIncludeOptions(job.machine), '-xc', ...WINDOWS_SOURCES, '-xnone'],
+      ...[writeExportList(job, whole), '-Wl,--whole-archive', ...whole, '-Wl,--no-whole-archive', ...others],
       ...['-Wl,--gc-sections', '-Wl,--no-insert-timestamp', '-Wl,--wrap=__imp_recvfrom'],
       ...systemLibraries.map((name) => `-l${name}`),
     ])
@@ -53,7 +53,7 @@ export const windows = {
  * @param {Job} job
  * @param {string[]} objects of the addon
  */
-function compileFunctionsOfNode(job, objects) {
+function compileNodeImports(job, objects) {
   const [list, object] = ['h', 'o'].map((end) => `${job.folder}/node-functions.${end}`)
   const symbols = must(job, toolOf(job, 'nm'), ['--undefined-only', '--format=just-symbols', ...objects])
   const names = new Set([...symbols.matchAll(/^__imp_((?:napi|node_api|uv)_\w+)$/gm)].map(([, name]) => name))
@@ -78,7 +78,7 @@ function compileFunctionsOfNode(job, objects) {
  * @param {Job} job
  * @param {string[]} archives
  */
-function exportsOf(job, archives) {
+function writeExportList(job, archives) {
   const symbols = must(job, toolOf(job, 'nm'), ['--extern-only', '--defined-only', ...archives])
   const found = [...symbols.matchAll(/^\w+ (\w) (z\w+)$/gm)].map(([, kind, name]) =>
     kind === 'T' ? name?.replace(/^zsys_init$/, '$& = windows_$&') : `${name} DATA`,

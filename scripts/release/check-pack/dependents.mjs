@@ -6,36 +6,36 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { run, SetupError } from '../../setup/machine.mjs'
 import { isNative } from './install.mjs'
-import { npmProgram } from './isolation.mjs'
+import { findNpmScript } from './isolation.mjs'
 
 /** @typedef {import('../pack/tarballs.mjs').Tarball} Tarball */
 
-const options = ['--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error', '--prefer-offline']
+const NPM_OPTIONS = ['--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error', '--prefer-offline']
 /** Debian's Python, which has the package python3-jupyter-client. */
-const python = '/usr/bin/python3'
-const installedNames = `fs.readdirSync('node_modules', { recursive: true })
+const DEBIAN_PYTHON = '/usr/bin/python3'
+const PRINT_ZEROMQ_NAMES = `fs.readdirSync('node_modules', { recursive: true })
   .filter((path) => /(^|\\/)zeromq\\/package.json$/.test(path))
   .map((path) => require('./node_modules/' + path).name).join()`
 
 /**
  * @param {import('../../setup/machine.mjs').Machine} machine
- * @param {import('./isolation.mjs').World} world runs npm
+ * @param {import('./isolation.mjs').NodeRunner} runNode runs npm
  * @param {Tarball[]} packed
  * @returns {Generator<string>} a report line for each check
  */
-export function* tryDependents(machine, world, packed) {
+export function* testDependents(machine, runNode, packed) {
   const folder = mkdtempSync(join(tmpdir(), 'czmq-dependents-'))
   try {
     cpSync(join(machine.project, 'test/package/dependents'), folder, { recursive: true })
     replaceZeromq(join(folder, 'package.json'), packed)
-    world(folder, [npmProgram(machine), 'install', ...options])
-    yield expect('zeromq is czmq', world(folder, ['-p', installedNames]), /^czmq\n$/)
-    yield expect('zerorpc', world(folder, ['zerorpc.cjs']), /^hello Ada 1 2 3$/m)
+    runNode(folder, [findNpmScript(machine), 'install', ...NPM_OPTIONS])
+    yield expectOutput('zeromq is czmq', runNode(folder, ['-p', PRINT_ZEROMQ_NAMES]), /^czmq\n$/)
+    yield expectOutput('zerorpc', runNode(folder, ['zerorpc.cjs']), /^hello Ada 1 2 3$/m)
     // Jupyter itself needs the system's libzmq, so it cannot be hidden. Instead, a cell prints which library
     // the kernel loaded
-    const notebook = run(machine, python, [join(folder, 'notebook.py'), process.execPath])
+    const notebook = run(machine, DEBIAN_PYTHON, [join(folder, 'notebook.py'), process.execPath])
     const output = notebook.ok ? notebook.output : notebook.problem
-    yield expect('tslab as a kernel of Jupyter', output, /^42 with the package\nheartbeat True$/m)
+    yield expectOutput('tslab as a kernel of Jupyter', output, /^42 with the package\nheartbeat True$/m)
   } finally {
     rmSync(folder, { recursive: true })
   }
@@ -58,7 +58,7 @@ function replaceZeromq(manifest, packed) {
  * @param {string} output
  * @param {RegExp} printed
  */
-function expect(what, output, printed) {
+function expectOutput(what, output, printed) {
   if (!printed.test(output)) throw new SetupError(`${what} printed:\n${output}`)
   return `in place of zeromq.js: ${what}: fine`
 }

@@ -3,8 +3,8 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { targetOf } from '../../prebuild/targets.mjs'
-import { excerpt, findProgram, run, SetupError } from '../../setup/machine.mjs'
-import { select } from '../../test/runtimes/list.mjs'
+import { findProgram, run, SetupError, shortenOutput } from '../../setup/machine.mjs'
+import { selectRuntimes } from '../../test/runtimes/list.mjs'
 
 /** @typedef {import('../../setup/machine.mjs').Machine} Machine */
 
@@ -15,14 +15,14 @@ import { select } from '../../test/runtimes/list.mjs'
  * @param {string} arch
  * @returns {string[]}
  */
-export function nodeFor(machine, arch) {
+export function provideNodeCommand(machine, arch) {
   if (arch === machine.arch) return [process.execPath]
   const { triplet } = targetOf(`linux-${arch}`)
   const emulator = findProgram(machine, `qemu-${triplet.split('-')[0]}`)
   const libraries = `/usr/${triplet}`
   if (emulator === null || !existsSync(`${libraries}/lib/libstdc++.so.6`))
     throw new SetupError(`run: sudo apt-get install qemu-user libstdc++6-${arch}-cross`)
-  return [emulator, '-L', libraries, fetched(machine, arch)]
+  return [emulator, '-L', libraries, downloadNode(machine, arch)]
 }
 
 /**
@@ -31,8 +31,8 @@ export function nodeFor(machine, arch) {
  * @param {Machine} machine
  * @param {string} arch
  */
-function fetched(machine, arch) {
-  const [pinned] = select(['node22'])
+function downloadNode(machine, arch) {
+  const [pinned] = selectRuntimes(['node22'])
   if (pinned === undefined) throw new SetupError('no Node 22 is pinned')
   const name = `node-linux-${arch}`
   const prefix = join(machine.project, `build/runtimes/${pinned.name}-${arch}-${pinned.version}`)
@@ -48,8 +48,8 @@ function fetched(machine, arch) {
     // npm refuses a package for another processor. Its option --cpu applies only to optional packages
     '--force',
   ]
-  const words = ['install', '--prefix', prefix, ...options, `${name}@${pinned.version}`]
-  const outcome = run(machine, 'npm', words)
-  if (!outcome.ok) throw new SetupError(`npm install failed:\n${excerpt(outcome.problem)}`)
+  const npmArgs = ['install', '--prefix', prefix, ...options, `${name}@${pinned.version}`]
+  const outcome = run(machine, 'npm', npmArgs)
+  if (!outcome.ok) throw new SetupError(`npm install failed:\n${shortenOutput(outcome.problem)}`)
   return program
 }

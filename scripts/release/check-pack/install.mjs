@@ -5,11 +5,11 @@ import { existsSync, mkdtempSync, readdirSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { SetupError, thisMachine } from '../../setup/machine.mjs'
-import { npmProgram } from './isolation.mjs'
+import { findNpmScript } from './isolation.mjs'
 
 /** @typedef {import('../pack/tarballs.mjs').Tarball} Tarball */
 
-const options = ['--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error', '--prefer-offline']
+const NPM_OPTIONS = ['--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error', '--prefer-offline']
 
 /** @param {Tarball} tarball */
 export function isNative({ name }) {
@@ -21,19 +21,19 @@ export function isNative({ name }) {
  *
  * @param {Tarball[]} packed
  */
-export function onlyCzmq(packed) {
+export function selectCzmqTarballs(packed) {
   return packed.filter((each) => each.name === 'czmq' || isNative(each))
 }
 
 /**
  * Installs the tarballs in an empty folder, without install scripts. Throws unless npm chose the target's native package and no other.
  *
- * @param {import('./isolation.mjs').World} world runs npm
+ * @param {import('./isolation.mjs').NodeRunner} runNode runs npm
  * @param {Tarball[]} packed
  * @param {string} target such as `linux-x64-musl`
  * @returns {string} the folder
  */
-export function installed(world, packed, target) {
+export function installTarballs(runNode, packed, target) {
   const folder = mkdtempSync(join(tmpdir(), 'czmq-installed-'))
   const overrides = Object.fromEntries(
     packed.filter(isNative).map(({ name, file }) => [name, `file:${file}`]),
@@ -42,9 +42,9 @@ export function installed(world, packed, target) {
   const files = packed.filter((each) => !isNative(each)).map(({ file }) => file)
   const [os, cpu, libc = 'glibc'] = target.split('-')
   const platform = [`--os=${os}`, `--cpu=${cpu}`, `--libc=${libc}`]
-  world(folder, [npmProgram(thisMachine()), 'install', ...options, ...platform, ...files])
-  const chosen = packagesIn(folder, '@czmq').filter((name) => name.startsWith('native-'))
-  const found = [...chosen, ...packagesIn(folder, '@koromix')].join(', ')
+  runNode(folder, [findNpmScript(thisMachine()), 'install', ...NPM_OPTIONS, ...platform, ...files])
+  const chosen = listPackages(folder, '@czmq').filter((name) => name.startsWith('native-'))
+  const found = [...chosen, ...listPackages(folder, '@koromix')].join(', ')
   if (found !== `native-${target}, koffi-${os}-${cpu}`)
     throw new SetupError(`for ${target}, npm installed these native packages in ${folder}: ${found}`)
   return folder
@@ -54,7 +54,7 @@ export function installed(world, packed, target) {
  * @param {string} folder
  * @param {string} scope
  */
-function packagesIn(folder, scope) {
+function listPackages(folder, scope) {
   const path = join(folder, 'node_modules', scope)
   return existsSync(path) ? readdirSync(path) : []
 }

@@ -2,7 +2,7 @@
 
 import { mkdirSync, mkdtempSync, realpathSync, symlinkSync } from 'node:fs'
 import { basename, delimiter, join } from 'node:path'
-import { excerpt, findProgram, run, SetupError } from '../../setup/machine.mjs'
+import { findProgram, run, SetupError, shortenOutput } from '../../setup/machine.mjs'
 import { cacheFolder } from './tools.mjs'
 
 /** @typedef {import('../../setup/machine.mjs').Machine} Machine */
@@ -11,18 +11,18 @@ import { cacheFolder } from './tools.mjs'
  * Runs Node in a folder, and returns its output. If `beside` is given, a second Node runs with those
  * arguments at the same time.
  *
- * @typedef {(folder: string, args: string[], beside?: string[]) => string} World
+ * @typedef {(folder: string, args: string[], beside?: string[]) => string} NodeRunner
  */
 
-const libraries = /^lib(czmq|zmq|sodium)\.so/
+const HIDDEN_LIBRARIES = /^lib(czmq|zmq|sodium)\.so/
 /** The environment variables that programs need to reach the registry. */
-const ofNetwork = /^(NODE_EXTRA_CA_CERTS|(https?|no)_proxy)$/i
+const NETWORK_VARIABLES = /^(NODE_EXTRA_CA_CERTS|(https?|no)_proxy)$/i
 /**
  * Hides the files listed before `--`, then runs one or two programs. The remaining arguments are the folder,
  * the variables, the background command and the main command. The variables and the background command are
  * each preceded by their count.
  */
-const script = `while [ "$1" != -- ]; do mount --bind /dev/null "$1" || exit 1; shift; done; shift; cd "$1"; shift
+const ISOLATION_SCRIPT = `while [ "$1" != -- ]; do mount --bind /dev/null "$1" || exit 1; shift; done; shift; cd "$1"; shift
 settings=("\${@:2:$1}"); shift $(($1 + 1))
 count=$1; shift
 if [ "$count" -gt 0 ]; then env -i "\${settings[@]}" "\${@:1:count}" & other=$!; fi
@@ -38,12 +38,12 @@ env -i "\${settings[@]}" "$@" || exit
  * @param {string[]} node the command that starts Node, ending with its executable
  * @param {string[]} path further folders for PATH
  * @param {Record<string, string>} env further variables
- * @returns {World}
+ * @returns {NodeRunner}
  */
-export function hidden(machine, node, path = [], env = {}) {
+export function createIsolatedRunner(machine, node, path = [], env = {}) {
   const problem = run(machine, 'unshare', ['-m', 'true'])
   if (!problem.ok) throw new SetupError(`the libraries of the system cannot be hidden: ${problem.problem}`)
-  const files = libraryFiles(machine)
+  const files = findLibraryFiles(machine)
   const own = mkdtempSync(join(machine.project, 'build/pack/world-'))
   const programs = join(own, 'programs')
   mkdirSync(programs)
@@ -52,7 +52,7 @@ export function hidden(machine, node, path = [], env = {}) {
   mkdirSync(temporary)
   const home = cacheFolder(machine, 'home')
   mkdirSync(home, { recursive: true })
-  const network = Object.entries(machine.env).filter(([name]) => ofNetwork.test(name))
+  const network = Object.entries(machine.env).filter(([name]) => NETWORK_VARIABLES.test(name))
   const settings = [
     `PATH=${[programs, ...path].join(delimiter)}`,
     `HOME=${home}`,
@@ -64,9 +64,9 @@ export function hidden(machine, node, path = [], env = {}) {
     const second = beside ? [...node, ...beside] : []
     const counted = [settings, second].flatMap((each) => [String(each.length), ...each])
     const words = [...files, '--', folder, ...counted, ...node, ...args]
-    const outcome = run(machine, 'unshare', ['-m', 'bash', '-c', script, 'bash', ...words])
+    const outcome = run(machine, 'unshare', ['-m', 'bash', '-c', ISOLATION_SCRIPT, 'bash', ...words])
     if (!outcome.ok)
-      throw new SetupError(`${basename(folder)}: node ${args[0]} failed:\n${excerpt(outcome.problem)}`)
+      throw new SetupError(`${basename(folder)}: node ${args[0]} failed:\n${shortenOutput(outcome.problem)}`)
     return outcome.output
   }
 }
@@ -76,7 +76,7 @@ export function hidden(machine, node, path = [], env = {}) {
  *
  * @param {Machine} machine
  */
-function libraryFiles(machine) {
+function findLibraryFiles(machine) {
   const found = run(machine, 'find', [
     '/lib/',
     '/usr/lib/',
@@ -86,7 +86,7 @@ function libraryFiles(machine) {
     '-type',
     'f',
   ])
-  return found.output.split('\n').filter((path) => libraries.test(basename(path)))
+  return found.output.split('\n').filter((path) => HIDDEN_LIBRARIES.test(basename(path)))
 }
 
 /**
@@ -94,7 +94,7 @@ function libraryFiles(machine) {
  *
  * @param {Machine} machine
  */
-export function npmProgram(machine) {
+export function findNpmScript(machine) {
   const npm = findProgram(machine, 'npm')
   if (npm === null) throw new SetupError('there is no npm')
   return realpathSync(npm)

@@ -8,17 +8,17 @@
 import { rmSync } from 'node:fs'
 import { parseArgs } from 'node:util'
 import { run, runScript, SetupError, thisMachine } from '../../setup/machine.mjs'
-import { summaryLine } from '../../test/output.mjs'
-import { contentProblems } from '../pack/contents.mjs'
-import { tarballs } from '../pack/tarballs.mjs'
-import { tryDependents } from './dependents.mjs'
-import { nodeFor } from './emulation.mjs'
-import { tryGitInstallation } from './git.mjs'
-import { installed, isNative, onlyCzmq } from './install.mjs'
-import { hidden } from './isolation.mjs'
-import { tryBundle, tryFirstMessage, tryOthers, tryPrograms } from './programs.mjs'
-import { tryProjects } from './projects.mjs'
-import { ordinaryWorld, tryRemoteTools } from './remote-tools.mjs'
+import { formatSummary } from '../../test/output.mjs'
+import { findContentProblems } from '../pack/contents.mjs'
+import { packTarballs } from '../pack/tarballs.mjs'
+import { testDependents } from './dependents.mjs'
+import { provideNodeCommand } from './emulation.mjs'
+import { testGitInstallation } from './git.mjs'
+import { installTarballs, isNative, selectCzmqTarballs } from './install.mjs'
+import { createIsolatedRunner } from './isolation.mjs'
+import { testBundles, testOtherPackages, testPrograms, timeFirstMessage } from './programs.mjs'
+import { testProjects } from './projects.mjs'
+import { createPlainRunner, testRemoteTools } from './remote-tools.mjs'
 
 const machine = thisMachine()
 const options = /** @type {const} */ ({
@@ -32,12 +32,12 @@ runScript('pack:check', () => {
     main()
     failed = 0
   } finally {
-    console.log(summaryLine({ passed, failed, skipped: 0 }))
+    console.log(formatSummary({ passed, failed, skipped: 0 }))
   }
 })
 
 /** @param {string} what */
-function pass(what) {
+function reportPass(what) {
   passed++
   console.log(what)
 }
@@ -45,34 +45,35 @@ function pass(what) {
 function main() {
   const { values, positionals: projects } = parseArgs({ options, allowPositionals: true })
   if (values['remote-tools']) {
-    for (const line of tryRemoteTools(machine, ordinaryWorld(machine), tarballs(machine, []))) pass(line)
+    for (const line of testRemoteTools(machine, createPlainRunner(machine), packTarballs(machine, [])))
+      reportPass(line)
     return
   }
   const { arch } = values
-  const node = nodeFor(machine, arch)
-  const packed = tarballs(machine)
+  const node = provideNodeCommand(machine, arch)
+  const packed = packTarballs(machine)
   if (!packed.some(({ name }) => name === `@czmq/native-linux-${arch}`))
     throw new SetupError(`there is no package for ${arch}; run: npm run build:prebuilt -- --arch ${arch}`)
-  if (projects.length === 0) lookAt(packed)
-  const npm = hidden(machine, [process.execPath])
-  const folder = installed(npm, packed, `linux-${arch}`)
+  if (projects.length === 0) lintTarballs(packed)
+  const npm = createIsolatedRunner(machine, [process.execPath])
+  const folder = installTarballs(npm, packed, `linux-${arch}`)
   try {
     if (projects.length === 0) {
-      const world = hidden(machine, node)
-      console.log(`Node ${world(folder, ['-p', 'process.version + " for " + process.arch']).trim()}`)
-      for (const attempt of [tryPrograms, tryOthers, tryBundle])
-        for (const line of attempt(world, folder, arch)) pass(line)
+      const runNode = createIsolatedRunner(machine, node)
+      console.log(`Node ${runNode(folder, ['-p', 'process.version + " for " + process.arch']).trim()}`)
+      for (const attempt of [testPrograms, testOtherPackages, testBundles])
+        for (const line of attempt(runNode, folder, arch)) reportPass(line)
     }
     // The remaining checks use bundlers and compilers, which have native code for this machine only
     if (arch !== machine.arch) return
     if (projects.length === 0) {
-      pass(tryFirstMessage(npm, packed, `linux-${arch}`))
-      tryChoice(npm, packed)
-      for (const line of tryDependents(machine, npm, packed)) pass(line)
-      for (const line of tryRemoteTools(machine, npm, packed)) pass(line)
-      pass(tryGitInstallation(machine))
+      reportPass(timeFirstMessage(npm, packed, `linux-${arch}`))
+      testPackageSelection(npm, packed)
+      for (const line of testDependents(machine, npm, packed)) reportPass(line)
+      for (const line of testRemoteTools(machine, npm, packed)) reportPass(line)
+      reportPass(testGitInstallation(machine))
     }
-    for (const line of tryProjects(machine, packed, folder, projects)) pass(line)
+    for (const line of testProjects(machine, packed, folder, projects)) reportPass(line)
   } finally {
     rmSync(folder, { recursive: true })
   }
@@ -81,13 +82,15 @@ function main() {
 /**
  * Checks that npm chooses the right native package for each platform.
  *
- * @param {import('./isolation.mjs').World} npm
+ * @param {import('./isolation.mjs').NodeRunner} npm
  * @param {import('../pack/tarballs.mjs').Tarball[]} packed
  */
-function tryChoice(npm, packed) {
+function testPackageSelection(npm, packed) {
   for (const { name } of packed.filter(isNative)) {
-    rmSync(installed(npm, onlyCzmq(packed), name.replace('@czmq/native-', '')), { recursive: true })
-    pass(`npm chooses ${name}: fine`)
+    rmSync(installTarballs(npm, selectCzmqTarballs(packed), name.replace('@czmq/native-', '')), {
+      recursive: true,
+    })
+    reportPass(`npm chooses ${name}: fine`)
   }
 }
 
@@ -96,24 +99,24 @@ function tryChoice(npm, packed) {
  *
  * @param {import('../pack/tarballs.mjs').Tarball[]} packed
  */
-function lookAt(packed) {
+function lintTarballs(packed) {
   for (const { file, bytes, entries } of packed)
     console.log(`${(bytes / 1e6).toFixed(2)} MB  ${entries.length} files  ${file}`)
   const problems = packed.flatMap((tarball) => [
-    ...contentProblems(machine, tarball),
-    ...toolProblems(['publint/src/cli.js', 'run', tarball.file, '--strict']),
+    ...findContentProblems(machine, tarball),
+    ...runLinter(['publint/src/cli.js', 'run', tarball.file, '--strict']),
   ])
   // Only index.js uses the entry "later"
   const rules = ['--exclude-entrypoints', 'later']
   for (const { name, file } of packed)
     if (!name.includes('native'))
-      problems.push(...toolProblems(['@arethetypeswrong/cli/dist/index.js', file, ...rules]))
+      problems.push(...runLinter(['@arethetypeswrong/cli/dist/index.js', file, ...rules]))
   if (problems.length > 0) throw new SetupError(problems.join('\n'))
-  pass('publint, attw, contents and links: fine')
+  reportPass('publint, attw, contents and links: fine')
 }
 
 /** @param {string[]} words a file in node_modules, and its arguments */
-function toolProblems([file, ...args]) {
+function runLinter([file, ...args]) {
   const outcome = run(machine, process.execPath, [`node_modules/${file}`, ...args])
   return outcome.ok ? [] : [`${file}:\n${outcome.problem}`]
 }

@@ -14,7 +14,7 @@ import {
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { run, SetupError } from '../../setup/machine.mjs'
-import { hidden, npmProgram } from './isolation.mjs'
+import { createIsolatedRunner, findNpmScript } from './isolation.mjs'
 import { provideTools } from './tools.mjs'
 
 /** @typedef {import('../../setup/machine.mjs').Machine} Machine */
@@ -22,7 +22,7 @@ import { provideTools } from './tools.mjs'
 /** @typedef {import('./tools.mjs').Tools} Tools */
 
 /** Every project must print these, as test titles or as program output. */
-const messages = ['hello over TCP', 'hello with CURVE']
+const EXPECTED_OUTPUTS = ['hello over TCP', 'hello with CURVE']
 
 /**
  * Runs `npm test` in each project.
@@ -33,22 +33,30 @@ const messages = ['hello over TCP', 'hello with CURVE']
  * @param {string[]} wanted project names; an empty list selects all
  * @returns {Generator<string>} a report line for each check
  */
-export function* tryProjects(machine, packed, installed, wanted) {
+export function* testProjects(machine, packed, installed, wanted) {
   const sources = join(machine.project, 'test/package/packed')
   const tools = provideTools(machine)
   const folder = mkdtempSync(join(tmpdir(), 'czmq-projects-'))
-  const world = hidden(machine, [tools.node], [join(tools.modules, '.bin'), '/usr/bin', '/bin'])
+  const runNode = createIsolatedRunner(
+    machine,
+    [tools.node],
+    [join(tools.modules, '.bin'), '/usr/bin', '/bin'],
+  )
   try {
     // The tools are one folder above the packages, so that a tool's dependency cannot replace one of theirs
     symlinkSync(tools.modules, join(folder, 'node_modules'))
     copyTarballs(packed, join(folder, 'tarballs'))
     cpSync(sources, join(folder, 'packed'), { recursive: true })
     copyModules(machine, installed, join(folder, 'packed'))
-    for (const name of projectsIn(sources, wanted)) {
+    for (const name of selectProjects(sources, wanted)) {
       const start = performance.now()
-      const output = world(placeOf(folder, name), [npmProgram(machine), 'test', '--no-update-notifier'])
-      if (!messages.every((each) => output.includes(each)))
-        throw new SetupError(`${name} does not print "${messages.join('" and "')}":\n${output}`)
+      const output = runNode(prepareProjectFolder(folder, name), [
+        findNpmScript(machine),
+        'test',
+        '--no-update-notifier',
+      ])
+      if (!EXPECTED_OUTPUTS.every((each) => output.includes(each)))
+        throw new SetupError(`${name} does not print "${EXPECTED_OUTPUTS.join('" and "')}":\n${output}`)
       yield `project ${name}: fine (${Math.round((performance.now() - start) / 1000)} s)`
     }
   } finally {
@@ -79,7 +87,7 @@ function copyModules(machine, installed, folder) {
  * @param {string} folder
  * @param {string[]} wanted
  */
-function projectsIn(folder, wanted) {
+function selectProjects(folder, wanted) {
   const all = readdirSync(folder).filter((name) => existsSync(join(folder, name, 'package.json')))
   const unknown = wanted.filter((name) => !all.includes(name))
   if (unknown.length > 0) throw new SetupError(`no project ${unknown}; there are ${all.join(', ')}`)
@@ -93,7 +101,7 @@ function projectsIn(folder, wanted) {
  * @param {string} folder
  * @param {string} name
  */
-function placeOf(folder, name) {
+function prepareProjectFolder(folder, name) {
   const project = join(folder, 'packed', name)
   const manifest = JSON.parse(readFileSync(join(project, 'package.json'), 'utf8'))
   if (!('dependencies' in manifest)) return project

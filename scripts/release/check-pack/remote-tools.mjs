@@ -6,21 +6,21 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { run, SetupError } from '../../setup/machine.mjs'
 import { isNative } from './install.mjs'
-import { npmProgram } from './isolation.mjs'
+import { findNpmScript } from './isolation.mjs'
 
 /** @typedef {import('../../setup/machine.mjs').Machine} Machine */
-/** @typedef {import('./isolation.mjs').World} World */
+/** @typedef {import('./isolation.mjs').NodeRunner} NodeRunner */
 
-const options = ['--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error', '--prefer-offline']
+const NPM_OPTIONS = ['--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error', '--prefer-offline']
 const programs = ['nestjs/dist/main.js', 'openapi/service.js', 'opentelemetry.js']
 
 /**
  * @param {Machine} machine
- * @param {World} world runs npm
+ * @param {NodeRunner} runNode runs npm
  * @param {import('../pack/tarballs.mjs').Tarball[]} packed
  * @returns {Generator<string>} a report line for each check
  */
-export function* tryRemoteTools(machine, world, packed) {
+export function* testRemoteTools(machine, runNode, packed) {
   const folder = mkdtempSync(join(tmpdir(), 'czmq-remote-tools-'))
   try {
     cpSync(join(machine.project, 'test/package/remote-tools'), folder, { recursive: true })
@@ -29,11 +29,11 @@ export function* tryRemoteTools(machine, world, packed) {
     const overrides = Object.fromEntries(natives)
     writeFileSync(manifest, JSON.stringify({ ...JSON.parse(readFileSync(manifest, 'utf8')), overrides }))
     const files = packed.filter(({ name }) => ['czmq', '@czmq/remote'].includes(name)).map(({ file }) => file)
-    world(folder, [npmProgram(machine), 'install', ...options, ...files])
-    world(folder, ['node_modules/typescript/bin/tsc', '-p', 'nestjs'])
+    runNode(folder, [findNpmScript(machine), 'install', ...NPM_OPTIONS, ...files])
+    runNode(folder, ['node_modules/typescript/bin/tsc', '-p', 'nestjs'])
     for (const program of programs) {
       // Each prints a line after its last assertion
-      const output = world(folder, [program]).trim()
+      const output = runNode(folder, [program]).trim()
       if (output === '') throw new SetupError(`${program} has ended early`)
       yield `${output}: fine`
     }
@@ -46,9 +46,9 @@ export function* tryRemoteTools(machine, world, packed) {
  * Runs Node with the system's libraries, so it needs neither root nor a native package.
  *
  * @param {Machine} machine
- * @returns {World}
+ * @returns {NodeRunner}
  */
-export function ordinaryWorld(machine) {
+export function createPlainRunner(machine) {
   return (folder, args) => {
     const outcome = run({ ...machine, project: folder }, process.execPath, args)
     if (!outcome.ok) throw new SetupError(`node ${args[0]} failed:\n${outcome.problem}`)

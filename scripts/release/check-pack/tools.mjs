@@ -15,15 +15,15 @@ import {
 } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
-import { excerpt, run, SetupError } from '../../setup/machine.mjs'
-import { select } from '../../test/runtimes/list.mjs'
+import { run, SetupError, shortenOutput } from '../../setup/machine.mjs'
+import { selectRuntimes } from '../../test/runtimes/list.mjs'
 
 /** @typedef {import('../../setup/machine.mjs').Machine} Machine */
 /** @typedef {{ modules: string, node: string }} Tools the tools' `node_modules`, and the Node to run them */
 
 /** The number of installations of earlier tool lists that are kept. Each takes half a gigabyte. */
-const mostKept = 2
-const options = ['--ignore-scripts', '--no-package-lock', '--no-audit', '--no-fund', '--loglevel=error']
+const MAX_OLD_INSTALLATIONS = 2
+const NPM_OPTIONS = ['--ignore-scripts', '--no-package-lock', '--no-audit', '--no-fund', '--loglevel=error']
 
 /**
  * Installs the tools unless they are cached.
@@ -34,7 +34,7 @@ const options = ['--ignore-scripts', '--no-package-lock', '--no-audit', '--no-fu
 export function provideTools(machine) {
   const manifest = join(machine.project, 'test/package/packed/package.json')
   // Some tools no longer support the oldest Node that czmq supports
-  const [node] = select(['node22'])
+  const [node] = selectRuntimes(['node22'])
   if (node === undefined) throw new SetupError('no Node 22 is pinned')
   const program = `${node.package}@${node.version}`
   const digest = createHash('sha256').update(readFileSync(manifest)).update(program).digest('hex')
@@ -57,10 +57,10 @@ function install(machine, folder, manifest, program) {
   const fresh = `${folder}.${process.pid}`
   mkdirSync(fresh, { recursive: true })
   copyFileSync(manifest, join(fresh, 'package.json'))
-  const outcome = run(machine, 'npm', ['install', '--prefix', fresh, ...options, program])
+  const outcome = run(machine, 'npm', ['install', '--prefix', fresh, ...NPM_OPTIONS, program])
   if (!outcome.ok) {
     rmSync(fresh, { recursive: true })
-    throw new SetupError(`npm install failed:\n${excerpt(outcome.problem)}`)
+    throw new SetupError(`npm install failed:\n${shortenOutput(outcome.problem)}`)
   }
   removeOld(join(folder, '..'))
   renameSync(fresh, folder)
@@ -70,7 +70,7 @@ function install(machine, folder, manifest, program) {
 function removeOld(parent) {
   const age = (/** @type {string} */ path) => -statSync(path).mtimeMs
   const all = readdirSync(parent).map((name) => join(parent, name))
-  for (const old of all.sort((one, other) => age(one) - age(other)).slice(mostKept))
+  for (const old of all.sort((one, other) => age(one) - age(other)).slice(MAX_OLD_INSTALLATIONS))
     rmSync(old, { recursive: true, force: true })
 }
 

@@ -6,7 +6,7 @@ import { run } from '../../setup/machine.mjs'
 /** @typedef {import('../../setup/machine.mjs').Machine} Machine */
 /** @typedef {import('./tarballs.mjs').Tarball} Tarball */
 
-const expected = {
+const EXPECTED_FILES = {
   czmq: [
     /^(README|CHANGELOG)\.md$|^LICENSE$|^package\.json$/,
     /^dist\/[\w-]+\.c?js$/,
@@ -37,21 +37,21 @@ const expected = {
   ],
   native: [/^README\.md$|^package\.json$|^versions\.json$|^czmq\.node$/, /^LICENSES\/[\w.+-]+\.txt$/],
 }
-const link = /\]\(([^)\s#]+)[^)]*\)/g
+const LINK_PATTERN = /\]\(([^)\s#]+)[^)]*\)/g
 
 /**
  * @param {Machine} machine
  * @param {Tarball} tarball
  * @returns {string[]}
  */
-export function contentProblems(machine, { name, file, entries }) {
+export function findContentProblems(machine, { name, file, entries }) {
   const patterns = patternsOf(name)
   const superfluous = entries.filter((path) => !patterns.some((pattern) => pattern.test(path)))
   const absent = patterns.filter((pattern) => !entries.some((path) => pattern.test(path)))
   const dead = entries
     .filter((path) => path.endsWith('.md'))
     .flatMap((path) =>
-      deadLinks(path, run(machine, 'tar', ['xzOf', file, `package/${path}`]).output, entries),
+      findDeadLinks(path, run(machine, 'tar', ['xzOf', file, `package/${path}`]).output, entries),
     )
   return [
     ...superfluous.map((path) => `${name}: ${path} is superfluous`),
@@ -62,10 +62,10 @@ export function contentProblems(machine, { name, file, entries }) {
 
 /** @param {string} name */
 function patternsOf(name) {
-  if (name === 'czmq') return expected.czmq
-  if (name === '@czmq/remote') return expected.remote
-  if (name === '@czmq/device') return expected.device
-  return name === '@czmq/engine' ? expected.engine : expected.native
+  if (name === 'czmq') return EXPECTED_FILES.czmq
+  if (name === '@czmq/remote') return EXPECTED_FILES.remote
+  if (name === '@czmq/device') return EXPECTED_FILES.device
+  return name === '@czmq/engine' ? EXPECTED_FILES.engine : EXPECTED_FILES.native
 }
 
 /**
@@ -73,11 +73,11 @@ function patternsOf(name) {
  * @param {string} text
  * @param {string[]} entries
  */
-function deadLinks(path, text, entries) {
-  return [...text.matchAll(link)]
+function findDeadLinks(path, text, entries) {
+  return [...text.matchAll(LINK_PATTERN)]
     .map(([, target = '']) => target)
     .filter((target) => !/^[a-z]+:/.test(target))
-    .filter((target) => !isThere(posix.join(posix.dirname(path), target), entries))
+    .filter((target) => !isPacked(posix.join(posix.dirname(path), target), entries))
     .map((target) => `${path} links to ${target}, which is not there`)
 }
 
@@ -85,6 +85,6 @@ function deadLinks(path, text, entries) {
  * @param {string} path of a file or a folder
  * @param {string[]} entries
  */
-function isThere(path, entries) {
+function isPacked(path, entries) {
   return entries.some((each) => each === path || each.startsWith(`${path}/`))
 }

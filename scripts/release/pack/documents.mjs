@@ -4,8 +4,8 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
 
 /** A passage that applies only to the repository. */
-const ofRepository = /<!-- repository -->\n.*?<!-- \/repository -->\n/gs
-const link = /(?<!!)\[([^\]]+)\]\(([^)\s#:]+)(?:#[^)\s]*)?\)/g
+const REPOSITORY_PASSAGE = /<!-- repository -->\n.*?<!-- \/repository -->\n/gs
+const LINK_PATTERN = /(?<!!)\[([^\]]+)\]\(([^)\s#:]+)(?:#[^)\s]*)?\)/g
 
 /**
  * Removes repository-only passages, and turns links to unpacked files into plain text. Links that are broken
@@ -18,14 +18,14 @@ export function adaptDocuments(folder, origin) {
   const names = readdirSync(folder, { recursive: true, encoding: 'utf8' })
   for (const name of names.filter((each) => each.endsWith('.md'))) {
     const file = join(folder, name)
-    const text = readFileSync(file, 'utf8').replace(ofRepository, '')
-    const isLost = (/** @type {string} */ target) => {
+    const text = readFileSync(file, 'utf8').replace(REPOSITORY_PASSAGE, '')
+    const isOnlyInRepository = (/** @type {string} */ target) => {
       const from = relative(folder, resolve(dirname(file), target))
       return (from.startsWith('..') || !existsSync(join(folder, from))) && existsSync(join(origin, from))
     }
     writeFileSync(
       file,
-      text.replace(link, (whole, words, target) => (isLost(target) ? words : whole)),
+      text.replace(LINK_PATTERN, (whole, words, target) => (isOnlyInRepository(target) ? words : whole)),
     )
   }
 }

@@ -3,31 +3,31 @@
 
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import { typesOf } from '../../compile/entries.mjs'
-import { nativeFiles } from '../../compile/native.mjs'
-import { ownPackages } from '../../compile/own-packages.mjs'
+import { findTypesPath } from '../../compile/entries.mjs'
+import { listNativeFiles } from '../../compile/native.mjs'
+import { WORKSPACE_PACKAGES } from '../../compile/own-packages.mjs'
 import { packageFolder } from '../../prebuild/folders.mjs'
-import { staleness } from '../../prebuild/recipe.mjs'
+import { findStaleReason } from '../../prebuild/recipe.mjs'
 import { targets } from '../../prebuild/targets.mjs'
-import { excerpt, run, SetupError } from '../../setup/machine.mjs'
-import { declarations } from './declarations.mjs'
+import { run, SetupError, shortenOutput } from '../../setup/machine.mjs'
+import { findDeclarations } from './declarations.mjs'
 import { adaptDocuments } from './documents.mjs'
 
 /** @typedef {import('../../setup/machine.mjs').Machine} Machine */
 /** @typedef {{ name: string, file: string, bytes: number, entries: string[] }} Tarball */
 
-const documents = ['README.md', 'CHANGELOG.md', 'LICENSE', 'docs/guide', 'examples']
+const DOCUMENT_PATHS = ['README.md', 'CHANGELOG.md', 'LICENSE', 'docs/guide', 'examples']
 /** The fields of package.json that only the repository needs. */
-const withheld = ['scripts', 'devDependencies', 'files', 'workspaces']
-const mapComment = /\n\/\/# sourceMappingURL=.*\n?$/
+const REPOSITORY_FIELDS = ['scripts', 'devDependencies', 'files', 'workspaces']
+const SOURCE_MAP_COMMENT = /\n\/\/# sourceMappingURL=.*\n?$/
 
 /**
  * @param {Machine} machine
  * @param {typeof targets} [chosen] the targets whose native packages are packed
  * @returns {Tarball[]} the tarballs, with czmq first
  */
-export function tarballs(machine, chosen = targets) {
-  const natives = builtPackages(machine, chosen)
+export function packTarballs(machine, chosen = targets) {
+  const natives = findBuiltPackages(machine, chosen)
   if (natives.length === 0 && chosen.length > 0)
     throw new SetupError('no native package is there; run: npm run build:prebuilt')
   return packAll(machine, join(machine.project, 'build/pack'), natives, [])
@@ -41,7 +41,7 @@ export function tarballs(machine, chosen = targets) {
  * @param {string[]} compiledFiles paths relative to the clone
  * @returns {Tarball[]}
  */
-export function localTarballs(machine, compiledFiles) {
+export function packLocalTarballs(machine, compiledFiles) {
   return packAll(machine, join(machine.project, 'build/pack-local'), [], compiledFiles)
 }
 
@@ -54,9 +54,9 @@ export function localTarballs(machine, compiledFiles) {
 function packAll(machine, folder, natives, compiledFiles) {
   rmSync(folder, { recursive: true, force: true })
   mkdirSync(join(folder, 'czmq'), { recursive: true })
-  stage(machine, join(folder, 'czmq'), natives)
+  stageCzmq(machine, join(folder, 'czmq'), natives)
   for (const file of compiledFiles) cpSync(join(machine.project, file), join(folder, 'czmq', file))
-  const others = ownPackages.map((each) => stageOther(machine, each, folder))
+  const others = WORKSPACE_PACKAGES.map((each) => stageWorkspace(machine, each, folder))
   const staged = [join(folder, 'czmq'), ...others, ...natives.map(({ path }) => path)]
   return staged.map((path) => pack(machine, path, folder))
 }
@@ -67,7 +67,7 @@ function packAll(machine, folder, natives, compiledFiles) {
  * @param {string} parent
  * @returns {string} the staged folder
  */
-function stageOther(machine, other, parent) {
+function stageWorkspace(machine, other, parent) {
   const source = join(machine.project, other.folder)
   const folder = join(parent, basename(other.folder))
   cpSync(join(source, 'dist'), join(folder, 'dist'), {
@@ -77,7 +77,7 @@ function stageOther(machine, other, parent) {
   })
   for (const name of readdirSync(join(folder, 'dist/bundle'))) {
     const file = join(folder, 'dist/bundle', name)
-    writeFileSync(file, readFileSync(file, 'utf8').replace(mapComment, '\n'))
+    writeFileSync(file, readFileSync(file, 'utf8').replace(SOURCE_MAP_COMMENT, '\n'))
   }
   cpSync(join(machine.project, 'LICENSE'), join(folder, 'LICENSE'))
   cpSync(join(source, 'README.md'), join(folder, 'README.md'))
@@ -85,7 +85,7 @@ function stageOther(machine, other, parent) {
     cpSync(join(source, 'docs'), join(folder, 'docs'), { recursive: true })
   adaptDocuments(folder, source)
   const manifest = readJson(join(source, 'package.json'))
-  for (const each of withheld) delete manifest[each]
+  for (const each of REPOSITORY_FIELDS) delete manifest[each]
   writeFileSync(join(folder, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`)
   return folder
 }
@@ -98,7 +98,7 @@ function stageOther(machine, other, parent) {
  * @param {typeof targets} [chosen]
  * @returns {{ name: string, path: string }[]}
  */
-export function builtPackages(machine, chosen = targets) {
+export function findBuiltPackages(machine, chosen = targets) {
   const { version } = readJson(join(machine.project, 'package.json'))
   const packages = chosen.map((target) => {
     const path = packageFolder(machine, target)
@@ -115,7 +115,7 @@ export function builtPackages(machine, chosen = targets) {
     .filter(({ isBuilt }) => isBuilt)
     .map(({ target, path, name, version: own }) => {
       if (own !== version) throw new SetupError(`${name} has version ${own}, czmq has ${version}`)
-      const problem = staleness(machine, target, path)
+      const problem = findStaleReason(machine, target, path)
       if (problem !== null)
         throw new SetupError(
           `${name} is stale: ${problem}; run: npm run build:prebuilt -- --target ${target.name}`,
@@ -130,33 +130,39 @@ export function builtPackages(machine, chosen = targets) {
  * @param {string} folder
  * @param {{ name: string }[]} natives
  */
-function stage(machine, folder, natives) {
-  for (const each of documents) cpSync(join(machine.project, each), join(folder, each), { recursive: true })
+function stageCzmq(machine, folder, natives) {
+  for (const each of DOCUMENT_PATHS)
+    cpSync(join(machine.project, each), join(folder, each), { recursive: true })
   adaptDocuments(folder, machine.project)
   const programs = readdirSync(join(machine.project, 'dist')).filter((name) => /\.c?js$/.test(name))
   const manifest = readJson(join(machine.project, 'package.json'))
-  const modules = entriesOf(manifest)
+  const modules = listEntries(manifest)
   const dist = join(machine.project, 'dist')
-  const types = modules.flatMap((each) => declarations(join(dist, 'types'), `${typesOf(dist, each)}.d.ts`))
+  const types = modules.flatMap((each) =>
+    findDeclarations(join(dist, 'types'), `${findTypesPath(dist, each)}.d.ts`),
+  )
   const entries = modules.flatMap((each) => [`${each}.d.ts`, `${each}.d.cts`])
-  const described = ['package.json', ...types].map((each) => `types/${each}`)
-  for (const each of new Set([...programs, ...entries, ...described])) {
+  const typeFiles = ['package.json', ...types].map((each) => `types/${each}`)
+  for (const each of new Set([...programs, ...entries, ...typeFiles])) {
     const target = join(folder, 'dist', each)
     mkdirSync(dirname(target), { recursive: true })
     // Source maps are useless, because the package does not contain the sources
-    writeFileSync(target, readFileSync(join(machine.project, 'dist', each), 'utf8').replace(mapComment, '\n'))
+    writeFileSync(
+      target,
+      readFileSync(join(machine.project, 'dist', each), 'utf8').replace(SOURCE_MAP_COMMENT, '\n'),
+    )
   }
   // Users without a native package can compile these: npm explore czmq -- npm run build:native
-  for (const each of [...nativeFiles(machine), 'native/binding.gyp'])
+  for (const each of [...listNativeFiles(machine), 'native/binding.gyp'])
     cpSync(join(machine.project, each), join(folder, each))
   const scripts = { 'build:native': manifest.scripts['build:native'] }
-  for (const each of withheld) delete manifest[each]
+  for (const each of REPOSITORY_FIELDS) delete manifest[each]
   manifest.scripts = scripts
   manifest.optionalDependencies = Object.fromEntries(natives.map(({ name }) => [name, manifest.version]))
   // The repository's `sideEffects` lists source files. In dist, only the executable scripts have side effects
-  const passive = [...modules, 'later']
+  const libraryModules = [...modules, 'later']
   manifest.sideEffects = programs
-    .filter((each) => !passive.includes(each.replace(/\.c?js$/, '')))
+    .filter((each) => !libraryModules.includes(each.replace(/\.c?js$/, '')))
     .map((each) => `./dist/${each}`)
   writeFileSync(join(folder, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`)
 }
@@ -167,7 +173,7 @@ function stage(machine, folder, natives) {
  * @param {{ exports: Record<string, string | { default: string }> }} manifest
  * @returns {string[]}
  */
-function entriesOf({ exports }) {
+function listEntries({ exports }) {
   return Object.values(exports).flatMap((each) =>
     typeof each === 'object' ? [basename(each.default, '.js')] : [],
   )
@@ -182,7 +188,7 @@ function entriesOf({ exports }) {
 function pack(machine, folder, destination) {
   const options = ['--json', '--ignore-scripts', '--pack-destination', destination]
   const outcome = run(machine, 'npm', ['pack', folder, ...options])
-  if (!outcome.ok) throw new SetupError(`npm pack failed:\n${excerpt(outcome.problem)}`)
+  if (!outcome.ok) throw new SetupError(`npm pack failed:\n${shortenOutput(outcome.problem)}`)
   const [{ name, filename, size, files }] = JSON.parse(outcome.output)
   const entries = files.map((/** @type {{ path: string }} */ { path }) => path)
   return { name, file: join(destination, filename), bytes: size, entries }

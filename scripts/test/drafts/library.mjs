@@ -3,11 +3,11 @@
 
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { excerpt, findProgram, run, SetupError } from '../../setup/machine.mjs'
+import { findProgram, run, SetupError, shortenOutput } from '../../setup/machine.mjs'
 
 /** @typedef {import('../../setup/machine.mjs').Machine} Machine */
 
-const place = 'build/drafts'
+const BUILD_FOLDER = 'build/drafts'
 const zeromqFlags = [
   '-DWITH_LIBSODIUM=ON',
   '-DENABLE_CURVE=ON',
@@ -20,7 +20,7 @@ const zeromqFlags = [
 ]
 const czmqFlags = ['-DCZMQ_BUILD_STATIC=OFF', '-DBUILD_TESTING=OFF']
 /** The required programs, each with its Debian package. */
-const programs = {
+const REQUIRED_PROGRAMS = {
   'apt-get': 'apt',
   'dpkg-source': 'dpkg-dev',
   cmake: 'cmake',
@@ -34,11 +34,11 @@ const programs = {
  * @param {Machine} machine
  * @returns {string}
  */
-export function draftLibrary(machine) {
-  const library = join(machine.project, place, 'prefix/lib/libczmq.so.4')
+export function provideDraftLibrary(machine) {
+  const library = join(machine.project, BUILD_FOLDER, 'prefix/lib/libczmq.so.4')
   if (existsSync(library)) return library
   requirePrograms(machine)
-  mkdirSync(join(machine.project, place), { recursive: true })
+  mkdirSync(join(machine.project, BUILD_FOLDER), { recursive: true })
   fetchSources(machine)
   compile(machine, 'zeromq3', zeromqFlags)
   compile(machine, 'czmq', czmqFlags)
@@ -47,7 +47,7 @@ export function draftLibrary(machine) {
 
 /** @param {Machine} machine */
 function requirePrograms(machine) {
-  const missing = Object.entries(programs).filter(([name]) => findProgram(machine, name) === null)
+  const missing = Object.entries(REQUIRED_PROGRAMS).filter(([name]) => findProgram(machine, name) === null)
   const packages = missing.map(([, owner]) => owner)
   if (!existsSync(join(machine.root, 'usr/include/sodium.h'))) packages.push('libsodium-dev')
   if (packages.length === 0) return
@@ -62,10 +62,10 @@ function requirePrograms(machine) {
  */
 function fetchSources(machine) {
   machine.say('Fetching the sources of libzmq and libczmq')
-  const folder = join(machine.project, place)
+  const folder = join(machine.project, BUILD_FOLDER)
   for (const each of ['lists/partial', 'cache/archives/partial'])
     mkdirSync(join(folder, each), { recursive: true })
-  writeFileSync(join(folder, 'sources.list'), sourceLines(machine))
+  writeFileSync(join(folder, 'sources.list'), generateSourceList(machine))
   const settings = {
     'Dir::Etc::sourcelist': join(folder, 'sources.list'),
     'Dir::Etc::sourceparts': '-',
@@ -73,10 +73,10 @@ function fetchSources(machine) {
     'Dir::Cache': join(folder, 'cache'),
   }
   const options = Object.entries(settings).flatMap(([name, value]) => ['-o', `${name}=${value}`])
-  must(machine, 'apt-get', [...options, '-q', 'update'])
-  const script = `cd ${place} && exec apt-get "$@"`
+  runOrThrow(machine, 'apt-get', [...options, '-q', 'update'])
+  const script = `cd ${BUILD_FOLDER} && exec apt-get "$@"`
   const fetch = [...options, '-q', 'source', '--download-only', 'zeromq3', 'czmq']
-  must(machine, 'sh', ['-c', script, 'sh', ...fetch])
+  runOrThrow(machine, 'sh', ['-c', script, 'sh', ...fetch])
   for (const name of ['zeromq3', 'czmq']) unpack(machine, name)
 }
 
@@ -85,11 +85,13 @@ function fetchSources(machine) {
  *
  * @param {Machine} machine
  */
-function sourceLines(machine) {
+function generateSourceList(machine) {
   const { output } = run(machine, 'apt-cache', ['policy', 'libzmq3-dev', 'libczmq-dev'])
-  const places = [...output.matchAll(/^ +-?\d+ (https?:\S+) ([^\s/]+)\/(\S+) \S+ Packages$/gm)]
-  if (places.length === 0) throw new SetupError('no package lists; run: sudo apt-get update')
-  const lines = places.map(([, address, suite, component]) => `deb-src ${address} ${suite} ${component}\n`)
+  const repositories = [...output.matchAll(/^ +-?\d+ (https?:\S+) ([^\s/]+)\/(\S+) \S+ Packages$/gm)]
+  if (repositories.length === 0) throw new SetupError('no package lists; run: sudo apt-get update')
+  const lines = repositories.map(
+    ([, address, suite, component]) => `deb-src ${address} ${suite} ${component}\n`,
+  )
   return [...new Set(lines)].join('')
 }
 
@@ -98,13 +100,13 @@ function sourceLines(machine) {
  * @param {string} name of the source package
  */
 function unpack(machine, name) {
-  const found = readdirSync(join(machine.project, place)).find(
+  const found = readdirSync(join(machine.project, BUILD_FOLDER)).find(
     (file) => file.startsWith(`${name}_`) && file.endsWith('.dsc'),
   )
   if (found === undefined) throw new SetupError(`there is no source of ${name}`)
-  const target = join(machine.project, place, name)
+  const target = join(machine.project, BUILD_FOLDER, name)
   if (existsSync(target)) return
-  must(machine, 'dpkg-source', ['--no-check', '-x', join(machine.project, place, found), target])
+  runOrThrow(machine, 'dpkg-source', ['--no-check', '-x', join(machine.project, BUILD_FOLDER, found), target])
 }
 
 /**
@@ -114,8 +116,8 @@ function unpack(machine, name) {
  */
 function compile(machine, name, flags) {
   machine.say(`Building ${name} with drafts`)
-  const prefix = join(machine.project, place, 'prefix')
-  const build = join(place, `${name}-build`)
+  const prefix = join(machine.project, BUILD_FOLDER, 'prefix')
+  const build = join(BUILD_FOLDER, `${name}-build`)
   const common = [
     '-DCMAKE_BUILD_TYPE=Release',
     '-DENABLE_DRAFTS=ON',
@@ -124,9 +126,9 @@ function compile(machine, name, flags) {
     `-DCMAKE_PREFIX_PATH=${prefix}`,
     `-DCMAKE_INSTALL_RPATH=${prefix}/lib`,
   ]
-  must(machine, 'cmake', ['-S', join(place, name), '-B', build, ...common, ...flags])
-  must(machine, 'cmake', ['--build', build, '--parallel'])
-  must(machine, 'cmake', ['--install', build])
+  runOrThrow(machine, 'cmake', ['-S', join(BUILD_FOLDER, name), '-B', build, ...common, ...flags])
+  runOrThrow(machine, 'cmake', ['--build', build, '--parallel'])
+  runOrThrow(machine, 'cmake', ['--install', build])
 }
 
 /**
@@ -134,7 +136,8 @@ function compile(machine, name, flags) {
  * @param {string} program
  * @param {string[]} args
  */
-function must(machine, program, args) {
+function runOrThrow(machine, program, args) {
   const outcome = run(machine, program, args)
-  if (!outcome.ok) throw new SetupError(`${program} ${args.at(-1)} failed:\n${excerpt(outcome.problem)}`)
+  if (!outcome.ok)
+    throw new SetupError(`${program} ${args.at(-1)} failed:\n${shortenOutput(outcome.problem)}`)
 }

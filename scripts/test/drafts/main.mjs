@@ -4,10 +4,10 @@
 
 import { SetupError, thisMachine } from '../../setup/machine.mjs'
 import { runMocha } from '../mocha.mjs'
-import { showFailures, summaryLine } from '../output.mjs'
-import { draftLibrary } from './library.mjs'
+import { formatSummary, showFailures } from '../output.mjs'
+import { provideDraftLibrary } from './library.mjs'
 
-const tests = [
+const DRAFT_TESTS = [
   'test/sockets/draft.test.ts',
   'test/sockets/draft-ends.test.ts',
   'test/sockets/datagram.test.ts',
@@ -25,29 +25,30 @@ process.exitCode = await main(process.argv.slice(2))
 /** @param {string[]} args */
 async function main(args) {
   try {
-    process.env.CZMQ_LIBRARY ??= draftLibrary(thisMachine())
+    process.env.CZMQ_LIBRARY ??= provideDraftLibrary(thisMachine())
     // Tests fail instead of being skipped if the library has no drafts
     process.env.DRAFTS = 'required'
   } catch (error) {
     if (!(error instanceof SetupError)) throw error
     console.error(`test:drafts: ${error.message}`)
-    console.log(summaryLine({ passed: 0, failed: 1, skipped: 0 }))
+    console.log(formatSummary({ passed: 0, failed: 1, skipped: 0 }))
     return 1
   }
   const sum = { passed: 0, failed: 0, skipped: 0 }
-  for (const way of ['addon', 'poll']) await add(sum, way, args.length > 0 ? args : tests)
-  console.log(summaryLine(sum))
+  for (const backend of ['addon', 'poll'])
+    await runWithBackend(sum, backend, args.length > 0 ? args : DRAFT_TESTS)
+  console.log(formatSummary(sum))
   return sum.failed === 0 ? 0 : 1
 }
 
 /**
  * @param {{ passed: number, failed: number, skipped: number }} sum
- * @param {string} way
+ * @param {string} backend
  * @param {string[]} args
  */
-async function add(sum, way, args) {
-  console.log(`\n${way}`)
-  process.env.CZMQ_EVENT_LOOP = way
+async function runWithBackend(sum, backend, args) {
+  console.log(`\n${backend}`)
+  process.env.CZMQ_EVENT_LOOP = backend
   const result = await runMocha(args)
   showFailures(result)
   sum.passed += result.passed

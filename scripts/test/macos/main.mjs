@@ -5,14 +5,14 @@ import { requirePrograms } from '../../prebuild/programs.mjs'
 import { requireBuild } from '../../prebuild/require.mjs'
 import { runScript, thisMachine } from '../../setup/machine.mjs'
 import { runMocha } from '../mocha.mjs'
-import { showFailures, summaryLine } from '../output.mjs'
+import { formatSummary, showFailures } from '../output.mjs'
 
 const machine = thisMachine()
 runScript('test:macos', () => {
   requirePrograms(machine, { 'llvm-objdump': 'llvm' })
   for (const name of ['darwin-arm64', 'darwin-x64']) requireBuild(machine, name)
 })
-console.log(summaryLine(process.exitCode ? { passed: 0, failed: 1, skipped: 0 } : await test()))
+console.log(formatSummary(process.exitCode ? { passed: 0, failed: 1, skipped: 0 } : await test()))
 
 async function test() {
   const result = await runMocha(

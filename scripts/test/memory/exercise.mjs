@@ -7,19 +7,19 @@ import { isMainThread, parentPort, Worker, workerData } from 'node:worker_thread
 
 // Run the workers before this thread loads czmq. Otherwise they would inherit its shared context, instead of
 // keeping the one that their nested workers create
-if (isMainThread) await workers()
+if (isMainThread) await exerciseWorkers()
 const { C, Context, Pull, Push, Reply, Request, zbeacon, zctx, zmq, zsock, zsocket, zstr } = await import(
   'czmq'
 )
 
 /** The UDP port of ZRE, the ZeroMQ discovery protocol. */
-const beacons = 5670
-const sizes = [0, 1, 7, 8, 9, 100, 4095, 4096, 4097, 16_384, 65_535, 65_536, 200_000]
+const BEACON_PORT = 5670
+const FRAME_SIZES = [0, 1, 7, 8, 9, 100, 4095, 4096, 4097, 16_384, 65_535, 65_536, 200_000]
 
-async function messages() {
+async function exerciseMessages() {
   const [pull, push] = [new Pull(), new Push()]
   push.connect(await pull.bind('tcp://127.0.0.1:*'))
-  for (const size of sizes) {
+  for (const size of FRAME_SIZES) {
     await push.send([Buffer.alloc(size, 7), 'x'.repeat(size), 'ä'.repeat(size)])
     const [bytes, text, umlauts] = await pull.receive()
     assert.deepEqual([bytes?.length, text?.length, umlauts?.length], [size, size, size * 2])
@@ -27,9 +27,9 @@ async function messages() {
   for (let index = 0; index < 600; index++) await push.send([String(index), 'body'])
   let count = 0
   for await (const _ of pull) if (++count === 600) break
-  await into(pull, push)
-  await waiting(pull)
-  await unasked(pull, push)
+  await exerciseReceiveInto(pull, push)
+  await exerciseCancelledReceives(pull)
+  await exerciseUnreadMessage(pull, push)
   push.close()
   pull.close()
 }
@@ -38,7 +38,7 @@ async function messages() {
  * @param {import('czmq').Pull} pull
  * @param {import('czmq').Push} push
  */
-async function into(pull, push) {
+async function exerciseReceiveInto(pull, push) {
   const memory = Buffer.alloc(100)
   for (const size of [0, 1, 100]) {
     await push.send(Buffer.alloc(size))
@@ -51,13 +51,13 @@ async function into(pull, push) {
 }
 
 /** @param {import('czmq').Pull} pull */
-async function waiting(pull) {
+async function exerciseCancelledReceives(pull) {
   await assert.rejects(pull.receive({ timeout: 20 }), { code: 'EAGAIN' })
   await assert.rejects(pull.receive({ signal: AbortSignal.timeout(20) }), { name: 'TimeoutError' })
   const closed = new Pull()
-  const left = closed.receive()
+  const pending = closed.receive()
   setImmediate(() => closed.close())
-  await assert.rejects(left, { code: 'EAGAIN' })
+  await assert.rejects(pending, { code: 'EAGAIN' })
 }
 
 /**
@@ -66,13 +66,13 @@ async function waiting(pull) {
  * @param {import('czmq').Pull} pull
  * @param {import('czmq').Push} push
  */
-async function unasked(pull, push) {
+async function exerciseUnreadMessage(pull, push) {
   await push.send('unasked')
   await new Promise((resolve) => setTimeout(resolve, 100))
   assert.equal(String(await pull.receive()), 'unasked')
 }
 
-async function requests() {
+async function exerciseRequests() {
   const [reply, request] = [new Reply(), new Request()]
   request.connect(await reply.bind('inproc://memory'))
   for (let index = 0; index < 50; index++) {
@@ -84,7 +84,7 @@ async function requests() {
   request.close()
 }
 
-function text() {
+function exerciseText() {
   const context = zctx.new()
   const [pull, push] = [zsocket.new(context, zmq.PULL), zsocket.new(context, zmq.PUSH)]
   zsocket.bind(pull, 'inproc://text')
@@ -98,7 +98,7 @@ function text() {
 }
 
 /** Lets the garbage collector free watchers whose sockets are unreachable. */
-async function collected() {
+async function exerciseGarbageCollection() {
   for (let index = 0; index < 20; index++) {
     const pull = new Pull()
     await pull.receive({ timeout: 0 }).catch(() => undefined)
@@ -114,9 +114,9 @@ async function collected() {
  * Runs a worker that exits by itself, and one that is terminated while it receives. Each reports its open
  * handles on exit.
  */
-async function workers() {
+async function exerciseWorkers() {
   for (const way of ['ends', 'is terminated']) {
-    const worker = start(null)
+    const worker = startWorker(null)
     const ended = once(worker, 'exit')
     assert.deepEqual(await once(worker, 'message'), ['ready'])
     if (way === 'is terminated') await worker.terminate()
@@ -126,7 +126,7 @@ async function workers() {
 }
 
 /** @param {bigint | null} address the address of a socket in this thread, for a nested worker */
-function start(address) {
+function startWorker(address) {
   const env = { ...process.env, CZMQ_DEBUG: 'handles' }
   return new Worker(new URL(import.meta.url), { workerData: address, env })
 }
@@ -135,7 +135,7 @@ function start(address) {
  * Creates contexts, sockets and monitors that are still open when the worker exits, and some that are already
  * destroyed.
  */
-async function belongings() {
+async function openResources() {
   const context = new Context()
   const [pull, push] = [new Pull({ context }), new Push({ context })]
   assert.equal(pull.events.closed, false)
@@ -145,7 +145,7 @@ async function belongings() {
   zsocket.new(ended, zmq.PUSH)
   zctx.destroy(ended)
   zctx.setLinger(own, 10)
-  zbeacon.destroy(zbeacon.new(own, beacons))
+  zbeacon.destroy(zbeacon.new(own, BEACON_PORT))
   return [
     context,
     pull,
@@ -154,7 +154,7 @@ async function belongings() {
     zsocket.new(own, zmq.PUSH),
     zsock.newPush(),
     zsocket.new(zctx.global(), zmq.PUSH),
-    zbeacon.new(own, beacons),
+    zbeacon.new(own, BEACON_PORT),
   ]
 }
 
@@ -162,38 +162,38 @@ async function belongings() {
  * Starts a nested worker, which creates the shared context. It receives the address of a socket that it must
  * not use.
  */
-async function nested() {
+async function runNestedWorker() {
   const context = zctx.new()
-  const [code] = await once(start(zsocket.new(context, zmq.PUSH).pointer), 'exit')
+  const [code] = await once(startWorker(zsocket.new(context, zmq.PUSH).pointer), 'exit')
   assert.equal(code, 0)
   zctx.destroy(context)
 }
 
 /** @param {import('czmq').Pointer} address */
-function inNested(address) {
+function nestedWorkerMain(address) {
   assert.throws(() => zsocket.wrap(address), { code: 'ERR_CZMQ_THREAD' })
   new Push({ linger: 0 }).connect('tcp://127.0.0.1:9')
 }
 
-async function inWorker() {
-  await nested()
-  await messages()
-  const kept = await belongings()
+async function workerMain() {
+  await runNestedWorker()
+  await exerciseMessages()
+  const kept = await openResources()
   const pull = new Pull()
   await pull.bind('tcp://127.0.0.1:*')
-  const left = pull.receive()
+  const pending = pull.receive()
   parentPort?.once('message', () => pull.close())
   parentPort?.postMessage('ready')
-  await left.catch(() => undefined)
+  await pending.catch(() => undefined)
   assert.equal(kept.length, 8)
 }
 
 if (isMainThread) {
   assert.ok('zmq_send' in C)
-  await messages()
-  await requests()
-  text()
-  await collected()
+  await exerciseMessages()
+  await exerciseRequests()
+  exerciseText()
+  await exerciseGarbageCollection()
   console.log('exercised')
-} else if (workerData === null) await inWorker()
-else inNested(workerData)
+} else if (workerData === null) await workerMain()
+else nestedWorkerMain(workerData)

@@ -3,7 +3,7 @@
 
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { nativeSources } from '../../compile/native.mjs'
+import { listNativeSources } from '../../compile/native.mjs'
 import { nodeIncludeOptions, run, SetupError, thisMachine } from '../../setup/machine.mjs'
 import { runSanitized } from './sanitizers.mjs'
 import { runValgrind } from './valgrind.mjs'
@@ -29,10 +29,10 @@ process.exitCode = main(process.argv.slice(2))
 function main(args) {
   try {
     const names = args.length > 0 ? args : Object.keys(checks)
-    const wrong = names.flatMap((name) => check(name))
-    for (const each of wrong) console.error(each)
-    console.log(wrong.length === 0 ? 'memory: clean' : `memory: ${wrong.length} errors`)
-    return wrong.length === 0 ? 0 : 1
+    const errors = names.flatMap((name) => check(name))
+    for (const each of errors) console.error(each)
+    console.log(errors.length === 0 ? 'memory: clean' : `memory: ${errors.length} errors`)
+    return errors.length === 0 ? 0 : 1
   } catch (error) {
     if (!(error instanceof SetupError)) throw error
     console.error(`valgrind: ${error.message}`)
@@ -53,7 +53,7 @@ function check(name) {
       ...nodeIncludeOptions(machine),
       '-o',
       join(folder, 'build/Release/czmq.node'),
-      ...nativeSources(machine),
+      ...listNativeSources(machine),
     ],
   ])
   if (!outcome.ok) throw new SetupError(outcome.problem)

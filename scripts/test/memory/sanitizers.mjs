@@ -1,11 +1,11 @@
 // Runs exercise.mjs and the addon's tests with AddressSanitizer and UndefinedBehaviorSanitizer.
 
 import { existsSync } from 'node:fs'
-import { excerpt, run, SetupError } from '../../setup/machine.mjs'
+import { run, SetupError, shortenOutput } from '../../setup/machine.mjs'
 
 /** @typedef {import('../../setup/machine.mjs').Machine} Machine */
 
-const settings = {
+const SANITIZER_ENV = {
   // Node does not free all its memory on exit
   ASAN_OPTIONS: 'detect_leaks=0:abort_on_error=1',
   UBSAN_OPTIONS: 'halt_on_error=1:print_stacktrace=1',
@@ -18,7 +18,7 @@ const settings = {
  */
 export function runSanitized(machine, addon) {
   machine.say('The exercise and test/native with sanitizers')
-  const env = { ...settings, CZMQ_PREBUILD: addon, LD_PRELOAD: preload(machine) }
+  const env = { ...SANITIZER_ENV, CZMQ_PREBUILD: addon, LD_PRELOAD: findAsanLibrary(machine) }
   const exercise = run(machine, process.execPath, ['--expose-gc', 'scripts/test/memory/exercise.mjs'], env)
   const tests = run(
     machine,
@@ -32,12 +32,12 @@ export function runSanitized(machine, addon) {
     ],
     env,
   )
-  const wrong = []
+  const errors = []
   if (!exercise.ok || !exercise.output.endsWith('exercised\n'))
-    wrong.push(`the exercise failed:\n${excerpt(exercise.problem)}`)
-  if (!tests.ok) wrong.push(`test/native failed:\n${excerpt(tests.problem)}`)
-  machine.say(`sanitizers: ${wrong.length} errors`)
-  return wrong
+    errors.push(`the exercise failed:\n${shortenOutput(exercise.problem)}`)
+  if (!tests.ok) errors.push(`test/native failed:\n${shortenOutput(tests.problem)}`)
+  machine.say(`sanitizers: ${errors.length} errors`)
+  return errors
 }
 
 /**
@@ -45,7 +45,7 @@ export function runSanitized(machine, addon) {
  *
  * @param {Machine} machine
  */
-function preload(machine) {
+function findAsanLibrary(machine) {
   const found = run(machine, 'cc', ['-print-file-name=libasan.so']).output.trim()
   if (!existsSync(found))
     throw new SetupError('the compiler has no AddressSanitizer. Run: sudo apt-get install gcc')

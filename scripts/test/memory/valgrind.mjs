@@ -3,7 +3,7 @@
 
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { excerpt, findProgram, run, SetupError } from '../../setup/machine.mjs'
+import { findProgram, run, SetupError, shortenOutput } from '../../setup/machine.mjs'
 
 /** @typedef {import('../../setup/machine.mjs').Machine} Machine */
 /** @typedef {{ kind: string, text: string, frames: { object: string, name: string }[] }} Finding */
@@ -16,9 +16,9 @@ const options = [
 ]
 /** valgrind would not know about code that V8 generates at run time. */
 const nodeOptions = ['--jitless', '--expose-gc']
-const ours = /\/(czmq\.node|libczmq\.so|libzmq\.so)/
+const OWN_OBJECTS = /\/(czmq\.node|libczmq\.so|libzmq\.so)/
 /** Libraries that allocate, copy and compare on behalf of their callers. */
-const servants = /\/(vgpreload_\w+|libc|libstdc\+\+)[-.]/
+const RUNTIME_OBJECTS = /\/(vgpreload_\w+|libc|libstdc\+\+)[-.]/
 
 /**
  * @param {Machine} machine
@@ -33,26 +33,27 @@ export function runValgrind(machine, addon) {
   const output = ['--xml=yes', `--xml-file=${file}`]
   const program = [process.execPath, ...nodeOptions, 'scripts/test/memory/exercise.mjs']
   const outcome = run(machine, 'valgrind', [...options, ...output, ...program], { CZMQ_PREBUILD: addon })
-  if (!outcome.output.endsWith('exercised\n')) return [`the exercise failed:\n${excerpt(outcome.problem)}`]
-  const found = findings(readFileSync(file, 'utf8'))
-  const wrong = found.filter(isOurs)
-  machine.say(`valgrind: ${wrong.length} errors of ours, ${found.length - wrong.length} of Node and koffi`)
-  return wrong.map(describe)
+  if (!outcome.output.endsWith('exercised\n'))
+    return [`the exercise failed:\n${shortenOutput(outcome.problem)}`]
+  const found = parseFindings(readFileSync(file, 'utf8'))
+  const errors = found.filter(isOwnError)
+  machine.say(`valgrind: ${errors.length} errors of ours, ${found.length - errors.length} of Node and koffi`)
+  return errors.map(describeFinding)
 }
 
 /**
  * @param {string} xml
  * @returns {Finding[]}
  */
-export function findings(xml) {
+export function parseFindings(xml) {
   return [...xml.matchAll(/<error>([\s\S]*?)<\/error>/g)].map(([, error = '']) => ({
-    kind: field(error, 'kind'),
-    text: field(error, 'what') || field(error, 'text'),
+    kind: readField(error, 'kind'),
+    text: readField(error, 'what') || readField(error, 'text'),
     // A finding may have several stacks. The first shows the error, and the others show where the memory was
     // allocated
     frames: [...error.matchAll(/<frame>([\s\S]*?)<\/frame>/g)].map(([, frame = '']) => ({
-      object: field(frame, 'obj'),
-      name: field(frame, 'fn'),
+      object: readField(frame, 'obj'),
+      name: readField(frame, 'fn'),
     })),
   }))
 }
@@ -61,7 +62,7 @@ export function findings(xml) {
  * @param {string} xml
  * @param {string} name
  */
-function field(xml, name) {
+function readField(xml, name) {
   return new RegExp(`<${name}>([^<]*)</${name}>`).exec(xml)?.[1] ?? ''
 }
 
@@ -74,17 +75,18 @@ function field(xml, name) {
  *
  * @param {Finding} finding
  */
-export function isOurs({ kind, frames }) {
-  const [at, caller] = frames.filter(({ object }) => !servants.test(object))
-  const isHere = at !== undefined && ours.test(at.object)
-  if (kind.startsWith('Uninit')) return isHere
-  if (!kind.startsWith('Leak_')) return frames.some(({ object }) => ours.test(object))
-  const isMade = /^napi_(?!create_external)/.test(at?.name ?? '') && ours.test(caller?.object ?? '')
-  return isHere || isMade
+export function isOwnError({ kind, frames }) {
+  const [at, caller] = frames.filter(({ object }) => !RUNTIME_OBJECTS.test(object))
+  const isInOwnCode = at !== undefined && OWN_OBJECTS.test(at.object)
+  if (kind.startsWith('Uninit')) return isInOwnCode
+  if (!kind.startsWith('Leak_')) return frames.some(({ object }) => OWN_OBJECTS.test(object))
+  const isAllocatedForAddon =
+    /^napi_(?!create_external)/.test(at?.name ?? '') && OWN_OBJECTS.test(caller?.object ?? '')
+  return isInOwnCode || isAllocatedForAddon
 }
 
 /** @param {Finding} finding */
-function describe({ kind, text, frames }) {
+function describeFinding({ kind, text, frames }) {
   const lines = frames.slice(0, 12).map(({ object, name }) => `    ${name || '?'} (${object})`)
   return [`${kind}: ${text}`, ...lines].join('\n')
 }

@@ -1,9 +1,9 @@
 // Installs the tarballs for musl, and runs the programs of `npm run pack:check` with them.
 
 import { rmSync } from 'node:fs'
-import { installed } from '../../release/check-pack/install.mjs'
-import { hidden } from '../../release/check-pack/isolation.mjs'
-import { tryFirstMessage, tryOthers, tryPrograms } from '../../release/check-pack/programs.mjs'
+import { installTarballs } from '../../release/check-pack/install.mjs'
+import { createIsolatedRunner } from '../../release/check-pack/isolation.mjs'
+import { testOtherPackages, testPrograms, timeFirstMessage } from '../../release/check-pack/programs.mjs'
 import { SetupError } from '../../setup/machine.mjs'
 
 /**
@@ -17,7 +17,7 @@ import { SetupError } from '../../setup/machine.mjs'
 export function testInstalled(machine, packed, node) {
   let passed = 0
   try {
-    for (const line of attempts(hidden(machine, [node]), packed)) {
+    for (const line of runChecks(createIsolatedRunner(machine, [node]), packed)) {
       console.log(`  ${line}`)
       passed++
     }
@@ -30,15 +30,15 @@ export function testInstalled(machine, packed, node) {
 }
 
 /**
- * @param {import('../../release/check-pack/isolation.mjs').World} world
+ * @param {import('../../release/check-pack/isolation.mjs').NodeRunner} runNode
  * @param {import('../../release/pack/tarballs.mjs').Tarball[]} packed
  */
-function* attempts(world, packed) {
-  const folder = installed(world, packed, 'linux-x64-musl')
+function* runChecks(runNode, packed) {
+  const folder = installTarballs(runNode, packed, 'linux-x64-musl')
   try {
-    yield* tryPrograms(world, folder, 'x64')
-    yield* tryOthers(world, folder)
-    yield tryFirstMessage(world, packed, 'linux-x64-musl')
+    yield* testPrograms(runNode, folder, 'x64')
+    yield* testOtherPackages(runNode, folder)
+    yield timeFirstMessage(runNode, packed, 'linux-x64-musl')
   } finally {
     rmSync(folder, { recursive: true })
   }

@@ -11,16 +11,16 @@ import { parseArgs } from 'node:util'
 import { packageFolder } from '../../prebuild/folders.mjs'
 import { requireBuild } from '../../prebuild/require.mjs'
 import { targetOf } from '../../prebuild/targets.mjs'
-import { tarballs } from '../../release/pack/tarballs.mjs'
+import { packTarballs } from '../../release/pack/tarballs.mjs'
 import { thisMachine } from '../../setup/machine.mjs'
-import { groupsOf } from '../files.mjs'
-import { withoutExceptions } from '../native/suite.mjs'
-import { label, select } from '../runtimes/list.mjs'
-import { count, runSuite } from '../runtimes/suites.mjs'
-import { missing, report } from '../runtimes/table.mjs'
+import { splitIntoGroups } from '../files.mjs'
+import { skipOptions } from '../native/suite.mjs'
+import { describeRuntime, selectRuntimes } from '../runtimes/list.mjs'
+import { runAndCount, runSuite } from '../runtimes/suites.mjs'
+import { createMissingRow, printTable } from '../runtimes/table.mjs'
 import { testInstalled } from './installed.mjs'
-import { onMusl } from './runtimes.mjs'
-import { filesOf } from './suite.mjs'
+import { provideMuslRuntime } from './runtimes.mjs'
+import { selectTestFiles } from './suite.mjs'
 
 /** @typedef {import('../runtimes/table.mjs').Counts} Counts */
 /** @typedef {[title: string, run: () => Counts | Promise<Counts>]} Part */
@@ -32,9 +32,9 @@ const rows = []
 try {
   await main()
 } catch (error) {
-  rows.push(missing('musl', error instanceof Error ? error.message : String(error)))
+  rows.push(createMissingRow('musl', error instanceof Error ? error.message : String(error)))
 }
-process.exitCode = report(rows, 'counts')
+process.exitCode = printTable(rows, 'counts')
 
 async function main() {
   const { values, positionals } = parseArgs({
@@ -42,17 +42,17 @@ async function main() {
     allowPositionals: true,
   })
   providePackage()
-  for (const runtime of select(positionals.length > 0 ? ['node20'] : ['node20', 'bun'])) {
-    const program = await onMusl(machine, runtime)
+  for (const runtime of selectRuntimes(positionals.length > 0 ? ['node20'] : ['node20', 'bun'])) {
+    const program = await provideMuslRuntime(machine, runtime)
     const parts =
       positionals.length > 0
-        ? suites(program, positionals)
-        : partsOf(runtime, program, values.brief ? 'brief' : 'full')
+        ? planSuites(program, positionals)
+        : planParts(runtime, program, values.brief ? 'brief' : 'full')
     for (const [way, run] of parts) {
-      console.log(`\n${label(runtime)} with musl, ${way}`)
+      console.log(`\n${describeRuntime(runtime)} with musl, ${way}`)
       const start = performance.now()
       rows.push({
-        name: label(runtime),
+        name: describeRuntime(runtime),
         way,
         counts: await run(),
         seconds: (performance.now() - start) / 1000,
@@ -75,12 +75,12 @@ function providePackage() {
  * @param {'full' | 'brief'} extent
  * @returns {Part[]}
  */
-function partsOf(runtime, program, extent) {
+function planParts(runtime, program, extent) {
   if (runtime.kind === 'bun') return [['smoke', () => runSuite(runtime, program, 'poll', 'brief')]]
   return [
     ['smoke', () => runSuite(runtime, program, 'addon', 'brief')],
-    ['installed', () => testInstalled(machine, tarballs(machine, [target]), program)],
-    ...suites(program, filesOf(extent)),
+    ['installed', () => testInstalled(machine, packTarballs(machine, [target]), program)],
+    ...planSuites(program, selectTestFiles(extent)),
   ]
 }
 
@@ -89,9 +89,9 @@ function partsOf(runtime, program, extent) {
  * @param {string[]} files
  * @returns {Part[]}
  */
-function suites(node, files) {
-  return groupsOf(files).map((group) => [
+function planSuites(node, files) {
+  return splitIntoGroups(files).map((group) => [
     basename(dirname(String(group[0]))),
-    () => count(node, ['scripts/test.mjs', '--no-build', ...withoutExceptions, ...group], process.env),
+    () => runAndCount(node, ['scripts/test.mjs', '--no-build', ...skipOptions, ...group], process.env),
   ])
 }

@@ -7,26 +7,26 @@
 import { createHash } from 'node:crypto'
 import { copyFileSync, existsSync, mkdirSync, readFileSync, renameSync, symlinkSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { putFolder } from '../../prebuild/folders.mjs'
+import { writeFolderAtomically } from '../../prebuild/folders.mjs'
 import { requirePrograms } from '../../prebuild/programs.mjs'
-import { excerpt, run, SetupError } from '../../setup/machine.mjs'
-import { provide } from '../runtimes/install.mjs'
+import { run, SetupError, shortenOutput } from '../../setup/machine.mjs'
+import { provideRuntime } from '../runtimes/install.mjs'
 
 /** @typedef {import('../../setup/machine.mjs').Machine} Machine */
 /** @typedef {import('../runtimes/list.mjs').Runtime} Runtime */
 
-const loader = '/lib/ld-musl-x86_64.so.1'
-const symbols = join(import.meta.dirname, 'glibc-symbols.c')
+const MUSL_LOADER = '/lib/ld-musl-x86_64.so.1'
+const SYMBOLS_SOURCE = join(import.meta.dirname, 'glibc-symbols.c')
 
 /**
  * @param {Machine} machine
  * @param {Runtime} runtime
  * @returns {Promise<string>} the path of the musl executable
  */
-export async function onMusl(machine, runtime) {
+export async function provideMuslRuntime(machine, runtime) {
   const wanted =
     runtime.kind === 'bun' ? { ...runtime, name: 'bun-musl', package: `${runtime.package}-musl` } : runtime
-  const place = await provide(wanted)
+  const place = await provideRuntime(wanted)
   if ('problem' in place) throw new SetupError(`${wanted.name}: ${place.problem}`)
   requirePrograms(machine, { 'ld-musl-config': 'musl', patchelf: 'patchelf', cc: 'gcc' })
   const libraries = provideLibraries(machine)
@@ -35,8 +35,8 @@ export async function onMusl(machine, runtime) {
   const fresh = `${program}.new`
   mkdirSync(dirname(program), { recursive: true })
   copyFileSync(place.program, fresh)
-  if (runtime.kind === 'node') must(machine, 'patchelf', ['--set-interpreter', loader, fresh])
-  must(machine, 'patchelf', ['--set-rpath', libraries, fresh])
+  if (runtime.kind === 'node') runOrThrow(machine, 'patchelf', ['--set-interpreter', MUSL_LOADER, fresh])
+  runOrThrow(machine, 'patchelf', ['--set-rpath', libraries, fresh])
   renameSync(fresh, program)
   return program
 }
@@ -48,14 +48,17 @@ export async function onMusl(machine, runtime) {
  * @param {Machine} machine
  */
 function provideLibraries(machine) {
-  const digest = createHash('sha256').update(readFileSync(symbols)).update(machine.nodeVersion).digest('hex')
+  const digest = createHash('sha256')
+    .update(readFileSync(SYMBOLS_SOURCE))
+    .update(machine.nodeVersion)
+    .digest('hex')
   const folder = join(machine.project, 'build/musl', digest.slice(0, 16))
   if (existsSync(folder)) return folder
-  putFolder(folder, (fresh) => {
+  writeFolderAtomically(folder, (fresh) => {
     for (const name of ['libstdc++.so.6', 'libgcc_s.so.1'])
       symlinkSync(join('/usr/lib/x86_64-linux-gnu', name), join(fresh, name))
     const output = join(fresh, 'ld-linux-x86-64.so.2')
-    must(machine, 'cc', ['-shared', '-fPIC', '-nostdlib', '-O2', '-o', output, symbols])
+    runOrThrow(machine, 'cc', ['-shared', '-fPIC', '-nostdlib', '-O2', '-o', output, SYMBOLS_SOURCE])
   })
   return folder
 }
@@ -65,7 +68,7 @@ function provideLibraries(machine) {
  * @param {string} program
  * @param {string[]} args
  */
-function must(machine, program, args) {
+function runOrThrow(machine, program, args) {
   const outcome = run(machine, program, args)
-  if (!outcome.ok) throw new SetupError(`${program} failed:\n${excerpt(outcome.problem)}`)
+  if (!outcome.ok) throw new SetupError(`${program} failed:\n${shortenOutput(outcome.problem)}`)
 }

@@ -1,15 +1,15 @@
 // Selects the tests that run on musl.
 
-import { testFiles } from '../files.mjs'
-import { nativeSuite } from '../native/suite.mjs'
+import { listTestFiles } from '../files.mjs'
+import { NATIVE_SUITE } from '../native/suite.mjs'
 
 /** The tests that depend most on the C library. */
-const brief =
+const BRIEF_SUITE =
   /^test\/(event-loop\/watch|guards\/thread-|native\/|zctx\/|zstr\/|security\/curve\.|sockets\/(draft|frame-sizes|send|receive)\.)/
 
 /** @param {'full' | 'brief'} extent */
-export function filesOf(extent) {
+export function selectTestFiles(extent) {
   return extent === 'brief'
-    ? testFiles('quick').filter((file) => brief.test(file))
-    : testFiles('all').filter((file) => nativeSuite.test(file))
+    ? listTestFiles('quick').filter((file) => BRIEF_SUITE.test(file))
+    : listTestFiles('all').filter((file) => NATIVE_SUITE.test(file))
 }

@@ -10,29 +10,29 @@ import { packageFolder } from '../../prebuild/folders.mjs'
 import { requireBuild } from '../../prebuild/require.mjs'
 import { targetOf } from '../../prebuild/targets.mjs'
 import { thisMachine } from '../../setup/machine.mjs'
-import { testFiles } from '../files.mjs'
+import { listTestFiles } from '../files.mjs'
 import { runInGroups } from '../mocha.mjs'
-import { showFailures, summaryLine } from '../output.mjs'
+import { formatSummary, showFailures } from '../output.mjs'
 import { omitExtraCertificates } from '../processes.mjs'
-import { nativeSuite, withoutExceptions } from './suite.mjs'
+import { NATIVE_SUITE, skipOptions } from './suite.mjs'
 
 const result = await main().catch((error) => {
   console.error(`test:native: ${error instanceof Error ? error.message : error}`)
   return { passed: 0, failed: 1, skipped: 0 }
 })
-console.log(summaryLine(result))
+console.log(formatSummary(result))
 process.exitCode = result.failed === 0 ? 0 : 1
 
 async function main() {
   const { values } = parseArgs({ options: { brief: { type: 'boolean' }, built: { type: 'string' } } })
   useNativePackage(values.built)
   omitExtraCertificates()
-  const files = testFiles(values.brief ? 'quick' : 'all').filter(
+  const files = listTestFiles(values.brief ? 'quick' : 'all').filter(
     (file) =>
-      nativeSuite.test(file) ||
+      NATIVE_SUITE.test(file) ||
       (process.platform === 'linux' && /^test\/system\/(attacks|fuzz)\//.test(file)),
   )
-  const counts = await runInGroups(files, withoutExceptions)
+  const counts = await runInGroups(files, skipOptions)
   showFailures(counts)
   return counts
 }

@@ -1,7 +1,7 @@
 // Selects the tests that run with the library of a native package.
 
 /** The tests of sockets, namespaces, the addon, and process and thread exit. */
-export const nativeSuite =
+export const NATIVE_SUITE =
   /^test\/(sockets|v5|security|discovery|info|event-loop|system\/(exit|threads)|native|guards|endpoints|z[\w-]+)\//
 
 /**
@@ -9,13 +9,13 @@ export const nativeSuite =
  *
  * @type {Record<string, string>}
  */
-const exceptions = {
+const SKIPPED_TESTS = {
   'to go on without CURVE in libzmq': "links with the system's libczmq",
   'by an addon that is not there': 'the native package always has the addon',
 }
 
 /** Tests that need /proc, /dev/full or Linux's loader. */
-const needLinux = [
+const LINUX_ONLY_TESTS = [
   'also while this thread blocks',
   'beacons that nobody refers to are collected',
   'leaves neither threads nor descriptors behind',
@@ -25,7 +25,10 @@ const needLinux = [
   'say why they cannot be used',
   'Worker threads may load the library first',
 ]
-const leftOut = [...Object.keys(exceptions), ...(process.platform === 'linux' ? [] : needLinux)]
+const skippedTitles = [
+  ...Object.keys(SKIPPED_TESTS),
+  ...(process.platform === 'linux' ? [] : LINUX_ONLY_TESTS),
+]
 
 /** The mocha options that skip these tests. */
-export const withoutExceptions = ['--invert', `--grep=${leftOut.join('|')}`]
+export const skipOptions = ['--invert', `--grep=${skippedTitles.join('|')}`]

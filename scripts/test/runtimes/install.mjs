@@ -6,19 +6,26 @@ import { join, resolve } from 'node:path'
 import { isRunning } from './list.mjs'
 
 /** @typedef {import('./list.mjs').Runtime} Runtime */
-/** @typedef {{ program: string } | { problem: string }} Place */
+/** @typedef {{ program: string } | { problem: string }} RuntimeLocation */
 
 /** Without `--force`, npm refuses a runtime for musl on a system with glibc. */
-const options = ['--force', '--no-save', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error']
+const NPM_OPTIONS = [
+  '--force',
+  '--no-save',
+  '--ignore-scripts',
+  '--no-audit',
+  '--no-fund',
+  '--loglevel=error',
+]
 
 /**
  * Returns the path of a runtime's executable, and downloads the runtime if it is missing.
  *
  * @param {Runtime} runtime
  * @param {string} [folder]
- * @returns {Promise<Place>}
+ * @returns {Promise<RuntimeLocation>}
  */
-export async function provide(runtime, folder = resolve('build/runtimes')) {
+export async function provideRuntime(runtime, folder = resolve('build/runtimes')) {
   if (isRunning(runtime)) return { program: process.execPath }
   const platform = `${process.platform}-${process.arch}`
   if (platform !== 'linux-x64') return { problem: `there is no package for ${platform}` }
@@ -38,7 +45,7 @@ export async function provide(runtime, folder = resolve('build/runtimes')) {
 function install(prefix, specifier) {
   mkdirSync(prefix, { recursive: true })
   console.log(`Fetching ${specifier}`)
-  const npm = spawn('npm', ['install', '--prefix', prefix, ...options, specifier], {
+  const npm = spawn('npm', ['install', '--prefix', prefix, ...NPM_OPTIONS, specifier], {
     stdio: ['ignore', 'ignore', 'pipe'],
   })
   let output = ''
@@ -47,7 +54,7 @@ function install(prefix, specifier) {
   })
   return new Promise((done) => {
     npm.once('error', (error) => done(`npm: ${error.message}`))
-    npm.once('close', (code) => done(code === 0 ? null : reason(output)))
+    npm.once('close', (code) => done(code === 0 ? null : describeNpmFailure(output)))
   })
 }
 
@@ -56,7 +63,7 @@ function install(prefix, specifier) {
  *
  * @param {string} output
  */
-function reason(output) {
+function describeNpmFailure(output) {
   const [, code] = /^npm error code (.+)$/m.exec(output) ?? []
   return `npm install failed${code === undefined ? '' : `: ${code}`}`
 }

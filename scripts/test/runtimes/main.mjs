@@ -9,10 +9,10 @@
 
 import { spawnSync } from 'node:child_process'
 import { parseArgs } from 'node:util'
-import { provide } from './install.mjs'
-import { label, select } from './list.mjs'
-import { runSuite, waysOf } from './suites.mjs'
-import { missing, report } from './table.mjs'
+import { provideRuntime } from './install.mjs'
+import { describeRuntime, selectRuntimes } from './list.mjs'
+import { listBackends, runSuite } from './suites.mjs'
+import { createMissingRow, printTable } from './table.mjs'
 
 /** @typedef {import('./list.mjs').Runtime} Runtime */
 /** @typedef {import('./suites.mjs').Extent} Extent */
@@ -30,11 +30,11 @@ process.exitCode = await main(process.argv.slice(2))
 async function main(args) {
   try {
     const { values, positionals } = parseArgs({ args, options, allowPositionals: true })
-    const rows = await testAll(select(positionals), extentOf(values))
-    return report(rows, values['skip-missing'] ? 'is skipped' : 'counts')
+    const rows = await testAll(selectRuntimes(positionals), extentOf(values))
+    return printTable(rows, values['skip-missing'] ? 'is skipped' : 'counts')
   } catch (error) {
-    return report(
-      [missing('test:runtimes', error instanceof Error ? error.message : String(error))],
+    return printTable(
+      [createMissingRow('test:runtimes', error instanceof Error ? error.message : String(error))],
       'counts',
     )
   }
@@ -58,13 +58,13 @@ async function testAll(runtimes, extent) {
   const setup = spawnSync(process.execPath, ['scripts/setup.mjs', 'test'], { stdio: 'inherit' })
   if (setup.status !== 0) throw new Error('setup failed')
   // Download in parallel, but run one at a time, because some tests measure time
-  const places = await Promise.all(runtimes.map((each) => provide(each)))
+  const places = await Promise.all(runtimes.map((each) => provideRuntime(each)))
   /** @type {Row[]} */
   const rows = []
   for (const [index, runtime] of runtimes.entries()) {
     const place = places[index]
     if (place === undefined) continue
-    if ('problem' in place) rows.push(missing(label(runtime), place.problem))
+    if ('problem' in place) rows.push(createMissingRow(describeRuntime(runtime), place.problem))
     else rows.push(...(await runAll(runtime, place.program, extent)))
   }
   return rows
@@ -79,8 +79,8 @@ async function testAll(runtimes, extent) {
 async function runAll(runtime, program, extent) {
   /** @type {Row[]} */
   const rows = []
-  for (const way of waysOf(runtime, extent)) {
-    const name = label(runtime)
+  for (const way of listBackends(runtime, extent)) {
+    const name = describeRuntime(runtime)
     console.log(`\n${name}, ${way}`)
     const start = performance.now()
     const counts = await runSuite(runtime, program, way, extent)

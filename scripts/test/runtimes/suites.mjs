@@ -5,14 +5,20 @@ import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 
 /** @typedef {import('./list.mjs').Runtime} Runtime */
-/** @typedef {'addon' | 'poll'} Way */
+/** @typedef {'addon' | 'poll'} Backend */
 /** @typedef {'full' | 'brief' | 'exits'} Extent */
 /** @typedef {{ passed: number, failed: number, skipped: number }} Counts */
 
-const smoke = 'test/package/runtimes/smoke.mjs'
-const folders = ['test/sockets', 'test/security', 'test/discovery', 'test/info', 'test/event-loop']
+const SMOKE_SUITE = 'test/package/runtimes/smoke.mjs'
+const SOCKET_TEST_FOLDERS = [
+  'test/sockets',
+  'test/security',
+  'test/discovery',
+  'test/info',
+  'test/event-loop',
+]
 /** The tests of process and thread exit: signals, `process.exit`, exceptions and `terminate`. */
-const exits = [
+const EXIT_TESTS = [
   'test/system/exit',
   'test/sockets/exit.long.test.ts',
   'test/system/agents/exit.long.test.ts',
@@ -25,16 +31,16 @@ const exits = [
   'test/system/collection',
 ]
 /** The time limit of the smoke suite, far more than it needs. The full suite detects hangs itself. */
-const smokeDeadline = 180_000
+const SMOKE_TIMEOUT_MS = 180_000
 
 /**
  * Returns the event loop backends that a runtime supports. The addon needs libuv, which only Node has.
  *
  * @param {Runtime} runtime
  * @param {Extent} [extent]
- * @returns {Way[]}
+ * @returns {Backend[]}
  */
-export function waysOf({ kind }, extent = 'full') {
+export function listBackends({ kind }, extent = 'full') {
   if (extent === 'exits' && kind === 'node') return ['addon']
   return kind === 'node' ? ['addon', 'poll'] : ['poll']
 }
@@ -42,36 +48,39 @@ export function waysOf({ kind }, extent = 'full') {
 /**
  * @param {Runtime} runtime
  * @param {string} program
- * @param {Way} way
+ * @param {Backend} backend
  * @param {Extent} extent
  * @returns {Promise<Counts>}
  */
-export function runSuite(runtime, program, way, extent) {
+export function runSuite(runtime, program, backend, extent) {
   // Bun and Deno choose the backend themselves, as they do for users
   const env = {
     ...process.env,
     CZMQ_TEST_EXITS: 'all',
-    ...(runtime.kind === 'node' && { CZMQ_EVENT_LOOP: way }),
+    ...(runtime.kind === 'node' && { CZMQ_EVENT_LOOP: backend }),
   }
   if (extent !== 'brief' && runtime.kind === 'node')
-    return count(program, ['scripts/test.mjs', '--no-build', ...testFiles(way, extent)], env)
+    return runAndCount(program, ['scripts/test.mjs', '--no-build', ...selectTestFiles(backend, extent)], env)
   const options = runtime.kind === 'deno' ? ['run', '--allow-all', '--no-lock'] : []
-  return count(program, [...options, smoke], env, smokeDeadline)
+  return runAndCount(program, [...options, SMOKE_SUITE], env, SMOKE_TIMEOUT_MS)
 }
 
 /**
  * Returns the test files for a backend. The exit tests cover both backends themselves, so they run only once.
  *
- * @param {Way} way
+ * @param {Backend} backend
  * @param {Extent} extent
  */
-export function testFiles(way, extent) {
-  const places = [...(extent === 'full' ? folders : []), ...(way === 'addon' ? exits : [])]
-  return [...new Set(places.filter((place) => existsSync(place)).flatMap(filesIn))]
+export function selectTestFiles(backend, extent) {
+  const places = [
+    ...(extent === 'full' ? SOCKET_TEST_FOLDERS : []),
+    ...(backend === 'addon' ? EXIT_TESTS : []),
+  ]
+  return [...new Set(places.filter((place) => existsSync(place)).flatMap(listTestsIn))]
 }
 
 /** @param {string} folder or file */
-function filesIn(folder) {
+function listTestsIn(folder) {
   if (folder.endsWith('.ts')) return [folder]
   const names = readdirSync(folder, { recursive: true, encoding: 'utf8' })
   return names
@@ -89,7 +98,7 @@ function filesIn(folder) {
  * @param {number} [deadline] milliseconds after which it is killed
  * @returns {Promise<Counts>}
  */
-export function count(program, args, env, deadline) {
+export function runAndCount(program, args, env, deadline) {
   const child = spawn(program, args, { env, stdio: ['ignore', 'pipe', 'inherit'] })
   const timer = deadline === undefined ? undefined : setTimeout(() => child.kill('SIGKILL'), deadline)
   let output = ''
@@ -101,7 +110,7 @@ export function count(program, args, env, deadline) {
     child.once('error', reject)
     child.once('close', (status, signal) => {
       clearTimeout(timer)
-      resolve(judge(output, status, signal))
+      resolve(parseCounts(output, status, signal))
     })
   })
 }
@@ -114,12 +123,12 @@ export function count(program, args, env, deadline) {
  * @param {string | null} signal
  * @returns {Counts}
  */
-export function judge(output, status, signal) {
+export function parseCounts(output, status, signal) {
   const line = output.trimEnd().split('\n').at(-1) ?? ''
   const [, passed, failed, skipped] = /^(\d+) passed, (\d+) failed(?:, (\d+) skipped)?$/.exec(line) ?? []
   const counts = { passed: Number(passed ?? 0), failed: Number(failed ?? 0), skipped: Number(skipped ?? 0) }
-  const went = status === 0 ? counts.passed > 0 : counts.failed > 0
-  if (went) return counts
+  const isConsistent = status === 0 ? counts.passed > 0 : counts.failed > 0
+  if (isConsistent) return counts
   console.error(`the suite ended by ${signal ?? `exit code ${status}`}: "${line}"`)
   return { ...counts, failed: counts.failed + 1 }
 }

@@ -1,6 +1,6 @@
 // Prints the final table: a line for each run, and the totals.
 
-import { summaryLine } from '../output.mjs'
+import { formatSummary } from '../output.mjs'
 
 /** @typedef {{ passed: number, failed: number, skipped: number }} Counts */
 /** @typedef {{ name: string, way: string, counts: Counts, seconds: number, problem?: string }} Row */
@@ -12,7 +12,7 @@ import { summaryLine } from '../output.mjs'
  * @param {string} problem
  * @returns {Row}
  */
-export function missing(name, problem) {
+export function createMissingRow(name, problem) {
   return { name, way: '', counts: { passed: 0, failed: 1, skipped: 0 }, seconds: 0, problem }
 }
 
@@ -23,12 +23,12 @@ export function missing(name, problem) {
  * @param {'counts' | 'is skipped'} absence whether an unavailable runtime counts as a failure
  * @returns {number} exit code
  */
-export function report(rows, absence) {
+export function printTable(rows, absence) {
   const isSkipped = (/** @type {Row} */ row) => absence === 'is skipped' && row.problem !== undefined
-  console.log(`\n${line(['runtime', 'event loop', 'passed', 'failed', 'seconds'])}`)
-  for (const row of rows) console.log(describe(row, isSkipped(row)))
-  const sum = total(rows.filter((row) => !isSkipped(row)).map(({ counts }) => counts))
-  console.log(summaryLine(sum))
+  console.log(`\n${formatCells(['runtime', 'event loop', 'passed', 'failed', 'seconds'])}`)
+  for (const row of rows) console.log(formatRow(row, isSkipped(row)))
+  const sum = sumCounts(rows.filter((row) => !isSkipped(row)).map(({ counts }) => counts))
+  console.log(formatSummary(sum))
   return sum.failed === 0 ? 0 : 1
 }
 
@@ -36,18 +36,18 @@ export function report(rows, absence) {
  * @param {Row} row
  * @param {boolean} isSkipped
  */
-function describe({ name, way, counts, seconds, problem }, isSkipped) {
+function formatRow({ name, way, counts, seconds, problem }, isSkipped) {
   if (problem !== undefined) return `${name.padEnd(16)}${isSkipped ? 'skipped' : 'MISSING'}: ${problem}`
-  return line([name, way, String(counts.passed), String(counts.failed), seconds.toFixed(1)])
+  return formatCells([name, way, String(counts.passed), String(counts.failed), seconds.toFixed(1)])
 }
 
 /** @param {string[]} cells */
-function line([name = '', way = '', ...numbers]) {
+function formatCells([name = '', way = '', ...numbers]) {
   return name.padEnd(16) + way.padEnd(11) + numbers.map((each) => each.padStart(8)).join('')
 }
 
 /** @param {Counts[]} all */
-function total(all) {
+function sumCounts(all) {
   const sum = { passed: 0, failed: 0, skipped: 0 }
   for (const { passed, failed, skipped } of all) {
     sum.passed += passed

@@ -6,26 +6,26 @@ import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { run, thisMachine } from '../../setup/machine.mjs'
 import { runMocha } from '../mocha.mjs'
-import { showFailures, summaryLine } from '../output.mjs'
+import { formatSummary, showFailures } from '../output.mjs'
 
 /**
  * For each kind of thread, the variable with its maximum delay, and a default in ms that lets the tests
  * finish in time.
  */
-const threads = { reaper: ['SLOW_REAPER', '40'], io: ['SLOW_IO', '4'] }
+const THREAD_DELAYS = { reaper: ['SLOW_REAPER', '40'], io: ['SLOW_IO', '4'] }
 
 process.exitCode = await main(process.argv.slice(2))
 
 /** @param {string[]} args */
 async function main([which = '', ...rest]) {
-  const [variable, usual] = threads[/** @type {keyof typeof threads} */ (which)] ?? []
-  if (!variable || !usual) {
+  const [variable, defaultDelay] = THREAD_DELAYS[/** @type {keyof typeof THREAD_DELAYS} */ (which)] ?? []
+  if (!variable || !defaultDelay) {
     console.error('test:slow: say whether the reaper or the io threads are slow')
     return 2
   }
   const isTime = /^\d+$/.test(rest[0] ?? '')
-  process.env[variable] = isTime ? rest.shift() : usual
-  const { library, problem } = build()
+  process.env[variable] = isTime ? rest.shift() : defaultDelay
+  const { library, problem } = buildPreloadLibrary()
   if (problem) {
     console.error(`test:slow: ${problem}`)
     return 1
@@ -33,11 +33,11 @@ async function main([which = '', ...rest]) {
   process.env.LD_PRELOAD = library
   const result = await runMocha(rest)
   showFailures(result)
-  console.log(summaryLine(result))
+  console.log(formatSummary(result))
   return result.failed === 0 ? 0 : 1
 }
 
-function build() {
+function buildPreloadLibrary() {
   const folder = join(import.meta.dirname, '../../../build/slow')
   const library = join(folder, 'threads.so')
   mkdirSync(folder, { recursive: true })

@@ -12,36 +12,36 @@
 
 enum { UNKNOWN = -1, NAME_SIZE = 16 };
 
-static __thread long s_longest = UNKNOWN;       //  Microseconds
+static __thread long s_max_delay = UNKNOWN;       //  Microseconds
 static __thread unsigned s_seed;
 
 static long
-s_given (const char *variable)
+s_read_delay (const char *variable)
 {
     const char *milliseconds = getenv (variable);
     return milliseconds? 1000 * strtol (milliseconds, NULL, 10): 0;
 }
 
 static long
-s_longest_here (void)
+s_find_max_delay (void)
 {
     char name [NAME_SIZE] = "";
     pthread_getname_np (pthread_self (), name, sizeof (name));
     if (strstr (name, "Reaper"))
-        return s_given ("SLOW_REAPER");
-    return strstr (name, "ZMQ")? s_given ("SLOW_IO"): 0;
+        return s_read_delay ("SLOW_REAPER");
+    return strstr (name, "ZMQ")? s_read_delay ("SLOW_IO"): 0;
 }
 
 int
-epoll_wait (int descriptor, struct epoll_event *events, int most, int timeout)
+epoll_wait (int descriptor, struct epoll_event *events, int max_events, int timeout)
 {
     int (*wait) (int, struct epoll_event *, int, int);
     *(void **) &wait = dlsym (RTLD_NEXT, "epoll_wait");
-    int count = wait (descriptor, events, most, timeout);
-    if (s_longest == UNKNOWN)
-        s_longest = s_longest_here ();
-    if (s_longest > 0) {
-        struct timespec pause = { 0, rand_r (&s_seed) % s_longest * 1000 };
+    int count = wait (descriptor, events, max_events, timeout);
+    if (s_max_delay == UNKNOWN)
+        s_max_delay = s_find_max_delay ();
+    if (s_max_delay > 0) {
+        struct timespec pause = { 0, rand_r (&s_seed) % s_max_delay * 1000 };
         nanosleep (&pause, NULL);
     }
     return count;

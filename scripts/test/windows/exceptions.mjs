@@ -5,7 +5,7 @@
  *
  * @type {Record<string, string[]>}
  */
-const exceptions = {
+const SKIPPED_BY_REASON = {
   'Windows has no poll(2)': ['wait by poll(2)', 'no descriptors left for the pipe', '(poll)'],
   'libzmq for Windows is built without IPC': [
     'binds a PUB socket to each endpoint',
@@ -96,12 +96,12 @@ const exceptions = {
   'Windows reports ENOENT for a path below a file': ['below a file throw ENOTDIR'],
 }
 
-const all = Object.values(exceptions).flat()
+const skippedEntries = Object.values(SKIPPED_BY_REASON).flat()
 
 /** Parts of the titles of skipped tests. */
-export const tests = all.filter((each) => !each.endsWith('.test.ts'))
+export const skippedTitles = skippedEntries.filter((each) => !each.endsWith('.test.ts'))
 
 /** @param {string} file */
-export function isLeftOut(file) {
-  return all.includes(file.replaceAll('\\', '/'))
+export function isSkippedFile(file) {
+  return skippedEntries.includes(file.replaceAll('\\', '/'))
 }

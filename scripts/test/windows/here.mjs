@@ -6,9 +6,9 @@ import { once } from 'node:events'
 import { closeSync, openSync, readFileSync } from 'node:fs'
 import { compileTests } from '../../../test/helpers/compiled.ts'
 import { showFailures } from '../output.mjs'
-import { report } from '../runtimes/table.mjs'
+import { printTable } from '../runtimes/table.mjs'
 import { runGroup } from './mocha.mjs'
-import { groupsOf } from './suite.mjs'
+import { planGroups } from './suite.mjs'
 
 /** @typedef {import('./wine.mjs').Wine} Wine */
 /** @typedef {import('../runtimes/table.mjs').Row} Row */
@@ -18,7 +18,7 @@ import { groupsOf } from './suite.mjs'
  *
  * @type {Wine}
  */
-const here = {
+const nativeRunner = {
   async run(_node, args, { log, deadline, env }) {
     const file = openSync(log, 'w')
     const options = { env: { ...process.env, ...env }, timeout: deadline }
@@ -30,16 +30,16 @@ const here = {
   end: () => {},
 }
 
-const groups = groupsOf(process.argv.slice(2), 'full')
+const groups = planGroups(process.argv.slice(2), 'full')
 const compiled = compileTests(groups.flatMap(({ files }) => files))
 /** @type {Row[]} */
 const rows = []
 for (const group of groups) {
   const start = performance.now()
-  const task = { wine: here, modules: 'node_modules', compiled, node: 'node', only: undefined }
+  const task = { wine: nativeRunner, modules: 'node_modules', compiled, node: 'node', only: undefined }
   const counts = await runGroup(task, group)
   showFailures(counts)
   const seconds = (performance.now() - start) / 1000
   rows.push({ name: `node ${process.versions.node}`, way: group.title, counts, seconds })
 }
-process.exitCode = report(rows, 'counts')
+process.exitCode = printTable(rows, 'counts')

@@ -7,11 +7,11 @@ import { startPasswordServer } from '../../../packages/device/test/bed/passwords
 import { startTelnetd } from '../../../packages/device/test/bed/telnetd.ts'
 import { requirePrograms } from '../../prebuild/programs.mjs'
 import { targetOf } from '../../prebuild/targets.mjs'
-import { npmProgram } from '../../release/check-pack/isolation.mjs'
-import { tarballs } from '../../release/pack/tarballs.mjs'
-import { excerpt, run, SetupError } from '../../setup/machine.mjs'
+import { findNpmScript } from '../../release/check-pack/isolation.mjs'
+import { packTarballs } from '../../release/pack/tarballs.mjs'
+import { run, SetupError, shortenOutput } from '../../setup/machine.mjs'
 import { runMocha } from './mocha.mjs'
-import { windowsPath } from './wine.mjs'
+import { toWindowsPath } from './wine.mjs'
 
 /** @typedef {import('../../setup/machine.mjs').Machine} Machine */
 /** @typedef {import('../judge.mjs').Result} Result */
@@ -21,31 +21,31 @@ import { windowsPath } from './wine.mjs'
  * The time limit from the start of npm install to the first message. It is scaled up on an overloaded
  * machine.
  */
-const mostSeconds = 15
-const install = ['install', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error']
+const MAX_FIRST_MESSAGE_SECONDS = 15
+const INSTALL_ARGS = ['install', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error']
 
 /**
  * Packs all packages, and installs them for Windows with this machine's npm. That also fills npm's cache.
  *
  * @param {Machine} machine
  */
-export function installedProject(machine) {
+export function installProject(machine) {
   requirePrograms(machine, { busybox: 'busybox-static' })
-  const packed = tarballs(machine, [targetOf('win32-x64')])
-  const folder = emptyProject()
+  const packed = packTarballs(machine, [targetOf('win32-x64')])
+  const folder = createEmptyProject()
   const { ssh2 } = JSON.parse(readFileSync(join(machine.project, 'package.json'), 'utf8')).devDependencies
   const options = ['--prefix', folder, '--os=win32', '--cpu=x64', '--force', '--prefer-offline']
-  npm(machine, [...install, ...options, ...packed.map(({ file }) => file), `ssh2@${ssh2}`])
+  runNpm(machine, [...INSTALL_ARGS, ...options, ...packed.map(({ file }) => file), `ssh2@${ssh2}`])
   const own = packed.filter(({ name }) => /^czmq$|native/.test(name)).map(({ file }) => file)
   return {
-    firstMessage: (/** @type {Task} */ task) => firstMessage(machine, own, task),
-    test: (/** @type {Task} */ task) => test(folder, task),
+    firstMessage: (/** @type {Task} */ task) => timeFirstMessage(machine, own, task),
+    test: (/** @type {Task} */ task) => testPackages(folder, task),
     remove: () => rmSync(folder, { recursive: true, force: true }),
   }
 }
 
 /** Creates a project whose path contains a space and a non-ASCII letter, as many users' paths do. */
-function emptyProject() {
+function createEmptyProject() {
   const folder = mkdtempSync(join(tmpdir(), 'czmq Zoë-'))
   writeFileSync(join(folder, 'package.json'), '{ "private": true, "type": "module" }\n')
   return folder
@@ -55,9 +55,9 @@ function emptyProject() {
  * @param {Machine} machine
  * @param {string[]} args
  */
-function npm(machine, args) {
+function runNpm(machine, args) {
   const outcome = run(machine, 'npm', args)
-  if (!outcome.ok) throw new SetupError(`npm ${args[0]} failed:\n${excerpt(outcome.problem)}`)
+  if (!outcome.ok) throw new SetupError(`npm ${args[0]} failed:\n${shortenOutput(outcome.problem)}`)
   return outcome.output.trim()
 }
 
@@ -67,11 +67,20 @@ function npm(machine, args) {
  * @param {Task} task
  * @returns {Promise<Result>}
  */
-async function firstMessage(machine, files, { wine, node }) {
-  const cwd = emptyProject()
-  const setting = (/** @type {string} */ name) => npm(machine, ['config', 'get', name])
-  const cache = ['--offline', `--cache=${windowsPath(setting('cache'))}`, `--registry=${setting('registry')}`]
-  const command = [windowsPath(npmProgram(machine)), ...install, ...cache, ...files.map(windowsPath)]
+async function timeFirstMessage(machine, files, { wine, node }) {
+  const cwd = createEmptyProject()
+  const setting = (/** @type {string} */ name) => runNpm(machine, ['config', 'get', name])
+  const cache = [
+    '--offline',
+    `--cache=${toWindowsPath(setting('cache'))}`,
+    `--registry=${setting('registry')}`,
+  ]
+  const command = [
+    toWindowsPath(findNpmScript(machine)),
+    ...INSTALL_ARGS,
+    ...cache,
+    ...files.map(toWindowsPath),
+  ]
   const options = { cwd, log: join(cwd, 'output.txt'), deadline: 300_000 }
   cpSync(join(machine.project, 'examples/push-pull/socket.ts'), join(cwd, 'hello.mjs'))
   const start = performance.now()
@@ -79,7 +88,7 @@ async function firstMessage(machine, files, { wine, node }) {
   const { status, output } = installed.status === 0 ? await wine.run(node, ['hello.mjs'], options) : installed
   const seconds = (performance.now() - start) / 1000
   rmSync(cwd, { recursive: true, force: true })
-  const limit = mostSeconds * Math.max(1, (loadavg()[0] ?? 0) / availableParallelism())
+  const limit = MAX_FIRST_MESSAGE_SECONDS * Math.max(1, (loadavg()[0] ?? 0) / availableParallelism())
   const text = `${seconds.toFixed(1)} s after npm install (at this load at most ${limit.toFixed(0)}), with exit code ${status}: ${output}`
   console.log(`  ${text}`)
   const failures = status === 0 && output === 'hello\n' && seconds <= limit ? [] : [text]
@@ -98,14 +107,14 @@ async function firstMessage(machine, files, { wine, node }) {
  * @param {string} folder
  * @param {Task} task
  */
-async function test(folder, task) {
+async function testPackages(folder, task) {
   for (const name of ['installed', 'helpers'])
     cpSync(join(task.compiled, 'test', name), join(folder, name), { recursive: true })
   const files = readdirSync(join(folder, 'installed')).map((name) => join(folder, 'installed', name))
   const [ssh, telnet] = await Promise.all([startPasswordServer(), startTelnetd()])
   try {
     const ports = { CZMQ_TEST_SSH: String(ssh.port), CZMQ_TEST_TELNET: String(telnet.port) }
-    return await runMocha(task, files.map(windowsPath), ports)
+    return await runMocha(task, files.map(toWindowsPath), ports)
   } finally {
     await Promise.all([ssh.stop(), telnet.stop()])
   }

@@ -11,12 +11,12 @@ import { parseArgs } from 'node:util'
 import { compileTests } from '../../../test/helpers/compiled.ts'
 import { thisMachine } from '../../setup/machine.mjs'
 import { showFailures } from '../output.mjs'
-import { missing, report } from '../runtimes/table.mjs'
-import { installedProject } from './installed.mjs'
+import { createMissingRow, printTable } from '../runtimes/table.mjs'
+import { installProject } from './installed.mjs'
 import { runGroup } from './mocha.mjs'
-import { nodes, providePackages } from './packages.mjs'
-import { groupsOf } from './suite.mjs'
-import { wineFor } from './wine.mjs'
+import { providePackages, WINDOWS_NODES } from './packages.mjs'
+import { planGroups } from './suite.mjs'
+import { startWine } from './wine.mjs'
 
 /** @typedef {import('../runtimes/table.mjs').Row} Row */
 /** @typedef {import('./packages.mjs').WindowsNode} WindowsNode */
@@ -36,17 +36,20 @@ process.exitCode = await main(process.argv.slice(2))
 async function main(args) {
   try {
     const { values, positionals } = parseArgs({ args, options, allowPositionals: true })
-    const chosen = nodes.filter(({ name }) => positionals.includes(name))
+    const chosen = WINDOWS_NODES.filter(({ name }) => positionals.includes(name))
     const files = positionals.filter((each) => !chosen.some(({ name }) => name === each))
-    const groups = values.installed ? [] : groupsOf(files, values.brief ? 'brief' : 'full')
+    const groups = values.installed ? [] : planGroups(files, values.brief ? 'brief' : 'full')
     const isInstalled = values.installed ?? (!values.brief && files.length === 0)
-    const usual = values.brief ? nodes.slice(-1) : nodes
-    return report(
+    const usual = values.brief ? WINDOWS_NODES.slice(-1) : WINDOWS_NODES
+    return printTable(
       await testAll(chosen.length > 0 ? chosen : usual, { groups, isInstalled, only: values.only }),
       'counts',
     )
   } catch (error) {
-    return report([missing('windows', error instanceof Error ? error.message : String(error))], 'counts')
+    return printTable(
+      [createMissingRow('windows', error instanceof Error ? error.message : String(error))],
+      'counts',
+    )
   }
 }
 
@@ -59,11 +62,11 @@ async function testAll(chosen, { groups, isInstalled, only }) {
   const machine = thisMachine()
   const modules = providePackages(machine)
   const compiled = compileTests(groups.flatMap(({ files }) => files))
-  const project = isInstalled ? installedProject(machine) : null
+  const project = isInstalled ? installProject(machine) : null
   /** @type {Part[]} */
   const parts = groups.map((group) => [group.title, (task) => runGroup(task, group)])
   if (project) parts.push(['install', project.firstMessage], ['packages', project.test])
-  const wine = wineFor(machine)
+  const wine = startWine(machine)
   /** @type {Row[]} */
   const rows = []
   try {

@@ -3,11 +3,11 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
-import { configuration } from '../files.mjs'
-import { judge, requireTests } from '../judge.mjs'
+import { readMochaConfig } from '../files.mjs'
+import { evaluateRun, requireTests } from '../judge.mjs'
 import { followReport } from '../report.mjs'
-import { tests } from './exceptions.mjs'
-import { windowsPath } from './wine.mjs'
+import { skippedTitles } from './exceptions.mjs'
+import { toWindowsPath } from './wine.mjs'
 
 /** @typedef {import('../judge.mjs').Result} Result */
 
@@ -22,7 +22,7 @@ import { windowsPath } from './wine.mjs'
  */
 
 /** The times after which a process is killed. Most bugs in process exit appear as a hang. */
-const deadlines = { brief: 15 * 60_000, full: 60 * 60_000 }
+const TIMEOUTS_MS = { brief: 15 * 60_000, full: 60 * 60_000 }
 
 /**
  * Runs a group of compiled test files.
@@ -33,10 +33,10 @@ const deadlines = { brief: 15 * 60_000, full: 60 * 60_000 }
 export function runGroup(task, { title, files }) {
   const js = (/** @type {string} */ file) =>
     `./${relative('.', join(task.compiled, file)).replace(/\.ts$/, '.js')}`
-  const deadline = title === 'brief' ? deadlines.brief : deadlines.full
+  const deadline = title === 'brief' ? TIMEOUTS_MS.brief : TIMEOUTS_MS.full
   return runMocha({ ...task, deadline }, [`--require=${js('test/helpers/hooks.ts')}`, ...files.map(js)], {
-    CZMQ_TEST_COMPILED: windowsPath(task.compiled),
-    NODE_PATH: windowsPath(task.modules),
+    CZMQ_TEST_COMPILED: toWindowsPath(task.compiled),
+    NODE_PATH: toWindowsPath(task.modules),
   })
 }
 
@@ -46,30 +46,30 @@ export function runGroup(task, { title, files }) {
  * @param {Record<string, string>} env
  * @returns {Promise<Result>}
  */
-export async function runMocha({ wine, node, only, deadline = deadlines.brief }, args, env) {
+export async function runMocha({ wine, node, only, deadline = TIMEOUTS_MS.brief }, args, env) {
   const folder = mkdtempSync(join(tmpdir(), 'czmq-windows-'))
   const reportFile = join(folder, 'report.jsonl')
   // The pattern is too long for a command line, so it is passed in a file
   const config = join(folder, 'mocha.json')
   // Longer than the deadline of a child process in Wine (test/helpers/child.ts)
-  const timeout = 15 * configuration().timeout
+  const timeout = 15 * readMochaConfig().timeout
   writeFileSync(
     config,
-    JSON.stringify({ timeout, reporter: 'scripts/test/reporter.cjs', grep: `/${pattern(only)}/` }),
+    JSON.stringify({ timeout, reporter: 'scripts/test/reporter.cjs', grep: `/${buildTitlePattern(only)}/` }),
   )
   try {
     const { status, signal, late, output } = await wine.run(
       node,
-      ['--expose-gc', 'node_modules/mocha/bin/mocha.js', `--config=${windowsPath(config)}`, ...args],
+      ['--expose-gc', 'node_modules/mocha/bin/mocha.js', `--config=${toWindowsPath(config)}`, ...args],
       {
         log: join(folder, 'output.txt'),
         deadline,
-        env: { ...env, CZMQ_TEST_REPORT: windowsPath(reportFile) },
+        env: { ...env, CZMQ_TEST_REPORT: toWindowsPath(reportFile) },
       },
     )
     process.stdout.write(output)
     const ending = { status, signal, ...(late && { killedAfter: deadline }) }
-    return requireTests(judge(ending, followReport(reportFile)()))
+    return requireTests(evaluateRun(ending, followReport(reportFile)()))
   } finally {
     rmSync(folder, { recursive: true, force: true })
   }
@@ -80,8 +80,8 @@ export async function runMocha({ wine, node, only, deadline = deadlines.brief },
  *
  * @param {string} [only]
  */
-function pattern(only) {
+function buildTitlePattern(only) {
   const escaped = (/** @type {string} */ text) => text.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&')
-  const without = tests.map((name) => `(?!.*${escaped(name)})`)
+  const without = skippedTitles.map((name) => `(?!.*${escaped(name)})`)
   return `^${without.join('')}${only ? `.*${escaped(only)}` : ''}`
 }

@@ -2,7 +2,7 @@
 
 import { existsSync, readdirSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { isLeftOut } from './exceptions.mjs'
+import { isSkippedFile } from './exceptions.mjs'
 
 /**
  * The test files of one process.
@@ -11,7 +11,7 @@ import { isLeftOut } from './exceptions.mjs'
  */
 
 /** Folders of `test`; each is run in a process of its own. */
-const full = [
+const FULL_SUITE_FOLDERS = [
   ...[
     'system/platforms',
     'sockets',
@@ -29,7 +29,7 @@ const full = [
 ]
 
 /** The brief suite, which runs in one process. None of its tests depends on the machine's speed. */
-const brief = [
+const BRIEF_SUITE_FILES = [
   ...[
     'system/platforms/exit',
     'system/platforms/windows',
@@ -45,19 +45,19 @@ const brief = [
  * @param {'full' | 'brief'} extent
  * @returns {Group[]}
  */
-export function groupsOf(wanted, extent) {
+export function planGroups(wanted, extent) {
   const absent = wanted.find((file) => !file.endsWith('.test.ts') || !existsSync(file))
   if (absent) throw new Error(`there is no test file ${absent}; the versions of Node are node20 and node22`)
   if (wanted.length > 0) return wanted.map((file) => ({ title: basename(file, '.test.ts'), files: [file] }))
-  if (extent === 'brief') return [{ title: 'brief', files: brief }]
-  return full.map((name) => ({ title: name, files: filesIn(`test/${name}`) }))
+  if (extent === 'brief') return [{ title: 'brief', files: BRIEF_SUITE_FILES }]
+  return FULL_SUITE_FOLDERS.map((name) => ({ title: name, files: listTestsIn(`test/${name}`) }))
 }
 
 /** @param {string} folder */
-function filesIn(folder) {
+function listTestsIn(folder) {
   return readdirSync(folder, { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.test.ts'))
     .sort()
     .map((name) => join(folder, name))
-    .filter((file) => !isLeftOut(file))
+    .filter((file) => !isSkippedFile(file))
 }

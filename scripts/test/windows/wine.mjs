@@ -4,7 +4,7 @@ import { spawn, spawnSync } from 'node:child_process'
 import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { findProgram, run, SetupError } from '../../setup/machine.mjs'
-import { installByApt } from '../../setup/package-managers.mjs'
+import { installWithApt } from '../../setup/package-managers.mjs'
 
 /** @typedef {import('../../setup/machine.mjs').Machine} Machine */
 /** @typedef {{ status: number | null, signal: string | null, late: boolean, output: string }} Ending */
@@ -31,8 +31,8 @@ import { installByApt } from '../../setup/package-managers.mjs'
  * @param {Machine} machine
  * @returns {Wine}
  */
-export function wineFor(machine) {
-  if (findProgram(machine, 'wine') === null) installByApt(machine, ['wine', 'wine64'], 'Wine')
+export function startWine(machine) {
+  if (findProgram(machine, 'wine') === null) installWithApt(machine, ['wine', 'wine64'], 'Wine')
   const prefix = join(machine.project, 'build/windows/wine')
   mkdirSync(prefix, { recursive: true })
   const env = {
@@ -56,7 +56,8 @@ export function wineFor(machine) {
   if (spawnSync('wine', ['winecfg', '-v', 'win10'], quiet).status !== 0)
     throw new SetupError(`Wine does not start in ${prefix}. Remove that folder, and try again.`)
   return {
-    run: (program, args, options) => start(options.cwd ?? machine.project, [program, ...args], env, options),
+    run: (program, args, options) =>
+      spawnInWine(options.cwd ?? machine.project, [program, ...args], env, options),
     end: () => void run(machine, 'wineserver', ['-k'], { WINEPREFIX: prefix }),
   }
 }
@@ -66,7 +67,7 @@ export function wineFor(machine) {
  *
  * @param {string} path
  */
-export function windowsPath(path) {
+export function toWindowsPath(path) {
   return process.platform === 'win32' ? path : `Z:${path.replaceAll('/', '\\')}`
 }
 
@@ -77,7 +78,7 @@ export function windowsPath(path) {
  * @param {Options} options
  * @returns {Promise<Ending>}
  */
-function start(cwd, args, env, { log, deadline, env: more }) {
+function spawnInWine(cwd, args, env, { log, deadline, env: more }) {
   const file = openSync(log, 'w')
   const input = openSync('/dev/null', 'r')
   // Start a new process group, so that the program's children can be killed with it
@@ -91,7 +92,7 @@ function start(cwd, args, env, { log, deadline, env: more }) {
   let late = false
   const timer = setTimeout(() => {
     late = true
-    endGroup(child.pid)
+    killGroup(child.pid)
   }, deadline)
   return new Promise((resolve, reject) => {
     child.once('error', reject)
@@ -103,7 +104,7 @@ function start(cwd, args, env, { log, deadline, env: more }) {
 }
 
 /** @param {number | undefined} leader */
-function endGroup(leader) {
+function killGroup(leader) {
   if (leader === undefined) return
   try {
     process.kill(-leader, 'SIGKILL')

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { packageFolder } from '../../../scripts/prebuild/folders.mjs'
-import { loadCommands } from '../../../scripts/prebuild/formats/mach-o-reader.mjs'
+import { findLoadCommands } from '../../../scripts/prebuild/formats/mach-o-reader.mjs'
 import { inspect } from '../../../scripts/prebuild/inspect.mjs'
 import { library } from '../../../src/raw/library/library.ts'
 import { freshFolder } from '../../helpers/folder.ts'
@@ -21,7 +21,11 @@ const damages: Damage[] = [
     (file) => file.write('libSodium', file.indexOf('libSystem')),
     /needs .*libSodium/,
   ],
-  ['needs a newer macOS', (file) => loadCommands(file, LC_BUILD_VERSION)[0]?.writeUInt8(14, 14), /macOS 14/],
+  [
+    'needs a newer macOS',
+    (file) => findLoadCommands(file, LC_BUILD_VERSION)[0]?.writeUInt8(14, 14),
+    /macOS 14/,
+  ],
   [
     'lacks a function',
     (file) => file.write('_xy', file.lastIndexOf('_uv_poll_start')),
@@ -29,7 +33,7 @@ const damages: Damage[] = [
   ],
 ]
 const ofSignature: Damage[] = [
-  ['is not signed', (file) => loadCommands(file, LC_CODE_SIGNATURE)[0]?.writeUInt8(0), /is not signed/],
+  ['is not signed', (file) => findLoadCommands(file, LC_CODE_SIGNATURE)[0]?.writeUInt8(0), /is not signed/],
   ['was changed after signing', (file) => file.write('changed', 100_000), /was changed after/],
 ]
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { loadCommands } from '../../../scripts/prebuild/formats/mach-o-reader.mjs'
+import { findLoadCommands } from '../../../scripts/prebuild/formats/mach-o-reader.mjs'
 import { koffi } from '../../../src/raw/library/koffi.ts'
 import { freshFolder } from '../../helpers/folder.ts'
 import { headers, machine, macs } from './sdk.ts'
@@ -13,7 +13,7 @@ const MARK = 0x1122334455667788n
 /** The segments of a file at their addresses, as dyld maps them. */
 function mapped(file: Buffer): Buffer {
   const memory = Buffer.alloc(16 << 20)
-  for (const segment of loadCommands(file, LC_SEGMENT_64)) {
+  for (const segment of findLoadCommands(file, LC_SEGMENT_64)) {
     const offset = segment.readUInt32LE(40)
     file.copy(memory, segment.readUInt32LE(24), offset, offset + segment.readUInt32LE(48))
   }

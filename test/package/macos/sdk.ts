@@ -2,17 +2,17 @@
 
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { librariesOfZig } from '../../../scripts/prebuild/compilers/zig.mjs'
+import { zigLibraryFolder } from '../../../scripts/prebuild/compilers/zig.mjs'
 import { targets } from '../../../scripts/prebuild/targets.mjs'
 import { thisMachine } from '../../../scripts/setup/machine.mjs'
 
 export const machine = thisMachine()
 export const macs = targets.filter(({ name }) => name.startsWith('darwin-'))
-export const headers = join(librariesOfZig(machine), 'libc/include/any-macos-any')
+export const headers = join(zigLibraryFolder(machine), 'libc/include/any-macos-any')
 
 /** The C names of what libSystem exports. */
 export function systemSymbols(): Set<string> {
-  const list = readFileSync(join(librariesOfZig(machine), 'libc/darwin/libSystem.tbd'), 'utf8')
+  const list = readFileSync(join(zigLibraryFolder(machine), 'libc/darwin/libSystem.tbd'), 'utf8')
   return new Set(list.match(/(?<=\s_)\w+/g))
 }
 

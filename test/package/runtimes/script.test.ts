@@ -2,10 +2,10 @@ import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { provide } from '../../../scripts/test/runtimes/install.mjs'
-import { names, type Runtime, select } from '../../../scripts/test/runtimes/list.mjs'
-import { judge, testFiles, waysOf } from '../../../scripts/test/runtimes/suites.mjs'
-import { missing, report } from '../../../scripts/test/runtimes/table.mjs'
+import { provideRuntime } from '../../../scripts/test/runtimes/install.mjs'
+import { type Runtime, runtimeNames, selectRuntimes } from '../../../scripts/test/runtimes/list.mjs'
+import { listBackends, parseCounts, selectTestFiles } from '../../../scripts/test/runtimes/suites.mjs'
+import { createMissingRow, printTable } from '../../../scripts/test/runtimes/table.mjs'
 import { temporaryFolder } from '../../helpers/folder.ts'
 import { skipWithout } from '../../helpers/skip.ts'
 
@@ -26,32 +26,32 @@ describe('node scripts/test/runtimes/main.mjs', () => {
 
   it('takes all runtimes when none is named, else those that are', () => {
     assert.deepEqual(
-      select([]).map(({ name }) => name),
-      names,
+      selectRuntimes([]).map(({ name }) => name),
+      runtimeNames,
     )
     assert.deepEqual(
-      select(['deno', 'node22']).map(({ name }) => name),
+      selectRuntimes(['deno', 'node22']).map(({ name }) => name),
       ['node22', 'deno'],
     )
   })
 
   it('runs Node in both ways, and the others without the addon', () => {
     assert.deepEqual(
-      select(['node26', 'bun', 'deno']).map((each) => waysOf(each)),
+      selectRuntimes(['node26', 'bun', 'deno']).map((each) => listBackends(each)),
       [['addon', 'poll'], ['poll'], ['poll']],
     )
   })
 
   it('runs the matrix of exits once, and the tests of the sockets in both ways', () => {
-    const [addon, poll] = [testFiles('addon', 'full'), testFiles('poll', 'full')]
-    const exits = testFiles('addon', 'exits')
+    const [addon, poll] = [selectTestFiles('addon', 'full'), selectTestFiles('poll', 'full')]
+    const exits = selectTestFiles('addon', 'exits')
     for (const each of exits) assert.ok(addon.includes(each), each)
     assert.ok(
       exits.includes('test/system/exit/everything.long.test.ts') &&
         !poll.includes('test/system/exit/everything.long.test.ts'),
     )
     assert.ok(poll.includes('test/sockets/send.test.ts') && !exits.includes('test/sockets/send.test.ts'))
-    assert.deepEqual(waysOf(select(['node20'])[0] ?? runtime, 'exits'), ['addon'])
+    assert.deepEqual(listBackends(selectRuntimes(['node20'])[0] ?? runtime, 'exits'), ['addon'])
   })
 
   describe('says why a runtime cannot be had:', () => {
@@ -76,37 +76,37 @@ describe('node scripts/test/runtimes/main.mjs', () => {
     }
 
     it('there is no npm', async () => {
-      assert.deepEqual(await provide(runtime, folder), { problem: 'npm: spawn npm ENOENT' })
+      assert.deepEqual(await provideRuntime(runtime, folder), { problem: 'npm: spawn npm ENOENT' })
     })
 
     it('npm fails', async () => {
       fakeNpm('echo "npm warn old\nnpm error code ENOTFOUND\nnpm error errno ENOTFOUND" >&2; exit 1')
-      assert.deepEqual(await provide(runtime, folder), { problem: 'npm install failed: ENOTFOUND' })
+      assert.deepEqual(await provideRuntime(runtime, folder), { problem: 'npm install failed: ENOTFOUND' })
       fakeNpm('exit 1')
-      assert.deepEqual(await provide(runtime, folder), { problem: 'npm install failed' })
+      assert.deepEqual(await provideRuntime(runtime, folder), { problem: 'npm install failed' })
     })
 
     it('the package is not what it was', async () => {
       fakeNpm('exit 0')
-      assert.deepEqual(await provide(runtime, folder), { problem: 'none has no none' })
+      assert.deepEqual(await provideRuntime(runtime, folder), { problem: 'none has no none' })
     })
   })
 
   describe('counts', () => {
     it('what the last line of a suite says', () => {
-      assert.deepEqual(judge('a\n3 passed, 0 failed, 1 skipped\n', 0, null), {
+      assert.deepEqual(parseCounts('a\n3 passed, 0 failed, 1 skipped\n', 0, null), {
         passed: 3,
         failed: 0,
         skipped: 1,
       })
-      assert.deepEqual(judge('3 passed, 2 failed\n', 1, null), { passed: 3, failed: 2, skipped: 0 })
+      assert.deepEqual(parseCounts('3 passed, 2 failed\n', 1, null), { passed: 3, failed: 2, skipped: 0 })
     })
 
     it('a suite that crashes, or fails at the end, as a failure', () => {
       const { problems, result } = quietly(() => [
-        judge('half a line', null, 'SIGSEGV'),
-        judge('3 passed, 0 failed\n', 1, null),
-        judge('0 passed, 0 failed\n', 0, null),
+        parseCounts('half a line', null, 'SIGSEGV'),
+        parseCounts('3 passed, 0 failed\n', 1, null),
+        parseCounts('0 passed, 0 failed\n', 0, null),
       ])
       assert.deepEqual(
         result.map(({ failed }) => failed),
@@ -118,12 +118,12 @@ describe('node scripts/test/runtimes/main.mjs', () => {
     it('a runtime that is missing as a failure, unless it may be', () => {
       const rows = [
         { name: 'node 20', way: 'addon', counts: { passed: 2, failed: 0, skipped: 0 }, seconds: 1 },
-        missing('bun 0.0.0', 'no network'),
+        createMissingRow('bun 0.0.0', 'no network'),
       ]
-      const strict = quietly(() => report(rows, 'counts'))
+      const strict = quietly(() => printTable(rows, 'counts'))
       assert.deepEqual([strict.result, strict.lines.at(-1)], [1, '2 passed, 1 failed'])
       assert.match(strict.lines.at(-2) ?? '', /^bun 0\.0\.0 +MISSING: no network$/)
-      const lenient = quietly(() => report(rows, 'is skipped'))
+      const lenient = quietly(() => printTable(rows, 'is skipped'))
       assert.deepEqual([lenient.result, lenient.lines.at(-1)], [0, '2 passed, 0 failed'])
       assert.match(lenient.lines.at(-2) ?? '', /skipped: no network$/)
     })

@@ -8,7 +8,7 @@ import { anySignal as remote } from '../../packages/remote/src/common/abort-sign
 // Each package has its own copy, because engine and device work without any other package of this repository
 for (const [name, anySignal] of Object.entries({ device, engine, remote }))
   describe(`anySignal of @czmq/${name}`, () => {
-    it('is aborted by a timeout that nothing else refers to', async () => {
+    it('aborts on a timeout signal that is otherwise unreferenced', async () => {
       const signal = anySignal(new AbortController().signal, AbortSignal.timeout(50))
       await setImmediate()
       ok(globalThis.gc)

@@ -28,7 +28,7 @@ for (const name of ['remote', 'engine', 'device'])
     })
   })
 
-describe('the start of @czmq/remote', () => {
+describe('loading @czmq/remote', () => {
   /** Returns the files that an entry imports statically, and the names of the packages that those import. */
   function listImports(entry: string): Set<string> {
     const found = new Set([join(PACKAGES, 'remote/dist', entry)])
@@ -50,7 +50,7 @@ describe('the start of @czmq/remote', () => {
     assert.deepEqual(listPackages('cli/main.js'), ['commander', 'czmq/text'])
   })
 
-  it('loads no module of Node that only rare parts need', () => {
+  it('loads no built-in module that only optional features need', () => {
     const program = "await import('@czmq/remote'); console.log(process.moduleLoadList.join('\\n'))"
     const options = { cwd: PACKAGES, encoding: 'utf8' } as const
     const { stdout } = spawnSync(process.execPath, ['--input-type=module', '-e', program], options)

@@ -30,7 +30,7 @@ describe('the bundle', function () {
     assert.deepEqual(evaluate(code), { ...members(source), default: 'object' })
   })
 
-  it('loads the rest when a namespace of it is first used, once, with the classes that everybody has', () => {
+  it('loads later.cjs once, on the first use of a lazy namespace, and shares its classes', () => {
     const code = `import { CzmqError, Handle, types, zframe, zmsg } from 'czmq'
       import { createRequire } from 'node:module'
       const loaded = () => Object.keys(createRequire(import.meta.url).cache).filter((each) => /later/.test(each)).length
@@ -45,7 +45,7 @@ describe('the bundle', function () {
     assert.deepEqual(evaluate(code), [0, 1, true, 'ERR_CZMQ_TAKEN', 1])
   })
 
-  it('binds, connects, sends, receives, reports events, fails and closes without loading the rest', () => {
+  it('binds, connects, sends, receives, reports events, fails and closes without loading later.cjs', () => {
     const code = `import { Dealer, Router, Subscriber, zctx, zmq, zsocket, zstr } from 'czmq'
       import { createRequire } from 'node:module'
       const [dealer, router] = [new Dealer({ linger: 0, routingId: 'ada' }), new Router()]
@@ -68,14 +68,14 @@ describe('the bundle', function () {
     assert.deepEqual(evaluate(code), ['ada,hello', 'EADDRINUSE', []])
   })
 
-  it('prepares all memory that workers inherit when it is imported', () => {
+  it('sets up the shared memory for workers on import', () => {
     const code = `import 'czmq'
       import { getEnvironmentData } from 'node:worker_threads'
       console.log(JSON.stringify(['czmq:thread-pool', 'czmq:thread-end', 'czmq:shared-context'].filter((key) => !getEnvironmentData(key))))`
     assert.deepEqual(evaluate(code), [])
   })
 
-  it('has classes that are loaded when they are used, and are like others', () => {
+  it('has lazy classes that behave like ordinary classes', () => {
     const code = `import { Certificate, Proxy as Between, Pull, Push } from 'czmq'
       const certificate = Certificate.generate()
       class Named extends Between { get label() { return 'named' } }
@@ -97,7 +97,7 @@ describe('the bundle', function () {
     assert.deepEqual(evaluate(code), [...answers, 'TypeError', 'ERR_INVALID_ARG_TYPE', true, false])
   })
 
-  it('has draft sockets that are loaded when they are used, and extend Socket', () => {
+  it('has lazy draft socket classes that extend Socket', () => {
     const code = `import { capability, context, Server, Socket, zmq } from 'czmq'
       const server = capability.draft ? context.socket(zmq.SERVER) : Object.create(Server.prototype)
       console.log(JSON.stringify([
@@ -108,7 +108,7 @@ describe('the bundle', function () {
     assert.deepEqual(evaluate(code), [true, true, true])
   })
 
-  it('shares the native module of koffi with the program, whichever is imported first', () => {
+  it("shares koffi's native module with the program, in either import order", () => {
     for (const names of [
       ['czmq', 'koffi'],
       ['koffi', 'czmq'],
@@ -121,7 +121,7 @@ describe('the bundle', function () {
     }
   })
 
-  it('lets node:test mock a static method of a class that is loaded when it is used', () => {
+  it('lets node:test mock a static method of a lazy class', () => {
     const code = `import { mock } from 'node:test'
       import { Certificate } from 'czmq'
       const method = mock.method(Certificate, 'generate', () => 'mocked')
@@ -131,7 +131,7 @@ describe('the bundle', function () {
     assert.deepEqual(evaluate(code), ['mocked', true])
   })
 
-  it('shows little of itself with an error that nobody catches', () => {
+  it('keeps the output of an uncaught error short', () => {
     const code = `import { zctx, zmq, zsocket } from 'czmq'; zsocket.new(zctx.new(), 'PUSH')`
     const { status, stderr } = spawnSync(process.execPath, ['--input-type=module', '--eval', code], {
       cwd: PROJECT,
@@ -142,7 +142,7 @@ describe('the bundle', function () {
     assert.ok(stderr.length < 2000, `${stderr.length} characters`)
   })
 
-  it('is shown with no more than the statement that made an error, above what the error says', () => {
+  it('prints only the throwing statement above the message of an uncaught error', () => {
     const { stderr } = spawnSync(
       process.execPath,
       ['--input-type=module', '--eval', `import { zctx } from 'czmq'; zctx.new()`],
@@ -154,7 +154,7 @@ describe('the bundle', function () {
     assert.equal(message, 'CzmqError: The CZMQ library could not be loaded. Tried:')
   })
 
-  it('has the reading of text by itself, without the library', () => {
+  it('loads czmq/text without the native library', () => {
     const code = `import { decodeText } from 'czmq/text'
       import { createRequire } from 'node:module'
       const { cache } = createRequire(import.meta.url)
@@ -162,7 +162,7 @@ describe('the bundle', function () {
     assert.deepEqual(evaluate(code), ['a\n', 0])
   })
 
-  it('works inside the bundle of a program whose packages are installed', () => {
+  it("works inside a program's bundle if czmq is installed", () => {
     mkdirSync(join(PROJECT, 'build'), { recursive: true })
     const folder = mkdtempSync(join(PROJECT, 'build', 'program-'))
     try {
@@ -249,7 +249,7 @@ describe('a program that was bundled', function () {
   }
 
   for (const format of ['cjs', 'esm'] as const) {
-    it(`runs as ${format}, with a server of CURVE and agents`, () => {
+    it(`runs as ${format}, with a CURVE server and agents`, () => {
       for (const name of ['zap-agent.js', 'agent-program.js'])
         copyFileSync(join(PROJECT, 'dist', name), join(folder, name))
       assert.equal(output(bundled(program, format)), 'hello function function\n')
@@ -262,7 +262,7 @@ describe('a program that was bundled', function () {
       assert.equal(output(bundled(gossip, format)), 'it runs\n')
     })
 
-    it(`names the file that is missing beside it, and the page, as ${format}`, () => {
+    it(`names a missing companion file and the relevant guide page, as ${format}`, () => {
       const told = (name: string) =>
         new RegExp(
           `^ERR_CZMQ_BUNDLE ${name} is missing .*${folder}/${name}\\. .*"Bundlers" of .*installing\\.md`,
@@ -272,7 +272,7 @@ describe('a program that was bundled', function () {
     })
   }
 
-  it('names koffi when that is not installed for it', () => {
+  it('reports that koffi is not installed', () => {
     const elsewhere = temporaryFolder()
     const file = join(elsewhere, 'program.cjs')
     copyFileSync(bundled(gossip, 'cjs'), file)
@@ -280,7 +280,7 @@ describe('a program that was bundled', function () {
     assert.ok(stderr.includes(`CzmqError: The package koffi is missing. Install it for ${file}. `), stderr)
   })
 
-  it('has the same classes by require and import', () => {
+  it('gets the same classes from require and import', () => {
     const both = `import { Push } from 'czmq'; console.log(Push === require('czmq').Push)`
     assert.equal(output(bundled(both, 'cjs')), 'true\n')
   })

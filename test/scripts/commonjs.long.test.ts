@@ -59,17 +59,17 @@ function loadAsJest(file: string): Record<string, unknown> {
 
 describe('CommonJS programs', () => {
   for (const name of ENTRIES)
-    it(`get from ${name} what ES modules get`, () => {
+    it(`get the same exports from ${name} as ES modules`, () => {
       assert.deepEqual(compare(name), [true, true, []])
     })
 
-  it('are told nothing on stderr by requiring the packages', () => {
+  it('print nothing to stderr when they require the packages', () => {
     const code = `require('czmq'); require('@czmq/remote'); require('@czmq/engine'); require('@czmq/device')`
     const args = ['--input-type=commonjs', '--eval', `process.stderr.write = () => process.exit(9); ${code}`]
     execFileSync(process.execPath, args, { cwd: PROJECT })
   })
 
-  it('can be tests of jest, whose modules are loaded anew for each file, with the same classes in all', () => {
+  it('share the same classes when jest reloads modules for each test file', () => {
     for (const name of ENTRIES) {
       const [one, other] = [loadAsJest(require.resolve(name)), loadAsJest(require.resolve(name))]
       assert.notEqual(one, other)

@@ -57,7 +57,7 @@ describeWithC('reading headers', () => {
     )
   })
 
-  it('takes void for no parameters', () => {
+  it('reads void as an empty parameter list', () => {
     assert.deepEqual(readOne('CZMQ_EXPORT zthing_t *zthing_new (void);').parameters, [])
     assert.deepEqual(readOne('CZMQ_EXPORT zthing_t *zthing_new ();').parameters, [])
   })
@@ -75,7 +75,7 @@ describeWithC('reading headers', () => {
     assert.equal(readOne('CZMQ_EXPORT void zthing_set (int value_);').parameters[0]?.name, 'value')
   })
 
-  it('takes pointers to pointers as one type', () => {
+  it('reads a pointer to a pointer as one type', () => {
     const { parameters, returns } = readOne(
       'CZMQ_EXPORT const char **zthing_all (zthing_t **self_p, char **text);',
     )
@@ -86,7 +86,7 @@ describeWithC('reading headers', () => {
     assert.equal(returns, 'const char **')
   })
 
-  it('tells variable arguments, and forgets attributes', () => {
+  it('detects variadic functions, and ignores attributes', () => {
     const prototype = readOne(
       'CZMQ_EXPORT void zthing_print (zthing_t *self, const char *format, ...) CHECK_PRINTF (2);',
     )
@@ -97,7 +97,7 @@ describeWithC('reading headers', () => {
     )
   })
 
-  it('marks as a draft what is declared with the draft API only', () => {
+  it('marks a function as a draft if only the draft API declares it', () => {
     const { prototypes } = read(`CZMQ_EXPORT int zthing_old (void);
       #ifdef CZMQ_BUILD_DRAFT_API
       CZMQ_EXPORT int zthing_young (void);
@@ -111,11 +111,11 @@ describeWithC('reading headers', () => {
     )
   })
 
-  it('takes a function once that is declared twice', () => {
+  it('lists a function once if it is declared twice', () => {
     readOne('CZMQ_EXPORT int zthing_one (void);\nCZMQ_EXPORT int zthing_one (void);')
   })
 
-  it('passes over everything that is no exported function', () => {
+  it('ignores everything except exported functions', () => {
     const { prototypes } = read(`
       int zthing_internal (void);
       extern int zthing_variable;
@@ -182,14 +182,14 @@ describeWithC('the prototypes for koffi', () => {
   ]
 
   for (const [declaration, expected, note] of cases) {
-    it(`make ${expected}`, () => {
+    it(`include ${expected}`, () => {
       assert.equal(toKoffiPrototype(readOne(`CZMQ_EXPORT ${declaration}`), note), expected)
     })
   }
 })
 
 describeWithC('the TypeScript declarations', () => {
-  it('say who owns what, and what may be null', () => {
+  it('document ownership and nullability', () => {
     const prototype = readOne(
       'CZMQ_EXPORT zthing_t *zthing_swap (zthing_t **other_p, const char *name, zthing_t *keep);',
     )
@@ -216,7 +216,7 @@ describeWithC('the TypeScript declarations', () => {
     )
   })
 
-  it('say that a function is a draft', () => {
+  it('mark draft functions', () => {
     const draft = { ...readOne('CZMQ_EXPORT int zthing_one (void);'), draft: true }
     assert.match(emitMethod(draft, {}), /\. Draft API\. \*\/\n {2}zthing_one\(\): number/)
   })
@@ -226,7 +226,7 @@ describeWithC('the review of the notes', () => {
   const review = (text: string, reviewed: Parameters<typeof reviewNotes>[1]) =>
     reviewNotes(read(text), reviewed)
 
-  it('is content when everything is said', () => {
+  it('passes if the notes are complete', () => {
     assert.deepEqual(
       review('CZMQ_EXPORT zthing_t *zthing_new (void);', { zthing_new: { returns: 'fresh' } }),
       [],
@@ -234,13 +234,13 @@ describeWithC('the review of the notes', () => {
     assert.deepEqual(review('CZMQ_EXPORT int zthing_count (const char *name);', {}), [])
   })
 
-  it('finds a note about nothing', () => {
+  it('reports a note for an undeclared function', () => {
     assert.deepEqual(review('CZMQ_EXPORT int zthing_one (void);', { zthing_two: {} }), [
       'zthing_two: noted, but no header declares it',
     ])
   })
 
-  it('finds a parameter that does not exist', () => {
+  it('reports a parameter that does not exist', () => {
     for (const word of ['takes', 'keeps', 'nullable']) {
       assert.deepEqual(
         review('CZMQ_EXPORT int zthing_one (int a);', { zthing_one: { [word]: ['a', 'b'] } }),
@@ -249,19 +249,19 @@ describeWithC('the review of the notes', () => {
     }
   })
 
-  it('finds a pointer that nobody owns', () => {
+  it('reports a returned pointer without an ownership note', () => {
     assert.deepEqual(review('CZMQ_EXPORT zthing_t *zthing_first (zthing_t *self);', {}), [
       'zthing_first: add a note on whether zthing_t * is fresh or borrowed',
     ])
   })
 
-  it('finds variable arguments that nobody can read', () => {
+  it('reports variadic arguments without a note', () => {
     assert.deepEqual(review('CZMQ_EXPORT int zthing_print (const char *format, ...);', {}), [
       'zthing_print: add a note on how its variadic arguments are read',
     ])
   })
 
-  it('finds a callback of which nobody knows when it is called', () => {
+  it('reports a callback without a note on when it is called', () => {
     assert.deepEqual(
       review(
         'typedef void (zthing_free_fn) (void *data);\nCZMQ_EXPORT int zthing_free (zthing_free_fn handler);',
@@ -271,13 +271,13 @@ describeWithC('the review of the notes', () => {
     )
   })
 
-  it('is content with the notes that there are', () => {
+  it("passes for the repository's notes", () => {
     assert.deepEqual(reviewNotes(toBaseline(readHeaders()), notes), [])
   })
 })
 
 describeWithC('the generated files', () => {
-  it('are one for each class, and what they have in common', () => {
+  it('consist of one file per class, and the shared files', () => {
     const files = emit(read('CZMQ_EXPORT int zthing_one (int a);\n#define ZMQ_ONE 1'), {})
     assert.deepEqual([...files.keys()].sort(), ['callbacks.ts', 'constants.ts', 'index.ts', 'zthing.ts'])
     assert.match(files.get('zthing.ts') ?? '', /zthing_one: 'int zthing_one\(int a\)'/)
@@ -294,7 +294,7 @@ describeWithC('the generated files', () => {
     assert.deepEqual(emit(toBaseline(read(newer)), {}), emit(read(older), {}))
   })
 
-  it('are the committed ones', async () => {
+  it('match the committed files', async () => {
     const script = join(ROOT, 'scripts/generate/raw/main.ts')
     const { stderr } = await promisify(execFile)(process.execPath, ['--import', 'tsx', script, '--check'], {
       cwd: ROOT,

@@ -78,11 +78,11 @@ describe('layer check', () => {
     return checkLayers(root).map(({ file, line, message }) => `${file}:${line}: ${message}`)
   }
 
-  it('is content when every import points down', () => {
+  it('passes if every import points to a lower layer', () => {
     assert.deepEqual(check({}), [])
   })
 
-  it('is content with an empty folder', () => {
+  it('passes for an empty folder', () => {
     assert.deepEqual(checkLayers(root), [])
   })
 
@@ -100,13 +100,13 @@ describe('layer check', () => {
       'src/raw/library/loader.ts:1: raw imports src/handles/handle.ts: upwards, to handles',
     ],
     [
-      'a folder of raw importing what stands above it',
+      'a folder of raw importing a higher layer',
       'src/raw/library/loader.ts',
       "import '../index.ts'",
       'src/raw/library/loader.ts:1: library imports src/raw/index.ts: upwards, to index',
     ],
     [
-      'a file in raw that has no place there',
+      'a file in raw that belongs to no layer',
       'src/raw/loose.ts',
       '',
       'src/raw/loose.ts:1: belongs to no layer',
@@ -196,7 +196,7 @@ describe('layer check', () => {
       'src/zctx/new.ts:1: zctx imports test/helpers.ts, which has no place in src',
     ],
     [
-      'a file directly in src that no line names',
+      'a file directly in src that belongs to no layer',
       'src/kinds.ts',
       'export {}',
       'src/kinds.ts:1: belongs to no layer',
@@ -226,7 +226,7 @@ describe('layer check', () => {
       'packages/engine/src/cli/main.ts:1: cli imports packages/engine/src/index.ts: upwards, to index',
     ],
     [
-      'a folder of a package importing one without a place',
+      'a folder of a package importing one that belongs to no layer',
       'packages/engine/src/cli/main.ts',
       "import '../other/lines.ts'",
       'packages/engine/src/cli/main.ts:1: cli imports packages/engine/src/other/lines.ts, which has no place in packages/engine/src',
@@ -244,7 +244,7 @@ describe('layer check', () => {
       'packages/engine/src/cli/main.ts:1: cli imports packages/engine/src/jetstream/queue.ts: ARCHITECTURE.md names no edge "cli -> jetstream"',
     ],
     [
-      'a file of a package that no line names',
+      'a file of a package that belongs to no layer',
       'packages/engine/src/loose.ts',
       'export {}',
       'packages/engine/src/loose.ts:1: belongs to no layer',
@@ -342,7 +342,7 @@ describe('layer check', () => {
     )
   })
 
-  it('reports a circle of types or of values, also through a subfolder', () => {
+  it('reports circular imports of types or values, even through a subfolder', () => {
     const checkPart = (text: string) =>
       check({ 'src/sockets/push.ts': "import './push/part.ts'", 'src/sockets/push/part.ts': text })
     const circle = ['src/sockets/push.ts:1: imports itself by way of src/sockets/push/part.ts']
@@ -355,12 +355,12 @@ describe('layer check', () => {
     assert.deepEqual(check(files), ['scripts/a.ts:1: imports itself by way of scripts/b/b.mjs'])
   })
 
-  it('ignores words in texts and comments that look like imports', () => {
+  it('ignores import statements inside strings and comments', () => {
     const text = "// import '../sockets/push.ts'\nexport const a = \"import '../sockets/push.ts'\""
     assert.deepEqual(check({ 'src/zctx/new.ts': text }), [])
   })
 
-  it('reports in the order of files and lines', () => {
+  it('sorts violations by file and line', () => {
     const upwards = "import '../index.ts'"
     const found = check({
       'src/zctx/new.ts': `export default 1\nimport '../index.ts'`,
@@ -372,12 +372,12 @@ describe('layer check', () => {
     )
   })
 
-  it('as a program prints the violations and exits with 1', () => {
+  it('prints the violations and exits with 1 when run as a script', () => {
     check({ 'src/zctx/new.ts': 'export default 1' })
     assert.deepEqual(run(), { status: 1, stderr: 'src/zctx/new.ts:1: default export\n' })
   })
 
-  it('as a program prints nothing and exits with 0 when all is well', () => {
+  it('prints nothing and exits with 0 if there are no violations', () => {
     check({})
     assert.deepEqual(run(), { status: 0, stderr: '' })
   })

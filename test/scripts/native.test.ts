@@ -18,7 +18,7 @@ describe('setup of the addon', () => {
   })
   afterEach(() => sandbox.remove())
 
-  it("has node-gyp-build compile it with Node's own headers", () => {
+  it('compiles the addon with node-gyp-build and the installed Node headers', () => {
     sandbox.program('cc')
     assert.equal(isAddonBuildCurrent(sandbox.machine), false)
     tryBuildAddon(sandbox.machine)
@@ -27,7 +27,7 @@ describe('setup of the addon', () => {
     assert.equal(isAddonBuildCurrent(sandbox.machine), true)
   })
 
-  it('compiles it again when any of its sources or headers changes, and when there is a new one', () => {
+  it('recompiles when a source or header is changed or added', () => {
     sandbox.program('cc')
     for (const name of ['addon.c', 'io/send.c', 'addon.h', 'io/receive.c', 'binding.gyp']) {
       tryBuildAddon(sandbox.machine)
@@ -37,7 +37,7 @@ describe('setup of the addon', () => {
     }
   })
 
-  it('says once that there is no compiler, and goes on', () => {
+  it('reports a missing compiler once, and continues', () => {
     tryBuildAddon(sandbox.machine)
     assert.deepEqual(sandbox.said, [
       'Without a C compiler the addon is not built; sockets use poll(2), which is somewhat slower',
@@ -47,7 +47,7 @@ describe('setup of the addon', () => {
     assert.equal(isAddonBuildCurrent(sandbox.machine), false, 'a compiler was installed since')
   })
 
-  it("says once that Node's headers are missing", () => {
+  it('reports missing Node headers once', () => {
     sandbox.program('cc')
     sandbox.machine.nodeHeaders = null
     tryBuildAddon(sandbox.machine)
@@ -64,7 +64,7 @@ describe('setup of the addon', () => {
     assert.deepEqual(sandbox.said, [sandbox.said[0], sandbox.said[0], 'Building the addon'])
   })
 
-  it('goes on when it does not compile, and tries again when it has changed', () => {
+  it('continues after a compile error, and retries when a source changes', () => {
     sandbox.program('cc')
     sandbox.program('npm', 'echo "send.c:1: error" >&2; exit 1')
     tryBuildAddon(sandbox.machine)

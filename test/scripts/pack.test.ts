@@ -68,12 +68,12 @@ describe('the pinned compiler', () => {
   })
 })
 
-describe('the packages', () => {
+describe('packing', () => {
   beforeEach(() => {
     folder = temporaryFolder()
   })
 
-  it('have the declarations that index.d.ts leads to, and no others', () => {
+  it('includes only the declarations that are reachable from index.d.ts', () => {
     const files = {
       'index.d.ts': `export { a } from './a.ts'\nexport * as b from './b/index.ts'`,
       'a.d.ts': `export declare const a: import('./inner/type.ts').T`,
@@ -89,7 +89,7 @@ describe('the packages', () => {
     assert.deepEqual(findDeclarations(folder, 'index.d.ts'), found)
   })
 
-  it('are refused with superfluous files, without those they need, and with dead links', () => {
+  it('reports unexpected files, missing files and broken links', () => {
     mkdirSync(join(folder, 'package'))
     writeFileSync(
       join(folder, 'package/README.md'),
@@ -106,7 +106,7 @@ describe('the packages', () => {
     ])
   })
 
-  it('have documents for readers without the repository', () => {
+  it('removes repository-only passages and links from documents', () => {
     const [origin, packed] = [join(folder, 'repository'), join(folder, 'packed')]
     const text = `[a](docs/a.md#part) [b](b.md) [c](gone.md) ![d](d.svg)
 <!-- repository -->
@@ -129,7 +129,7 @@ the end
     assert.equal(read('docs/a.md'), 'up')
   })
 
-  it('say for which system, processor and C library they are', () => {
+  it('declares the os, cpu and libc of each native package', () => {
     for (const { name } of targets) {
       const manifest = JSON.parse(
         readFileSync(join(ROOT, `packages/native-${name}/package.json`), 'utf8'),
@@ -142,7 +142,7 @@ the end
     }
   })
 
-  it('are packed when they were built, and it is said which were not', () => {
+  it('includes the built native packages, and lists those that are not built', () => {
     const { machine, said, describe } = project()
     describe({})
     assert.deepEqual(
@@ -156,7 +156,7 @@ the end
     ])
   })
 
-  it('are refused when the file is not what would be built now', () => {
+  it('rejects a stale binary', () => {
     const { machine, describe } = project()
     const refusal = (pattern: RegExp): void => assert.throws(() => findBuiltPackages(machine), pattern)
     refusal(
@@ -174,7 +174,7 @@ the end
     refusal(/it was built from another native\/new\.h/)
   })
 
-  it('take a build from the cache when sources and compiler are the same', function () {
+  it('restores a cached build if the sources and compiler are unchanged', function () {
     if (thisMachine().platform !== 'linux' || !existsSync('/usr/bin/x86_64-linux-gnu-g++'))
       skipWithout(this, 'g++ for Linux x64')
     const { machine, said, describe } = project()
@@ -193,7 +193,7 @@ the end
     assert.equal(restoreFromCache(own, target), false)
   })
 
-  it('are built with programs that apt installs where they are missing', () => {
+  it('installs missing build tools with apt', () => {
     const sandbox = makeSandbox()
     try {
       sandbox.writeSystem('var/lib/apt/lists/debian_Packages')
@@ -210,7 +210,7 @@ the end
     }
   })
 
-  it('are built for the systems and processors that there are compilers for', () => {
+  it('looks up a target by name, and lists the targets for an unknown name', () => {
     assert.equal(targetOf('linux-arm64').triplet, 'aarch64-linux-gnu')
     assert.throws(() => targetOf('linux-mips'), /no build for "linux-mips"; there is linux-x64, linux-arm64/)
   })

@@ -10,7 +10,7 @@ function patch(from: string, to: string): string {
   return `Calls ${to}.\n\nDetails.\n\n--- a/a.c\n+++ b/a.c\n@@ -1,3 +1,3 @@\n {\n-${from}\n+${to}\n }\n`
 }
 
-describeWith('patch', findProgram(thisMachine(), 'patch') !== null, 'patches of libraries', () => {
+describeWith('library patches', findProgram(thisMachine(), 'patch') !== null, 'patches of libraries', () => {
   const folder = freshFolder()
   const machine = () => ({ ...thisMachine(), project: folder() })
 

@@ -18,7 +18,7 @@ const czmq = { name: 'czmq', version: '1.2.0', license: 'MIT' }
 const remote = { ...czmq, name: '@czmq/remote', peerDependencies: { czmq: '1.2.0' } }
 const native = { ...czmq, name: '@czmq/native-a' }
 
-describe('a release', () => {
+describe('the release check', () => {
   let folder: string
   let machine: Machine
 
@@ -27,7 +27,7 @@ describe('a release', () => {
     machine = { ...thisMachine(), project: folder }
   })
 
-  it('has packages of one version that need this version of each other', () => {
+  it('requires one version for all packages and their mutual dependencies', () => {
     assert.deepEqual(findVersionProblems([czmq, remote, native]), [])
     const old = { ...remote, version: '1.1.0', peerDependencies: { czmq: '1.1.0', '@czmq/engine': '1.2.0' } }
     assert.deepEqual(findVersionProblems([czmq, old]), [
@@ -37,11 +37,11 @@ describe('a release', () => {
     ])
   })
 
-  it('is possible with the versions that the repository has', () => {
+  it("accepts the repository's current versions", () => {
     assert.deepEqual(findVersionProblems(readManifests(thisMachine())), [])
   })
 
-  it('has an entry in the changelog, which gets a date', () => {
+  it('requires a changelog entry, and detects its date', () => {
     const write = (text: string): void =>
       writeFileSync(join(folder, 'CHANGELOG.md'), `# Changelog\n\n${text}`)
     write('## 1.2.0 (unreleased)\n\nNew sockets.\n\n## 1.1.0 (2026-01-02)\n\n## 1.0.0\n\nThe first.\n')
@@ -54,7 +54,7 @@ describe('a release', () => {
     assert.deepEqual(findChangelogProblems(machine, '1.2'), ['CHANGELOG.md has no entry "## 1.2"'])
   })
 
-  it('has the licences of everything in it, and small native files', () => {
+  it('requires the licences of bundled libraries, and limits the size of binaries', () => {
     const inside = join(folder, 'package')
     mkdirSync(join(inside, 'LICENSES'), { recursive: true })
     const versions = { sources: { zeromq3: {}, libsodium: {} }, compiler: { libgcc: {} } }
@@ -71,7 +71,7 @@ describe('a release', () => {
     assert.deepEqual(findSizeProblems(found), ['@czmq/native-a: czmq.node has 2.60 MB, more than 2.50 MB'])
   })
 
-  it('has a licence in each package without native code', () => {
+  it('requires a licence in each package without native code', () => {
     const each = { manifest: { name: 'czmq', version: '1.2.0' }, files: new Map(), libraries: [] }
     assert.deepEqual(findLicenceProblems(each), [
       'czmq: package.json names no license',
@@ -80,7 +80,7 @@ describe('a release', () => {
     assert.deepEqual(findLicenceProblems({ ...each, manifest: czmq, files: new Map([['LICENSE', 1]]) }), [])
   })
 
-  it('has a file for each native package', () => {
+  it('requires a binary in each native package', () => {
     for (const name of ['native-a', 'native-b', 'remote'])
       mkdirSync(join(folder, 'packages', name), { recursive: true })
     writeFileSync(join(folder, 'packages/native-b/czmq.node'), '')
@@ -89,7 +89,7 @@ describe('a release', () => {
     ])
   })
 
-  it('begins on main, with everything committed', function () {
+  it('requires the branch main and a clean working tree', function () {
     if (findProgram(machine, 'git') === null) skipWithout(this, 'git')
     const git = (...args: string[]): Buffer => execFileSync('git', args, { cwd: folder })
     git('init', '-q', '-b', 'main')
@@ -102,7 +102,7 @@ describe('a release', () => {
     ])
   })
 
-  it('publishes each package after those that it needs', () => {
+  it('orders each package after its dependencies', () => {
     const engine = { ...czmq, name: '@czmq/engine', peerDependencies: { '@czmq/remote': '1.2.0' } }
     const names = sortForPublishing([czmq, engine, remote, native])
     assert.deepEqual(names, ['@czmq/native-a', 'czmq', '@czmq/remote', '@czmq/engine'])
@@ -114,7 +114,7 @@ describe('a release', () => {
     ])
   })
 
-  it('leaves accounts, other systems and the date to a person', () => {
+  it('lists the manual steps for accounts, other systems and the release date', () => {
     assert.match(
       listManualSteps('1.2.0', false).join('\n'),
       /two-factor.*\n.*Windows, macOS and Alpine.*\n.*device.*\n.*the date/,
@@ -122,7 +122,7 @@ describe('a release', () => {
     assert.doesNotMatch(listManualSteps('1.2.0', true).join('\n'), /the date/)
   })
 
-  it('is refused without --dry-run, with the commands for a person', () => {
+  it('only prints the publish commands without --dry-run', () => {
     const script = join(import.meta.dirname, '../../scripts/release/main.mjs')
     const { version } = JSON.parse(readFileSync(join(import.meta.dirname, '../../package.json'), 'utf8'))
     assert.throws(

@@ -47,7 +47,7 @@ describe('node scripts/setup.mjs', () => {
   /** The number of a process that existed. */
   const deadProcess = (): number => spawnSync(process.execPath, ['-e', '']).pid
 
-  it('prints one line per action, on stderr, then nothing', () => {
+  it('prints one line per action to stderr, and nothing on a second run', () => {
     const first = finish('build')
     assert.deepEqual(
       [first.status, first.stdout, first.stderr],
@@ -73,7 +73,7 @@ describe('node scripts/setup.mjs', () => {
     assert.ok(Number(stderr) > 0 && Number(stderr) < 500, stderr)
   })
 
-  it('lets a second setup wait for the first one and then find everything done', async () => {
+  it('makes a second setup wait for the first, without repeating its work', async () => {
     const gate = join(sandbox.machine.root, 'gate')
     const env = { ...environment(), GATE: gate }
     const first = begin(env)
@@ -89,7 +89,7 @@ describe('node scripts/setup.mjs', () => {
     assert.deepEqual(sandbox.calls(), ['tsc src', 'tsc examples'])
   })
 
-  it('builds once however many are started', async () => {
+  it('builds only once when several setups run concurrently', async () => {
     const children = Array.from({ length: 6 }, () => begin(environment()))
     const codes = await Promise.all(children.map((child) => once(child, 'exit')))
     assert.deepEqual(
@@ -100,13 +100,13 @@ describe('node scripts/setup.mjs', () => {
     assert.equal(sandbox.has('build/setup/lock'), false)
   })
 
-  it('takes over the lock of a process that is gone', () => {
+  it('takes over the lock of a dead process', () => {
     lockedBy({ pid: deadProcess(), host: hostname(), started: '' })
     const { status, stderr } = finish('build')
     assert.deepEqual([status, stderr], [0, 'Building czmq\nBuilding the examples\n'])
   })
 
-  it('takes over the lock of a process whose number another one bears now', () => {
+  it('takes over the lock of a process whose pid has been reused', () => {
     lockedBy({ pid: process.pid, host: hostname(), started: 'before' })
     assert.equal(finish('build').status, 0)
   })
@@ -116,7 +116,7 @@ describe('node scripts/setup.mjs', () => {
     assert.equal(finish('build').status, 0)
   })
 
-  it('lets one of many take over the lock of a process that is gone', async () => {
+  it('lets only one of several setups take over a stale lock', async () => {
     lockedBy({ pid: deadProcess(), host: hostname(), started: '' })
     const children = Array.from({ length: 6 }, () => begin(environment()))
     await Promise.all(children.map((child) => once(child, 'exit')))
@@ -132,7 +132,7 @@ describe('node scripts/setup.mjs', () => {
     assert.deepEqual(sandbox.calls(), [])
   })
 
-  it('frees the lock after an error', () => {
+  it('releases the lock after an error', () => {
     sandbox.write('src/index.ts', 'BROKEN')
     assert.equal(finish('build').status, 1)
     assert.equal(sandbox.has('build/setup/lock'), false)

@@ -35,10 +35,10 @@ describe('setup', () => {
       it(`accepts ${version}`, () => assert.equal(satisfiesRange(version, range), true))
     }
     for (const version of ['18.20.0', '20.18.3', '21.7.0', '22.11.0']) {
-      it(`refuses ${version}`, () => assert.equal(satisfiesRange(version, range), false))
+      it(`rejects ${version}`, () => assert.equal(satisfiesRange(version, range), false))
     }
 
-    it('says which version is needed', () => {
+    it('names the required version', () => {
       use({ nodeVersion: '18.20.0' })
       assert.equal(setUp('start', sandbox.machine), 1)
       assert.equal(report(), 'setup: this is Node 18.20.0, and czmq needs Node ^20.19.0 || >=22.12.0')
@@ -46,18 +46,18 @@ describe('setup', () => {
   })
 
   describe('profile', () => {
-    it('refuses one it does not know', () => {
+    it('must have a known name', () => {
       assert.equal(setUp('dance', sandbox.machine), 1)
       assert.match(report(), /unknown profile "dance"; it is one of start, test, benchmark, build/)
     })
 
-    it('start demands neither headers nor a compiler', () => {
+    it('start requires neither headers nor a compiler', () => {
       installPackages(sandbox)
       sandbox.writeSystem(`${libraryFolder}/libczmq.so.4`)
       assert.equal(setUp('start', sandbox.machine), 0)
     })
 
-    it('build demands nothing of the system', () => {
+    it('build requires no system package', () => {
       installPackages(sandbox)
       assert.equal(setUp('build', sandbox.machine), 0)
       assert.deepEqual(sandbox.said, ['Building czmq', 'Building the examples'])
@@ -68,7 +68,7 @@ describe('setup', () => {
       benchmark: ['', '', 1],
     }
     for (const [profile, [extra, title, exitCode]] of Object.entries(extras)) {
-      it(`${profile} demands headers and a compiler`, () => {
+      it(`${profile} installs headers and a compiler`, () => {
         installPackages(sandbox)
         sandbox.writeSystem(`${libraryFolder}/libczmq.so.4`)
         sandbox.writeSystem('var/lib/apt/lists/x_Packages')
@@ -82,7 +82,7 @@ describe('setup', () => {
       })
     }
 
-    it('test demands networks only of root, who alone can make them, and where they can be installed', () => {
+    it('test requires the ip command only for root on systems with apt', () => {
       for (const [uid, programs] of [
         [1000, ['apt-get']],
         [0, []],
@@ -96,7 +96,7 @@ describe('setup', () => {
       }
     })
 
-    it("test demands Python's zmq where it can be installed, and takes it from wherever it is", () => {
+    it("test tries to install Python's zmq with apt, unless Python already finds it", () => {
       const complete = () => {
         installPackages(sandbox)
         installSystem(sandbox)
@@ -120,7 +120,7 @@ describe('setup', () => {
       assert.equal(setUp('test', sandbox.machine), 0)
     })
 
-    it('test is content with a complete machine', () => {
+    it('test installs nothing on a complete machine', () => {
       installPackages(sandbox)
       installSystem(sandbox)
       assert.equal(setUp('test', sandbox.machine), 0)
@@ -128,7 +128,7 @@ describe('setup', () => {
       assert.deepEqual(sandbox.said, ['Building czmq', 'Building the examples'])
     })
 
-    it('test asks pkg-config where headers are in an unusual place', () => {
+    it('test finds headers in other locations with pkg-config', () => {
       installPackages(sandbox)
       sandbox.writeSystem(`${libraryFolder}/libczmq.so.4`)
       sandbox.writeSystem('usr/include/stdio.h')
@@ -148,7 +148,7 @@ describe('setup', () => {
       assert.equal(setUp('start', sandbox.machine), 0)
     })
 
-    it('finds it in the cache of the loader', () => {
+    it("finds it in the loader's cache", () => {
       sandbox.program('ldconfig', 'echo "	libczmq.so.4 (libc6,x86-64) => /opt/lib/libczmq.so.4"')
       assert.equal(setUp('start', sandbox.machine), 0)
     })
@@ -161,23 +161,23 @@ describe('setup', () => {
       assert.equal(setUp('start', sandbox.machine), 0)
     })
 
-    it('does not take a library for another architecture', () => {
+    it('ignores a library for another architecture', () => {
       sandbox.program('ldconfig', 'echo "	libczmq.so.4 (libc6) => /lib/i386-linux-gnu/libczmq.so.4"')
       assert.equal(setUp('start', sandbox.machine), 1)
     })
 
-    it('does not take a library of another major version', () => {
+    it('ignores a library with another major version', () => {
       sandbox.program('ldconfig', 'echo "	libczmq.so.41 (libc6,x86-64) => /opt/lib/libczmq.so.41"')
       assert.equal(setUp('start', sandbox.machine), 1)
     })
 
-    it('is content with the library that CZMQ_LIBRARY names', () => {
+    it('accepts the library in CZMQ_LIBRARY', () => {
       sandbox.write('my-czmq.so', '')
       sandbox.machine.env.CZMQ_LIBRARY = join(sandbox.machine.project, 'my-czmq.so')
       assert.equal(setUp('start', sandbox.machine), 0)
     })
 
-    it('installs nothing in place of a wrong CZMQ_LIBRARY', () => {
+    it('fails without installing anything if CZMQ_LIBRARY is wrong', () => {
       sandbox.program('apt-get')
       sandbox.machine.env.CZMQ_LIBRARY = '/nowhere/libczmq.so'
       assert.equal(setUp('start', sandbox.machine), 1)
@@ -189,7 +189,7 @@ describe('setup', () => {
   describe('installing with apt', () => {
     beforeEach(() => installPackages(sandbox))
 
-    it('installs the library alone for start', () => {
+    it('installs only the library for the start profile', () => {
       sandbox.writeSystem('var/lib/apt/lists/x_Packages')
       sandbox.program('apt-get', aptInstalls())
       assert.equal(setUp('start', sandbox.machine), 0)
@@ -197,21 +197,21 @@ describe('setup', () => {
       assert.equal(sandbox.said[0], 'Installing libczmq4 with apt-get')
     })
 
-    it('asks no questions', () => {
+    it('runs apt-get non-interactively', () => {
       sandbox.writeSystem('var/lib/apt/lists/x_Packages')
       sandbox.program('apt-get', `echo "frontend $DEBIAN_FRONTEND" >> "$LOG"\n${aptInstalls()}`)
       assert.equal(setUp('start', sandbox.machine), 0)
       assert.equal(sandbox.calls()[1], 'frontend noninteractive')
     })
 
-    it('fetches the package lists first where there are none', () => {
+    it('updates empty package lists first', () => {
       sandbox.writeSystem('var/lib/apt/lists/lock')
       sandbox.program('apt-get', aptInstalls())
       assert.equal(setUp('start', sandbox.machine), 0)
       assert.deepEqual(sandbox.calls().slice(0, 2), [`${aptGet} update`, `${install} libczmq4`])
     })
 
-    it('renews old package lists when the installation fails, and tries again', () => {
+    it('updates the package lists and retries after a failed installation', () => {
       sandbox.writeSystem('var/lib/apt/lists/x_Packages')
       const updated = join(sandbox.machine.root, 'updated')
       const body = `case "$*" in *update*) : > ${updated};; *) [ -e ${updated} ] || exit 100;; esac\n${aptInstalls()}`
@@ -221,7 +221,7 @@ describe('setup', () => {
       assert.deepEqual(sandbox.calls().slice(0, 3), expected)
     })
 
-    it('shows what apt-get said and the command when it fails for good', () => {
+    it('prints the output of apt-get and the command if the retry fails', () => {
       sandbox.program('apt-get', 'echo "E: no network for $*" >&2; exit 100')
       assert.equal(setUp('start', sandbox.machine), 1)
       assert.match(report(), /E: no network for .*update\nE: no network for .*install/)
@@ -229,7 +229,7 @@ describe('setup', () => {
       assert.ok(report().endsWith(`libczmq missing. Run: ${command}`), report())
     })
 
-    it('prints the command, and does nothing, where it may not become root', () => {
+    it('only prints the command if sudo needs a password', () => {
       use({ uid: 1000 })
       installPackages(sandbox)
       sandbox.program('apt-get')
@@ -248,14 +248,14 @@ describe('setup', () => {
       assert.match(report(), /^apt-get failed:.*^Some tests are skipped without the headers/ms)
     })
 
-    it('prints the command where there is no sudo', () => {
+    it('prints the command if sudo is missing', () => {
       use({ uid: 1000 })
       sandbox.program('apt-get')
       assert.equal(setUp('start', sandbox.machine), 1)
       assert.match(report(), /libczmq missing\. Run: sudo apt-get update && sudo apt-get install/)
     })
 
-    it('uses sudo where that asks for no password', () => {
+    it('uses sudo if it needs no password', () => {
       use({ uid: 1000 })
       installPackages(sandbox)
       sandbox.program('apt-get')
@@ -269,7 +269,7 @@ describe('setup', () => {
     })
   })
 
-  describe('without the right to install', () => {
+  describe('without permission to install', () => {
     const OWN_LIBRARY = 'native/prebuilds/linux-x64/czmq.node'
 
     beforeEach(() => installPackages(use({ uid: 1000 })))
@@ -313,7 +313,7 @@ describe('setup', () => {
       assert.equal(sandbox.read(OWN_LIBRARY), 'built built ')
     })
 
-    it('prints the command if the own library cannot be built', () => {
+    it('prints the command if building the library fails', () => {
       for (const name of ['apt-get', 'g++']) sandbox.program(name)
       sandbox.write('scripts/prebuild/local.mjs', 'process.exitCode = 1')
       assert.equal(setUp('start', sandbox.machine), 1)
@@ -323,7 +323,7 @@ describe('setup', () => {
       )
     })
 
-    it('lets the tests run without headers and compiler, and says what would be skipped', () => {
+    it('warns about skipped tests if headers and compiler are missing', () => {
       sandbox.program('dnf')
       sandbox.writeSystem(`${libraryFolder}/libczmq.so.4`)
       assert.equal(setUp('test', sandbox.machine), 0)
@@ -353,18 +353,18 @@ describe('setup', () => {
       assert.equal(sandbox.calls().includes('brew install czmq'), false)
     })
 
-    it('shows what brew said and the command when it fails', () => {
+    it('prints the output of brew and the command if brew fails', () => {
       sandbox.program('brew', 'echo "Error: no bottle" >&2; exit 1')
       assert.equal(setUp('start', sandbox.machine), 1)
       assert.match(report(), /Error: no bottle\nlibczmq missing\. Run: brew install czmq$/)
     })
 
-    it('gives advice where there is no brew', () => {
+    it('suggests installing Homebrew if it is missing', () => {
       assert.equal(setUp('start', sandbox.machine), 1)
       assert.match(report(), /Install Homebrew, then run: brew install czmq$/)
     })
 
-    it('names the command that brings a compiler', () => {
+    it('prints the command that installs a compiler', () => {
       assert.equal(setUp('test', sandbox.machine), 1)
       assert.match(report(), /Run: xcode-select --install$/)
     })
@@ -381,7 +381,7 @@ describe('setup', () => {
       sandbox.write('ready.json', sandbox.read('package-lock.json'))
     })
 
-    it('are installed where there are none, those for the build too', () => {
+    it('are installed if node_modules is missing, including devDependencies', () => {
       sandbox.program('npm', npmInstalls())
       sandbox.write('node_modules/typescript/package.json', '{}')
       setUp('start', sandbox.machine)
@@ -405,7 +405,7 @@ describe('setup', () => {
       })
     }
 
-    it('are not installed again by the prepare script that npm runs during its installation', () => {
+    it('are not installed a second time by the prepare script', () => {
       installPackages(sandbox)
       rmSync(join(sandbox.machine.project, 'node_modules/.package-lock.json'))
       sandbox.program('npm')
@@ -427,7 +427,7 @@ describe('setup', () => {
       assert.match(report(), /npm ci succeeded, and yet node_modules is incomplete/)
     })
 
-    it('of other platforms may be missing, those of this one may not', () => {
+    it('may be missing only if they are for another platform', () => {
       installPackages(sandbox)
       const { packages } = JSON.parse(sandbox.read('package-lock.json'))
       const mac = { version: '1.0.0', optional: true, os: ['darwin'], cpu: ['arm64'] }
@@ -438,14 +438,14 @@ describe('setup', () => {
       assert.equal(setUp('start', sandbox.machine), 1)
     })
 
-    it('that cannot be installed end setup with what npm said', () => {
+    it('report the output of npm if their installation fails', () => {
       sandbox.program('npm', 'echo "npm error code ENOTFOUND" >&2; exit 1')
       assert.equal(setUp('start', sandbox.machine), 1)
       assert.match(report(), /setup: npm ci failed:\nnpm error code ENOTFOUND$/)
       assert.equal(sandbox.has('dist'), false)
     })
 
-    it('that cannot be installed for a long reason end setup with its beginning and end', () => {
+    it('report only the first and last lines of a long npm error', () => {
       const body = 'i=0; while [ $i -lt 99 ]; do i=$((i + 1)); echo "line $i."; done; exit 1'
       sandbox.program('npm', body)
       assert.equal(setUp('start', sandbox.machine), 1)
@@ -477,7 +477,7 @@ describe('setup', () => {
       assert.equal(sandbox.read('dist/index.js'), 'inde2')
     })
 
-    it('compiles the examples alone when they change', () => {
+    it('recompiles only the examples when they change', () => {
       rebuild()
       sandbox.write('examples/pipeline/main.ts', 'mai2')
       assert.deepEqual(rebuild(), ['tsc examples'])
@@ -497,7 +497,7 @@ describe('setup', () => {
       assert.deepEqual(rebuild(), ['tsc src'])
     })
 
-    it('compiles a package again when it or one that it uses changes', () => {
+    it('recompiles a package when it or one of its dependencies changes', () => {
       for (const name of ['remote', 'engine']) {
         sandbox.write(`packages/${name}/package.json`, '{}')
         sandbox.write(`packages/${name}/src/index.ts`, name)
@@ -511,7 +511,7 @@ describe('setup', () => {
       assert.deepEqual(rebuild(), [engine])
     })
 
-    it('copies programs in Python beside what is compiled, whenever they change', () => {
+    it('copies changed Python files to the output', () => {
       for (const text of ['print(1)', 'print(2)']) {
         sandbox.write('examples/pipeline/tool.py', text)
         rebuild()
@@ -535,21 +535,21 @@ describe('setup', () => {
       assert.equal(sandbox.has('dist/index.js'), true)
     })
 
-    it('removes the output when all examples are gone', () => {
+    it('removes the output when all examples are deleted', () => {
       rebuild()
       rmSync(join(sandbox.machine.project, 'examples'), { recursive: true })
       assert.deepEqual(rebuild(), [])
       assert.equal(sandbox.has('build/examples'), false)
     })
 
-    it('overwrites what an interrupted build left behind', () => {
+    it('overwrites the leftovers of an interrupted build', () => {
       sandbox.write('dist.new/rest.js', 'rest')
       sandbox.write('dist.old/rest.js', 'rest')
       rebuild()
       assert.deepEqual([sandbox.has('dist/rest.js'), sandbox.has('dist.old')], [false, false])
     })
 
-    it('shows the errors of the compiler, and fails until they are gone', () => {
+    it('prints compiler errors, and fails until they are fixed', () => {
       sandbox.write('src/index.ts', 'BROKEN')
       assert.equal(setUp('build', sandbox.machine), 1)
       assert.equal(setUp('build', sandbox.machine), 1)
@@ -559,7 +559,7 @@ describe('setup', () => {
       assert.deepEqual(rebuild(), ['tsc src', 'tsc examples'])
     })
 
-    it('is not content with old output after a failure', () => {
+    it('rebuilds after a failed build instead of using old output', () => {
       rebuild()
       sandbox.write('examples/pipeline/main.ts', 'BROKEN')
       assert.equal(setUp('build', sandbox.machine), 1)

@@ -38,21 +38,21 @@ describe('node scripts/test.mjs', () => {
     assert.deepEqual([status, last], [1, '1 passed, 1 failed, 1 skipped'])
   })
 
-  it('shows what failed once more just before the last line', () => {
+  it('repeats the failures just before the summary line', () => {
     const { stdout } = run(`it('fails', () => { throw new Error('because') })\n${passing}`)
     assert.match(stdout, /\nfailed: fails\nError: because\n(?: +at .*\n)+\n1 passed, 1 failed\n$/)
   })
 
-  it('passes options on to mocha', () => {
+  it('forwards options to mocha', () => {
     const { last } = run(`${passing}it('fails', () => { throw new Error('no') })`, '-g', 'passes')
     assert.equal(last, '1 passed, 0 failed')
   })
 
-  it('gives tests the garbage collector', () => {
+  it('exposes gc() to tests', () => {
     assert.equal(run("it('has gc', () => { (globalThis as { gc(): void }).gc() })").status, 0)
   })
 
-  it('starts tests without extra certificates', () => {
+  it('removes NODE_EXTRA_CA_CERTS from the environment of tests', () => {
     const source = "it('has none', () => { if (process.env.NODE_EXTRA_CA_CERTS) throw new Error('set') })"
     const file = join(folder, 'sample.test.ts')
     writeFileSync(file, source)
@@ -114,7 +114,7 @@ describe('node scripts/test.mjs', () => {
     assert.equal(last, '1 passed, 1 failed')
   })
 
-  it('runs the following files after a test has left a handle', () => {
+  it('runs the following files after a test has leaked a handle', () => {
     const next = join(folder, 'next.test.ts')
     writeFileSync(next, `describe('next', () => { ${passing} })`)
     const index = JSON.stringify(join(import.meta.dirname, '../../src/index.ts'))
@@ -132,7 +132,7 @@ describe('node scripts/test.mjs', () => {
     assert.equal(stderr, '')
   })
 
-  it('takes a pattern, and lets a process have none of the selected tests', () => {
+  it('accepts a file pattern, even if one process has no matching tests', () => {
     const tests = join(folder, 'many')
     mkdirSync(tests)
     for (let index = 0; index < 12; index++)
@@ -140,7 +140,7 @@ describe('node scripts/test.mjs', () => {
     assert.equal(run(passing, `${tests}/**/*.test.ts`, '-g', 'passes').last, '1 passed, 0 failed')
   })
 
-  it('lists skipped tests and suites by what they need', () => {
+  it('groups skipped tests and suites by their missing requirement', () => {
     const helpers = JSON.stringify(join(import.meta.dirname, '../helpers/skip.ts'))
     const { stdout } = run(`import { describeIf, skipWithout } from ${helpers}
       it('one', function () { skipWithout(this, 'a printer') })
@@ -151,7 +151,7 @@ describe('node scripts/test.mjs', () => {
     assert.ok(stdout.endsWith(`${list}1 passed, 0 failed, 4 skipped\n`), stdout)
   })
 
-  it('lists the tests of a whole run only with --verbose', () => {
+  it('lists individual tests of a full run only with --verbose', () => {
     const file = join(folder, 'sample.test.ts')
     writeFileSync(file, passing)
     const output = (...args: string[]): string => {
@@ -163,7 +163,7 @@ describe('node scripts/test.mjs', () => {
     assert.match(output('--verbose'), /passes.*slowest files/s)
   })
 
-  it('fails when a test ends the process', () => {
+  it('fails when a test calls process.exit', () => {
     const { status, last, stderr } = run(`${passing}it('exits', () => { process.exit(0) })`)
     assert.deepEqual([status, last], [1, '1 passed, 1 failed'])
     assert.equal(stderr, 'mocha: the process ended with exit code 0 in the test "exits"')
@@ -171,7 +171,7 @@ describe('node scripts/test.mjs', () => {
 })
 
 describe('test files', () => {
-  it('are quick or long, and each is one of both', () => {
+  it('are each either quick or long', () => {
     const [quick, long] = [listTestFiles('quick'), listTestFiles('long')]
     assert.deepEqual([...quick, ...long].sort(), listTestFiles('all').sort())
     assert.ok(quick.includes('test/zstr/index.test.ts'))
@@ -191,24 +191,24 @@ describe('groups of test files', () => {
   })
 })
 
-describe('the processes of a run', () => {
-  it('have each file once', () => {
+describe('the jobs of a test run', () => {
+  it('contain each file exactly once', () => {
     const files = listTestFiles('all')
     const run = planJobs(files).flatMap((job) => job.files)
     assert.deepEqual(run.sort(), files.sort())
   })
 
-  it('begin with the tests of exits, at a lower priority, and have few other long files each', () => {
+  it('start with the exit tests at low priority, and contain only a few other long files each', () => {
     const [exits, ...others] = planJobs(listTestFiles('long'))
     assert.ok(exits?.nice && exits.files.includes('test/sockets/exit.long.test.ts'))
     assert.ok(others.every(({ files, nice }) => files.length <= 4 && nice === undefined))
   })
 })
 
-describe('a program of a test', () => {
+describe('a child program of a test', () => {
   const folderOf = (...files: string[]): string => dirname(compiledPath('src/index.ts', files))
 
-  it('gets the built package, or the smallest bundle that has all sources it imports', () => {
+  it('uses the built package, or the smallest bundle with all sources that it imports', () => {
     const [built, small] = [folderOf('src/index.ts'), folderOf('src/index.ts', 'src/raw/index.ts')]
     const large = folderOf('src/index.ts', 'src/zmsg/index.ts')
     assert.equal(new Set([built, small, large]).size, 3)
@@ -218,7 +218,7 @@ describe('a program of a test', () => {
   })
 })
 
-describe('judging a run of mocha', () => {
+describe('the result of a mocha run', () => {
   const ending = { status: 0, signal: null }
   const report = { passed: 3, running: null, ended: true, failures: [], skips: [], times: {} }
 
@@ -226,7 +226,7 @@ describe('judging a run of mocha', () => {
     assert.deepEqual(evaluateRun(ending, report), { ...EMPTY_RESULT, passed: 3 })
   })
 
-  it('counts as a failure that something was left running', () => {
+  it('counts a leftover resource as a failure', () => {
     const { failed, problems } = evaluateRun(ending, { ...report, leftover: 'Timeout' })
     assert.deepEqual([failed, problems], [1, ['mocha: the tests left something running: Timeout']])
   })

@@ -13,8 +13,8 @@ function error(kind: string, ...frames: [object: string, name: string][]): strin
   return `<error><unique>0x1</unique><kind>${kind}</kind><what>something</what><stack>${stack.join('\n')}</stack></error>`
 }
 
-describe('what valgrind finds', () => {
-  it('is read from its XML', () => {
+describe('valgrind findings', () => {
+  it('are parsed from XML', () => {
     const xml = `<valgrindoutput>${error('InvalidRead', [ADDON, 's_drain'])}\n${error('Leak_DefinitelyLost')}</valgrindoutput>`
     assert.deepEqual(parseFindings(xml), [
       { kind: 'InvalidRead', text: 'something', frames: [{ object: ADDON, name: 's_drain' }] },

@@ -12,15 +12,15 @@ const read = (name: string): string => readFileSync(new URL(`../../${name}`, imp
 const workflow = read('.github/workflows/ci.yml')
 const { jobs } = parse(workflow) as { jobs: Record<string, Job> }
 
-describe('the workflow of hosted machines', () => {
-  it('lets all tests make network namespaces and reap orphans where they run in a container', () => {
+describe('the GitHub workflow', () => {
+  it('runs npm test only in containers with --privileged and --init', () => {
     const jobs = workflow.split(/^ {2}(?=[\w-]+:$)/m)
     const whole = jobs.filter((each) => /^ +- run: npm test$/m.test(each) && /^ +container:/m.test(each))
     assert(whole.length > 0)
     for (const each of whole) assert.match(each, /^ +options: --privileged --init$/m)
   })
 
-  it('installs the same programs as .ci/run in each job in which a test fails without them', () => {
+  it('runs .ci/install in each job that runs npm test, as .ci/run does', () => {
     assert.match(read('.ci/run'), /\$\(\.ci\/install\)/)
     for (const [name, { steps }] of Object.entries(jobs)) {
       const commands = steps.map(({ run }) => run)

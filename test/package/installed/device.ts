@@ -37,7 +37,7 @@ describe('the installed @czmq/device', () => {
     )
   })
 
-  it('refuses what needs a POSIX shell on Windows', () => {
+  it('rejects targets that need a POSIX shell on Windows', () => {
     for (const target of ['local://', [ssh, telnet], { url: ssh, transport: 'openssh' } as const])
       assert.throws(() => device(target), /not work on Windows/)
   })

@@ -38,7 +38,7 @@ const ofSignature: Damage[] = [
 ]
 
 for (const target of macs)
-  describe(`the file for ${target.name}`, () => {
+  describe(`the binary for ${target.name}`, () => {
     const folder = freshFolder()
     const path = join(packageFolder(machine, target), 'czmq.node')
 
@@ -47,7 +47,7 @@ for (const target of macs)
       assert.deepEqual([needs, requires], [['/usr/lib/libSystem.B.dylib'], { macOS: '11.0' }])
     })
 
-    it('exports every function that czmq finds on Linux, and the drafts', () => {
+    it('exports every function that czmq uses on Linux, and the draft functions', () => {
       const used = [...inSources(/\b(z[a-z]\w+)/g).filter(library().has), 'zmq_poller_fd', 'zmq_join']
       const { exported } = inspect(machine, target, path)
       assert(used.length > 500)

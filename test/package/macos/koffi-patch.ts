@@ -42,7 +42,7 @@ function compilePatch(folder: string) {
   return koffi.load(output).func('void replace(void *, str, str, uint64_t)')
 }
 
-describe("the patch of koffi's file for macOS", () => {
+describe("the patch of koffi's macOS binary", () => {
   const folder = freshFolder()
   const source = readFileSync(join(machine.project, 'native/threads/koffi-patch.c'), 'utf8')
   const names = source.match(/(?<=\{ ")(napi_\w+|mmap|munmap)(?=")/g) ?? []

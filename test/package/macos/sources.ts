@@ -30,11 +30,11 @@ describe('the sources on macOS', () => {
     assert.equal(status, 0, stderr)
   }
 
-  it('have the constants of its headers', () => {
+  it('use the same constants as the macOS headers', () => {
     assertInC(Object.entries(MACOS.constants).map(([name, value]) => `${name} == ${value}`))
   })
 
-  it('write an errno as a number only if it is the same there', () => {
+  it('hard-code only errno values that are the same on macOS', () => {
     const numbers = inSources(/\berrno: (\d+)/g)
     const named = inSources(/const (E[A-Z]+) = \d+$/gm)
     const used = Object.entries(constants.errno).filter(

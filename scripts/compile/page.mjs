@@ -26,7 +26,7 @@ const { outputFiles, metafile } = await build({
 /** @param {string} ending */
 function outputOf(ending) {
   const file = outputFiles.find(({ path }) => path.endsWith(ending))
-  if (!file) throw new Error(`esbuild has made no ${ending} file of the page`)
+  if (!file) throw new Error(`esbuild produced no ${ending} file for the page`)
   return file.text
 }
 

@@ -23,7 +23,7 @@ const ended = once(example, 'exit')
 try {
   const { value: line = '' } = await createInterface({ input: example.stdout })[Symbol.asyncIterator]().next()
   const [url] = /http:\S+/.exec(line) ?? []
-  if (url === undefined) throw new Error('The example has printed no address')
+  if (url === undefined) throw new Error('The example printed no URL')
   const { page } = await openPage(browser)
   await page.emulateMediaFeatures([{ name: 'prefers-color-scheme', value: 'light' }])
   await page.goto(url)

@@ -48,7 +48,7 @@ function readPage(path) {
 function findLinkProblem(pages, from, link) {
   const [file = '', anchor = ''] = decodeURIComponent(link).split('#')
   const target = file === '' ? from : join(dirname(from), file)
-  if (!existsSync(target) || statSync(target).isDirectory()) return 'is not there'
+  if (!existsSync(target) || statSync(target).isDirectory()) return 'does not exist'
   const page = pages.get(target)
-  return page && anchor !== '' && !page.ids.has(anchor) ? 'has no such place' : null
+  return page && anchor !== '' && !page.ids.has(anchor) ? 'points to a missing anchor' : null
 }

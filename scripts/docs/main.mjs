@@ -149,10 +149,10 @@ async function testSearch(page, url) {
 
 async function runBrowserTests() {
   if (!hasBrowser && process.env.CI === 'true')
-    return test('there is a chromium', () => assert.fail('pages and search were not looked at'))
+    return test('Chromium is installed', () => assert.fail('the browser tests need Chromium'))
   if (!hasBrowser) {
     skipped += SAMPLE_PAGES.length + SEARCHES.length
-    return console.log('- there is no chromium: pages and search were not looked at')
+    return console.log('- Chromium is not installed, so the browser tests are skipped')
   }
   const browser = await launchBrowser()
   const { url, close } = await serve()
@@ -167,7 +167,7 @@ async function runBrowserTests() {
 }
 
 if (existsSync(join(FOLDER, 'index.html'))) {
-  await test('all links lead somewhere', () => {
+  await test('no link is broken', () => {
     const { pages, links, problems } = checkLinks(FOLDER)
     console.log(`  ${links} links on ${pages} pages`)
     assert.deepEqual(problems, [])
@@ -184,6 +184,6 @@ if (existsSync(join(FOLDER, 'index.html'))) {
     assert.deepEqual(html.match(/(?<= id=")(send|linger)(?=")/g), ['send', 'linger'])
   })
   await runBrowserTests()
-} else await test('there is a reference; npm run docs makes it', () => assert.fail(`no ${FOLDER}`))
+} else await test('the reference has been built', () => assert.fail(`${FOLDER} is missing. Run: npm run docs`))
 console.log(`${passed} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ''}`)
 process.exitCode = failed === 0 ? 0 : 1

@@ -32,7 +32,7 @@ export function restoreFromCache(machine, target) {
   copyOutputs(from, packageFolder(machine, target))
   const now = new Date()
   utimesSync(from, now, now)
-  machine.say(`Taken from ${from}`)
+  machine.say(`Copied from ${from}`)
   return true
 }
 

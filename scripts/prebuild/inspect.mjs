@@ -22,12 +22,12 @@ export function inspect(machine, target, file) {
   const content = readFileSync(file)
   const found = target.system.inspect(machine, target, file)
   if (content.length > MAX_BINARY_BYTES)
-    throw new SetupError(`${file} has ${content.length} bytes, and may have ${MAX_BINARY_BYTES}`)
+    throw new SetupError(`${file} has ${content.length} bytes, but the limit is ${MAX_BINARY_BYTES}`)
   const foreign = found.exported.filter(
     (name) => !/^(z|czmq_)/.test(name) && !ADDON_ENTRY_POINTS.includes(name),
   )
   if (foreign.length > 0)
-    throw new SetupError(`${file} exports ${foreign.length} other symbols, such as ${foreign[0]}`)
+    throw new SetupError(`${file} exports ${foreign.length} unexpected symbols, such as ${foreign[0]}`)
   for (const name of [...ADDON_ENTRY_POINTS, 'zmq_msg_recv', 'zsock_new'])
     if (!found.exported.includes(name)) throw new SetupError(`${file} does not export ${name}`)
   return { bytes: content.length, sha256: createHash('sha256').update(content).digest('hex'), ...found }

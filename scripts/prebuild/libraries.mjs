@@ -38,7 +38,7 @@ export function provideLibraries(job) {
     keepNewest(cached, MAX_CACHED_BUILDS)
     return
   }
-  job.machine.say(`The libraries are taken from ${cached}`)
+  job.machine.say(`Using the cached libraries in ${cached}`)
   mkdirSync(destination, { recursive: true })
   copyArchives(cached, destination)
   const now = new Date()

@@ -24,7 +24,7 @@ function main() {
   if (machine.platform !== 'linux' || findProgram(machine, 'apt-get') === null)
     throw new SetupError('building libczmq from its sources needs Debian, or a system that is based on it')
   if (machine.nodeHeaders === null)
-    throw new SetupError("building libczmq needs Node's headers beside Node's program")
+    throw new SetupError("building libczmq needs Node's headers (include/node/node_api.h)")
   const target = localTarget()
   requireTools({ [target.compiler.tool(machine, target, 'c++')]: 'g++' })
   const cached = cacheEntry(machine, target)

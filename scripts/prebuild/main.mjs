@@ -35,7 +35,7 @@ function main() {
   })
   const chosen = values.all ? targets : [targetOf(values.target ?? `linux-${values.arch}`)]
   if (machine.nodeHeaders === null)
-    throw new SetupError("there are no Node headers beside this Node's program")
+    throw new SetupError("Node's headers (include/node/node_api.h) are not installed")
   for (const target of chosen) {
     if (values.all) machine.say(`@czmq/native-${target.name}`)
     build(target, values['check-reproducible'])

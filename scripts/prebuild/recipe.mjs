@@ -36,11 +36,11 @@ export function computeRecipe(machine, target) {
  */
 export function findStaleReason(machine, target, folder) {
   const description = join(folder, 'versions.json')
-  if (!existsSync(description)) return 'there is no versions.json'
+  if (!existsSync(description)) return 'versions.json is missing'
   const known = JSON.parse(readFileSync(description, 'utf8'))
-  if (known.sha256 !== digestFile(join(folder, 'czmq.node'))) return 'versions.json is that of another file'
+  if (known.sha256 !== digestFile(join(folder, 'czmq.node'))) return 'versions.json describes a different binary'
   const changedInput = findChangedKey(computeRecipe(machine, target), known.recipe)
-  if (changedInput) return `it was built from another ${changedInput}`
+  if (changedInput) return `it was built from a different ${changedInput}`
   const pinned = Object.fromEntries(
     Object.entries(readSources(machine).packages).map(([name, { version, files: sourceFiles }]) => [
       name,
@@ -55,7 +55,7 @@ export function findStaleReason(machine, target, folder) {
       built.map(([name, { version, files: sourceFiles }]) => [name, JSON.stringify([version, sourceFiles])]),
     ),
   )
-  return source ? `it was built from other sources of ${source}` : null
+  return source ? `it was built from different sources of ${source}` : null
 }
 
 /**

@@ -93,7 +93,7 @@ function download(machine, address, target, digest) {
   rmSync(fresh, { force: true })
   const outcome = run(machine, APT_HELPER, ['download-file', address, fresh, `SHA256:${digest}`])
   if (!outcome.ok) return outcome.problem
-  if (digestFile(fresh) !== digest) return `${address} has another SHA-256`
+  if (digestFile(fresh) !== digest) return `${address} has the wrong SHA-256`
   renameSync(fresh, target)
   return null
 }

@@ -23,7 +23,7 @@ runScript('release', () => {
   const version = manifests[0]?.version ?? ''
   if (!values['dry-run']) {
     const names = sortForPublishing(manifests)
-    throw new SetupError(`nothing is published from here. A person runs these commands, after npm run release -- --dry-run:
+    throw new SetupError(`this script does not publish. Run npm run release -- --dry-run, and then these commands:
 ${listPublishCommands(names, version).join('\n')}`)
   }
   check(manifests, version)
@@ -53,7 +53,7 @@ function check(manifests, version) {
     const found = packed.find((each) => each.name === name)
     if (found) console.log(`  ${(found.bytes / 1e6).toFixed(2)} MB  ${found.file}`)
   }
-  console.log('\nLeft to a person:')
+  console.log('\nManual steps:')
   for (const each of listManualSteps(version, isDated(machine, version))) console.log(`  * ${each}`)
   const count = early + late
   if (count > 0)

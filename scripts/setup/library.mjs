@@ -24,7 +24,7 @@ export function hasLibrary(machine) {
   const chosen = machine.env.CZMQ_LIBRARY
   if (!chosen) return libraryNames(machine).some((name) => isLoadable(machine, name))
   if (chosen.includes('/') ? existsSync(chosen) : isLoadable(machine, chosen)) return true
-  throw new SetupError(`CZMQ_LIBRARY is "${chosen}", and there is no such library`)
+  throw new SetupError(`CZMQ_LIBRARY is "${chosen}", but that library does not exist`)
 }
 
 /** @param {Machine} machine */

@@ -51,7 +51,7 @@ export function setUp(name, machine) {
 function profileOf(name) {
   const profile = name === undefined ? undefined : PROFILES[name]
   if (profile !== undefined) return profile
-  throw new SetupError(`unknown profile "${name ?? ''}"; it is one of ${Object.keys(PROFILES).join(', ')}`)
+  throw new SetupError(`unknown profile "${name ?? ''}"; the profiles are ${Object.keys(PROFILES).join(', ')}`)
 }
 
 /**

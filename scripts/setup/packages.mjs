@@ -102,5 +102,5 @@ export function installPackages(machine) {
   const outcome = run(machine, 'npm', ['ci', ...options], { CZMQ_SETUP: 'running' })
   if (!outcome.ok) throw new SetupError(`npm ci failed:\n${shortenOutput(outcome.problem)}`)
   if (!arePackagesInstalled(machine))
-    throw new SetupError('npm ci succeeded, and yet node_modules is incomplete')
+    throw new SetupError('npm ci succeeded, but node_modules is incomplete')
 }

@@ -100,9 +100,9 @@ describe('packing', () => {
     const entries = ['README.md', 'package.json', 'czmq.node', 'versions.json', 'notes.txt']
     const problems = findContentProblems(thisMachine(), { name: '@czmq/native-x', file, bytes: 1, entries })
     assert.deepEqual(problems, [
-      '@czmq/native-x: notes.txt is superfluous',
-      '@czmq/native-x: nothing is like /^LICENSES\\/[\\w.+-]+\\.txt$/',
-      '@czmq/native-x: README.md links to gone.md, which is not there',
+      '@czmq/native-x: notes.txt should not be in the package',
+      '@czmq/native-x: no file matches /^LICENSES\\/[\\w.+-]+\\.txt$/',
+      '@czmq/native-x: README.md links to gone.md, which does not exist',
     ])
   })
 
@@ -160,18 +160,18 @@ the end
     const { machine, describe } = project()
     const refusal = (pattern: RegExp): void => assert.throws(() => findBuiltPackages(machine), pattern)
     refusal(
-      /native-linux-x64 is stale: there is no versions.json; run: npm run build:prebuilt -- --target linux-x64/,
+      /native-linux-x64 is stale: versions.json is missing; run: npm run build:prebuilt -- --target linux-x64/,
     )
     describe({ sha256: 'another' })
-    refusal(/versions.json is that of another file/)
+    refusal(/versions.json describes a different binary/)
     describe({ sources: {} })
-    refusal(/it was built from other sources of libsodium/)
+    refusal(/it was built from different sources of libsodium/)
     describe({})
     writeFileSync(join(folder, 'native/io/send.c'), '// changed')
-    refusal(/it was built from another native\/io\/send\.c/)
+    refusal(/it was built from a different native\/io\/send\.c/)
     describe({})
     writeFileSync(join(folder, 'native/new.h'), '')
-    refusal(/it was built from another native\/new\.h/)
+    refusal(/it was built from a different native\/new\.h/)
   })
 
   it('restores a cached build if the sources and compiler are unchanged', function () {
@@ -188,7 +188,7 @@ the end
     rmSync(join(built, 'czmq.node'))
     assert.equal(restoreFromCache(own, target), true)
     assert.equal(readFileSync(join(built, 'czmq.node'), 'utf8'), 'built')
-    assert.match(String(said), /^Taken from .*cache\/czmq\/prebuilt\/linux-x64-/)
+    assert.match(String(said), /^Copied from .*cache\/czmq\/prebuilt\/linux-x64-/)
     writeFileSync(join(folder, 'native/io/send.c'), '// changed')
     assert.equal(restoreFromCache(own, target), false)
   })
@@ -212,6 +212,6 @@ the end
 
   it('looks up a target by name, and lists the targets for an unknown name', () => {
     assert.equal(targetOf('linux-arm64').triplet, 'aarch64-linux-gnu')
-    assert.throws(() => targetOf('linux-mips'), /no build for "linux-mips"; there is linux-x64, linux-arm64/)
+    assert.throws(() => targetOf('linux-mips'), /unknown target "linux-mips"; the targets are linux-x64, linux-arm64/)
   })
 })

@@ -48,7 +48,7 @@ describe('setup', () => {
   describe('profile', () => {
     it('must have a known name', () => {
       assert.equal(setUp('dance', sandbox.machine), 1)
-      assert.match(report(), /unknown profile "dance"; it is one of start, test, benchmark, build/)
+      assert.match(report(), /unknown profile "dance"; the profiles are start, test, benchmark, build/)
     })
 
     it('start requires neither headers nor a compiler', () => {
@@ -181,7 +181,7 @@ describe('setup', () => {
       sandbox.program('apt-get')
       sandbox.machine.env.CZMQ_LIBRARY = '/nowhere/libczmq.so'
       assert.equal(setUp('start', sandbox.machine), 1)
-      assert.equal(report(), 'setup: CZMQ_LIBRARY is "/nowhere/libczmq.so", and there is no such library')
+      assert.equal(report(), 'setup: CZMQ_LIBRARY is "/nowhere/libczmq.so", but that library does not exist')
       assert.deepEqual(sandbox.calls(), [])
     })
   })
@@ -424,7 +424,7 @@ describe('setup', () => {
       rmSync(join(sandbox.machine.project, 'node_modules/typescript'), { recursive: true })
       sandbox.program('npm')
       assert.equal(setUp('start', sandbox.machine), 1)
-      assert.match(report(), /npm ci succeeded, and yet node_modules is incomplete/)
+      assert.match(report(), /npm ci succeeded, but node_modules is incomplete/)
     })
 
     it('may be missing only if they are for another platform', () => {

@@ -115,7 +115,7 @@ const SHARED_CALL = /\bshared\("([^":]+):(\w+)"\)/g
 export function numberSharedValues(text, found) {
   const numbered = text.replace(SHARED_CALL, (_, path, name) => `shared(${found.push({ path, name }) - 1})`)
   if (/\bshared\s*\(\s*"/.test(numbered))
-    throw new Error('not everything that later.cjs shares with index.js was found')
+    throw new Error('later.cjs still has a call to shared() with a name that could not be numbered')
   return numbered
 }
 

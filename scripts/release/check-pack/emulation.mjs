@@ -21,7 +21,7 @@ export function provideNodeCommand(machine, arch) {
   const emulator = findProgram(machine, `qemu-${triplet.split('-')[0]}`)
   const libraries = `/usr/${triplet}`
   if (emulator === null || !existsSync(`${libraries}/lib/libstdc++.so.6`))
-    throw new SetupError(`run: sudo apt-get install qemu-user libstdc++6-${arch}-cross`)
+    throw new SetupError(`emulation needs qemu. Run: sudo apt-get install qemu-user libstdc++6-${arch}-cross`)
   return [emulator, '-L', libraries, downloadNode(machine, arch)]
 }
 

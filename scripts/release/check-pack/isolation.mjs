@@ -96,6 +96,6 @@ function findLibraryFiles(machine) {
  */
 export function findNpmScript(machine) {
   const npm = findProgram(machine, 'npm')
-  if (npm === null) throw new SetupError('there is no npm')
+  if (npm === null) throw new SetupError('npm is not in PATH')
   return realpathSync(npm)
 }

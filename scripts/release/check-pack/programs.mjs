@@ -104,7 +104,7 @@ function readReadmePrograms() {
   return [...text.matchAll(/<!-- examples\/(\S+)\.ts -->\n```ts\n(.*?)```/gs)].map(
     ([, name = '', program = '']) => {
       const printed = README_OUTPUTS[name]
-      if (printed === undefined) throw new SetupError(`nobody knows what ${name} of the README prints`)
+      if (printed === undefined) throw new SetupError(`the README's program ${name} has no entry in README_OUTPUTS`)
       const { code } = transformSync(program, { loader: 'ts', target: 'node20' })
       return [name.replace('/', '-'), code, printed]
     },
@@ -132,7 +132,7 @@ export function timeFirstMessage(runNode, packed, target) {
   const limit = Math.round(
     MAX_FIRST_MESSAGE_SECONDS * Math.max(1, (loadavg()[0] ?? 0) / availableParallelism()),
   )
-  if (seconds > limit) throw new SetupError(`${line}; it may take ${limit} s`)
+  if (seconds > limit) throw new SetupError(`${line}, but the limit is ${limit} s`)
   return line
 }
 

@@ -34,7 +34,7 @@ export function* testRemoteTools(machine, runNode, packed) {
     for (const program of programs) {
       // Each prints a line after its last assertion
       const output = runNode(folder, [program]).trim()
-      if (output === '') throw new SetupError(`${program} has ended early`)
+      if (output === '') throw new SetupError(`${program} exited before its last assertion`)
       yield `${output}: fine`
     }
   } finally {

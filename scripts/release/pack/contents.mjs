@@ -54,8 +54,8 @@ export function findContentProblems(machine, { name, file, entries }) {
       findDeadLinks(path, run(machine, 'tar', ['xzOf', file, `package/${path}`]).output, entries),
     )
   return [
-    ...superfluous.map((path) => `${name}: ${path} is superfluous`),
-    ...absent.map((pattern) => `${name}: nothing is like ${pattern}`),
+    ...superfluous.map((path) => `${name}: ${path} should not be in the package`),
+    ...absent.map((pattern) => `${name}: no file matches ${pattern}`),
     ...dead.map((each) => `${name}: ${each}`),
   ]
 }
@@ -78,7 +78,7 @@ function findDeadLinks(path, text, entries) {
     .map(([, target = '']) => target)
     .filter((target) => !/^[a-z]+:/.test(target))
     .filter((target) => !isPacked(posix.join(posix.dirname(path), target), entries))
-    .map((target) => `${path} links to ${target}, which is not there`)
+    .map((target) => `${path} links to ${target}, which does not exist`)
 }
 
 /**

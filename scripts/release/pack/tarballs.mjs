@@ -29,7 +29,7 @@ const SOURCE_MAP_COMMENT = /\n\/\/# sourceMappingURL=.*\n?$/
 export function packTarballs(machine, chosen = targets) {
   const natives = findBuiltPackages(machine, chosen)
   if (natives.length === 0 && chosen.length > 0)
-    throw new SetupError('no native package is there; run: npm run build:prebuilt')
+    throw new SetupError('no native package has been built; run: npm run build:prebuilt')
   return packAll(machine, join(machine.project, 'build/pack'), natives, [])
 }
 

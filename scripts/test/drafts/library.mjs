@@ -103,7 +103,7 @@ function unpack(machine, name) {
   const found = readdirSync(join(machine.project, BUILD_FOLDER)).find(
     (file) => file.startsWith(`${name}_`) && file.endsWith('.dsc'),
   )
-  if (found === undefined) throw new SetupError(`there is no source of ${name}`)
+  if (found === undefined) throw new SetupError(`the source package ${name} was not downloaded`)
   const target = join(machine.project, BUILD_FOLDER, name)
   if (existsSync(target)) return
   runOrThrow(machine, 'dpkg-source', ['--no-check', '-x', join(machine.project, BUILD_FOLDER, found), target])

@@ -17,7 +17,7 @@ const SANITIZER_ENV = {
  * @returns {string[]} the errors found
  */
 export function runSanitized(machine, addon) {
-  machine.say('The exercise and test/native with sanitizers')
+  machine.say('Running exercise.mjs and the tests of the addon with sanitizers')
   const env = { ...SANITIZER_ENV, CZMQ_PREBUILD: addon, LD_PRELOAD: findAsanLibrary(machine) }
   const exercise = run(machine, process.execPath, ['--expose-gc', 'scripts/test/memory/exercise.mjs'], env)
   const tests = run(

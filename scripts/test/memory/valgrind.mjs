@@ -27,8 +27,8 @@ const RUNTIME_OBJECTS = /\/(vgpreload_\w+|libc|libstdc\+\+)[-.]/
  */
 export function runValgrind(machine, addon) {
   if (findProgram(machine, 'valgrind') === null)
-    throw new SetupError('there is no valgrind. Run: sudo apt-get install valgrind')
-  machine.say('The exercise under valgrind (about a minute)')
+    throw new SetupError('valgrind is not installed. Run: sudo apt-get install valgrind')
+  machine.say('Running exercise.mjs under valgrind (about a minute)')
   const file = join(machine.project, 'build/memory/valgrind.xml')
   const output = ['--xml=yes', `--xml-file=${file}`]
   const program = [process.execPath, ...nodeOptions, 'scripts/test/memory/exercise.mjs']
@@ -37,7 +37,7 @@ export function runValgrind(machine, addon) {
     return [`the exercise failed:\n${shortenOutput(outcome.problem)}`]
   const found = parseFindings(readFileSync(file, 'utf8'))
   const errors = found.filter(isOwnError)
-  machine.say(`valgrind: ${errors.length} errors of ours, ${found.length - errors.length} of Node and koffi`)
+  machine.say(`valgrind: ${errors.length} errors in czmq, ${found.length - errors.length} in Node and koffi`)
   return errors.map(describeFinding)
 }
 

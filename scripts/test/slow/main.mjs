@@ -20,7 +20,7 @@ process.exitCode = await main(process.argv.slice(2))
 async function main([which = '', ...rest]) {
   const [variable, defaultDelay] = THREAD_DELAYS[/** @type {keyof typeof THREAD_DELAYS} */ (which)] ?? []
   if (!variable || !defaultDelay) {
-    console.error('test:slow: say whether the reaper or the io threads are slow')
+    console.error('test:slow: the first argument must be reaper or io')
     return 2
   }
   const isTime = /^\d+$/.test(rest[0] ?? '')

@@ -108,9 +108,10 @@ async function timeFirstMessage(machine, files, { wine, node }) {
  * @param {Task} task
  */
 async function testPackages(folder, task) {
-  for (const name of ['installed', 'helpers'])
+  for (const name of ['package/installed', 'helpers'])
     cpSync(join(task.compiled, 'test', name), join(folder, name), { recursive: true })
-  const files = readdirSync(join(folder, 'installed')).map((name) => join(folder, 'installed', name))
+  const tests = join(folder, 'package/installed')
+  const files = readdirSync(tests).map((name) => join(tests, name))
   const [ssh, telnet] = await Promise.all([startPasswordServer(), startTelnetd()])
   try {
     const ports = { CZMQ_TEST_SSH: String(ssh.port), CZMQ_TEST_TELNET: String(telnet.port) }

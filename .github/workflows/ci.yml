@@ -72,6 +72,20 @@ jobs:
       - run: npm run setup
       - run: npm run test:runtimes -- --brief
 
+  # Some tests need a libczmq that has drafts but not our patches
+  drafts:
+    runs-on: ubuntu-24.04
+    container: debian:12
+    steps:
+      - run: >
+          apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+          cmake dpkg-dev g++ libsodium-dev pkg-config
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+      - run: npm run test:drafts
+
   memory:
     runs-on: ubuntu-24.04
     container: debian:12

@@ -184,6 +184,7 @@ if (existsSync(join(FOLDER, 'index.html'))) {
     assert.deepEqual(html.match(/(?<= id=")(send|linger)(?=")/g), ['send', 'linger'])
   })
   await runBrowserTests()
-} else await test('the reference has been built', () => assert.fail(`${FOLDER} is missing. Run: npm run docs`))
+} else
+  await test('the reference has been built', () => assert.fail(`${FOLDER} is missing. Run: npm run docs`))
 console.log(`${passed} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ''}`)
 process.exitCode = failed === 0 ? 0 : 1

@@ -10,7 +10,7 @@ import { dirname, join } from 'node:path'
  * Returns a folder in the user's cache, which all clones share.
  *
  * @param {Machine} machine
- * @param {'prebuilt' | 'libraries' | 'compilers'} name
+ * @param {'prebuilt' | 'libraries' | 'compilers' | 'tools' | 'home'} name
  */
 export function cacheFolder({ env }, name) {
   return join(env.XDG_CACHE_HOME || join(env.HOME || homedir(), '.cache'), 'czmq', name)

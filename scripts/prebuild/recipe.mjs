@@ -38,7 +38,8 @@ export function findStaleReason(machine, target, folder) {
   const description = join(folder, 'versions.json')
   if (!existsSync(description)) return 'versions.json is missing'
   const known = JSON.parse(readFileSync(description, 'utf8'))
-  if (known.sha256 !== digestFile(join(folder, 'czmq.node'))) return 'versions.json describes a different binary'
+  if (known.sha256 !== digestFile(join(folder, 'czmq.node')))
+    return 'versions.json describes a different binary'
   const changedInput = findChangedKey(computeRecipe(machine, target), known.recipe)
   if (changedInput) return `it was built from a different ${changedInput}`
   const pinned = Object.fromEntries(

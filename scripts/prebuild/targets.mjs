@@ -138,5 +138,7 @@ export const targets = [
 export function targetOf(name) {
   const found = targets.find((each) => each.name === name)
   if (found) return found
-  throw new SetupError(`unknown target "${name}"; the targets are ${targets.map((each) => each.name).join(', ')}`)
+  throw new SetupError(
+    `unknown target "${name}"; the targets are ${targets.map((each) => each.name).join(', ')}`,
+  )
 }

@@ -61,7 +61,9 @@ function waitForLock(machine, folder, candidate) {
     const owner = readOwner(join(folder, 'lock'))
     if (owner !== null && isOwnerDead(owner)) removeStaleLock(folder, owner)
     else if (Date.now() > deadline)
-      throw new SetupError(`timed out waiting for another setup. If none is running, remove ${join(folder, 'lock')}`)
+      throw new SetupError(
+        `timed out waiting for another setup. If none is running, remove ${join(folder, 'lock')}`,
+      )
     else pause(machine, owner, attempt)
   }
 }

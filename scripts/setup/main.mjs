@@ -51,7 +51,9 @@ export function setUp(name, machine) {
 function profileOf(name) {
   const profile = name === undefined ? undefined : PROFILES[name]
   if (profile !== undefined) return profile
-  throw new SetupError(`unknown profile "${name ?? ''}"; the profiles are ${Object.keys(PROFILES).join(', ')}`)
+  throw new SetupError(
+    `unknown profile "${name ?? ''}"; the profiles are ${Object.keys(PROFILES).join(', ')}`,
+  )
 }
 
 /**

@@ -101,6 +101,5 @@ export function installPackages(machine) {
   const options = ['--include=dev', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error']
   const outcome = run(machine, 'npm', ['ci', ...options], { CZMQ_SETUP: 'running' })
   if (!outcome.ok) throw new SetupError(`npm ci failed:\n${shortenOutput(outcome.problem)}`)
-  if (!arePackagesInstalled(machine))
-    throw new SetupError('npm ci succeeded, but node_modules is incomplete')
+  if (!arePackagesInstalled(machine)) throw new SetupError('npm ci succeeded, but node_modules is incomplete')
 }

@@ -55,9 +55,6 @@ describe('loading @czmq/remote', () => {
     const options = { cwd: PACKAGES, encoding: 'utf8' } as const
     const { stdout } = spawnSync(process.execPath, ['--input-type=module', '-e', program], options)
     assert.match(stdout, /^NativeModule diagnostics_channel$/m)
-    assert.equal(
-      stdout.match(/^NativeModule (https?|http2|tls|zlib|child_process|dns|dgram)\b.*/gm),
-      null,
-    )
+    assert.equal(stdout.match(/^NativeModule (https?|http2|tls|zlib|child_process|dns|dgram)\b.*/gm), null)
   })
 })

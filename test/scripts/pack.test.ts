@@ -212,6 +212,9 @@ the end
 
   it('looks up a target by name, and lists the targets for an unknown name', () => {
     assert.equal(targetOf('linux-arm64').triplet, 'aarch64-linux-gnu')
-    assert.throws(() => targetOf('linux-mips'), /unknown target "linux-mips"; the targets are linux-x64, linux-arm64/)
+    assert.throws(
+      () => targetOf('linux-mips'),
+      /unknown target "linux-mips"; the targets are linux-x64, linux-arm64/,
+    )
   })
 })

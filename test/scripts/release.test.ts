@@ -131,7 +131,7 @@ describe('the release check', () => {
         assert.equal(error.status, 1)
         assert.match(
           String(error.stderr),
-          /^release: nothing is published from here\. A person runs these commands/,
+          /^release: this script does not publish\. Run npm run release -- --dry-run, and then these commands/,
         )
         assert(String(error.stderr).includes(`npm publish --access public build/pack/czmq-${version}.tgz`))
         return true

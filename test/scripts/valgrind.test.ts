@@ -39,7 +39,7 @@ describe('valgrind findings', () => {
       ),
     ],
     [
-      'an external that is there at the end',
+      'an external that still exists at exit',
       false,
       error(
         'Leak_DefinitelyLost',
@@ -49,17 +49,17 @@ describe('valgrind findings', () => {
       ),
     ],
     [
-      'memory of Node below a call of the addon',
+      'memory that Node allocates internally during an addon call',
       false,
       error('Leak_DefinitelyLost', [ALLOCATOR, 'malloc'], [NODE, 'uv_run']),
     ],
     [
-      'a write behind the end by the addon',
+      'an out-of-bounds write by the addon',
       true,
       error('InvalidWrite', [ALLOCATOR, 'memcpy'], [ADDON, 's_drain']),
     ],
     [
-      'a read of what libzmq has freed',
+      'a read of memory that libzmq has freed',
       true,
       error('InvalidRead', ['/lib/x86_64-linux-gnu/libzmq.so.5', '?']),
     ],
@@ -68,10 +68,10 @@ describe('valgrind findings', () => {
       false,
       error('UninitCondition', [NODE, 'heap::base::Stack'], [ADDON, 's_drain']),
     ],
-    ['a decision of the addon on nothing', true, error('UninitCondition', [ADDON, 's_drain'])],
+    ['a branch on uninitialised memory in the addon', true, error('UninitCondition', [ADDON, 's_drain'])],
   ]
   for (const [what, ours, xml] of cases) {
-    it(`${what} is ${ours ? 'ours' : 'not ours'}`, () => {
+    it(`${what} is ${ours ? 'reported' : 'ignored'}`, () => {
       assert.deepEqual(parseFindings(xml).map(isOwnError), [ours])
     })
   }

@@ -23,7 +23,9 @@ export function inspectGlibc(machine, target, file) {
   const found = inspectElf(machine, target, file, GLIBC_LIBRARIES)
   const glibc = findHighestGlibc(readelf(machine, '-V', file))
   if (isLater(glibc, MAX_GLIBC_VERSION))
-    throw new SetupError(`${file} needs glibc ${glibc}, but must load with ${MAX_GLIBC_VERSION}, as Node does`)
+    throw new SetupError(
+      `${file} needs glibc ${glibc}, but must load with ${MAX_GLIBC_VERSION}, as Node does`,
+    )
   return { ...found, requires: { glibc } }
 }
 

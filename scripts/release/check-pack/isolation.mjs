@@ -2,8 +2,8 @@
 
 import { mkdirSync, mkdtempSync, realpathSync, symlinkSync } from 'node:fs'
 import { basename, delimiter, join } from 'node:path'
+import { cacheFolder } from '../../prebuild/folders.mjs'
 import { findProgram, run, SetupError, shortenOutput } from '../../setup/machine.mjs'
-import { cacheFolder } from './tools.mjs'
 
 /** @typedef {import('../../setup/machine.mjs').Machine} Machine */
 /** @typedef {import('../../setup/machine.mjs').Outcome} Outcome */

@@ -104,7 +104,8 @@ function readReadmePrograms() {
   return [...text.matchAll(/<!-- examples\/(\S+)\.ts -->\n```ts\n(.*?)```/gs)].map(
     ([, name = '', program = '']) => {
       const printed = README_OUTPUTS[name]
-      if (printed === undefined) throw new SetupError(`the README's program ${name} has no entry in README_OUTPUTS`)
+      if (printed === undefined)
+        throw new SetupError(`the README's program ${name} has no entry in README_OUTPUTS`)
       const { code } = transformSync(program, { loader: 'ts', target: 'node20' })
       return [name.replace('/', '-'), code, printed]
     },

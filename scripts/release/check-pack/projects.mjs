@@ -90,7 +90,8 @@ function copyModules(machine, installed, folder) {
 function selectProjects(folder, wanted) {
   const all = readdirSync(folder).filter((name) => existsSync(join(folder, name, 'package.json')))
   const unknown = wanted.filter((name) => !all.includes(name))
-  if (unknown.length > 0) throw new SetupError(`unknown project ${unknown}; the projects are ${all.join(', ')}`)
+  if (unknown.length > 0)
+    throw new SetupError(`unknown project ${unknown}; the projects are ${all.join(', ')}`)
   return wanted.length > 0 ? wanted : all
 }
 

@@ -2,19 +2,9 @@
 // are kept in the user's cache folder, so only the first run downloads them.
 
 import { createHash } from 'node:crypto'
-import {
-  copyFileSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  statSync,
-  utimesSync,
-} from 'node:fs'
-import { homedir } from 'node:os'
+import { copyFileSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, utimesSync } from 'node:fs'
 import { join } from 'node:path'
+import { cacheFolder, keepNewest } from '../../prebuild/folders.mjs'
 import { run, SetupError, shortenOutput } from '../../setup/machine.mjs'
 import { selectRuntimes } from '../../test/runtimes/list.mjs'
 
@@ -62,22 +52,6 @@ function install(machine, folder, manifest, program) {
     rmSync(fresh, { recursive: true })
     throw new SetupError(`npm install failed:\n${shortenOutput(outcome.problem)}`)
   }
-  removeOld(join(folder, '..'))
+  keepNewest(folder, MAX_OLD_INSTALLATIONS)
   renameSync(fresh, folder)
-}
-
-/** @param {string} parent */
-function removeOld(parent) {
-  const age = (/** @type {string} */ path) => -statSync(path).mtimeMs
-  const all = readdirSync(parent).map((name) => join(parent, name))
-  for (const old of all.sort((one, other) => age(one) - age(other)).slice(MAX_OLD_INSTALLATIONS))
-    rmSync(old, { recursive: true, force: true })
-}
-
-/**
- * @param {Machine} machine
- * @param {string} name
- */
-export function cacheFolder({ env }, name) {
-  return join(env.XDG_CACHE_HOME || join(env.HOME || homedir(), '.cache'), 'czmq', name)
 }

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict'
 import { type Zarmour, zarmour, zchunk } from '../../src/index.ts'
-import { runCode } from '../helpers/child.ts'
 
 const OPERATIONS: Record<string, (armour: Zarmour) => unknown> = {
   decode: (armour) => zchunk.destroy(zarmour.decode(armour, 'Zm9v')),
@@ -32,10 +31,4 @@ describe('zarmour in all its states', () => {
       assert.throws(() => operation(disposed), { code: 'ERR_CZMQ_DESTROYED' })
     })
   }
-
-  it('throws typed errors, whatever it is given', async () => {
-    const { stdout, stderr, code } = await runCode(`import '$test/zarmour/attack-zarmour.ts'`)
-    assert.match(stdout, /\nsurvived$/, `${stdout.slice(-500)} ${stderr}`)
-    assert.equal(code, 0, stderr)
-  })
 })

@@ -139,7 +139,9 @@ function moveTo(descriptor: number): void {
 
 const reason = obstacle()
 
+export const canMakeNetworks: boolean = reason === null
+
 /** `describe` for tests that need networks; they are skipped if none can be created. */
 export function describeNetwork(title: string, body: (this: Mocha.Suite) => void): void {
-  describeIf(`network namespaces (${reason})`, reason === null)(title, body)
+  describeIf(`network namespaces (${reason})`, canMakeNetworks)(title, body)
 }

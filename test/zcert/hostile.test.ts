@@ -2,12 +2,6 @@ import assert from 'node:assert/strict'
 import { runCode } from '../helpers/child.ts'
 
 describe('zcert with hostile arguments', () => {
-  it('throws typed errors, whatever it is given', async () => {
-    const { stdout, stderr, code } = await runCode(`import '$test/zcert/attack-zcert.ts'`)
-    assert.match(stdout, /\nsurvived/, `${stdout.slice(-500)} ${stderr}`)
-    assert.equal(code, 0, stderr)
-  })
-
   it('reads any file without harm', async () => {
     const { stdout, stderr, code } = await runCode(`
       import { zcert, liveHandles } from '$src/index.ts'

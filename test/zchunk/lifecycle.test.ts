@@ -80,10 +80,4 @@ describe('zchunk in all its states', () => {
     )
     assert.deepEqual([stdout, stderr], ['0\n', ''])
   })
-
-  it('throws typed errors, whatever it is given', async () => {
-    const { stdout, stderr, code } = await runCode(`import '$test/zchunk/attack-zchunk.ts'`)
-    assert.match(stdout, /\nsurvived$/, `${stdout.slice(-500)} ${stderr}`)
-    assert.equal(code, 0, stderr)
-  })
 })

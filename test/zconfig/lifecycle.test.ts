@@ -105,10 +105,4 @@ describe('zconfig in all its states', () => {
       { stdout: '20000 256\n', stderr: '', code: 0, signal: null },
     )
   })
-
-  it('throws typed errors, whatever it is given', async () => {
-    const { stdout, stderr, code } = await runCode(`import '$test/zconfig/attack-zconfig.ts'`)
-    assert.match(stdout, /\nsurvived$/, `${stdout.slice(-500)} ${stderr}`)
-    assert.equal(code, 0, stderr)
-  })
 })

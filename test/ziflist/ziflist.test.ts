@@ -63,30 +63,15 @@ describe('ziflist', () => {
       assert.throws(() => call(list), gone)
   })
 
-  it('throws typed errors, whatever it is given, and is collected', async () => {
-    const { stdout, stderr } = await runCode(
-      `
+  it('is garbage-collected', async () => {
+    const { stdout, stderr } = await runCode(`
       import { liveHandles, ziflist } from '$src/index.ts'
       import { collectUntil } from '$test/helpers/gc.ts'
-      import { attack, report } from '$test/zmq/attack.ts'
-      const one = () => [ziflist.new()]
-      report(attack(ziflist, {
-        new: () => [],
-        interfaces: () => [],
-        destroy: one,
-        reload: one,
-        size: one,
-        first: one,
-        next: one,
-        address: one,
-        broadcast: one,
-        netmask: one,
-      }))
+      for (let count = 0; count < 100; count++) ziflist.first(ziflist.new())
+      console.log(liveHandles('ziflist') > 0)
       await collectUntil(() => liveHandles('ziflist') === 0)
-      console.log(' left', liveHandles('ziflist'))`,
-      { execArgv: ['--expose-gc'] },
-    )
-    assert.match(stdout, /\nsurvived left 0\n$/, `${stdout.slice(-500)} ${stderr}`)
+      console.log('collected')`)
+    assert.deepEqual({ stdout, stderr }, { stdout: 'true\ncollected\n', stderr: '' })
   })
 })
 

@@ -201,10 +201,4 @@ describe('a zloop that is interrupted', () => {
       console.log(zloop.start(loop))`)
     assert.deepEqual([stdout, stderr], ['100 ERR_OUT_OF_RANGE\n-1\n', ''])
   })
-
-  it('throws typed errors, whatever it is given', async () => {
-    const { stdout, stderr, code } = await runCode(`import '$test/zloop/attack-zloop.ts'`)
-    assert.match(stdout, /\nsurvived$/, `${stdout.slice(-500)} ${stderr}`)
-    assert.equal(code, 0, stderr)
-  })
 })

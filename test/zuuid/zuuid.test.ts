@@ -105,32 +105,14 @@ describe('zuuid', () => {
     assert.throws(() => zuuid.setStr(uuid, DIGITS), { code: 'ERR_CZMQ_DESTROYED' })
   })
 
-  it('throws typed errors, whatever it is given, and is collected', async () => {
-    const { stdout, stderr } = await runCode(
-      `
+  it('is garbage-collected', async () => {
+    const { stdout, stderr } = await runCode(`
       import { liveHandles, zuuid } from '$src/index.ts'
       import { collectUntil } from '$test/helpers/gc.ts'
-      import { attack, report } from '$test/zmq/attack.ts'
-      const bytes = Buffer.alloc(16)
-      report(attack(zuuid, {
-        new: () => [],
-        newFrom: () => [bytes],
-        destroy: () => [zuuid.new()],
-        set: () => [zuuid.new(), bytes],
-        setStr: () => [zuuid.new(), '${DIGITS}'],
-        data: () => [zuuid.new()],
-        size: () => [zuuid.new()],
-        str: () => [zuuid.new()],
-        strCanonical: () => [zuuid.new()],
-        export: () => [zuuid.new(), bytes],
-        eq: () => [zuuid.new(), bytes],
-        neq: () => [zuuid.new(), bytes],
-        dup: () => [zuuid.new()],
-      }))
+      for (let count = 0; count < 100; count++) zuuid.dup(zuuid.new())
+      console.log(liveHandles('zuuid') > 0)
       await collectUntil(() => liveHandles('zuuid') === 0)
-      console.log(' left', liveHandles('zuuid'))`,
-      { execArgv: ['--expose-gc'] },
-    )
-    assert.match(stdout, /\nsurvived left 0\n$/, `${stdout.slice(-500)} ${stderr}`)
+      console.log('collected')`)
+    assert.deepEqual({ stdout, stderr }, { stdout: 'true\ncollected\n', stderr: '' })
   })
 })

@@ -13,6 +13,8 @@ export type Spec =
   | { readonly bytes: number }
   | { readonly object: string; readonly state: State; readonly n: number; readonly again: boolean }
   | { readonly callback: (typeof CALLBACKS)[number] }
+  /** A poll item for this socket. */
+  | { readonly pollItem: Spec }
   | { readonly list: readonly Spec[] }
   | { readonly record: Readonly<Record<string, Spec>> }
 
@@ -69,7 +71,15 @@ const TEXTS = plain(
 )
 const BYTES = bytes(0, 1, 5, 16, 32, 40, 255, 1000, 70_000)
 const FLAGS = plain(true, false, 0, 1)
-const FILES = plain('file', 'file.txt', '.', 'missing/file', 'certificates-0', 'certificates-0/wrong')
+const FILES = plain(
+  'file',
+  'file.txt',
+  'certificate',
+  '.',
+  'missing/file',
+  'certificates-0',
+  'certificates-0/wrong',
+)
 const CALLS: Spec[] = CALLBACKS.map((callback) => ({ callback }))
 
 /** By the name of a parameter; where a name is not here, anything of them may come. */
@@ -144,8 +154,28 @@ const BY_NAME: Record<string, readonly Spec[]> = {
   messages: [{ list: TEXTS }, { list: [{ list: TEXTS }, { list: BYTES }] }],
   publicKey: [...plain(KEY), ...bytes(32)],
   secretKey: [...plain(KEY), ...bytes(32)],
+  publicTxt: plain(KEY),
+  secretTxt: plain(KEY),
+  serverKey: plain(KEY),
+  key: plain(KEY, 'a'),
+  bytes: NUMBERS,
+  offset: NUMBERS,
+  maxsize: NUMBERS,
   source: [...bytes(16, 32), ...TEXTS],
   capability: plain('ipc', 'curve', 'draft'),
+}
+
+const POLL_ITEMS: Spec[] = [{ pollItem: { object: 'zsocket', state: 'fresh', n: 7, again: false } }]
+
+/** Further plausible values by operation and parameter, for calls that the values above do not satisfy. */
+const BY_OPERATION: Record<string, Record<string, readonly Spec[]>> = {
+  'zactor.send': { command: plain('BIND'), args: ENDPOINTS },
+  'zchunk.consume': { source: [{ object: 'zchunk', state: 'used', n: 5, again: false }] },
+  'zloop.poller': { item: POLL_ITEMS },
+  'zloop.pollerEnd': { item: POLL_ITEMS },
+  'zloop.pollerSetTolerant': { item: POLL_ITEMS },
+  'zmq.poll': { items: [{ list: POLL_ITEMS }] },
+  'zmq.setsockopt': { option: plain(zmq.RCVHWM), value: bytes(4) },
 }
 
 /** Parameters that are objects of one of these kinds. */
@@ -240,8 +270,11 @@ export function hostileSpec(random: Random): Spec {
 }
 
 /** Something that this parameter could well be given. */
-export function fitting(random: Random, { group, way }: Operation, parameter: string): Spec {
+export function fitting(random: Random, operation: Operation, parameter: string): Spec {
+  const { group, way } = operation
   const name = parameter.replace('...', '')
+  const specific = BY_OPERATION[operation.name]?.[name]
+  if (specific && random.chance(70)) return any(random, specific)
   if (name === 'self' || (name === 'socket' && group === 'zsocket'))
     return object(random, any(random, SELF[group] ?? [group]))
   if (name === 'options') return options(random)
@@ -293,7 +326,11 @@ export function argumentsFor(random: Random, operation: Operation): Spec[] {
 }
 
 /** The receiver of a method. */
-export function receiverFor(random: Random, { group, way }: Operation): Spec | null {
-  if (way === 'function' || way === 'construct' || way === 'static') return null
-  return random.chance(97) ? object(random, group) : unfitting(random)
+export function receiverFor(random: Random, operation: Operation): Spec | null {
+  if (!hasReceiver(operation)) return null
+  return random.chance(97) ? object(random, operation.group) : unfitting(random)
+}
+
+export function hasReceiver({ way }: Operation): boolean {
+  return way === 'method' || way === 'get' || way === 'set'
 }

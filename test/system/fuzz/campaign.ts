@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { compiledPath } from '../../helpers/compiled.ts'
+import { canMakeNetworks, type Host, INTERFACE, makeNetwork } from '../../zbeacon/network.ts'
 import type { Finding, Tally, Task } from './task.ts'
 
 /** Runs {@link Task}s in processes of their own, and tells what became of them. */
@@ -20,21 +21,24 @@ const GRACE_MILLISECONDS = 30_000
 const NO_TALLY: Tally = { calls: 0, cases: 0, situations: 0, outcomes: {} }
 const MOST_OUTPUT = 4000
 
-/** Runs one task in an empty directory. */
-export async function runTask(
-  task: Omit<Task, 'trace'>,
-  program = task.plan === 'raw' ? 'test/system/fuzz/raw.ts' : 'test/system/fuzz/child.ts',
-  grace: number = GRACE_MILLISECONDS,
-): Promise<Report> {
+/** Runs one task in an empty directory and, if possible, in a network of its own, because beacons broadcast. */
+export async function runTask(task: Omit<Task, 'trace'>): Promise<Report> {
+  const program = task.plan === 'raw' ? 'test/system/fuzz/raw.ts' : 'test/system/fuzz/child.ts'
+  const network = canMakeNetworks ? makeNetwork(1) : undefined
   const folder = mkdtempSync(join(tmpdir(), 'czmq-fuzz-'))
   const trace = `${folder}.trace`
   try {
     // With the sources: the built package hides the members and parameter names of what it loads on first use
     const file = compiledPath(program, [program, 'src/raw/index.ts'])
     const args = ['--no-warnings', '--expose-gc', file, JSON.stringify({ ...task, trace })]
-    const ending = await runToEnd(args, folder, task.milliseconds + grace)
+    const ending = await runToEnd(args, {
+      cwd: folder,
+      host: network?.hosts[0],
+      deadline: task.milliseconds + GRACE_MILLISECONDS,
+    })
     return reportOf(ending, readFileSync(trace, 'utf8'))
   } finally {
+    network?.remove()
     rmSync(folder, { recursive: true, force: true })
     rmSync(trace, { force: true })
   }
@@ -48,9 +52,19 @@ interface Ending {
   readonly stderr: string
 }
 
-function runToEnd(args: string[], cwd: string, deadline: number): Promise<Ending> {
+interface RunOptions {
+  readonly cwd: string
+  readonly host: Host | undefined
+  readonly deadline: number
+}
+
+function runToEnd(args: string[], { cwd, host, deadline }: RunOptions): Promise<Ending> {
+  const [command, ...prefix] = host
+    ? (['ip', 'netns', 'exec', host.name, process.execPath] as const)
+    : ([process.execPath] as const)
+  const env = { ...process.env, ZSYS_INTERFACE: host ? INTERFACE : 'lo' }
   return new Promise((resolve, reject) => {
-    const child = spawn(process.execPath, args, { cwd, stdio: ['ignore', 'pipe', 'pipe'] })
+    const child = spawn(command, [...prefix, ...args], { cwd, env, stdio: ['ignore', 'pipe', 'pipe'] })
     let stdout = ''
     let stderr = ''
     let late = false

@@ -5,15 +5,15 @@
  */
 import { ftruncateSync, openSync, writeSync } from 'node:fs'
 import { setImmediate as turn } from 'node:timers/promises'
-import { liveHandles, zsys } from '../../../src/index.ts'
+import { liveHandles, zmq, zsock, zsys } from '../../../src/index.ts'
 import { freePort } from '../../helpers/port.ts'
 import { Random } from '../../helpers/random.ts'
 import { ANYTHING, type Step } from './arguments.ts'
 import { anything, CallersError } from './hostile.ts'
 import { calls } from './lifecycle.ts'
-import { useUdpPort } from './objects.ts'
+import { createFiles, useUdpPort } from './objects.ts'
 import { complaint } from './oracle.ts'
-import { everyPosition, isKnown, randomCase, stepOf, tried } from './plan.ts'
+import { hostileCalls, isKnown, plausibleCalls, randomCase, stepOf, tried } from './plan.ts'
 import { endCostly, Scene } from './scene.ts'
 import type { Operation } from './surface.ts'
 import type { Finding, Tally, Task } from './task.ts'
@@ -27,21 +27,33 @@ const findings: Finding[] = []
 const tally: Tally = { calls: 0, cases: 0, situations: 0, outcomes: {} }
 const stopAt = performance.now() + task.milliseconds
 
-function note(where: string, steps: readonly Step[], at: number): void {
-  const shown = steps.slice(0, at + 1).slice(-MOST_SHOWN)
-  const text = [where, ...shown.map((each) => describe(each))].join('\n')
-  ftruncateSync(trace, 0)
-  writeSync(trace, `${text}\n`, 0)
-}
+/** The number of calls that a report shows. */
+const MAX_TRACED_CALLS = 12
 
-/** The last calls of a case are those that matter. */
-const MOST_SHOWN = 12
+function writeTrace(lines: readonly string[]): void {
+  ftruncateSync(trace, 0)
+  writeSync(trace, `${lines.join('\n')}\n`, 0)
+}
 
 function describe({ operation, self, args }: Step): string {
   return `${all[operation]?.name} ${JSON.stringify({ ...(self && { self }), args })}`
 }
 
-async function runCase(index: number, steps: readonly Step[]): Promise<void> {
+/**
+ * Looks for a call that the operation accepts, and then replaces one argument of it at a time. If another
+ * argument were invalid too, its check could hide a missing one.
+ */
+function* everyPosition(index: number): Generator<Step> {
+  const candidates = plausibleCalls(index, all)
+  const { name } = all[index] as Operation
+  for (const candidate of candidates) {
+    yield candidate
+    if (tally.outcomes[name]?.[0] || candidate === candidates.at(-1))
+      return yield* hostileCalls(candidate, all, task.some)
+  }
+}
+
+async function runCase(index: number, steps: Iterable<Step>): Promise<void> {
   const random = new Random(index)
   let depth = 0
   const nested = () => {
@@ -52,20 +64,22 @@ async function runCase(index: number, steps: readonly Step[]): Promise<void> {
     depth--
   }
   const scene = new Scene(values, nested)
-  for (const [at, step] of steps.entries()) {
-    if (task.keep && !task.keep.includes(at)) continue
+  const history: string[] = []
+  for (const step of steps) {
     // Some cases start many threads
     if (performance.now() > stopAt) break
-    note(`${task.plan} ${index}`, steps, at)
+    history.push(describe(step))
+    writeTrace([`${task.plan} ${index}`, ...history.slice(-MAX_TRACED_CALLS)])
     const operation = all[step.operation] as never as { name: string }
     const before = scene.outcome.answered
     scene.call(operation as never, step)
     count(operation.name, scene.outcome.answered > before)
-    if (at % 200 === 199) await turn()
+    if (history.length % 200 === 0) await turn()
   }
   const complaints = await scene.end()
   for (const each of new Set(complaints)) findings.push({ plan: task.plan, index, complaint: each })
   zsys.setInterrupted(false)
+  zsys.setLogsystem(false)
   tally.cases++
 }
 
@@ -85,8 +99,7 @@ async function runStates(index: number): Promise<void> {
       tally.situations++
       continue
     }
-    ftruncateSync(trace, 0)
-    writeSync(trace, `lifecycle ${index}\n${what}\n`, 0)
+    writeTrace([`lifecycle ${index}`, what])
     const scene = new Scene(values, () => undefined)
     const complaints: string[] = []
     try {
@@ -120,11 +133,7 @@ async function run(): Promise<void> {
   const end = systematic ? Math.min(task.last, all.length) : task.last
   for (let index = task.first; index < end && performance.now() < stopAt; index += task.stride) {
     if (task.plan === 'lifecycle') await runStates(index)
-    else
-      await runCase(
-        index,
-        systematic ? everyPosition(index, all, task.some) : randomCase(task.seed, index, all),
-      )
+    else await runCase(index, systematic ? everyPosition(index) : randomCase(task.seed, index, all))
     if (tally.cases % 20 === 0) await turn()
     if (findings.length > 20) return
   }
@@ -139,10 +148,12 @@ process.on('uncaughtException', (error) => {
 const udpPort = await freePort('udp')
 useUdpPort(udpPort)
 zsys.init()
+createFiles()
 await run()
+// No setting that zsys accepted may abort the creation of a socket
+if (task.only === 'zsys') zsock.destroy(zsock.new(zmq.PAIR))
 endCostly()
 await other?.end()
-ftruncateSync(trace, 0)
-writeSync(trace, `the end; ${liveHandles()} handles\n`, 0)
+writeTrace([`the end; ${liveHandles()} handles`])
 console.log(`\n${JSON.stringify({ findings, tally })}`)
 process.exit(findings.length > 0 ? 1 : 0)

@@ -1,16 +1,18 @@
 import assert from 'node:assert/strict'
+import { itIf } from '../../helpers/skip.ts'
+import { canMakeNetworks } from '../../zbeacon/network.ts'
 import { complaints, type Report, runTask } from './campaign.ts'
 import { ADDRESSES, LEFT_OUT, WAITING } from './exceptions.ts'
 import { handles, objects } from './objects.ts'
-import { tried } from './plan.ts'
+import { CLASSES, namespaceNames, tried } from './plan.ts'
 import { classes, namespaces, operations } from './surface.ts'
 import type { Task } from './task.ts'
 
 /** Long enough on a busy machine; what takes longer hangs. */
 const DEADLINE = 120_000
 const SEED = 20_260
-/** Of the operations, so many in a hundred come to an answer; others want draft sockets, or what chance did not give. */
-const LEAST_ANSWERED = 40
+/** The share of operations that must accept a call. The others need draft sockets, or very specific arguments. */
+const MIN_ACCEPTED_PERCENT = 60
 
 async function survives(task: Omit<Task, 'trace'>): Promise<Report> {
   const report = await runTask(task)
@@ -18,30 +20,42 @@ async function survives(task: Omit<Task, 'trace'>): Promise<Report> {
   return report
 }
 
+async function tryEachArgument(selection: Pick<Task, 'only' | 'some'>): Promise<void> {
+  const names = tried(selection.only).map(({ name }) => name)
+  const { tally } = await survives({
+    plan: 'each',
+    seed: SEED,
+    first: 0,
+    last: names.length,
+    stride: 1,
+    milliseconds: DEADLINE,
+    ...selection,
+  })
+  assert.deepEqual(
+    names.filter((name) => !(name in tally.outcomes)),
+    [],
+    'every operation was tried',
+  )
+  const accepted = names.filter((name) => tally.outcomes[name]?.[0]).length
+  assert.ok(
+    accepted * 100 >= names.length * MIN_ACCEPTED_PERCENT,
+    `${accepted} of ${names.length} operations accepted a call`,
+  )
+}
+
 describe('everything that is exported, with hostile arguments', function () {
   this.timeout(2 * DEADLINE)
 
-  it('throws errors with a code, whatever each argument of each function is', async () => {
-    const { length } = tried()
-    const task = {
-      plan: 'each',
-      seed: SEED,
-      some: 1,
-      first: 0,
-      last: length,
-      stride: 1,
-      milliseconds: DEADLINE,
-    } as const
-    const { tally } = await survives(task)
-    const names = Object.keys(tally.outcomes)
-    const answered = Object.values(tally.outcomes).filter(([answers]) => answers > 0).length
-    assert.deepEqual(
-      tried().filter(({ name }) => !names.includes(name)),
-      [],
-      'every operation was tried',
+  for (const name of [...namespaceNames(), 'Beacon']) {
+    const define = itIf('network namespaces', name !== 'zbeacon' || canMakeNetworks)
+    define(`returns or throws an error with a code for each value of each argument of ${name}`, () =>
+      tryEachArgument({ only: name }),
     )
-    assert.ok(answered * 100 > names.length * LEAST_ANSWERED, `${answered} of ${names.length} answered`)
-  })
+  }
+
+  // All values would take minutes, because many of these calls start a thread or open a connection
+  it('returns or throws an error with a code for a sample of values of each argument of the classes', () =>
+    tryEachArgument({ only: CLASSES, some: 2 }))
 
   it('keeps from C what cannot be an argument of its functions', async () => {
     const task = {

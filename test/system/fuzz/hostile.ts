@@ -1,4 +1,5 @@
 import fc from 'fast-check'
+import { zarmour, zmq, zsock } from '../../../src/index.ts'
 import { detached, lyingAboutItsSize, outOfBounds } from './views.ts'
 
 /** What nobody should give to a function. Every value is made anew, so that nothing which happens to one reaches another. */
@@ -46,6 +47,12 @@ function shrinking(): unknown[] {
   return list
 }
 
+function destroyedSocket(): object {
+  const socket = zsock.new(zmq.PULL)
+  socket.destroy()
+  return socket
+}
+
 function endless(): Iterable<string> {
   return { [Symbol.iterator]: () => ({ next: throwing }) }
 }
@@ -78,6 +85,7 @@ const TEXTS: Record<string, string> = {
   '70 000 of €': '€'.repeat(70_000),
   lines: 'a\nb\r\n\t= "',
   'a wrong port': 'tcp://127.0.0.1:99999999',
+  'a bare host': '127.0.0.1',
   'no port': 'tcp://127.0.0.1',
   'no name': 'inproc://',
   'a long name': `inproc://${'n'.repeat(300)}`,
@@ -140,6 +148,16 @@ export const hostile: Readonly<Record<string, () => unknown>> = {
   'a thenable': () => ({ then: (use: (value: unknown) => void) => use('a') }),
   // biome-ignore lint/suspicious/noThenProperty: that is what is tried
   'a thenable that throws': () => ({ then: throwing }),
+  'a handle of another class': () => zarmour.new(),
+  'a proxy of a handle': () => new Proxy(zarmour.new(), {}),
+  'an heir of a handle': () => Object.create(zarmour.new()),
+  'a destroyed socket': destroyedSocket,
+  'a poll item with a false socket': () => ({ socket: {}, fd: 0, events: 1 }),
+  'a poll item with a negative descriptor': () => ({ socket: null, fd: -1, events: 1 }),
+  'a poll item with unknown events': () => ({ socket: null, fd: 0, events: 99 }),
+  'a poll item with NaN': () => ({ fd: Number.NaN }),
+  'an array with an object': () => [{}],
+  'an array with null': () => [null],
   'an empty array': () => [],
   'an array with holes': withHoles,
   'an array in itself': cyclic,

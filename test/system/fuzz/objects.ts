@@ -145,6 +145,7 @@ export const handles: Readonly<Record<string, Factory>> = {
     used: (n) => {
       const loop = czmq.zloop.new()
       czmq.zloop.reader(loop, usedSocket(n), () => 0)
+      czmq.zloop.setTicketDelay(loop, 1)
       return loop
     },
   },
@@ -222,6 +223,13 @@ export const handles: Readonly<Record<string, Factory>> = {
 let udpPort = 0
 export function useUdpPort(port: number): void {
   udpPort = port
+}
+
+/** Creates the files that plausible arguments name, in the working directory. */
+export function createFiles(): void {
+  writeFileSync('file.txt', 'a = 1\n')
+  using certificate = czmq.zcert.new()
+  czmq.zcert.save(certificate, 'certificate')
 }
 
 let directories = 0

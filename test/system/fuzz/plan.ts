@@ -1,6 +1,6 @@
 import { Socket } from '../../../src/index.ts'
 import { Random } from '../../helpers/random.ts'
-import { argumentsFor, fitting, receiverFor, type Step } from './arguments.ts'
+import { argumentsFor, fitting, hasReceiver, object, receiverFor, type Spec, type Step } from './arguments.ts'
 import { LEFT_OUT } from './exceptions.ts'
 import { hostileNames } from './hostile.ts'
 import { classes, type Operation, operations } from './surface.ts'
@@ -8,6 +8,19 @@ import { classes, type Operation, operations } from './surface.ts'
 /** Which calls are made: the same for the same seed, each case by itself. */
 
 const MOST_STEPS = 10
+const PLAUSIBLE_CALL_COUNT = 60
+
+/** The value of `only` that selects the classes, and the functions that are not in a namespace of CZMQ. */
+export const CLASSES = 'classes'
+
+/** Returns the names of CZMQ's namespaces that have operations to try. */
+export function namespaceNames(): string[] {
+  return [...new Set(tried().map(({ group }) => group))].filter(isNamespaceName)
+}
+
+function isNamespaceName(group: string): boolean {
+  return group.startsWith('z')
+}
 
 /** What is tried, in a fixed order; with `only`, what begins with it or belongs to it. */
 export function tried(only = ''): Operation[] {
@@ -19,6 +32,7 @@ export function tried(only = ''): Operation[] {
     ...wanted.filter(({ group }) => missing.has(group)),
   ]
   if (only === '') return all
+  if (only === CLASSES) return all.filter(({ group }) => !isNamespaceName(group))
   const exact = all.filter(({ name, group }) => group === only || name === only)
   return exact.length > 0 ? exact : all.filter(({ name }) => name.includes(only))
 }
@@ -53,27 +67,36 @@ export function stepOf(random: Random, all: readonly Operation[], operation: num
   return { operation, self: receiverFor(random, found), args: argumentsFor(random, found) }
 }
 
-/**
- * Hostile values in every position of one operation, with arguments beside it that fit; and none at all. All values, or
- * `some` for a position: others for other operations.
- */
-export function everyPosition(index: number, all: readonly Operation[], some = hostileNames.length): Step[] {
+/** Returns calls with plausible arguments and live objects. The operation may still refuse any of them. */
+export function plausibleCalls(index: number, all: readonly Operation[]): Step[] {
   const operation = all[index] as Operation
   const random = new Random(index + 1)
-  const fitted = () => operation.parameters.map((each) => fitting(random, operation, each))
-  const self = () => receiverFor(random, operation)
-  const steps: Step[] = [
-    { operation: index, self: self(), args: [] },
-    { operation: index, self: self(), args: fitted() },
-  ]
-  const positions = isKnown(index, all) ? 0 : operation.parameters.length
-  for (let position = 0; position < positions; position++) {
-    for (let count = 0; count < some; count++) {
-      const hostile = hostileNames[(index * 7 + position * 13 + count) % hostileNames.length] ?? 'null'
-      steps.push({ operation: index, self: self(), args: fitted().toSpliced(position, 1, { hostile }) })
-    }
-  }
-  return steps
+  return Array.from({ length: PLAUSIBLE_CALL_COUNT }, () => ({
+    operation: index,
+    self: hasReceiver(operation) ? alive(object(random, operation.group)) : null,
+    args: operation.parameters.map((each) => alive(fitting(random, operation, each))),
+  }))
+}
+
+function alive(spec: Spec): Spec {
+  if ('list' in spec) return { list: spec.list.map(alive) }
+  return 'object' in spec ? { ...spec, state: spec.state === 'fresh' ? 'fresh' : 'used', again: false } : spec
+}
+
+/**
+ * Returns variants of a call: one without arguments, and one for each hostile value in each position.
+ * @param some - Limits the number of values for a position. Other positions get other values.
+ */
+export function hostileCalls(base: Step, all: readonly Operation[], some = hostileNames.length): Step[] {
+  const positions = isKnown(base.operation, all) ? [] : [...base.args.keys()]
+  const argumentLists = positions.flatMap((position) =>
+    Array.from({ length: some }, (_, count) => {
+      const hostile =
+        hostileNames[(base.operation * 7 + position * 13 + count) % hostileNames.length] ?? 'null'
+      return base.args.with(position, { hostile })
+    }),
+  )
+  return [[], ...argumentLists].map((args) => ({ ...base, args }))
 }
 
 /** Whether another class has had it before. */

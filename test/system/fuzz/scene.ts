@@ -1,6 +1,6 @@
 import { types } from 'node:util'
 import * as czmq from '../../../src/index.ts'
-import type { Spec, Step } from './arguments.ts'
+import { hasReceiver, type Spec, type Step } from './arguments.ts'
 import { calm, endObject, endSoon } from './endings.ts'
 import { ADDRESSES, WAITING, WITHOUT_END } from './exceptions.ts'
 import { CallersError, hostile } from './hostile.ts'
@@ -24,6 +24,7 @@ export class Scene {
   readonly #anything: readonly unknown[]
   readonly #objects: object[] = []
   readonly #latest = new Map<string, object>()
+  readonly #objectsBySpec = new Map<Spec, object>()
   readonly #pending = new Map<Promise<unknown>, string>()
   readonly #complaints: string[] = []
   readonly #nested: () => void
@@ -135,12 +136,22 @@ export class Scene {
     if ('anything' in spec) return this.#anything[spec.anything]
     if ('bytes' in spec) return Buffer.alloc(spec.bytes, 7)
     if ('list' in spec) return spec.list.map((each) => this.#value(each))
+    if ('pollItem' in spec) return czmq.zmq.pollitem({ socket: this.#value(spec.pollItem) as czmq.Zsocket })
     if ('callback' in spec) return this.#callback(spec.callback)
-    if ('object' in spec) return this.#object(spec.object, spec.state, spec.n, spec.again)
+    if ('object' in spec) return this.#objectFor(spec)
     return Object.fromEntries(Object.entries(spec.record).map(([key, each]) => [key, this.#value(each)]))
   }
 
-  #object(kind: string, state: State, n: number, again: boolean): unknown {
+  /** Calls that share a description share its object, until a call destroys the object or takes it. */
+  #objectFor(spec: Extract<Spec, { object: string }>): unknown {
+    const known = this.#objectsBySpec.get(spec)
+    if (known && !isGone(known)) return known
+    const made = this.#object(spec.object, spec.state, spec.n, spec.again)
+    if (made) this.#objectsBySpec.set(spec, made)
+    return made
+  }
+
+  #object(kind: string, state: State, n: number, again: boolean): object | undefined {
     const known = this.#latest.get(kind)
     if (known && (again || (isCostly(known) && (costly.get(kind)?.length ?? 0) >= MOST_COSTLY))) return known
     const made = this.#make(kind, state, n)
@@ -236,9 +247,9 @@ export class Scene {
 const receivers = new Map(exported)
 
 /** Whether a method is called on what is not of its class. */
-function isWrong({ way, group }: Operation, receiver: unknown): boolean {
-  if (way !== 'method' && way !== 'get' && way !== 'set') return false
-  const owner = receivers.get(group)
+function isWrong(operation: Operation, receiver: unknown): boolean {
+  if (!hasReceiver(operation)) return false
+  const owner = receivers.get(operation.group)
   return owner === undefined || types.isProxy(receiver) || !(receiver instanceof owner)
 }
 

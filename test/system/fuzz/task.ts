@@ -8,12 +8,10 @@ export interface Task {
   readonly last: number
   readonly stride: number
   readonly milliseconds: number
-  /** Of the plan `each`: so many hostile values for a position, else all. */
+  /** Limits the work. `each` and `raw` try this many values in each position; `lifecycle` makes one in this many calls. */
   readonly some?: number
-  /** A namespace, a class, or a part of names. */
+  /** A namespace, a class, `classes`, or a part of the names of operations. */
   readonly only?: string
-  /** These steps of the case alone. */
-  readonly keep?: readonly number[]
   /** The file that says what is being called. */
   readonly trace: string
 }

@@ -3,7 +3,9 @@ import { once } from 'node:events'
 import { connect } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Dealer, liveHandles, Pull, Push } from '../../src/index.ts'
+import { countPausedDescriptors } from '../helpers/epoll.ts'
 import { describePatched } from '../helpers/patched.ts'
+import { portOf } from '../helpers/port.ts'
 import { skipWithout } from '../helpers/skip.ts'
 import { until } from '../helpers/until.ts'
 import { keysOf } from '../security/authentication.ts'
@@ -40,9 +42,12 @@ async function countDisconnects(receiver: Pull, sender: Push, address: string): 
   return disconnects
 }
 
-async function connectPeer(socket: Dealer) {
-  const { port } = new URL(await socket.bind('tcp://127.0.0.1:*'))
-  const peer = connect(Number(port), '127.0.0.1').setNoDelay().resume()
+async function connectPeer(socket: Dealer, address = 'tcp://127.0.0.1:*') {
+  const bound = await socket.bind(address)
+  const peer = bound.startsWith('ipc://')
+    ? connect(bound.slice('ipc://'.length))
+    : connect(portOf(bound), '127.0.0.1')
+  peer.setNoDelay().resume()
   const connected = nextEvent(socket, 'handshake')
   peer.write(HANDSHAKE)
   await connected
@@ -95,14 +100,18 @@ describePatched('a receiver of the native packages that is behind', () => {
     it(`reads the system's buffer after the sender at ${address} has closed`, async function () {
       // Other systems discard the buffer after a reset
       if (process.platform !== 'linux') skipWithout(this, 'Linux')
-      const receiver = open(new Pull({ ...SMALL_QUEUE, heartbeatInterval: 300, heartbeatTimeout: 30_000 }))
-      const sender = open(new Push())
-      receiver.connect(await sender.bind(address))
+      const receiver = open(new Dealer({ ...SMALL_QUEUE, heartbeatInterval: 300, heartbeatTimeout: 30_000 }))
+      // A lingering socket of this library would keep the connection open until the receiver has read everything
+      const peer = await connectPeer(receiver, address)
+      const pausedBefore = countPausedDescriptors()
       const tasks = TASKS.slice(0, 30)
-      await sender.sendMany(tasks)
-      sender.close()
-      // Time for a PING, which resets the connection
-      await sleep(700)
+      await new Promise((resolve) =>
+        peer.write(Buffer.concat(tasks.map((task) => zmtp.frame(task))), resolve),
+      )
+      await until(() => countPausedDescriptors() > pausedBefore)
+      peer.destroy()
+      // The next PING resets a TCP connection. libzmq then stops polling it, but emits no event yet.
+      await until(() => countPausedDescriptors() <= pausedBefore)
       assert.deepEqual(await receiveTasks(receiver, tasks.length), tasks)
     })
   }

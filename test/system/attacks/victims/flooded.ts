@@ -3,8 +3,8 @@
  * thread has noticed is seen in the list of what it polls.
  */
 
-import { readdirSync, readFileSync } from 'node:fs'
 import { Pull, type SocketOptions } from '../../../../src/index.ts'
+import { countPausedDescriptors } from '../../../helpers/epoll.ts'
 import { until } from '../../../helpers/until.ts'
 import { Peer } from '../peer.ts'
 import * as zmtp from '../zmtp.ts'
@@ -18,34 +18,20 @@ const { pings, full, reads, options } = JSON.parse(process.env.FLOOD ?? '{}') as
   options: SocketOptions<Pull>
 }
 
-/** What all threads poll: for each file what is waited for, in hexadecimal digits. */
-function polled(): string[] {
-  return readdirSync('/proc/self/fdinfo').flatMap((name) => {
-    try {
-      const text = readFileSync(`/proc/self/fdinfo/${name}`, 'latin1')
-      return [...text.matchAll(/^tfd:.*events: +(\w+)/gm)].map(([, events = '']) => events)
-    } catch {
-      return []
-    }
-  })
-}
-
-const notRead = () => polled().filter((events) => (Number.parseInt(events, 16) & 1) === 0).length
-
 const server = new Pull({ linger: 0, ...options })
 const { events } = server
 const peer = new Peer(await server.bind('tcp://127.0.0.1:*'))
 peer.write(zmtp.greeting('NULL'))
 peer.write(zmtp.command('READY', zmtp.metadata('PUSH')))
 while ((await events.receive({ timeout: DEADLINE })).type !== 'handshake');
-const before = notRead()
+const before = countPausedDescriptors()
 const ping = zmtp.command('PING', Buffer.alloc(2))
 const message = zmtp.frame('x')
 peer.write(Buffer.concat([...Array(MESSAGES).fill(message), ...Array(pings).fill(ping)]))
-if (full) await until(() => notRead() > before)
+if (full) await until(() => countPausedDescriptors() > before)
 peer.reset()
 await peer.gone()
-if (full) await until(() => notRead() <= before)
+if (full) await until(() => countPausedDescriptors() <= before)
 for (let count = 0; reads && count < MESSAGES; count++) await server.receive({ timeout: DEADLINE })
 while ((await events.receive({ timeout: DEADLINE })).type !== 'disconnect');
 console.log('alive')

@@ -1,6 +1,6 @@
 import { Context, Daemon, method, provides, type Schema } from '@czmq/remote'
 
-// Any library that follows Standard Schema makes these: zod, valibot, arktype
+// Usually a Standard Schema library creates this object: zod, valibot or arktype
 const positive: Schema<number> = {
   '~standard': {
     version: 1,

@@ -14,10 +14,10 @@ class Basket {
   }
 }
 
-// Needs no token either, and has an instance for each session
+// Inherits both options: no token is needed, and each session has its own instance
 @provides('com.foo.gifts')
 class Gifts extends Basket {
-  // Is still idempotent
+  // The override is still idempotent
   @method override content(): string {
     return `${super.content()}, wrapped`
   }

@@ -10,7 +10,7 @@ for await (const quote of stock.quotes('ZMQ')) {
   console.log('quote', quote)
   if (quote > 43) break
 }
-await stock.watch(100, (quote) => console.log('told', quote))
+await stock.watch(100, (quote) => console.log('notified', quote))
 console.log('watched', await stock.watched)
 console.log('order', await stock.order('ZMQ').total())
 console.log('bytes', await stock.size(new Uint8Array(1_000_000)))

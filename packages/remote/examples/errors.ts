@@ -1,7 +1,7 @@
 import { Context, callLog, Daemon, RemoteError } from '@czmq/remote'
 
 await using daemon = await Daemon.start({ address: 'tcp://127.0.0.1:*' })
-// Where a method has failed, for the service's own log
+// Log the stack of each failure in the service itself
 daemon.use(callLog(({ method, stack }) => stack && console.error(method, stack)))
 daemon.provide('com.foo.orders', {
   find: (id: number) => {

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { AccessDenied, Context, Daemon, JournalStore, Nameserver, type Rule } from '@czmq/remote'
 import { Certificate } from 'czmq'
 
-// Two nameservers replicate their names, each stores them in a file, and only the stock's key may register its names.
+// Two replicating nameservers, each with a journal. Only the stock service's key may register its names.
 const [one, two, stock, ada] = [
   Certificate.generate(),
   Certificate.generate(),
@@ -34,7 +34,7 @@ const daemon = await Daemon.start({
   nameserver,
 })
 daemon.provide('com.stock', { price: () => 42 })
-// Both of them know it from then on
+// Resolves when both nameservers have the name
 await daemon.registered
 const com = new Context({ nameserver, certificate: ada })
 for await (const { type, record } of com.watch({ prefix: '/com/stock' })) {

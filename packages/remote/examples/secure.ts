@@ -1,7 +1,7 @@
 import { Context, current, Daemon, Nameserver } from '@czmq/remote'
 import { Certificate } from 'czmq'
 
-// Each of them on its own machine; the nameserver's public key is the only one to hand out.
+// In production, each part runs on its own machine. Hand out only the nameserver's public key.
 const [root, service] = [Certificate.generate(), Certificate.generate()]
 const ada = Certificate.generate({ metadata: { name: 'Ada', roles: 'trader, guest' } })
 

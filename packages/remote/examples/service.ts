@@ -11,9 +11,9 @@ export class Stock {
     for (let quote = this.price(symbol); !current().ending.aborted; quote++) yield quote
   }
 
-  async watch(limit: number, tell: (quote: number) => unknown): Promise<void> {
+  async watch(limit: number, notify: (quote: number) => unknown): Promise<void> {
     this.#watched++
-    await tell(limit)
+    await notify(limit)
   }
 
   // An exposed object stays here, and the caller gets a proxy

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
-import { basename, join } from 'node:path'
+import { join } from 'node:path'
 import { PassThrough } from 'node:stream'
 import { freshFolder } from '../../../test/helpers/folder.ts'
 import { skipWithout } from '../../../test/helpers/skip.ts'
@@ -44,15 +44,22 @@ describe('the manual of @czmq/remote', function () {
   })
 
   it('names tests that there are for whatever may fail', () => {
-    const [, table = ''] = /## When something fails\n(.*?)\n#+ /s.exec(manual) ?? []
-    const rows = table.split('\n').filter((line) => /^\| (?!what|-)/.test(line))
+    const readRows = (path: string, heading: string): string[] => {
+      const text = readFileSync(join(ROOT, path), 'utf8')
+      return text.slice(text.indexOf(heading)).match(/^\| (?!What happens).*/gm) ?? []
+    }
+    const listCases = (lines: string[]): unknown[] => lines.map((line) => line.split(' | ')[0])
+    const rows = readRows('../../docs/internals/remote-failures.md', '# ')
+    assert.deepEqual(listCases(rows), listCases(readRows('docs/errors.md', '## When something fails')))
     assert(rows.length > 20)
     const files = readdirSync(import.meta.dirname, { recursive: true, encoding: 'utf8' })
     for (const row of rows) {
       const tests = row.split(' | ').at(-1)?.split('; ') ?? []
       for (const each of tests) {
         const [file = '', titles = ''] = each.split(': ')
-        const found = files.find((path) => basename(path).replace(/(?:\.long)?\.test\.ts$/, '') === file)
+        const found = files.find((path) =>
+          new RegExp(`(^|/)${file}(\\.long)?\\.test\\.ts$`).test(path.replaceAll('\\', '/')),
+        )
         assert(found !== undefined, `there is no test ${file}`)
         const text = readFileSync(join(import.meta.dirname, found), 'utf8')
         const shownBy = [...titles.matchAll(/\*(.*?)\*/g)].map(([, title = '']) => title)

@@ -25,7 +25,7 @@ export interface MethodMetrics {
   errors: Record<number, number>
   /**
    * The failures by class and code: at most 20 entries, plus one for all others. Absent until a call fails,
-   * and in early builds of 0.1.0.
+   * and in daemons of 0.1.0.
    */
   errorClasses?: ErrorClassCount[]
   /** True if this entry counts work from {@link Daemon.workMetrics} instead of calls to a method. */

@@ -4,7 +4,7 @@ import { median, table } from './measure.ts'
 const COUNT = 20
 const MEGABYTE = 1 << 20
 
-/** What the worker threads cost that `zproxy`, `zgossip` and authentication work in: time to start, memory of each. */
+/** Measures the start time and memory of the worker threads of `zproxy`, `zgossip` and authentication. */
 export function agents(): string {
   const first = authenticated(new Context())
   const later = Array.from({ length: COUNT }, () => authenticated(new Context()))
@@ -36,7 +36,7 @@ function cost(start: () => unknown): Cost {
 }
 
 function authenticated(context: Context): Cost {
-  // Its first socket starts the context
+  // Start the context now, so that its start is not measured
   context.handle
   const found = cost(() => new Authenticator({ context }))
   context.close()
@@ -51,7 +51,7 @@ function started(name: string, start: () => Disposable): string[] {
   return row(name, costs)
 }
 
-/** Memory is what all have taken together: the system gives and takes it in pieces. */
+/** Reports the mean memory, not the median, because the system allocates memory in large blocks. */
 function row(name: string, costs: readonly Cost[]): string[] {
   const times = costs.map(({ time }) => time)
   const memory = costs.reduce((sum, each) => sum + each.memory, 0) / costs.length

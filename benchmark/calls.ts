@@ -3,14 +3,14 @@ import { median, table } from './measure.ts'
 
 const CALLS = 200_000
 
-/** Nanoseconds that one call takes. */
+/** Returns the mean duration of a call in nanoseconds. */
 function cost(call: () => unknown): number {
   const start = performance.now()
   for (let made = 0; made < CALLS; made++) call()
   return ((performance.now() - start) * 1e6) / CALLS
 }
 
-/** What crossing from JavaScript to C costs. */
+/** Measures the cost of calls from JavaScript to C. */
 export function calls(runs: number): string {
   const context = zctx.new()
   const socket = zsocket.new(context, zmq.PUSH)

@@ -1,7 +1,7 @@
 import { medianLists, nodeProgram, start, table, withArguments } from './measure.ts'
 
 const COUNT = 250_000
-/** Who listens to what. */
+/** The channels that have a subscriber, by row title. */
 const LISTENERS: Record<string, string[]> = {
   'no subscribers': [],
   'subscribers of `create`, `close`': ['create', 'close'],
@@ -15,7 +15,7 @@ async function cost(names: string[]): Promise<number[]> {
   return times.split(' ').map(Number)
 }
 
-/** What the channels of `node:diagnostics_channel` cost a message. */
+/** Measures the overhead of `node:diagnostics_channel` per message. */
 export async function channels(runs: number): Promise<string> {
   const measurements = Object.entries(LISTENERS).map(([who, names]) => [who, () => cost(names)] as const)
   const times = await medianLists(runs, Object.fromEntries(measurements))

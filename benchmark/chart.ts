@@ -1,16 +1,16 @@
-/** Draws the figures of README.md: `npm run benchmark -- --chart` writes docs/guide/benchmark.svg. */
+/** Draws the results in README.md: `npm run benchmark -- --chart` writes docs/guide/benchmark.svg. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 
 const FIGURES = join(import.meta.dirname, 'README.md')
 const PICTURE = join(import.meta.dirname, '../docs/guide/benchmark.svg')
 
-/** One scale for each, so that large messages can be seen beside small ones. */
+/** Each panel has its own scale, so that the bars of large messages stay visible. */
 const PANELS = [
   ['receives 32 B, tcp', 'sends 32 B, tcp'],
   ['receives 1 KiB, tcp', 'sends 1 KiB, tcp'],
 ]
-/** Columns of the table, and what they are called in the picture. */
+/** The table's columns, with their labels in the chart. */
 const BARS = [
   { column: 'C', name: 'C, libzmq', style: 'c' },
   { column: 'czmq sockets', name: 'czmq', style: 'czmq' },
@@ -36,7 +36,7 @@ const STYLE = `
       .other { fill: #d29922 }
     }`
 
-/** The picture of the figures that are in README.md now. */
+/** Returns the SVG chart of the current results in README.md. */
 export function chart(): string {
   const figures = tableOf(readFileSync(FIGURES, 'utf8'))
   let y = 8
@@ -57,12 +57,11 @@ ${groups.join('\n')}
 `
 }
 
-/** Writes the picture. */
 export function writeChart(): void {
   writeFileSync(PICTURE, chart())
 }
 
-/** The rows of the table of messages, by name, each with its cells by column. */
+/** Parses the throughput table into a map from row title to column title to cell. */
 function tableOf(text: string): Map<string, Map<string, string>> {
   const [, head = '', , rows = ''] = /^(\| \| C \|.*)\n(\|.*)\n((?:\|.*\n)+)/m.exec(text) ?? []
   const columns = cells(head)

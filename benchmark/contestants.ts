@@ -3,28 +3,28 @@ import { resolve } from 'node:path'
 import { cProgram, nodeProgram, type Program, pythonProgram, withArguments } from './measure.ts'
 import { DEFAULT_LIBRARY, nativeFile } from './native-package.ts'
 
-/** What runs the same work, by name. */
+/** Programs that do the same work, by name. */
 export type Contestants = Record<string, Program>
 
-/** What all others are compared with. */
+/** The baseline that all other contestants are compared with. */
 export const C_NAME = 'C, libzmq'
 
-/** Which contestants take part. */
+/** The command-line options that select contestants. */
 export interface Selection {
-  /** Another checkout of czmq, which is built; it takes part as "base". */
+  /** The path of another built checkout of czmq, which takes part as "base". */
   base?: string | undefined
-  /** Contestants whose names contain one of these are left out. */
+  /** Excludes contestants whose names contain one of these strings. */
   without?: string[] | undefined
 }
 
 let selection: Selection = {}
 
-/** Applies to all later benchmarks. */
+/** Sets the selection for all later benchmarks. */
 export function select(wanted: Selection): void {
   selection = wanted
 }
 
-/** The file that programs import of the other checkout. */
+/** Returns the entry file of the base checkout, if one was selected. */
 export function baseEntry(): string | undefined {
   return selection.base && resolve(selection.base, 'dist/index.js')
 }
@@ -34,7 +34,7 @@ function selected(all: Contestants): Contestants {
   return Object.fromEntries(Object.entries(all).filter(([name]) => isWanted(name)))
 }
 
-/** The asynchronous sockets of czmq, by both of its ways, and of zeromq.js. */
+/** Returns the asynchronous sockets of czmq, with each event loop backend, and of zeromq.js. */
 export function sockets(): Contestants {
   const sockets = nodeProgram('sockets.ts')
   const czmq = withArguments(sockets, 'czmq')
@@ -48,13 +48,13 @@ export function sockets(): Contestants {
   })
 }
 
-/** The same program with the namespaces of the other checkout, if there is one. */
+/** Returns the same program with the namespaces of the base checkout, if one was selected. */
 export function withBase(name: string, program: Program): Contestants {
   const base = baseEntry()
   return base ? { [name]: { ...program, env: { ...DEFAULT_LIBRARY, CZMQ_ENTRY: base } } } : {}
 }
 
-/** The API of zeromq.js 5, as czmq and zeromq.js 6 offer it. */
+/** Returns the `v5-compat` modules of czmq and zeromq.js 6. */
 export function version5(): Contestants {
   const program = nodeProgram('v5.ts')
   return selected({
@@ -63,7 +63,10 @@ export function version5(): Contestants {
   })
 }
 
-/** A program in C with the system's libzmq, and with the patched one, which shows what is gained by the patches and lost by JavaScript. */
+/**
+ * Returns a C program with the system's libzmq and with the patched one. This separates the gain from the
+ * patches from the cost of JavaScript.
+ */
 function inC(program: Program): Contestants {
   const patched = nativeFile && {
     "C, native package's library": { ...program, env: { LD_PRELOAD: nativeFile } },
@@ -71,12 +74,12 @@ function inC(program: Program): Contestants {
   return selected({ [C_NAME]: program, ...patched })
 }
 
-/** The peer of all that send or receive a flow. */
+/** Returns the C peer for the throughput benchmarks. */
 export function cFlow(): Program {
   return withArguments(cProgram('throughput'), 'zmq')
 }
 
-/** All that can send and receive a flow of messages between two processes. */
+/** Returns all contestants that can stream messages between two processes. */
 export function flows(): Contestants {
   const namespaces = withArguments(nodeProgram('namespaces.ts'), 'zframe')
   return selected({
@@ -89,18 +92,18 @@ export function flows(): Contestants {
   })
 }
 
-/** Those that wait for answers: C by one of its programs, the sockets, and Python. */
+/** Returns the C program `cName`, the asynchronous sockets and pyzmq. */
 export function waiters(cName: string): Contestants {
   return { ...inC(cProgram(cName)), ...sockets(), ...python('peer.py') }
 }
 
-/** Sockets that busy-wait. */
+/** Returns czmq's sockets with busy-waiting enabled. */
 export function spinning(): Contestants {
   const czmq = withArguments(nodeProgram('sockets.ts'), 'czmq')
   return selected({ 'czmq sockets, `spin: 200`': { ...czmq, env: { SPIN: '200' } } })
 }
 
-/** Receiving large messages without new memory: into one buffer. */
+/** Returns receivers that reuse one buffer instead of allocating memory for each message. */
 export function largeReceivers(): Contestants {
   const czmq = withArguments(nodeProgram('sockets.ts'), 'czmq')
   const zframe = withArguments(nodeProgram('namespaces.ts'), 'zframe')
@@ -110,7 +113,10 @@ export function largeReceivers(): Contestants {
   })
 }
 
-/** Sending a new buffer each time, as a program with changing data must if its library does not copy. */
+/**
+ * Returns senders that allocate a buffer for each message. A program whose data changes must do so if its
+ * library does not copy.
+ */
 export function largeSenders(): Contestants {
   const fresh = (name: string) => ({
     ...withArguments(nodeProgram('sockets.ts'), name),
@@ -119,17 +125,17 @@ export function largeSenders(): Contestants {
   return selected({ 'czmq sockets, new buffers': fresh('czmq'), 'zeromq.js, new buffers': fresh('zeromq') })
 }
 
-/** The first python3, and that of the system, which has the distribution's packages. */
+/** The python3 in PATH, then the system's, which has the distribution's packages. */
 const PYTHONS = ['python3', '/usr/bin/python3']
 let found: string | null | undefined
 
-/** pyzmq with `peers/<name>`, where it is installed. */
+/** Returns pyzmq running `peers/<name>`, if pyzmq is installed. */
 export function python(name: string): Contestants {
   if (found === undefined) found = PYTHONS.find((each) => canRun(each, ['-c', 'import zmq'])) ?? null
   return found ? selected({ pyzmq: pythonProgram(found, name) }) : {}
 }
 
-/** Whether a command succeeds. */
+/** Returns whether a command exits successfully. */
 export function canRun(command: string, args: string[]): boolean {
   try {
     execFileSync(command, args, { stdio: 'ignore' })

@@ -1,4 +1,7 @@
-/** Where the time goes: what the system counts for each message. A short run is subtracted from a long one, so the start and the warm-up do not count. */
+/**
+ * Measures the resource usage per message. A short run is subtracted from a long one, to exclude start-up and
+ * warm-up.
+ */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Contestants, canRun, cFlow, flows, largeReceivers, waiters } from './contestants.ts'
@@ -13,7 +16,7 @@ import {
   table,
 } from './measure.ts'
 
-/** The programs at both ends. */
+/** One value for the measured program, and one for its peer. */
 interface Ends<T> {
   own: T
   peer: T
@@ -21,9 +24,9 @@ interface Ends<T> {
 
 interface Job {
   count: number
-  /** The other end, in C. */
+  /** The peer, a C program. */
   peer: Program
-  /** Runs both ends for a number of messages, and resolves when only their last lines are unread. */
+  /** Transfers `count` messages. Resolves when only the last output line of each program is unread. */
   run: (programs: Ends<Program>, count: number) => Promise<Ends<Running>>
 }
 
@@ -36,7 +39,7 @@ const MESSAGES: Record<string, Required<Flow>> = {
   '1 MiB, ipc': { size: 2 ** 20, parts: 1, count: 2500, endpoint: 'ipc://*' },
 }
 
-/** CPU time, page faults, context switches and system calls. */
+/** Measures CPU time, page faults, context switches and system calls. */
 export async function costs(runs: number): Promise<string> {
   const tables: string[] = []
   for (const [name, message] of Object.entries(MESSAGES)) {

@@ -2,7 +2,7 @@ import { sockets } from './contestants.ts'
 import { cProgram, medianLists, type Program, start, table, whole, withArguments } from './measure.ts'
 
 const SECONDS = 2
-/** More than anyone receives in that time. */
+/** More messages than any contestant can receive in that time. */
 const COUNT = 100_000_000
 
 async function delays(receiver: Program, sender: Program): Promise<number[]> {
@@ -15,7 +15,7 @@ async function delays(receiver: Program, sender: Program): Promise<number[]> {
   return values
 }
 
-/** How late timers are while C sends as fast as it can. */
+/** Measures how late timers fire while C sends as fast as it can. */
 export async function flood(runs: number): Promise<string> {
   const sender = withArguments(cProgram('throughput'), 'zmq')
   const all = Object.entries(sockets()).map(

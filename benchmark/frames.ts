@@ -3,7 +3,7 @@ import { cProgram, medians, nodeProgram, type Program, ratio, start, table, whol
 import { DEFAULT_LIBRARY } from './native-package.ts'
 
 const C_NAME = 'C, CZMQ'
-/** The number of messages of each class that take about half a second. */
+/** The number of messages for each class, chosen so that a run takes about half a second. */
 const COUNTS = { zstr: 1_000_000, zframe: 500_000, zmsg: 200_000 }
 const TITLES = { zstr: '`zstr`', zframe: '`zframe`', zmsg: '`zmsg` of three frames' }
 
@@ -14,7 +14,10 @@ async function nanoseconds(program: Program, kind: string, count: number): Promi
   return (seconds * 1e9) / count
 }
 
-/** The CPU time in which the namespaces and C create, send, receive and destroy a message, over inproc in one thread. */
+/**
+ * Measures the CPU time to create, send, receive and destroy a message over inproc in one thread, with the
+ * namespaces and with C.
+ */
 export async function frames(runs: number): Promise<string> {
   // All use the system's library, so that only the binding differs
   const czmq = { ...nodeProgram('frames.ts'), env: DEFAULT_LIBRARY }

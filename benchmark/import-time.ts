@@ -12,17 +12,20 @@ type Measurements = Record<string, () => number>
 
 let programs = 0
 
-/** Returns what runs a program and returns its output. The program is a file, because `--eval` loads modules of Node beforehand. */
+/**
+ * Returns a function that runs `code` and returns its output. The code is written to a file, because `--eval`
+ * preloads some of Node's modules.
+ */
 function runner(code: string, folder: string, extension: string): () => Buffer {
   const file = join(folder, `start-${programs++}.${extension}`)
   mkdirSync(folder, { recursive: true })
   writeFileSync(file, code)
-  // Node would read these certificates at its start, which only adds noise
+  // Node would read the extra certificates at start-up, which only adds noise
   const env = { ...process.env, ...DEFAULT_LIBRARY, NODE_EXTRA_CA_CERTS: undefined }
   return () => execFileSync(process.execPath, [file], { env })
 }
 
-/** Returns what measures the milliseconds of a whole process. */
+/** Returns a function that measures the run time of a process in milliseconds. */
 export function processTime(code: string, folder = BUILD, extension = 'mjs'): () => number {
   const run = runner(code, folder, extension)
   return () => {
@@ -32,7 +35,10 @@ export function processTime(code: string, folder = BUILD, extension = 'mjs'): ()
   }
 }
 
-/** A project with czmq and its native package, as npm installs them; null before `npm run build:prebuilt`. */
+/**
+ * Creates a project with czmq and its native package, laid out as npm installs them. Returns null unless `npm
+ * run build:prebuilt` has run.
+ */
 function installed(): string | null {
   if (!nativeFile) return null
   const folder = join(BUILD, 'installed')
@@ -49,7 +55,10 @@ const socket = (from: string) => `import { Push } from '${from}'; new Push()`
 const namespace = (from: string) =>
   `import { zctx, zmq, zsocket } from '${from}'; zsocket.new(zctx.new(), zmq.PUSH)`
 
-/** What remains if czmq has no JavaScript: the modules and native files that it loads, and a socket. */
+/**
+ * Returns a program that does only czmq's native work: it loads the same built-in modules and native files,
+ * and creates a socket.
+ */
 function nativePart(file: string): string {
   const koffi = `@koromix/koffi-${process.platform}-${process.arch}/${process.platform}_${process.arch}/koffi.node`
   return `process.getBuiltinModule('node:worker_threads')
@@ -61,13 +70,15 @@ function nativePart(file: string): string {
     library.func('int zmq_ctx_term(void *)')(context)`
 }
 
-/** A module that is imported earlier ends the process when all are compiled, before czmq runs. */
+/**
+ * Measures compilation alone: the first import exits after all modules are compiled, but before czmq runs.
+ */
 function compileTime(): () => number {
   writeFileSync(join(BUILD, 'exit.mjs'), 'process.exit()')
   return processTime("import './exit.mjs'; import 'czmq'")
 }
 
-/** What loading the package adds to the start of a program, and what the first use of `socket.events` takes. */
+/** Measures the start-up time that czmq adds to a program, and the first use of `socket.events`. */
 export async function importTime(runs: number): Promise<string> {
   const project = installed()
   const count = runs * 7
@@ -106,7 +117,7 @@ function requiring(project: string | null): Measurements {
   }
 }
 
-/** Returns a table of process times, each also less the time of an empty module. */
+/** Returns a table of process run times, with their difference from an empty module. */
 export async function overBareNode(
   runs: number,
   title: string,
@@ -122,7 +133,10 @@ export async function overBareNode(
   return table([title, 'milliseconds', 'over bare Node'], rows)
 }
 
-/** A program that prints the milliseconds of adding its first listener, after the statement `before`. */
+/**
+ * Returns a program that runs the statement `before`, then prints how many milliseconds it takes to add the
+ * first listener.
+ */
 const listening = (from: string, before: string) => `import { Pull, Push } from '${from}'
   const [socket, peer] = [new Push(), new Pull()]
   ${before}

@@ -1,10 +1,10 @@
 import { spawn } from 'node:child_process'
 import { availableParallelism } from 'node:os'
 
-/** Keeps the processors awake, with work that gives way to all other. Returns how to end that. */
+/** Keeps all cores awake with busy loops at idle priority. Returns a function that stops the loops. */
 export function keepAwake(): () => void {
   const loops = Array.from({ length: availableParallelism() }, () =>
-    // Without chrt they sleep
+    // If chrt is missing, the cores are left to sleep
     spawn('chrt', ['--idle', '0', process.execPath, '-e', 'for (;;);'], { stdio: 'ignore' }).on(
       'error',
       () => {},

@@ -1,8 +1,9 @@
 /**
- * Runs the benchmarks and prints their tables: all of them, or those that are named.
+ * Runs the named benchmarks, or all of them, and prints their tables.
  *
- *     npm run benchmark [-- NAME… --runs N --base CHECKOUT --without CONTESTANT]
- *     npm run benchmark -- --chart     draws docs/guide/benchmark.svg from the figures in README.md
+ * `npm run benchmark [-- NAME… --runs N --base CHECKOUT --without CONTESTANT]`
+ *
+ * `npm run benchmark -- --chart` draws docs/guide/benchmark.svg from the results in README.md.
  */
 import { cpus, loadavg } from 'node:os'
 import { parseArgs } from 'node:util'

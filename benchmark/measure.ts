@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { buildSync } from 'esbuild'
 
-/** What runs a peer: a compiled C program, or Node or Python with a script. */
+/** The command line of a peer: a compiled C program, or Node or Python with a script. */
 export interface Program {
   command: string
   args: string[]
@@ -12,10 +12,10 @@ export interface Program {
 }
 
 const PEERS = join(import.meta.dirname, 'peers')
-/** Where compiled peers are. */
+/** The folder for compiled peers. */
 export const BUILD = join(import.meta.dirname, '../build/benchmark')
 
-/** Compiles `peers/<name>.c` where that was not yet done. */
+/** Compiles `peers/<name>.c` unless the executable is up to date. */
 export function cProgram(name: string): Program {
   const source = join(PEERS, `${name}.c`)
   const command = join(BUILD, name)
@@ -32,7 +32,9 @@ function modified(path: string): number {
   return statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0
 }
 
-/** Node with `peers/<name>`, compiled beforehand: tsx would add a thread and its memory to what is measured. */
+/**
+ * Bundles `peers/<name>` for Node. Running it with tsx would add a thread and its memory to the measurement.
+ */
 export function nodeProgram(name: string): Program {
   const outfile = join(BUILD, name.replace(/\.ts$/, '.js'))
   buildSync({ entryPoints: [join(PEERS, name)], outfile, bundle: true, packages: 'external', format: 'esm' })
@@ -51,31 +53,31 @@ export function installPeers(folder: string): string {
   return join(folder, 'node_modules/.cache')
 }
 
-/** This Python with `peers/<name>`. */
+/** Returns a program that runs `peers/<name>` with the Python executable `command`. */
 export function pythonProgram(command: string, name: string): Program {
   return { command, args: [join(PEERS, name)] }
 }
 
-/** The same program with more arguments. */
+/** Returns a copy of the program with more arguments. */
 export function withArguments(program: Program, ...more: string[]): Program {
   return { ...program, args: [...program.args, ...more] }
 }
 
-/** A program that runs, and the lines it prints. */
+/** A running program. */
 export interface Running {
-  /** The next line; throws when the program has ended without one. */
+  /** Resolves to the next line of its output. Rejects if the output has ended. */
   line: () => Promise<string>
   /** Writes a line to its stdin. */
   write: (line: string) => void
-  /** Closes its input, which tells some to end. */
+  /** Closes its stdin, which makes some programs exit. */
   finish: () => void
-  /** Ends it at once, which is not an error. */
+  /** Kills it. This does not make `ended` reject. */
   stop: () => void
-  /** When it has ended, which it must do without an error. */
+  /** Resolves when it has exited, and rejects if it has failed. */
   ended: Promise<void>
 }
 
-/** Starts a program, where it may leave the files of ipc endpoints behind. */
+/** Starts a program in the build folder, where leftover IPC socket files do no harm. */
 export function start(program: Program, ...more: (string | number)[]): Running {
   mkdirSync(BUILD, { recursive: true })
   const child = spawn(program.command, [...program.args, ...more.map(String)], {
@@ -103,17 +105,17 @@ async function ended(child: ChildProcess): Promise<void> {
   if (code !== 0 && !child.killed) throw new Error(`${child.spawnargs.join(' ')} ended with ${code}`)
 }
 
-/** A flow of messages from one process to another. */
+/** A stream of messages from one process to another. */
 export interface Flow {
   count: number
-  /** Bytes of each frame. */
+  /** The size of each frame in bytes. */
   size: number
-  /** Frames of each message. */
+  /** The number of frames in each message. */
   parts?: number
   endpoint?: string
 }
 
-/** Messages a second, from the first to the last, as the receiving process saw it. */
+/** Returns the messages per second, timed by the receiver from the first message to the last. */
 export async function throughput(receiver: Program, sender: Program, flow: Flow): Promise<number> {
   const { count, size, parts = 1, endpoint = 'tcp://127.0.0.1:*' } = flow
   const pull = start(receiver, 'pull', count, size, parts, endpoint)
@@ -124,7 +126,10 @@ export async function throughput(receiver: Program, sender: Program, flow: Flow)
   return count / seconds
 }
 
-/** Runs each measurement `runs` times in turn, so that a noisy moment meets all of them, and answers the medians. */
+/**
+ * Runs each measurement `runs` times and returns the medians. The runs are interleaved, so that noise affects
+ * all measurements alike.
+ */
 export async function medians<Name extends string>(
   runs: number,
   measurements: Record<Name, () => Promise<number> | number>,
@@ -140,7 +145,7 @@ export async function medians<Name extends string>(
   >
 }
 
-/** {@link medians} of measurements with several values each, value by value. */
+/** Like {@link medians}, for measurements that return several values. Returns the median of each value. */
 export async function medianLists<Name extends string>(
   runs: number,
   measurements: Record<Name, () => Promise<number[]>>,
@@ -159,22 +164,22 @@ function columns(lists: number[][]): number[][] {
   return (lists[0] ?? []).map((_, index) => lists.map((list) => list[index] ?? Number.NaN))
 }
 
-/** The value in the middle. */
+/** Returns the median; for an even count, the upper of the two middle values. */
 export function median(values: number[]): number {
   return [...values].sort((a, b) => a - b)[Math.floor(values.length / 2)] ?? Number.NaN
 }
 
-/** A table in Markdown. */
+/** Formats a Markdown table. */
 export function table(head: string[], rows: string[][]): string {
   return [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n')
 }
 
-/** A number with its thousands told apart. */
+/** Formats a number as an integer with thousands separators. */
 export function whole(value: number): string {
   return Math.round(value).toLocaleString('en')
 }
 
-/** A ratio with two digits. */
+/** Formats a ratio with two decimal places. */
 export function ratio(value: number, to: number | undefined): string {
   return to === undefined ? '' : (value / to).toFixed(2)
 }

@@ -6,7 +6,10 @@ export const NATIVE = `native-${process.platform}-${process.arch}`
 
 const file = join(import.meta.dirname, '../packages', NATIVE, 'czmq.node')
 
-/** Its library, which users get, and whose libzmq is patched; null before `npm run build:prebuilt`. */
+/**
+ * The native package's library, with the patched libzmq that users get. Null unless `npm run build:prebuilt`
+ * has run.
+ */
 export const nativeFile: string | null = existsSync(file) ? file : null
 
 /** Makes czmq use that library in this process and its children, unless `CZMQ_LIBRARY` is set. */
@@ -14,5 +17,5 @@ export function preferNativePackage(): void {
   if (nativeFile) process.env.CZMQ_LIBRARY ??= nativeFile
 }
 
-/** The environment in which czmq finds a library by itself. In a checkout, that is the system's. */
+/** The environment that makes czmq search for a library. In a checkout, it finds the system's. */
 export const DEFAULT_LIBRARY = { CZMQ_LIBRARY: '' }

@@ -16,7 +16,7 @@ async function rate(program: Program, { size, count, batch }: (typeof SIZES)[str
   return count / seconds
 }
 
-/** Both ends of an inproc pair in one thread: sends some, receives them, and again. */
+/** Measures an inproc pair in one thread, which alternately sends and receives a batch of messages. */
 export async function inproc(runs: number): Promise<string> {
   const all = { 'C, libzmq': cProgram('one-thread'), ...sockets() }
   const tables: string[] = []

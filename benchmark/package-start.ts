@@ -1,4 +1,4 @@
-// Compares the start of the three packages, and of their commands, with their peers.
+// Compares the start-up time of the three packages and their commands with that of similar packages.
 
 import { join } from 'node:path'
 import { overBareNode, processTime } from './import-time.ts'
@@ -20,7 +20,7 @@ function showHelp(file: string): string {
   return `process.argv.push('--help'); await import(${JSON.stringify(join(PROJECT, file))})`
 }
 
-/** Returns a table of the times of whole processes. */
+/** Returns a table of process run times. */
 export function packageStart(runs: number): Promise<string> {
   const [remotePeers, enginePeers] = ['remote', 'engine'].map((name) =>
     installPeers(join(import.meta.dirname, name)),

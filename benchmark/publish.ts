@@ -15,7 +15,9 @@ async function rate(publisher: Program, subscribers: Program): Promise<number> {
   return COUNT / seconds
 }
 
-/** Each publishes to ten subscribers in one process of C, until the last has all. */
+/**
+ * Measures publishing to ten subscribers in one C process, until the last subscriber has received everything.
+ */
 export async function publish(runs: number): Promise<string> {
   const subscribers = cProgram('publish')
   const measurements = Object.entries(waiters('publish')).map(

@@ -6,7 +6,7 @@ const TRIPS = 15_000
 const SIZE = 32
 const DEALERS = 1000
 
-/** Runs a program against an echo in C, which ends after it, and answers the numbers it prints. */
+/** Runs a program against a C echo server, and returns the numbers that the program prints. */
 async function againstEcho(
   program: Program,
   numbers: number,
@@ -22,7 +22,10 @@ async function againstEcho(
   return values
 }
 
-/** Microseconds of a round trip, with the same contestant at both ends. Waking an idle core can take long enough to hide the differences. */
+/**
+ * Measures round trips with the same contestant at both ends. It also runs with the cores kept awake, because
+ * waking an idle core can take long enough to hide the differences.
+ */
 export async function roundTrip(runs: number): Promise<string> {
   const idle = await roundTrips(runs, 'idle cores')
   const rest = keepAwake()
@@ -51,7 +54,7 @@ async function roundTrips(runs: number, condition: string): Promise<string> {
   return table([`round trip of ${SIZE} B, tcp, ${condition}`, 'microseconds', '÷ C', '÷ zeromq.js'], rows)
 }
 
-/** Many sockets in one process: each connects, sends, and gets its answer. */
+/** Measures many sockets in one process. Each connects, sends a request and receives the reply. */
 export async function manySockets(runs: number): Promise<string> {
   const measure = async (program: Program) => {
     const [seconds = Number.NaN, first = Number.NaN] = await againstEcho(program, 2, 'dealers', DEALERS)

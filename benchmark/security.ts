@@ -5,7 +5,7 @@ const HANDSHAKES = 2000
 /** zeromq.js gets fewer small messages, so that its runs take about as long as the others. */
 const MAX_ZEROMQ_MESSAGES = 300_000
 const MECHANISMS = ['null', 'plain', 'curve']
-/** Messages of each size that take about a second. */
+/** The number of messages for each size, chosen so that a run takes about a second. */
 const FLOWS = { '32 B': { size: 32, count: 3_000_000 }, '64 KiB': { size: 65_536, count: 4000 } }
 
 type Measurements = Record<string, () => Promise<number>>
@@ -15,7 +15,10 @@ function contestants(): Contestants {
   return { [C_NAME]: cProgram('secure'), czmq, ...python('secure.py') }
 }
 
-/** How many clients a second each lets in that connect, ask and leave: 50 at once, in a process of C. */
+/**
+ * Measures how many clients per second each server accepts. The clients run in a C process, 50 at a time;
+ * each connects, makes one request and disconnects.
+ */
 export async function handshakes(runs: number): Promise<string> {
   const tables: string[] = []
   for (const mechanism of MECHANISMS) {
@@ -46,7 +49,7 @@ async function letsIn(program: Program, mode: string, mechanism: string): Promis
   return HANDSHAKES / seconds
 }
 
-/** Messages a second with and without CURVE: C sends to each, and each sends to C. */
+/** Measures the throughput from and to C, with and without CURVE. */
 export async function curve(runs: number): Promise<string> {
   const tables: string[] = []
   for (const [size, flow] of Object.entries(FLOWS)) {

@@ -10,11 +10,11 @@ import {
   withArguments,
 } from './measure.ts'
 
-/** About a second: a shorter run would measure how V8 compiles. */
+/** Enough for about a second. A shorter run would mostly measure V8's compiler. */
 const COUNT = 4_000_000
 const SIZE = 32
 
-/** `zstr` loops over tcp between two processes: C, the namespaces, the raw functions. */
+/** Measures `zstr` loops over TCP between two processes, with C, the namespaces and the raw functions. */
 export async function strings(runs: number): Promise<string> {
   const c = withArguments(cProgram('throughput'), 'zstr')
   const namespace = withArguments(nodeProgram('namespaces.ts'), 'zstr')

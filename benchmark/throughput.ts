@@ -10,14 +10,15 @@ import {
 } from './contestants.ts'
 import { type Flow, medians, ratio, table, throughput, whole } from './measure.ts'
 
-/** Messages for some contestants, and for those who need ten times as long. */
+/** A flow with an optional lower message count, `slow`, for contestants that take ten times as long. */
 interface Work extends Flow {
   slow?: number
 }
 
 /**
- * Messages of each size that take about a second. A shorter run would mostly measure the warm-up: V8 compiles for a tenth
- * of a second, and a receiver of large frames first touches 100 MiB of fresh memory.
+ * The number of messages for each size, chosen so that a run takes about a second. A shorter run would mostly
+ * measure the warm-up: V8 compiles for 100 ms, and a receiver of large frames first touches 100 MiB of new
+ * memory.
  */
 const SIZES: Record<string, Work> = {
   '32 B': { size: 32, count: 3_000_000, slow: 400_000 },
@@ -26,23 +27,23 @@ const SIZES: Record<string, Work> = {
   '1 MiB': { size: 1_048_576, count: 2500 },
 }
 const SLOW: readonly string[] = ['zeromq.js', 'zeromq/v5-compat', 'czmq namespaces', 'base namespaces']
-/** From here on it matters whose memory a message is in. */
+/** From this size on, copying and allocation matter, so the contestants for large messages are added. */
 const LARGE = 65_536
 const ENDPOINTS = { tcp: 'tcp://127.0.0.1:*', ipc: 'ipc://*' }
 
 type Direction = 'receives' | 'sends' | 'sends to itself'
 
-/** C sends to each, with `for await` where there is that, for each size over tcp and ipc. */
+/** Measures receiving from C, for each size over TCP and IPC. Sockets use `for await`. */
 export function receiving(runs: number): Promise<string> {
   return everySize(runs, 'receives')
 }
 
-/** Each sends to C, with `await send` where there is that, for each size over tcp and ipc. */
+/** Measures sending to C, for each size over TCP and IPC. Sockets use `await send`. */
 export function sending(runs: number): Promise<string> {
   return everySize(runs, 'sends')
 }
 
-/** Each sends to a second process of its own kind, for each size over tcp. */
+/** Measures two processes of the same contestant, for each size over TCP. */
 export async function bothEnds(runs: number): Promise<string> {
   const all = { [C_NAME]: cFlow(), ...sockets() }
   const tables: string[] = []
@@ -65,14 +66,14 @@ async function everySize(runs: number, direction: Direction): Promise<string> {
   return tables.join('\n\n')
 }
 
-/** Messages of three frames, both ways. */
+/** Measures receiving and sending messages of three frames. */
 export async function multipart(runs: number): Promise<string> {
   const flow = { size: 32, count: 1_500_000, slow: 200_000, parts: 3 }
   const received = await compared('receives 3 × 32 B, tcp', runs, 'receives', flow)
   return `${received}\n\n${await compared('sends 3 × 32 B, tcp', runs, 'sends', flow)}`
 }
 
-/** Small messages with the API of zeromq.js 5, from and to C. */
+/** Measures receiving and sending small messages with the API of zeromq.js 5. */
 export async function v5(runs: number): Promise<string> {
   const flow = { size: 32, count: 2_000_000, slow: 200_000 }
   const rows: string[][] = []
@@ -106,12 +107,12 @@ function measurements(
   )
 }
 
-/** pyzmq's functions for several frames are written in Python. */
+/** pyzmq is slow with multipart messages, because its multipart functions are written in Python. */
 function isSlow(name: string, { parts = 1 }: Flow): boolean {
   return SLOW.includes(name) || (name === 'pyzmq' && parts > 1)
 }
 
-/** A row for each contestant: messages and MiB a second, and how that compares to C and zeromq.js. */
+/** Returns a table of each contestant's messages and MiB per second, with ratios to C and zeromq.js. */
 export function rateTable(title: string, rates: Record<string, number>, mebibytes: number): string {
   const rows = Object.entries(rates).map(([name, rate]) => [
     name,

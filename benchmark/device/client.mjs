@@ -1,4 +1,5 @@
-// What @czmq/device does in the benchmark: client.mjs JOB PORT COUNT. Prints milliseconds, processor time in ms, and the largest memory in MiB.
+// The benchmark's client for @czmq/device: `client.mjs JOB PORT COUNT`. Prints the elapsed time and the CPU
+// time in milliseconds, and the peak memory in MiB.
 
 import { execFileSync } from 'node:child_process'
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
@@ -6,7 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 
-/** `--base` names another build. */
+/** The build to measure; `--base` selects another checkout. */
 const dist = join(
   process.env.CZMQ_DEVICE_CHECKOUT || join(import.meta.dirname, '../..'),
   'packages/device/dist',
@@ -15,7 +16,7 @@ const dist = join(
 const { device, Inventory, secret } = await import(pathToFileURL(join(dist, 'index.js')).href)
 
 const [job = '', port = '', count = '1'] = process.argv.slice(2)
-// A machine that computes something else is no failure here
+// Long timeouts, so that a busy machine does not fail the run
 const patience = { connectTimeout: 120_000, timeout: 120_000 }
 const secrets = { enable: secret('enable') }
 const router = { url: `telnet://ada@127.0.0.1:${port}/cisco-ios`, password: secret('lovelace'), secrets }
@@ -23,13 +24,16 @@ const router = { url: `telnet://ada@127.0.0.1:${port}/cisco-ios`, password: secr
 const named = (number) => ({ ...router, name: `sw${number}` })
 const numbers = Array.from({ length: Number(count) }, (_, number) => number)
 
-/** @type {Record<string, () => Promise<(() => Promise<unknown>) | undefined>>} what is measured; it may return what is measured after it */
+/**
+ * Each job does its setup, and returns the function to measure.
+ * @type {Record<string, () => Promise<(() => Promise<unknown>) | undefined>>}
+ */
 const jobs = {
   async many() {
     const inventory = Inventory.of(numbers.map(named), { defaults: patience })
     return () => all(inventory, async (sw) => sw.enter('privileged').then(() => sw('show version')))
   },
-  // The real command, twice, with the start of its process
+  // Runs the real command twice, including its start-up time
   async backup() {
     const top = mkdtempSync(join(tmpdir(), 'backup-'))
     process.on('exit', () => rmSync(top, { recursive: true }))
@@ -91,7 +95,7 @@ async function all(inventory, work) {
   for await (const { error } of inventory.run(work)) if (error) throw error
 }
 
-/** Of this process and those that it has started, which have ended. */
+/** Returns the CPU time in milliseconds of this process and its exited children. */
 function processorTime() {
   const ticks = readFileSync('/proc/self/stat', 'utf8')
     .replace(/^.*\) /s, '')

@@ -1,4 +1,5 @@
-// The table of @czmq/device: `npm run benchmark:device -- [--runs N] [--backup] [--files] [--base CHECKOUT]`. All clients get the same imitation of a router.
+// Benchmarks @czmq/device against netmiko, with the same simulated router:
+// `npm run benchmark:device -- [--runs N] [--backup] [--files] [--base CHECKOUT]`.
 
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -10,14 +11,16 @@ import { parseArgs } from 'node:util'
 import { median, table, whole } from '../measure.ts'
 import { transfers } from './transfer.ts'
 
-/** Milliseconds, milliseconds of processor time, and the largest memory in MiB. */
+/** The elapsed time and the CPU time in milliseconds, and the peak memory in MiB. */
 type Sample = readonly [time: number, processor: number, memory: number]
 type Client = 'device' | 'netmiko' | 'base'
 
 interface Row {
   readonly title: string
   readonly job: string
-  /** How many devices or commands. Of commands, netmiko has fewer, because it takes so long; the times are for one. */
+  /**
+   * The number of devices or commands. netmiko runs fewer commands because it is slow; times are per command.
+   */
   readonly counts: Readonly<Record<Client, number>>
   readonly value: 0 | 1
 }
@@ -40,7 +43,7 @@ const ROWS: readonly Row[] = [
 const CLIENTS: Readonly<Record<Client, readonly [string, string]>> = {
   device: [process.execPath, 'client.mjs'],
   base: [process.execPath, 'client.mjs'],
-  // Of Debian's package python3-netmiko
+  // The system's Python has Debian's python3-netmiko
   netmiko: ['/usr/bin/python3', 'netmiko_client.py'],
 }
 
@@ -74,7 +77,7 @@ async function startRouter(): Promise<{ child: ChildProcess; port: number }> {
   return { child, port: Number(port) }
 }
 
-/** What all clients need for the job of a row, in turns; other rows may have the same job. */
+/** Runs each job with all clients in turn, and caches the samples, because rows can share a job. */
 class Measurements {
   readonly #done = new Map<string, Record<Client, Sample[]>>()
   readonly #port: number
@@ -85,7 +88,7 @@ class Measurements {
     this.#runs = runs
   }
 
-  /** The median of a client: for all devices, or for one command. */
+  /** Returns a client's median, for all devices together or for one command. */
   median({ job, counts, value }: Row, client: Client): number {
     const name = `${job} ${counts.device}`
     const samples = this.#done.get(name) ?? this.#measure(job, counts)
@@ -117,7 +120,7 @@ async function main(): Promise<void> {
   const { child, port } = await startRouter()
   try {
     const measurements = new Measurements(port, Number(values.runs))
-    // Older versions have no such command
+    // The base may predate the backup command
     const hasBackup = !values.base || existsSync(join(values.base, 'packages/device/src/cli/backup.ts'))
     const lines = ROWS.filter(({ job }) => (job === 'backup' ? hasBackup : !values.backup)).map((row) =>
       lineOf(row, measurements),

@@ -1,4 +1,4 @@
-// An imitation of a router with telnet, for any number of sessions: it prints its port, and ends with its input.
+// A simulated Telnet router for any number of sessions. It prints its port, and exits when stdin closes.
 
 import { createServer, type Socket } from 'node:net'
 
@@ -12,7 +12,7 @@ const INTERFACES = Array.from(
     `interface GigabitEthernet1/0/${port}\r\n description desk ${port}\r\n switchport mode access\r\n switchport access vlan 10\r\n!\r\n`,
 ).join('')
 
-/** About 1,000 lines, of which one differs each time. */
+/** Returns about 1,000 lines, one of which changes on each call. */
 function configuration(): string {
   const head = `Current configuration : ${INTERFACES.length} bytes\r\n!\r\n! Last configuration change at ${new Date().toISOString()}`
   return `Building configuration...\r\n\r\n${head}\r\n!\r\nhostname sw1\r\n!\r\n${INTERFACES}end\r\n\r\n`
@@ -22,7 +22,7 @@ class Session {
   readonly #socket: Socket
   #line = ''
   #prompt = 'sw1>'
-  /** What the next line answers. */
+  /** The login prompt that is waiting for input, if any. */
   #question: 'user' | 'password' | 'enable' | null = 'user'
 
   constructor(socket: Socket) {

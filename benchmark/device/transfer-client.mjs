@@ -1,4 +1,5 @@
-// Copies one file: transfer-client.mjs TRANSPORT upload|download SSH_CONFIG FROM TO. Prints the largest memory in MiB.
+// Copies one file and prints the peak memory in MiB:
+// `transfer-client.mjs TRANSPORT upload|download SSH_CONFIG FROM TO`.
 
 import { device } from '@czmq/device'
 

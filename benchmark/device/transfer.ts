@@ -1,4 +1,4 @@
-// A large file by @czmq/device and by OpenSSH's sftp, to and from the same sshd on this machine.
+// Uploads and downloads a large file with @czmq/device and with OpenSSH's sftp, using the same local sshd.
 
 import { execFileSync, spawn } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
@@ -12,7 +12,7 @@ import { median, table, whole } from '../measure.ts'
 const MEGABYTES = 1000
 const CLIENTS = ['sftp', 'openssh', 'ssh2'] as const
 
-/** Milliseconds of the whole process with its login, and its largest memory in MiB. */
+/** The run time of the process in milliseconds, including the login, and its peak memory in MiB. */
 type Sample = readonly [time: number, memory: number]
 
 async function startSshd(at: (name: string) => string): Promise<() => void> {
@@ -80,7 +80,7 @@ function rowsOf(direction: string, runs: number, at: (name: string) => string): 
   ])
 }
 
-/** The table of transfers. */
+/** Measures the transfers and returns their table. */
 export async function transfers(runs: number): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), 'device-benchmark-'))
   const at = (name: string) => join(folder, name)

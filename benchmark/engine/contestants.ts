@@ -1,4 +1,4 @@
-// Each measurement does its work once, and returns what a second does, or how many milliseconds it took.
+// A measurement does its work once, and returns a rate per second or a duration in milliseconds.
 
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -9,7 +9,7 @@ import * as own from '@czmq/engine'
 
 export type Measurement = () => Promise<number>
 
-/** Measurements by name, ready to be run in turns, and how to end what they have started. */
+/** Measurements by name, and a function that stops their processes and threads. */
 export interface Contestants {
   measurements: Map<string, Measurement>
   end(): Promise<unknown>
@@ -39,7 +39,7 @@ async function time(work: () => unknown): Promise<number> {
 
 const numbers = (count: number) => Array.from({ length: count }, (_, index) => index)
 
-/** A program in Python that works when it is told to. */
+/** A Python program that runs its benchmark once for each line on stdin. */
 class Peer {
   readonly #process: ChildProcess
   readonly #lines: AsyncIterator<string>
@@ -66,7 +66,7 @@ class Peer {
   }
 }
 
-/** @param base - Another checkout, which is built; by default this one. */
+/** @param base - The path of another built checkout to measure instead of this one. */
 export async function engineContestants(base?: string): Promise<Contestants> {
   const entry = base && pathToFileURL(resolve(base, 'packages/engine/dist/index.js')).href
   const chosen = entry ? await foreign<Package>(entry) : own
@@ -82,7 +82,7 @@ export async function engineContestants(base?: string): Promise<Contestants> {
   const twice = (value: number) => value * 2
   const twicePython = python<(value: number) => number>('lambda value: value * 2')
   const sum = python<(values: Float64Array) => number>('lambda values: float(values.sum())')
-  // The other engines and piscina have optimised their code in the first row
+  // Warm these engines up; the first row does the same for the other engines and piscina
   await Promise.all(numbers(15_000).map((each) => spinning.node.run(twice, each)))
 
   const measurements = new Map<string, Measurement>([
@@ -131,7 +131,10 @@ export async function otherContestants(): Promise<Contestants> {
   return { measurements, end }
 }
 
-/** Five numeric columns to pandas and back. JSON has them as columns, too, which is its quickest form. */
+/**
+ * Sends five numeric columns to pandas and back. The JSON is also organised by column, which is its fastest
+ * form.
+ */
 function tableMeasurements(engines: Engines, { python, Table }: Package): [string, Measurement][] {
   const column = (divisor: number) => numbers(ROWS).map((row) => ((row * 7919) % 100_003) / divisor)
   const columns = { id: numbers(ROWS), count: column(1), price: column(100), x: column(7), y: column(13) }
@@ -151,7 +154,7 @@ def by_json(text):
   ]
 }
 
-/** Packages that are installed for this alone have no types in the repository. */
+/** Imports a package that only this benchmark installs, and whose types are therefore unavailable. */
 function foreign<T>(name: string): Promise<T> {
   return import(name) as Promise<T>
 }
@@ -175,7 +178,7 @@ function together(count: number, call: (value: number) => unknown): Promise<numb
   return rate(count, () => Promise.all(numbers(count).map((each) => call(each))))
 }
 
-/** From the interrupt to the error of a task that would never end. */
+/** Returns the milliseconds from interrupting an endless task until the task rejects. */
 async function interrupted(engines: Engines): Promise<number> {
   const [engine] = engines
   if (engine === undefined) return Number.NaN

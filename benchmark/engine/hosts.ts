@@ -1,4 +1,4 @@
-// Engines that are reached through a host, beside those of the program itself: `node --import tsx benchmark/engine/hosts.ts [RUNS]`.
+// Compares engines on a host with local engines: `node --import tsx benchmark/engine/hosts.ts [RUNS]`.
 
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -15,7 +15,7 @@ const TASKS = 15_000
 const COMMAND = new URL('../../packages/engine/dist/cli/main.js', import.meta.url)
 const MEGABYTES_32 = new Float64Array(4_000_000).fill(1.5)
 
-/** A host in a process of its own. */
+/** Starts a host in a child process. */
 async function startHost(nameserver: string, address: string, tag: string): Promise<ChildProcess> {
   const flags = ['-n', nameserver, '-a', address, '--tag', tag, '--insecure', '--count', '2']
   const host = spawn(process.execPath, [fileURLToPath(COMMAND), ...flags], {
@@ -25,7 +25,7 @@ async function startHost(nameserver: string, address: string, tag: string): Prom
   return host
 }
 
-/** Tasks a second, each a message of its own. */
+/** Returns the tasks per second, with one message per task. */
 async function rate(engines: Engines): Promise<number> {
   const start = performance.now()
   const twice = (value: number) => value * 2
@@ -33,7 +33,7 @@ async function rate(engines: Engines): Promise<number> {
   return (TASKS / (performance.now() - start)) * 1000
 }
 
-/** Megabytes a second to an engine. */
+/** Returns the megabytes per second sent to an engine. */
 async function bandwidth(engines: Engines): Promise<number> {
   const start = performance.now()
   await engines.run((values: Float64Array) => values.length, MEGABYTES_32)

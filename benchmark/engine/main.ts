@@ -1,4 +1,4 @@
-// The table of @czmq/engine: `npm run benchmark:engine -- [--runs N] [--only NAME,…] [--base CHECKOUT]`.
+// Benchmarks @czmq/engine: `npm run benchmark:engine -- [--runs N] [--only NAME,…] [--base CHECKOUT]`.
 
 import { existsSync } from 'node:fs'
 import { availableParallelism, loadavg } from 'node:os'
@@ -25,7 +25,7 @@ function lineOf({ title, unit, ours, other }: Row, samples: ReadonlyMap<string, 
   ]
 }
 
-/** Each measurement of the engines, followed by the same one of the base. */
+/** Orders the measurements so that each is followed by its counterpart in the base checkout. */
 function paired(
   own: ReadonlyMap<string, Measurement>,
   base: ReadonlyMap<string, Measurement>,
@@ -56,7 +56,7 @@ async function main(): Promise<void> {
   const samples = new Map<string, number[]>(chosen.map(([name]) => [name, []]))
   for (const [, measure] of chosen) await measure()
   for (let run = 0; run < Number(values.runs); run++)
-    // A measurement suffers from the garbage of the one before it
+    // Alternate the order, because each measurement pays for the previous one's garbage
     for (const [name, measure] of run % 2 === 0 ? chosen : chosen.toReversed())
       samples.get(name)?.push(await measure())
   await Promise.all([own.end(), other.end()])

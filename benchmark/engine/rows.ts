@@ -1,10 +1,9 @@
-// What the engines are compared with, as ratios of medians of one run.
+// The rows of the engine benchmark. Each compares the medians of two measurements from the same run.
 
-/** A row of the table: what is measured, of whom, and in what unit. */
 export interface Row {
   readonly title: string
   readonly unit: 'a second' | 'ms'
-  /** Names of measurements: ours, and the one it is compared with. */
+  /** The name of the engines' measurement, which is compared with the one named in `other`. */
   readonly ours: string
   readonly other: string
 }

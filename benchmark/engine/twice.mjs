@@ -1,4 +1,4 @@
-// The task of piscina, which takes the name of a file.
+// The task for piscina, which loads its tasks from a file.
 
 /** @param {number} value */
 export const twice = (value) => value * 2

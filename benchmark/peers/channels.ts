@@ -1,7 +1,7 @@
 /**
- * What the channels of `node:diagnostics_channel` cost: `channels.ts LIBRARY COUNT [CHANNEL…]` subscribes to the channels,
- * sends and receives messages of 32 bytes inside the thread, and prints the nanoseconds that it takes to send one, and to
- * receive one, when nothing disturbs it: batches are too short to be interrupted often.
+ * Measures the overhead of `node:diagnostics_channel`: `channels.ts LIBRARY COUNT [CHANNEL…]`. Subscribes to
+ * the channels, transfers 32-byte messages within one thread, and prints the nanoseconds per send and per
+ * receive. The batches are short, so that few of them are interrupted.
  */
 import { subscribe } from 'node:diagnostics_channel'
 
@@ -16,7 +16,9 @@ await pull.bind('inproc://channels')
 push.connect('inproc://channels')
 const data = Buffer.alloc(32)
 
-/** Nanoseconds to send and to receive a message, batch by batch; the event loop has its turn after each. */
+/**
+ * Returns the nanoseconds per send and per receive for each batch. Yields to the event loop between batches.
+ */
 async function batches(count: number): Promise<[number[], number[]]> {
   const spent: [number[], number[]] = [[], []]
   for (let batch = 0; batch < count; batch++) {
@@ -31,7 +33,7 @@ async function batches(count: number): Promise<[number[], number[]]> {
   return spent
 }
 
-/** Whatever else the machine does makes batches slower, never faster: the tenth part from below is told. */
+/** Returns the 10th percentile, because other load on the machine can only make a batch slower. */
 function undisturbed(times: number[]): number {
   return times.sort((one, other) => one - other)[Math.floor(times.length / 10)] ?? Number.NaN
 }

@@ -1,6 +1,7 @@
 /**
- * The same as `throughput.c`, with the namespaces (`zstr`, `zframe`) or the raw functions (`raw`) of czmq:
- * `namespaces.ts zstr|zframe|raw pull|push COUNT SIZE PARTS ENDPOINT`. `zstr` and `raw` know one part only.
+ * The same as `throughput.c`, with czmq's namespaces (`zstr`, `zframe`) or raw functions (`raw`):
+ * `namespaces.ts zstr|zframe|raw pull|push COUNT SIZE PARTS ENDPOINT`. `zstr` and `raw` support only one
+ * part.
  */
 import { readFileSync } from 'node:fs'
 
@@ -29,7 +30,7 @@ function pull(receive: () => unknown): void {
 function push(send: () => unknown): void {
   zsocket.connect(socket, endpoint)
   for (let sent = 0; sent < count; sent++) send()
-  readFileSync(0) // which is closed when the receiver has all
+  readFileSync(0) // Stdin is closed when the receiver is done
 }
 
 function receiveFrames(): void {

@@ -2,7 +2,7 @@
 //
 //      publish publish COUNT SIZE SUBSCRIBERS     binds tcp, prints the endpoint, publishes when all have subscribed
 //      publish subscribe COUNT SUBSCRIBERS ENDPOINT
-//          prints the seconds from the first message to when all have COUNT messages
+//          prints the seconds from the first message until every SUB has received COUNT messages
 
 #include <czmq.h>
 
@@ -36,7 +36,7 @@ s_publish (void *context, long count, size_t size, int subscribers)
     for (long sent = 0; sent < count; sent++)
         assert (zmq_send (publisher, data, size, 0) != -1);
     free (data);
-    while (getchar () != EOF);          //  Until the subscribers have all
+    while (getchar () != EOF);          //  Stdin is closed when the subscribers are done
     zmq_close (publisher);
 }
 

@@ -1,11 +1,11 @@
 //  Requests and replies.
 //
-//      requests echo ENDPOINT                     a ROUTER that sends back what it gets, until its input ends;
+//      requests echo ENDPOINT                     a ROUTER that echoes messages until stdin closes;
 //                                                 prints the endpoint
-//      requests reply COUNT ENDPOINT              a REP for one `request` of that COUNT; prints the endpoint
+//      requests reply COUNT ENDPOINT              a REP that serves `request COUNT`; prints the endpoint
 //      requests request COUNT SIZE ENDPOINT       prints the seconds of COUNT round trips of a REQ
-//      requests dealers COUNT ENDPOINT            makes COUNT DEALERs, each with one round trip, all at the same time;
-//                                                 prints the seconds, and the bytes of memory each has cost
+//      requests dealers COUNT ENDPOINT            creates COUNT DEALERs that make one round trip each, concurrently;
+//                                                 prints the seconds, and the bytes of memory per socket
 
 #include <czmq.h>
 

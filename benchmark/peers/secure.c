@@ -1,13 +1,13 @@
-//  The C side of the benchmarks of security, with MECHANISM null, plain or curve:
+//  The C side of the security benchmarks, with MECHANISM null, plain or curve:
 //
 //      secure serve MECHANISM
-//          echoes, with CZMQ's zauth; prints the endpoint; ends with its input
+//          echoes, with CZMQ's zauth; prints the endpoint; exits when stdin closes
 //      secure connect MECHANISM COUNT ENDPOINT
 //          connects COUNT times, 50 at once, with one round trip each; prints the seconds
 //      secure pull MECHANISM COUNT SIZE
 //          binds; prints the endpoint, then the seconds from the first message to the last
 //      secure push MECHANISM COUNT SIZE ENDPOINT
-//          ends with its input, which is closed when the receiver has all
+//          exits when stdin closes, after the receiver has all messages
 
 #include <czmq.h>
 

@@ -1,6 +1,6 @@
 /**
- * The same as `secure.c` with czmq: `secure.ts serve|handler|pull|push MECHANISM …`. `handler` is `serve` with a function
- * that decides about every client.
+ * The same as `secure.c`, with czmq: `secure.ts serve|handler|pull|push MECHANISM …`. `handler` is like
+ * `serve`, but a function accepts or rejects each client.
  */
 import { Authenticator, curveClient, curveServer, Pull, Push, Router } from 'czmq'
 import { CURVE_OPTIONS } from './curve-keys.ts'
@@ -14,7 +14,7 @@ if (mode === 'pull') await pull(Number(args[0]))
 else if (mode === 'push') await push(Number(args[0]), Number(args[1]), String(args[2]))
 else await serve(mode === 'handler')
 
-/** The input is closed when the other end is done. */
+/** Stdin is closed when the peer is done. */
 async function inputEnds(): Promise<void> {
   for await (const _ of process.stdin);
 }

@@ -35,7 +35,7 @@ function secondsSince(start: number): number {
   return (performance.now() - start) / 1000
 }
 
-/** The input is closed when the receiver has all. */
+/** Stdin is closed when the receiver has all messages. */
 async function receiverIsDone(): Promise<void> {
   for await (const _ of process.stdin);
 }
@@ -64,7 +64,7 @@ async function receiveInto(socket: InstanceType<typeof Pull>, count: number, roo
 async function push(count: number, size: number, parts: number, endpoint: string): Promise<void> {
   const socket = new Push()
   socket.connect(endpoint)
-  // Filled, because memory that was never written is one page of zeros, which is always in the processor's cache
+  // Filled, because unwritten memory maps to a single page of zeros, which is always in the CPU cache
   const data = Buffer.alloc(size, 'x')
   const message = parts === 1 ? data : Array.from({ length: parts }, () => data)
   const isFresh = Boolean(process.env.FRESH_BUFFERS)
@@ -138,7 +138,9 @@ async function dealers(count: number, endpoint: string): Promise<void> {
   for (const socket of sockets) socket.close()
 }
 
-/** Prints the 50th and 99th percentile and the longest delay in milliseconds, and the messages a second. */
+/**
+ * Prints the median, 99th percentile and maximum of the delay in milliseconds, and the messages per second.
+ */
 async function flood(seconds: number, endpoint: string): Promise<void> {
   const socket = new Pull()
   await socket.bind(endpoint)

@@ -3,7 +3,7 @@
 //      throughput zstr|zframe|zmq pull COUNT SIZE PARTS ENDPOINT
 //          binds; prints the endpoint, then the seconds from the first message to the last
 //      throughput zstr|zframe|zmq push COUNT SIZE PARTS ENDPOINT
-//          ends with its input, which is closed when the receiver has all
+//          exits when stdin closes, after the receiver has all messages
 //
 //  "zstr" uses CZMQ's zstr_recv and zstr_send on a zsock (one part only), "zframe" its zframe_recv and zframe_send,
 //  "zmq" uses zmq_msg_recv and zmq_send on a libzmq socket.
@@ -18,7 +18,7 @@ typedef struct {
     const char *endpoint;
 } work_t;
 
-//  A receiver that is behind loses what is still in the system's buffers when the sender closes an ipc connection.
+//  If the sender closed an IPC connection now, a slow receiver would lose the data in the system's buffers.
 static void
 s_wait_for_receiver (void)
 {

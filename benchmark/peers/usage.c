@@ -1,6 +1,7 @@
 //  usage PROGRAM ARGUMENTS...
 //
-//  Runs a program, then prints what all its threads have used: microseconds of user and system time, page faults, context switches.
+//  Runs a program, then prints the usage of all its threads: user and system time in microseconds,
+//  page faults and context switches.
 
 #include <stdio.h>
 #include <sys/resource.h>

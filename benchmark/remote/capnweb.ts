@@ -25,7 +25,7 @@ interface Ws {
 
 const { RpcTarget, newWebSocketRpcSession } = await load<Capnweb>('capnweb')
 const { WebSocketServer, WebSocket } = await load<Ws>('ws')
-// Node 20 has none, and Cap'n Web looks for it
+// Cap'n Web needs a global WebSocket, which Node 20 lacks
 Reflect.set(globalThis, 'WebSocket', WebSocket)
 
 const secureContext = tls && createSecureContext({ ca: tls.cert })
@@ -71,7 +71,7 @@ class CapnwebClient implements Client {
     return this.#api.add(a, b)
   }
 
-  /** Messages of their own, but in one turn. */
+  /** Sends one message per call, all in the same event loop iteration. */
   batch(count: number): Promise<unknown> {
     return Promise.all(Array.from({ length: count }, (_, index) => this.#api.add(index, 1)))
   }
@@ -99,7 +99,7 @@ class CapnwebClient implements Client {
   }
 }
 
-/** Cap'n Web over WebSockets of `ws`. */
+/** Cap'n Web over WebSockets from the `ws` package. */
 export const contestant: Contestant = {
   async serve(address) {
     const server = tls ? createSecureServer(tls) : createServer()

@@ -1,36 +1,39 @@
-/** What each contestant can do; what is absent it has not. */
+/** The operations of a contestant's client. A contestant omits those that it does not support. */
 export interface Client {
-  /** One call with two numbers, which answers their sum. */
+  /** Makes one call, which returns the sum of two numbers. */
   add(a: number, b: number): Promise<number>
-  /** So many calls as the contestant makes many at once; all are answered when it resolves. */
+  /** Makes `count` calls as a batch, and resolves when all replies have arrived. */
   batch?(count: number): Promise<unknown>
-  /** So many calls without answers; all have arrived when it resolves. */
+  /** Makes `count` one-way calls, and resolves when the server has received them all. */
   oneway?(count: number): Promise<unknown>
-  /** Reads so many items one by one; answers how many came. */
+  /** Reads a stream of `count` items one by one, and resolves to the number received. */
   stream?(count: number): Promise<number>
-  /** Sends bytes; the answer is how many have come. */
+  /** Sends bytes, and resolves to the number that the server received. */
   size(bytes: Uint8Array): Promise<number>
-  /** {@link add} by one of many proxies. */
+  /** Creates `count` proxies, and returns the {@link add} function of each. */
   adders?(count: number): ((a: number, b: number) => Promise<number>)[]
-  /** One call that computes for {@link WORK_TIME}; resolves to the service's resident memory in bytes, or rejects after `timeout`. */
+  /**
+   * Makes a call that computes for {@link WORK_TIME_MS}. Resolves to the service's resident memory in bytes,
+   * or rejects after `timeout`.
+   */
   work?(timeout: number): Promise<number>
   close(): unknown
 }
 
-/** A program under test: both of its ends. */
+/** The server and client of an RPC library under test. */
 export interface Contestant {
-  /** Serves at an address, or what `*` in it becomes; answers the real one. */
+  /** Starts the server. Resolves to its actual address, with any `*` replaced. */
   serve(address: string): Promise<string>
   connect(address: string): Promise<Client>
 }
 
-/** Milliseconds that a call of `work` computes. */
+/** The CPU time that a call of `work` takes. */
 export const WORK_TIME = 2
 
-/** So many proxies there are. */
+/** The number of proxies in the `proxies` measurement. */
 export const PROXIES = 1000
 
-/** A package that only this benchmark installs, so the compiler need not know it. */
+/** Imports a package that only this benchmark installs, without the compiler resolving it. */
 export async function load<Shape>(name: string): Promise<Shape> {
   return (await import(name)) as Shape
 }

@@ -3,24 +3,26 @@ import { resolve } from 'node:path'
 /** A column of the tables. */
 export interface Entry {
   title: string
-  /** The module that has its {@link import('./contestant.ts').Contestant}. */
+  /** The module that exports the {@link import('./contestant.ts').Contestant}. */
   file: string
   env: Record<string, string>
   isSecure: boolean
-  /** The share of the work that it does, so that slow ones take about as long as the others. */
+  /**
+   * The fraction of the work that this contestant does, so that slow ones take about as long as the others.
+   */
   share: number
   /** Whether it runs only if `--only` names it. */
   isOptional: boolean
 }
 
-/** The names of those that the others are compared with, without and with encryption. */
+/** The names of the baseline contestants, without and with encryption. */
 export const REFERENCES = { plain: 'czmq-remote', secure: 'czmq-remote-curve' }
 
 /**
- * All contestants by name. Each has a twin that encrypts, whose name ends in `-curve` or `-tls`.
+ * Returns all contestants by name. Each has an encrypted variant, whose name ends in `-curve` or `-tls`.
  *
  * @param keys - The folder with their keys.
- * @param base - Another checkout, which is built.
+ * @param base - The path of another built checkout.
  */
 export function contestants(keys: string, base: string | undefined): Record<string, Entry> {
   const twins = (name: string, security: 'CURVE' | 'TLS', given: Partial<Entry> & { title: string }) => {

@@ -1,5 +1,6 @@
-// What a call and a connection cost the system, client and server together: `node --import tsx benchmark/remote/counts.ts [CONTESTANT…]`.
-// It needs Linux and strace. This process is the client. System calls are counted in a round of their own, because strace slows them down.
+// Measures the resource usage of a call and of a connection, for client and server together:
+// `node --import tsx benchmark/remote/counts.ts [CONTESTANT…]`. Needs Linux and strace. This process is the
+// client. System calls are counted in a separate round, because strace slows them down.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readdirSync, readFileSync } from 'node:fs'
@@ -15,7 +16,7 @@ async function repeat(work: Work, count: number): Promise<void> {
   for (let done = 0; done < count; done++) await work()
 }
 
-/** Microseconds of CPU time and context switches so far, of all threads. */
+/** Returns the CPU time in microseconds and the context switches so far, summed over all threads. */
 function usage(pids: string[]): { time: number; switches: number } {
   const sum = { time: 0, switches: 0 }
   for (const pid of pids)

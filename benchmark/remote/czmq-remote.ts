@@ -13,7 +13,10 @@ interface Bench {
   work(): number
 }
 
-/** `--base` names another build in CZMQ_REMOTE. It has its own czmq, so it gets certificates as paths. */
+/**
+ * `--base` sets CZMQ_REMOTE to another build. That build has its own czmq, so certificates are passed as
+ * paths.
+ */
 const { batch, call, Context, Daemon, oneway } = await load<typeof Remote>(
   process.env.CZMQ_REMOTE ?? '@czmq/remote',
 )
@@ -105,7 +108,7 @@ class RemoteClient implements Client {
   }
 }
 
-/** Both ends, with the same options. */
+/** Returns a contestant whose server and client both use `options`. */
 export const contestantWith = (options: Options): Contestant => ({
   async serve(address) {
     const daemon = await Daemon.start({ address, ...options, ...certificateOf('server') })
@@ -117,7 +120,6 @@ export const contestantWith = (options: Options): Contestant => ({
   connect: async (address) => new RemoteClient(address, options),
 })
 
-/** The layer under test. */
 export const contestant: Contestant = contestantWith(
   process.env.SPIN ? { spin: Number(process.env.SPIN) } : {},
 )

@@ -89,7 +89,7 @@ class GrpcClient implements Client {
     return answered((callback) => this.#stub.Add({ a, b }, callback))
   }
 
-  /** gRPC always answers; many messages of one call come nearest. */
+  /** gRPC has no one-way calls. The closest equivalent is a client stream of many messages. */
   oneway(count: number): Promise<unknown> {
     return answered((callback) => void this.#fire(this.#stub.Fire(callback), count))
   }
@@ -122,7 +122,7 @@ class GrpcClient implements Client {
   }
 }
 
-/** @grpc/grpc-js; the same channel serves all its stubs. */
+/** @grpc/grpc-js. All stubs share one channel. */
 export const contestant: Contestant = {
   async serve(address) {
     const server = new grpc.Server(options)

@@ -1,4 +1,5 @@
-// The table of @czmq/remote: `npm run benchmark:remote -- [MEASUREMENT…] [--runs N] [--only CONTESTANT,…] [--base CHECKOUT]`.
+// Benchmarks @czmq/remote:
+// `npm run benchmark:remote -- [MEASUREMENT…] [--runs N] [--only CONTESTANT,…] [--base CHECKOUT]`.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { loadavg, tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -12,18 +13,18 @@ import { processorTime } from './processor-time.ts'
 import { comparePyro } from './pyro.ts'
 import { writeKeys } from './security.ts'
 
-/** The load is up to 4 while only this runs. */
+/** A higher load average means that other programs are running. The benchmark alone causes up to 4. */
 const BUSY = 6
 
 interface Sample {
-  /** Units a second; null where a contestant has no such thing. */
+  /** Operations per second; null if the contestant does not support the operation. */
   rate: number | null
-  /** Microseconds of processor time a unit: of the client, and of the server. */
+  /** The CPU time per operation in microseconds, in the client and in the server. */
   client: number
   server: number
 }
 
-/** By the names of measurement and contestant. */
+/** Samples, keyed by the names of the measurement and the contestant. */
 type Samples = Map<string, Sample[]>
 
 function peer({ file, env }: Entry, ...args: string[]): Program {

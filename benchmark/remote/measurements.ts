@@ -3,14 +3,16 @@ import type { Client, Contestant } from './contestant.ts'
 import { PROXIES } from './contestant.ts'
 import { CAPACITY, DEADLINE, FACTOR, type Outcome, overload } from './overload.ts'
 
-/** What is measured: how often, and the work. Answers null where a contestant cannot do it. */
+/**
+ * A row of the tables. `run` resolves to the seconds taken, or to null if the contestant lacks the feature.
+ */
 export interface Measurement {
   title: string
   unit: string
-  /** So many units of work a run. */
+  /** The number of operations per run. */
   count: number
   transport: 'tcp' | 'ipc'
-  /** Whether both ends sleep most of the time: what wakes a processor then takes longer than a call. */
+  /** Whether to keep the cores awake. If both ends mostly sleep, waking a core takes longer than a call. */
   sleeps?: boolean
   run(contestant: Contestant, address: string, count: number): Promise<number | null>
 }
@@ -19,10 +21,10 @@ const MIB = 1024 * 1024
 const IN_FLIGHT = 64
 const BATCH = 1000
 
-/** So much work is not counted: V8 compiles what makes a call until it has been made some 5000 times. */
+/** Returns the number of unmeasured warm-up operations. V8 optimises the call path for about 5,000 calls. */
 export const warmUp = (count: number): number => Math.ceil(count / 2)
 
-/** Seconds that some work of a connected client takes, after the {@link warmUp}. */
+/** Returns the seconds that `count` operations take after a warm-up. */
 async function seconds(work: (count: number) => Promise<unknown>, count: number): Promise<number> {
   await work(warmUp(count))
   const start = performance.now()
@@ -30,7 +32,7 @@ async function seconds(work: (count: number) => Promise<unknown>, count: number)
   return (performance.now() - start) / 1000
 }
 
-/** Seconds that calls one after the other take if each takes as long as the one in the middle. */
+/** Makes `count` sequential calls, and returns their median duration in seconds, multiplied by `count`. */
 async function typicalSeconds(call: (index: number) => Promise<unknown>, count: number): Promise<number> {
   await inFlight(warmUp(count), 1, call)
   const times = new Float64Array(count)
@@ -54,7 +56,7 @@ function ofClient(work: Work): Measurement['run'] {
   }
 }
 
-/** Work of which some pieces are always under way. */
+/** Runs `count` operations, with a fixed number of them in flight. */
 async function inFlight(
   count: number,
   most: number,
@@ -78,7 +80,9 @@ const attachments = (transport: 'tcp' | 'ipc'): Measurement => ({
   }),
 })
 
-/** A row that shows a figure of an overloaded service. The table divides the count by what `run` returns. */
+/**
+ * Returns a row for one result of an overloaded service. The table divides the count by the result of `run`.
+ */
 const overloaded = (title: string, unit: string, figure: (outcome: Outcome) => number): Measurement => ({
   title: `${FACTOR} times the load that a service can serve: ${title}`,
   unit,
@@ -105,7 +109,7 @@ const sequential: Measurement = {
   },
 }
 
-/** By name. */
+/** All measurements, by name. */
 export const measurements: Record<string, Measurement> = {
   sequential: { ...sequential, sleeps: true },
   'sequential-idle': { ...sequential, title: `${sequential.title}, idle cores` },

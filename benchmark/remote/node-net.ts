@@ -3,7 +3,7 @@ import { type AddressInfo, connect, createServer } from 'node:net'
 import type { Contestant } from './contestant.ts'
 import { ANSWER, CALL } from './raw.ts'
 
-/** A message of short frames, as ZMTP has it. */
+/** Encodes a message of short frames in ZMTP's format. */
 function encode(frames: string[]): Buffer {
   const header = (frame: string, index: number): string =>
     String.fromCharCode(index < frames.length - 1 ? 1 : 0, frame.length)
@@ -11,8 +11,8 @@ function encode(frames: string[]): Buffer {
 }
 
 /**
- * The frames of a call on `node:net`, one call at a time, without handshake, heartbeats or parsing: the least that a transport on Node's own
- * sockets would cost. Only `counts.ts` uses it.
+ * Sends the frames of one call at a time over `node:net`, without handshake, heartbeats or parsing. This is
+ * the lower bound for a transport on Node's own sockets. Only `counts.ts` uses it.
  */
 export const contestant: Contestant = {
   async serve() {

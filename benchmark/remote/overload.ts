@@ -1,21 +1,24 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type Client, WORK_TIME } from './contestant.ts'
 
-/** Calls a second that the service can make, and how many times as many it is offered. */
+/** The calls per second that the service can handle. */
 export const CAPACITY: number = 1000 / WORK_TIME
 export const FACTOR = 5
-/** The deadline of each call in milliseconds. */
+/** The deadline of each call. */
 export const DEADLINE = 500
 
-/** What an overloaded service has achieved, once its queue has filled. */
+/** The results of an overloaded service, measured after its queue has filled. */
 export interface Outcome {
-  /** Calls a second that were answered within their deadline. */
+  /** The calls per second that completed within their deadline. */
   completed: number
-  /** Its highest resident memory in bytes. */
+  /** The service's peak resident memory in bytes. */
   memory: number
 }
 
-/** Offers so many calls at a fixed rate, whatever becomes of them. Those of the first third are not counted. */
+/**
+ * Makes `count` calls at a fixed rate, without waiting for replies. The first third of the time is not
+ * measured.
+ */
 export async function overload(work: NonNullable<Client['work']>, count: number): Promise<Outcome> {
   await work(60_000)
   const rate = FACTOR * CAPACITY

@@ -1,5 +1,5 @@
-// One end of a measurement: `peer.ts CONTESTANT serve ADDRESS`, or `peer.ts CONTESTANT MEASUREMENT ADDRESS COUNT`, which
-// says its seconds and the microseconds of processor time that it took.
+// The server or client of a measurement: `peer.ts CONTESTANT serve ADDRESS`, or `peer.ts CONTESTANT
+// MEASUREMENT ADDRESS COUNT`. The client prints the elapsed seconds and its CPU time in microseconds.
 import { once } from 'node:events'
 import { type Contestant, load } from './contestant.ts'
 import { measurements } from './measurements.ts'

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 
-/** The microseconds of CPU time of a process that runs, in ticks of 10 ms. */
+/** Returns the CPU time of a running process in microseconds, with a resolution of 10 ms. */
 export function processorTime(pid: string): number {
   const fields = readFileSync(`/proc/${pid}/stat`, 'utf8')
     .replace(/^.*\) /s, '')

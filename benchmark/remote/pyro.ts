@@ -1,4 +1,4 @@
-// The CPU time of calls between Node and real Pyro5, beside that of Pyro5 alone: `npm run benchmark:remote -- pyro`.
+// Compares the CPU time of calls between Node and Pyro5 with Pyro5 alone: `npm run benchmark:remote -- pyro`.
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
@@ -8,9 +8,9 @@ import { median, table, whole } from '../measure.ts'
 const CACHE = process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache')
 const PYTHON = process.env.CZMQ_PYRO_PYTHON ?? join(CACHE, 'czmq/pyro5/bin/python')
 const CALLS = 1000
-/** Samples of the short calls for each run. Many short ones, taken in turn, see the same state of the machine. */
+/** The samples per run for short calls. Many short, interleaved samples see the same machine load. */
 const SAMPLES = 3
-/** Samples that are discarded. V8 optimises a function after some thousand calls. */
+/** The number of discarded samples. V8 optimises a function after a few thousand calls. */
 const WARM_UP = 10
 
 interface Peer {
@@ -23,7 +23,7 @@ interface Row {
   readonly count: number
   /** The caller, the gateway if there is one, and the service. */
   readonly peers: readonly [Peer, Peer | null, Peer]
-  /** For each run, the microseconds of each peer for one call. */
+  /** For each run, the CPU time per call of each peer, in microseconds. */
   readonly samples: number[][]
 }
 
@@ -109,7 +109,7 @@ async function startRows(): Promise<Row[]> {
   ]
 }
 
-/** Has a peer make calls, and returns the microseconds of CPU time that all its threads have taken since its start. */
+/** Tells a peer to make `count` calls. Returns the total CPU time of its process in microseconds. */
 async function timeAfter(peer: Peer | null, count: number): Promise<number> {
   peer?.child.stdin?.write(`${count}\n`)
   return Number((await peer?.line()) ?? 0)

@@ -3,12 +3,14 @@ import { curveClient, curveServer, Dealer, Router } from 'czmq'
 import type { Client, Contestant } from './contestant.ts'
 import { curve } from './security.ts'
 
-/** As long as what @czmq/remote sends for the same call. */
+/** A body of the same length as @czmq/remote sends for this call. */
 export const CALL = '{"id":100000,"interface":"bench","method":"add","ttl":60000,"args":[1,2]}'
 export const ANSWER = '{"id":100000,"code":0,"result":3}'
 const CAST = '{"interface":"bench","method":"fire","ttl":60000,"args":[]}'
 
-/** The frames of @czmq/remote over the same sockets: nothing is parsed, and answers are taken in their order. */
+/**
+ * Sends @czmq/remote's frames over plain sockets. It parses nothing, and matches replies to calls by order.
+ */
 class RawClient implements Client {
   readonly #dealer = new Dealer({ sendHighWaterMark: 0, receiveHighWaterMark: 0 })
   readonly #waiting: ((frames: Buffer[]) => void)[] = []
@@ -59,7 +61,7 @@ class RawClient implements Client {
   }
 }
 
-/** What the transport gives. */
+/** Plain sockets, which show the cost of the transport alone. */
 export const contestant: Contestant = {
   async serve(address) {
     const router = new Router({ sendHighWaterMark: 0, receiveHighWaterMark: 0 })

@@ -1,4 +1,4 @@
-// The keys of the contestants that encrypt. They find them in the folder that BENCH_KEYS names.
+// The keys for the encrypted contestants. They are read from the folder in BENCH_KEYS.
 import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,6 +1,7 @@
-// The programs of the dashboard's benchmark: `nameserver`, `services NAMESERVER FIRST LAST HEARTBEAT` and
-// `gateway NAMESERVER`. `nameserver curve` makes all of them use CURVE. Each prints an address, and ends with its input. Each
-// line of the input is a command, or empty; the reply is the program's CPU time in milliseconds, and its number of daemons.
+// The programs of the dashboard benchmark: `nameserver`, `services NAMESERVER FIRST LAST HEARTBEAT` and
+// `gateway NAMESERVER`. `nameserver curve` makes all of them use CURVE. Each prints an address, and exits
+// when stdin closes. Each line on stdin is a command, or empty. The reply is the program's CPU time in
+// milliseconds and its number of daemons.
 
 import { createInterface } from 'node:readline'
 import { Context, Daemon, Nameserver, type Remote } from '@czmq/remote'
@@ -11,9 +12,9 @@ type Worker = Record<string, () => string>
 
 const METHODS = ['create', 'read', 'update', 'remove', 'list']
 const ADDRESS = 'tcp://127.0.0.1:*'
-/** The command `fail` affects one in so many instances. */
+/** The `fail` command affects every nth instance. */
 const FAILING = 50
-/** The calls of a second are made in so many batches. */
+/** Each second's calls are spread over this many batches. */
 const BATCHES = 10
 
 const [role, nameserver = '', first, last, interval] = process.argv.slice(2)
@@ -30,12 +31,13 @@ function workerOf(index: number): Worker {
   return Object.fromEntries(METHODS.map((each) => [each, run]))
 }
 
-/** Daemons with a port each, whose methods have all been called. */
+/** Starts the daemons, each on its own port, and calls each of their methods once. */
 async function startDaemons(): Promise<void> {
   const rarely = { heartbeat: { interval: 0 }, peerInterval: 10_000 }
   const client = new Context({ timeout: 60_000, connectTimeout: 60_000, ...rarely })
   const heartbeat = { interval: Number(interval) }
-  // Otherwise each daemon with a certificate has two threads of its own. Without one, `context` would make it use libzmq
+  // Share the context, or each daemon with a certificate starts two threads. Without a certificate, passing
+  // `context` would make the daemon use libzmq
   const secured = curve.certificate ? { ...curve, context } : {}
   for (let index = Number(first); index <= Number(last); index++) {
     const about = { service: `/worker/${index}`, metadata: [`rack-${index % 20}`], metrics: true }
@@ -51,7 +53,7 @@ function withKey(address: string): string {
   return curve.certificate ? `${address}#${curve.certificate.publicKey}` : address
 }
 
-/** Calls each daemon once a second, with one method after the other. */
+/** Calls each daemon once a second, cycling through the methods. */
 function callAll(): void {
   let batch = 0
   setInterval(() => {
@@ -61,7 +63,7 @@ function callAll(): void {
   }, 1000 / BATCHES)
 }
 
-// As `czmq-remote http` does
+// The same limit as `czmq-remote http` sets
 context.maxSockets = 10_000
 if (role === 'services') console.log(nameserver)
 else if (role === 'gateway')

@@ -1,4 +1,4 @@
-// Starts the programs of `benchmark-peer.ts`, and sends them commands.
+// Starts the programs in `peer.ts`, and sends them commands.
 
 import { spawn } from 'node:child_process'
 import { join } from 'node:path'
@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline'
 
 /** A program's reply to each command. */
 export interface Status {
-  /** Milliseconds of CPU time, with all of its threads. */
+  /** The CPU time of all its threads, in milliseconds. */
   readonly cpu: number
   /** How many of its daemons are registered. */
   readonly daemons: number
@@ -24,7 +24,7 @@ export async function start(...args: string[]): Promise<Program> {
   const child = spawn(process.execPath, command, { stdio: ['pipe', 'pipe', 'inherit'] })
   const kill = (): void => void child.kill('SIGKILL')
   process.setMaxListeners(process.getMaxListeners() + 1).once('exit', kill)
-  // EPIPE: `line` reports that it has exited
+  // Ignore EPIPE; `line` reports that the program has exited
   child.stdin.on('error', () => undefined)
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]()
   const line = async (): Promise<string> => {
@@ -39,7 +39,7 @@ export async function start(...args: string[]): Promise<Program> {
   return { address: await line(), send, kill }
 }
 
-/** The sum of the statuses of several programs. */
+/** Sends a command to several programs, and returns the sum of their statuses. */
 export async function sendAll(programs: readonly Program[], command?: string): Promise<Status> {
   const all = await Promise.all(programs.map((each) => each.send(command)))
   const sum = (field: keyof Status): number => all.reduce((total, each) => total + each[field], 0)

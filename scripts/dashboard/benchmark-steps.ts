@@ -2,13 +2,13 @@
 
 import { availableParallelism, loadavg } from 'node:os'
 
-/** Milliseconds between two lines of progress. */
+/** The interval between progress lines. */
 const INTERVAL = 5000
 
 export interface StepOptions {
-  /** Milliseconds after which the step has failed. */
+  /** The step's timeout in milliseconds. */
   readonly limit?: number
-  /** Describes how far the step is. */
+  /** Describes the step's progress. */
   readonly progress?: () => Promise<string>
 }
 
@@ -16,7 +16,10 @@ function log(text: string): void {
   console.error(`${(performance.now() / 1000).toFixed(0).padStart(4)} s  ${text}`)
 }
 
-/** Resolves to the result of `run`. If that rejects or is late, the process exits with the step's name and last progress. */
+/**
+ * Resolves to the result of `run`. If `run` rejects or times out, prints the step's name and last progress,
+ * and exits.
+ */
 export async function step<Result>(
   name: string,
   run: () => Promise<Result>,

@@ -15,17 +15,17 @@ const { values, positionals } = parseArgs({
 const count = Number(positionals[0] ?? 1000)
 if (!Number.isInteger(count) || count < 2)
   throw new RangeError('The number of instances must be an integer of at least 2')
-/** Milliseconds before CPU time is measured, and for which it is. */
+/** The delay before CPU time is measured, and the duration of the measurement. */
 const [SETTLING, PERIOD] = [10_000, 20_000]
-/** Milliseconds within which the gateway closes its connections after the last viewer. */
+/** The time within which the gateway closes its connections after the last viewer has left. */
 const LEAVING = 6000
-/** Milliseconds for which the page is watched after the killed instances are marked. */
+/** How long the page is watched after the killed instances are marked. */
 const AFTERMATH = 4000
 const PER_PROCESS = Math.min(125, Math.floor(count / 2))
-/** As in `benchmark-peer.ts`. */
+/** Must match the value in `peer.ts`. */
 const FAILING = 50
 
-/** Milliseconds that the start may take for each daemon, in addition to a minute. */
+/** The start-up time allowed for each daemon, on top of one minute. */
 const START_LIMIT = 200
 
 const names = await step('Start the nameserver', () => start('nameserver', values.curve ? 'curve' : ''))
@@ -39,7 +39,7 @@ const [gateway, ...services] = await step('Start the gateway and the processes o
   ]),
 )
 
-/** The programs' share of a CPU core in the next milliseconds. */
+/** Returns the programs' share of a CPU core during the next `period` milliseconds. */
 async function load(programs: readonly Program[], period: number): Promise<string> {
   const [before, begin] = [await sendAll(programs), performance.now()]
   await setTimeout(period)
@@ -65,16 +65,16 @@ await step(
 )
 const browser = await step('Start Chromium', launchBrowser)
 const { page } = await openPage(browser)
-// The steps have the limits
+// Each step has its own timeout
 page.setDefaultTimeout(0)
 
-/** A step during which the page is open. */
+/** Runs a step while the page is open, and reports the first tile as progress. */
 function viewing<Result>(name: string, run: () => Promise<Result>): Promise<Result> {
   const tile = `document.querySelector('.tile')?.innerText.replace(/\\s+/g, ' ') ?? 'No table'`
   return step(name, run, { progress: async () => `${await page.evaluate(tile)}; ${await loads()}` })
 }
 
-/** The page's clock when a condition has become true. */
+/** Waits until a condition is true in the page, and returns the page's clock. */
 const when = async (condition: string): Promise<number> =>
   Number(
     await (
@@ -84,7 +84,10 @@ const when = async (condition: string): Promise<number> =>
 
 const HEALTHY = `document.querySelector('.tile .value').textContent === '${whole(count)} of ${whole(count)}'`
 
-/** The gateway's load. It would be low, too, if the page did not ask or the instances did not reply. */
+/**
+ * Returns the gateway's load. Checks that the page polls and the instances reply, or a low load would mean
+ * nothing.
+ */
 async function viewed(): Promise<string> {
   await page.evaluate('performance.clearResourceTimings()')
   const share = await load([gateway], PERIOD)
@@ -94,7 +97,7 @@ async function viewed(): Promise<string> {
   return share
 }
 
-/** The time from the start of an action until the first tile counts so many instances in a state. */
+/** Returns the time from the start of `action` until the first tile shows enough instances in `state`. */
 async function marked(least: number, state: string, action: () => unknown): Promise<string> {
   const begin = await when('true')
   await action()

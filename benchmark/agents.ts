@@ -1,25 +1,25 @@
 import { Authenticator, Context, zgossip, zproxy } from 'czmq'
 import { median, table } from './measure.ts'
 
-const COUNT = 20
-const MEGABYTE = 1 << 20
+const AGENT_COUNT = 20
+const MIB = 1 << 20
 
 /** Measures the start time and memory of the worker threads of `zproxy`, `zgossip` and authentication. */
 export function agents(): string {
-  const first = authenticated(new Context())
-  const later = Array.from({ length: COUNT }, () => authenticated(new Context()))
+  const first = measureAuthenticator(new Context())
+  const later = Array.from({ length: AGENT_COUNT }, () => measureAuthenticator(new Context()))
   return table(
     ['agent', 'milliseconds to start, median', 'slowest', 'MiB each'],
     [
-      started('`zproxy.new`', zproxy.new),
-      started('`zgossip.new`', zgossip.new),
+      measureAgent('`zproxy.new`', zproxy.new),
+      measureAgent('`zgossip.new`', zgossip.new),
       [
         'the first `new Authenticator`',
         first.time.toFixed(1),
         first.time.toFixed(1),
-        megabytes(first.memory),
+        formatMebibytes(first.memory),
       ],
-      row('a later one', later),
+      formatRow('a later one', later),
     ],
   )
 }
@@ -29,35 +29,35 @@ interface Cost {
   memory: number
 }
 
-function cost(start: () => unknown): Cost {
+function measureCost(start: () => unknown): Cost {
   const [memory, began] = [process.memoryUsage.rss(), performance.now()]
   start()
   return { time: performance.now() - began, memory: process.memoryUsage.rss() - memory }
 }
 
-function authenticated(context: Context): Cost {
+function measureAuthenticator(context: Context): Cost {
   // Start the context now, so that its start is not measured
   context.handle
-  const found = cost(() => new Authenticator({ context }))
+  const found = measureCost(() => new Authenticator({ context }))
   context.close()
   return found
 }
 
-function started(name: string, start: () => Disposable): string[] {
+function measureAgent(name: string, start: () => Disposable): string[] {
   start()[Symbol.dispose]()
   const running: Disposable[] = []
-  const costs = Array.from({ length: COUNT }, () => cost(() => running.push(start())))
+  const costs = Array.from({ length: AGENT_COUNT }, () => measureCost(() => running.push(start())))
   for (const each of running) each[Symbol.dispose]()
-  return row(name, costs)
+  return formatRow(name, costs)
 }
 
 /** Reports the mean memory, not the median, because the system allocates memory in large blocks. */
-function row(name: string, costs: readonly Cost[]): string[] {
+function formatRow(name: string, costs: readonly Cost[]): string[] {
   const times = costs.map(({ time }) => time)
   const memory = costs.reduce((sum, each) => sum + each.memory, 0) / costs.length
-  return [name, median(times).toFixed(1), Math.max(...times).toFixed(1), megabytes(memory)]
+  return [name, median(times).toFixed(1), Math.max(...times).toFixed(1), formatMebibytes(memory)]
 }
 
-function megabytes(bytes: number): string {
-  return (bytes / MEGABYTE).toFixed(1)
+function formatMebibytes(bytes: number): string {
+  return (bytes / MIB).toFixed(1)
 }

@@ -1,13 +1,13 @@
 import { C, zctx, zframe, zmq, zsocket } from 'czmq'
 import { median, table } from './measure.ts'
 
-const CALLS = 200_000
+const CALL_COUNT = 200_000
 
 /** Returns the mean duration of a call in nanoseconds. */
-function cost(call: () => unknown): number {
+function measureCall(call: () => unknown): number {
   const start = performance.now()
-  for (let made = 0; made < CALLS; made++) call()
-  return ((performance.now() - start) * 1e6) / CALLS
+  for (let made = 0; made < CALL_COUNT; made++) call()
+  return ((performance.now() - start) * 1e6) / CALL_COUNT
 }
 
 /** Measures the cost of calls from JavaScript to C. */
@@ -30,8 +30,8 @@ export function calls(runs: number): string {
     '`zframe.data(frame)`: 32 bytes out': () => zframe.data(frame),
   }
   const rows = Object.entries(measured).map(([name, call]) => {
-    cost(call)
-    return [name, median(Array.from({ length: runs }, () => cost(call))).toFixed(0)]
+    measureCall(call)
+    return [name, median(Array.from({ length: runs }, () => measureCall(call))).toFixed(0)]
   })
   frame.destroy()
   zctx.destroy(context)

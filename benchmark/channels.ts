@@ -8,7 +8,7 @@ const LISTENERS: Record<string, string[]> = {
   'subscribers of `send`, `receive`': ['send', 'receive'],
 }
 
-async function cost(names: string[]): Promise<number[]> {
+async function measureOverhead(names: string[]): Promise<number[]> {
   const running = start(withArguments(nodeProgram('channels.ts'), 'czmq', String(COUNT), ...names))
   const times = await running.line()
   await running.ended
@@ -17,8 +17,10 @@ async function cost(names: string[]): Promise<number[]> {
 
 /** Measures the overhead of `node:diagnostics_channel` per message. */
 export async function channels(runs: number): Promise<string> {
-  const measurements = Object.entries(LISTENERS).map(([who, names]) => [who, () => cost(names)] as const)
+  const measurements = Object.entries(LISTENERS).map(
+    ([title, names]) => [title, () => measureOverhead(names)] as const,
+  )
   const times = await medianLists(runs, Object.fromEntries(measurements))
-  const rows = Object.entries(times).map(([who, spent]) => [who, ...spent.map((each) => each.toFixed(0))])
+  const rows = Object.entries(times).map(([title, spent]) => [title, ...spent.map((each) => each.toFixed(0))])
   return table(['nanoseconds a message of 32 B, inproc, one thread', 'sends', 'receives'], rows)
 }

@@ -2,8 +2,8 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 
-const FIGURES = join(import.meta.dirname, 'README.md')
-const PICTURE = join(import.meta.dirname, '../docs/guide/benchmark.svg')
+const README_PATH = join(import.meta.dirname, 'README.md')
+const CHART_PATH = join(import.meta.dirname, '../docs/guide/benchmark.svg')
 
 /** Each panel has its own scale, so that the bars of large messages stay visible. */
 const PANELS = [
@@ -18,10 +18,10 @@ const BARS = [
   { column: 'zeromq.js', name: 'zeromq.js', style: 'other' },
 ]
 const WIDTH = 760
-const LEFT = 90
-const LONGEST = 560
-const BAR = 16
-const STEP = 21
+const LABEL_WIDTH = 90
+const MAX_BAR_WIDTH = 560
+const BAR_HEIGHT = 16
+const ROW_HEIGHT = 21
 
 const STYLE = `
     text { font: 13px system-ui, sans-serif; fill: #24292f }
@@ -38,13 +38,15 @@ const STYLE = `
 
 /** Returns the SVG chart of the current results in README.md. */
 export function chart(): string {
-  const figures = tableOf(readFileSync(FIGURES, 'utf8'))
+  const results = parseTable(readFileSync(README_PATH, 'utf8'))
   let y = 8
   const groups = PANELS.flatMap((rows) => {
-    const longest = Math.max(...rows.flatMap((row) => BARS.map(({ column }) => figure(figures, row, column))))
+    const maxValue = Math.max(
+      ...rows.flatMap((row) => BARS.map(({ column }) => readResult(results, row, column))),
+    )
     return rows.map((row) => {
-      const group = bars(figures, row, longest, y)
-      y += 30 + BARS.length * STEP
+      const group = drawBars(results, row, maxValue, y)
+      y += 30 + BARS.length * ROW_HEIGHT
       return group
     })
   })
@@ -58,46 +60,51 @@ ${groups.join('\n')}
 }
 
 export function writeChart(): void {
-  writeFileSync(PICTURE, chart())
+  writeFileSync(CHART_PATH, chart())
 }
 
 /** Parses the throughput table into a map from row title to column title to cell. */
-function tableOf(text: string): Map<string, Map<string, string>> {
+function parseTable(text: string): Map<string, Map<string, string>> {
   const [, head = '', , rows = ''] = /^(\| \| C \|.*)\n(\|.*)\n((?:\|.*\n)+)/m.exec(text) ?? []
-  const columns = cells(head)
+  const columns = splitCells(head)
   return new Map(
     rows
       .trim()
       .split('\n')
-      .map(cells)
+      .map(splitCells)
       .map((row) => [row[0] ?? '', new Map(columns.map((name, index) => [name, row[index] ?? '']))]),
   )
 }
 
-function cells(line: string): string[] {
+function splitCells(line: string): string[] {
   return line
     .split('|')
     .slice(1, -1)
     .map((each) => each.trim())
 }
 
-function figure(figures: Map<string, Map<string, string>>, row: string, column: string): number {
-  const value = Number(figures.get(row)?.get(column)?.replaceAll(',', ''))
+function readResult(results: Map<string, Map<string, string>>, row: string, column: string): number {
+  const value = Number(results.get(row)?.get(column)?.replaceAll(',', ''))
   if (!(value > 0)) throw new Error(`README.md has no figure for ${row}, ${column}`)
   return value
 }
 
-function bars(figures: Map<string, Map<string, string>>, row: string, longest: number, top: number): string {
+function drawBars(
+  results: Map<string, Map<string, string>>,
+  row: string,
+  maxValue: number,
+  top: number,
+): string {
   const lines = BARS.map(({ column, name, style }, index) => {
-    const value = figure(figures, row, column)
-    const y = top + 24 + index * STEP
-    const width = Math.round((value / longest) * LONGEST)
-    return `    <text class="name" x="${LEFT - 8}" y="${y + 13}">${name}</text>
-    <rect class="${style}" x="${LEFT}" y="${y}" width="${width}" height="${BAR}" rx="2"/>
-    <text x="${LEFT + width + 8}" y="${y + 13}">${value.toLocaleString('en')}</text>`
+    const value = readResult(results, row, column)
+    const y = top + 24 + index * ROW_HEIGHT
+    const width = Math.round((value / maxValue) * MAX_BAR_WIDTH)
+    return `    <text class="name" x="${LABEL_WIDTH - 8}" y="${y + 13}">${name}</text>
+    <rect class="${style}" x="${LABEL_WIDTH}" y="${y}" width="${width}" height="${BAR_HEIGHT}" rx="2"/>
+    <text x="${LABEL_WIDTH + width + 8}" y="${y + 13}">${value.toLocaleString('en')}</text>`
   })
   return `  <g>
-    <text class="title" x="${LEFT}" y="${top + 14}">${row}: messages a second</text>
+    <text class="title" x="${LABEL_WIDTH}" y="${top + 14}">${row}: messages a second</text>
 ${lines.join('\n')}
   </g>`
 }

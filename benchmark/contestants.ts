@@ -29,7 +29,7 @@ export function baseEntry(): string | undefined {
   return selection.base && resolve(selection.base, 'dist/index.js')
 }
 
-function selected(all: Contestants): Contestants {
+function filterSelected(all: Contestants): Contestants {
   const isWanted = (name: string) => !selection.without?.some((each) => name.includes(each))
   return Object.fromEntries(Object.entries(all).filter(([name]) => isWanted(name)))
 }
@@ -39,7 +39,7 @@ export function sockets(): Contestants {
   const sockets = nodeProgram('sockets.ts')
   const czmq = withArguments(sockets, 'czmq')
   const base = baseEntry()
-  return selected({
+  return filterSelected({
     'czmq sockets, addon': { ...czmq, env: { CZMQ_EVENT_LOOP: 'addon' } },
     'czmq sockets, poll(2)': { ...czmq, env: { CZMQ_EVENT_LOOP: 'poll' } },
     ...(process.env.CZMQ_LIBRARY && { "czmq sockets, system's library": { ...czmq, env: DEFAULT_LIBRARY } }),
@@ -55,9 +55,9 @@ export function withBase(name: string, program: Program): Contestants {
 }
 
 /** Returns the `v5-compat` modules of czmq and zeromq.js 6. */
-export function version5(): Contestants {
+export function v5Contestants(): Contestants {
   const program = nodeProgram('v5.ts')
-  return selected({
+  return filterSelected({
     'czmq/v5-compat': withArguments(program, 'czmq'),
     'zeromq/v5-compat': withArguments(program, 'zeromq'),
   })
@@ -67,23 +67,23 @@ export function version5(): Contestants {
  * Returns a C program with the system's libzmq and with the patched one. This separates the gain from the
  * patches from the cost of JavaScript.
  */
-function inC(program: Program): Contestants {
+function cVariants(program: Program): Contestants {
   const patched = nativeFile && {
     "C, native package's library": { ...program, env: { LD_PRELOAD: nativeFile } },
   }
-  return selected({ [C_NAME]: program, ...patched })
+  return filterSelected({ [C_NAME]: program, ...patched })
 }
 
 /** Returns the C peer for the throughput benchmarks. */
-export function cFlow(): Program {
+export function cThroughputPeer(): Program {
   return withArguments(cProgram('throughput'), 'zmq')
 }
 
 /** Returns all contestants that can stream messages between two processes. */
-export function flows(): Contestants {
+export function throughputContestants(): Contestants {
   const namespaces = withArguments(nodeProgram('namespaces.ts'), 'zframe')
-  return selected({
-    ...inC(cFlow()),
+  return filterSelected({
+    ...cVariants(cThroughputPeer()),
     'C, CZMQ': withArguments(cProgram('throughput'), 'zframe'),
     ...sockets(),
     'czmq namespaces': namespaces,
@@ -93,21 +93,21 @@ export function flows(): Contestants {
 }
 
 /** Returns the C program `cName`, the asynchronous sockets and pyzmq. */
-export function waiters(cName: string): Contestants {
-  return { ...inC(cProgram(cName)), ...sockets(), ...python('peer.py') }
+export function socketContestants(cName: string): Contestants {
+  return { ...cVariants(cProgram(cName)), ...sockets(), ...python('peer.py') }
 }
 
 /** Returns czmq's sockets with busy-waiting enabled. */
-export function spinning(): Contestants {
+export function spinningContestants(): Contestants {
   const czmq = withArguments(nodeProgram('sockets.ts'), 'czmq')
-  return selected({ 'czmq sockets, `spin: 200`': { ...czmq, env: { SPIN: '200' } } })
+  return filterSelected({ 'czmq sockets, `spin: 200`': { ...czmq, env: { SPIN: '200' } } })
 }
 
 /** Returns receivers that reuse one buffer instead of allocating memory for each message. */
 export function largeReceivers(): Contestants {
   const czmq = withArguments(nodeProgram('sockets.ts'), 'czmq')
   const zframe = withArguments(nodeProgram('namespaces.ts'), 'zframe')
-  return selected({
+  return filterSelected({
     'czmq sockets, `receiveInto`': { ...czmq, env: { RECEIVE_INTO: '1' } },
     'czmq namespaces, `zframe.dataInto`': { ...zframe, env: { RECEIVE_INTO: '1' } },
   })
@@ -122,17 +122,21 @@ export function largeSenders(): Contestants {
     ...withArguments(nodeProgram('sockets.ts'), name),
     env: { FRESH_BUFFERS: '1' },
   })
-  return selected({ 'czmq sockets, new buffers': fresh('czmq'), 'zeromq.js, new buffers': fresh('zeromq') })
+  return filterSelected({
+    'czmq sockets, new buffers': fresh('czmq'),
+    'zeromq.js, new buffers': fresh('zeromq'),
+  })
 }
 
 /** The python3 in PATH, then the system's, which has the distribution's packages. */
 const PYTHONS = ['python3', '/usr/bin/python3']
-let found: string | null | undefined
+let pythonCommand: string | null | undefined
 
 /** Returns pyzmq running `peers/<name>`, if pyzmq is installed. */
 export function python(name: string): Contestants {
-  if (found === undefined) found = PYTHONS.find((each) => canRun(each, ['-c', 'import zmq'])) ?? null
-  return found ? selected({ pyzmq: pythonProgram(found, name) }) : {}
+  if (pythonCommand === undefined)
+    pythonCommand = PYTHONS.find((each) => canRun(each, ['-c', 'import zmq'])) ?? null
+  return pythonCommand ? filterSelected({ pyzmq: pythonProgram(pythonCommand, name) }) : {}
 }
 
 /** Returns whether a command exits successfully. */

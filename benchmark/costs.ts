@@ -4,9 +4,16 @@
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { type Contestants, canRun, cFlow, flows, largeReceivers, waiters } from './contestants.ts'
 import {
-  BUILD,
+  type Contestants,
+  canRun,
+  cThroughputPeer,
+  largeReceivers,
+  socketContestants,
+  throughputContestants,
+} from './contestants.ts'
+import {
+  BUILD_FOLDER,
   cProgram,
   type Flow,
   medianLists,
@@ -43,17 +50,20 @@ const MESSAGES: Record<string, Required<Flow>> = {
 export async function costs(runs: number): Promise<string> {
   const tables: string[] = []
   for (const [name, message] of Object.entries(MESSAGES)) {
-    tables.push(await usages(`sending ${name}`, runs, flows(), flow('push', message)))
-    const receivers = message.parts === 1 ? { ...flows(), ...largeReceivers() } : flows()
-    tables.push(await usages(`receiving ${name}`, runs, receivers, flow('pull', message)))
+    tables.push(
+      await usageTable(`sending ${name}`, runs, throughputContestants(), throughputJob('push', message)),
+    )
+    const receivers =
+      message.parts === 1 ? { ...throughputContestants(), ...largeReceivers() } : throughputContestants()
+    tables.push(await usageTable(`receiving ${name}`, runs, receivers, throughputJob('pull', message)))
   }
   const trips = { count: 10_000, peer: cProgram('requests'), run: roundTrips }
-  tables.push(await usages('a round trip', runs, waiters('requests'), trips))
+  tables.push(await usageTable('a round trip', runs, socketContestants('requests'), trips))
   if (canRun('strace', ['-V'])) tables.push(await systemCalls())
   return tables.join('\n\n')
 }
 
-function flow(measured: 'push' | 'pull', message: Required<Flow>): Job {
+function throughputJob(measured: 'push' | 'pull', message: Required<Flow>): Job {
   const run: Job['run'] = async ({ own, peer }, count) => {
     const args = [count, message.size, message.parts]
     const pull = start(measured === 'pull' ? own : peer, 'pull', ...args, message.endpoint)
@@ -62,7 +72,7 @@ function flow(measured: 'push' | 'pull', message: Required<Flow>): Job {
     push.finish()
     return measured === 'pull' ? { own: pull, peer: push } : { own: push, peer: pull }
   }
-  return { count: message.count, peer: cFlow(), run }
+  return { count: message.count, peer: cThroughputPeer(), run }
 }
 
 async function roundTrips(programs: Ends<Program>, count: number): Promise<Ends<Running>> {
@@ -73,38 +83,45 @@ async function roundTrips(programs: Ends<Program>, count: number): Promise<Ends<
   return { own, peer }
 }
 
-async function usages(title: string, runs: number, all: Contestants, job: Job): Promise<string> {
+async function usageTable(title: string, runs: number, all: Contestants, job: Job): Promise<string> {
   const measurements = Object.entries(all).map(
-    ([name, program]) => [name, () => perMessage((count) => usage(job, program, count), job.count)] as const,
+    ([name, program]) =>
+      [name, () => perMessage((count) => measureUsage(job, program, count), job.count)] as const,
   )
   const results = await medianLists(runs, Object.fromEntries(measurements))
-  return table([title, ...COLUMNS], Object.entries(results).map(row))
+  return table([title, ...COLUMNS], Object.entries(results).map(formatRow))
 }
 
-async function usage(job: Job, program: Program, count: number): Promise<number[]> {
+async function measureUsage(job: Job, program: Program, count: number): Promise<number[]> {
   const counter = cProgram('usage')
-  const { own, peer } = await job.run({ own: under(counter, program), peer: under(counter, job.peer) }, count)
+  const { own, peer } = await job.run(
+    { own: wrapProgram(counter, program), peer: wrapProgram(counter, job.peer) },
+    count,
+  )
   const numbers = async (running: Running) => (await running.line()).split(' ').map(Number)
   const [user = Number.NaN, system = Number.NaN] = await numbers(peer)
   return [...(await numbers(own)), user + system]
 }
 
 async function systemCalls(): Promise<string> {
-  const file = join(BUILD, 'system-calls.txt')
+  const file = join(BUILD_FOLDER, 'system-calls.txt')
   const strace = { command: 'strace', args: ['-f', '-c', '-U', 'calls', '-o', file] }
   const rows: string[][] = []
-  for (const [name, program] of Object.entries(waiters('requests'))) {
+  for (const [name, program] of Object.entries(socketContestants('requests'))) {
     const calls = async (count: number) => {
-      const { own } = await roundTrips({ own: under(strace, program), peer: cProgram('requests') }, count)
+      const { own } = await roundTrips(
+        { own: wrapProgram(strace, program), peer: cProgram('requests') },
+        count,
+      )
       await own.ended
       return [Number(/(\d+) total/.exec(readFileSync(file, 'utf8'))?.[1])]
     }
-    rows.push(row([name, await perMessage(calls, 1000)]))
+    rows.push(formatRow([name, await perMessage(calls, 1000)]))
   }
   return table(['a round trip', 'system calls'], rows)
 }
 
-function under(wrapper: Program, program: Program): Program {
+function wrapProgram(wrapper: Program, program: Program): Program {
   return { ...program, command: wrapper.command, args: [...wrapper.args, program.command, ...program.args] }
 }
 
@@ -114,6 +131,6 @@ async function perMessage(measure: (count: number) => Promise<number[]>, count: 
   return long.map((value, index) => (value - (short[index] ?? 0)) / count)
 }
 
-function row([name, values]: [string, number[]]): string[] {
+function formatRow([name, values]: [string, number[]]): string[] {
   return [name, ...values.map((each) => each.toFixed(each < 10 ? 2 : 1))]
 }

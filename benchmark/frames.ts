@@ -1,5 +1,14 @@
 import { withBase } from './contestants.ts'
-import { cProgram, medians, nodeProgram, type Program, ratio, start, table, whole } from './measure.ts'
+import {
+  cProgram,
+  formatInteger,
+  medians,
+  nodeProgram,
+  type Program,
+  ratio,
+  start,
+  table,
+} from './measure.ts'
 import { DEFAULT_LIBRARY } from './native-package.ts'
 
 const C_NAME = 'C, CZMQ'
@@ -32,7 +41,7 @@ export async function frames(runs: number): Promise<string> {
     const ratios = [C_NAME, 'base']
       .filter((each) => each in all)
       .map((each) => ratio(times.czmq ?? 0, times[each]))
-    rows.push([TITLES[kind], ...names.map((name) => whole(times[name] ?? 0)), ...ratios])
+    rows.push([TITLES[kind], ...names.map((name) => formatInteger(times[name] ?? 0)), ...ratios])
   }
   return table(
     ['32 B, inproc, ns of CPU time', ...names, 'czmq ÷ C', ...('base' in all ? ['czmq ÷ base'] : [])],

@@ -2,11 +2,11 @@ import { execFileSync } from 'node:child_process'
 import { cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { baseEntry } from './contestants.ts'
-import { BUILD, medians, table } from './measure.ts'
+import { BUILD_FOLDER, medians, table } from './measure.ts'
 import { DEFAULT_LIBRARY, NATIVE, nativeFile } from './native-package.ts'
 
 const PROJECT = join(import.meta.dirname, '..')
-const BARE = '`node` with an empty module'
+const BARE_NODE_TITLE = '`node` with an empty module'
 
 type Measurements = Record<string, () => number>
 
@@ -16,7 +16,7 @@ let programs = 0
  * Returns a function that runs `code` and returns its output. The code is written to a file, because `--eval`
  * preloads some of Node's modules.
  */
-function runner(code: string, folder: string, extension: string): () => Buffer {
+function createRunner(code: string, folder: string, extension: string): () => Buffer {
   const file = join(folder, `start-${programs++}.${extension}`)
   mkdirSync(folder, { recursive: true })
   writeFileSync(file, code)
@@ -26,8 +26,8 @@ function runner(code: string, folder: string, extension: string): () => Buffer {
 }
 
 /** Returns a function that measures the run time of a process in milliseconds. */
-export function processTime(code: string, folder = BUILD, extension = 'mjs'): () => number {
-  const run = runner(code, folder, extension)
+export function processTime(code: string, folder = BUILD_FOLDER, extension = 'mjs'): () => number {
+  const run = createRunner(code, folder, extension)
   return () => {
     const start = performance.now()
     run()
@@ -39,9 +39,9 @@ export function processTime(code: string, folder = BUILD, extension = 'mjs'): ()
  * Creates a project with czmq and its native package, laid out as npm installs them. Returns null unless `npm
  * run build:prebuilt` has run.
  */
-function installed(): string | null {
+function createInstalledProject(): string | null {
   if (!nativeFile) return null
-  const folder = join(BUILD, 'installed')
+  const folder = join(BUILD_FOLDER, 'installed')
   const copy = (from: string, to: string) =>
     cpSync(join(PROJECT, from), join(folder, 'node_modules', to), { recursive: true })
   rmSync(folder, { recursive: true, force: true })
@@ -59,7 +59,7 @@ const namespace = (from: string) =>
  * Returns a program that does only czmq's native work: it loads the same built-in modules and native files,
  * and creates a socket.
  */
-function nativePart(file: string): string {
+function nativeOnlyProgram(file: string): string {
   const koffi = `@koromix/koffi-${process.platform}-${process.arch}/${process.platform}_${process.arch}/koffi.node`
   return `process.getBuiltinModule('node:worker_threads')
     const require = process.getBuiltinModule('node:module').createRequire(import.meta.url)
@@ -74,23 +74,23 @@ function nativePart(file: string): string {
  * Measures compilation alone: the first import exits after all modules are compiled, but before czmq runs.
  */
 function compileTime(): () => number {
-  writeFileSync(join(BUILD, 'exit.mjs'), 'process.exit()')
+  writeFileSync(join(BUILD_FOLDER, 'exit.mjs'), 'process.exit()')
   return processTime("import './exit.mjs'; import 'czmq'")
 }
 
 /** Measures the start-up time that czmq adds to a program, and the first use of `socket.events`. */
 export async function importTime(runs: number): Promise<string> {
-  const project = installed()
+  const project = createInstalledProject()
   const count = runs * 7
   const tables = [
-    await overBareNode(count, 'a whole process', importing(project)),
-    await overBareNode(count, 'a whole process in CommonJS', requiring(project), 'cjs'),
-    await firstEvents(count, project ?? BUILD),
+    await overBareNode(count, 'a whole process', importMeasurements(project)),
+    await overBareNode(count, 'a whole process in CommonJS', requireMeasurements(project), 'cjs'),
+    await firstEvents(count, project ?? BUILD_FOLDER),
   ]
   return tables.join('\n\n')
 }
 
-function importing(project: string | null): Measurements {
+function importMeasurements(project: string | null): Measurements {
   const base = baseEntry()
   return {
     'zeromq.js: import and a first `new Push()`': processTime(socket('zeromq')),
@@ -99,7 +99,7 @@ function importing(project: string | null): Measurements {
     'czmq: import alone': processTime("import 'czmq'"),
     'czmq: only finding, reading and compiling `index.js`': compileTime(),
     ...(nativeFile && {
-      'czmq: only koffi, the library and a socket of libzmq': processTime(nativePart(nativeFile)),
+      'czmq: only koffi, the library and a socket of libzmq': processTime(nativeOnlyProgram(nativeFile)),
     }),
     'czmq: import and a first `zsocket.new`': processTime(namespace('czmq')),
     ...(base && {
@@ -109,11 +109,11 @@ function importing(project: string | null): Measurements {
   }
 }
 
-function requiring(project: string | null): Measurements {
+function requireMeasurements(project: string | null): Measurements {
   const code = (from: string) => `const { Push } = require('${from}'); new Push()`
   return {
-    'zeromq.js: `require` and a first `new Push()`': processTime(code('zeromq'), BUILD, 'cjs'),
-    'czmq: the same': processTime(code('czmq'), project ?? BUILD, 'cjs'),
+    'zeromq.js: `require` and a first `new Push()`': processTime(code('zeromq'), BUILD_FOLDER, 'cjs'),
+    'czmq: the same': processTime(code('czmq'), project ?? BUILD_FOLDER, 'cjs'),
   }
 }
 
@@ -124,11 +124,14 @@ export async function overBareNode(
   measurements: Measurements,
   extension = 'mjs',
 ): Promise<string> {
-  const times = await medians<string>(runs, { [BARE]: processTime('', BUILD, extension), ...measurements })
+  const times = await medians<string>(runs, {
+    [BARE_NODE_TITLE]: processTime('', BUILD_FOLDER, extension),
+    ...measurements,
+  })
   const rows = Object.entries(times).map(([name, time]) => [
     name,
     time.toFixed(1),
-    (time - (times[BARE] ?? 0)).toFixed(1),
+    (time - (times[BARE_NODE_TITLE] ?? 0)).toFixed(1),
   ])
   return table([title, 'milliseconds', 'over bare Node'], rows)
 }
@@ -137,7 +140,7 @@ export async function overBareNode(
  * Returns a program that runs the statement `before`, then prints how many milliseconds it takes to add the
  * first listener.
  */
-const listening = (from: string, before: string) => `import { Pull, Push } from '${from}'
+const listenerProgram = (from: string, before: string) => `import { Pull, Push } from '${from}'
   const [socket, peer] = [new Push(), new Pull()]
   ${before}
   const start = performance.now()
@@ -146,21 +149,21 @@ const listening = (from: string, before: string) => `import { Pull, Push } from 
   socket.close()
   peer.close()`
 
-const MOMENTS = {
+const SETUPS = {
   'of a new socket': '',
   'after `connect`': "await peer.bind('tcp://127.0.0.1:*'); socket.connect(peer.lastEndpoint)",
 }
 
 async function firstEvents(runs: number, project: string): Promise<string> {
   const measure = (code: string, folder: string) => {
-    const run = runner(code, folder, 'mjs')
+    const run = createRunner(code, folder, 'mjs')
     return () => Number(String(run()))
   }
   const rows: string[][] = []
-  for (const [moment, before] of Object.entries(MOMENTS)) {
+  for (const [moment, before] of Object.entries(SETUPS)) {
     const { czmq, zeromq } = await medians(runs, {
-      czmq: measure(listening('czmq', before), project),
-      zeromq: measure(listening('zeromq', before), BUILD),
+      czmq: measure(listenerProgram('czmq', before), project),
+      zeromq: measure(listenerProgram('zeromq', before), BUILD_FOLDER),
     })
     rows.push([moment, czmq.toFixed(1), zeromq.toFixed(1)])
   }

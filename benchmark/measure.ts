@@ -13,14 +13,14 @@ export interface Program {
 
 const PEERS = join(import.meta.dirname, 'peers')
 /** The folder for compiled peers. */
-export const BUILD = join(import.meta.dirname, '../build/benchmark')
+export const BUILD_FOLDER = join(import.meta.dirname, '../build/benchmark')
 
 /** Compiles `peers/<name>.c` unless the executable is up to date. */
 export function cProgram(name: string): Program {
   const source = join(PEERS, `${name}.c`)
-  const command = join(BUILD, name)
-  mkdirSync(BUILD, { recursive: true })
-  if (modified(command) < modified(source)) {
+  const command = join(BUILD_FOLDER, name)
+  mkdirSync(BUILD_FOLDER, { recursive: true })
+  if (modifiedTime(command) < modifiedTime(source)) {
     execFileSync('cc', ['-O2', '-Wall', '-Werror', '-o', command, source, '-lczmq', '-lzmq'], {
       stdio: 'inherit',
     })
@@ -28,7 +28,7 @@ export function cProgram(name: string): Program {
   return { command, args: [] }
 }
 
-function modified(path: string): number {
+function modifiedTime(path: string): number {
   return statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0
 }
 
@@ -36,7 +36,7 @@ function modified(path: string): number {
  * Bundles `peers/<name>` for Node. Running it with tsx would add a thread and its memory to the measurement.
  */
 export function nodeProgram(name: string): Program {
-  const outfile = join(BUILD, name.replace(/\.ts$/, '.js'))
+  const outfile = join(BUILD_FOLDER, name.replace(/\.ts$/, '.js'))
   buildSync({ entryPoints: [join(PEERS, name)], outfile, bundle: true, packages: 'external', format: 'esm' })
   return { command: process.execPath, args: [outfile] }
 }
@@ -79,10 +79,10 @@ export interface Running {
 
 /** Starts a program in the build folder, where leftover IPC socket files do no harm. */
 export function start(program: Program, ...more: (string | number)[]): Running {
-  mkdirSync(BUILD, { recursive: true })
+  mkdirSync(BUILD_FOLDER, { recursive: true })
   const child = spawn(program.command, [...program.args, ...more.map(String)], {
     stdio: ['pipe', 'pipe', 'inherit'],
-    cwd: BUILD,
+    cwd: BUILD_FOLDER,
     env: { ...process.env, ...program.env },
   })
   // Read from the start: Node discards the unread output of a process that has ended
@@ -156,11 +156,11 @@ export async function medianLists<Name extends string>(
     for (const name of names) lists.get(name)?.push(await measurements[name]())
   }
   return Object.fromEntries(
-    names.map((name) => [name, columns(lists.get(name) ?? []).map(median)]),
+    names.map((name) => [name, transpose(lists.get(name) ?? []).map(median)]),
   ) as Record<Name, number[]>
 }
 
-function columns(lists: number[][]): number[][] {
+function transpose(lists: number[][]): number[][] {
   return (lists[0] ?? []).map((_, index) => lists.map((list) => list[index] ?? Number.NaN))
 }
 
@@ -175,7 +175,7 @@ export function table(head: string[], rows: string[][]): string {
 }
 
 /** Formats a number as an integer with thousands separators. */
-export function whole(value: number): string {
+export function formatInteger(value: number): string {
   return Math.round(value).toLocaleString('en')
 }
 

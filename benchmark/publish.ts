@@ -1,4 +1,4 @@
-import { waiters } from './contestants.ts'
+import { socketContestants } from './contestants.ts'
 import { cProgram, medians, type Program, start } from './measure.ts'
 import { rateTable } from './throughput.ts'
 
@@ -20,7 +20,7 @@ async function rate(publisher: Program, subscribers: Program): Promise<number> {
  */
 export async function publish(runs: number): Promise<string> {
   const subscribers = cProgram('publish')
-  const measurements = Object.entries(waiters('publish')).map(
+  const measurements = Object.entries(socketContestants('publish')).map(
     ([name, program]) => [name, () => rate(program, subscribers)] as const,
   )
   const rates = await medians(runs, Object.fromEntries(measurements))

@@ -1,13 +1,22 @@
-import { C_NAME, spinning, waiters } from './contestants.ts'
+import { C_NAME, socketContestants, spinningContestants } from './contestants.ts'
 import { keepAwake } from './keep-awake.ts'
-import { cProgram, medianLists, medians, type Program, ratio, start, table, whole } from './measure.ts'
+import {
+  cProgram,
+  formatInteger,
+  medianLists,
+  medians,
+  type Program,
+  ratio,
+  start,
+  table,
+} from './measure.ts'
 
-const TRIPS = 15_000
+const ROUND_TRIPS = 15_000
 const SIZE = 32
 const DEALERS = 1000
 
 /** Runs a program against a C echo server, and returns the numbers that the program prints. */
-async function againstEcho(
+async function runAgainstEcho(
   program: Program,
   numbers: number,
   ...args: (string | number)[]
@@ -28,20 +37,20 @@ async function againstEcho(
  */
 export async function roundTrip(runs: number): Promise<string> {
   const idle = await roundTrips(runs, 'idle cores')
-  const rest = keepAwake()
-  const awake = await roundTrips(runs, 'cores kept awake').finally(rest)
+  const stopLoops = keepAwake()
+  const awake = await roundTrips(runs, 'cores kept awake').finally(stopLoops)
   return `${idle}\n\n${awake}`
 }
 
 async function roundTrips(runs: number, condition: string): Promise<string> {
   const measure = async (program: Program) => {
-    const reply = start(program, 'reply', TRIPS, 'tcp://127.0.0.1:*')
-    const request = start(program, 'request', TRIPS, SIZE, await reply.line())
+    const reply = start(program, 'reply', ROUND_TRIPS, 'tcp://127.0.0.1:*')
+    const request = start(program, 'request', ROUND_TRIPS, SIZE, await reply.line())
     const seconds = Number(await request.line())
     await Promise.all([request.ended, reply.ended])
-    return (seconds * 1e6) / TRIPS
+    return (seconds * 1e6) / ROUND_TRIPS
   }
-  const all = Object.entries({ ...waiters('requests'), ...spinning() }).map(
+  const all = Object.entries({ ...socketContestants('requests'), ...spinningContestants() }).map(
     ([name, program]) => [name, () => measure(program)] as const,
   )
   const times = await medians(runs, Object.fromEntries(all))
@@ -57,24 +66,24 @@ async function roundTrips(runs: number, condition: string): Promise<string> {
 /** Measures many sockets in one process. Each connects, sends a request and receives the reply. */
 export async function manySockets(runs: number): Promise<string> {
   const measure = async (program: Program) => {
-    const [seconds = Number.NaN, first = Number.NaN] = await againstEcho(program, 2, 'dealers', DEALERS)
-    const [, average = Number.NaN] = await againstEcho(program, 2, 'dealers', 4 * DEALERS)
+    const [seconds = Number.NaN, first = Number.NaN] = await runAgainstEcho(program, 2, 'dealers', DEALERS)
+    const [, average = Number.NaN] = await runAgainstEcho(program, 2, 'dealers', 4 * DEALERS)
     return [seconds, first, (4 * average - first) / 3]
   }
-  const all = Object.entries(waiters('requests')).map(
+  const all = Object.entries(socketContestants('requests')).map(
     ([name, program]) => [name, () => measure(program)] as const,
   )
   const results = await medianLists(runs, Object.fromEntries(all))
   const [cTime] = results[C_NAME] ?? []
   const rows = Object.entries(results).map(([name, [seconds = Number.NaN, ...bytes]]) => [
     name,
-    whole(seconds * 1000),
+    formatInteger(seconds * 1000),
     ratio(seconds, cTime),
     ...bytes.map((each) => (each / 1024).toFixed(1)),
   ])
   return table(
     [
-      `${whole(DEALERS)} sockets, one round trip each`,
+      `${formatInteger(DEALERS)} sockets, one round trip each`,
       'milliseconds',
       '÷ C',
       'KiB a socket',

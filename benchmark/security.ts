@@ -1,5 +1,14 @@
 import { C_NAME, type Contestants, python } from './contestants.ts'
-import { cProgram, medians, nodeProgram, type Program, ratio, start, table, whole } from './measure.ts'
+import {
+  cProgram,
+  formatInteger,
+  medians,
+  nodeProgram,
+  type Program,
+  ratio,
+  start,
+  table,
+} from './measure.ts'
 
 const HANDSHAKES = 2000
 /** zeromq.js gets fewer small messages, so that its runs take about as long as the others. */
@@ -23,7 +32,11 @@ export async function handshakes(runs: number): Promise<string> {
   const tables: string[] = []
   for (const mechanism of MECHANISMS) {
     const rates = await medians(runs, servers(mechanism))
-    const rows = Object.entries(rates).map(([name, rate]) => [name, whole(rate), ratio(rate, rates[C_NAME])])
+    const rows = Object.entries(rates).map(([name, rate]) => [
+      name,
+      formatInteger(rate),
+      ratio(rate, rates[C_NAME]),
+    ])
     tables.push(table([`${mechanism.toUpperCase()}, lets in`, 'clients/s', '÷ C'], rows))
   }
   return tables.join('\n\n')
@@ -31,15 +44,15 @@ export async function handshakes(runs: number): Promise<string> {
 
 function servers(mechanism: string): Measurements {
   const all = Object.entries(contestants()).map(
-    ([name, program]) => [name, () => letsIn(program, 'serve', mechanism)] as const,
+    ([name, program]) => [name, () => measureHandshakes(program, 'serve', mechanism)] as const,
   )
   return {
     ...Object.fromEntries(all),
-    'czmq, with a handler': () => letsIn(nodeProgram('secure.ts'), 'handler', mechanism),
+    'czmq, with a handler': () => measureHandshakes(nodeProgram('secure.ts'), 'handler', mechanism),
   }
 }
 
-async function letsIn(program: Program, mode: string, mechanism: string): Promise<number> {
+async function measureHandshakes(program: Program, mode: string, mechanism: string): Promise<number> {
   const server = start(program, mode, mechanism)
   const clients = start(cProgram('secure'), 'connect', mechanism, HANDSHAKES, await server.line())
   const seconds = Number(await clients.line())
@@ -86,10 +99,10 @@ async function flowTable(
   const secure = await medians(runs, measure('curve'))
   const rows = Object.entries(secure).map(([name, value]) => [
     name,
-    whole(value),
+    formatInteger(value),
     ratio(value, secure[C_NAME]),
     ratio(value, secure['zeromq.js']),
-    whole(plain[name] ?? Number.NaN),
+    formatInteger(plain[name] ?? Number.NaN),
     ratio(value, plain[name]),
   ])
   return table([title, 'CURVE, messages/s', '÷ C', '÷ zeromq.js', 'without', 'CURVE ÷ without'], rows)

@@ -1,12 +1,12 @@
 import {
   cProgram,
+  formatInteger,
   medians,
   nodeProgram,
   type Program,
   ratio,
   table,
   throughput,
-  whole,
   withArguments,
 } from './measure.ts'
 
@@ -28,7 +28,7 @@ export async function strings(runs: number): Promise<string> {
     namespaceSends: run(c, namespace),
     rawSends: run(c, raw),
   })
-  const row = (name: string, rate: number) => [name, whole(rate), ratio(rate, rates.c)]
+  const row = (name: string, rate: number) => [name, formatInteger(rate), ratio(rate, rates.c)]
   return table(
     ['32-byte strings over tcp, two processes', 'messages/s', 'ratio to C'],
     [

@@ -1,14 +1,14 @@
 import {
   C_NAME,
   type Contestants,
-  cFlow,
-  flows,
+  cThroughputPeer,
   largeReceivers,
   largeSenders,
   sockets,
-  version5,
+  throughputContestants,
+  v5Contestants,
 } from './contestants.ts'
-import { type Flow, medians, ratio, table, throughput, whole } from './measure.ts'
+import { type Flow, formatInteger, medians, ratio, table, throughput } from './measure.ts'
 
 /** A flow with an optional lower message count, `slow`, for contestants that take ten times as long. */
 interface Work extends Flow {
@@ -26,26 +26,31 @@ const SIZES: Record<string, Work> = {
   '64 KiB': { size: 65_536, count: 25_000 },
   '1 MiB': { size: 1_048_576, count: 2500 },
 }
-const SLOW: readonly string[] = ['zeromq.js', 'zeromq/v5-compat', 'czmq namespaces', 'base namespaces']
+const SLOW_CONTESTANTS: readonly string[] = [
+  'zeromq.js',
+  'zeromq/v5-compat',
+  'czmq namespaces',
+  'base namespaces',
+]
 /** From this size on, copying and allocation matter, so the contestants for large messages are added. */
-const LARGE = 65_536
+const LARGE_MESSAGE_BYTES = 65_536
 const ENDPOINTS = { tcp: 'tcp://127.0.0.1:*', ipc: 'ipc://*' }
 
 type Direction = 'receives' | 'sends' | 'sends to itself'
 
 /** Measures receiving from C, for each size over TCP and IPC. Sockets use `for await`. */
 export function receiving(runs: number): Promise<string> {
-  return everySize(runs, 'receives')
+  return measureAllSizes(runs, 'receives')
 }
 
 /** Measures sending to C, for each size over TCP and IPC. Sockets use `await send`. */
 export function sending(runs: number): Promise<string> {
-  return everySize(runs, 'sends')
+  return measureAllSizes(runs, 'sends')
 }
 
 /** Measures two processes of the same contestant, for each size over TCP. */
 export async function bothEnds(runs: number): Promise<string> {
-  const all = { [C_NAME]: cFlow(), ...sockets() }
+  const all = { [C_NAME]: cThroughputPeer(), ...sockets() }
   const tables: string[] = []
   for (const [size, flow] of Object.entries(SIZES)) {
     const rates = await medians(runs, measurements(all, 'sends to itself', flow))
@@ -54,12 +59,15 @@ export async function bothEnds(runs: number): Promise<string> {
   return tables.join('\n\n')
 }
 
-async function everySize(runs: number, direction: Direction): Promise<string> {
+async function measureAllSizes(runs: number, direction: Direction): Promise<string> {
   const tables: string[] = []
   for (const [size, flow] of Object.entries(SIZES)) {
     for (const [transport, endpoint] of Object.entries(ENDPOINTS)) {
       tables.push(
-        await compared(`${direction} ${size}, ${transport}`, runs, direction, { ...flow, endpoint }),
+        await compareContestants(`${direction} ${size}, ${transport}`, runs, direction, {
+          ...flow,
+          endpoint,
+        }),
       )
     }
   }
@@ -69,8 +77,8 @@ async function everySize(runs: number, direction: Direction): Promise<string> {
 /** Measures receiving and sending messages of three frames. */
 export async function multipart(runs: number): Promise<string> {
   const flow = { size: 32, count: 1_500_000, slow: 200_000, parts: 3 }
-  const received = await compared('receives 3 × 32 B, tcp', runs, 'receives', flow)
-  return `${received}\n\n${await compared('sends 3 × 32 B, tcp', runs, 'sends', flow)}`
+  const received = await compareContestants('receives 3 × 32 B, tcp', runs, 'receives', flow)
+  return `${received}\n\n${await compareContestants('sends 3 × 32 B, tcp', runs, 'sends', flow)}`
 }
 
 /** Measures receiving and sending small messages with the API of zeromq.js 5. */
@@ -78,16 +86,22 @@ export async function v5(runs: number): Promise<string> {
   const flow = { size: 32, count: 2_000_000, slow: 200_000 }
   const rows: string[][] = []
   for (const direction of ['receives', 'sends'] as const) {
-    const rates = await medians(runs, measurements(version5(), direction, flow))
+    const rates = await medians(runs, measurements(v5Contestants(), direction, flow))
     for (const [name, rate] of Object.entries(rates))
-      rows.push([`${name} ${direction}`, whole(rate), ratio(rate, rates['zeromq/v5-compat'])])
+      rows.push([`${name} ${direction}`, formatInteger(rate), ratio(rate, rates['zeromq/v5-compat'])])
   }
   return table(['32 B, tcp', 'messages/s', '÷ zeromq/v5-compat'], rows)
 }
 
-async function compared(title: string, runs: number, direction: Direction, flow: Work): Promise<string> {
+async function compareContestants(
+  title: string,
+  runs: number,
+  direction: Direction,
+  flow: Work,
+): Promise<string> {
   const more = direction === 'receives' ? largeReceivers : largeSenders
-  const all = flow.size >= LARGE ? { ...flows(), ...more() } : flows()
+  const all =
+    flow.size >= LARGE_MESSAGE_BYTES ? { ...throughputContestants(), ...more() } : throughputContestants()
   const rates = await medians(runs, measurements(all, direction, flow))
   return rateTable(title, rates, (flow.size * (flow.parts ?? 1)) / 2 ** 20)
 }
@@ -97,7 +111,7 @@ function measurements(
   direction: Direction,
   { slow, ...flow }: Work,
 ): Record<string, () => Promise<number>> {
-  const c = cFlow()
+  const c = cThroughputPeer()
   return Object.fromEntries(
     Object.entries(all).map(([name, program]) => {
       const own = slow !== undefined && isSlow(name, flow) ? { ...flow, count: slow } : flow
@@ -109,14 +123,14 @@ function measurements(
 
 /** pyzmq is slow with multipart messages, because its multipart functions are written in Python. */
 function isSlow(name: string, { parts = 1 }: Flow): boolean {
-  return SLOW.includes(name) || (name === 'pyzmq' && parts > 1)
+  return SLOW_CONTESTANTS.includes(name) || (name === 'pyzmq' && parts > 1)
 }
 
 /** Returns a table of each contestant's messages and MiB per second, with ratios to C and zeromq.js. */
 export function rateTable(title: string, rates: Record<string, number>, mebibytes: number): string {
   const rows = Object.entries(rates).map(([name, rate]) => [
     name,
-    whole(rate),
+    formatInteger(rate),
     (rate * mebibytes).toFixed(mebibytes * rate < 100 ? 1 : 0),
     ratio(rate, rates[C_NAME]),
     ratio(rate, rates['zeromq.js']),

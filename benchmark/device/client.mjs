@@ -17,11 +17,11 @@ const { device, Inventory, secret } = await import(pathToFileURL(join(dist, 'ind
 
 const [job = '', port = '', count = '1'] = process.argv.slice(2)
 // Long timeouts, so that a busy machine does not fail the run
-const patience = { connectTimeout: 120_000, timeout: 120_000 }
+const timeouts = { connectTimeout: 120_000, timeout: 120_000 }
 const secrets = { enable: secret('enable') }
 const router = { url: `telnet://ada@127.0.0.1:${port}/cisco-ios`, password: secret('lovelace'), secrets }
 /** @param {number} number */
-const named = (number) => ({ ...router, name: `sw${number}` })
+const describeSwitch = (number) => ({ ...router, name: `sw${number}` })
 const numbers = Array.from({ length: Number(count) }, (_, number) => number)
 
 /**
@@ -30,8 +30,8 @@ const numbers = Array.from({ length: Number(count) }, (_, number) => number)
  */
 const jobs = {
   async many() {
-    const inventory = Inventory.of(numbers.map(named), { defaults: patience })
-    return () => all(inventory, async (sw) => sw.enter('privileged').then(() => sw('show version')))
+    const inventory = Inventory.of(numbers.map(describeSwitch), { defaults: timeouts })
+    return () => runOnAll(inventory, async (sw) => sw.enter('privileged').then(() => sw('show version')))
   },
   // Runs the real command twice, including its start-up time
   async backup() {
@@ -62,7 +62,7 @@ const jobs = {
     }
   },
   async commands() {
-    const sw = device(router, patience)
+    const sw = device(router, timeouts)
     await sw.enter('privileged')
     return async () => {
       for (const _ of numbers) await sw('show version')
@@ -70,14 +70,14 @@ const jobs = {
     }
   },
   async sessions() {
-    const devices = numbers.map((number) => device(named(number), patience))
+    const devices = numbers.map((number) => device(describeSwitch(number), timeouts))
     return async () => {
       await Promise.all(devices.map((each) => each('show version')))
       process.nextTick(() => devices.map((each) => each.close()))
     }
   },
   async output() {
-    const sw = device(router, { ...patience, maxOutput: 2 ** 29 - 100 })
+    const sw = device(router, { ...timeouts, maxOutput: 2 ** 29 - 100 })
     await sw.enter('privileged')
     return async () => {
       const { length } = await sw(`megabytes ${count}`)
@@ -91,12 +91,12 @@ const jobs = {
  * @param {import('@czmq/device').Inventory} inventory
  * @param {(device: import('@czmq/device').Device) => Promise<unknown>} work
  */
-async function all(inventory, work) {
+async function runOnAll(inventory, work) {
   for await (const { error } of inventory.run(work)) if (error) throw error
 }
 
 /** Returns the CPU time in milliseconds of this process and its exited children. */
-function processorTime() {
+function readCpuTime() {
   const ticks = readFileSync('/proc/self/stat', 'utf8')
     .replace(/^.*\) /s, '')
     .split(' ')
@@ -105,7 +105,7 @@ function processorTime() {
 }
 
 const work = await jobs[job]?.()
-const [start, used] = [performance.now(), processorTime()]
+const [start, used] = [performance.now(), readCpuTime()]
 await work?.()
-const times = [performance.now() - start, processorTime() - used]
+const times = [performance.now() - start, readCpuTime() - used]
 console.log(JSON.stringify([...times.map(Math.round), Math.round(process.resourceUsage().maxRSS / 1024)]))

@@ -8,7 +8,7 @@ import { availableParallelism, loadavg } from 'node:os'
 import { join, resolve } from 'node:path'
 import { createInterface } from 'node:readline'
 import { parseArgs } from 'node:util'
-import { median, table, whole } from '../measure.ts'
+import { formatInteger, median, table } from '../measure.ts'
 import { transfers } from './transfer.ts'
 
 /** The elapsed time and the CPU time in milliseconds, and the peak memory in MiB. */
@@ -25,14 +25,14 @@ interface Row {
   readonly value: 0 | 1
 }
 
-const ALL = { device: 300, netmiko: 300, base: 300 }
-const ONE = { device: 1, netmiko: 1, base: 1 }
+const ALL_DEVICES = { device: 300, netmiko: 300, base: 300 }
+const ONE_DEVICE = { device: 1, netmiko: 1, base: 1 }
 const ROWS: readonly Row[] = [
-  { title: '300 devices: login, enable, a command', job: 'many', counts: ALL, value: 0 },
-  { title: 'processor time of that', job: 'many', counts: ALL, value: 1 },
-  { title: '300 devices: a backup, twice', job: 'backup', counts: ALL, value: 0 },
-  { title: 'processor time of that', job: 'backup', counts: ALL, value: 1 },
-  { title: 'login, enable and a command, one device', job: 'many', counts: ONE, value: 0 },
+  { title: '300 devices: login, enable, a command', job: 'many', counts: ALL_DEVICES, value: 0 },
+  { title: 'processor time of that', job: 'many', counts: ALL_DEVICES, value: 1 },
+  { title: '300 devices: a backup, twice', job: 'backup', counts: ALL_DEVICES, value: 0 },
+  { title: 'processor time of that', job: 'backup', counts: ALL_DEVICES, value: 1 },
+  { title: 'login, enable and a command, one device', job: 'many', counts: ONE_DEVICE, value: 0 },
   {
     title: 'a command in an open session',
     job: 'commands',
@@ -57,7 +57,7 @@ const { values } = parseArgs({
   },
 })
 /** The clients that @czmq/device is compared with. */
-const OTHERS: readonly Client[] = [
+const OTHER_CLIENTS: readonly Client[] = [
   ...(values['without-netmiko'] ? [] : ['netmiko' as const]),
   ...(values.base ? ['base' as const] : []),
 ]
@@ -99,19 +99,19 @@ class Measurements {
   #measure(job: string, counts: Row['counts']): Record<Client, Sample[]> {
     const samples: Record<Client, Sample[]> = { device: [], netmiko: [], base: [] }
     for (let each = 0; each < this.#runs; each++)
-      for (const client of ['device', ...OTHERS] as const)
+      for (const client of ['device', ...OTHER_CLIENTS] as const)
         samples[client].push(run(client, job, this.#port, counts[client]))
     return samples
   }
 }
 
-function lineOf(row: Row, measurements: Measurements): string[] {
+function formatRow(row: Row, measurements: Measurements): string[] {
   const own = measurements.median(row, 'device')
-  const others = OTHERS.map((client) => measurements.median(row, client))
+  const others = OTHER_CLIENTS.map((client) => measurements.median(row, client))
   return [
     row.title,
-    `${whole(own)} ms`,
-    ...others.flatMap((other) => [`${whole(other)} ms`, (other / Math.max(own, 1)).toFixed(2)]),
+    `${formatInteger(own)} ms`,
+    ...others.flatMap((other) => [`${formatInteger(other)} ms`, (other / Math.max(own, 1)).toFixed(2)]),
   ]
 }
 
@@ -123,11 +123,13 @@ async function main(): Promise<void> {
     // The base may predate the backup command
     const hasBackup = !values.base || existsSync(join(values.base, 'packages/device/src/cli/backup.ts'))
     const lines = ROWS.filter(({ job }) => (job === 'backup' ? hasBackup : !values.backup)).map((row) =>
-      lineOf(row, measurements),
+      formatRow(row, measurements),
     )
     const load = loadavg()[0]?.toFixed(1)
     console.log(`${availableParallelism()} processors, load ${load}, medians of ${values.runs} runs`)
-    console.log(table(['what', '@czmq/device', ...OTHERS.flatMap((name) => [name, 'times as fast'])], lines))
+    console.log(
+      table(['what', '@czmq/device', ...OTHER_CLIENTS.flatMap((name) => [name, 'times as fast'])], lines),
+    )
     if (values.backup || values.base) return
     const [, , memory] = run('device', 'sessions', port, 300)
     console.log(`300 sessions at once: ${memory} MiB, the whole process`)

@@ -23,7 +23,7 @@ class Session {
   #line = ''
   #prompt = 'sw1>'
   /** The login prompt that is waiting for input, if any. */
-  #question: 'user' | 'password' | 'enable' | null = 'user'
+  #awaitedInput: 'user' | 'password' | 'enable' | null = 'user'
 
   constructor(socket: Socket) {
     this.#socket = socket.setNoDelay(true).on('error', () => {})
@@ -40,22 +40,22 @@ class Session {
 
   #type(key: string): void {
     this.#line += key
-    if (this.#question === null || this.#question === 'user') this.#socket.write(key)
+    if (this.#awaitedInput === null || this.#awaitedInput === 'user') this.#socket.write(key)
   }
 
   #enter(): void {
-    const [line, question] = [this.#line, this.#question]
+    const [line, awaitedInput] = [this.#line, this.#awaitedInput]
     this.#line = ''
     this.#socket.write('\r\n')
-    this.#question = null
-    if (question === 'enable') this.#prompt = 'sw1#'
-    if (question === null) this.#run(line)
-    else if (question === 'user') this.#ask('password')
+    this.#awaitedInput = null
+    if (awaitedInput === 'enable') this.#prompt = 'sw1#'
+    if (awaitedInput === null) this.#run(line)
+    else if (awaitedInput === 'user') this.#ask('password')
     else this.#socket.write(this.#prompt)
   }
 
-  #ask(question: 'password' | 'enable'): void {
-    this.#question = question
+  #ask(awaitedInput: 'password' | 'enable'): void {
+    this.#awaitedInput = awaitedInput
     this.#socket.write('Password: ')
   }
 

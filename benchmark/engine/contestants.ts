@@ -22,16 +22,16 @@ interface Mathematics {
   sqrt(value: number): number
 }
 
-const MEGABYTES_32 = new Float64Array(4_000_000).fill(1.5)
+const ARRAY_OF_32_MB = new Float64Array(4_000_000).fill(1.5)
 const ROWS = 1_000_000
 
-async function rate(count: number, work: () => Promise<unknown>): Promise<number> {
+async function measureRate(count: number, work: () => Promise<unknown>): Promise<number> {
   const start = performance.now()
   await work()
   return (count / (performance.now() - start)) * 1000
 }
 
-async function time(work: () => unknown): Promise<number> {
+async function measureTime(work: () => unknown): Promise<number> {
   const start = performance.now()
   await work()
   return performance.now() - start
@@ -69,7 +69,7 @@ class Peer {
 /** @param base - The path of another built checkout to measure instead of this one. */
 export async function engineContestants(base?: string): Promise<Contestants> {
   const entry = base && pathToFileURL(resolve(base, 'packages/engine/dist/index.js')).href
-  const chosen = entry ? await foreign<Package>(entry) : own
+  const chosen = entry ? await importUntyped<Package>(entry) : own
   const { Engines, module, python } = chosen
   const node = await Engines.start({ count: 2 })
   const pythons = await Engines.start({ language: 'python', count: 2, command: '/usr/bin/python3' })
@@ -86,17 +86,17 @@ export async function engineContestants(base?: string): Promise<Contestants> {
   await Promise.all(numbers(15_000).map((each) => spinning.node.run(twice, each)))
 
   const measurements = new Map<string, Measurement>([
-    ['node runs', () => together(15_000, (each) => node.run(twice, each))],
-    ['python runs', () => together(15_000, (each) => pythons.run(twicePython, each))],
-    ['node map', () => rate(300_000, () => node.map(twice, numbers(300_000)).toArray())],
-    ['python map', () => rate(300_000, () => pythons.map(twicePython, numbers(300_000)).toArray())],
+    ['node runs', () => allAtOnce(15_000, (each) => node.run(twice, each))],
+    ['python runs', () => allAtOnce(15_000, (each) => pythons.run(twicePython, each))],
+    ['node map', () => measureRate(300_000, () => node.map(twice, numbers(300_000)).toArray())],
+    ['python map', () => measureRate(300_000, () => pythons.map(twicePython, numbers(300_000)).toArray())],
     ['node calls', () => oneByOne(500, (each) => node.run(twice, each))],
     ['node spin', () => oneByOne(500, (each) => spinning.node.run(twice, each))],
     ['python calls', () => oneByOne(500, (each) => one.run(sqrt, each))],
     ['python spin', () => oneByOne(500, (each) => spinning.python.run(sqrt, each))],
-    ['python together', () => together(1500, (each) => one.run(sqrt, each))],
-    ['array', () => time(() => one.run(sum, MEGABYTES_32))],
-    ['interrupt', () => interrupted(node)],
+    ['python together', () => allAtOnce(1500, (each) => one.run(sqrt, each))],
+    ['array', () => measureTime(() => one.run(sum, ARRAY_OF_32_MB))],
+    ['interrupt', () => measureInterrupt(node)],
     ...tableMeasurements(one, chosen),
   ])
   const all = [node, pythons, spinning.node, spinning.python]
@@ -104,7 +104,7 @@ export async function engineContestants(base?: string): Promise<Contestants> {
 }
 
 export async function otherContestants(): Promise<Contestants> {
-  const { Piscina } = await foreign<{ Piscina: PiscinaClass }>('piscina')
+  const { Piscina } = await importUntyped<{ Piscina: PiscinaClass }>('piscina')
   const pool = new Piscina({
     filename: new URL('twice.mjs', import.meta.url).href,
     name: 'twice',
@@ -113,14 +113,14 @@ export async function otherContestants(): Promise<Contestants> {
   })
   const [executor, joblib] = [new Peer('executor'), new Peer('joblib')]
   const peers = { executor: await executor.ready(), joblib: await joblib.ready() }
-  const { python: load } = await foreign<{ python: PythonOfPythonia }>('pythonia')
+  const { python: load } = await importUntyped<{ python: PythonOfPythonia }>('pythonia')
   const theirs = (await load('math')) as { sqrt(value: number): Promise<number> }
   const measurements = new Map<string, Measurement>([
-    ['piscina', () => together(15_000, (each) => pool.run(each))],
+    ['piscina', () => allAtOnce(15_000, (each) => pool.run(each))],
     ['piscina calls', () => oneByOne(500, (each) => pool.run(each))],
     ['pythonia calls', () => oneByOne(500, (each) => theirs.sqrt(each))],
-    ['pythonia together', () => together(1500, (each) => theirs.sqrt(each))],
-    ['json', () => time(() => JSON.parse(JSON.stringify(Array.from(MEGABYTES_32))))],
+    ['pythonia together', () => allAtOnce(1500, (each) => theirs.sqrt(each))],
+    ['json', () => measureTime(() => JSON.parse(JSON.stringify(Array.from(ARRAY_OF_32_MB))))],
   ])
   if (peers.executor) measurements.set('executor', () => executor.run(4000))
   if (peers.joblib) measurements.set('joblib', () => joblib.run(20_000))
@@ -149,13 +149,16 @@ import json, pandas
 def by_json(text):
     return json.dumps(pandas.DataFrame(json.loads(text)).to_dict('list'))`)
   return [
-    ['table', () => time(() => engines.run(same, table))],
-    ['table json', () => time(async () => JSON.parse(await engines.run(byJson, JSON.stringify(columns))))],
+    ['table', () => measureTime(() => engines.run(same, table))],
+    [
+      'table json',
+      () => measureTime(async () => JSON.parse(await engines.run(byJson, JSON.stringify(columns)))),
+    ],
   ]
 }
 
 /** Imports a package that only this benchmark installs, and whose types are therefore unavailable. */
-function foreign<T>(name: string): Promise<T> {
+function importUntyped<T>(name: string): Promise<T> {
   return import(name) as Promise<T>
 }
 
@@ -169,17 +172,17 @@ interface PythonOfPythonia {
 }
 
 function oneByOne(count: number, call: (value: number) => unknown): Promise<number> {
-  return rate(count, async () => {
+  return measureRate(count, async () => {
     for (const each of numbers(count)) await call(each)
   })
 }
 
-function together(count: number, call: (value: number) => unknown): Promise<number> {
-  return rate(count, () => Promise.all(numbers(count).map((each) => call(each))))
+function allAtOnce(count: number, call: (value: number) => unknown): Promise<number> {
+  return measureRate(count, () => Promise.all(numbers(count).map((each) => call(each))))
 }
 
 /** Returns the milliseconds from interrupting an endless task until the task rejects. */
-async function interrupted(engines: Engines): Promise<number> {
+async function measureInterrupt(engines: Engines): Promise<number> {
   const [engine] = engines
   if (engine === undefined) return Number.NaN
   let loop: Promise<unknown> = Promise.resolve()
@@ -187,7 +190,7 @@ async function interrupted(engines: Engines): Promise<number> {
     loop = engine.with({ report: () => begun() }).evaluate('task().report(1); while (true);')
     loop.catch(() => {})
   })
-  return time(async () => {
+  return measureTime(async () => {
     await engine.interrupt()
     await loop.catch(() => {})
   })

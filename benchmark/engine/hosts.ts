@@ -9,11 +9,11 @@ import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import { Engines } from '@czmq/engine'
 import { Nameserver } from '@czmq/remote'
-import { median, table, whole } from '../measure.ts'
+import { formatInteger, median, table } from '../measure.ts'
 
 const TASKS = 15_000
 const COMMAND = new URL('../../packages/engine/dist/cli/main.js', import.meta.url)
-const MEGABYTES_32 = new Float64Array(4_000_000).fill(1.5)
+const ARRAY_OF_32_MB = new Float64Array(4_000_000).fill(1.5)
 
 /** Starts a host in a child process. */
 async function startHost(nameserver: string, address: string, tag: string): Promise<ChildProcess> {
@@ -26,7 +26,7 @@ async function startHost(nameserver: string, address: string, tag: string): Prom
 }
 
 /** Returns the tasks per second, with one message per task. */
-async function rate(engines: Engines): Promise<number> {
+async function measureRate(engines: Engines): Promise<number> {
   const start = performance.now()
   const twice = (value: number) => value * 2
   await Promise.all(Array.from({ length: TASKS }, (_, index) => engines.run(twice, index)))
@@ -34,9 +34,9 @@ async function rate(engines: Engines): Promise<number> {
 }
 
 /** Returns the megabytes per second sent to an engine. */
-async function bandwidth(engines: Engines): Promise<number> {
+async function measureBandwidth(engines: Engines): Promise<number> {
   const start = performance.now()
-  await engines.run((values: Float64Array) => values.length, MEGABYTES_32)
+  await engines.run((values: Float64Array) => values.length, ARRAY_OF_32_MB)
   return 32_000 / (performance.now() - start)
 }
 
@@ -47,27 +47,27 @@ async function main(runs: number): Promise<void> {
     startHost(names.address, `ipc://${folder}/host`, 'ipc'),
     startHost(names.address, 'tcp://127.0.0.1:*', 'tcp'),
   ])
-  const ways = new Map([['direct', await Engines.start({ count: 2 })]])
+  const routes = new Map([['direct', await Engines.start({ count: 2 })]])
   for (const tag of ['ipc', 'tcp'])
-    ways.set(tag, await Engines.find({ nameserver: names.address, tags: [tag] }))
+    routes.set(tag, await Engines.find({ nameserver: names.address, tags: [tag] }))
   const samples = new Map(
-    [...ways.keys()].map((way) => [way, { tasks: [] as number[], bytes: [] as number[] }]),
+    [...routes.keys()].map((route) => [route, { tasks: [] as number[], bytes: [] as number[] }]),
   )
   for (let run = -1; run < runs; run++)
-    for (const [way, engines] of ways) {
-      const [tasks, bytes] = [await rate(engines), await bandwidth(engines)]
+    for (const [route, engines] of routes) {
+      const [tasks, bytes] = [await measureRate(engines), await measureBandwidth(engines)]
       if (run < 0) continue
-      samples.get(way)?.tasks.push(tasks)
-      samples.get(way)?.bytes.push(bytes)
+      samples.get(route)?.tasks.push(tasks)
+      samples.get(route)?.bytes.push(bytes)
     }
   const direct = samples.get('direct')
-  const rows = [...samples].map(([way, { tasks, bytes }]) => {
+  const rows = [...samples].map(([route, { tasks, bytes }]) => {
     const ratio = (own: number[], other: number[] = []) => (median(own) / median(other)).toFixed(2)
-    const counted = [whole(median(tasks)), ratio(tasks, direct?.tasks)]
-    return [way, ...counted, whole(median(bytes)), ratio(bytes, direct?.bytes)]
+    const counted = [formatInteger(median(tasks)), ratio(tasks, direct?.tasks)]
+    return [route, ...counted, formatInteger(median(bytes)), ratio(bytes, direct?.bytes)]
   })
   console.log(table(['way', 'tasks a second', 'beside direct', 'MB a second', 'beside direct'], rows))
-  for (const engines of ways.values()) await engines.close()
+  for (const engines of routes.values()) await engines.close()
   for (const host of hosts) host.kill()
   await Promise.all(hosts.map((host) => once(host, 'exit')))
   await names.close()

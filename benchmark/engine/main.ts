@@ -4,29 +4,29 @@ import { existsSync } from 'node:fs'
 import { availableParallelism, loadavg } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { installPeers, median, table, whole } from '../measure.ts'
+import { formatInteger, installPeers, median, table } from '../measure.ts'
 import { engineContestants, type Measurement, otherContestants } from './contestants.ts'
 import { ROWS, type Row } from './rows.ts'
 
 const HEAD = ['what, beside whom', 'engines', 'other', 'times as fast']
 const BASE_HEAD = ['measurement', 'engines', 'base', 'times as fast']
 
-function lineOf({ title, unit, ours, other }: Row, samples: ReadonlyMap<string, number[]>): string[] {
+function formatRow({ title, unit, ours, other }: Row, samples: ReadonlyMap<string, number[]>): string[] {
   const [own, others] = [ours, other].map((name) => samples.get(name) ?? [])
   if (!own?.length) return [title, '—', '—', '—']
-  if (!others?.length) return [title, `${whole(median(own))} ${unit}`, '—', '—']
+  if (!others?.length) return [title, `${formatInteger(median(own))} ${unit}`, '—', '—']
   const [mine, theirs] = [median(own), median(others)]
   const ratio = unit === 'ms' ? theirs / mine : mine / theirs
   return [
     title,
-    `${whole(mine)} ${unit}`,
-    `${whole(theirs)} ${unit}`,
+    `${formatInteger(mine)} ${unit}`,
+    `${formatInteger(theirs)} ${unit}`,
     ratio.toFixed(other.startsWith('base ') ? 2 : 1),
   ]
 }
 
 /** Orders the measurements so that each is followed by its counterpart in the base checkout. */
-function paired(
+function interleaveWithBase(
   own: ReadonlyMap<string, Measurement>,
   base: ReadonlyMap<string, Measurement>,
 ): [string, Measurement][] {
@@ -49,7 +49,7 @@ async function main(): Promise<void> {
     await (base ? engineContestants(base) : otherContestants()),
   ]
   const all = base
-    ? paired(own.measurements, other.measurements)
+    ? interleaveWithBase(own.measurements, other.measurements)
     : [...own.measurements, ...other.measurements]
   const only = values.only?.split(',')
   const chosen = all.filter(([name]) => only?.includes(name.replace(/^base /, '')) ?? true)
@@ -67,7 +67,7 @@ async function main(): Promise<void> {
   console.log(
     table(
       base ? BASE_HEAD : HEAD,
-      rows.map((row) => lineOf(row, samples)),
+      rows.map((row) => formatRow(row, samples)),
     ),
   )
 }

@@ -2,6 +2,7 @@
 
 import { baseEntry } from '../contestants.ts'
 import {
+  formatInteger,
   medianLists,
   medians,
   nodeProgram,
@@ -10,7 +11,6 @@ import {
   ratio,
   start,
   table,
-  whole,
   withArguments,
 } from '../measure.ts'
 import { ROWS } from './rows.ts'
@@ -38,7 +38,12 @@ export async function ordinary(runs: number): Promise<string> {
   for (const title of Object.keys(ROWS).filter((each) => each.includes(process.env.ROW ?? ''))) {
     const { czmq = [], zeromq = [], base } = await measureRow(program, title, 2 * runs - 1)
     const [[, rate = 0, cpuTime = 0], [, peerRate = 0, peerCpuTime = 0]] = [czmq, zeromq]
-    const cells = [whole(rate), whole(peerRate), ratio(rate, peerRate), ratio(cpuTime, peerCpuTime)]
+    const cells = [
+      formatInteger(rate),
+      formatInteger(peerRate),
+      ratio(rate, peerRate),
+      ratio(cpuTime, peerCpuTime),
+    ]
     rows.push([title, ...cells, ...(base ? [ratio(rate, base[1]), ratio(cpuTime, base[2])] : [])])
   }
   const head = ['messages per second', 'czmq', 'zeromq.js', 'rate ÷ zeromq.js', 'CPU time ÷ zeromq.js']
@@ -106,7 +111,7 @@ export async function warmUp(runs: number): Promise<string> {
     for (const [name, seconds] of Object.entries(times))
       rows.push([
         `${name}, ${endpoint.split(':')[0]}`,
-        whole(seconds * 1000),
+        formatInteger(seconds * 1000),
         ratio(times.zeromq ?? 0, seconds),
       ])
   }

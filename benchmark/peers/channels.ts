@@ -9,8 +9,8 @@ const [, , library = '', count = '', ...names] = process.argv
 const { Pull, Push }: typeof import('czmq') = await import(library)
 const BATCH = 500
 
-let told = 0
-for (const name of names) subscribe(`czmq:socket:${name}`, () => void told++)
+let eventCount = 0
+for (const name of names) subscribe(`czmq:socket:${name}`, () => void eventCount++)
 const [pull, push] = [new Pull(), new Push()]
 await pull.bind('inproc://channels')
 push.connect('inproc://channels')
@@ -19,7 +19,7 @@ const data = Buffer.alloc(32)
 /**
  * Returns the nanoseconds per send and per receive for each batch. Yields to the event loop between batches.
  */
-async function batches(count: number): Promise<[number[], number[]]> {
+async function measureBatches(count: number): Promise<[number[], number[]]> {
   const spent: [number[], number[]] = [[], []]
   for (let batch = 0; batch < count; batch++) {
     const start = performance.now()
@@ -34,11 +34,11 @@ async function batches(count: number): Promise<[number[], number[]]> {
 }
 
 /** Returns the 10th percentile, because other load on the machine can only make a batch slower. */
-function undisturbed(times: number[]): number {
+function tenthPercentile(times: number[]): number {
   return times.sort((one, other) => one - other)[Math.floor(times.length / 10)] ?? Number.NaN
 }
 
-await batches(Math.ceil(Number(count) / BATCH / 4))
-console.log((await batches(Math.ceil(Number(count) / BATCH))).map(undisturbed).join(' '))
+await measureBatches(Math.ceil(Number(count) / BATCH / 4))
+console.log((await measureBatches(Math.ceil(Number(count) / BATCH))).map(tenthPercentile).join(' '))
 push.close()
 pull.close()

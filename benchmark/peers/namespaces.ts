@@ -9,7 +9,7 @@ const { C, zctx, zframe, zmq, zsocket, zstr }: typeof import('czmq') = await imp
   process.env.CZMQ_ENTRY ?? 'czmq'
 )
 
-const [storey = '', direction, countText, sizeText, partsText, endpoint = ''] = process.argv.slice(2)
+const [api = '', direction, countText, sizeText, partsText, endpoint = ''] = process.argv.slice(2)
 const [count, size, parts] = [Number(countText), Number(sizeText), Number(partsText)]
 const target = process.env.RECEIVE_INTO ? Buffer.alloc(size) : null
 const context = zctx.new()
@@ -63,8 +63,8 @@ const senders: Record<string, () => unknown> = {
   zframe: sendFrames,
   raw: () => C.zstr_send(pointer, text),
 }
-const work = (direction === 'pull' ? receivers : senders)[storey]
-if (!work) throw new Error(`there is no ${storey}`)
+const work = (direction === 'pull' ? receivers : senders)[api]
+if (!work) throw new Error(`there is no ${api}`)
 if (direction === 'pull') pull(work)
 else push(work)
 zframe.destroy(frame)

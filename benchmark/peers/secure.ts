@@ -15,17 +15,17 @@ else if (mode === 'push') await push(Number(args[0]), Number(args[1]), String(ar
 else await serve(mode === 'handler')
 
 /** Stdin is closed when the peer is done. */
-async function inputEnds(): Promise<void> {
+async function waitForStdinEnd(): Promise<void> {
   for await (const _ of process.stdin);
 }
 
-async function serve(asks: boolean): Promise<void> {
+async function serve(hasHandler: boolean): Promise<void> {
   const authenticator = new Authenticator({ plain: new Map([['admin', 'secret']]), curve: '*' })
-  if (asks) authenticator.use(async ({ accepted }) => ({ status: accepted ? 200 : 400 }))
+  if (hasHandler) authenticator.use(async ({ accepted }) => ({ status: accepted ? 200 : 400 }))
   const router = new Router({ zapDomain: 'global', linger: 0, plainServer: mechanism === 'plain' })
   if (mechanism === 'curve') curveServer(router, { certificate: SERVER, allow: '*' })
   console.log(await router.bind('tcp://127.0.0.1:*'))
-  void inputEnds().then(() => router.close())
+  void waitForStdinEnd().then(() => router.close())
   for await (const message of router) await router.send(message)
   authenticator.close()
 }
@@ -48,6 +48,6 @@ async function push(count: number, size: number, address: string): Promise<void>
   socket.connect(address)
   const data = Buffer.alloc(size)
   for (let sent = 0; sent < count; sent++) await socket.send(data)
-  await inputEnds()
+  await waitForStdinEnd()
   socket.close()
 }

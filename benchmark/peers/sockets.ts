@@ -17,7 +17,7 @@ const { Context, Dealer, Pull, Push, Reply, Request, XPublisher }: typeof import
   library
 )
 
-const waiting = process.env.SPIN ? { spin: Number(process.env.SPIN) } : {}
+const spinOptions = process.env.SPIN ? { spin: Number(process.env.SPIN) } : {}
 
 const modes: Record<string, (...args: string[]) => Promise<void>> = {
   pull: (count, size, _parts, endpoint) => pull(Number(count), Number(size), String(endpoint)),
@@ -36,7 +36,7 @@ function secondsSince(start: number): number {
 }
 
 /** Stdin is closed when the receiver has all messages. */
-async function receiverIsDone(): Promise<void> {
+async function waitForReceiver(): Promise<void> {
   for await (const _ of process.stdin);
 }
 
@@ -57,8 +57,8 @@ async function iterate(socket: AsyncIterable<unknown>, count: number): Promise<v
   for await (const _message of socket) if (++received === count) break
 }
 
-async function receiveInto(socket: InstanceType<typeof Pull>, count: number, room: Buffer): Promise<void> {
-  for (let received = 0; received < count; received++) await socket.receiveInto(room)
+async function receiveInto(socket: InstanceType<typeof Pull>, count: number, target: Buffer): Promise<void> {
+  for (let received = 0; received < count; received++) await socket.receiveInto(target)
 }
 
 async function push(count: number, size: number, parts: number, endpoint: string): Promise<void> {
@@ -69,7 +69,7 @@ async function push(count: number, size: number, parts: number, endpoint: string
   const message = parts === 1 ? data : Array.from({ length: parts }, () => data)
   const isFresh = Boolean(process.env.FRESH_BUFFERS)
   for (let sent = 0; sent < count; sent++) await socket.send(isFresh ? Buffer.from(data) : message)
-  await receiverIsDone()
+  await waitForReceiver()
   socket.close()
 }
 
@@ -95,12 +95,12 @@ async function publish(count: number, size: number, subscribers: number): Promis
   for (let subscribed = 0; subscribed < subscribers; subscribed++) await socket.receive()
   const data = Buffer.alloc(size)
   for (let sent = 0; sent < count; sent++) await socket.send(data)
-  await receiverIsDone()
+  await waitForReceiver()
   socket.close()
 }
 
 async function reply(count: number, endpoint: string): Promise<void> {
-  const socket = new Reply(waiting)
+  const socket = new Reply(spinOptions)
   await socket.bind(endpoint)
   console.log(socket.lastEndpoint)
   for (let done = 0; done <= count; done++) await socket.send(await socket.receive())
@@ -108,7 +108,7 @@ async function reply(count: number, endpoint: string): Promise<void> {
 }
 
 async function request(count: number, size: number, endpoint: string): Promise<void> {
-  const socket = new Request(waiting)
+  const socket = new Request(spinOptions)
   socket.connect(endpoint)
   const data = Buffer.alloc(size)
   let start = 0

@@ -11,7 +11,7 @@
 #include <czmq.h>
 
 typedef struct {
-    const char *storey;
+    const char *api;
     long count;
     size_t size;
     int parts;
@@ -54,7 +54,7 @@ s_pull_by_czmq (work_t *work)
     printf ("%s\n", endpoint);
     fflush (stdout);
     zstr_free (&endpoint);
-    void (*receive) (zsock_t *) = streq (work->storey, "zstr")? s_receive_string: s_receive_frames;
+    void (*receive) (zsock_t *) = streq (work->api, "zstr")? s_receive_string: s_receive_frames;
     int64_t start = 0;
     for (long received = 0; received < work->count; received++) {
         receive (pull);
@@ -76,7 +76,7 @@ s_push_by_czmq (work_t *work)
     memset (string, 'x', work->size);
     zframe_t *frame = zframe_new (string, work->size);
     for (long sent = 0; sent < work->count; sent++) {
-        if (streq (work->storey, "zstr"))
+        if (streq (work->api, "zstr"))
             assert (zstr_send (push, string) == 0);
         else
             for (int part = 1; part <= work->parts; part++)
@@ -141,7 +141,7 @@ main (int argc, char *argv [])
         return 2;
     }
     work_t work = { argv [1], atol (argv [3]), (size_t) atol (argv [4]), atoi (argv [5]), argv [6] };
-    bool by_libzmq = streq (work.storey, "zmq");
+    bool by_libzmq = streq (work.api, "zmq");
     if (streq (argv [2], "pull"))
         printf ("%.6f\n", by_libzmq? s_pull_by_libzmq (&work): s_pull_by_czmq (&work));
     else

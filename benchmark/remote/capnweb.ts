@@ -3,7 +3,7 @@ import { createServer } from 'node:http'
 import { createServer as createSecureServer } from 'node:https'
 import { type AddressInfo, connect } from 'node:net'
 import { connect as connectSecurely, createSecureContext } from 'node:tls'
-import { type Client, type Contestant, load, PROXIES } from './contestant.ts'
+import { type Client, type Contestant, load, PROXY_COUNT } from './contestant.ts'
 import { tls } from './security.ts'
 
 interface Adder {
@@ -37,7 +37,7 @@ class AdderTarget extends RpcTarget {
 }
 
 class Target extends AdderTarget {
-  readonly #adders = Array.from({ length: PROXIES }, () => new AdderTarget())
+  readonly #adders = Array.from({ length: PROXY_COUNT }, () => new AdderTarget())
 
   size(bytes: Uint8Array): number {
     return bytes.length

@@ -28,10 +28,10 @@ export interface Contestant {
 }
 
 /** The CPU time that a call of `work` takes. */
-export const WORK_TIME = 2
+export const WORK_TIME_MS = 2
 
 /** The number of proxies in the `proxies` measurement. */
-export const PROXIES = 1000
+export const PROXY_COUNT = 1000
 
 /** Imports a package that only this benchmark installs, without the compiler resolving it. */
 export async function load<Shape>(name: string): Promise<Shape> {

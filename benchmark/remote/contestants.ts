@@ -16,7 +16,7 @@ export interface Entry {
 }
 
 /** The names of the baseline contestants, without and with encryption. */
-export const REFERENCES = { plain: 'czmq-remote', secure: 'czmq-remote-curve' }
+export const BASELINES = { plain: 'czmq-remote', secure: 'czmq-remote-curve' }
 
 /**
  * Returns all contestants by name. Each has an encrypted variant, whose name ends in `-curve` or `-tls`.
@@ -25,25 +25,29 @@ export const REFERENCES = { plain: 'czmq-remote', secure: 'czmq-remote-curve' }
  * @param base - The path of another built checkout.
  */
 export function contestants(keys: string, base: string | undefined): Record<string, Entry> {
-  const twins = (name: string, security: 'CURVE' | 'TLS', given: Partial<Entry> & { title: string }) => {
+  const withSecureVariant = (
+    name: string,
+    security: 'CURVE' | 'TLS',
+    given: Partial<Entry> & { title: string },
+  ) => {
     const plain: Entry = { file: name, env: {}, isSecure: false, share: 1, isOptional: false, ...given }
     const env = { ...plain.env, BENCH_KEYS: keys }
     const secure = { ...plain, title: `${plain.title}, ${security}`, env, isSecure: true }
     return { [name]: plain, [`${name}-${security.toLowerCase()}`]: secure }
   }
   const remote = (title: string, env: Entry['env']) => ({ title, file: 'czmq-remote', env })
-  const { 'remote-libzmq-curve': _sameAsDirect, ...libzmq } = twins('remote-libzmq', 'CURVE', {
+  const { 'remote-libzmq-curve': _sameAsDirect, ...libzmq } = withSecureVariant('remote-libzmq', 'CURVE', {
     title: '@czmq/remote on libzmq',
     isOptional: true,
   })
   const other = base && { CZMQ_REMOTE: resolve(base, 'packages/remote/dist/index.js'), CZMQ_LIBRARY: '' }
   return {
-    ...twins('raw', 'CURVE', { title: 'sockets alone' }),
-    ...twins('czmq-remote', 'CURVE', { title: '@czmq/remote' }),
-    ...twins('spin', 'CURVE', remote('`spin: 200`', { SPIN: '200' })),
+    ...withSecureVariant('raw', 'CURVE', { title: 'sockets alone' }),
+    ...withSecureVariant('czmq-remote', 'CURVE', { title: '@czmq/remote' }),
+    ...withSecureVariant('spin', 'CURVE', remote('`spin: 200`', { SPIN: '200' })),
     ...libzmq,
-    ...(other && twins('base', 'CURVE', remote('base', other))),
-    ...twins('grpc', 'TLS', { title: 'gRPC', share: 0.25 }),
-    ...twins('capnweb', 'TLS', { title: "Cap'n Web", share: 0.25 }),
+    ...(other && withSecureVariant('base', 'CURVE', remote('base', other))),
+    ...withSecureVariant('grpc', 'TLS', { title: 'gRPC', share: 0.25 }),
+    ...withSecureVariant('capnweb', 'TLS', { title: "Cap'n Web", share: 0.25 }),
   }
 }

@@ -17,7 +17,7 @@ async function repeat(work: Work, count: number): Promise<void> {
 }
 
 /** Returns the CPU time in microseconds and the context switches so far, summed over all threads. */
-function usage(pids: string[]): { time: number; switches: number } {
+function readUsage(pids: string[]): { time: number; switches: number } {
   const sum = { time: 0, switches: 0 }
   for (const pid of pids)
     for (const thread of readdirSync(`/proc/${pid}/task`)) {
@@ -43,35 +43,35 @@ async function systemCalls(pids: string[], work: Work): Promise<number> {
   throw new Error('strace could not attach to the processes')
 }
 
-async function costs(pids: string[], work: Work, count: number): Promise<string[]> {
+async function measureCosts(pids: string[], work: Work, count: number): Promise<string[]> {
   await repeat(work, 2 * count)
-  const before = usage(pids)
+  const before = readUsage(pids)
   await repeat(work, count)
-  const after = usage(pids)
+  const after = readUsage(pids)
   const calls = 10 * (await systemCalls(pids, () => repeat(work, count / 10)))
   return [calls, after.switches - before.switches, after.time - before.time].map((each) =>
     (each / count).toFixed(1),
   )
 }
 
-async function rowOf(name: string): Promise<string[]> {
+async function measureContestant(name: string): Promise<string[]> {
   const { contestant } = await load<{ contestant: Contestant }>(`./${name}.ts`)
   const program = [join(import.meta.dirname, 'peer.ts'), name, 'serve', 'tcp://127.0.0.1:*']
   const server = start({ command: process.execPath, args: [...process.execArgv, ...program] })
   const [pid = '', address = ''] = (await server.line()).split(' ')
   const pids = [pid, String(process.pid)]
   const client = await contestant.connect(address)
-  const ofCall = await costs(pids, () => client.add(1, 2), 5000)
+  const callCosts = await measureCosts(pids, () => client.add(1, 2), 5000)
   await client.close()
-  const visit = async (): Promise<void> => {
+  const connectAndCall = async (): Promise<void> => {
     const another = await contestant.connect(address)
     await another.add(1, 2)
     await another.close()
   }
-  const ofConnection = await costs(pids, visit, 200)
+  const connectionCosts = await measureCosts(pids, connectAndCall, 200)
   server.finish()
   await server.ended
-  return [name, ...ofCall, ...ofConnection]
+  return [name, ...callCosts, ...connectionCosts]
 }
 
 preferNativePackage()
@@ -80,6 +80,6 @@ const names =
     ? process.argv.slice(2)
     : ['raw', 'remote-libzmq', 'node-net', 'czmq-remote', 'capnweb']
 const rows: string[][] = []
-for (const name of names) rows.push(await rowOf(name))
+for (const name of names) rows.push(await measureContestant(name))
 const columns = (what: string): string[] => [`${what}: system calls`, 'context switches', 'µs of CPU time']
 console.log(table(['', ...columns('a call'), ...columns('connecting')], rows))

@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { setImmediate as turn } from 'node:timers/promises'
 import type * as Remote from '@czmq/remote'
-import { type Client, type Contestant, load, PROXIES, WORK_TIME } from './contestant.ts'
+import { type Client, type Contestant, load, PROXY_COUNT, WORK_TIME_MS } from './contestant.ts'
 import { curve } from './security.ts'
 
 interface Bench {
@@ -23,25 +23,25 @@ const { batch, call, Context, Daemon, oneway } = await load<typeof Remote>(
 
 function makeBench(): Bench {
   let fires = 0
-  let most = Number.POSITIVE_INFINITY
+  let expected = Number.POSITIVE_INFINITY
   const all = new EventTarget()
   return {
     add: (a, b) => a + b,
     fire() {
-      if (++fires === most) all.dispatchEvent(new Event('all'))
+      if (++fires === expected) all.dispatchEvent(new Event('all'))
     },
     async fired(count) {
-      most = count
+      expected = count
       if (fires < count) await once(all, 'all')
       fires = 0
-      most = Number.POSITIVE_INFINITY
+      expected = Number.POSITIVE_INFINITY
     },
     *count(to) {
       for (let each = 0; each < to; each++) yield each
     },
     size: (bytes) => bytes.length,
     work() {
-      const end = performance.now() + WORK_TIME
+      const end = performance.now() + WORK_TIME_MS
       const memory = process.memoryUsage.rss()
       while (performance.now() < end);
       return memory
@@ -109,17 +109,17 @@ class RemoteClient implements Client {
 }
 
 /** Returns a contestant whose server and client both use `options`. */
-export const contestantWith = (options: Options): Contestant => ({
+export const createContestant = (options: Options): Contestant => ({
   async serve(address) {
     const daemon = await Daemon.start({ address, ...options, ...certificateOf('server') })
     daemon.provide('bench', makeBench())
-    for (let each = 0; each < PROXIES; each++)
+    for (let each = 0; each < PROXY_COUNT; each++)
       daemon.provide(`many.m${each}`, { add: (a: number, b: number) => a + b })
     return curve ? `${daemon.address}#${curve.server.publicKey}` : daemon.address
   },
   connect: async (address) => new RemoteClient(address, options),
 })
 
-export const contestant: Contestant = contestantWith(
+export const contestant: Contestant = createContestant(
   process.env.SPIN ? { spin: Number(process.env.SPIN) } : {},
 )

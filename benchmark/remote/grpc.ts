@@ -8,7 +8,7 @@ import { tls } from './security.ts'
 interface NumberMessage {
   value: number
 }
-type Callback = (error: Error | null, answer: NumberMessage) => void
+type Callback = (error: Error | null, reply: NumberMessage) => void
 interface Stub {
   Add(pair: { a: number; b: number }, callback: Callback): void
   Size(data: { content: Uint8Array }, callback: Callback): void
@@ -43,25 +43,25 @@ const { Bench } = grpc.loadPackageDefinition(loadSync(join(import.meta.dirname, 
 const options = { 'grpc.max_receive_message_length': -1, 'grpc.max_send_message_length': -1 }
 
 const methods = {
-  Add: ({ request: { a, b } }: Call<{ a: number; b: number }>, answer: Callback) =>
-    answer(null, { value: a + b }),
-  Size: ({ request }: Call<{ content: Uint8Array }>, answer: Callback) =>
-    answer(null, { value: request.content.length }),
+  Add: ({ request: { a, b } }: Call<{ a: number; b: number }>, reply: Callback) =>
+    reply(null, { value: a + b }),
+  Size: ({ request }: Call<{ content: Uint8Array }>, reply: Callback) =>
+    reply(null, { value: request.content.length }),
   async Count(call: Duplex & Call<NumberMessage>) {
     for (let each = 0; each < call.request.value; each++)
       if (!call.write({ value: each })) await once(call, 'drain')
     call.end()
   },
-  Fire(call: Readable, answer: Callback) {
+  Fire(call: Readable, reply: Callback) {
     let fires = 0
     call.on('data', () => fires++)
-    call.on('end', () => answer(null, { value: fires }))
+    call.on('end', () => reply(null, { value: fires }))
   },
 }
 
-function answered(ask: (callback: Callback) => void): Promise<number> {
+function promisifyCall(ask: (callback: Callback) => void): Promise<number> {
   return new Promise((resolve, reject) =>
-    ask((error, answer) => (error ? reject(error) : resolve(answer.value))),
+    ask((error, reply) => (error ? reject(error) : resolve(reply.value))),
   )
 }
 
@@ -72,7 +72,7 @@ const credentials = {
     : grpc.ServerCredentials.createInsecure(),
 }
 
-const connected = (address: string): Stub =>
+const createStub = (address: string): Stub =>
   new Bench(address, credentials.client, { ...options, 'grpc.ssl_target_name_override': 'localhost' })
 
 class GrpcClient implements Client {
@@ -82,16 +82,16 @@ class GrpcClient implements Client {
 
   constructor(address: string) {
     this.#address = address
-    this.#stub = connected(address)
+    this.#stub = createStub(address)
   }
 
   add(a: number, b: number): Promise<number> {
-    return answered((callback) => this.#stub.Add({ a, b }, callback))
+    return promisifyCall((callback) => this.#stub.Add({ a, b }, callback))
   }
 
   /** gRPC has no one-way calls. The closest equivalent is a client stream of many messages. */
   oneway(count: number): Promise<unknown> {
-    return answered((callback) => void this.#fire(this.#stub.Fire(callback), count))
+    return promisifyCall((callback) => void this.#fire(this.#stub.Fire(callback), count))
   }
 
   async #fire(call: Writable, count: number): Promise<void> {
@@ -109,12 +109,14 @@ class GrpcClient implements Client {
   }
 
   size(bytes: Uint8Array): Promise<number> {
-    return answered((callback) => this.#stub.Size({ content: bytes }, callback))
+    return promisifyCall((callback) => this.#stub.Size({ content: bytes }, callback))
   }
 
   adders(count: number): ((a: number, b: number) => Promise<number>)[] {
-    this.#others = Array.from({ length: count }, () => connected(this.#address))
-    return this.#others.map((stub) => (a: number, b: number) => answered((done) => stub.Add({ a, b }, done)))
+    this.#others = Array.from({ length: count }, () => createStub(this.#address))
+    return this.#others.map(
+      (stub) => (a: number, b: number) => promisifyCall((done) => stub.Add({ a, b }, done)),
+    )
   }
 
   close(): void {

@@ -5,16 +5,16 @@ import { loadavg, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { keepAwake } from '../keep-awake.ts'
-import { installPeers, median, type Program, start, table, whole } from '../measure.ts'
+import { formatInteger, installPeers, median, type Program, start, table } from '../measure.ts'
 import { preferNativePackage } from '../native-package.ts'
-import { contestants, type Entry, REFERENCES } from './contestants.ts'
-import { type Measurement, measurements, warmUp } from './measurements.ts'
-import { processorTime } from './processor-time.ts'
+import { BASELINES, contestants, type Entry } from './contestants.ts'
+import { readCpuTime } from './cpu-time.ts'
+import { type Measurement, measurements, warmUpCount } from './measurements.ts'
 import { comparePyro } from './pyro.ts'
 import { writeKeys } from './security.ts'
 
 /** A higher load average means that other programs are running. The benchmark alone causes up to 4. */
-const BUSY = 6
+const MAX_LOAD_AVERAGE = 6
 
 interface Sample {
   /** Operations per second; null if the contestant does not support the operation. */
@@ -45,29 +45,31 @@ async function sample(contestant: Entry, name: string, measurement: Measurement)
   const local = transport === 'tcp' ? 'tcp://127.0.0.1:*' : `ipc://${folder}/${endpoints++}`
   const server = start(peer(contestant, 'serve', local))
   const [pid = '', address = ''] = (await server.line()).split(' ')
-  const before = processorTime(pid)
+  const before = readCpuTime(pid)
   const client = start(peer(contestant, name, address, String(count)))
-  const [time, processor] = JSON.parse(await client.line()) as [number | null, number]
-  const after = processorTime(pid)
+  const [time, cpuTime] = JSON.parse(await client.line()) as [number | null, number]
+  const after = readCpuTime(pid)
   await client.ended
   server.finish()
   await server.ended
-  const units = count + warmUp(count)
+  const units = count + warmUpCount(count)
   return {
     rate: time === null ? null : count / time,
-    client: processor / units,
+    client: cpuTime / units,
     server: (after - before) / units,
   }
 }
 
-function middle(samples: Sample[], value: (sample: Sample) => number | null): number | null {
+function medianOf(samples: Sample[], value: (sample: Sample) => number | null): number | null {
   const values = samples.map(value).filter((each) => each !== null)
   return values.length === 0 ? null : median(values)
 }
 
-function shown(value: number | null, to: number | null): string {
+function formatRate(value: number | null, to: number | null): string {
   if (value === null) return '—'
-  return to === null || value === to ? whole(value) : `${whole(value)} (${(value / to).toFixed(2)})`
+  return to === null || value === to
+    ? formatInteger(value)
+    : `${formatInteger(value)} (${(value / to).toFixed(2)})`
 }
 
 async function main(): Promise<void> {
@@ -90,16 +92,16 @@ async function compare(
   await writeKeys(folder)
   const all = contestants(folder, values.base)
   const only = values.only?.split(',')
-  for (const each of only ?? []) known(all, each)
+  for (const each of only ?? []) lookUp(all, each)
   const chosen = Object.entries(all).filter(([each, { isOptional }]) => only?.includes(each) ?? !isOptional)
   const samples: Samples = new Map()
   for (let run = 0; run < Number(values.runs); run++) {
     for (const name of names) {
-      const measurement = known(measurements, name)
+      const measurement = lookUp(measurements, name)
       for (const [each, entry] of chosen) {
         const key = `${name} ${each}`
-        const rest = measurement.sleeps ? keepAwake() : () => {}
-        const taken = await sample(entry, name, measurement).finally(rest)
+        const stopLoops = measurement.keepsCoresAwake ? keepAwake() : () => {}
+        const taken = await sample(entry, name, measurement).finally(stopLoops)
         samples.set(key, [...(samples.get(key) ?? []), taken])
       }
     }
@@ -109,20 +111,20 @@ async function compare(
   print(
     names,
     chosen.filter(([, { isSecure }]) => !isSecure),
-    REFERENCES.plain,
+    BASELINES.plain,
     samples,
   )
   print(
     names,
     chosen.filter(([, { isSecure }]) => isSecure),
-    REFERENCES.secure,
+    BASELINES.secure,
     samples,
   )
-  if ((loadavg()[0] ?? 0) > BUSY)
+  if ((loadavg()[0] ?? 0) > MAX_LOAD_AVERAGE)
     console.log('\nThe machine is busy with other things: only processor time says much.')
 }
 
-function known<Value>(all: Record<string, Value>, name: string): Value {
+function lookUp<Value>(all: Record<string, Value>, name: string): Value {
   const found = all[name]
   if (!found) throw new Error(`there is no ${name}; there are ${Object.keys(all).join(', ')}`)
   return found
@@ -130,16 +132,16 @@ function known<Value>(all: Record<string, Value>, name: string): Value {
 
 function print(names: string[], columns: [string, Entry][], reference: string, samples: Samples): void {
   if (columns.length === 0) return
-  const of = (name: string, each: string): Sample[] => samples.get(`${name} ${each}`) ?? []
+  const samplesOf = (name: string, each: string): Sample[] => samples.get(`${name} ${each}`) ?? []
   const scale = (name: string): number => (measurements[name]?.unit === 'MB/s' ? 1.048_576 : 1)
   const rate = (name: string, each: string): number | null =>
-    middle(of(name, each), (one) => (one.rate === null ? null : one.rate * scale(name)))
+    medianOf(samplesOf(name, each), (one) => (one.rate === null ? null : one.rate * scale(name)))
   const time = (name: string, each: string, end: 'client' | 'server'): string | undefined =>
-    middle(of(name, each), (one) => one[end])?.toFixed(1)
+    medianOf(samplesOf(name, each), (one) => one[end])?.toFixed(1)
   const titles = columns.map(([, { title }]) => title)
   const rates = names.map((name) => [
     `${measurements[name]?.title}, ${measurements[name]?.unit}`,
-    ...columns.map(([each]) => shown(rate(name, each), rate(name, reference))),
+    ...columns.map(([each]) => formatRate(rate(name, each), rate(name, reference))),
   ])
   const times = names.map((name) => [
     measurements[name]?.title ?? '',

@@ -1,7 +1,7 @@
 import { median } from '../measure.ts'
 import type { Client, Contestant } from './contestant.ts'
-import { PROXIES } from './contestant.ts'
-import { CAPACITY, DEADLINE, FACTOR, type Outcome, overload } from './overload.ts'
+import { PROXY_COUNT } from './contestant.ts'
+import { CAPACITY_PER_SECOND, DEADLINE_MS, type Outcome, OVERLOAD_FACTOR, overload } from './overload.ts'
 
 /**
  * A row of the tables. `run` resolves to the seconds taken, or to null if the contestant lacks the feature.
@@ -13,7 +13,7 @@ export interface Measurement {
   count: number
   transport: 'tcp' | 'ipc'
   /** Whether to keep the cores awake. If both ends mostly sleep, waking a core takes longer than a call. */
-  sleeps?: boolean
+  keepsCoresAwake?: boolean
   run(contestant: Contestant, address: string, count: number): Promise<number | null>
 }
 
@@ -22,19 +22,22 @@ const IN_FLIGHT = 64
 const BATCH = 1000
 
 /** Returns the number of unmeasured warm-up operations. V8 optimises the call path for about 5,000 calls. */
-export const warmUp = (count: number): number => Math.ceil(count / 2)
+export const warmUpCount = (count: number): number => Math.ceil(count / 2)
 
 /** Returns the seconds that `count` operations take after a warm-up. */
-async function seconds(work: (count: number) => Promise<unknown>, count: number): Promise<number> {
-  await work(warmUp(count))
+async function measureSeconds(work: (count: number) => Promise<unknown>, count: number): Promise<number> {
+  await work(warmUpCount(count))
   const start = performance.now()
   await work(count)
   return (performance.now() - start) / 1000
 }
 
 /** Makes `count` sequential calls, and returns their median duration in seconds, multiplied by `count`. */
-async function typicalSeconds(call: (index: number) => Promise<unknown>, count: number): Promise<number> {
-  await inFlight(warmUp(count), 1, call)
+async function measureMedianSeconds(
+  call: (index: number) => Promise<unknown>,
+  count: number,
+): Promise<number> {
+  await inFlight(warmUpCount(count), 1, call)
   const times = new Float64Array(count)
   for (let index = 0; index < count; index++) {
     const start = performance.now()
@@ -46,11 +49,11 @@ async function typicalSeconds(call: (index: number) => Promise<unknown>, count: 
 
 type Work = (client: Client) => ((count: number) => Promise<unknown>) | undefined
 
-function ofClient(work: Work): Measurement['run'] {
+function withClient(work: Work): Measurement['run'] {
   return async (contestant, address, count) => {
     const client = await contestant.connect(address)
     const task = work(client)
-    const time = task ? await seconds(task, count) : null
+    const time = task ? await measureSeconds(task, count) : null
     await client.close()
     return time
   }
@@ -59,14 +62,14 @@ function ofClient(work: Work): Measurement['run'] {
 /** Runs `count` operations, with a fixed number of them in flight. */
 async function inFlight(
   count: number,
-  most: number,
+  concurrency: number,
   one: (index: number) => Promise<unknown>,
 ): Promise<void> {
   let next = 0
   const worker = async (): Promise<void> => {
     while (next < count) await one(next++)
   }
-  await Promise.all(Array.from({ length: most }, worker))
+  await Promise.all(Array.from({ length: concurrency }, worker))
 }
 
 const attachments = (transport: 'tcp' | 'ipc'): Measurement => ({
@@ -74,7 +77,7 @@ const attachments = (transport: 'tcp' | 'ipc'): Measurement => ({
   unit: 'MB/s',
   count: 300,
   transport,
-  run: ofClient((client) => {
+  run: withClient((client) => {
     const bytes = new Uint8Array(MIB)
     return (count) => inFlight(count, 8, () => client.size(bytes))
   }),
@@ -83,8 +86,8 @@ const attachments = (transport: 'tcp' | 'ipc'): Measurement => ({
 /**
  * Returns a row for one result of an overloaded service. The table divides the count by the result of `run`.
  */
-const overloaded = (title: string, unit: string, figure: (outcome: Outcome) => number): Measurement => ({
-  title: `${FACTOR} times the load that a service can serve: ${title}`,
+const overloadRow = (title: string, unit: string, select: (outcome: Outcome) => number): Measurement => ({
+  title: `${OVERLOAD_FACTOR} times the load that a service can serve: ${title}`,
   unit,
   count: 15_000,
   transport: 'tcp',
@@ -92,7 +95,7 @@ const overloaded = (title: string, unit: string, figure: (outcome: Outcome) => n
     const client = await contestant.connect(address)
     const outcome = client.work && (await overload(client.work.bind(client), count))
     await client.close()
-    return outcome ? count / Math.max(figure(outcome), 1e-6) : null
+    return outcome ? count / Math.max(select(outcome), 1e-6) : null
   },
 })
 
@@ -103,7 +106,7 @@ const sequential: Measurement = {
   transport: 'tcp',
   async run(contestant, address, count) {
     const client = await contestant.connect(address)
-    const time = await typicalSeconds((index) => client.add(index, 1), count)
+    const time = await measureMedianSeconds((index) => client.add(index, 1), count)
     await client.close()
     return time
   },
@@ -111,21 +114,21 @@ const sequential: Measurement = {
 
 /** All measurements, by name. */
 export const measurements: Record<string, Measurement> = {
-  sequential: { ...sequential, sleeps: true },
+  sequential: { ...sequential, keepsCoresAwake: true },
   'sequential-idle': { ...sequential, title: `${sequential.title}, idle cores` },
   'in-flight': {
     title: `${IN_FLIGHT} calls in flight`,
     unit: 'calls/s',
     count: 30_000,
     transport: 'tcp',
-    run: ofClient((client) => (count) => inFlight(count, IN_FLIGHT, (index) => client.add(index, 1))),
+    run: withClient((client) => (count) => inFlight(count, IN_FLIGHT, (index) => client.add(index, 1))),
   },
   batch: {
     title: `batches of ${BATCH} calls`,
     unit: 'calls/s',
     count: 200_000,
     transport: 'tcp',
-    run: ofClient(
+    run: withClient(
       (client) =>
         client.batch &&
         ((count) => inFlight(Math.ceil(count / BATCH), 1, () => client.batch?.(BATCH) ?? Promise.resolve())),
@@ -136,14 +139,14 @@ export const measurements: Record<string, Measurement> = {
     unit: 'calls/s',
     count: 150_000,
     transport: 'tcp',
-    run: ofClient((client) => client.oneway && (async (count) => client.oneway?.(count))),
+    run: withClient((client) => client.oneway && (async (count) => client.oneway?.(count))),
   },
   stream: {
     title: 'items of a stream',
     unit: 'items/s',
     count: 150_000,
     transport: 'tcp',
-    run: ofClient((client) => client.stream && (async (count) => client.stream?.(count))),
+    run: withClient((client) => client.stream && (async (count) => client.stream?.(count))),
   },
   'attachments-ipc': attachments('ipc'),
   'attachments-tcp': attachments('tcp'),
@@ -153,7 +156,7 @@ export const measurements: Record<string, Measurement> = {
     count: 200,
     transport: 'tcp',
     run: (contestant, address, count) =>
-      seconds(
+      measureSeconds(
         (some) =>
           inFlight(some, 1, async () => {
             const client = await contestant.connect(address)
@@ -163,23 +166,23 @@ export const measurements: Record<string, Measurement> = {
         count,
       ),
   },
-  overload: overloaded(
-    `completed within ${DEADLINE} ms`,
+  overload: overloadRow(
+    `completed within ${DEADLINE_MS} ms`,
     '% of its capacity',
-    ({ completed }) => (100 * completed) / CAPACITY,
+    ({ completed }) => (100 * completed) / CAPACITY_PER_SECOND,
   ),
-  'overload-memory': overloaded('its highest resident memory', 'MiB', ({ memory }) => memory / MIB),
+  'overload-memory': overloadRow('its highest resident memory', 'MiB', ({ memory }) => memory / MIB),
   proxies: {
-    title: `${PROXIES} proxies of one daemon, ${IN_FLIGHT} calls in flight`,
+    title: `${PROXY_COUNT} proxies of one daemon, ${IN_FLIGHT} calls in flight`,
     unit: 'calls/s',
     count: 20_000,
     transport: 'tcp',
-    run: ofClient((client) => {
-      const adders = client.adders?.(PROXIES)
+    run: withClient((client) => {
+      const adders = client.adders?.(PROXY_COUNT)
       return (
         adders &&
         ((count) =>
-          inFlight(count, IN_FLIGHT, (index) => adders[index % PROXIES]?.(index, 1) ?? Promise.resolve()))
+          inFlight(count, IN_FLIGHT, (index) => adders[index % PROXY_COUNT]?.(index, 1) ?? Promise.resolve()))
       )
     }),
   },

@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer } from 'node:net'
 import type { Contestant } from './contestant.ts'
-import { ANSWER, CALL } from './raw.ts'
+import { CALL, REPLY } from './raw.ts'
 
 /** Encodes a message of short frames in ZMTP's format. */
 function encode(frames: string[]): Buffer {
@@ -17,7 +17,7 @@ function encode(frames: string[]): Buffer {
 export const contestant: Contestant = {
   async serve() {
     const server = createServer({ noDelay: true }, (socket) =>
-      socket.on('data', () => socket.write(encode(['', 'OK', ANSWER]))),
+      socket.on('data', () => socket.write(encode(['', 'OK', REPLY]))),
     )
     await once(server.listen(0, '127.0.0.1'), 'listening')
     return String((server.address() as AddressInfo).port)
@@ -25,12 +25,12 @@ export const contestant: Contestant = {
   async connect(port) {
     const socket = connect({ host: '127.0.0.1', port: Number(port), noDelay: true })
     await once(socket, 'connect')
-    let answered = (_: number): void => undefined
-    socket.on('data', () => answered(3))
+    let onReply = (_: number): void => undefined
+    socket.on('data', () => onReply(3))
     return {
       add: () =>
         new Promise((resolve) => {
-          answered = resolve
+          onReply = resolve
           socket.write(encode(['', 'CALL', CALL]))
         }),
       size: () => Promise.reject(new Error('This contestant sends no attachments')),

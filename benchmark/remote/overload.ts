@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type Client, WORK_TIME } from './contestant.ts'
+import { type Client, WORK_TIME_MS } from './contestant.ts'
 
 /** The calls per second that the service can handle. */
-export const CAPACITY: number = 1000 / WORK_TIME
-export const FACTOR = 5
+export const CAPACITY_PER_SECOND: number = 1000 / WORK_TIME_MS
+export const OVERLOAD_FACTOR = 5
 /** The deadline of each call. */
-export const DEADLINE = 500
+export const DEADLINE_MS = 500
 
 /** The results of an overloaded service, measured after its queue has filled. */
 export interface Outcome {
@@ -21,16 +21,16 @@ export interface Outcome {
  */
 export async function overload(work: NonNullable<Client['work']>, count: number): Promise<Outcome> {
   await work(60_000)
-  const rate = FACTOR * CAPACITY
+  const rate = OVERLOAD_FACTOR * CAPACITY_PER_SECOND
   const start = performance.now()
   const [from, to] = [start + (1000 * count) / rate / 3, start + (1000 * count) / rate]
   let [completed, memory] = [0, 0]
-  const answered = (bytes: number): void => {
+  const onReply = (bytes: number): void => {
     memory = Math.max(memory, bytes)
     if (performance.now() >= from && performance.now() <= to) completed++
   }
   for (let made = 0; made < count; await sleep(1))
     for (const due = Math.min(count, ((performance.now() - start) * rate) / 1000); made < due; made++)
-      work(DEADLINE).then(answered, () => undefined)
+      work(DEADLINE_MS).then(onReply, () => undefined)
   return { completed: (1000 * completed) / (to - from), memory }
 }

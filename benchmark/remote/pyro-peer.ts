@@ -37,14 +37,14 @@ const servers: Record<string, () => Promise<string>> = {
   },
 }
 
-function caller(): () => Promise<unknown> {
+function createCaller(): () => Promise<unknown> {
   if (kind === 'net') {
     const socket = connect({ host: '127.0.0.1', port: Number(address), noDelay: true })
-    let answered: (data: unknown) => void = () => undefined
-    socket.on('data', (data) => answered(data))
+    let onReply: (data: unknown) => void = () => undefined
+    socket.on('data', (data) => onReply(data))
     return () =>
       new Promise((resolve) => {
-        answered = resolve
+        onReply = resolve
         socket.write('1 2')
       })
   }
@@ -59,7 +59,7 @@ function caller(): () => Promise<unknown> {
 
 const serve = servers[kind]
 if (serve) console.log(await serve())
-const call = serve ? undefined : caller()
+const call = serve ? undefined : createCaller()
 for await (const line of createInterface({ input: process.stdin })) {
   await repeat(Number(line))
   const { user, system } = process.cpuUsage()

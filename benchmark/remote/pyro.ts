@@ -3,15 +3,15 @@ import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { median, table, whole } from '../measure.ts'
+import { formatInteger, median, table } from '../measure.ts'
 
 const CACHE = process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache')
 const PYTHON = process.env.CZMQ_PYRO_PYTHON ?? join(CACHE, 'czmq/pyro5/bin/python')
 const CALLS = 1000
 /** The samples per run for short calls. Many short, interleaved samples see the same machine load. */
-const SAMPLES = 3
+const SAMPLES_PER_RUN = 3
 /** The number of discarded samples. V8 optimises a function after a few thousand calls. */
-const WARM_UP = 10
+const WARM_UP_SAMPLES = 10
 
 interface Peer {
   readonly child: ChildProcess
@@ -50,7 +50,7 @@ const node = (...args: string[]): Peer =>
   ])
 const python = (command: string, ...args: string[]): Peer =>
   start(command, [join(import.meta.dirname, 'pyro_peer.py'), ...args])
-const has = (command: string, module: string): boolean =>
+const hasModule = (command: string, module: string): boolean =>
   spawnSync(command, ['-c', `import ${module}`]).status === 0
 
 async function startRows(): Promise<Row[]> {
@@ -58,14 +58,14 @@ async function startRows(): Promise<Row[]> {
   const [uri, port] = [await daemon.line(), await echo.line()]
   const [address = '', nameserver = ''] = (await service.line()).split(' ')
   const gateway = node('gateway', nameserver)
-  const through = await gateway.line()
+  const gatewayUri = await gateway.line()
   const row = (title: string, count: number, ...peers: Row['peers']): Row => ({
     title,
     count,
     peers,
     samples: [],
   })
-  const zmq = ['python3', '/usr/bin/python3'].filter((each) => has(each, 'zmq')).slice(0, 1)
+  const zmq = ['python3', '/usr/bin/python3'].filter((each) => hasModule(each, 'zmq')).slice(0, 1)
   return [
     ...['serpent', 'json', 'msgpack'].flatMap((each) => [
       row(`Pyro5 → Pyro5, ${each}`, CALLS, python(PYTHON, 'pyro', uri, each, 'add'), null, daemon),
@@ -73,7 +73,7 @@ async function startRows(): Promise<Row[]> {
       row(
         `Pyro5 → gateway → Node, ${each}`,
         CALLS,
-        python(PYTHON, 'pyro', through, each, 'add'),
+        python(PYTHON, 'pyro', gatewayUri, each, 'add'),
         gateway,
         service,
       ),
@@ -86,7 +86,7 @@ async function startRows(): Promise<Row[]> {
     row(
       'connecting to the gateway, and a call',
       200,
-      python(PYTHON, 'pyro', through, 'serpent', 'connect'),
+      python(PYTHON, 'pyro', gatewayUri, 'serpent', 'connect'),
       gateway,
       service,
     ),
@@ -110,15 +110,15 @@ async function startRows(): Promise<Row[]> {
 }
 
 /** Tells a peer to make `count` calls. Returns the total CPU time of its process in microseconds. */
-async function timeAfter(peer: Peer | null, count: number): Promise<number> {
+async function callAndReadCpuTime(peer: Peer | null, count: number): Promise<number> {
   peer?.child.stdin?.write(`${count}\n`)
   return Number((await peer?.line()) ?? 0)
 }
 
 async function sample({ peers, count }: Row): Promise<number[]> {
-  const times = (): Promise<number[]> => Promise.all(peers.map((each) => timeAfter(each, 0)))
+  const times = (): Promise<number[]> => Promise.all(peers.map((each) => callAndReadCpuTime(each, 0)))
   const before = await times()
-  await timeAfter(peers[0], count)
+  await callAndReadCpuTime(peers[0], count)
   return (await times()).map((each, index) => (each - (before[index] ?? 0)) / count)
 }
 
@@ -136,17 +136,17 @@ function print(rows: readonly Row[]): void {
     [0, 1, 2].map((index) => median(samples.map((each) => each[index] ?? 0)))
   const lines = rows.map((each) => [
     each.title,
-    ...times(each).map((time, index) => (each.peers[index] ? whole(time) : '—')),
-    whole(times(each).reduce((sum, time) => sum + time)),
+    ...times(each).map((time, index) => (each.peers[index] ? formatInteger(time) : '—')),
+    formatInteger(times(each).reduce((sum, time) => sum + time)),
   ])
   console.log(
     `\n${table(['microseconds of CPU time for a call', 'caller', 'gateway', 'service', 'sum'], lines)}`,
   )
   const [[caller = 0, , daemon = 0] = [], [client = 0] = [], [, gateway = 0] = []] = rows.map(times)
-  const goal = (title: string, ratio: number, most: number): string[] => [
+  const goal = (title: string, ratio: number, maxRatio: number): string[] => [
     title,
     `${ratio.toFixed(2)} times`,
-    ratio <= most ? 'reached' : 'missed',
+    ratio <= maxRatio ? 'reached' : 'missed',
   ]
   const goals = [
     goal("PyroClient: no more than Pyro5's caller", client / caller, 1),
@@ -157,7 +157,7 @@ function print(rows: readonly Row[]): void {
 
 /** Measures all rows in turn, after warming them up, and prints their medians. */
 export async function comparePyro(runs: number): Promise<void> {
-  if (!has(PYTHON, 'Pyro5, msgpack')) {
+  if (!hasModule(PYTHON, 'Pyro5, msgpack')) {
     console.log(`\nPyro5 is not measured: ${PYTHON} lacks it or msgpack. See docs/internals/pyro.md`)
     return
   }
@@ -165,7 +165,7 @@ export async function comparePyro(runs: number): Promise<void> {
     const rows = await startRows()
     const short = rows.filter((each) => each.count === CALLS)
     const long = rows.filter((each) => each.count !== CALLS)
-    await measure(short, WARM_UP, SAMPLES * runs)
+    await measure(short, WARM_UP_SAMPLES, SAMPLES_PER_RUN * runs)
     await measure(long, 2, runs)
     print(rows)
   } finally {

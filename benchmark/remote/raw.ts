@@ -5,7 +5,7 @@ import { curve } from './security.ts'
 
 /** A body of the same length as @czmq/remote sends for this call. */
 export const CALL = '{"id":100000,"interface":"bench","method":"add","ttl":60000,"args":[1,2]}'
-export const ANSWER = '{"id":100000,"code":0,"result":3}'
+export const REPLY = '{"id":100000,"code":0,"result":3}'
 const CAST = '{"interface":"bench","method":"fire","ttl":60000,"args":[]}'
 
 /**
@@ -31,7 +31,7 @@ class RawClient implements Client {
     }
   }
 
-  #ask(frames: (string | Uint8Array)[]): Promise<Buffer[]> {
+  #request(frames: (string | Uint8Array)[]): Promise<Buffer[]> {
     return new Promise((resolve) => {
       this.#waiting.push(resolve)
       this.#dealer.trySend(frames)
@@ -39,7 +39,7 @@ class RawClient implements Client {
   }
 
   async add(): Promise<number> {
-    await this.#ask(['', 'CALL', CALL])
+    await this.#request(['', 'CALL', CALL])
     return 3
   }
 
@@ -52,7 +52,7 @@ class RawClient implements Client {
   }
 
   async size(bytes: Uint8Array): Promise<number> {
-    await this.#ask(['', 'CALL', CALL, bytes])
+    await this.#request(['', 'CALL', CALL, bytes])
     return bytes.length
   }
 
@@ -69,7 +69,7 @@ export const contestant: Contestant = {
     const bound = await router.bind(address)
     void (async () => {
       for await (const [id, empty, command] of router)
-        if (id && empty && String(command) === 'CALL') router.trySend([id, empty, 'OK', ANSWER])
+        if (id && empty && String(command) === 'CALL') router.trySend([id, empty, 'OK', REPLY])
     })()
     return bound
   },

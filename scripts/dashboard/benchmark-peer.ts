@@ -13,9 +13,9 @@ type Worker = Record<string, () => string>
 const METHODS = ['create', 'read', 'update', 'remove', 'list']
 const ADDRESS = 'tcp://127.0.0.1:*'
 /** The `fail` command affects every nth instance. */
-const FAILING = 50
+const FAILING_EVERY_NTH = 50
 /** Each second's calls are spread over this many batches. */
-const BATCHES = 10
+const BATCHES_PER_SECOND = 10
 
 const [role, nameserver = '', first, last, interval] = process.argv.slice(2)
 const curve =
@@ -23,9 +23,9 @@ const curve =
 const proxies: Remote<Worker>[] = []
 let isFailing = false
 
-function workerOf(index: number): Worker {
+function createWorker(index: number): Worker {
   const run = (): string => {
-    if (isFailing && index % FAILING === 1) throw new Error('The database does not respond')
+    if (isFailing && index % FAILING_EVERY_NTH === 1) throw new Error('The database does not respond')
     return 'done'
   }
   return Object.fromEntries(METHODS.map((each) => [each, run]))
@@ -33,8 +33,8 @@ function workerOf(index: number): Worker {
 
 /** Starts the daemons, each on its own port, and calls each of their methods once. */
 async function startDaemons(): Promise<void> {
-  const rarely = { heartbeat: { interval: 0 }, peerInterval: 10_000 }
-  const client = new Context({ timeout: 60_000, connectTimeout: 60_000, ...rarely })
+  const quietOptions = { heartbeat: { interval: 0 }, peerInterval: 10_000 }
+  const client = new Context({ timeout: 60_000, connectTimeout: 60_000, ...quietOptions })
   const heartbeat = { interval: Number(interval) }
   // Share the context, or each daemon with a certificate starts two threads. Without a certificate, passing
   // `context` would make the daemon use libzmq
@@ -42,7 +42,7 @@ async function startDaemons(): Promise<void> {
   for (let index = Number(first); index <= Number(last); index++) {
     const about = { service: `/worker/${index}`, metadata: [`rack-${index % 20}`], metrics: true }
     const daemon = await Daemon.start({ address: ADDRESS, nameserver, heartbeat, ...about, ...secured })
-    daemon.provide('com.foo.worker', workerOf(index))
+    daemon.provide('com.foo.worker', createWorker(index))
     const proxy = client.connect<Worker>(withKey(daemon.address), 'com.foo.worker')
     await Promise.all([daemon.registered, ...METHODS.map(async (each) => proxy[each]?.())])
     proxies.push(proxy)
@@ -57,10 +57,10 @@ function withKey(address: string): string {
 function callAll(): void {
   let batch = 0
   setInterval(() => {
-    const method = METHODS[Math.floor(++batch / BATCHES) % METHODS.length] ?? ''
-    const due = proxies.filter((_, index) => index % BATCHES === batch % BATCHES)
+    const method = METHODS[Math.floor(++batch / BATCHES_PER_SECOND) % METHODS.length] ?? ''
+    const due = proxies.filter((_, index) => index % BATCHES_PER_SECOND === batch % BATCHES_PER_SECOND)
     void Promise.allSettled(due.map(async (each) => each[method]?.()))
-  }, 1000 / BATCHES)
+  }, 1000 / BATCHES_PER_SECOND)
 }
 
 // The same limit as `czmq-remote http` sets

@@ -3,7 +3,7 @@
 import { availableParallelism, loadavg } from 'node:os'
 
 /** The interval between progress lines. */
-const INTERVAL = 5000
+const PROGRESS_INTERVAL_MS = 5000
 
 export interface StepOptions {
   /** The step's timeout in milliseconds. */
@@ -38,7 +38,7 @@ export async function step<Result>(
   }
   log(name)
   const deadline = setTimeout(() => fail(`it took more than ${limit / 1000} s`), limit)
-  const reports = setInterval(() => void progress?.().catch(String).then(report), INTERVAL)
+  const reports = setInterval(() => void progress?.().catch(String).then(report), PROGRESS_INTERVAL_MS)
   const result = await run().catch(fail)
   clearTimeout(deadline)
   clearInterval(reports)

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 
 /** Returns the CPU time of a running process in microseconds, with a resolution of 10 ms. */
-export function processorTime(pid: string): number {
+export function readCpuTime(pid: string): number {
   const fields = readFileSync(`/proc/${pid}/stat`, 'utf8')
     .replace(/^.*\) /s, '')
     .split(' ')

@@ -19,7 +19,7 @@ export function agents(): string {
         first.time.toFixed(1),
         formatMebibytes(first.memory),
       ],
-      formatRow('a later one', later),
+      formatRow('each later `new Authenticator`', later),
     ],
   )
 }

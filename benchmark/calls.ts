@@ -19,15 +19,15 @@ export function calls(runs: number): string {
   const data = Buffer.alloc(32)
   const measured: Record<string, () => unknown> = {
     'an empty JavaScript function': () => undefined,
-    '`C.zmq_errno()`: nothing in, a number out': () => C.zmq_errno(),
+    '`C.zmq_errno()`: no arguments, returns a number': () => C.zmq_errno(),
     '`C.zframe_size(pointer)`': () => C.zframe_size(pointer),
     '`zframe.size(frame)`: the same, checked': () => zframe.size(frame),
-    '`C.zframe_streq(pointer, "abc")`: text in': () => C.zframe_streq(pointer, 'abc'),
-    '`C.zframe_strhex(pointer)`: fresh text out': () => C.zframe_strhex(pointer),
+    '`C.zframe_streq(pointer, "abc")`: takes a string': () => C.zframe_streq(pointer, 'abc'),
+    '`C.zframe_strhex(pointer)`: returns an allocated string': () => C.zframe_strhex(pointer),
     '`zsocket.sndhwm(socket)`: an option': () => zsocket.sndhwm(socket),
     '`C.zframe_new` and `C.zframe_destroy`, 32 bytes': () => C.zframe_destroy([C.zframe_new(data, 32)]),
     '`zframe.new` and `zframe.destroy`, 32 bytes': () => zframe.destroy(zframe.new(data)),
-    '`zframe.data(frame)`: 32 bytes out': () => zframe.data(frame),
+    '`zframe.data(frame)`: returns 32 bytes': () => zframe.data(frame),
   }
   const rows = Object.entries(measured).map(([name, call]) => {
     measureCall(call)

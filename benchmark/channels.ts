@@ -4,8 +4,8 @@ const COUNT = 250_000
 /** The channels that have a subscriber, by row title. */
 const LISTENERS: Record<string, string[]> = {
   'no subscribers': [],
-  'subscribers of `create`, `close`': ['create', 'close'],
-  'subscribers of `send`, `receive`': ['send', 'receive'],
+  'subscribers to `create`, `close`': ['create', 'close'],
+  'subscribers to `send`, `receive`': ['send', 'receive'],
 }
 
 async function measureOverhead(names: string[]): Promise<number[]> {
@@ -22,5 +22,5 @@ export async function channels(runs: number): Promise<string> {
   )
   const times = await medianLists(runs, Object.fromEntries(measurements))
   const rows = Object.entries(times).map(([title, spent]) => [title, ...spent.map((each) => each.toFixed(0))])
-  return table(['nanoseconds a message of 32 B, inproc, one thread', 'sends', 'receives'], rows)
+  return table(['nanoseconds per 32 B message, inproc, one thread', 'sends', 'receives'], rows)
 }

@@ -85,7 +85,7 @@ function splitCells(line: string): string[] {
 
 function readResult(results: Map<string, Map<string, string>>, row: string, column: string): number {
   const value = Number(results.get(row)?.get(column)?.replaceAll(',', ''))
-  if (!(value > 0)) throw new Error(`README.md has no figure for ${row}, ${column}`)
+  if (!(value > 0)) throw new Error(`README.md has no result for ${row}, ${column}`)
   return value
 }
 

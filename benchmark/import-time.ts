@@ -83,8 +83,8 @@ export async function importTime(runs: number): Promise<string> {
   const project = createInstalledProject()
   const count = runs * 7
   const tables = [
-    await overBareNode(count, 'a whole process', importMeasurements(project)),
-    await overBareNode(count, 'a whole process in CommonJS', requireMeasurements(project), 'cjs'),
+    await overBareNode(count, 'process run time', importMeasurements(project)),
+    await overBareNode(count, 'process run time, CommonJS', requireMeasurements(project), 'cjs'),
     await firstEvents(count, project ?? BUILD_FOLDER),
   ]
   return tables.join('\n\n')
@@ -99,7 +99,7 @@ function importMeasurements(project: string | null): Measurements {
     'czmq: import alone': processTime("import 'czmq'"),
     'czmq: only finding, reading and compiling `index.js`': compileTime(),
     ...(nativeFile && {
-      'czmq: only koffi, the library and a socket of libzmq': processTime(nativeOnlyProgram(nativeFile)),
+      'czmq: only koffi, the library and a libzmq socket': processTime(nativeOnlyProgram(nativeFile)),
     }),
     'czmq: import and a first `zsocket.new`': processTime(namespace('czmq')),
     ...(base && {
@@ -150,7 +150,7 @@ const listenerProgram = (from: string, before: string) => `import { Pull, Push }
   peer.close()`
 
 const SETUPS = {
-  'of a new socket': '',
+  'on a new socket': '',
   'after `connect`': "await peer.bind('tcp://127.0.0.1:*'); socket.connect(peer.lastEndpoint)",
 }
 

@@ -90,7 +90,8 @@ export function start(program: Program, ...more: (string | number)[]): Running {
   return {
     line: async () => {
       const { value } = await lines.next()
-      if (value === undefined) throw new Error(`${child.spawnargs.join(' ')} said nothing more`)
+      if (value === undefined)
+        throw new Error(`${child.spawnargs.join(' ')} closed its output before the expected line`)
       return value
     },
     write: (line) => child.stdin?.write(`${line}\n`),
@@ -102,7 +103,7 @@ export function start(program: Program, ...more: (string | number)[]): Running {
 
 async function ended(child: ChildProcess): Promise<void> {
   const code = await new Promise<number | null>((resolve) => child.once('close', resolve))
-  if (code !== 0 && !child.killed) throw new Error(`${child.spawnargs.join(' ')} ended with ${code}`)
+  if (code !== 0 && !child.killed) throw new Error(`${child.spawnargs.join(' ')} exited with code ${code}`)
 }
 
 /** A stream of messages from one process to another. */

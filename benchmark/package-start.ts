@@ -25,7 +25,7 @@ export function packageStart(runs: number): Promise<string> {
   const [remotePeers, enginePeers] = ['remote', 'engine'].map((name) =>
     installPeers(join(import.meta.dirname, name)),
   )
-  return overBareNode(runs * 7, 'a whole process', {
+  return overBareNode(runs * 7, 'process run time', {
     'import `@czmq/remote`': processTime("import '@czmq/remote'"),
     'import `@grpc/grpc-js`': processTime("import '@grpc/grpc-js'", remotePeers),
     'import `@czmq/device`': processTime("import '@czmq/device'"),

@@ -86,8 +86,8 @@ export async function manySockets(runs: number): Promise<string> {
       `${formatInteger(DEALERS)} sockets, one round trip each`,
       'milliseconds',
       '÷ C',
-      'KiB a socket',
-      'KiB for each of 3,000 more',
+      'KiB per socket',
+      'KiB per socket, next 3,000',
     ],
     rows,
   )

@@ -37,7 +37,7 @@ export async function handshakes(runs: number): Promise<string> {
       formatInteger(rate),
       ratio(rate, rates[C_NAME]),
     ])
-    tables.push(table([`${mechanism.toUpperCase()}, lets in`, 'clients/s', '÷ C'], rows))
+    tables.push(table([`${mechanism.toUpperCase()}, handshakes`, 'clients/s', '÷ C'], rows))
   }
   return tables.join('\n\n')
 }
@@ -105,7 +105,7 @@ async function flowTable(
     formatInteger(plain[name] ?? Number.NaN),
     ratio(value, plain[name]),
   ])
-  return table([title, 'CURVE, messages/s', '÷ C', '÷ zeromq.js', 'without', 'CURVE ÷ without'], rows)
+  return table([title, 'CURVE, messages/s', '÷ C', '÷ zeromq.js', 'NULL, messages/s', 'CURVE ÷ NULL'], rows)
 }
 
 async function rate(

@@ -81,7 +81,7 @@ const jobs = {
     await sw.enter('privileged')
     return async () => {
       const { length } = await sw(`megabytes ${count}`)
-      if (length < Number(count) * 1_000_000) throw new Error(`only ${length} characters have come`)
+      if (length < Number(count) * 1_000_000) throw new Error(`only ${length} characters were received`)
       await sw.close()
     }
   },

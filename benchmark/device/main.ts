@@ -29,9 +29,9 @@ const ALL_DEVICES = { device: 300, netmiko: 300, base: 300 }
 const ONE_DEVICE = { device: 1, netmiko: 1, base: 1 }
 const ROWS: readonly Row[] = [
   { title: '300 devices: login, enable, a command', job: 'many', counts: ALL_DEVICES, value: 0 },
-  { title: 'processor time of that', job: 'many', counts: ALL_DEVICES, value: 1 },
-  { title: '300 devices: a backup, twice', job: 'backup', counts: ALL_DEVICES, value: 0 },
-  { title: 'processor time of that', job: 'backup', counts: ALL_DEVICES, value: 1 },
+  { title: 'the same, CPU time', job: 'many', counts: ALL_DEVICES, value: 1 },
+  { title: '300 devices: two backups', job: 'backup', counts: ALL_DEVICES, value: 0 },
+  { title: 'the same, CPU time', job: 'backup', counts: ALL_DEVICES, value: 1 },
   { title: 'login, enable and a command, one device', job: 'many', counts: ONE_DEVICE, value: 0 },
   {
     title: 'a command in an open session',
@@ -126,9 +126,12 @@ async function main(): Promise<void> {
       formatRow(row, measurements),
     )
     const load = loadavg()[0]?.toFixed(1)
-    console.log(`${availableParallelism()} processors, load ${load}, medians of ${values.runs} runs`)
+    console.log(`${availableParallelism()} cores, load ${load}, medians of ${values.runs} runs`)
     console.log(
-      table(['what', '@czmq/device', ...OTHER_CLIENTS.flatMap((name) => [name, 'times as fast'])], lines),
+      table(
+        ['measurement', '@czmq/device', ...OTHER_CLIENTS.flatMap((name) => [name, 'times as fast'])],
+        lines,
+      ),
     )
     if (values.backup || values.base) return
     const [, , memory] = run('device', 'sessions', port, 300)

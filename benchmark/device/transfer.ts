@@ -90,7 +90,7 @@ export async function transfers(runs: number): Promise<string> {
     const block = randomBytes(1e6)
     for (let count = 0; count < MEGABYTES; count++) appendFileSync(pathTo('image'), block)
     const rows = ['upload', 'download'].flatMap((direction) => measureDirection(direction, runs, pathTo))
-    return table(['what', '@czmq/device', 'sftp', 'times as fast', 'memory'], rows)
+    return table(['measurement', '@czmq/device', 'sftp', 'times as fast', 'memory'], rows)
   } finally {
     stop()
     rmSync(folder, { recursive: true })

@@ -66,7 +66,7 @@ async function main(runs: number): Promise<void> {
     const counted = [formatInteger(median(tasks)), ratio(tasks, direct?.tasks)]
     return [route, ...counted, formatInteger(median(bytes)), ratio(bytes, direct?.bytes)]
   })
-  console.log(table(['way', 'tasks a second', 'beside direct', 'MB a second', 'beside direct'], rows))
+  console.log(table(['route', 'tasks/s', '÷ direct', 'MB/s', '÷ direct'], rows))
   for (const engines of routes.values()) await engines.close()
   for (const host of hosts) host.kill()
   await Promise.all(hosts.map((host) => once(host, 'exit')))

@@ -8,7 +8,7 @@ import { formatInteger, installPeers, median, table } from '../measure.ts'
 import { engineContestants, type Measurement, otherContestants } from './contestants.ts'
 import { ROWS, type Row } from './rows.ts'
 
-const HEAD = ['what, beside whom', 'engines', 'other', 'times as fast']
+const HEAD = ['measurement', 'engines', 'other', 'times as fast']
 const BASE_HEAD = ['measurement', 'engines', 'base', 'times as fast']
 
 function formatRow({ title, unit, ours, other }: Row, samples: ReadonlyMap<string, number[]>): string[] {
@@ -61,7 +61,7 @@ async function main(): Promise<void> {
       samples.get(name)?.push(await measure())
   await Promise.all([own.end(), other.end()])
   console.log(
-    `${availableParallelism()} processors, load ${loadavg()[0]?.toFixed(1)}, medians of ${values.runs} runs`,
+    `${availableParallelism()} cores, load ${loadavg()[0]?.toFixed(1)}, medians of ${values.runs} runs`,
   )
   const rows = base ? ROWS.map((row) => ({ ...row, title: row.ours, other: `base ${row.ours}` })) : ROWS
   console.log(

@@ -2,7 +2,7 @@
 
 export interface Row {
   readonly title: string
-  readonly unit: 'a second' | 'ms'
+  readonly unit: 'per second' | 'ms'
   /** The name of the engines' measurement, which is compared with the one named in `other`. */
   readonly ours: string
   readonly other: string
@@ -10,50 +10,50 @@ export interface Row {
 
 export const ROWS: readonly Row[] = [
   {
-    title: 'x * 2, a message an item: Node.js, piscina',
-    unit: 'a second',
+    title: 'x * 2, one message per item: Node.js vs piscina',
+    unit: 'per second',
     ours: 'node runs',
     other: 'piscina',
   },
   {
-    title: 'the same in Python, ProcessPoolExecutor',
-    unit: 'a second',
+    title: 'x * 2, one message per item: Python vs ProcessPoolExecutor',
+    unit: 'per second',
     ours: 'python runs',
     other: 'executor',
   },
-  { title: 'map(x * 2): Node.js, joblib', unit: 'a second', ours: 'node map', other: 'joblib' },
-  { title: 'map(x * 2): Python, joblib', unit: 'a second', ours: 'python map', other: 'joblib' },
+  { title: 'map(x * 2): Node.js vs joblib', unit: 'per second', ours: 'node map', other: 'joblib' },
+  { title: 'map(x * 2): Python vs joblib', unit: 'per second', ours: 'python map', other: 'joblib' },
   {
-    title: 'x * 2, one after the other: Node.js, piscina',
-    unit: 'a second',
+    title: 'x * 2, sequential: Node.js vs piscina',
+    unit: 'per second',
     ours: 'node calls',
     other: 'piscina calls',
   },
-  { title: 'the same with spin: 200', unit: 'a second', ours: 'node spin', other: 'piscina calls' },
+  { title: 'the same with spin: 200', unit: 'per second', ours: 'node spin', other: 'piscina calls' },
   {
-    title: 'math.sqrt in Python, one after the other, pythonia',
-    unit: 'a second',
+    title: 'math.sqrt, sequential: Python vs pythonia',
+    unit: 'per second',
     ours: 'python calls',
     other: 'pythonia calls',
   },
-  { title: 'the same with spin: 200', unit: 'a second', ours: 'python spin', other: 'pythonia calls' },
+  { title: 'the same with spin: 200', unit: 'per second', ours: 'python spin', other: 'pythonia calls' },
   {
-    title: 'math.sqrt in Python, all at once, pythonia',
-    unit: 'a second',
+    title: 'math.sqrt, all at once: Python vs pythonia',
+    unit: 'per second',
     ours: 'python together',
     other: 'pythonia together',
   },
   {
-    title: '32 MB to numpy and their sum, JSON in Node.js alone',
+    title: 'summing 32 MB in numpy vs a JSON round trip within Node.js',
     unit: 'ms',
     ours: 'array',
     other: 'json',
   },
   {
-    title: 'a table of a million rows to pandas and back, JSON',
+    title: 'a million rows to pandas and back: Table vs JSON',
     unit: 'ms',
     ours: 'table',
     other: 'table json',
   },
-  { title: 'an endless loop is interrupted', unit: 'ms', ours: 'interrupt', other: '' },
+  { title: 'interrupting an endless loop', unit: 'ms', ours: 'interrupt', other: '' },
 ]

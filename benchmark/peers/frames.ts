@@ -44,7 +44,7 @@ function cpuSeconds(transfer: () => void, count: number): number {
 }
 
 const transfer = transfers[kind]
-if (!transfer) throw new Error(`there is no ${kind}`)
+if (!transfer) throw new Error(`Unknown class: ${kind}`)
 // V8 compiles the functions during the first run
 cpuSeconds(transfer, Number(countText) / 5)
 console.log(cpuSeconds(transfer, Number(countText)))

@@ -64,7 +64,7 @@ const senders: Record<string, () => unknown> = {
   raw: () => C.zstr_send(pointer, text),
 }
 const work = (direction === 'pull' ? receivers : senders)[api]
-if (!work) throw new Error(`there is no ${api}`)
+if (!work) throw new Error(`Unknown API: ${api}`)
 if (direction === 'pull') pull(work)
 else push(work)
 zframe.destroy(frame)

@@ -121,12 +121,12 @@ async function compare(
     samples,
   )
   if ((loadavg()[0] ?? 0) > MAX_LOAD_AVERAGE)
-    console.log('\nThe machine is busy with other things: only processor time says much.')
+    console.log('\nThe machine is busy with other work, so only the CPU times are reliable.')
 }
 
 function lookUp<Value>(all: Record<string, Value>, name: string): Value {
   const found = all[name]
-  if (!found) throw new Error(`there is no ${name}; there are ${Object.keys(all).join(', ')}`)
+  if (!found) throw new Error(`Unknown name ${name}. Choose from: ${Object.keys(all).join(', ')}`)
   return found
 }
 
@@ -150,7 +150,7 @@ function print(names: string[], columns: [string, Entry][], reference: string, s
     ),
   ])
   console.log(`\n${table(['in brackets: ÷ @czmq/remote', ...titles], rates)}`)
-  console.log(`\n${table(['microseconds of processor time a unit, client + server', ...titles], times)}`)
+  console.log(`\n${table(['CPU µs per operation, client + server', ...titles], times)}`)
 }
 
 try {

@@ -87,7 +87,7 @@ const attachments = (transport: 'tcp' | 'ipc'): Measurement => ({
  * Returns a row for one result of an overloaded service. The table divides the count by the result of `run`.
  */
 const overloadRow = (title: string, unit: string, select: (outcome: Outcome) => number): Measurement => ({
-  title: `${OVERLOAD_FACTOR} times the load that a service can serve: ${title}`,
+  title: `${OVERLOAD_FACTOR} times the service's capacity: ${title}`,
   unit,
   count: 15_000,
   transport: 'tcp',
@@ -100,7 +100,7 @@ const overloadRow = (title: string, unit: string, select: (outcome: Outcome) => 
 })
 
 const sequential: Measurement = {
-  title: 'one call after the other, median',
+  title: 'sequential calls, median',
   unit: 'calls/s',
   count: 10_000,
   transport: 'tcp',
@@ -135,14 +135,14 @@ export const measurements: Record<string, Measurement> = {
     ),
   },
   oneway: {
-    title: 'calls without an answer',
+    title: 'one-way calls',
     unit: 'calls/s',
     count: 150_000,
     transport: 'tcp',
     run: withClient((client) => client.oneway && (async (count) => client.oneway?.(count))),
   },
   stream: {
-    title: 'items of a stream',
+    title: 'stream items',
     unit: 'items/s',
     count: 150_000,
     transport: 'tcp',
@@ -171,7 +171,7 @@ export const measurements: Record<string, Measurement> = {
     '% of its capacity',
     ({ completed }) => (100 * completed) / CAPACITY_PER_SECOND,
   ),
-  'overload-memory': overloadRow('its highest resident memory', 'MiB', ({ memory }) => memory / MIB),
+  'overload-memory': overloadRow('peak resident memory', 'MiB', ({ memory }) => memory / MIB),
   proxies: {
     title: `${PROXY_COUNT} proxies of one daemon, ${IN_FLIGHT} calls in flight`,
     unit: 'calls/s',

@@ -139,9 +139,7 @@ function print(rows: readonly Row[]): void {
     ...times(each).map((time, index) => (each.peers[index] ? formatInteger(time) : '—')),
     formatInteger(times(each).reduce((sum, time) => sum + time)),
   ])
-  console.log(
-    `\n${table(['microseconds of CPU time for a call', 'caller', 'gateway', 'service', 'sum'], lines)}`,
-  )
+  console.log(`\n${table(['CPU µs per call', 'caller', 'gateway', 'service', 'sum'], lines)}`)
   const [[caller = 0, , daemon = 0] = [], [client = 0] = [], [, gateway = 0] = []] = rows.map(times)
   const goal = (title: string, ratio: number, maxRatio: number): string[] => [
     title,

@@ -157,10 +157,7 @@ const rows = [
   ["the page's longest task afterwards", longest === 0 ? 'below 50 ms' : `${formatInteger(longest)} ms`],
   ['the gateway with one viewer, idle instances', idle],
   ['the same while each instance is called once a second', busy],
-  [
-    `until ${formatInteger(Math.ceil(count / FAILING_EVERY_NTH))} instances that begin to fail are all marked`,
-    failing,
-  ],
+  [`until ${formatInteger(Math.ceil(count / FAILING_EVERY_NTH))} failing instances are all marked`, failing],
   [`until ${formatInteger(DAEMONS_PER_PROCESS)} killed instances are all marked`, killed],
   ['running instances that were shown as Down, at most', formatInteger(Math.max(downBefore, downAfter))],
   ['the gateway without viewers', unviewed],

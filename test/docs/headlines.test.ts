@@ -21,13 +21,13 @@ function assertSays(page: string, text: string): void {
 
 describe('the headline results in the READMEs', () => {
   it('match the benchmark against gRPC', () => {
-    const [, remote = 0, , grpc = 0] = numbersOf('remote', 'one call after the other')
+    const [, remote = 0, , grpc = 0] = numbersOf('remote', 'sequential calls')
     for (const page of ['README.md', 'packages/remote/README.md'])
       assertSays(page, `are ${(remote / grpc).toFixed(1)} times as fast as`)
   })
 
   it('match the benchmark against piscina', () => {
-    const [many, single] = ['a message an item', 'one after the other'].map((title) =>
+    const [many, single] = ['one message per item', 'sequential'].map((title) =>
       numbersOf('engine', `x * 2, ${title}`).at(-1),
     )
     assertSays('packages/engine/README.md', `at ${many} times the rate of piscina`)

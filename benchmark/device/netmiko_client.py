@@ -52,7 +52,7 @@ def save(number):
 
 
 def backup():
-    """Twice, each time in a process of its own, as the command of @czmq/device is measured."""
+    """Runs the backup twice, each time in a new process, like the command of @czmq/device."""
     with tempfile.TemporaryDirectory() as folder:
         for _ in range(2):
             subprocess.run([sys.executable, __file__, "save", str(port), str(count), folder], check=True, stdout=subprocess.DEVNULL)

@@ -1,4 +1,4 @@
-"""The same work by Python's own means: prints what a second does, for each line with a number of items."""
+"""The same work with Python's own tools. Reads item counts from stdin, and prints items per second."""
 
 import concurrent.futures
 import sys

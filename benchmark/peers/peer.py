@@ -33,7 +33,7 @@ def push(count, size, parts, endpoint):
     send, message = (socket.send, frame) if parts == "1" else (socket.send_multipart, [frame] * int(parts))
     for _ in range(int(count)):
         send(message)
-    sys.stdin.read()  # which is closed when the receiver has all
+    sys.stdin.read()  # stdin is closed when the receiver is done
     socket.close()
 
 

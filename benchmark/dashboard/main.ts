@@ -3,10 +3,10 @@
 import { loadavg } from 'node:os'
 import { setTimeout } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
-import { formatInteger, table } from '../../benchmark/measure.ts'
 import { launchBrowser, openPage } from '../../test/helpers/browser.ts'
-import { type Program, sendAll, start } from './benchmark-programs.ts'
-import { step } from './benchmark-steps.ts'
+import { formatInteger, table } from '../measure.ts'
+import { type Program, sendAll, start } from './programs.ts'
+import { step } from './steps.ts'
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,

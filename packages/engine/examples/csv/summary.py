@@ -1,4 +1,4 @@
-"""What the engines do with pandas."""
+"""The pandas functions that the engines run."""
 
 from __future__ import annotations
 
@@ -14,6 +14,6 @@ def summarise(rows: bytes, header: bytes, group: str, value: str) -> pd.DataFram
 
 
 def combine(parts: list[pd.DataFrame], group: str) -> pd.DataFrame:
-    """Returns the same for the whole file, with the largest sum first."""
+    """Merges the summaries of all parts, with the largest sum first."""
     total = pd.concat(parts).groupby(group, dropna=False).agg({'count': 'sum', 'sum': 'sum', 'max': 'max'})
     return total.assign(mean=total['sum'] / total['count']).sort_values('sum', ascending=False).round(2)

@@ -1,8 +1,8 @@
-"""An engine of @czmq/engine in Python: it runs the tasks that a program in Node.js sends.
+"""The Python engine of @czmq/engine. It runs the tasks that a Node.js program sends.
 
-It needs only the standard library, so it runs in every virtual environment, and on machines that have nothing
-but Python and sshd: its files are sent there over ssh. What few tasks need is imported where it is used, so an
-engine starts faster; for the same reason `typing` is imported only for type checkers.
+It needs only the standard library, so it runs in any virtual environment, and on machines that have only
+Python and sshd, to which its files are sent over ssh. To keep startup fast, rarely needed modules are
+imported where they are used, and `typing` is imported only for type checkers.
 """
 
 from .tasks import task

@@ -1,4 +1,4 @@
-"""Typed arrays, which are numpy arrays or `array.array` here."""
+"""Converts between JavaScript typed arrays and numpy arrays or `array.array`."""
 
 from __future__ import annotations
 
@@ -26,7 +26,8 @@ ARRAYS = {
 }
 NAMES = {code: name for name, code in ARRAYS.items() if name not in ('Uint8ClampedArray', 'Float16Array')}
 NAMES['b1'] = 'Uint8Array'
-# The letters of the module array, by numpy's. Its 'l' has 4 or 8 bytes, so it is found by its size.
+# Maps numpy's type codes to those of the array module. The latter's 'l' has 4 or 8 bytes, so it is identified
+# by its size.
 LETTERS = {
     'f8': 'd',
     'f4': 'f',
@@ -43,7 +44,7 @@ LETTERS = {
 
 def numpy_to_json(value: Any, np: Any, frames: list) -> dict:
     dtype = value.dtype
-    if dtype.str[1:] == 'f2':  # older versions of Node.js have no array for these
+    if dtype.str[1:] == 'f2':  # older Node.js versions have no Float16Array
         dtype = np.dtype('f4')
     if dtype.str[1:] not in NAMES or isinstance(value, np.ma.MaskedArray):
         what = 'masked array' if isinstance(value, np.ma.MaskedArray) else f'numpy array of {dtype}'
@@ -61,14 +62,14 @@ def numpy_to_json(value: Any, np: Any, frames: list) -> dict:
 
 
 def flat(view: memoryview) -> memoryview:
-    """Returns the bytes of a view, which are copied only if they are not in one piece."""
+    """Returns the bytes of a view. They are copied only if they are not contiguous."""
     if not view.c_contiguous:
         view = memoryview(view.tobytes())
     return view.cast('B') if view.nbytes else memoryview(b'')
 
 
 def decode_array(frames: list, frame: float, name: str, shape: list[int] | None = None) -> Any:
-    """Returns a numpy array on the memory of the frame, or an array.array if there is no numpy."""
+    """Returns a numpy array that shares the frame's memory, or an array.array if numpy is missing."""
     data, code = frames[int(frame)], ARRAYS[name]
     np = optional_module('numpy')
     if np:

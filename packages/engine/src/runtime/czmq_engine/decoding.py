@@ -1,4 +1,4 @@
-"""Values of Python, made from JSON and frames."""
+"""Decodes JSON and frames into Python values."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ def call(function: Callable[..., Any], arguments: list) -> Any:
 
 
 def decode(value: Any, frames: list) -> Any:
-    """Returns a value with everything that `{"$": …}` stands for. Lists and dicts are changed in place."""
+    """Replaces each tagged object (`{"$": …}`) with its value. Lists and dicts are modified in place."""
     if type(value) is list:
         for index, each in enumerate(value):
             if type(each) is list or type(each) is dict:
@@ -40,7 +40,7 @@ def decode(value: Any, frames: list) -> Any:
 
 
 def decode_members(frames: list, value: dict) -> dict:
-    """Returns a dict whose key '$' means nothing."""
+    """Decodes a dict in which '$' is an ordinary key."""
     return {key: decode(each, frames) for key, each in value.items()}
 
 
@@ -57,7 +57,7 @@ def decode_date(frames: list, ms: Any) -> Any:
 
 
 def decode_table(frames: list, length: int, columns: list, types: list | None = None) -> Any:
-    pandas()  # says what is missing, before an array does
+    pandas()  # report a missing pandas first, before decoding an array reports a missing numpy
     return to_data_frame(length, decode(columns, frames), types)
 
 
@@ -78,7 +78,7 @@ DECODERS: dict[str, Callable[..., Any]] = {
 
 
 def hashable(value: Any) -> Any:
-    """Returns a value that can be in a set, or be a key: a list becomes a tuple."""
+    """Makes a value usable as a set member or dict key, by converting lists to tuples."""
     if type(value) in (list, tuple):
         return tuple(map(hashable, value))
     try:

@@ -1,4 +1,4 @@
-"""Runs tasks and sends their answers."""
+"""Runs tasks and sends their replies."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ if TYPE_CHECKING:
 
 
 class Engine:
-    """Runs tasks in the main thread, one after the other."""
+    """Runs tasks sequentially in the main thread."""
 
     def __init__(self, writer: Any, namespace: Namespace) -> None:
         self.writer = writer
@@ -53,10 +53,10 @@ class Engine:
         self.functions = Functions(namespace)
         self.streams = Streams()
         self.measured = 0.0
-        self.watches_memory = False  # whether each answer follows a STATUS
-        self.is_abandoned = False  # by its program
+        self.watches_memory = False  # whether to send STATUS before each reply
+        self.is_abandoned = False  # whether the program has exited
         self.cancelled = Numbers()
-        self.tasks: dict[float, Task] = {}  # those that have asked for task()
+        self.tasks: dict[float, Task] = {}  # only the tasks that have called task()
         self.current = 0.0
         self.loop: Any = None
         self.outputs: tuple[Output, ...] = ()
@@ -79,7 +79,7 @@ class Engine:
         }
 
     def running(self) -> float:
-        """Returns the number of the task that runs, or 0."""
+        """Returns the number of the running task, or 0."""
         return self.current
 
     def serve(self, receive: Callable[[], Message]) -> None:
@@ -87,7 +87,7 @@ class Engine:
             self.handle(*receive())
 
     def send(self, kind: int, number: float, text: str, frames: Any = ()) -> None:
-        """Sends a message while a task runs, whose interrupt must not cut it."""
+        """Sends a message from a running task. Interrupts are deferred, so they cannot truncate it."""
         with self.interrupts:
             self.writer.send(kind, number, text, frames)
 
@@ -101,7 +101,7 @@ class Engine:
             self.work(kind, number, body, frames)
 
     def work(self, kind: float, number: float, body: str, frames: list) -> None:
-        """Runs a task and sends its answer."""
+        """Runs a task and sends its reply."""
         interrupts, answer, text, failure = self.interrupts, VALUES if kind == LIST else VALUE, '', None
         found: list = []
         begin = perf_counter()
@@ -115,7 +115,7 @@ class Engine:
             except BaseException as error:
                 interrupts.task = 0.0
                 failure = error
-        except KeyboardInterrupt as error:  # it came when the task had just failed
+        except KeyboardInterrupt as error:  # the interrupt arrived just after the task failed
             failure = error
         if failure is not None:
             answer, text, found = ERROR, self.failed(failure, interrupts.has_hit(number)), []
@@ -129,13 +129,13 @@ class Engine:
             self.tell_memory(begin)
 
     def tell_memory(self, now: float) -> None:
-        """Tells the program how much memory this process has."""
+        """Reports this process's memory use to the program."""
         self.measured = now
         self.writer.send(STATUS, 0, str(memory()))
 
     def install(self, files: list[list[str]]) -> None:
         self.namespace.install(files)
-        self.functions.ready.clear()  # those of modules may be other functions now
+        self.functions.ready.clear()  # the new files may replace modules that are already loaded
 
     def failed(self, error: BaseException, interrupted: bool) -> str:
         about = describe(error)
@@ -144,7 +144,7 @@ class Engine:
         return write_json(about)
 
     def end(self, number: float) -> None:
-        """Sends what a task has printed, and forgets it."""
+        """Flushes a finished task's output, and forgets the task."""
         if (sys.stdout, sys.stderr) != self.outputs:
             flush_wrappers()
         for output in self.outputs:
@@ -157,7 +157,7 @@ class Engine:
             self.cancelled.pop(number, None)
 
     def perform(self, kind: float, body: str, frames: list, found: list) -> str:
-        """Does what a message asks for, and returns the result as JSON, with the bytes of its arrays in `found`."""
+        """Performs a request and returns the result as JSON. The bytes of its arrays are added to `found`."""
         request, _ = parse(body)
         special = '"$"' in body
         if special and kind != LIST:
@@ -177,11 +177,11 @@ class Engine:
         return encode(value if type(value) in SCALARS else self.settled(value), found)
 
     def settled(self, value: Any) -> Any:
-        """Returns the value, or what it gives when it is awaited."""
+        """Awaits the value if it is awaitable, and otherwise returns it."""
         return self.settle(value) if hasattr(type(value), '__await__') else value
 
     def settle(self, awaitable: Any) -> Any:
-        """Awaits something in the event loop, which stays for the next tasks."""
+        """Runs an awaitable in the event loop, which later tasks reuse."""
         import asyncio
 
         if self.loop is None:
@@ -191,7 +191,7 @@ class Engine:
         try:
             value, error = self.loop.run_until_complete(future)
         except KeyboardInterrupt as interrupt:
-            future.cancel()  # so `finally` and `async with` do their work
+            future.cancel()  # let `finally` and `async with` clean up
             self.loop.run_until_complete(asyncio.wait([future]))
             if future.cancelled() or not future.result()[1]:
                 raise
@@ -207,19 +207,19 @@ class Engine:
         return found
 
     def resume(self, task: Task) -> None:
-        """Makes what runs now a part of an earlier task."""
+        """Makes the running request continue an earlier task."""
         task.number = self.running()
         self.tasks[task.number] = task
         self.task_of(task.number)
 
     def enter_stream(self, task: Task) -> None:
-        """Makes the current context that of a stream. With one thread, `current` already knows its task."""
+        """Binds the current context to a stream's task. With one thread, `current` is enough."""
 
     def share_context(self) -> None:
-        """Gives the current context variables to all later tasks. With one thread, they have them already."""
+        """Shares the current context variables with later tasks. With one thread, they are already shared."""
 
     def control(self, kind: float, number: float) -> None:
-        """Does what the program wants at once. It is called by another thread than that of the tasks."""
+        """Handles CANCEL or INTERRUPT. Called from the thread that reads the control pipe."""
         if kind == INTERRUPT:
             self.interrupts.interrupt(number)
         elif kind == CANCEL:
@@ -229,10 +229,11 @@ class Engine:
                 found.signal.event.set()
 
     def forked(self) -> None:
-        """In a child that a task has forked: nothing of the program belongs to it."""
+        """Disconnects a child process that a task has forked from the program."""
         for output in self.outputs:
             output.unsent.clear()
-        if isinstance(self.writer, ForkedWriter):  # in a grandchild, descriptors and signals are the user's
+        # in a grandchild, the descriptors and signal handlers belong to the user's code
+        if isinstance(self.writer, ForkedWriter):
             return
         self.writer = ForkedWriter()
         for descriptor in PRIVATE:
@@ -242,7 +243,7 @@ class Engine:
 
 
 async def outcome(awaitable: Any) -> tuple[Any, BaseException | None]:
-    """Returns the value and the error of an awaitable, so the error does not pass through asyncio."""
+    """Returns an awaitable's value and error as a pair, so that the error does not pass through asyncio."""
     try:
         return await awaitable, None
     except BaseException as error:
@@ -250,11 +251,11 @@ async def outcome(awaitable: Any) -> tuple[Any, BaseException | None]:
 
 
 def memory() -> int:
-    """Returns the bytes of memory that this process has."""
+    """Returns this process's resident memory in bytes."""
     try:
         with open('/proc/self/statm', 'rb') as file:
             return int(file.read().split()[1]) * os.sysconf('SC_PAGE_SIZE')
-    except OSError:  # macOS tells the most that it had
+    except OSError:  # macOS has no /proc, and reports only the peak
         import resource
 
         return resource.getrusage(resource.RUSAGE_SELF).ru_maxrss

@@ -1,4 +1,4 @@
-"""Describes errors for the program."""
+"""Serialises errors for the program."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 DEEPEST_CAUSE, MOST_INNER = 3, 20
 MOST_VALUES, LONGEST_FIELD = 100, 65_536
-# Packages whose name is not that of their module
+# Packages whose name differs from the name of their module
 PACKAGES = {
     'bs4': 'beautifulsoup4',
     'cv2': 'opencv-python',
@@ -31,7 +31,7 @@ PACKAGES = {
 
 
 def describe(error: BaseException, depth: int = 0) -> dict[str, Any]:
-    """Returns what the program is told of an error."""
+    """Returns the body of an ERROR message."""
     try:
         message = str(error)
     except BaseException:
@@ -51,14 +51,14 @@ def describe(error: BaseException, depth: int = 0) -> dict[str, Any]:
         return result
     try:
         return {**result, **details_of(error, depth)}
-    except Exception:  # of a property or a __repr__
+    except Exception:  # raised by a property or a __repr__
         return result
 
 
 def details_of(error: Any, depth: int) -> dict[str, Any]:
     """Returns the attributes of an error, its cause, and the errors of a group."""
     own = {name: value for name, value in vars(error).items() if not name.startswith('_')}
-    for name in ('stdout', 'filename', 'filename2', 'errno'):  # these are not in its dict
+    for name in ('stdout', 'filename', 'filename2', 'errno'):  # these are not in the error's __dict__
         if getattr(error, name, None) is not None:
             own[name] = getattr(error, name)
     details: dict[str, Any] = {'fields': summary(own, 3)} if own else {}
@@ -70,7 +70,7 @@ def details_of(error: Any, depth: int) -> dict[str, Any]:
 
 
 def summary(value: Any, depth: int) -> Any:
-    """Returns a value as plain JSON of a limited size."""
+    """Converts a value to plain JSON of limited size."""
     if value is None or type(value) is bool or (type(value) in (int, float) and abs(value) <= SAFE):
         return value
     if depth and isinstance(value, dict):
@@ -83,7 +83,7 @@ def summary(value: Any, depth: int) -> Any:
 
 
 def import_advice(module: str) -> str:
-    """Returns what helps if a module is missing."""
+    """Returns advice for a missing module."""
     from glob import escape, glob
 
     name = module.partition('.')[0]
@@ -105,7 +105,7 @@ def import_advice(module: str) -> str:
 
 
 def code_of(error: BaseException) -> Any:
-    """Returns the attribute `code` of an error, or the name of an error of the system, such as ENOENT."""
+    """Returns an error's `code` attribute, or the name of a system error, such as ENOENT."""
     if isinstance(error, OSError) and error.errno:
         import errno
 

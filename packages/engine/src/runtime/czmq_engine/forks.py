@@ -1,7 +1,7 @@
-"""Keeps the engine's own thread from causing the warning of Python 3.12 about fork() in a process with threads.
+"""Suppresses Python 3.12's warning about fork() in a multi-threaded process if only the engine's threads run.
 
-The warning is about locks that another thread may hold. The thread that reads the control pipe holds none that a child
-needs. If tasks have started threads, or run in threads, the warning is right, and stays.
+The warning concerns locks that another thread may hold. The thread that reads the control pipe holds no lock
+that a child needs. If tasks start threads or run in threads, the warning is justified, and is kept.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ def watch_forks() -> None:
     message = MESSAGE % os.getpid()
 
     def update_filter() -> None:
-        # Adding it again moves it before the filters that tasks have added since
+        # Adding the filter again moves it ahead of any filters that tasks have added
         warnings.filterwarnings('ignore', message, DeprecationWarning)
         if count_threads() > OWN_THREADS:
             del warnings.filters[0]

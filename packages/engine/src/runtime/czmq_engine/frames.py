@@ -1,4 +1,4 @@
-"""Makes a pandas DataFrame of the columns of a table. message/table-codec.ts describes their kinds and types."""
+"""Builds a pandas DataFrame from a table's columns. See message/table-codec.ts for their kinds and types."""
 
 from __future__ import annotations
 
@@ -48,13 +48,13 @@ def column_from(kind: str, data: Any, pd: Any) -> Any:
 
 def typed_column(kind: str, data: Any, dtype: str, pd: Any) -> Any:
     np = sys.modules['numpy']
-    if dtype == 'str':  # objects before pandas 3
+    if dtype == 'str':  # the dtype is object before pandas 3
         return pd.Series(data, dtype=pd.Series(['']).dtype)
     if dtype in ('object', 'string'):
         return pd.Series(data, dtype=dtype)
     if dtype == 'boolean':
         return pd.arrays.BooleanArray(data == 1, data == MISSING)
-    if kind == 'values':  # integers, which floats would round
+    if kind == 'values':  # large integers, which a float array would round
         missing = np.array([each is None for each in data], bool)
         numbers = np.array([each or 0 for each in data], dtype.lower())
     else:

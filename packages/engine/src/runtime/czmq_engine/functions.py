@@ -18,17 +18,17 @@ if TYPE_CHECKING:
 
     from .namespace import Namespace
 
-MOST_SOURCES = 10_000  # as many as the functions that a program lets an engine keep
+MOST_SOURCES = 10_000  # the same limit as for the functions that the program lets an engine keep
 
 
 class Functions:
-    """A function is made when it is first used, so what is wrong with it is the error of a task."""
+    """Loads each function on first use, so that any problem with it becomes the error of a task."""
 
     def __init__(self, namespace: Namespace) -> None:
         self.namespace = namespace
         self.definitions: dict[float, tuple[str, list]] = {}
         self.ready: dict[float, Callable[..., Any]] = {}
-        # A source runs once, however it is used. With the name of its module
+        # Maps each source to its function and module name, so that a source runs only once
         self.by_source: OrderedDict[str, tuple[Any, str]] = OrderedDict()
         self.lock = threading.RLock()
 
@@ -69,10 +69,10 @@ class Functions:
             return self.by_source[source][0]
 
     def compile(self, source: str) -> tuple[Any, str]:
-        """Returns the function that an expression gives, or the last one of the source, with its module."""
+        """Returns the function that an expression or source defines, and the name of its module."""
         space = self.namespace
         path = source.strip().split('.')
-        # A variable may be another one at the next call
+        # Look up a plain name on each call, because the variable may be reassigned
         if all(map(str.isidentifier, path)) and not keyword.iskeyword(path[0]):
             return lambda *args, **kwargs: space.look(path)(*args, **kwargs), ''
         try:
@@ -94,7 +94,7 @@ class Functions:
         from .source_module import new_module, remove_module, run_source
 
         space, text = self.namespace, dedented(source)
-        # The same in all engines, because pickles contain it
+        # The name must be the same in all engines, because pickles contain it
         name = SOURCE_PREFIX + sha256(source.encode(errors='backslashreplace')).hexdigest()[:16]
         module = new_module(name, text, space.source_folder())
         try:
@@ -105,7 +105,7 @@ class Functions:
 
 
 def adapted(function: Callable[..., Any], use: str, args: list) -> Callable[..., Any]:
-    """Returns a function that makes the call that message/definition.ts describes for this use."""
+    """Wraps a function so that it is called as `use` specifies. See message/definition.ts."""
     engine = state.engine
     named = args.pop() if args and type(args[-1]) is Kwargs else {}
 

@@ -1,4 +1,7 @@
-"""Integers of any length as decimal text. Python's own conversions take quadratic time, and refuse long ones."""
+"""Converts integers of any length to and from decimal strings.
+
+Python's own conversions take quadratic time, and refuse long integers.
+"""
 
 from __future__ import annotations
 
@@ -6,7 +9,7 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from decimal import Decimal
 
-SHORT = 600  # digits, below the lowest limit that Python can be given
+SHORT = 600  # below the lowest conversion limit that Python can be configured with
 
 
 def parse_integer(text: str) -> int:

@@ -1,4 +1,4 @@
-"""Raises KeyboardInterrupt in a task, and in no other one."""
+"""Raises KeyboardInterrupt in one specific task, and never in another."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 
 class Numbers(OrderedDict):
-    """Numbers of tasks that have not begun. Some had ended before they were added, so the oldest are forgotten."""
+    """A bounded set of task numbers. The oldest are evicted, because finished tasks are never removed."""
 
     def add(self, number: float) -> None:
         self[number] = None
@@ -28,24 +28,25 @@ class Numbers(OrderedDict):
 
 
 class Interrupts:
-    """Raises KeyboardInterrupt in the main thread: while just that task runs, and once.
+    """Raises KeyboardInterrupt in the main thread, once, and only while the targeted task runs.
 
-    As a context manager, it holds an interrupt back until something is done that must not be left half done."""
+    As a context manager, it defers the interrupt until a critical section has finished.
+    """
 
     def __init__(self) -> None:
-        self.task = 0.0  # that may be interrupted now
+        self.task = 0.0  # the task that may be interrupted now
         self.wanted = Numbers()
         self.held = 0
         self.hit = 0.0  # the last task that was interrupted
         self.thread = threading.main_thread().ident or 0
 
     def interrupt(self, task: float) -> None:
-        """Is called by the thread that reads the control pipe."""
+        """Requests an interrupt. Called from the thread that reads the control pipe."""
         self.wanted.add(task)
-        signal.pthread_kill(self.thread, signal.SIGINT)  # this ends time.sleep, too
+        signal.pthread_kill(self.thread, signal.SIGINT)  # a real signal also wakes time.sleep
 
     def check(self, *_: Any) -> None:
-        """Interrupts the task if that is wanted and possible now. This is the handler of SIGINT, too."""
+        """Raises a requested interrupt if it is safe to do so. This is also the SIGINT handler."""
         if not self.task or self.task not in self.wanted or self.held:
             return
         if is_importing(sys._getframe()):
@@ -74,13 +75,13 @@ class Interrupts:
 
 
 def wait_for_import(task: float) -> None:
-    """Asks the host not to kill the engine yet: its replacement would begin the same import again."""
+    """Asks the host not to kill the engine yet, because a replacement would start the same import again."""
     state.engine.writer.send(IMPORTING, task, 'null')
     sleep(0.02)
 
 
 def is_importing(frame: Any) -> bool:
-    """Returns whether a module is being loaded. Packages whose import was interrupted cannot be imported again."""
+    """Returns whether an import is in progress. An interrupted import can break a package for good."""
     while frame:
         if frame.f_code.co_name == '_find_and_load' and frame.f_code.co_filename.startswith(
             '<frozen importlib'
@@ -91,7 +92,7 @@ def is_importing(frame: Any) -> bool:
 
 
 class ThreadInterrupts:
-    """Raises KeyboardInterrupt in the thread of a task. It comes when C code returns: time.sleep(100) is not ended."""
+    """Raises KeyboardInterrupt in a task's thread. It cannot interrupt C code, such as time.sleep(100)."""
 
     def __init__(self) -> None:
         from ctypes import c_ulong, py_object, pythonapi
@@ -107,7 +108,7 @@ class ThreadInterrupts:
 
     @property
     def task(self) -> float:
-        """The task of this thread that may be interrupted."""
+        """The interruptible task that this thread is running."""
         return self.tasks.get(get_ident(), 0.0)
 
     @task.setter
@@ -117,7 +118,7 @@ class ThreadInterrupts:
             self.threads.pop(self.tasks.pop(thread, 0.0), None)
             if task:
                 self.threads[task], self.tasks[thread] = thread, task
-            elif self.hits:  # an interrupt that is on its way would hit the next task
+            elif self.hits:  # clear a pending interrupt, which would hit the next task
                 self.throw(thread, None)
 
     def interrupt(self, task: float) -> None:

@@ -1,4 +1,4 @@
-"""Calls a function with each item of a list. Each item has the result or the error that it would have alone."""
+"""Calls a function for each item of a batch. Each item gets the same result or error as it would alone."""
 
 from __future__ import annotations
 
@@ -18,9 +18,10 @@ class Encoded(str):
 
 
 def call_each(function: Callable[..., Any], items: list, frames: list | None, found: list) -> str:
-    """Returns the values and the errors by index, with the bytes of arrays in `found`.
+    """Returns the JSON of the values and of the errors by index. The bytes of arrays are added to `found`.
 
-    `frames` is None if the items are plain JSON."""
+    `frames` is None if the items are plain JSON.
+    """
     engine = state.engine
     values: list = []
     errors: dict[str, Any] = {}
@@ -40,7 +41,7 @@ def call_each(function: Callable[..., Any], items: list, frames: list | None, fo
 
 
 def snapshot(value: Any, found: list) -> Encoded:
-    """Encodes a result at once and copies its arrays, because the next call may fill the same object again."""
+    """Encodes a result immediately and copies its arrays, because the next call may reuse the object."""
     before = len(found)
     try:
         text = encode(value, found)

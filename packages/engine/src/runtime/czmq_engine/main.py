@@ -1,4 +1,4 @@
-"""Starts an engine. Messages arrive on descriptor 3 and answers leave on 4; 5 cancels and interrupts."""
+"""Starts an engine. Descriptor 3 carries requests, 4 replies, and 5 cancellations and interrupts."""
 
 from __future__ import annotations
 
@@ -31,12 +31,12 @@ if TYPE_CHECKING:
     from typing import Any, NoReturn
 
 
-# Seconds after the end of the program in which a task must have ended, and then the process
+# After the program exits: the time for the running task to stop, and then the time for the process to exit
 UNTIL_KILL, UNTIL_EXIT = 1, 4
 
 
 def abandon() -> NoReturn:
-    """Ends the running task when the program has ended, so that the main thread can exit normally."""
+    """Interrupts the running task after the program has exited, so that the main thread can exit normally."""
     engine = state.engine
     engine.is_abandoned = True
     if engine.current:
@@ -48,7 +48,7 @@ def abandon() -> NoReturn:
 
 
 def watch(descriptor: int) -> None:
-    """Reads the control pipe. At its end, the program has closed it or is gone."""
+    """Reads the control pipe. End of file means that the program has closed it or exited."""
     data = b''
     while True:
         more = os.read(descriptor, 1 << 16)
@@ -62,7 +62,7 @@ def watch(descriptor: int) -> None:
 
 
 def about() -> dict[str, Any]:
-    """Returns what READY says."""
+    """Returns the body of READY."""
     machine = os.uname()
     processor = {'x86_64': 'x64', 'aarch64': 'arm64'}.get(machine.machine, machine.machine)
     return {
@@ -76,9 +76,9 @@ def about() -> dict[str, Any]:
 
 
 def separate() -> dict[str, Any]:
-    """Gives tasks a `__main__` of their own, and returns its variables."""
+    """Gives tasks their own `__main__` module, and returns its variables."""
     main = sys.modules['__main__'] = ModuleType('__main__')
-    # As with python3 -c, modules are looked for in the current folder
+    # As with python3 -c, modules are resolved from the current directory
     if sys.path and os.path.realpath(sys.path[0]) == os.path.dirname(os.path.realpath(sys.argv[0])):
         sys.path[0] = ''
     sys.argv = ['-c']
@@ -114,7 +114,7 @@ def start(options: dict[str, str]) -> None:
         signal.signal(signal.SIGINT, state.engine.interrupts.check)
     state.engine.watches_memory = '--watch-memory' in options
     stdout: Any = sys.stdout
-    stdout.reconfigure(line_buffering=True)  # it stays sys.__stdout__
+    stdout.reconfigure(line_buffering=True)  # tasks can still reach it as sys.__stdout__
     state.engine.outputs = sys.stdout, sys.stderr = Output('stdout', 1), Output('stderr', 2)
     os.register_at_fork(after_in_child=state.engine.forked)
     watch_forks()
@@ -126,15 +126,15 @@ def start(options: dict[str, str]) -> None:
         state.engine.serve(receive)
     except EOFError:
         pass
-    # The process ends as every program does. A late interrupt must not cut that short
+    # Ignore late interrupts, which would disrupt the normal exit
     signal.signal(signal.SIGINT, signal.SIG_IGN)
-    # Daemon threads keep the engine alive, and with it the variables. Python empties only those modules that are
-    # still alive at its end, which closes the files among their variables
+    # Daemon threads keep the engine and its variables alive. At exit, Python clears only the modules that are
+    # still referenced, which closes the files in their variables. So keep all modules referenced
     state.engine.modules = list(sys.modules.values())
 
 
 def main(arguments: list[str]) -> None:
-    """Starts an engine as the arguments say: --concurrency NUMBER, --files FOLDER, --spin MICROSECONDS, --watch-memory."""
+    """Starts an engine with --concurrency NUMBER, --files FOLDER, --spin MICROSECONDS and --watch-memory."""
     options = dict(zip(arguments, [*arguments[1:], '']))
     try:
         start(options)

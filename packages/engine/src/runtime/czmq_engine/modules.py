@@ -13,7 +13,7 @@ if TYPE_CHECKING:
 
 
 def follow(value: Any, path: list[str]) -> Any:
-    """Returns the attribute, key or index of a value, of that the next one, and so on."""
+    """Follows a path of attributes, keys or indexes, starting at a value."""
     for name in path:
         if isinstance(value, dict) and name in value:
             value = value[name]
@@ -27,7 +27,7 @@ def follow(value: Any, path: list[str]) -> Any:
 
 
 def submodule(parent: ModuleType, name: str) -> Any:
-    """Returns `os.path` for instance, which may not be imported yet."""
+    """Returns a submodule such as `os.path`, and imports it if necessary."""
     full = f'{parent.__name__}.{name}'
     try:
         return importlib.import_module(full)
@@ -60,7 +60,7 @@ def load(module: str) -> ModuleType:
     path, name = os.path.join(folder, file), os.path.splitext(file)[0]
     while os.path.exists(
         os.path.join(folder, '__init__.py')
-    ):  # a module of a package can import its siblings
+    ):  # import it as part of its package, so that it can import its siblings
         folder, package = os.path.split(folder)
         name = f'{package}.{name}'
     if folder not in sys.path:
@@ -73,13 +73,13 @@ def load_file(name: str, path: str) -> ModuleType:
 
     try:
         spec = find_spec(name)
-    except (ImportError, ValueError):  # a dot in the name of the file is taken for that of a package
+    except (ImportError, ValueError):  # a dot in the file name is mistaken for a package separator
         spec = None
     if spec and spec.origin and os.path.realpath(spec.origin) == path:
         return importlib.import_module(name)
     if not os.path.exists(path):
         raise FileNotFoundError(2, 'There is no such module on the machine of the engine', path)
-    if path not in sys.modules:  # another module has this name already
+    if path not in sys.modules:  # `name` belongs to another module, so the path serves as the name
         spec = spec_from_file_location(path, path)
         if not spec or not spec.loader:
             raise ImportError(f'{path} is not a Python module')

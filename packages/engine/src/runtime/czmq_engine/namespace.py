@@ -1,4 +1,4 @@
-"""The variables of the engine, and its modules."""
+"""The engine's variables and installed modules."""
 
 from __future__ import annotations
 
@@ -18,13 +18,13 @@ if TYPE_CHECKING:
 
 
 class Namespace:
-    """The variables of the engine, and what a program can do with them."""
+    """The engine's variables, and the built-in calls that operate on them."""
 
     def __init__(self, variables: dict[str, Any], folder: str) -> None:
         self.variables = variables
         self.sources = Sources()
-        self.folder = folder  # for source files. The host removes it
-        self.own_folder = ''  # or one that this process has made, and removes
+        self.folder = folder  # the folder for source files, which the host removes
+        self.own_folder = ''  # set if this process created the folder, and must remove it
 
     def run(self, code: Any) -> Any:
         value = eval(code, self.variables)
@@ -57,7 +57,8 @@ class Namespace:
         except SyntaxError:
             compiled = None
         if compiled is None:
-            self.sources.compile(code, 'exec')  # this shows what is wrong, unless the code is right
+            # raises the real syntax error, unless the code is valid as statements
+            self.sources.compile(code, 'exec')
             raise SyntaxError('evaluate takes an expression. Run statements with execute')
         return self.run(compiled)
 
@@ -73,7 +74,7 @@ class Namespace:
                 return self.get(names)
             finally:
                 self.restore(before)
-        except KeyboardInterrupt:  # this may have come while the variables were restored
+        except KeyboardInterrupt:  # the interrupt may have arrived while the variables were being restored
             self.restore(before)
             raise
 
@@ -87,13 +88,13 @@ class Namespace:
         if not name and not is_file(module):
             name = module.partition('.')[0]  # `import os.path` makes the variable os
             loaded = sys.modules[name]
-        own = os.path.basename(loaded.__name__)  # the name is a path if another module has the usual one
+        own = os.path.basename(loaded.__name__)  # __name__ is a path if another module already had the name
         self.variables[
             name or (own.partition('.')[0] if '/' in loaded.__name__ else own.rpartition('.')[2])
         ] = loaded
 
     def source_folder(self) -> str:
-        """Returns the folder for source files, in which modules are found."""
+        """Returns the folder for source files, and adds it to `sys.path` if necessary."""
         if not self.folder:
             from tempfile import mkdtemp
 
@@ -105,7 +106,7 @@ class Namespace:
         return folder
 
     def install(self, files: list[list[str]]) -> None:
-        """Writes source files. Modules that they replace are forgotten."""
+        """Writes source files, and unloads the modules that they replace."""
         folder = self.source_folder()
         for name, text in files:
             path = os.path.realpath(os.path.join(folder, name))
@@ -129,7 +130,7 @@ class Namespace:
         for name, module in list(sys.modules.items()):
             if getattr(module, '__file__', None) == path:
                 del sys.modules[name]
-        # It would still be used if the new text has the same size, and was written in the same second
+        # Python would reuse the cached bytecode if the new source has the same size and modification second
         if path.endswith('.py') and os.path.exists(cache_from_source(path)):
             os.remove(cache_from_source(path))
 
@@ -144,10 +145,10 @@ class Namespace:
         return call(self.look(path), arguments)
 
     def ping(self) -> None:
-        """Shows that the engine answers."""
+        """Does nothing. The reply shows that the engine is responsive."""
 
     def benchmark(self) -> float:
-        """Returns the ms that a fixed piece of work takes."""
+        """Returns the time in milliseconds that a fixed workload takes."""
         begin, total = perf_counter(), 0
         for number in range(300_000):
             total += number * number % 7

@@ -1,4 +1,4 @@
-"""Objects that JavaScript gets as something simpler. Their modules are never imported for this."""
+"""Converts objects to simpler values for JavaScript, without importing their modules."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ ADVICE = {
 
 
 def simpler(value: Any) -> Any:
-    """Returns what is sent in the place of an object."""
+    """Returns the value to send instead of an object."""
     for module, name, convert in SIMPLER:
         if is_instance(value, module, name):
             return convert(value)

@@ -1,4 +1,4 @@
-"""What tasks print."""
+"""Captures the output of tasks."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
 
 class Output(io.TextIOBase):
-    """sys.stdout or sys.stderr of tasks: it sends whole lines and redrawn ones, as messages that know their task."""
+    """Replaces sys.stdout or sys.stderr. Sends complete and redrawn lines, tagged with their task."""
 
     encoding = 'utf-8'
     errors = 'backslashreplace'
@@ -28,7 +28,8 @@ class Output(io.TextIOBase):
     def __init__(self, name: str, descriptor: int) -> None:
         self.name, self.descriptor = name, descriptor
         self.mode = 'w'
-        # Lines without an end, with their task. By thread, so lines of threads do not mix
+        # The unterminated line and its task for each thread, so that the lines of different threads do not
+        # mix
         self.unsent: dict[int, tuple[float, str]] = {}
         self.buffer = OutputBytes(self)
 
@@ -46,7 +47,7 @@ class Output(io.TextIOBase):
         state.engine.send(OUTPUT, task, write_json([self.name, text]))
 
     def flush(self) -> None:
-        """Sends the lines of all threads, as far as they are."""
+        """Sends the unterminated lines of all threads."""
         for thread in list(self.unsent):
             line = self.unsent.pop(thread, None)
             if line:
@@ -62,7 +63,7 @@ class Output(io.TextIOBase):
         return self.descriptor
 
     def detach(self) -> Any:
-        """Returns the buffer, for a wrapper that takes the place of this stream."""
+        """Returns the buffer, for a wrapper that replaces this stream."""
         self.flush()
         return self.buffer
 
@@ -71,21 +72,21 @@ class Output(io.TextIOBase):
 
 
 class OutputBytes(io.BufferedIOBase):
-    """`sys.stdout.buffer`"""
+    """Replaces `sys.stdout.buffer` or `sys.stderr.buffer`."""
 
     def __init__(self, text: Output) -> None:
         self.text = text
         self.decoder = codecs.getincrementaldecoder('utf-8')('backslashreplace')
 
     def write(self, data: Any) -> int:
-        self.text.write(self.decoder.decode(bytes(data)))  # a character may come in two pieces
+        self.text.write(self.decoder.decode(bytes(data)))  # a character may be split across two writes
         return memoryview(data).nbytes
 
     def flush(self) -> None:
         self.text.flush()
 
     def close(self) -> None:
-        """Stays open: each wrapper of it would close it when it is garbage-collected."""
+        """Only flushes, because any wrapper closes this buffer when it is garbage-collected."""
         self.flush()
 
     def writable(self) -> bool:
@@ -96,7 +97,7 @@ class OutputBytes(io.BufferedIOBase):
 
 
 def flush_wrappers() -> None:
-    """Flushes what a task has put in the place of sys.stdout and sys.stderr."""
+    """Flushes any streams with which a task has replaced sys.stdout and sys.stderr."""
     for stream in (sys.stdout, sys.stderr):
         try:
             stream.flush()

@@ -1,4 +1,4 @@
-"""The kinds and the layout of messages: docs/internals/engine.md describes them."""
+"""The message kinds and layout. See docs/internals/engine.md."""
 
 from __future__ import annotations
 
@@ -19,28 +19,28 @@ LOADED, IMPORTING, ITEM = range(26, 29)
 PROTOCOL = 3
 
 HEAD_OF_ONE = struct.Struct('<6d')  # number of frames, kind, task, time, engine, size of the first frame
-PRIVATE = 3, 4, 5  # descriptors of messages, answers and control records
+PRIVATE = 3, 4, 5  # for requests, replies and control records
 RECORD = struct.Struct('<2d')  # in the control pipe: kind, task
 
-LARGE = 1 << 16  # frames from this size on are not copied
+LARGE = 1 << 16  # frames of at least this size are not copied
 
 
-DEEPEST = 500  # levels of lists and objects in a value
+DEEPEST = 500  # the maximum nesting of lists and objects in a value
 SAFE = 2**53 - 1  # the largest integer that JavaScript's numbers hold exactly
-LONGEST_TEXT = 0x1FFFFFE8  # characters in a string of Node.js
+LONGEST_TEXT = 0x1FFFFFE8  # the maximum length of a Node.js string
 
 parse = json.JSONDecoder().raw_decode
 write_json = json.JSONEncoder(separators=(',', ':'), check_circular=False).encode
 
 
 class SerializationError(TypeError):
-    """The error for a value that has no form in JSON and bytes."""
+    """The error for a value that cannot be encoded as JSON and bytes."""
 
     def __init__(self, reason: str) -> None:
         super().__init__(reason)
         self.reason = reason
         self.value = 'result'
-        self.place: list[str] = []  # from the inside to the outside
+        self.place: list[str] = []  # the path to the value, innermost part first
 
     def __str__(self) -> str:
         return f'{self.value}{"".join(reversed(self.place))} {self.reason}'

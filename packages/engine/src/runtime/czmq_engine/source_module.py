@@ -1,8 +1,8 @@
-"""Source of `python()` with a def or class, as a module of its own.
+"""Runs a `python()` source that contains a def or class as its own module.
 
-A source that is complete in itself runs exactly as an imported file does. A source that uses variables of the
-engine needs these as its globals. It runs as the body of a function instead, whose locals are the names at its
-top: so two sources never share these names, either.
+A self-contained source runs exactly like an imported file. A source that uses the engine's variables needs
+them as its globals. It therefore runs as the body of a function, whose locals are its top-level names. Either
+way, two sources never share their top-level names.
 """
 
 from __future__ import annotations
@@ -23,12 +23,12 @@ DEFINITIONS = (ast.FunctionDef, ast.AsyncFunctionDef, ast.ClassDef)
 
 
 def run_source(text: str, file: str, module: ModuleType, variables: dict[str, Any]) -> Any:
-    """Fills the module, and returns the last function or class of the source."""
+    """Runs the source in the module, and returns its last function or class."""
     tree = ast.parse(text, file)
     defined = [each.name for each in tree.body if isinstance(each, DEFINITIONS)]
     if not defined:
         raise TypeError('python() needs an expression that is a function, or source with a def or class')
-    compile(tree, file, 'exec', dont_inherit=True)  # raises what is wrong with it as a file
+    compile(tree, file, 'exec', dont_inherit=True)  # raises the syntax errors that it would have as a file
     table = symbols_of(text, file)
     own = {each.get_name() for each in table.get_symbols() if each.is_assigned() or each.is_imported()}
     own -= {name for each in tree.body if isinstance(each, ast.Global) for name in each.names}
@@ -42,7 +42,11 @@ def run_source(text: str, file: str, module: ModuleType, variables: dict[str, An
 
 
 def symbols_of(text: str, file: str) -> symtable.SymbolTable:
-    """Since Python 3.12, the variable of a comprehension is listed in the scope around it; that of a generator is not."""
+    """Returns the symbol table of a source.
+
+    Since Python 3.12, a comprehension's variable is listed in the enclosing scope. A generator's variable is
+    not, so comprehensions are converted to generators first.
+    """
     if sys.version_info >= (3, 12):
         text = ast.unparse(Generators().visit(ast.parse(text, file)))
     return symtable.symtable(text, file, 'exec')
@@ -57,7 +61,7 @@ def global_names(table: symtable.SymbolTable) -> Iterator[str]:
 def uses_variables(tree: ast.Module, free: set[str], variables: dict[str, Any]) -> bool:
     """Returns whether the source needs the engine's variables. `free` are the globals that it does not bind."""
     body = [each for each in tree.body if not isinstance(each, (ast.Import, ast.ImportFrom))]
-    # A lone function may look for variables at run time
+    # A source with a single function may look up variables at run time
     if len(body) == 1 and free & {'globals', 'eval', 'exec'}:
         return True
     if any(isinstance(each, ast.alias) and each.name == '*' for each in ast.walk(tree)):
@@ -68,7 +72,7 @@ def uses_variables(tree: ast.Module, free: set[str], variables: dict[str, Any]) 
 
 
 def check_globals(table: symtable.SymbolTable, own: set[str], hidden: set[str]) -> None:
-    """Refuses a `global` that `Nonlocals` would bind to a local of an outer function. `hidden` are these locals."""
+    """Rejects a `global` that `Nonlocals` would bind to one of `hidden`, the locals of outer functions."""
     for child in table.get_children():
         symbols = child.get_symbols()
         for name in own & hidden & {each.get_name() for each in symbols if each.is_declared_global()}:
@@ -107,13 +111,14 @@ def run_enclosed(tree: Any, file: str, module: ModuleType, own: set[str], variab
     made['define'](**parameters)
     for value in vars(module).values():
         name = getattr(value, '__qualname__', '') if callable(value) else ''
-        if isinstance(name, str) and name.startswith('define.<locals>.'):  # so pickle finds it
+        # rename it, so that pickle can find it
+        if isinstance(name, str) and name.startswith('define.<locals>.'):
             with suppress(AttributeError):
                 value.__qualname__, value.__module__ = name[len('define.<locals>.') :], module.__name__
 
 
 def with_source_names(builtin: Any, module: ModuleType, variables: dict[str, Any]) -> Any:
-    """Returns an `eval` or `exec` that sees the names at the top of the source, besides the engine's variables."""
+    """Returns an `eval` or `exec` that sees the source's top-level names and the engine's variables."""
 
     def run(code: Any, globals: Any = None, locals: Any = None, **options: Any) -> Any:
         if globals is not None:
@@ -143,7 +148,7 @@ class Generators(ast.NodeTransformer):
 
 
 class StarImports(ast.NodeTransformer):
-    """Spells out `import *`."""
+    """Expands `import *` to explicit names."""
 
     def __init__(self) -> None:
         self.names: set[str] = set()
@@ -159,7 +164,7 @@ class StarImports(ast.NodeTransformer):
 
 
 class Nonlocals(ast.NodeTransformer):
-    """Makes `global` refer to the names at the top of the source, if they are there."""
+    """Rewrites `global` to `nonlocal` for the source's top-level names."""
 
     def __init__(self, own: set[str]) -> None:
         self.own = own
@@ -172,12 +177,12 @@ class Nonlocals(ast.NodeTransformer):
 
 
 def new_module(name: str, text: str, folder: str) -> ModuleType:
-    """Makes a module whose file the children of multiprocessing can import, also those that are not forked."""
+    """Creates a module with a file, so that even spawned multiprocessing children can import it."""
     module = sys.modules[name] = ModuleType(name)
     module.__file__ = os.path.join(folder, f'{name}.py')
     with open(module.__file__, 'w', encoding='utf-8', errors='backslashreplace') as file:
         file.write(text)
-    with suppress(OSError):  # it exists, unless this is the first source
+    with suppress(OSError):  # the link already exists, unless this is the first source
         os.symlink(os.path.dirname(__file__), os.path.join(folder, __package__ or ''))
     return module
 

@@ -9,15 +9,15 @@ if TYPE_CHECKING:
     from typing import Any
 
 
-SOURCE_PREFIX = 'czmq_source_'  # of the modules of python()
+SOURCE_PREFIX = 'czmq_source_'  # the name prefix of the modules that python() creates
 AWAIT = 0x2000  # ast.PyCF_ALLOW_TOP_LEVEL_AWAIT
 COROUTINE = 0x80  # inspect.CO_COROUTINE
 
 
 class Sources:
-    """Compiles text once, and makes its lines known, so tracebacks and `inspect` can show them."""
+    """Compiles and caches code, and registers its lines so that tracebacks and `inspect` can show them."""
 
-    LIMIT = 20_000_000  # characters that are remembered
+    LIMIT = 20_000_000  # the size of the cache in characters
 
     def __init__(self) -> None:
         self.codes: OrderedDict = OrderedDict()
@@ -34,7 +34,7 @@ class Sources:
         return code
 
     def name(self, text: str) -> str:
-        """Returns a new file name for the text."""
+        """Registers the text's lines under a new file name, and returns that name."""
         import linecache
 
         self.count += 1
@@ -52,7 +52,7 @@ class Sources:
 
 
 def dedented(source: str) -> str:
-    """Returns source as it would stand in a file: in a program it may be indented as a whole."""
+    """Removes the common indentation that source may have inside a JavaScript template string."""
     if not source[:1].isspace():
         return source
     from textwrap import dedent

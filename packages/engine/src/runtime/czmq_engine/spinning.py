@@ -1,4 +1,4 @@
-"""The option `spin`. spinner.ts has the same rules for Node.js."""
+"""Implements the `spin` option. common/spinner.ts follows the same rules for Node.js."""
 
 from __future__ import annotations
 
@@ -12,9 +12,10 @@ if TYPE_CHECKING:
     from typing import Any
 
 
-# After so many long waits in a row, spinning stops
+# Spinning stops after this many consecutive waits that outlast the spin time
 MOST_MISSES = 4
-# It is then tried on one of so many waits. The others do not count: on busy cores, spinning is what makes waits long
+# Once stopped, spinning is retried on every nth wait. The waits in between are not measured, because on busy
+# cores it is the spinning itself that makes waits long
 RETRY = 32
 
 

@@ -1,4 +1,4 @@
-"""The engine of this process."""
+"""Holds this process's engine, and helpers that all modules use."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ engine: Any = None
 
 
 def leave() -> NoReturn:
-    """Ends the process at once."""
+    """Exits the process immediately."""
     engine.namespace.remove_folder()
     os._exit(0)
 
@@ -25,7 +25,7 @@ def how_to_install(name: str) -> str:
 
 
 def optional_module(name: str) -> Any:
-    """Imports numpy or pandas at its first use. Returns None if this interpreter does not have it."""
+    """Imports numpy or pandas on first use. Returns None if it is not installed."""
     try:
         return importlib.import_module(name)
     except ImportError:

@@ -1,6 +1,7 @@
-"""The one asyncio task in which all steps of an async generator run, as they do in `async for`.
+"""Runs all steps of an async generator in a single asyncio task, as `async for` does.
 
-Context variables, `asyncio.timeout` and the cancel scopes of anyio belong to the task that has entered them.
+This matters because context variables, `asyncio.timeout` and anyio's cancel scopes belong to the task that
+entered them.
 """
 
 from __future__ import annotations
@@ -11,12 +12,12 @@ from typing import Any
 
 class StreamTask:
     def __init__(self) -> None:
-        # Both are made in the event loop
+        # Both are created inside the event loop
         self.task: Any = None
         self.requests: Any = None
 
     async def run(self, step: Any, is_closing: bool) -> Any:
-        """Has the task await a step, and returns its result. Cancelling this cancels the step."""
+        """Awaits a step in the stream's task, and returns its result. Cancelling this call cancels the step."""
         loop = asyncio.get_running_loop()
         if self.task is None:
             self.requests = asyncio.Queue()
@@ -51,7 +52,7 @@ class StreamTask:
             reply.set_result(result)
 
     async def next_request(self) -> tuple[Any, asyncio.CancelledError | None]:
-        """Also returns a cancellation that arrived between two steps, such as a timeout. It is for the next step."""
+        """Returns the next request, and any cancellation since the last step, which applies to the next one."""
         cancellation = None
         while True:
             try:

@@ -1,4 +1,4 @@
-"""With `concurrency`, each stream has a thread of its own, because a generator may hold what belongs to one thread."""
+"""With `concurrency`, runs each stream in its own thread, because a generator may hold thread-bound state."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 class StreamThreads:
     def __init__(self, handle: Callable[..., None], is_open: Callable[[str], bool]) -> None:
         self.handle, self.is_open = handle, is_open
-        self.generators: set[float] = set()  # the numbers of functions that open streams
+        self.generators: set[float] = set()  # the ids of the functions that open streams
         self.inboxes: dict[str, SimpleQueue] = {}
 
     def define(self, number: float, body: str) -> None:
@@ -27,7 +27,7 @@ class StreamThreads:
             self.generators.discard(number)
 
     def inbox_for(self, kind: float, body: str) -> SimpleQueue | None:
-        """Returns None unless the message opens a stream, or is for an open one."""
+        """Returns the inbox of the stream that a message opens or addresses, or None for other messages."""
         if kind == CALL and body.startswith(('["pull",', '["close",')):
             key = parse(body)[0][1]
             return self.inboxes.get(key) if self.is_open(key) else None
@@ -43,7 +43,7 @@ class StreamThreads:
         return inbox
 
     def dispatch(self, message: Message) -> None:
-        """Returns when the message is handled, so no more tasks run at once than there are calling threads."""
+        """Blocks until the message is handled, so that stream threads do not exceed `concurrency`."""
         inbox = self.inbox_for(message[0], message[2])
         if inbox is None:
             self.handle(*message)

@@ -1,4 +1,4 @@
-"""Generators whose items a program reads. They run only when it asks for more, so other tasks run in between."""
+"""The generators behind `stream()`. They run only when the program requests items, between other tasks."""
 
 from __future__ import annotations
 
@@ -14,13 +14,13 @@ if TYPE_CHECKING:
 
     from .stream_task import StreamTask
 
-# Limits of one request: items, bytes and seconds
+# The limits for one `pull` request
 MOST_ITEMS, MOST_BYTES, LONGEST = 32, 1_000_000, 0.005
 END = object()
 
 
 class Streams:
-    """The open streams by their keys. Each runs in a context of its own."""
+    """The open streams by key. Each runs in its own context."""
 
     def __init__(self) -> None:
         self.open_streams: dict[str, Stream] = {}
@@ -59,7 +59,7 @@ class Stream:
         from contextvars import copy_context
 
         self.context = copy_context()
-        # A generator is the same task throughout, though each request has another number
+        # The generator keeps one task object, although each request has a new number
         self.task = state.engine.task_of(state.engine.running())
         self.steps: Any = None
         self.asyncio_task: StreamTask | None = None

@@ -1,6 +1,6 @@
-"""Tables: frames and series of pandas and polars as columns.
+"""Converts the frames and series of pandas and polars to table columns.
 
-A column is its name, its kind, its data and its type: message/table-codec.ts describes kinds and types.
+A column consists of a name, a kind, data and a type. See message/table-codec.ts for the kinds and types.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any
 
-MISSING = 2  # among booleans
+MISSING = 2  # the code for a missing value in a boolean column
 POLARS_TYPES = {
     'Boolean': 'boolean',
     'Datetime': 'datetime',
@@ -27,7 +27,7 @@ POLARS_TYPES = {
 
 
 def columns_of(value: Any) -> list[list] | None:
-    """Returns None if the value is not a table."""
+    """Returns the columns of a frame or series, or None for any other value."""
     if is_instance(value, 'pandas', 'DataFrame') or is_instance(value, 'pandas', 'Series'):
         columns = [[name, *pandas_column(series)] for name, series in pandas_series(value)]
     elif is_instance(value, 'polars', 'DataFrame'):
@@ -46,7 +46,7 @@ def columns_of(value: Any) -> list[list] | None:
 
 
 def pandas_series(table: Any) -> list[tuple[str, Any]]:
-    """Returns the levels of the index, unless they only number the rows, and then the columns."""
+    """Returns the index levels followed by the columns. An index that only numbers the rows is omitted."""
     pd, index = sys.modules['pandas'], table.index
     if table.ndim == 1:
         own = [('value' if table.name is None else name_of(table.name), table)]
@@ -58,7 +58,7 @@ def pandas_series(table: Any) -> list[tuple[str, Any]]:
     for level, label in enumerate(index.names):
         unnamed = 'index' if index.nlevels == 1 and 'index' not in names else f'level_{level}'
         name = unnamed if label is None else name_of(label)
-        # As the result of groupby('city')['city'].count() has
+        # A level can have the same name as a column, as in groupby('city')['city'].count()
         while name in names:
             name += '_index'
         names.add(name)
@@ -70,7 +70,7 @@ def is_numbering(table: Any, pd: Any) -> bool:
     """Returns whether an index without a name only numbers the rows."""
     index = table.index
     if table.ndim == 2:
-        # Before pandas 2, the index of DataFrame() has objects
+        # Before pandas 2, an empty DataFrame has an index of dtype object
         return index.dtype.kind in 'iu' or table.shape == (0, 0)
     # Other integers may be years, or the keys of value_counts and groupby, even if they are 0, 1, 2, …
     return isinstance(index, pd.RangeIndex) and index.equals(pd.RangeIndex(len(index)))
@@ -113,7 +113,7 @@ def text_type(dtype: Any) -> str:
 
 
 def nullable_type(name: str) -> str:
-    """Returns pandas' name for a type of numpy that may have missing values, such as UInt8."""
+    """Returns the name of pandas' nullable equivalent of a numpy type, such as UInt8."""
     special = {'bool': 'boolean', 'float16': 'Float32'}
     return special.get(name, name.capitalize().replace('Uint', 'UInt'))
 
@@ -131,7 +131,7 @@ def category_column(categories: Any, codes: Any) -> tuple[str, Any, str]:
 
 
 def polars_column(series: Any) -> tuple[str, Any, str]:
-    """Any column of polars may have missing values, so integers and booleans get the types that allow them."""
+    """Converts a polars column. Integers and booleans get nullable types, as all polars columns allow null."""
     name = series.dtype.base_type().__name__
     is_numeric = (series.dtype.is_integer() or series.dtype.is_float()) and '128' not in name
     if not is_numeric:
@@ -143,7 +143,7 @@ def polars_column(series: Any) -> tuple[str, Any, str]:
 
 
 def numeric_column(values: Any, missing: Any) -> tuple[str, Any]:
-    """Returns the kind and data of an array whose values are valid unless they are marked as missing."""
+    """Returns the kind and data of a numeric array. `missing` is a mask of its missing values, or None."""
     kind, is_whole = values.dtype.kind, missing is None or not missing.any()
     if is_whole and kind != 'b' and (kind == 'f' or values.itemsize < 8):
         return 'array', values

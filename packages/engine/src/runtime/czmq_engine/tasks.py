@@ -1,4 +1,4 @@
-"""What tasks can use: `from czmq_engine import task`."""
+"""The API for tasks: `from czmq_engine import task`."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 
 class Signal:
-    """Whether the program has cancelled the task."""
+    """Reports whether the program has cancelled the task."""
 
     def __init__(self) -> None:
         self.event = threading.Event()
@@ -27,18 +27,18 @@ class Signal:
         return self.event.is_set()
 
     def wait(self, timeout: float | None = None) -> bool:
-        """Waits until the task is cancelled, for so many seconds at most. Returns whether it is."""
+        """Waits up to `timeout` seconds for the task to be cancelled, and returns whether it was."""
         return self.event.wait(timeout)
 
 
 class Task:
-    """The task that runs now."""
+    """A running task."""
 
     def __init__(self, number: float, signal: Signal) -> None:
         self.number, self.signal = number, signal
 
     def report(self, value: Any) -> None:
-        """Sends a value to the program while the task runs: how far it is, for instance."""
+        """Sends a value, such as the task's progress, to the caller's `report` callback."""
         frames: list = []
         try:
             text = encode(value, frames)
@@ -49,7 +49,7 @@ class Task:
 
 
 def task() -> Task:
-    """Returns the task that runs now."""
+    """Returns the running task."""
     number = state.engine and state.engine.running()
     if not number:
         raise RuntimeError('task() can only be called while a task runs')

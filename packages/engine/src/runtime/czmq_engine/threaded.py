@@ -1,4 +1,4 @@
-"""An engine with `concurrency`."""
+"""The engine that is used if `concurrency` is above 1."""
 
 from __future__ import annotations
 
@@ -21,16 +21,17 @@ if TYPE_CHECKING:
 
 
 class ThreadedEngine(Engine):
-    """Runs several tasks at the same time, in threads. That is for tasks that wait."""
+    """Runs tasks concurrently in threads. This suits tasks that wait for I/O."""
 
     def __init__(self, writer: Any, namespace: Namespace, threads: int) -> None:
         from contextvars import ContextVar
 
         super().__init__(writer, namespace)
         self.interrupts = ThreadInterrupts()
-        self.number: Any = ContextVar('task', default=0.0)  # coroutines and asyncio.to_thread take it along
-        self.stream: Any = ContextVar('stream', default=None)  # its task, whose number changes
-        self.prepared: Any = ContextVar('prepared', default=None)  # the shared context that a thread has got
+        self.number: Any = ContextVar('task', default=0.0)  # inherited by coroutines and asyncio.to_thread
+        self.stream: Any = ContextVar('stream', default=None)  # the stream's task, whose number changes
+        # the shared context that this thread has copied
+        self.prepared: Any = ContextVar('prepared', default=None)
         self.shared: Any = None
         self.stream_threads = StreamThreads(self.handle, self.streams.open_streams.__contains__)
         self.threads = threads
@@ -55,7 +56,7 @@ class ThreadedEngine(Engine):
             threading.Thread(target=self.take, args=(messages,), daemon=True).start()
         while True:
             message = receive()
-            if message[0] == DEFINE:  # before any thread needs it
+            if message[0] == DEFINE:  # handle it here, before any thread needs the function
                 self.stream_threads.define(message[1], message[2])
                 self.handle(*message)
             else:
@@ -75,7 +76,10 @@ class ThreadedEngine(Engine):
         super().work(kind, number, body, frames)
 
     def run_loop(self) -> None:
-        """Runs the event loop that all tasks share. If a task began it, an interrupt of that task could leave it half begun."""
+        """Runs the event loop that all tasks share.
+
+        A task must not start the loop itself, because an interrupt could leave it half initialised.
+        """
         import asyncio
 
         self.loop = asyncio.new_event_loop()
@@ -84,7 +88,7 @@ class ThreadedEngine(Engine):
         self.loop.run_forever()
 
     def settle(self, awaitable: Any) -> Any:
-        """Awaits something in the event loop."""
+        """Runs an awaitable in the shared event loop."""
         self.looping.wait()
         import asyncio
         from concurrent.futures import CancelledError

@@ -1,4 +1,4 @@
-"""Times as milliseconds since 1970. A time without a zone is local time, as it is for `datetime.now()`."""
+"""Converts times to milliseconds since 1970. A naive time is local time, as for `datetime.now()`."""
 
 from __future__ import annotations
 
@@ -9,17 +9,17 @@ if TYPE_CHECKING:
     from datetime import datetime
     from typing import Any
 
-QUARTER = 900_000  # ms. Clocks change only at multiples of a quarter of an hour
-CYCLE = 146_097 * 86_400_000  # ms. The calendar repeats after 400 years
+QUARTER = 900_000  # clocks change only at multiples of a quarter of an hour
+CYCLE = 146_097 * 86_400_000  # the calendar repeats every 400 years
 # The years 2 and 9998. Python finds no local offset for times near the ends of its range
 EARLIEST, LATEST = -62_104_060_800_000, 253_339_228_800_000
 
 
 def milliseconds_of(value: datetime) -> int:
-    """Computes in integers, because `timestamp()` is a float."""
+    """Returns the milliseconds since 1970. Uses integers, because `timestamp()` is an inexact float."""
     from datetime import datetime, timedelta
 
-    # A Timestamp of pandas has other rules
+    # Convert to a plain datetime, because a pandas Timestamp follows different rules
     since = datetime.combine(value.date(), value.time()) - datetime(1970, 1, 1)
     offset = value.utcoffset()
     if offset is not None:
@@ -29,7 +29,7 @@ def milliseconds_of(value: datetime) -> int:
 
 
 def local_shift(wall: int, fold: int = 0) -> int:
-    """Returns the ms to add to a local time, which is given as if it were UTC."""
+    """Returns the milliseconds to add to a local time, which is given as if it were UTC."""
     from datetime import datetime, timedelta
 
     if wall < EARLIEST:
@@ -52,7 +52,7 @@ def utc_milliseconds(values: Any, np: Any) -> Any:
 
 
 def local_milliseconds(values: Any, np: Any) -> Any:
-    """The same for times without a zone."""
+    """Like `to_utc_milliseconds`, but for naive times."""
     result = utc_milliseconds(values, np)
     if time.tzname == ('UTC', 'UTC'):
         return result

@@ -1,4 +1,4 @@
-"""Values as JSON, and frames with the bytes of arrays."""
+"""Encodes values as JSON, with the bytes of arrays in separate frames."""
 
 from __future__ import annotations
 
@@ -37,9 +37,10 @@ def encode(value: Any, frames: list) -> str:
 
 
 def to_json_value(value: Any, frames: list, depth: int) -> Any:
-    """Returns what the JSON encoder is to write for a value: the value itself, if it is plain.
+    """Converts a value to a form that the JSON encoder can write. A plain value is returned unchanged.
 
-    One function for all levels, because Python limits the depth of calls."""
+    Lists and dicts are handled without a helper function, because Python limits the recursion depth.
+    """
     kind = type(value)
     if kind in TEXTS:
         return value
@@ -75,7 +76,7 @@ def to_json_value(value: Any, frames: list, depth: int) -> Any:
 
 
 def is_plain(values: Any) -> bool:
-    """Returns whether the JSON encoder can write all these values as they are. This looks at them in C only."""
+    """Returns whether all values can be written unchanged. For speed, all loops run in C."""
     kinds = set(map(type, values))
     if kinds <= TEXTS:
         return True
@@ -84,8 +85,8 @@ def is_plain(values: Any) -> bool:
 
 
 def object_to_json(value: Any, frames: list, depth: int) -> Any:
-    """Returns what stands for a value that is neither plain nor a list or dict."""
-    if isinstance(value, (str, int, float)):  # of a class that extends these: an enum, numpy.float64
+    """Encodes a value that is not a scalar, list or dict."""
+    if isinstance(value, (str, int, float)):  # a subclass, such as an enum or numpy.float64
         basic = next(each for each in (str, int, float) if isinstance(value, each))
         return to_json_value(basic.__str__(value) if basic is str else basic(value), frames, depth)
     if isinstance(value, (bytes, bytearray, memoryview)):
@@ -127,7 +128,7 @@ def column_to_json(column: list, frames: list, depth: int) -> list:
 
 
 def array_to_json(value: Any, np: Any, frames: list, depth: int) -> Any:
-    """Arrays of strings, objects and times become lists."""
+    """Encodes a numpy array. Arrays of strings, objects and times become lists."""
     if value.dtype.kind not in 'USTOM' or isinstance(value, np.ma.MaskedArray):
         return numpy_to_json(value, np, frames)
     if value.dtype.kind != 'M':

@@ -34,7 +34,7 @@ class Reader:
         self.read, self.readinto = stream.read, stream.readinto
 
     def receive(self) -> Message:
-        """Returns the next message. The first of its frames is None, because that is the body."""
+        """Returns the next message. Frame 0 is None, because the body is returned separately."""
         count, kind, task, _, _, size = HEAD_OF_ONE.unpack(self.exactly(HEAD_OF_ONE.size))
         if count == 1.0:
             return kind, task, self.exactly(int(size)).decode(), []
@@ -49,7 +49,7 @@ class Reader:
         return data
 
     def frame(self, size: float) -> Any:
-        """Reads a frame into memory of its own, so arrays on it can be changed."""
+        """Reads a frame into its own writable memory, so that tasks can modify its array."""
         empty = getattr(sys.modules.get('numpy'), 'empty', None)
         # A bytearray is filled with zeros first, which takes a third of the time
         data = empty(int(size), 'u1') if empty and size >= LARGE else bytearray(int(size))
@@ -63,7 +63,7 @@ class Reader:
 
 
 def pack(kind: int, task: float, text: str, frames: Any = (), time: float = 0.0) -> list:
-    """Returns the pieces of a message: one, unless it has large frames."""
+    """Returns the buffers of a message. There is only one, unless the message has large frames."""
     body = text.encode()
     if not frames:
         return [HEAD_OF_ONE.pack(1, kind, task, time, 0, len(body)) + body]
@@ -73,7 +73,7 @@ def pack(kind: int, task: float, text: str, frames: Any = (), time: float = 0.0)
 
 
 class Writer:
-    """Writes messages, each in one piece, from every thread."""
+    """Writes messages from any thread, without interleaving them."""
 
     def __init__(self, descriptor: int) -> None:
         self.descriptor = descriptor
@@ -83,7 +83,7 @@ class Writer:
 
     def send(self, kind: int, task: float, text: str, frames: Any = (), time: float = 0.0) -> None:
         pieces = pack(kind, task, text, frames, time)
-        if self.owner == get_ident():  # a destructor that prints, run by the garbage collector while we write
+        if self.owner == get_ident():  # the garbage collector ran a destructor that prints during a write
             self.later.append(pieces)
             return
         with self.lock:
@@ -100,7 +100,7 @@ class Writer:
                 while count < len(piece):
                     piece = memoryview(piece)[count:]
                     count = os.write(self.descriptor, piece)
-        except OSError:  # the program has ended, which the control pipe shows, too
+        except OSError:  # the program has exited, which the control thread also detects
             pass
 
 
@@ -111,7 +111,7 @@ def new_queue() -> Any:
 
 
 class QueuedWriter(Writer):
-    """Writes from a thread of its own, because an interrupt of other threads could come in the middle of a message."""
+    """Writes from a dedicated thread, because other threads can be interrupted in the middle of a message."""
 
     def __init__(self, descriptor: int) -> None:
         super().__init__(descriptor)
@@ -120,7 +120,7 @@ class QueuedWriter(Writer):
         self.thread.start()
 
     def send(self, kind: int, task: float, text: str, frames: Any = (), time: float = 0.0) -> None:
-        """Returns when it is written, so its arrays may change, and a slow reader slows the task down."""
+        """Blocks until the message is written, so its arrays can be reused and backpressure applies."""
         if sys.is_finalizing():  # other threads no longer run
             self.write(pack(kind, task, text, frames, time))
             return
@@ -141,7 +141,7 @@ class QueuedWriter(Writer):
 
 
 class ForkedWriter:
-    """What a child of this process has instead: it speaks to nobody, and ends when its part of the task does."""
+    """The writer of a forked child. It prints output directly, and exits instead of sending a reply."""
 
     def send(self, kind: int, task: float, text: str, frames: Any = (), time: float = 0.0) -> None:
         if kind == OUTPUT:

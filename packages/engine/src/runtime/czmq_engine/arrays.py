@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 from .protocol import SerializationError
-from .state import how_to_install, optional_module
+from .state import format_install_advice, import_optional
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any
 
 
-ARRAYS = {
+NUMPY_CODES = {
     'Float64Array': 'f8',
     'Float32Array': 'f4',
     'Float16Array': 'f2',
@@ -24,11 +24,13 @@ ARRAYS = {
     'Uint32Array': 'u4',
     'BigUint64Array': 'u8',
 }
-NAMES = {code: name for name, code in ARRAYS.items() if name not in ('Uint8ClampedArray', 'Float16Array')}
-NAMES['b1'] = 'Uint8Array'
+TYPED_ARRAY_NAMES = {
+    code: name for name, code in NUMPY_CODES.items() if name not in ('Uint8ClampedArray', 'Float16Array')
+}
+TYPED_ARRAY_NAMES['b1'] = 'Uint8Array'
 # Maps numpy's type codes to those of the array module. The latter's 'l' has 4 or 8 bytes, so it is identified
 # by its size.
-LETTERS = {
+ARRAY_TYPECODES = {
     'f8': 'd',
     'f4': 'f',
     'i1': 'b',
@@ -46,7 +48,7 @@ def numpy_to_json(value: Any, np: Any, frames: list) -> dict:
     dtype = value.dtype
     if dtype.str[1:] == 'f2':  # older Node.js versions have no Float16Array
         dtype = np.dtype('f4')
-    if dtype.str[1:] not in NAMES or isinstance(value, np.ma.MaskedArray):
+    if dtype.str[1:] not in TYPED_ARRAY_NAMES or isinstance(value, np.ma.MaskedArray):
         what = 'masked array' if isinstance(value, np.ma.MaskedArray) else f'numpy array of {dtype}'
         advice = {'m': "Divide it by np.timedelta64(1, 'ms')", 'f': 'Convert it by its astype(float)'}
         raise SerializationError(
@@ -56,12 +58,12 @@ def numpy_to_json(value: Any, np: Any, frames: list) -> dict:
             )
         )
     whole = np.ascontiguousarray(value, dtype.newbyteorder('<'))
-    frames.append(flat(memoryview(whole.reshape(-1).view('u1'))))
+    frames.append(to_flat_bytes(memoryview(whole.reshape(-1).view('u1'))))
     shape = [] if value.ndim == 1 else [list(value.shape)]
-    return {'$': ['array', len(frames), NAMES[dtype.str[1:]], *shape]}
+    return {'$': ['array', len(frames), TYPED_ARRAY_NAMES[dtype.str[1:]], *shape]}
 
 
-def flat(view: memoryview) -> memoryview:
+def to_flat_bytes(view: memoryview) -> memoryview:
     """Returns the bytes of a view. They are copied only if they are not contiguous."""
     if not view.c_contiguous:
         view = memoryview(view.tobytes())
@@ -70,15 +72,15 @@ def flat(view: memoryview) -> memoryview:
 
 def decode_array(frames: list, frame: float, name: str, shape: list[int] | None = None) -> Any:
     """Returns a numpy array that shares the frame's memory, or an array.array if numpy is missing."""
-    data, code = frames[int(frame)], ARRAYS[name]
-    np = optional_module('numpy')
+    data, code = frames[int(frame)], NUMPY_CODES[name]
+    np = import_optional('numpy')
     if np:
         return np.ndarray(shape if shape is not None else len(data) // int(code[1]), '<' + code, data)
-    if shape is not None or code not in LETTERS:
+    if shape is not None or code not in ARRAY_TYPECODES:
         what = 'an array with a shape' if shape is not None else f'a {name}'
-        raise TypeError(f'{what} needs numpy. {how_to_install("numpy")}')
+        raise TypeError(f'{what} needs numpy. {format_install_advice("numpy")}')
     from array import array
 
-    result = array(LETTERS[code])
+    result = array(ARRAY_TYPECODES[code])
     result.frombytes(data)
     return result

@@ -67,8 +67,8 @@ DECODERS: dict[str, Callable[..., Any]] = {
     'int': lambda _, text: parse_integer(text),
     'table': decode_table,
     'date': decode_date,
-    'map': lambda frames, pairs: {hashable(key): value for key, value in decode(pairs, frames)},
-    'set': lambda frames, values: set(map(hashable, decode(values, frames))),
+    'map': lambda frames, pairs: {make_hashable(key): value for key, value in decode(pairs, frames)},
+    'set': lambda frames, values: set(map(make_hashable, decode(values, frames))),
     'tuple': lambda frames, values: tuple(decode(values, frames)),
     'bytes': lambda frames, frame: bytes(frames[int(frame)]),
     'array': decode_array,
@@ -77,10 +77,10 @@ DECODERS: dict[str, Callable[..., Any]] = {
 }
 
 
-def hashable(value: Any) -> Any:
+def make_hashable(value: Any) -> Any:
     """Makes a value usable as a set member or dict key, by converting lists to tuples."""
     if type(value) in (list, tuple):
-        return tuple(map(hashable, value))
+        return tuple(map(make_hashable, value))
     try:
         hash(value)
     except TypeError:

@@ -9,11 +9,11 @@ import threading
 from threading import get_ident
 from time import perf_counter
 
+from .batches import call_each
 from .decoding import call, decode
 from .errors import describe
 from .functions import Functions
-from .interrupts import Interrupts, Numbers
-from .lists import call_each
+from .interrupts import Interrupts, TaskNumbers
 from .namespace import Namespace
 from .output import Output, flush_wrappers
 from .protocol import (
@@ -21,10 +21,10 @@ from .protocol import (
     CANCEL,
     DEFINE,
     DROPPED,
+    ENGINE_DESCRIPTORS,
     ERROR,
     INTERRUPT,
     LIST,
-    PRIVATE,
     STATUS,
     VALUE,
     VALUES,
@@ -33,7 +33,7 @@ from .protocol import (
 )
 from .streams import Streams
 from .tasks import Signal, Task
-from .values import SCALARS, encode
+from .values import SCALAR_TYPES, encode
 from .wire import ForkedWriter
 
 TYPE_CHECKING = False
@@ -52,10 +52,10 @@ class Engine:
         self.interrupts: Any = Interrupts()
         self.functions = Functions(namespace)
         self.streams = Streams()
-        self.measured = 0.0
+        self.last_memory_report = 0.0
         self.watches_memory = False  # whether to send STATUS before each reply
         self.is_abandoned = False  # whether the program has exited
-        self.cancelled = Numbers()
+        self.cancelled = TaskNumbers()
         self.tasks: dict[float, Task] = {}  # only the tasks that have called task()
         self.current = 0.0
         self.loop: Any = None
@@ -118,26 +118,26 @@ class Engine:
         except KeyboardInterrupt as error:  # the interrupt arrived just after the task failed
             failure = error
         if failure is not None:
-            answer, text, found = ERROR, self.failed(failure, interrupts.has_hit(number)), []
+            answer, text, found = ERROR, self.format_failure(failure, interrupts.has_hit(number)), []
             failure = None
         time = (perf_counter() - begin) * 1000
         self.end(number)
         if self.watches_memory:
-            self.tell_memory(begin)
+            self.report_memory(begin)
         self.writer.send(answer, number, text, found, time)
-        if begin - self.measured > 1:
-            self.tell_memory(begin)
+        if begin - self.last_memory_report > 1:
+            self.report_memory(begin)
 
-    def tell_memory(self, now: float) -> None:
+    def report_memory(self, now: float) -> None:
         """Reports this process's memory use to the program."""
-        self.measured = now
-        self.writer.send(STATUS, 0, str(memory()))
+        self.last_memory_report = now
+        self.writer.send(STATUS, 0, str(measure_memory()))
 
     def install(self, files: list[list[str]]) -> None:
         self.namespace.install(files)
         self.functions.ready.clear()  # the new files may replace modules that are already loaded
 
-    def failed(self, error: BaseException, interrupted: bool) -> str:
+    def format_failure(self, error: BaseException, interrupted: bool) -> str:
         about = describe(error)
         if interrupted:
             about['interrupted'] = True
@@ -166,7 +166,7 @@ class Engine:
             name, *arguments = request
             if name not in self.calls:
                 raise ValueError(f'{name!r} is not a call of this engine')
-            return encode(self.settled(self.calls[name](*arguments)), found)
+            return encode(self.resolve(self.calls[name](*arguments)), found)
         name, arguments = request
         function = self.functions.ready.get(name)
         if function is None:
@@ -174,9 +174,9 @@ class Engine:
         if kind == LIST:
             return call_each(function, arguments[0], frames if special else None, found)
         value = call(function, arguments) if special else function(*arguments)
-        return encode(value if type(value) in SCALARS else self.settled(value), found)
+        return encode(value if type(value) in SCALAR_TYPES else self.resolve(value), found)
 
-    def settled(self, value: Any) -> Any:
+    def resolve(self, value: Any) -> Any:
         """Awaits the value if it is awaitable, and otherwise returns it."""
         return self.settle(value) if hasattr(type(value), '__await__') else value
 
@@ -187,7 +187,7 @@ class Engine:
         if self.loop is None:
             self.loop = asyncio.new_event_loop()
             asyncio.set_event_loop(self.loop)
-        future = self.loop.create_task(outcome(awaitable))
+        future = self.loop.create_task(capture_outcome(awaitable))
         try:
             value, error = self.loop.run_until_complete(future)
         except KeyboardInterrupt as interrupt:
@@ -200,7 +200,7 @@ class Engine:
             raise error
         return value
 
-    def task_of(self, number: float) -> Task:
+    def get_task(self, number: float) -> Task:
         found = self.tasks.setdefault(number, Task(number, Signal()))
         if number in self.cancelled:
             found.signal.event.set()
@@ -210,7 +210,7 @@ class Engine:
         """Makes the running request continue an earlier task."""
         task.number = self.running()
         self.tasks[task.number] = task
-        self.task_of(task.number)
+        self.get_task(task.number)
 
     def enter_stream(self, task: Task) -> None:
         """Binds the current context to a stream's task. With one thread, `current` is enough."""
@@ -228,7 +228,7 @@ class Engine:
             if found:
                 found.signal.event.set()
 
-    def forked(self) -> None:
+    def detach_child(self) -> None:
         """Disconnects a child process that a task has forked from the program."""
         for output in self.outputs:
             output.unsent.clear()
@@ -236,13 +236,13 @@ class Engine:
         if isinstance(self.writer, ForkedWriter):
             return
         self.writer = ForkedWriter()
-        for descriptor in PRIVATE:
+        for descriptor in ENGINE_DESCRIPTORS:
             os.close(descriptor)
         if get_ident() == threading.main_thread().ident:
             signal.signal(signal.SIGINT, signal.default_int_handler)
 
 
-async def outcome(awaitable: Any) -> tuple[Any, BaseException | None]:
+async def capture_outcome(awaitable: Any) -> tuple[Any, BaseException | None]:
     """Returns an awaitable's value and error as a pair, so that the error does not pass through asyncio."""
     try:
         return await awaitable, None
@@ -250,7 +250,7 @@ async def outcome(awaitable: Any) -> tuple[Any, BaseException | None]:
         return None, error
 
 
-def memory() -> int:
+def measure_memory() -> int:
     """Returns this process's resident memory in bytes."""
     try:
         with open('/proc/self/statm', 'rb') as file:

@@ -7,17 +7,17 @@ import os
 import sys
 from itertools import islice
 
-from .protocol import SAFE, SerializationError
+from .protocol import MAX_SAFE_INTEGER, SerializationError
 from .sources import SOURCE_PREFIX
-from .state import how_to_install
+from .state import format_install_advice
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any
 
 
-DEEPEST_CAUSE, MOST_INNER = 3, 20
-MOST_VALUES, LONGEST_FIELD = 100, 65_536
+MAX_CAUSE_DEPTH, MAX_INNER_ERRORS = 3, 20
+MAX_ENTRIES, MAX_FIELD_LENGTH = 100, 65_536
 # Packages whose name differs from the name of their module
 PACKAGES = {
     'bs4': 'beautifulsoup4',
@@ -36,53 +36,57 @@ def describe(error: BaseException, depth: int = 0) -> dict[str, Any]:
         message = str(error)
     except BaseException:
         message = '(the text of this error could not be made)'
-    advice = import_advice(error.name) if isinstance(error, ModuleNotFoundError) and error.name else ''
+    advice = format_import_advice(error.name) if isinstance(error, ModuleNotFoundError) and error.name else ''
     message += advice
     name = 'TypeError' if isinstance(error, SerializationError) else type(error).__name__
     result: dict[str, Any] = {'type': name, 'message': message}
     result['stack'] = (
-        f'{name}: {message}' if isinstance(error, SerializationError) else stack_of(error) + advice
+        f'{name}: {message}' if isinstance(error, SerializationError) else format_stack(error) + advice
     )
-    code = code_of(error)
-    if type(code) is str or (type(code) in (int, float) and abs(code) <= SAFE):
+    code = get_code(error)
+    if type(code) is str or (type(code) in (int, float) and abs(code) <= MAX_SAFE_INTEGER):
         result['code'] = code
     if isinstance(error, SerializationError):
         result['travel'] = True
         return result
     try:
-        return {**result, **details_of(error, depth)}
+        return {**result, **get_details(error, depth)}
     except Exception:  # raised by a property or a __repr__
         return result
 
 
-def details_of(error: Any, depth: int) -> dict[str, Any]:
+def get_details(error: Any, depth: int) -> dict[str, Any]:
     """Returns the attributes of an error, its cause, and the errors of a group."""
     own = {name: value for name, value in vars(error).items() if not name.startswith('_')}
     for name in ('stdout', 'filename', 'filename2', 'errno'):  # these are not in the error's __dict__
         if getattr(error, name, None) is not None:
             own[name] = getattr(error, name)
-    details: dict[str, Any] = {'fields': summary(own, 3)} if own else {}
-    if depth < DEEPEST_CAUSE and error.__cause__ is not None:
+    details: dict[str, Any] = {'fields': summarise(own, 3)} if own else {}
+    if depth < MAX_CAUSE_DEPTH and error.__cause__ is not None:
         details['cause'] = describe(error.__cause__, depth + 1)
-    if depth < DEEPEST_CAUSE and any(each.__name__ == 'BaseExceptionGroup' for each in type(error).__mro__):
-        details['errors'] = [describe(each, depth + 1) for each in error.exceptions[:MOST_INNER]]
+    if depth < MAX_CAUSE_DEPTH and any(each.__name__ == 'BaseExceptionGroup' for each in type(error).__mro__):
+        details['errors'] = [describe(each, depth + 1) for each in error.exceptions[:MAX_INNER_ERRORS]]
     return details
 
 
-def summary(value: Any, depth: int) -> Any:
+def summarise(value: Any, depth: int) -> Any:
     """Converts a value to plain JSON of limited size."""
-    if value is None or type(value) is bool or (type(value) in (int, float) and abs(value) <= SAFE):
+    if (
+        value is None
+        or type(value) is bool
+        or (type(value) in (int, float) and abs(value) <= MAX_SAFE_INTEGER)
+    ):
         return value
     if depth and isinstance(value, dict):
-        return {str(key): summary(each, depth - 1) for key, each in islice(value.items(), MOST_VALUES)}
+        return {str(key): summarise(each, depth - 1) for key, each in islice(value.items(), MAX_ENTRIES)}
     if depth and isinstance(value, (list, tuple)):
-        return [summary(each, depth - 1) for each in value[:MOST_VALUES]]
+        return [summarise(each, depth - 1) for each in value[:MAX_ENTRIES]]
     text = value.decode(errors='backslashreplace') if isinstance(value, bytes) else str(value)
-    half = LONGEST_FIELD // 2
-    return text if len(text) <= LONGEST_FIELD else f'{text[:half]}…{text[-half:]}'
+    half = MAX_FIELD_LENGTH // 2
+    return text if len(text) <= MAX_FIELD_LENGTH else f'{text[:half]}…{text[-half:]}'
 
 
-def import_advice(module: str) -> str:
+def format_import_advice(module: str) -> str:
     """Returns advice for a missing module."""
     from glob import escape, glob
 
@@ -101,10 +105,10 @@ def import_advice(module: str) -> str:
     own = f'If it is your own module, put it in {os.path.abspath("")}, or {by_url}'
     if not name.isidentifier() or module.endswith('.py'):
         return f'. {own}'
-    return f' in {sys.executable}. {how_to_install(PACKAGES.get(name, name))}\n{own}'
+    return f' in {sys.executable}. {format_install_advice(PACKAGES.get(name, name))}\n{own}'
 
 
-def code_of(error: BaseException) -> Any:
+def get_code(error: BaseException) -> Any:
     """Returns an error's `code` attribute, or the name of a system error, such as ENOENT."""
     if isinstance(error, OSError) and error.errno:
         import errno
@@ -116,7 +120,7 @@ def code_of(error: BaseException) -> Any:
         return None
 
 
-def stack_of(error: BaseException) -> str:
+def format_stack(error: BaseException) -> str:
     """Returns the traceback as Python prints it, without the frames of this package."""
     import traceback
 
@@ -125,7 +129,7 @@ def stack_of(error: BaseException) -> str:
         each: Any = report
         while each:
             each.stack = traceback.StackSummary.from_list(
-                [frame for frame in each.stack if is_of_user(frame.filename)]
+                [frame for frame in each.stack if is_user_file(frame.filename)]
             )
             each = each.__cause__ or each.__context__
         return ''.join(report.format()).rstrip()
@@ -133,12 +137,12 @@ def stack_of(error: BaseException) -> str:
         return type(error).__name__
 
 
-def is_of_user(file: str) -> bool:
+def is_user_file(file: str) -> bool:
     return (
-        os.path.dirname(file) != FOLDER
+        os.path.dirname(file) != PACKAGE_FOLDER
         and file != importlib.__file__
         and not file.startswith('<frozen importlib')
     )
 
 
-FOLDER = os.path.dirname(__file__)
+PACKAGE_FOLDER = os.path.dirname(__file__)

@@ -12,19 +12,19 @@ import threading
 import warnings
 
 # The main thread, and the one that reads the control pipe
-OWN_THREADS = 2
-MESSAGE = r'This process \(pid=%d\) is multi-threaded, use of fork'
+ENGINE_THREAD_COUNT = 2
+WARNING_PATTERN = r'This process \(pid=%d\) is multi-threaded, use of fork'
 
 
 def watch_forks() -> None:
     if sys.version_info < (3, 12):
         return
-    message = MESSAGE % os.getpid()
+    message = WARNING_PATTERN % os.getpid()
 
     def update_filter() -> None:
         # Adding the filter again moves it ahead of any filters that tasks have added
         warnings.filterwarnings('ignore', message, DeprecationWarning)
-        if count_threads() > OWN_THREADS:
+        if count_threads() > ENGINE_THREAD_COUNT:
             del warnings.filters[0]
 
     # Some versions warn before the second hook. Others warn after it, when OpenBLAS has stopped its threads

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import sys
 
-from .state import how_to_install, optional_module
-from .tables import MISSING
+from .state import format_install_advice, import_optional
+from .tables import MISSING_BOOLEAN
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -13,28 +13,30 @@ if TYPE_CHECKING:
 
 
 def pandas() -> Any:
-    pd = optional_module('pandas')
+    pd = import_optional('pandas')
     if pd is None:
-        raise TypeError(f'a Table needs pandas. {how_to_install("pandas")}')
+        raise TypeError(f'a Table needs pandas. {format_install_advice("pandas")}')
     return pd
 
 
 def to_data_frame(length: int, columns: list[list], types: list[str | None] | None) -> Any:
     pd = pandas()
     data = {
-        name: column_from(kind, values, pd) if dtype is None else typed_column(kind, values, dtype, pd)
+        name: build_inferred_column(kind, values, pd)
+        if dtype is None
+        else build_typed_column(kind, values, dtype, pd)
         for (name, kind, values), dtype in zip(columns, types or [None] * len(columns))
     }
     return pd.DataFrame(data, index=pd.RangeIndex(length), copy=False)
 
 
-def column_from(kind: str, data: Any, pd: Any) -> Any:
+def build_inferred_column(kind: str, data: Any, pd: Any) -> Any:
     """Returns a column of the type that its kind implies."""
     np = sys.modules['numpy']
     if kind == 'integer' and not np.isnan(data).any():
         return data.astype('i8')
     if kind == 'boolean':
-        return typed_column(kind, data, 'boolean', pd) if (data == MISSING).any() else data == 1
+        return build_typed_column(kind, data, 'boolean', pd) if (data == MISSING_BOOLEAN).any() else data == 1
     if kind == 'date':
         missing = np.isnan(data)
         times = np.where(missing, 0, data).astype('i8').astype('datetime64[ms]')
@@ -42,18 +44,18 @@ def column_from(kind: str, data: Any, pd: Any) -> Any:
         return pd.to_datetime(times, utc=True).array
     if kind == 'values':
         are_strings = set(map(type, data)) - {type(None)} == {str}
-        return typed_column(kind, data, 'str' if are_strings else 'object', pd)
+        return build_typed_column(kind, data, 'str' if are_strings else 'object', pd)
     return data
 
 
-def typed_column(kind: str, data: Any, dtype: str, pd: Any) -> Any:
+def build_typed_column(kind: str, data: Any, dtype: str, pd: Any) -> Any:
     np = sys.modules['numpy']
     if dtype == 'str':  # the dtype is object before pandas 3
         return pd.Series(data, dtype=pd.Series(['']).dtype)
     if dtype in ('object', 'string'):
         return pd.Series(data, dtype=dtype)
     if dtype == 'boolean':
-        return pd.arrays.BooleanArray(data == 1, data == MISSING)
+        return pd.arrays.BooleanArray(data == 1, data == MISSING_BOOLEAN)
     if kind == 'values':  # large integers, which a float array would round
         missing = np.array([each is None for each in data], bool)
         numbers = np.array([each or 0 for each in data], dtype.lower())

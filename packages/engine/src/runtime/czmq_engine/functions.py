@@ -8,9 +8,9 @@ from collections import OrderedDict
 
 from . import state
 from .decoding import Kwargs, decode
-from .modules import follow, load
+from .modules import follow_path, load
 from .protocol import LOADED, parse
-from .sources import SOURCE_PREFIX, dedented
+from .sources import SOURCE_PREFIX, dedent_source
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
     from .namespace import Namespace
 
-MOST_SOURCES = 10_000  # the same limit as for the functions that the program lets an engine keep
+MAX_SOURCES = 10_000  # the same limit as for the functions that the program lets an engine keep
 
 
 class Functions:
@@ -45,7 +45,7 @@ class Functions:
         about = decode(parse(body)[0], frames)
         function = self.find(about)
         if 'use' in about:
-            function = adapted(function, about['use'], about['args'])
+            function = apply_use(function, about['use'], about['args'])
         if number in self.definitions:
             self.ready[number] = function
         if about.get('announce'):
@@ -54,7 +54,7 @@ class Functions:
 
     def find(self, about: dict[str, Any]) -> Any:
         if about['kind'] == 'module':
-            return follow(load(about['module']), about.get('path', []))
+            return follow_path(load(about['module']), about.get('path', []))
         if about['kind'] != 'python':
             raise TypeError('A JavaScript function cannot run in a Python engine. Use python() or module()')
         source = about['code']
@@ -62,7 +62,7 @@ class Functions:
             if source not in self.by_source:
                 self.by_source[source] = self.compile(source)
             self.by_source.move_to_end(source)
-            if len(self.by_source) > MOST_SOURCES:
+            if len(self.by_source) > MAX_SOURCES:
                 from .source_module import remove_module
 
                 remove_module(self.by_source.popitem(last=False)[1][1])
@@ -93,10 +93,10 @@ class Functions:
 
         from .source_module import new_module, remove_module, run_source
 
-        space, text = self.namespace, dedented(source)
+        space, text = self.namespace, dedent_source(source)
         # The name must be the same in all engines, because pickles contain it
         name = SOURCE_PREFIX + sha256(source.encode(errors='backslashreplace')).hexdigest()[:16]
-        module = new_module(name, text, space.source_folder())
+        module = new_module(name, text, space.get_source_folder())
         try:
             return run_source(text, space.sources.name(text), module, space.variables), module.__name__
         except BaseException:
@@ -104,7 +104,7 @@ class Functions:
             raise
 
 
-def adapted(function: Callable[..., Any], use: str, args: list) -> Callable[..., Any]:
+def apply_use(function: Callable[..., Any], use: str, args: list) -> Callable[..., Any]:
     """Wraps a function so that it is called as `use` specifies. See message/definition.ts."""
     engine = state.engine
     named = args.pop() if args and type(args[-1]) is Kwargs else {}
@@ -121,7 +121,7 @@ def adapted(function: Callable[..., Any], use: str, args: list) -> Callable[...,
         return function(*item, *args, **own_named, **named)
 
     def setup() -> None:
-        engine.settled(with_arguments())
+        engine.resolve(with_arguments())
         engine.share_context()
 
     def stream(key: str, /, *own: Any, **own_named: Any) -> None:

@@ -9,11 +9,11 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from decimal import Decimal
 
-SHORT = 600  # below the lowest conversion limit that Python can be configured with
+MAX_DIRECT_DIGITS = 600  # below the lowest conversion limit that Python can be configured with
 
 
 def parse_integer(text: str) -> int:
-    if len(text) <= SHORT:
+    if len(text) <= MAX_DIRECT_DIGITS:
         return int(text)
     if text[0] == '-':
         return -parse_integer(text[1:])
@@ -22,7 +22,7 @@ def parse_integer(text: str) -> int:
 
 
 def format_integer(value: int) -> str:
-    if value.bit_length() <= 3 * SHORT:
+    if value.bit_length() <= 3 * MAX_DIRECT_DIGITS:
         return str(value)
     import decimal
 
@@ -34,6 +34,6 @@ def to_decimal(value: int) -> Decimal:
     from decimal import Decimal
 
     half = value.bit_length() // 2
-    if half <= SHORT:
+    if half <= MAX_DIRECT_DIGITS:
         return Decimal(value)
     return to_decimal(value >> half) * Decimal(2) ** half + to_decimal(value & ((1 << half) - 1))

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from typing import Any
 
 
-class Numbers(OrderedDict):
+class TaskNumbers(OrderedDict):
     """A bounded set of task numbers. The oldest are evicted, because finished tasks are never removed."""
 
     def add(self, number: float) -> None:
@@ -35,7 +35,7 @@ class Interrupts:
 
     def __init__(self) -> None:
         self.task = 0.0  # the task that may be interrupted now
-        self.wanted = Numbers()
+        self.wanted = TaskNumbers()
         self.held = 0
         self.hit = 0.0  # the last task that was interrupted
         self.thread = threading.main_thread().ident or 0
@@ -101,7 +101,7 @@ class ThreadInterrupts:
         self.threads: dict[float, int] = {}  # by task
         self.tasks: dict[int, float] = {}  # by thread
         self.awaited: dict[float, Any] = {}
-        self.wanted, self.hits = Numbers(), Numbers()
+        self.wanted, self.hits = TaskNumbers(), TaskNumbers()
         self.throw = lambda thread, error: pythonapi.PyThreadState_SetAsyncExc(
             c_ulong(thread), error and py_object(error)
         )

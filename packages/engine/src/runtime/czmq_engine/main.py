@@ -17,13 +17,13 @@ from .forks import watch_forks
 from .namespace import Namespace
 from .output import Output
 from .protocol import (
-    PRIVATE,
+    CONTROL_RECORD,
+    ENGINE_DESCRIPTORS,
     PROTOCOL,
     READY,
-    RECORD,
     write_json,
 )
-from .state import leave
+from .state import exit_now
 from .wire import QueuedWriter, Reader, Writer
 
 TYPE_CHECKING = False
@@ -32,7 +32,7 @@ if TYPE_CHECKING:
 
 
 # After the program exits: the time for the running task to stop, and then the time for the process to exit
-UNTIL_KILL, UNTIL_EXIT = 1, 4
+TASK_STOP_SECONDS, EXIT_SECONDS = 1, 4
 
 
 def abandon() -> NoReturn:
@@ -41,10 +41,10 @@ def abandon() -> NoReturn:
     engine.is_abandoned = True
     if engine.current:
         engine.interrupts.interrupt(engine.current)
-    sleep(UNTIL_KILL)
+    sleep(TASK_STOP_SECONDS)
     if not engine.current:
-        sleep(UNTIL_EXIT)
-    leave()
+        sleep(EXIT_SECONDS)
+    exit_now()
 
 
 def watch(descriptor: int) -> None:
@@ -55,13 +55,13 @@ def watch(descriptor: int) -> None:
         if not more:
             abandon()
         data += more
-        whole = len(data) - len(data) % RECORD.size
-        for kind, number in RECORD.iter_unpack(data[:whole]):
+        whole = len(data) - len(data) % CONTROL_RECORD.size
+        for kind, number in CONTROL_RECORD.iter_unpack(data[:whole]):
             state.engine.control(kind, number)
         data = data[whole:]
 
 
-def about() -> dict[str, Any]:
+def describe_engine() -> dict[str, Any]:
     """Returns the body of READY."""
     machine = os.uname()
     processor = {'x86_64': 'x64', 'aarch64': 'arm64'}.get(machine.machine, machine.machine)
@@ -75,7 +75,7 @@ def about() -> dict[str, Any]:
     }
 
 
-def separate() -> dict[str, Any]:
+def create_main_module() -> dict[str, Any]:
     """Gives tasks their own `__main__` module, and returns its variables."""
     main = sys.modules['__main__'] = ModuleType('__main__')
     # As with python3 -c, modules are resolved from the current directory
@@ -85,7 +85,7 @@ def separate() -> dict[str, Any]:
     return main.__dict__
 
 
-def source_of(descriptor: int, spin: int) -> Any:
+def open_message_stream(descriptor: int, spin: int) -> Any:
     """Returns the unbuffered stream of messages."""
     if not spin:
         return os.fdopen(descriptor, 'rb', 0, closefd=False)
@@ -98,11 +98,11 @@ def start(options: dict[str, str]) -> None:
     """Serves the program until it closes the connection."""
     concurrency = int(options.get('--concurrency', 1))
     # Spinning would take the interpreter lock from the threads of tasks
-    source = source_of(3, int(options.get('--spin', 0)) if concurrency == 1 else 0)
-    for descriptor in PRIVATE:
+    source = open_message_stream(3, int(options.get('--spin', 0)) if concurrency == 1 else 0)
+    for descriptor in ENGINE_DESCRIPTORS:
         os.set_inheritable(descriptor, False)
         os.set_blocking(descriptor, True)
-    namespace = Namespace(separate(), options.get('--files', ''))
+    namespace = Namespace(create_main_module(), options.get('--files', ''))
     atexit.register(namespace.remove_folder)
     if concurrency > 1:
         from .threaded import ThreadedEngine
@@ -116,10 +116,10 @@ def start(options: dict[str, str]) -> None:
     stdout: Any = sys.stdout
     stdout.reconfigure(line_buffering=True)  # tasks can still reach it as sys.__stdout__
     state.engine.outputs = sys.stdout, sys.stderr = Output('stdout', 1), Output('stderr', 2)
-    os.register_at_fork(after_in_child=state.engine.forked)
+    os.register_at_fork(after_in_child=state.engine.detach_child)
     watch_forks()
-    state.engine.writer.send(READY, 0, write_json(about()))
-    state.engine.tell_memory(perf_counter())
+    state.engine.writer.send(READY, 0, write_json(describe_engine()))
+    state.engine.report_memory(perf_counter())
     receive = Reader(io.BufferedReader(source, 1 << 18)).receive
     threading.Thread(target=watch, args=(5,), daemon=True).start()
     try:

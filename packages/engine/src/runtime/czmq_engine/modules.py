@@ -12,7 +12,7 @@ if TYPE_CHECKING:
     from typing import Any
 
 
-def follow(value: Any, path: list[str]) -> Any:
+def follow_path(value: Any, path: list[str]) -> Any:
     """Follows a path of attributes, keys or indexes, starting at a value."""
     for name in path:
         if isinstance(value, dict) and name in value:
@@ -20,13 +20,13 @@ def follow(value: Any, path: list[str]) -> Any:
         elif isinstance(value, (list, tuple)) and name.isdigit():
             value = value[int(name)]
         elif isinstance(value, ModuleType) and not hasattr(value, name):
-            value = submodule(value, name)
+            value = import_submodule(value, name)
         else:
             value = getattr(value, name)
     return value
 
 
-def submodule(parent: ModuleType, name: str) -> Any:
+def import_submodule(parent: ModuleType, name: str) -> Any:
     """Returns a submodule such as `os.path`, and imports it if necessary."""
     full = f'{parent.__name__}.{name}'
     try:

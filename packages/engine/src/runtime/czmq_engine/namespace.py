@@ -9,7 +9,7 @@ from time import perf_counter
 
 from . import state
 from .decoding import call
-from .modules import follow, is_file, load
+from .modules import follow_path, is_file, load
 from .sources import COROUTINE, Sources
 
 TYPE_CHECKING = False
@@ -93,7 +93,7 @@ class Namespace:
             name or (own.partition('.')[0] if '/' in loaded.__name__ else own.rpartition('.')[2])
         ] = loaded
 
-    def source_folder(self) -> str:
+    def get_source_folder(self) -> str:
         """Returns the folder for source files, and adds it to `sys.path` if necessary."""
         if not self.folder:
             from tempfile import mkdtemp
@@ -107,7 +107,7 @@ class Namespace:
 
     def install(self, files: list[list[str]]) -> None:
         """Writes source files, and unloads the modules that they replace."""
-        folder = self.source_folder()
+        folder = self.get_source_folder()
         for name, text in files:
             path = os.path.realpath(os.path.join(folder, name))
             if not path.startswith(folder + os.sep):
@@ -138,8 +138,8 @@ class Namespace:
         first, *rest = path
         built_in = sys.modules['builtins']
         if first not in self.variables and hasattr(built_in, first):
-            return follow(getattr(built_in, first), rest)
-        return follow(self.value(first), rest)
+            return follow_path(getattr(built_in, first), rest)
+        return follow_path(self.value(first), rest)
 
     def apply(self, path: list[str], arguments: list) -> Any:
         return call(self.look(path), arguments)

@@ -16,19 +16,19 @@ def is_instance(value: Any, module: str, name: str) -> bool:
     return isinstance(found, type) and isinstance(value, found)
 
 
-def model_fields(model: Any) -> Any:
+def dump_model(model: Any) -> Any:
     return model.model_dump() if hasattr(model, 'model_dump') else model.dict()
 
 
-SIMPLER: tuple[tuple[str, str, Callable[[Any], Any]], ...] = (
+CONVERTERS: tuple[tuple[str, str, Callable[[Any], Any]], ...] = (
     ('enum', 'Enum', lambda member: member.value),
     ('datetime', 'date', lambda date: date.isoformat()),
     ('datetime', 'time', lambda time: time.isoformat()),
     ('decimal', 'Decimal', str),
     ('uuid', 'UUID', str),
     ('pathlib', 'PurePath', str),
-    ('pydantic.main', 'BaseModel', model_fields),
-    ('pydantic.v1', 'BaseModel', model_fields),
+    ('pydantic.main', 'BaseModel', dump_model),
+    ('pydantic.v1', 'BaseModel', dump_model),
     ('numpy', 'dtype', str),
     ('pandas.api.extensions', 'ExtensionDtype', str),
     ('pandas', 'Period', str),
@@ -56,9 +56,9 @@ ADVICE = {
 }
 
 
-def simpler(value: Any) -> Any:
+def simplify(value: Any) -> Any:
     """Returns the value to send instead of an object."""
-    for module, name, convert in SIMPLER:
+    for module, name, convert in CONVERTERS:
         if is_instance(value, module, name):
             return convert(value)
     if hasattr(type(value), '__dataclass_fields__'):

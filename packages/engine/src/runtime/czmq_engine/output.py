@@ -9,7 +9,7 @@ from threading import get_ident
 
 from . import state
 from .protocol import (
-    LARGE,
+    LARGE_BYTES,
     OUTPUT,
     write_json,
 )
@@ -37,7 +37,7 @@ class Output(io.TextIOBase):
         if not isinstance(text, str):
             raise TypeError(f'write() argument must be str, not {type(text).__name__}')
         task, start = self.unsent.pop(get_ident(), (state.engine.running(), ''))
-        if text.endswith('\n') or '\r' in text or len(start) + len(text) >= LARGE:
+        if text.endswith('\n') or '\r' in text or len(start) + len(text) >= LARGE_BYTES:
             self.send(task, start + text)
         elif start or text:
             self.unsent[get_ident()] = task, start + text

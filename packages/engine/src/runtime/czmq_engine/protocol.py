@@ -18,16 +18,16 @@ STATUS = 24
 LOADED, IMPORTING, ITEM = range(26, 29)
 PROTOCOL = 3
 
-HEAD_OF_ONE = struct.Struct('<6d')  # number of frames, kind, task, time, engine, size of the first frame
-PRIVATE = 3, 4, 5  # for requests, replies and control records
-RECORD = struct.Struct('<2d')  # in the control pipe: kind, task
+HEADER = struct.Struct('<6d')  # number of frames, kind, task, time, engine, size of the first frame
+ENGINE_DESCRIPTORS = 3, 4, 5  # for requests, replies and control records
+CONTROL_RECORD = struct.Struct('<2d')  # in the control pipe: kind, task
 
-LARGE = 1 << 16  # frames of at least this size are not copied
+LARGE_BYTES = 1 << 16  # frames of at least this size are not copied
 
 
-DEEPEST = 500  # the maximum nesting of lists and objects in a value
-SAFE = 2**53 - 1  # the largest integer that JavaScript's numbers hold exactly
-LONGEST_TEXT = 0x1FFFFFE8  # the maximum length of a Node.js string
+MAX_DEPTH = 500  # the maximum nesting of lists and objects in a value
+MAX_SAFE_INTEGER = 2**53 - 1  # the largest integer that JavaScript's numbers hold exactly
+MAX_STRING_LENGTH = 0x1FFFFFE8  # the maximum length of a Node.js string
 
 parse = json.JSONDecoder().raw_decode
 write_json = json.JSONEncoder(separators=(',', ':'), check_circular=False).encode

@@ -29,10 +29,10 @@ def run_source(text: str, file: str, module: ModuleType, variables: dict[str, An
     if not defined:
         raise TypeError('python() needs an expression that is a function, or source with a def or class')
     compile(tree, file, 'exec', dont_inherit=True)  # raises the syntax errors that it would have as a file
-    table = symbols_of(text, file)
+    table = build_symbol_table(text, file)
     own = {each.get_name() for each in table.get_symbols() if each.is_assigned() or each.is_imported()}
     own -= {name for each in tree.body if isinstance(each, ast.Global) for name in each.names}
-    if uses_variables(tree, set(global_names(table)) - own, variables):
+    if uses_variables(tree, set(find_global_names(table)) - own, variables):
         check_globals(table, own, set())
         stars = StarImports()
         run_enclosed(stars.visit(tree), file, module, own | stars.names, variables)
@@ -41,7 +41,7 @@ def run_source(text: str, file: str, module: ModuleType, variables: dict[str, An
     return getattr(module, defined[-1])
 
 
-def symbols_of(text: str, file: str) -> symtable.SymbolTable:
+def build_symbol_table(text: str, file: str) -> symtable.SymbolTable:
     """Returns the symbol table of a source.
 
     Since Python 3.12, a comprehension's variable is listed in the enclosing scope. A generator's variable is
@@ -52,10 +52,10 @@ def symbols_of(text: str, file: str) -> symtable.SymbolTable:
     return symtable.symtable(text, file, 'exec')
 
 
-def global_names(table: symtable.SymbolTable) -> Iterator[str]:
+def find_global_names(table: symtable.SymbolTable) -> Iterator[str]:
     yield from (each.get_name() for each in table.get_symbols() if each.is_global())
     for child in table.get_children():
-        yield from global_names(child)
+        yield from find_global_names(child)
 
 
 def uses_variables(tree: ast.Module, free: set[str], variables: dict[str, Any]) -> bool:

@@ -29,7 +29,7 @@ class Sources:
         code = self.codes.get((source, mode))
         if code:
             return code
-        text = source.strip() if mode == 'eval' else dedented(source)
+        text = source.strip() if mode == 'eval' else dedent_source(source)
         code = self.codes[source, mode] = compile(text, self.name(text), mode, AWAIT, True)
         return code
 
@@ -51,7 +51,7 @@ class Sources:
         return name
 
 
-def dedented(source: str) -> str:
+def dedent_source(source: str) -> str:
     """Removes the common indentation that source may have inside a JavaScript template string."""
     if not source[:1].isspace():
         return source

@@ -13,10 +13,10 @@ if TYPE_CHECKING:
 
 
 # Spinning stops after this many consecutive waits that outlast the spin time
-MOST_MISSES = 4
+MAX_MISSES = 4
 # Once stopped, spinning is retried on every nth wait. The waits in between are not measured, because on busy
 # cores it is the spinning itself that makes waits long
-RETRY = 32
+WAITS_PER_RETRY = 32
 
 
 class SpinningSource(io.RawIOBase):
@@ -33,7 +33,7 @@ class SpinningSource(io.RawIOBase):
 
     def readinto(self, buffer: Any) -> int:
         self.skipped += 1
-        if self.misses < MOST_MISSES or self.skipped == RETRY:
+        if self.misses < MAX_MISSES or self.skipped == WAITS_PER_RETRY:
             self.skipped = 0
             self.misses = 0 if self.spin() else self.misses + 1
         return readv(self.descriptor, [buffer])

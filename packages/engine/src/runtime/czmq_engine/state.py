@@ -14,17 +14,17 @@ if TYPE_CHECKING:
 engine: Any = None
 
 
-def leave() -> NoReturn:
+def exit_now() -> NoReturn:
     """Exits the process immediately."""
     engine.namespace.remove_folder()
     os._exit(0)
 
 
-def how_to_install(name: str) -> str:
+def format_install_advice(name: str) -> str:
     return f'Install it with: {sys.executable} -m pip install {name}'
 
 
-def optional_module(name: str) -> Any:
+def import_optional(name: str) -> Any:
     """Imports numpy or pandas on first use. Returns None if it is not installed."""
     try:
         return importlib.import_module(name)

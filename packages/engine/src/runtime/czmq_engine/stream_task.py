@@ -17,7 +17,7 @@ class StreamTask:
         self.requests: Any = None
 
     async def run(self, step: Any, is_closing: bool) -> Any:
-        """Awaits a step in the stream's task, and returns its result. Cancelling this call cancels the step."""
+        """Awaits a step in the stream's task. Cancelling this call cancels the step."""
         loop = asyncio.get_running_loop()
         if self.task is None:
             self.requests = asyncio.Queue()
@@ -52,7 +52,7 @@ class StreamTask:
             reply.set_result(result)
 
     async def next_request(self) -> tuple[Any, asyncio.CancelledError | None]:
-        """Returns the next request, and any cancellation since the last step, which applies to the next one."""
+        """Returns the next request, and any cancellation that arrived between two steps."""
         cancellation = None
         while True:
             try:

@@ -26,7 +26,7 @@ class StreamThreads:
         else:
             self.generators.discard(number)
 
-    def inbox_for(self, kind: float, body: str) -> SimpleQueue | None:
+    def find_inbox(self, kind: float, body: str) -> SimpleQueue | None:
         """Returns the inbox of the stream that a message opens or addresses, or None for other messages."""
         if kind == CALL and body.startswith(('["pull",', '["close",')):
             key = parse(body)[0][1]
@@ -44,7 +44,7 @@ class StreamThreads:
 
     def dispatch(self, message: Message) -> None:
         """Blocks until the message is handled, so that stream threads do not exceed `concurrency`."""
-        inbox = self.inbox_for(message[0], message[2])
+        inbox = self.find_inbox(message[0], message[2])
         if inbox is None:
             self.handle(*message)
             return

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from .stream_task import StreamTask
 
 # The limits for one `pull` request
-MOST_ITEMS, MOST_BYTES, LONGEST = 32, 1_000_000, 0.005
+MAX_PULL_ITEMS, MAX_PULL_BYTES, MAX_PULL_SECONDS = 32, 1_000_000, 0.005
 END = object()
 
 
@@ -60,7 +60,7 @@ class Stream:
 
         self.context = copy_context()
         # The generator keeps one task object, although each request has a new number
-        self.task = state.engine.task_of(state.engine.running())
+        self.task = state.engine.get_task(state.engine.running())
         self.steps: Any = None
         self.asyncio_task: StreamTask | None = None
 
@@ -79,8 +79,8 @@ class Stream:
             )
 
     def pull(self) -> bool:
-        end, size = perf_counter() + LONGEST, 0
-        for _ in range(MOST_ITEMS):
+        end, size = perf_counter() + MAX_PULL_SECONDS, 0
+        for _ in range(MAX_PULL_ITEMS):
             item = self.next_item()
             if item is END:
                 return True
@@ -92,7 +92,7 @@ class Stream:
                 raise
             state.engine.send(ITEM, self.task.number, text, frames)
             size += len(text) + sum(map(len, frames))
-            if size >= MOST_BYTES or perf_counter() >= end:
+            if size >= MAX_PULL_BYTES or perf_counter() >= end:
                 break
         return False
 

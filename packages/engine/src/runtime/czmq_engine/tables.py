@@ -8,15 +8,15 @@ from __future__ import annotations
 import sys
 
 from .objects import is_instance
-from .protocol import SAFE, SerializationError
-from .state import optional_module
-from .times import local_milliseconds, utc_milliseconds
+from .protocol import MAX_SAFE_INTEGER, SerializationError
+from .state import import_optional
+from .times import to_local_milliseconds, to_utc_milliseconds
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any
 
-MISSING = 2  # the code for a missing value in a boolean column
+MISSING_BOOLEAN = 2  # the code for a missing value in a boolean column
 POLARS_TYPES = {
     'Boolean': 'boolean',
     'Datetime': 'datetime',
@@ -26,14 +26,14 @@ POLARS_TYPES = {
 }
 
 
-def columns_of(value: Any) -> list[list] | None:
+def extract_columns(value: Any) -> list[list] | None:
     """Returns the columns of a frame or series, or None for any other value."""
     if is_instance(value, 'pandas', 'DataFrame') or is_instance(value, 'pandas', 'Series'):
-        columns = [[name, *pandas_column(series)] for name, series in pandas_series(value)]
+        columns = [[name, *encode_pandas_column(series)] for name, series in list_pandas_series(value)]
     elif is_instance(value, 'polars', 'DataFrame'):
-        columns = [[series.name, *polars_column(series)] for series in value.get_columns()]
+        columns = [[series.name, *encode_polars_column(series)] for series in value.get_columns()]
     elif is_instance(value, 'polars', 'Series'):
-        columns = [[value.name or 'value', *polars_column(value)]]
+        columns = [[value.name or 'value', *encode_polars_column(value)]]
     else:
         return None
     names = {'__proto__'}
@@ -45,19 +45,19 @@ def columns_of(value: Any) -> list[list] | None:
     return columns
 
 
-def pandas_series(table: Any) -> list[tuple[str, Any]]:
+def list_pandas_series(table: Any) -> list[tuple[str, Any]]:
     """Returns the index levels followed by the columns. An index that only numbers the rows is omitted."""
     pd, index = sys.modules['pandas'], table.index
     if table.ndim == 1:
-        own = [('value' if table.name is None else name_of(table.name), table)]
+        own = [('value' if table.name is None else format_label(table.name), table)]
     else:
-        own = [(name_of(label), series) for label, series in table.items()]
-    if index.nlevels == 1 and index.name is None and is_numbering(table, pd):
+        own = [(format_label(label), series) for label, series in table.items()]
+    if index.nlevels == 1 and index.name is None and has_default_index(table, pd):
         return own
     levels, names = [], {name for name, _ in own}
     for level, label in enumerate(index.names):
         unnamed = 'index' if index.nlevels == 1 and 'index' not in names else f'level_{level}'
-        name = unnamed if label is None else name_of(label)
+        name = unnamed if label is None else format_label(label)
         # A level can have the same name as a column, as in groupby('city')['city'].count()
         while name in names:
             name += '_index'
@@ -66,7 +66,7 @@ def pandas_series(table: Any) -> list[tuple[str, Any]]:
     return levels + own
 
 
-def is_numbering(table: Any, pd: Any) -> bool:
+def has_default_index(table: Any, pd: Any) -> bool:
     """Returns whether an index without a name only numbers the rows."""
     index = table.index
     if table.ndim == 2:
@@ -76,86 +76,90 @@ def is_numbering(table: Any, pd: Any) -> bool:
     return isinstance(index, pd.RangeIndex) and index.equals(pd.RangeIndex(len(index)))
 
 
-def name_of(label: Any) -> str:
+def format_label(label: Any) -> str:
     """Joins the levels of a label such as ('price', 'mean')."""
     return '_'.join(filter(None, map(str, label))) if isinstance(label, tuple) else str(label)
 
 
-def pandas_column(series: Any) -> tuple[str, Any, str]:
+def encode_pandas_column(series: Any) -> tuple[str, Any, str]:
     np, dtype = sys.modules['numpy'], series.dtype
     if dtype.name == 'category':
-        return category_column(series.cat.categories, series.cat.codes.to_numpy())
+        return encode_category_column(series.cat.categories, series.cat.codes.to_numpy())
     if is_time(dtype):
         if series.dt.tz is None:
-            return 'date', local_milliseconds(times_of(series, np), np), 'datetime'
-        return 'date', utc_milliseconds(times_of(series.dt.tz_convert(None), np), np), 'datetime'
+            return 'date', to_local_milliseconds(to_datetime64(series, np), np), 'datetime'
+        return 'date', to_utc_milliseconds(to_datetime64(series.dt.tz_convert(None), np), np), 'datetime'
     if isinstance(dtype, np.dtype) and dtype.kind in 'biuf':
-        return (*numeric_column(series.to_numpy(), None), dtype.name)
+        return (*encode_numeric_column(series.to_numpy(), None), dtype.name)
     missing = series.isna().to_numpy()
     if dtype.kind in 'biuf' and hasattr(dtype, 'numpy_dtype'):
         values = series.to_numpy(dtype.numpy_dtype, na_value=dtype.numpy_dtype.type(0))
-        return (*numeric_column(values, missing), nullable_type(values.dtype.name))
-    return 'values', without(series.tolist(), missing), text_type(dtype)
+        return (*encode_numeric_column(values, missing), get_nullable_type(values.dtype.name))
+    return 'values', mask_missing(series.tolist(), missing), get_text_type(dtype)
 
 
 def is_time(dtype: Any) -> bool:
     return dtype.kind == 'M' and 'date32' not in dtype.name and 'date64' not in dtype.name
 
 
-def times_of(series: Any, np: Any) -> Any:
+def to_datetime64(series: Any, np: Any) -> Any:
     return series.to_numpy() if isinstance(series.dtype, np.dtype) else series.to_numpy('datetime64[ms]')
 
 
-def text_type(dtype: Any) -> str:
+def get_text_type(dtype: Any) -> str:
     return (
         'str' if dtype.name == 'str' else 'string' if 'string' in dtype.name.partition('[')[0] else 'object'
     )
 
 
-def nullable_type(name: str) -> str:
+def get_nullable_type(name: str) -> str:
     """Returns the name of pandas' nullable equivalent of a numpy type, such as UInt8."""
     special = {'bool': 'boolean', 'float16': 'Float32'}
     return special.get(name, name.capitalize().replace('Uint', 'UInt'))
 
 
-def category_column(categories: Any, codes: Any) -> tuple[str, Any, str]:
+def encode_category_column(categories: Any, codes: Any) -> tuple[str, Any, str]:
     """Returns the values of a categorical column. The code of a missing value is -1."""
     pd, dtype = sys.modules['pandas'], categories.dtype
     if dtype.kind in 'biuf' or is_time(dtype):
         values = pd.array(categories.to_numpy()) if dtype.kind in 'biu' else categories.array
         taken = values.take(codes, allow_fill=True)
         is_plain = dtype.kind == 'f' and isinstance(dtype, sys.modules['numpy'].dtype)
-        return pandas_column(pd.Series(taken.to_numpy() if is_plain else taken))
+        return encode_pandas_column(pd.Series(taken.to_numpy() if is_plain else taken))
     known = [*categories.tolist(), None]
-    return 'values', [known[code] for code in codes.tolist()], text_type(dtype)
+    return 'values', [known[code] for code in codes.tolist()], get_text_type(dtype)
 
 
-def polars_column(series: Any) -> tuple[str, Any, str]:
-    """Converts a polars column. Integers and booleans get nullable types, as all polars columns allow null."""
+def encode_polars_column(series: Any) -> tuple[str, Any, str]:
+    """Converts a polars column. Any column may contain null, so integers and booleans are nullable."""
     name = series.dtype.base_type().__name__
     is_numeric = (series.dtype.is_integer() or series.dtype.is_float()) and '128' not in name
     if not is_numeric:
         return 'values', series.to_list(), POLARS_TYPES.get(name, 'object')
     dtype = name.lower() if series.dtype.is_float() else name
-    if not optional_module('numpy'):
+    if not import_optional('numpy'):
         return 'values', series.to_list(), dtype
-    return (*numeric_column(series.fill_null(0).to_numpy(), series.is_null().to_numpy()), dtype)
+    return (*encode_numeric_column(series.fill_null(0).to_numpy(), series.is_null().to_numpy()), dtype)
 
 
-def numeric_column(values: Any, missing: Any) -> tuple[str, Any]:
+def encode_numeric_column(values: Any, missing: Any) -> tuple[str, Any]:
     """Returns the kind and data of a numeric array. `missing` is a mask of its missing values, or None."""
     kind, is_whole = values.dtype.kind, missing is None or not missing.any()
     if is_whole and kind != 'b' and (kind == 'f' or values.itemsize < 8):
         return 'array', values
-    if kind in 'iu' and len(values) and (int(values.max()) > SAFE or int(values.min()) < -SAFE):
-        return ('array', values) if is_whole else ('values', without(values.tolist(), missing))
+    if (
+        kind in 'iu'
+        and len(values)
+        and (int(values.max()) > MAX_SAFE_INTEGER or int(values.min()) < -MAX_SAFE_INTEGER)
+    ):
+        return ('array', values) if is_whole else ('values', mask_missing(values.tolist(), missing))
     data = values.astype({'b': 'u1', 'f': values.dtype}.get(kind, 'f8'))
     if not is_whole:
-        data[missing] = MISSING if kind == 'b' else float('nan')
+        data[missing] = MISSING_BOOLEAN if kind == 'b' else float('nan')
     return {'b': 'boolean', 'f': 'array'}.get(kind, 'integer'), data
 
 
-def without(values: list, missing: Any) -> list:
+def mask_missing(values: list, missing: Any) -> list:
     for index in missing.nonzero()[0].tolist():
         values[index] = None
     return values

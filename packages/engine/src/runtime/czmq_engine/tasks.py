@@ -53,4 +53,4 @@ def task() -> Task:
     number = state.engine and state.engine.running()
     if not number:
         raise RuntimeError('task() can only be called while a task runs')
-    return state.engine.task_of(number)
+    return state.engine.get_task(number)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import threading
 
-from .engine import Engine, outcome
+from .engine import Engine, capture_outcome
 from .interrupts import ThreadInterrupts
 from .namespace import Namespace
 from .protocol import DEFINE
@@ -95,7 +95,7 @@ class ThreadedEngine(Engine):
 
         number = self.running()
         future = self.interrupts.awaited[number] = asyncio.run_coroutine_threadsafe(
-            outcome(awaitable), self.loop
+            capture_outcome(awaitable), self.loop
         )
         try:
             value, error = future.result()

@@ -9,13 +9,13 @@ if TYPE_CHECKING:
     from datetime import datetime
     from typing import Any
 
-QUARTER = 900_000  # clocks change only at multiples of a quarter of an hour
-CYCLE = 146_097 * 86_400_000  # the calendar repeats every 400 years
+QUARTER_HOUR_MS = 900_000  # clocks change only at multiples of a quarter of an hour
+CALENDAR_CYCLE_MS = 146_097 * 86_400_000  # the calendar repeats every 400 years
 # The years 2 and 9998. Python finds no local offset for times near the ends of its range
-EARLIEST, LATEST = -62_104_060_800_000, 253_339_228_800_000
+MIN_LOCAL_MS, MAX_LOCAL_MS = -62_104_060_800_000, 253_339_228_800_000
 
 
-def milliseconds_of(value: datetime) -> int:
+def to_milliseconds(value: datetime) -> int:
     """Returns the milliseconds since 1970. Uses integers, because `timestamp()` is an inexact float."""
     from datetime import datetime, timedelta
 
@@ -25,23 +25,23 @@ def milliseconds_of(value: datetime) -> int:
     if offset is not None:
         return (since - offset) // timedelta(milliseconds=1)
     wall = since // timedelta(milliseconds=1)
-    return wall + local_shift(wall, value.fold)
+    return wall + get_local_shift(wall, value.fold)
 
 
-def local_shift(wall: int, fold: int = 0) -> int:
+def get_local_shift(wall: int, fold: int = 0) -> int:
     """Returns the milliseconds to add to a local time, which is given as if it were UTC."""
     from datetime import datetime, timedelta
 
-    if wall < EARLIEST:
-        wall = EARLIEST + (wall - EARLIEST) % CYCLE
-    elif wall > LATEST:
-        wall = LATEST - (LATEST - wall) % CYCLE
+    if wall < MIN_LOCAL_MS:
+        wall = MIN_LOCAL_MS + (wall - MIN_LOCAL_MS) % CALENDAR_CYCLE_MS
+    elif wall > MAX_LOCAL_MS:
+        wall = MAX_LOCAL_MS - (MAX_LOCAL_MS - wall) % CALENDAR_CYCLE_MS
     seconds = wall // 1000
     local = (datetime(1970, 1, 1) + timedelta(seconds=seconds)).replace(fold=fold)
     return (round(local.timestamp()) - seconds) * 1000
 
 
-def utc_milliseconds(values: Any, np: Any) -> Any:
+def to_utc_milliseconds(values: Any, np: Any) -> Any:
     """Returns floats for an array of datetime64 in UTC, with NaN for NaT."""
     if values.dtype.name == 'datetime64[ns]':  # numpy's own conversion overflows at Timestamp.min
         result = (values.astype('i8') // 1_000_000).astype('f8')
@@ -51,13 +51,13 @@ def utc_milliseconds(values: Any, np: Any) -> Any:
     return result
 
 
-def local_milliseconds(values: Any, np: Any) -> Any:
+def to_local_milliseconds(values: Any, np: Any) -> Any:
     """Like `to_utc_milliseconds`, but for naive times."""
-    result = utc_milliseconds(values, np)
+    result = to_utc_milliseconds(values, np)
     if time.tzname == ('UTC', 'UTC'):
         return result
     known = ~np.isnan(result)
-    quarters, places = np.unique(result[known] // QUARTER * QUARTER, return_inverse=True)
-    shifts = [local_shift(int(each)) for each in quarters.tolist()]
+    quarters, places = np.unique(result[known] // QUARTER_HOUR_MS * QUARTER_HOUR_MS, return_inverse=True)
+    shifts = [get_local_shift(int(each)) for each in quarters.tolist()]
     result[known] += np.array(shifts, 'f8')[places]
     return result

@@ -5,32 +5,38 @@ from __future__ import annotations
 import sys
 from math import isfinite, nan
 
-from .arrays import NAMES, flat, numpy_to_json
+from .arrays import TYPED_ARRAY_NAMES, numpy_to_json, to_flat_bytes
 from .integers import format_integer
-from .objects import is_instance, simpler
-from .protocol import DEEPEST, LONGEST_TEXT, SAFE, SerializationError, write_json
-from .tables import columns_of
-from .times import local_milliseconds, milliseconds_of
+from .objects import is_instance, simplify
+from .protocol import MAX_DEPTH, MAX_SAFE_INTEGER, MAX_STRING_LENGTH, SerializationError, write_json
+from .tables import extract_columns
+from .times import to_local_milliseconds, to_milliseconds
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any
 
 
-TEXTS = {str, bool, type(None)}
-NUMBERS = {int, float, bool}
-SCALARS = TEXTS | NUMBERS
+PLAIN_TYPES = {str, bool, type(None)}
+NUMBER_TYPES = {int, float, bool}
+SCALAR_TYPES = PLAIN_TYPES | NUMBER_TYPES
 
 
 def encode(value: Any, frames: list) -> str:
     """Returns a value as JSON, and appends the bytes of its arrays to the frames, without a copy if possible."""
     kind = type(value)
-    if (kind is int and -SAFE <= value <= SAFE) or (kind is float and isfinite(value)):
+    if (kind is int and -MAX_SAFE_INTEGER <= value <= MAX_SAFE_INTEGER) or (
+        kind is float and isfinite(value)
+    ):
         return repr(value)
-    text = value if kind is str and len(value) > LONGEST_TEXT else write_json(to_json_value(value, frames, 0))
-    if len(text) > LONGEST_TEXT:
+    text = (
+        value
+        if kind is str and len(value) > MAX_STRING_LENGTH
+        else write_json(to_json_value(value, frames, 0))
+    )
+    if len(text) > MAX_STRING_LENGTH:
         raise SerializationError(
-            f'takes {len(text)} characters of JSON, but a string of Node.js has at most {LONGEST_TEXT}. '
+            f'takes {len(text)} characters of JSON, but a string of Node.js has at most {MAX_STRING_LENGTH}. '
             'Send it as bytes, or in pieces with stream()'
         )
     return text
@@ -42,14 +48,16 @@ def to_json_value(value: Any, frames: list, depth: int) -> Any:
     Lists and dicts are handled without a helper function, because Python limits the recursion depth.
     """
     kind = type(value)
-    if kind in TEXTS:
+    if kind in PLAIN_TYPES:
         return value
     if kind is float:
-        return value if isfinite(value) else {'$': ['number', not_finite(value)]}
+        return value if isfinite(value) else {'$': ['number', format_non_finite(value)]}
     if kind is int:
-        return value if -SAFE <= value <= SAFE else {'$': ['int', format_integer(value)]}
-    if depth >= DEEPEST:
-        raise SerializationError(f'is nested deeper than {DEEPEST} levels, or contains itself')
+        return (
+            value if -MAX_SAFE_INTEGER <= value <= MAX_SAFE_INTEGER else {'$': ['int', format_integer(value)]}
+        )
+    if depth >= MAX_DEPTH:
+        raise SerializationError(f'is nested deeper than {MAX_DEPTH} levels, or contains itself')
     result: Any
     values: Any
     pairs: Any
@@ -78,10 +86,15 @@ def to_json_value(value: Any, frames: list, depth: int) -> Any:
 def is_plain(values: Any) -> bool:
     """Returns whether all values can be written unchanged. For speed, all loops run in C."""
     kinds = set(map(type, values))
-    if kinds <= TEXTS:
+    if kinds <= PLAIN_TYPES:
         return True
     # The sum is not finite if one of the values is not
-    return kinds <= NUMBERS and max(values) <= SAFE and min(values) >= -SAFE and isfinite(sum(values))
+    return (
+        kinds <= NUMBER_TYPES
+        and max(values) <= MAX_SAFE_INTEGER
+        and min(values) >= -MAX_SAFE_INTEGER
+        and isfinite(sum(values))
+    )
 
 
 def object_to_json(value: Any, frames: list, depth: int) -> Any:
@@ -90,7 +103,7 @@ def object_to_json(value: Any, frames: list, depth: int) -> Any:
         basic = next(each for each in (str, int, float) if isinstance(value, each))
         return to_json_value(basic.__str__(value) if basic is str else basic(value), frames, depth)
     if isinstance(value, (bytes, bytearray, memoryview)):
-        frames.append(flat(memoryview(value)))
+        frames.append(to_flat_bytes(memoryview(value)))
         return {'$': ['bytes', len(frames)]}
     if isinstance(value, (set, frozenset)):
         return {'$': ['set', to_json_value([*value], frames, depth)]}
@@ -106,16 +119,16 @@ def object_to_json(value: Any, frames: list, depth: int) -> Any:
         kind = ('f' if value.typecode in 'fd' else 'i' if value.typecode.islower() else 'u') + str(
             value.itemsize
         )
-        frames.append(flat(memoryview(value)))
-        return {'$': ['array', len(frames), NAMES[kind]]}
+        frames.append(to_flat_bytes(memoryview(value)))
+        return {'$': ['array', len(frames), TYPED_ARRAY_NAMES[kind]]}
     if is_instance(value, 'datetime', 'datetime'):
         # NaT of pandas is not equal to itself
-        return {'$': ['date', milliseconds_of(value) if value == value else to_json_value(nan, frames, 0)]}
-    columns = columns_of(value)
+        return {'$': ['date', to_milliseconds(value) if value == value else to_json_value(nan, frames, 0)]}
+    columns = extract_columns(value)
     if columns is not None:
         sent = [column_to_json(column, frames, depth) for column in columns]
         return {'$': ['table', len(value), sent], 'types': [column[3] for column in columns]}
-    return to_json_value(simpler(value), frames, depth + 1)
+    return to_json_value(simplify(value), frames, depth + 1)
 
 
 def column_to_json(column: list, frames: list, depth: int) -> list:
@@ -134,10 +147,10 @@ def array_to_json(value: Any, np: Any, frames: list, depth: int) -> Any:
     if value.dtype.kind != 'M':
         return to_json_value(value.tolist(), frames, depth + 1)
     dates = np.empty(value.size, object)
-    times = local_milliseconds(value.reshape(-1), np).tolist()
+    times = to_local_milliseconds(value.reshape(-1), np).tolist()
     dates[:] = [{'$': ['date', int(each)]} if each == each else None for each in times]
     return dates.reshape(value.shape).tolist()
 
 
-def not_finite(value: float) -> str:
+def format_non_finite(value: float) -> str:
     return 'NaN' if value != value else 'Infinity' if value > 0 else '-Infinity'

@@ -12,8 +12,8 @@ from threading import get_ident
 
 from .protocol import (
     ERROR,
-    HEAD_OF_ONE,
-    LARGE,
+    HEADER,
+    LARGE_BYTES,
     OUTPUT,
     VALUE,
     VALUES,
@@ -35,14 +35,14 @@ class Reader:
 
     def receive(self) -> Message:
         """Returns the next message. Frame 0 is None, because the body is returned separately."""
-        count, kind, task, _, _, size = HEAD_OF_ONE.unpack(self.exactly(HEAD_OF_ONE.size))
+        count, kind, task, _, _, size = HEADER.unpack(self.read_exactly(HEADER.size))
         if count == 1.0:
-            return kind, task, self.exactly(int(size)).decode(), []
-        sizes = struct.unpack(f'<{int(count) - 1}d', self.exactly(8 * (int(count) - 1)))
-        body = self.exactly(int(size)).decode()
+            return kind, task, self.read_exactly(int(size)).decode(), []
+        sizes = struct.unpack(f'<{int(count) - 1}d', self.read_exactly(8 * (int(count) - 1)))
+        body = self.read_exactly(int(size)).decode()
         return kind, task, body, [None, *map(self.frame, sizes)]
 
-    def exactly(self, size: int) -> bytes:
+    def read_exactly(self, size: int) -> bytes:
         data = self.read(size)
         if len(data) < size:
             raise EOFError
@@ -52,7 +52,7 @@ class Reader:
         """Reads a frame into its own writable memory, so that tasks can modify its array."""
         empty = getattr(sys.modules.get('numpy'), 'empty', None)
         # A bytearray is filled with zeros first, which takes a third of the time
-        data = empty(int(size), 'u1') if empty and size >= LARGE else bytearray(int(size))
+        data = empty(int(size), 'u1') if empty and size >= LARGE_BYTES else bytearray(int(size))
         view, filled = memoryview(data), 0
         while filled < len(data):
             count = self.readinto(view[filled:])
@@ -66,10 +66,10 @@ def pack(kind: int, task: float, text: str, frames: Any = (), time: float = 0.0)
     """Returns the buffers of a message. There is only one, unless the message has large frames."""
     body = text.encode()
     if not frames:
-        return [HEAD_OF_ONE.pack(1, kind, task, time, 0, len(body)) + body]
+        return [HEADER.pack(1, kind, task, time, 0, len(body)) + body]
     sizes = [len(body), *map(len, frames)]
     head = struct.pack(f'<{5 + len(sizes)}d', len(sizes), kind, task, time, 0, *sizes) + body
-    return [head, *frames] if sum(sizes) >= LARGE else [b''.join([head, *frames])]
+    return [head, *frames] if sum(sizes) >= LARGE_BYTES else [b''.join([head, *frames])]
 
 
 class Writer:

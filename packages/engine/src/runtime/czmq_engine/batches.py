@@ -6,7 +6,7 @@ from . import state
 from .decoding import call, decode
 from .errors import describe
 from .protocol import write_json
-from .values import SCALARS, encode, is_plain
+from .values import SCALAR_TYPES, encode, is_plain
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -28,7 +28,7 @@ def call_each(function: Callable[..., Any], items: list, frames: list | None, fo
     for item in items:
         try:
             value = function(item) if frames is None else call(function, [decode(item, frames)])
-            values.append(value if type(value) in SCALARS else snapshot(engine.settled(value), found))
+            values.append(value if type(value) in SCALAR_TYPES else snapshot(engine.resolve(value), found))
         except BaseException as error:
             if engine.interrupts.has_hit(engine.running()):
                 raise

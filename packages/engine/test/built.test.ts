@@ -12,8 +12,8 @@ Engines.start({ count: 2 }).then(async (engines) => {
 const BUNDLED = `import { Engines } from '@czmq/engine'
 Engines.start({ count: 1 }).catch((error) => console.log(error.message))`
 
-describe('the package as it is built', () => {
-  it('runs functions on engines, also for CommonJS programs, and lets them end', () => {
+describe('the built package', () => {
+  it('runs functions on engines from a CommonJS program, which then exits', () => {
     const args = ['--input-type=commonjs', '--eval', PROGRAM]
     const { status, stdout, stderr } = spawnSync(process.execPath, args, {
       cwd: import.meta.dirname,
@@ -24,7 +24,7 @@ describe('the package as it is built', () => {
   })
 
   for (const format of ['cjs', 'esm'] as const)
-    it(`says in a bundle (${format}) that it has to stay outside`, () => {
+    it(`explains in a ${format} bundle that the package must be external`, () => {
       const bundled = buildSync({
         stdin: { contents: BUNDLED, resolveDir: import.meta.dirname },
         bundle: true,

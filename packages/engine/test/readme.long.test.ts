@@ -40,7 +40,7 @@ const canRun: Readonly<Record<string, boolean>> = {
 
 describe('the README of @czmq/engine', function () {
   this.timeout(180_000)
-  it('shows all examples as they are', () => {
+  it('quotes every example verbatim', () => {
     const files = readdirSync(join(ROOT, 'examples')).filter((each) => each.endsWith('.ts'))
     deepEqual(shown.map(({ name }) => `${name}.ts`).sort(), files.sort())
     for (const { name, text } of shown)
@@ -55,7 +55,7 @@ describe('the README of @czmq/engine', function () {
       equal(await run(`${name}.ts`), output)
     })
 
-  it('has an example that sums a CSV file in parts, whose fields may contain line ends', async function () {
+  it('has an example that sums a CSV file in parts, even with line breaks in fields', async function () {
     if (!canRun.tables && process.env.CI !== 'true') skipWithout(this, 'pandas')
     const folder = mkdtempSync(join(tmpdir(), 'czmq-csv-'))
     const file = join(folder, 'orders.csv')
@@ -67,7 +67,7 @@ describe('the README of @czmq/engine', function () {
     match(output, /'right' +│ +50001 +│ +100007 +│ +7 .*\n.*'left' +│ +50000 +│ +75000 /)
   })
 
-  it('has an example that finds out what files repeat themselves', async () => {
+  it('has an example that ranks files by how repetitive they are', async () => {
     const output = await run('density/main.ts', join(ROOT, 'src/message'))
     equal(
       /^\d+ files with 0\.\d MB, of which 0\.\d MB are information: +\d+\.\d %$/m.test(output),

@@ -78,7 +78,7 @@ for (const language of ['node', 'python'] as const)
     const engine = () => engines().at(0) as Engine
     beforeEach(() => engine().set({ log: [-1] }))
 
-    it('map gives each result as it was returned, if the function fills the same object again', async () => {
+    it('map returns the right results if the function reuses one result object', async () => {
       await engine().execute(
         language === 'node'
           ? 'scratch = { bytes: Buffer.alloc(1), list: [0] }'
@@ -88,7 +88,7 @@ for (const language of ['node', 'python'] as const)
       deepEqual(await engines().map(refill, numbers(1000)).toArray(), expected)
     })
 
-    it('map takes each item as it was yielded, if the source fills the same object again', async () => {
+    it('map sends the right items if the source reuses one item object', async () => {
       function* source() {
         const item = { bytes: Buffer.alloc(1) }
         for (const n of numbers(250)) yield Object.assign(item, { bytes: item.bytes.fill(n) })
@@ -99,7 +99,7 @@ for (const language of ['node', 'python'] as const)
       )
     })
 
-    it('map passes args after the item, as they were at the call', async () => {
+    it('map passes a snapshot of args after the item', async () => {
       const args = ['a', 1]
       const results = engines().map(join, numbers(500), { args })
       args[0] = 'changed'
@@ -112,7 +112,7 @@ for (const language of ['node', 'python'] as const)
       throws(() => engines().map(join, [1], { args: [1, Symbol()] }), /args\[1\] is a symbol/)
     })
 
-    it('an error names the caller, also after many short calls', async function caller() {
+    it('the stack of an error includes the caller, even after many short calls', async function caller() {
       const parse =
         language === 'node' ? (text: string) => JSON.parse(text) : python<Loose>('__import__("json").loads')
       for (const _ of numbers(300)) await engines().run(parse, '1')
@@ -124,7 +124,7 @@ for (const language of ['node', 'python'] as const)
       }
     })
 
-    it('starmap spreads each item, and fails one that is not a list', async () => {
+    it('starmap spreads each item, and fails an item that is not an array', async () => {
       const results = await all(
         engines()
           .starmap(join, [[1, 2], 3 as never, []], { args: ['z'] })
@@ -136,7 +136,7 @@ for (const language of ['node', 'python'] as const)
       deepEqual(shown, ['1-2-z', 'Each item of starmap must be an array of arguments', 'z'])
     })
 
-    it('stream gives the items of a generator, and its reports', async () => {
+    it('stream yields the items of a generator and forwards its reports', async () => {
       const reports: unknown[] = []
       deepEqual(
         await all(
@@ -149,7 +149,7 @@ for (const language of ['node', 'python'] as const)
       deepEqual(reports, ['forty'])
     })
 
-    it('stream waits for its reader, leaves the engine free, and closes the generator when the loop is left', async () => {
+    it('stream applies backpressure, keeps the engine free, and closes the generator on break', async () => {
       for await (const n of engines().stream(count, 1e9)) {
         const [made] = await engine().get<[number]>('log')
         ok(made <= Number(n) + 64, `${made} were made when ${n} was read`)
@@ -158,7 +158,7 @@ for (const language of ['node', 'python'] as const)
       equal((await engine().get<unknown[]>('log'))[1], 'closed')
     })
 
-    it('stream gives the items before an error, and refuses what is not a generator', async () => {
+    it('stream yields the items before an error, and rejects a result that is not iterable', async () => {
       const items = engine().stream(failing)
       deepEqual(await items.next(), { done: false, value: 1 })
       await rejects(items.next(), { name: 'TaskError', message: 'no more' })
@@ -166,7 +166,7 @@ for (const language of ['node', 'python'] as const)
       await rejects(all(engines().stream(same, 5)), /stream\(\) needs a generator/)
     })
 
-    it('stream ends with its timeout or its signal, and the engine goes on', async () => {
+    it('stream stops on a timeout or an abort, and the engine stays usable', async () => {
       await rejects(all(engines().with({ timeout: 100 }).stream(stuck)), { name: 'TimeoutError' })
       const stop = new AbortController()
       const items = engines().with({ signal: stop.signal }).stream(count, 1e9)
@@ -189,7 +189,7 @@ for (const language of ['node', 'python'] as const)
         )
       })
 
-      it('an item fails alone, if Python cannot take it or if its error is not an Exception', async () => {
+      it('map fails only the item that Python cannot decode or that raises a BaseException', async () => {
         const picky = python<Loose>(
           'def picky(n):\n  if n == 700: raise GeneratorExit\n  if n == 800: raise KeyboardInterrupt\n  return {"__proto__": 1} if n == 900 else n',
         )
@@ -201,7 +201,7 @@ for (const language of ['node', 'python'] as const)
         )
       })
 
-      it('an error has the attributes, the cause and the type of the exception', async () => {
+      it('a TaskError has the attributes, cause and type of the Python exception', async () => {
         const failure = (code: string) =>
           engine()
             .execute(code)
@@ -217,7 +217,7 @@ for (const language of ['node', 'python'] as const)
         )
       })
     } else {
-      it('an error has the fields, inner errors and type of what was thrown', async () => {
+      it('a TaskError has the fields, inner errors and type of the thrown value', async () => {
         const failure = (code: string) =>
           engine()
             .evaluate(code)
@@ -240,7 +240,7 @@ for (const language of ['node', 'python'] as const)
         equal((await failure('require("node:vm").runInNewContext("null.x")')).type, 'TypeError')
       })
 
-      it('a function runs as test tools have rewritten it, and import.meta is refused by name', async () => {
+      it('runs functions instrumented by test tools, and rejects import.meta with a clear error', async () => {
         const written = (code: string) => runInThisContext(`(${code})`) as Loose
         equal(
           await engines().run(
@@ -260,7 +260,7 @@ for (const language of ['node', 'python'] as const)
       })
     }
 
-    it('a replaced engine ends its streams, and errors say why variables are missing', async () => {
+    it('a restart fails open streams, and later errors explain the missing variables', async () => {
       const items = engines().stream(count, 1e9)
       await items.next()
       await engine().restart()

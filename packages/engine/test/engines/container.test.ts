@@ -3,8 +3,8 @@ import { getEventListeners } from 'node:events'
 import { Engines } from '../../src/index.ts'
 import { describeEngines } from '../started.ts'
 
-describeEngines('the signal of a task', { count: 1 }, (engines) => {
-  it('has no listener after the task, which would keep it from being garbage-collected', async () => {
+describeEngines('the abort signal of a task', { count: 1 }, (engines) => {
+  it('has no listeners left after the task, so it can be garbage-collected', async () => {
     const { signal } = new AbortController()
     const signalled = engines().with({ signal })
     await Promise.all([signalled.run(() => 1), signalled.map((n: number) => n, [1]).toArray()])
@@ -13,7 +13,7 @@ describeEngines('the signal of a task', { count: 1 }, (engines) => {
 })
 
 describe('new Engines', () => {
-  it('advises Engines.start if it gets options', () => {
+  it('suggests Engines.start if it is passed options', () => {
     throws(() => new Engines({ count: 2 } as never), /use await Engines\.start\(options\)/)
   })
 })

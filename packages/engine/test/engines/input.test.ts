@@ -76,12 +76,12 @@ const OPTIONS: [unknown, RegExp][] = [
   [[1, 2], /^TypeError: options must be an object, such as { signal: … }/],
 ]
 
-describe('options of engines', () => {
+describe('argument validation', () => {
   for (const [options, message] of STARTS)
-    it(`are checked: ${JSON.stringify(options)}`, () =>
+    it(`Engines.start rejects ${JSON.stringify(options)}`, () =>
       rejects(Engines.start(options as StartOptions), message))
 
-  it('include the shape of an NdArray', () => {
+  it('NdArray rejects invalid data and shapes', () => {
     throws(
       () => new NdArray(new Float64Array(3), [2, 2]),
       /^RangeError: An NdArray of shape \[2,2\] has 4 values, but its data has 3/,
@@ -97,12 +97,12 @@ describe('options of engines', () => {
   })
 })
 
-describeEngines('input of engines', { count: 2 }, (engines) => {
+describeEngines('the arguments of Engines methods', { count: 2 }, (engines) => {
   const first = () => engines().at(0) as Engine
 
   for (const [name, [call, message]] of Object.entries(CALLS)) it(name, () => rejects(call(first()), message))
 
-  it('has options for tasks that are checked', () => {
+  it('rejects invalid task options and items', () => {
     for (const [options, message] of OPTIONS) {
       throws(() => engines().with(wrong(options)), message)
       throws(() => first().with(wrong(options)), message)
@@ -121,7 +121,7 @@ describeEngines('input of engines', { count: 2 }, (engines) => {
     throws(() => new Engines([wrong(5)]), /^TypeError: 5 is not an engine/)
   })
 
-  it('combines the options of with', async () => {
+  it('merges the options of chained with() calls', async () => {
     const reports: unknown[] = []
     const controller = new AbortController()
     const patient = engines()
@@ -140,7 +140,7 @@ describeEngines('input of engines', { count: 2 }, (engines) => {
     equal(each?.status, 'rejected')
   })
 
-  it('reads the results of a map once', async () => {
+  it('allows the results of a map to be read only once', async () => {
     const results = engines().map((value: number) => value, [1])
     match(inspect(results), /toArray\(\)/)
     deepEqual(await results.toArray(), [1])
@@ -151,7 +151,7 @@ describeEngines('input of engines', { count: 2 }, (engines) => {
     throws(() => results.settled(), /can be read only once/)
   })
 
-  it('selects engines, which end with the container that has started them', async () => {
+  it('does not close the engines when a selection of them is closed', async () => {
     await rejects(
       engines().fastest(wrong('memory')),
       /^TypeError: Engines are compared by 'processor' or 'network'/,
@@ -163,8 +163,8 @@ describeEngines('input of engines', { count: 2 }, (engines) => {
   })
 })
 
-describe('engines that were closed', () => {
-  it('say so', async () => {
+describe('closed engines', () => {
+  it('reject new tasks with an error that explains why', async () => {
     const engines = await Engines.start({ count: 1 })
     const [engine] = engines
     // The same engines, so these are closed with them

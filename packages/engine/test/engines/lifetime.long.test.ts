@@ -80,7 +80,7 @@ async function nextWarning(pattern: RegExp): Promise<string> {
 const HERE = 'for command; do :; done; PATH=/usr/bin:/bin:/usr/local/bin SHELL=/bin/false; eval "$command"'
 const ssh = (before = '') => ({ command: '/bin/sh', args: ['-c', before + HERE] })
 
-describeWith('python3', HAS_PYTHON, 'the life of engines', () => {
+describeWith('python3', HAS_PYTHON, 'the lifecycle of engines', () => {
   const { also, folder, nameserver, host, find } = machines()
   const local = async (options: StartOptions) => also(await Engines.start({ count: 1, ...options }))
   const bySsh = async (options: StartOptions) =>
@@ -101,7 +101,7 @@ describeWith('python3', HAS_PYTHON, 'the life of engines', () => {
     describe(`${language} ${place}`, () => {
       const { setup, scaled, grow, pids } = TASKS[language] as Record<keyof typeof TASKS.node, Loose>
 
-      it('runs setup in each process, and replaces it after exactly maxTasks items', async () => {
+      it('runs setup in each process, and replaces the process after exactly maxTasks items', async () => {
         const engines = await start({ language, setup: [setup, 3], maxTasks: 200 })
         const results = (await engines.map(scaled, numbers(450)).toArray()) as [number, number][]
         deepEqual(
@@ -114,7 +114,7 @@ describeWith('python3', HAS_PYTHON, 'the life of engines', () => {
         deepEqual([counts, engines.at(0)?.statistics.died], [[200, 200, 50], 0])
       })
 
-      it('replaces it above maxMemory, but not during a stream', async () => {
+      it('replaces an engine that exceeds maxMemory, without breaking its streams', async () => {
         const engines = await start({ language, setup: [setup, 1], maxMemory: 250e6 })
         const [first, second, third] = await engines.map(grow, [1, 260e6, 1]).toArray()
         deepEqual([second, third === first], [first, false])
@@ -137,11 +137,11 @@ describeWith('python3', HAS_PYTHON, 'the life of engines', () => {
         ok((await engine.get<number[]>('polls')).length > 0)
       })
 
-      it('rejects with the error of setup', async () => {
+      it('rejects the start if setup throws', async () => {
         await rejects(start({ language, setup: [setup, -1] }), { name: 'TaskError', message: 'no model' })
       })
 
-      it('lets it exit normally at close, also if a task runs', async () => {
+      it('lets an engine exit normally on close, even while a task runs', async () => {
         const [path, lines] = [join(folder(), 'rows'), [] as string[]]
         const engines = await start({ language, output: ({ text }) => lines.push(text) })
         const engine = engines.at(0) as Engine
@@ -171,7 +171,7 @@ describeWith('python3', HAS_PYTHON, 'the life of engines', () => {
       },
     )
 
-  it('ends before a program that does not close them', async () => {
+  it('waits for engines to exit if the program ends without closing them', async () => {
     const starts = [
       "start({ language: 'node', count: 1 })",
       "start({ language: 'python', count: 1 })",
@@ -190,7 +190,7 @@ describeWith('python3', HAS_PYTHON, 'the life of engines', () => {
     equal(stdout.match(/\| bye\n/g)?.length, 3, stdout)
   })
 
-  it('waits while the output of the program is blocked', async () => {
+  it('pauses a printing engine while the program cannot write its output', async () => {
     const { stdout, stderr } = await program(`
       const engines = await Engines.start({ language: 'python', count: 1 })
       const echo = (await import('node:net')).createServer().listen(0, '127.0.0.1').unref()
@@ -206,7 +206,7 @@ describeWith('python3', HAS_PYTHON, 'the life of engines', () => {
     equal(stdout.split('\n').length, 2001)
   })
 
-  it('passes on what a wrapper of stdout has buffered with the result', async () => {
+  it('flushes a stdout wrapper before sending the result', async () => {
     const lines: string[] = []
     const engines = await local({ language: 'python', output: ({ text }) => lines.push(text) })
     const code =
@@ -224,7 +224,7 @@ describeWith('python3', HAS_PYTHON, 'the life of engines', () => {
     )
   })
 
-  it('warns of an engine that is given up, while the others go on', async () => {
+  it('warns when it gives up an engine, and keeps using the others', async () => {
     const path = join(folder(), 'broken')
     const engines = await local({ count: 2, setup: [failIfExists, path] })
     writeFileSync(path, '')
@@ -234,7 +234,7 @@ describeWith('python3', HAS_PYTHON, 'the life of engines', () => {
     deepEqual(await engines.map((n: number) => n, [1, 2]).toArray(), [1, 2])
   })
 
-  it('warns of a host whose setup fails when it joins, and uses it once that works', async () => {
+  it('warns if setup fails on a new host, and uses the host once setup succeeds', async () => {
     const [path, { address }] = [join(folder(), 'broken'), await nameserver()]
     await host({ nameserver: address })
     const engines = await find({ nameserver: address, setup: [failIfExists, path] })
@@ -248,7 +248,7 @@ describeWith('python3', HAS_PYTHON, 'the life of engines', () => {
     deepEqual(await Promise.all([...engines].map((engine) => engine.run(() => factor))), [7, 7])
   })
 
-  it('says why short items fail with the one that ends their engine, unless they may run again', async () => {
+  it('explains why a whole batch fails when one item kills its engine, and isolates the item with retries', async () => {
     const engines = await local({})
     const exit = (n: number) => (n === 5000 ? process.exit(3) : n)
     const failures = async (retries: number) =>
@@ -263,7 +263,7 @@ describeWith('python3', HAS_PYTHON, 'the life of engines', () => {
     )
   })
 
-  it('does not count the import of a module towards timeout, and lets one in a task finish', async () => {
+  it('does not count loading a module towards timeout, and lets an import inside a task finish', async () => {
     writeFileSync(
       join(folder(), 'slow.mjs'),
       'await new Promise((resolve) => setTimeout(resolve, 1500))\nexport const f = () => 1',
@@ -288,7 +288,7 @@ describeWith('python3', HAS_PYTHON, 'the life of engines', () => {
     ])
   })
 
-  it('refuses options that cannot work', async () => {
+  it('rejects invalid maxTasks, maxMemory and setup options', async () => {
     await rejects(local({ maxTasks: 0 }), /maxTasks must be a whole number/)
     await rejects(local({ maxMemory: '1 GB' as never }), /maxMemory must be a number of bytes/)
     await rejects(local({ setup: 'import x' as never }), /setup must be a task/)
@@ -299,7 +299,7 @@ describeWith('python3', HAS_PYTHON, 'the life of engines', () => {
     )
   })
 
-  it('over ssh, counts cores whatever OMP_NUM_THREADS says, and expands ~', async () => {
+  it('over ssh, ignores OMP_NUM_THREADS when counting cores, and expands ~', async () => {
     const options = {
       language: 'python',
       cwd: '~',
@@ -310,7 +310,7 @@ describeWith('python3', HAS_PYTHON, 'the life of engines', () => {
     match(String(await engines.run(module<{ getcwd: Loose }>('os').getcwd)), /czmq-hosts-/)
   })
 
-  it('over ssh, logs in to eight hosts at most at once, and tries again if a connection is dropped', async () => {
+  it('over ssh, limits concurrent logins to eight, and retries dropped connections', async () => {
     const log = join(folder(), 'log')
     const login = `echo + >> ${log}; sleep 0.2; echo - >> ${log}; mkdir ${log}.first 2> /dev/null && echo kex_exchange_identification >&2 || echo refused >&2; exit 255; `
     await rejects(

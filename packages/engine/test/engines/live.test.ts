@@ -37,15 +37,15 @@ type Words = (typeof WORDS)[keyof typeof WORDS]
 type Case = (engine: Engine, words: Words, engines: Engines) => Promise<void>
 
 const CASES: Record<string, Case> = {
-  'evaluate gives the value of an expression, and keeps the values that it was given': async (engine) => {
+  'evaluate returns the value of an expression, and keeps the variables passed to it': async (engine) => {
     equal(await engine.evaluate<number>('a + b', { a: 5, b: 3 }), 8)
     deepEqual(await engine.get(['a', 'b']), { a: 5, b: 3 })
   },
-  'execute runs statements, whose variables stay': async (engine) => {
+  'execute runs statements, and keeps their variables': async (engine) => {
     equal(await engine.execute('c = d * 2', { d: 4 }), undefined)
     equal(await engine.get<number>('c'), 8)
   },
-  'volatile leaves all variables as they were': async (engine) => {
+  'volatile restores all variables': async (engine) => {
     await engine.set({ a: 1 })
     deepEqual(await engine.volatile<{ a: number; e: number }>('a = 7; e = a + b', ['a', 'e'], { b: 2 }), {
       a: 7,
@@ -53,7 +53,7 @@ const CASES: Record<string, Case> = {
     })
     deepEqual([await engine.names(), await engine.get('a')], [['a'], 1])
   },
-  'volatile leaves them so if its code throws, too': async (engine, { missing }) => {
+  'volatile restores the variables even if the code throws': async (engine, { missing }) => {
     await engine.set({ a: 1 })
     await rejects(engine.volatile('a = 2; b = nothing', ['b']), { name: 'TaskError', type: missing })
     deepEqual([await engine.names(), await engine.get('a')], [['a'], 1])
@@ -64,17 +64,17 @@ const CASES: Record<string, Case> = {
     equal(await engine.clear(), undefined)
     deepEqual(await engine.names(), [])
   },
-  'get names a variable that is missing': async (engine, { missing }) => {
+  'get reports a missing variable by name': async (engine, { missing }) => {
     await rejects(engine.get('nothing'), { name: 'TaskError', type: missing, message: /nothing/ })
     await rejects(engine.get(['nothing']), { name: 'TaskError', type: missing, message: /nothing/ })
   },
-  'import makes a module a variable, by its own name or another': async (engine, { module, variable }) => {
+  'import stores a module under its own name or a given name': async (engine, { module, variable }) => {
     equal(await engine.import(module), undefined)
     await engine.import(module, 'other')
     deepEqual(await engine.names(), ['other', variable].sort())
     equal(await engine.ns.other.basename('a/b'), 'b')
   },
-  'install sends source files, and new ones take the place of those before': async (engine, words) => {
+  'install sends source files, and replaces earlier versions': async (engine, words) => {
     const folder = mkdtempSync(join(tmpdir(), 'czmq-test-'))
     const file = join(folder, words.file)
     const { size } = module<{ size(values: number[]): number }>(words.installed)
@@ -86,30 +86,30 @@ const CASES: Record<string, Case> = {
     }
     rmSync(folder, { recursive: true })
   },
-  'ns calls functions and looks at values, however deep': async (engine, { greet }) => {
+  'ns calls functions and reads nested values': async (engine, { greet }) => {
     await engine.execute(greet, { a: { b: [{ c: 5 }] } })
     equal(await engine.ns.greet('you'), 'hello you')
     equal(await engine.ns.a.b[0].c, 5)
     deepEqual(await engine.ns.a, { b: [{ c: 5 }] })
   },
-  'ns says what is missing': async (engine, { missing }) => {
+  'ns reports a missing name': async (engine, { missing }) => {
     await rejects(async () => await engine.ns.nothing, { type: missing, message: /nothing/ })
     await rejects(engine.ns.nothing(1), { type: missing, message: /nothing/ })
     await engine.set({ a: { b: 1 } })
     await rejects(async () => await engine.ns.a.x.y, TaskError)
   },
-  'info tells what the engine is': async ({ info }) => {
+  'info describes the engine process': async ({ info }) => {
     deepEqual(Object.keys(info), ['language', 'version', 'host', 'system', 'pid'])
     ok(info.pid > 0 && info.pid !== process.pid)
   },
-  'console.log shows what the engines are': async (engine, _words, engines) => {
+  'console.log shows the details of the engines': async (engine, _words, engines) => {
     match(inspect(engines), /^Engines \[/)
     match(
       inspect(engine),
       new RegExp(`^Engine {\\s+name: '${engine.name}',\\s+group: 'tests',\\s+language: '`),
     )
   },
-  'busy and idle tell whether it works': async (engine) => {
+  'busy and idle reflect pending tasks': async (engine) => {
     equal(engine.busy, false)
     const ping = engine.ping()
     equal(engine.busy, true)
@@ -117,11 +117,11 @@ const CASES: Record<string, Case> = {
     equal(engine.busy, false)
     ok((await ping) > 0)
   },
-  'benchmark measures how near and how fast it is': async (engine) => {
+  'benchmark measures latency and CPU speed': async (engine) => {
     const { network, processor } = await engine.benchmark()
     ok(network > 0 && processor > 0)
   },
-  'restart gives a new process without variables': async (engine) => {
+  'restart starts a new process without variables': async (engine) => {
     await engine.set({ a: 1 })
     const { pid } = engine.info
     await engine.restart()
@@ -138,7 +138,7 @@ const CASES: Record<string, Case> = {
     ok(busyTime > before.busyTime)
     ok(memory > 1_000_000, `${memory} bytes`)
   },
-  'each gives one result for each engine, whatever becomes of it': async (engine, { missing }, engines) => {
+  'each returns one outcome per engine, including failures': async (engine, { missing }, engines) => {
     await engine.set({ only: 1 })
     const results = await engines.each.evaluate<number>('only')
     deepEqual(
@@ -150,7 +150,7 @@ const CASES: Record<string, Case> = {
     equal(first.value, 1)
     equal((second.reason as TaskError).type, missing)
   },
-  'inTurn does the same, one engine after the other': async (_engine, _words, engines) => {
+  'inTurn calls the engines in sequence': async (_engine, _words, engines) => {
     const results = await engines.inTurn.set({ a: 1 })
     deepEqual(
       results.map(({ status }) => status),
@@ -164,7 +164,7 @@ const CASES: Record<string, Case> = {
     equal(engines.where({ group: 'others' }).length, 0)
     deepEqual([...engines.slice(-1)], [engines.at(-1)])
   },
-  'fastest sorts them': async (_engine, _words, engines) => {
+  'fastest returns all responsive engines': async (_engine, _words, engines) => {
     deepEqual(new Set(await engines.fastest()), new Set(engines))
     deepEqual(new Set(await engines.fastest('network')), new Set(engines))
   },

@@ -24,7 +24,7 @@ describeEngines('float() and tuple() in Python', { language: 'python', count: 1 
     equal(await engines().run(show, new Set([tuple([1, [2]])])), '[{(1, (2,))}]')
   })
 
-  it('keep them as items of a generator, as args, and in starmap', async () => {
+  it('keep their types as map items, as args and in starmap', async () => {
     const items = [float(1), tuple([1])].values()
     deepEqual(
       await engines()
@@ -42,12 +42,12 @@ describeEngines('float() and tuple() in Python', { language: 'python', count: 1 
 })
 
 describeEngines('float() and tuple() in Node.js', { count: 1 }, (engines) => {
-  it('are a number and an array', async () => {
+  it('arrive as a number and an array', async () => {
     deepEqual(await engines().run((...args: unknown[]) => args, float(1), tuple([2])), [1, [2]])
     equal(JSON.stringify([float(1), tuple([2])]), '[1,[2]]')
   })
 
-  it('refuse other values', () => {
+  it('reject values of the wrong type', () => {
     throws(() => float('1' as never), /float\(\) takes a number/)
     throws(() => kwargs(new Map([['a', 1]]) as never), /Convert a Map/)
     throws(() => tuple(1 as never), /tuple\(\) takes an array/)

@@ -2,7 +2,7 @@ import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import { Engines, module, python } from '../../src/index.ts'
 import { describeEngines } from '../started.ts'
 
-describeEngines('engines of both languages together', { language: 'python', count: 1 }, (pythons) => {
+describeEngines('a pool with Node.js and Python engines', { language: 'python', count: 1 }, (pythons) => {
   let nodes: Engines
   let both: Engines
   before(async () => {
@@ -11,7 +11,7 @@ describeEngines('engines of both languages together', { language: 'python', coun
   })
   after(() => nodes.close())
 
-  it('get the functions of their language', async () => {
+  it('sends each function to the engines of its language', async () => {
     const items = [1, 2, 3, 4]
     const jobs = [
       both.map((value: number) => value + 1, items).toArray(),
@@ -25,13 +25,13 @@ describeEngines('engines of both languages together', { language: 'python', coun
     deepEqual(await Promise.all(items.map(() => both.run(platform))), Array(4).fill(process.platform))
   })
 
-  it('say which of them cannot run a function', async () => {
+  it('reports in each() which engines cannot run a function', async () => {
     const [first, second] = await both.each.run((value: number) => value + 1, 1)
     deepEqual([first?.status, second?.status], ['fulfilled', 'rejected'])
     match(String(second?.status === 'rejected' && second.reason), /^TypeError: .* is in JavaScript/)
   })
 
-  it('go on without those that were closed', async () => {
+  it('keeps working after some engines are closed', async () => {
     await nodes.close()
     equal(both.length, 1)
     equal(await both.run(python<() => number>('lambda: 1')), 1)

@@ -2,11 +2,11 @@ import { deepEqual, equal, rejects } from 'node:assert/strict'
 import type { Engine } from '../../src/index.ts'
 import { describeEngines } from '../started.ts'
 
-describeEngines('the variables of Node engines', { count: 1 }, (engines) => {
+describeEngines('the variables of Node.js engines', { count: 1 }, (engines) => {
   const engine = () => engines().at(0) as Engine
   afterEach(() => engine().clear())
 
-  it('are those that code assigns, or declares by var and function; the same code can run twice', async () => {
+  it('include assignments, var and function declarations, but not let, const and class', async () => {
     const code = 'let y = 5; const c = 1; class K {}; z = y; var v = 2; function f() { return y }'
     await engine().execute(code)
     await engine().execute(code)
@@ -14,7 +14,7 @@ describeEngines('the variables of Node engines', { count: 1 }, (engines) => {
     equal(await engine().ns.f(), 5)
   })
 
-  it('are used by code with await at its top', async () => {
+  it('are available to code with a top-level await', async () => {
     await engine().execute("path = await import('node:path'); const gone = 1")
     deepEqual(
       await engine().evaluate("{ sum: a + (await Promise.resolve(2)), path: path.join('a', 'b') } // both", {
@@ -32,7 +32,7 @@ describeEngines('the variables of Node engines', { count: 1 }, (engines) => {
     )
   })
 
-  it('may take the place of what is global, until they are cleared', async () => {
+  it('can shadow built-in globals until they are cleared', async () => {
     await engine().set({ process: 1, task: 2 })
     deepEqual(await engine().names(), ['process', 'task'])
     await engine().clear()
@@ -41,7 +41,7 @@ describeEngines('the variables of Node engines', { count: 1 }, (engines) => {
     deepEqual(await engine().names(), [])
   })
 
-  it('are live in ns, with their methods and async functions', async () => {
+  it('are accessible through ns, including methods and async functions', async () => {
     await engine().execute(
       'add = async (a, b) => a + b; counter = { count: 5, next() { return ++this.count } }',
     )

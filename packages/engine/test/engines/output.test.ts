@@ -46,7 +46,7 @@ for (const language of ['node', 'python'] as const) {
       lines.length = 0
     })
 
-    it('is given line by line, with the engine and what has printed it, before the result', async () => {
+    it('is delivered line by line, with its engine and task, before the result', async () => {
       await engines().run(both)
       const [{ name: engine } = { name: '' }] = engines()
       deepEqual(lines, [
@@ -56,7 +56,7 @@ for (const language of ['node', 'python'] as const) {
       ])
     })
 
-    it('has a whole line for what a task has printed in parts', async () => {
+    it('joins partial writes into one line', async () => {
       await engines().run(parts)
       await engines().run(parts)
       deepEqual(
@@ -65,7 +65,7 @@ for (const language of ['node', 'python'] as const) {
       )
     })
 
-    it('may arrive in bytes that are parts of characters', async () => {
+    it('decodes a character that is split across writes', async () => {
       await engines().run(bytes)
       deepEqual(
         lines.map(({ text }) => text),
@@ -73,7 +73,7 @@ for (const language of ['node', 'python'] as const) {
       )
     })
 
-    it('includes that of programs that tasks start', async () => {
+    it('includes the output of subprocesses', async () => {
       const line = new Promise<void>((resolve) => {
         printed = resolve
       })
@@ -87,7 +87,7 @@ for (const language of ['node', 'python'] as const) {
   })
 }
 
-describe('output that is not collected', () => {
+describe('output without a callback', () => {
   const program = (output: string) => `
     import { Engines } from '@czmq/engine'
     const engines = await Engines.start({ count: 1, output: '${output}' })
@@ -102,11 +102,11 @@ describe('output that is not collected', () => {
     return [stdout, stderr]
   }
 
-  it('is printed by the program after the name of the engine', () => {
+  it('is printed with the engine name as a prefix', () => {
     deepEqual(run('inherit'), ['node-1 | one\n', 'node-1 | two\n'])
   })
 
-  it('is dropped if it is ignored', () => {
+  it('is discarded with the option ignore', () => {
     deepEqual(run('ignore'), ['', ''])
   })
 })

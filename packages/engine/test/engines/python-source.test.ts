@@ -11,12 +11,12 @@ type Loose = (...args: unknown[]) => unknown
 
 const options: StartOptions = { language: 'python', count: 1, env: { TZ: 'America/New_York' } }
 
-describeEngines('source in Python', options, (engines) => {
+describeEngines('a python() source', options, (engines) => {
   const engine = () => engines().at(0) as Engine
   const run = (source: string, ...args: unknown[]) => engines().run(python<Loose>(source), ...args)
   before(() => engine().set({ ten: 10 }))
 
-  it('has classes whose pickles load wherever the source has run, and advises module() elsewhere', async () => {
+  it('defines classes that unpickle in any engine that has run it, and suggests module() in others', async () => {
     const source = 'import pickle\nclass Box: pass\ndef dump(): return pickle.dumps(Box())'
     const [pickled, load] = [
       await run(source),
@@ -33,7 +33,7 @@ describeEngines('source in Python', options, (engines) => {
 
   // Each runs once complete in itself, and once with a variable of the engine
   const sources: Record<string, string> = {
-    'global names at its top':
+    'top-level global statements':
       'level = 1\ndef raise_it():\n  global level\n  level = TEN\ndef f():\n  raise_it()\n  return level',
     'a ClassVar in a dataclass':
       'from __future__ import annotations\nfrom dataclasses import dataclass\nfrom typing import ClassVar\n@dataclass\nclass Box:\n  all: ClassVar[list] = []\n  size: int\ndef f(): return Box(TEN).size',
@@ -53,11 +53,11 @@ describeEngines('source in Python', options, (engines) => {
       'import multiprocessing\ndef inner(n): return n * TEN\ndef f():\n  with multiprocessing.get_context("fork").Pool(1) as pool: return pool.apply(inner, (1,))',
   }
   for (const [what, source] of Object.entries(sources))
-    it(`may have ${what}`, async () => {
+    it(`supports ${what}`, async () => {
       for (const ten of ['10', 'ten']) equal(await run(source.replace('TEN', ten)), 10, ten)
     })
 
-  it('has its own globals, which all its uses share, and no other source', async () => {
+  it('has its own globals, shared between its calls but not with other sources', async () => {
     const counter = (start: number) =>
       `n = ${start}\ndef f(*_):\n  global n\n  n += 1\n  return globals()["n"]`
     deepEqual([await run(counter(0)), await run(counter(100)), await run(counter(0))], [1, 101, 2])
@@ -70,30 +70,30 @@ describeEngines('source in Python', options, (engines) => {
     deepEqual(await engine().names(), ['ten'])
   })
 
-  it('never takes a local of an outer function for a global', async () => {
+  it('never resolves a global to a local of an outer function', async () => {
     const source = 'n = 1\ndef f():\n  n = 2\n  def inner():\n    global n\n    return n\n  return inner() * '
     equal(await run(`${source}10`), 10)
     await rejects(run(`${source}ten`), /inner declares global n, but a function around it has a local n/)
   })
 
-  it('refuses a dict whose keys are equal in JavaScript', async () => {
+  it('cannot return a dict whose keys collide in JavaScript', async () => {
     const source = 'from enum import Enum\ndef f(): return {Enum("A", "x").x: "a", Enum("B", "x").x: "b"}'
     await rejects(run(source), /several keys that are 1 in JavaScript/)
   })
 
-  it('sets variables of the engine with other global names', async () => {
+  it('sets engine variables through globals that it does not define itself', async () => {
     await run('def f():\n  global maths, ten\n  import math as maths\n  ten = 10')
     await run('def f(): globals()["made"] = 2')
     equal(await run('lambda: maths.sqrt(made * 8)'), 4)
   })
 
-  it('is found by children that are spawned', async () => {
+  it('can be imported by spawned multiprocessing children', async () => {
     const source =
       'from czmq_engine import task\nimport multiprocessing as m\ndef inner(): return 7\ndef f():\n  with m.get_context("spawn").Pool(1) as pool: return pool.apply(inner)'
     equal(await run(source), 7)
   })
 
-  it('may fork twice, and the grandchild keeps its files', async () => {
+  it('can fork twice without closing the files of the grandchild', async () => {
     const source = `
       import os
       def f():
@@ -112,7 +112,7 @@ describeEngines('source in Python', options, (engines) => {
     equal(resolveFunction(python(source)).name, 'läst')
   })
 
-  it('is found in files by relative paths and with dots in their names, or the error says where to put it', async () => {
+  it('loads modules by relative path or with dots in their names, and explains missing ones', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'czmq-source-'))
     try {
       mkdirSync(join(folder, 'lib'))
@@ -129,7 +129,7 @@ describeEngines('source in Python', options, (engines) => {
     }
   })
 
-  it('returns dates and integers of any length unchanged', async () => {
+  it('round-trips dates and integers of any length', async () => {
     const dates = fc.date({ min: new Date('0001-01-02'), max: new Date('9999-12-30'), noInvalidDate: true })
     const limit = 10n ** 9000n
     const values = [
@@ -140,7 +140,7 @@ describeEngines('source in Python', options, (engines) => {
     deepEqual(await run('lambda values: values', values), values)
   })
 
-  it('returns simpler values for those that JavaScript lacks', async () => {
+  it('converts types that JavaScript lacks to simpler values', async () => {
     const source = `
       from __future__ import annotations
       import dataclasses, datetime, decimal, enum, pathlib, uuid

@@ -18,7 +18,7 @@ for (const concurrency of [1, 4])
         ['def', 'threading.current_thread()'],
         ['async def', 'asyncio.current_task()'],
       ])
-        it(`stay in one place and context, also beside other work (${kind})`, async () => {
+        it(`keep their thread or asyncio task and their context while other work runs (${kind})`, async () => {
           const steps = python<Loose>(`
 import asyncio, decimal, threading
 ${kind} steps(digits):
@@ -51,7 +51,7 @@ def rows():
         for await (const row of engines().stream(rows)) if (String(row) === '300') break
       })
 
-      it('get a cancellation of their task at their next await', async () => {
+      it('receive a cancellation of their asyncio task at the next await', async () => {
         const slow = python<Loose>(`
 import asyncio
 async def slow():
@@ -65,7 +65,7 @@ async def slow():
         equal((await all(engines().stream(slow))).at(-1), 'cancelled')
       })
 
-      it('are ended by asyncio.timeout', async function () {
+      it('are stopped by asyncio.timeout', async function () {
         if (!(await engines().run(python<Loose>('lambda: hasattr(__import__("asyncio"), "timeout")'))))
           skipWithout(this, 'Python 3.11')
         const late = python<Loose>(`
@@ -78,7 +78,7 @@ async def late():
         await rejects(all(engines().stream(late)), { type: 'TimeoutError' })
       })
 
-      it('have the context variables of setup, as all tasks do', async () => {
+      it('inherit the context variables set by setup, like all tasks', async () => {
         deepEqual(new Set(await engines().map(precision, numbers(20)).toArray()), new Set([7]))
       })
     },

@@ -21,7 +21,7 @@ async function untilExited(pid: number): Promise<void> {
 }
 
 describe('an engine that reaches its limit with open streams', () => {
-  it('gives new work to a new process, and ends the old one with its last stream', async () => {
+  it('sends new work to a new process, and stops the old process after its last stream', async () => {
     await using engines = await Engines.start({ count: 1, maxTasks: 2 })
     const [one, two, three] = [engines.stream(pids), engines.stream(pids), engines.stream(pids)]
     const old = await pidOf(one)
@@ -37,7 +37,7 @@ describe('an engine that reaches its limit with open streams', () => {
     await untilExited(successor)
   })
 
-  it('fails only the streams of an old process that dies', async () => {
+  it('fails only the streams of a retired process if that process dies', async () => {
     await using engines = await Engines.start({ count: 1, maxTasks: 1 })
     const [one, two] = [engines.stream(pids), engines.stream(pids)]
     const [old] = [await pidOf(one), await pidOf(two)]
@@ -46,7 +46,7 @@ describe('an engine that reaches its limit with open streams', () => {
     equal((await all(two)).length, 199)
   })
 
-  it('lets old streams go on while the new process is busy, and ends them on restart', async () => {
+  it('serves old streams while the new process is busy, and fails them on restart', async () => {
     await using engines = await Engines.start({ count: 1, maxTasks: 2 })
     const [one, two] = [engines.stream(pids), engines.stream(pids)]
     await Promise.all([pidOf(one), pidOf(two)])
@@ -60,7 +60,7 @@ describe('an engine that reaches its limit with open streams', () => {
     equal(await engines.run(() => 1), 1)
   })
 
-  it('lets its streams go on while it waits for its last task', async () => {
+  it('keeps serving its streams while its last task is running', async () => {
     await using engines = await Engines.start({ count: 1, concurrency: 2, maxTasks: 2 })
     const stream = engines.stream(pids)
     const old = await pidOf(stream)
@@ -72,7 +72,7 @@ describe('an engine that reaches its limit with open streams', () => {
     notEqual(await engines.run(() => process.pid), old)
   })
 
-  it('reports to the streams of an old process that it was closed', async () => {
+  it('fails the streams of a retired process on close', async () => {
     await using engines = await Engines.start({ count: 1, maxTasks: 1 })
     const stream = engines.stream(pids)
     await pidOf(stream)

@@ -18,12 +18,12 @@ describeWith('pandas', hasPackage('pandas'), 'tables and pandas', function () {
   after(() => pythons.close())
   const rows = async (code: string) => [...(await engine.evaluate<Table>(code))]
 
-  it('may have a Buffer as a column of numbers', async () => {
+  it('sends a Buffer column as numbers', async () => {
     const table = new Table({ level: Buffer.from([9, 1, 2]).subarray(1) })
     deepEqual([...(await engine.evaluate<Table>('table', { table }))], [{ level: 1 }, { level: 2 }])
   })
 
-  it('go there and back with their types', async () => {
+  it('round-trips a table with its column types', async () => {
     const table = Table.from([
       {
         n: 1,
@@ -57,7 +57,7 @@ describeWith('pandas', hasPackage('pandas'), 'tables and pandas', function () {
     equal(await engine.evaluate('str(back.n.dtype)', { back }), 'int64')
   })
 
-  it('keep the types of typed arrays, the order of columns, and their rows if they are empty', async () => {
+  it('preserves typed array types, column order, and the row count of a table without columns', async () => {
     const table = new Table(
       new Map([
         ['z', new Int16Array([1])],
@@ -70,7 +70,7 @@ describeWith('pandas', hasPackage('pandas'), 'tables and pandas', function () {
     deepEqual(await engine.evaluate('none.shape', { none: Table.from([]) }), [0, 0])
   })
 
-  it('have the index as columns, unless it only numbers the rows', async () => {
+  it('converts the index to columns, unless it only numbers the rows', async () => {
     deepEqual(await rows('sales[sales.n > 2]'), [{ city: 'b', n: 4 }])
     deepEqual(await rows('sales.groupby("city").n.sum()'), [
       { city: 'a', n: 2 },
@@ -89,7 +89,7 @@ describeWith('pandas', hasPackage('pandas'), 'tables and pandas', function () {
     deepEqual(await rows('sales[["n"]].sum()'), [{ index: 'n', value: 7 }])
   })
 
-  it('are the same after their way to JavaScript and back, whatever their values', async () => {
+  it('round-trips random DataFrames through JavaScript unchanged', async () => {
     const frames = module<{ make(seed: number): Table; compare(seed: number, table: Table): void }>(
       new URL('../modules/frames.py', import.meta.url),
     )
@@ -102,7 +102,7 @@ describeWith('pandas', hasPackage('pandas'), 'tables and pandas', function () {
     }
   })
 
-  it('keep all labels of a Series except the plain index', async () => {
+  it('keeps the index of a Series unless it is the default RangeIndex', async () => {
     const names = async (code: string) => (await engine.evaluate<Table>(code)).names
     for (const index of [
       'range(2021, 2024)',
@@ -121,7 +121,7 @@ describeWith('pandas', hasPackage('pandas'), 'tables and pandas', function () {
     deepEqual(await names('sales.set_axis(list("xyz")).head(0)'), ['index', 'city', 'n'])
   })
 
-  it('make numeric columns of bigints and of float()', async () => {
+  it('converts bigints and float() values to numeric columns', async () => {
     const table = new Table({
       gap: [1n, null],
       mixed: [1, 2n ** 60n],
@@ -132,7 +132,7 @@ describeWith('pandas', hasPackage('pandas'), 'tables and pandas', function () {
     deepEqual([...(await engine.get<Table>('table'))][1], { gap: null, mixed: 2n ** 60n, top: 0, share: 2 })
   })
 
-  it('take another type for a column whose values the program has changed', async () => {
+  it('infers a new type for a column whose values no longer fit', async () => {
     const code =
       'pd.DataFrame({"a": [1, 2], "b": pd.array([1, None], "Int8"), "c": [True, False], "d": [0.5, None]})'
     const table = await engine.evaluate<Table>(code)
@@ -141,7 +141,7 @@ describeWith('pandas', hasPackage('pandas'), 'tables and pandas', function () {
     deepEqual([...(await engine.evaluate<Table>('table', { table }))], [...table])
   })
 
-  it('may have NA in a label, and times at the ends of the calendar', async () => {
+  it('supports NA in a label, and the minimum and maximum Timestamp', async () => {
     deepEqual(await rows('pd.Series([1], name=("a", pd.NA))'), [{ 'a_<NA>': 1 }])
     deepEqual(await rows('pd.Series([pd.Timestamp.min, pd.Timestamp.max]).dt.tz_localize("UTC")'), [
       { value: new Date('1677-09-21T00:12:43.145Z') },
@@ -156,7 +156,7 @@ describeWith('pandas', hasPackage('pandas'), 'tables and pandas', function () {
     ])
   })
 
-  it('have null for all kinds of missing values', async () => {
+  it('converts every kind of missing value to null', async () => {
     const code = `pd.DataFrame({
       "int": pd.array([1, None], "Int64"), "float": pd.array([0.5, None], "Float64"), "text": pd.array(["a", None], "string"),
       "kind": pd.Categorical(["a", None]), "bin": pd.cut([1, 9], [0, 2]), "mixed": ["a", np.nan], "na": [True, pd.NA],
@@ -175,7 +175,7 @@ describeWith('pandas', hasPackage('pandas'), 'tables and pandas', function () {
     deepEqual(new Set(Object.values(second)), new Set([null]))
   })
 
-  it('take times without a zone for local time, in all their forms', async () => {
+  it('treats naive times as local time in every representation', async () => {
     await engine.execute(
       'times = pd.Series(pd.to_datetime(["2024-01-01 00:00:00.001", "2024-07-01 00:00:00.000"]))',
     )
@@ -191,7 +191,7 @@ describeWith('pandas', hasPackage('pandas'), 'tables and pandas', function () {
       deepEqual((await engine.evaluate<Table>(code)).columns.value, local, code)
   })
 
-  it('come with arrays of strings, and refuse what JavaScript lacks with advice', async () => {
+  it('converts string arrays, and rejects unsupported values with advice', async () => {
     deepEqual(await engine.evaluate('[np.array([["a"], ["b"]]), sales.city.unique(), sales.columns]'), [
       [['a'], ['b']],
       ['b', 'a'],
@@ -206,14 +206,14 @@ describeWith('pandas', hasPackage('pandas'), 'tables and pandas', function () {
     await rejects(engine.evaluate('sales.to_dict().keys()'), /Convert it with list\(\)/)
   })
 
-  it('may have types and arrays as values', async () => {
+  it('supports dtypes and arrays as cell values', async () => {
     const types = await engine.evaluate<Table>('sales.astype({"city": "category"}).dtypes')
     deepEqual(types.columns.value, ['category', 'int64'])
     const unique = await engine.evaluate('sales.groupby("city").n.unique()')
     equal(JSON.stringify(unique), '[{"city":"a","n":[2]},{"city":"b","n":[1,4]}]')
   })
 
-  it('may be items and args of a map', async () => {
+  it('accepts tables as the items and args of a map', async () => {
     const merge = python<(part: Table, names: Table) => Table>('lambda part, names: part.merge(names)')
     const parts = Array.from({ length: 20 }, (_, n) => Table.from([{ n, id: n % 2 }]))
     const merged = await pythons
@@ -223,7 +223,7 @@ describeWith('pandas', hasPackage('pandas'), 'tables and pandas', function () {
   })
 
   // Debian 12 has neither polars nor pyarrow, nor, by default, pydantic
-  it('come from polars, if that is installed', async function () {
+  it('converts polars frames', async function () {
     if (!hasPackage('polars')) skipWithout(this, 'polars')
     await engine.execute('import datetime as dt, polars as pl')
     const code =
@@ -242,7 +242,7 @@ describeWith('pandas', hasPackage('pandas'), 'tables and pandas', function () {
     match([...found].join('|'), /^Int64 float64 (str|object) datetime64\[.s, UTC\]$/)
   })
 
-  it('may have types of pyarrow, whose own tables are refused with advice, if that is installed', async function () {
+  it('converts pyarrow-backed columns, and rejects pyarrow tables with advice', async function () {
     if (!hasPackage('pyarrow')) skipWithout(this, 'pyarrow')
     await engine.execute(
       'import pyarrow as pa\narrow = pa.table({"n": [1, None], "s": ["a", None], "b": [True, None]})',
@@ -252,13 +252,13 @@ describeWith('pandas', hasPackage('pandas'), 'tables and pandas', function () {
     equal(await engine.evaluate('" ".join(map(str, table.dtypes))', { table }), 'Int64 string boolean')
   })
 
-  it('may be models of pydantic, if that is installed', async function () {
+  it('converts pydantic models to plain objects', async function () {
     if (!hasPackage('pydantic')) skipWithout(this, 'pydantic')
     await engine.execute('import datetime as dt, pydantic\nclass Model(pydantic.BaseModel):\n  day: dt.date')
     deepEqual(await engine.evaluate('Model(day="2024-01-02")'), { day: '2024-01-02' })
   })
 
-  it('need pandas, which the error says', async () => {
+  it('explains that a Table needs pandas if it is missing', async () => {
     await using bare = await Engines.start({ language: 'python', count: 1, args: ['-S', '-I'] })
     await rejects(
       (bare.at(0) as Engine).set({ table: Table.from([{ n: 1 }]) }),

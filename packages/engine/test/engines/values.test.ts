@@ -10,7 +10,7 @@ type Same = (value: unknown) => unknown
 /** Values that Python has, too. */
 const ALIKE: Record<string, unknown> = {
   numbers: [0, -0, 0.1, 1e300, 5e-324, Number.MAX_SAFE_INTEGER, Number.NaN, Number.NEGATIVE_INFINITY],
-  'large numbers, which stay numbers': [2 ** 53, -(2 ** 60), 1e20, 1e21],
+  'large numbers, without converting them to bigint': [2 ** 53, -(2 ** 60), 1e20, 1e21],
   bigint: [2n ** 80n, -(2n ** 80n)],
   'strings of any characters': ['', 'ä😀', '\0', '\u2028', 'half of a pair: \ud83d'],
   'booleans and null': [true, false, null],
@@ -29,7 +29,7 @@ const ALIKE: Record<string, unknown> = {
     ...[new Int16Array([-1]), new Int32Array([-1]), new Uint16Array([1]), new Uint32Array([2 ** 32 - 1])],
     ...[new BigInt64Array([-5n]), new BigUint64Array([2n ** 63n]), new Float64Array(0)],
   ],
-  'arrays that are part of others': new Float64Array([1, 2, 3, 4]).subarray(1, 3),
+  subarrays: new Float64Array([1, 2, 3, 4]).subarray(1, 3),
   'large arrays': new Float64Array(200_000).fill(0.5),
 }
 
@@ -49,14 +49,14 @@ const OTHERWISE: Record<string, [before: unknown, after: unknown]> = {
 
 function itKeeps(values: Record<string, unknown>, engines: () => Engines, same: AnyFunction): void {
   for (const [name, value] of Object.entries(values))
-    it(`keep ${name}`, async () => deepStrictEqual(await engines().run(same as Same, value), value))
+    it(`round-trips ${name}`, async () => deepStrictEqual(await engines().run(same as Same, value), value))
 }
 
 function itRefuses(language: 'node' | 'python', engines: () => Engines): void {
   const refusal = { name: 'TypeError', message: /^result\.rows\[1\] is an? / }
   const code = language === 'node' ? '({ rows: [0, () => 1] })' : '{"rows": [0, object()]}'
 
-  it('are refused at once when they are arguments', async () => {
+  it('rejects an unsupported argument before sending it', async () => {
     const run = engines().run(
       python('f') as AnyFunction,
       ...([1, { rows: [0, { callback() {} }] }] as never[]),
@@ -73,7 +73,7 @@ function itRefuses(language: 'node' | 'python', engines: () => Engines): void {
     )
   })
 
-  it('are those of the time of the call, whatever the program does with its arrays later', async () => {
+  it('sends a snapshot of an array that the program modifies after the call', async () => {
     const first =
       language === 'node'
         ? (array: Float64Array) => array[0]
@@ -86,11 +86,11 @@ function itRefuses(language: 'node' | 'python', engines: () => Engines): void {
     }
   })
 
-  it('are refused by the engine when they are results', async () => {
+  it('rejects an unsupported result', async () => {
     await rejects(engines().at(0)?.evaluate(code) ?? assert.fail(), refusal)
   })
 
-  it('fail alone among the items and results of a map', async () => {
+  it('fails only the map items with an unsupported input or result', async () => {
     const same =
       language === 'node'
         ? (each: unknown) => (each === 5 ? new URL('a:b') : 1)
@@ -117,7 +117,7 @@ function itSendsNumpy(engines: () => Engines): void {
 
   itKeeps({ matrices: MATRICES }, engines, python('lambda value: value'))
 
-  it('arrive as arrays that can be changed', async () => {
+  it('passes writable numpy arrays', async () => {
     const changed = python<(values: Float64Array) => Float64Array>(
       'def f(values):\n  values *= 2\n  return values',
     )
@@ -134,10 +134,10 @@ function itSendsNumpy(engines: () => Engines): void {
     'np.arange(4.0).reshape(2, 2).T': new NdArray(new Float64Array([0, 2, 1, 3]), [2, 2]),
   }
   for (const [code, result] of Object.entries(results))
-    it(`are sent: ${code}`, async () => deepStrictEqual(await evaluated(code), result))
+    it(`returns ${code}`, async () => deepStrictEqual(await evaluated(code), result))
 }
 
-describeEngines('values of Node engines', { count: 1 }, (engines) => {
+describeEngines('values in Node.js engines', { count: 1 }, (engines) => {
   const same: Same = (value) => value
   itKeeps(ALIKE, engines, same)
   itKeeps(
@@ -156,12 +156,12 @@ for (const [title, args] of [
     const same = python<Same>('lambda value: value')
     itKeeps(ALIKE, engines, same)
     for (const [name, [before, after]] of Object.entries(OTHERWISE))
-      it(`change ${name}`, async () => deepStrictEqual(await engines().run(same, before), after))
+      it(`converts ${name}`, async () => deepStrictEqual(await engines().run(same, before), after))
 
     if (args.length === 0) {
       itRefuses('python', engines)
       describeWith('numpy', HAS_NUMPY, 'with numpy', () => itSendsNumpy(engines))
     } else
-      it('need numpy for matrices, and say how to install it', () =>
+      it('rejects a matrix without numpy, and explains how to install it', () =>
         rejects(engines().run(same, MATRICES), /needs numpy.*pip install numpy/))
   })

@@ -26,7 +26,7 @@ describeBoth('the death of an engine', (language, tasks) => {
     })
   })
 
-  it('is reported though a program that has left it holds its output', async () => {
+  it('is reported even if a detached subprocess keeps its output pipes open', async () => {
     let daemon = 0
     const report = (pid: unknown) => {
       daemon = Number(pid)
@@ -35,7 +35,7 @@ describeBoth('the death of an engine', (language, tasks) => {
     process.kill(daemon)
   })
 
-  it('in idleness costs nothing, and its variables are gone', async () => {
+  it('fails no task if the engine was idle, but loses its variables', async () => {
     await engine.set({ kept: 1 })
     const { pid } = engine.info
     process.kill(pid, 'SIGKILL')
@@ -44,7 +44,7 @@ describeBoth('the death of an engine', (language, tasks) => {
     await rejects(engine.get('kept'), (error) => error instanceof TaskError && /kept/.test(error.message))
   })
 
-  it('leaves it busy with the tasks that its new process has to do', async () => {
+  it('delays idle() until the new process has finished the remaining tasks', async () => {
     const fatal = rejects(engine.run(tasks.die, true), EngineDied)
     const next = engine.run(tasks.rest, 50)
     await engine.idle()
@@ -53,7 +53,7 @@ describeBoth('the death of an engine', (language, tasks) => {
     await fatal
   })
 
-  it('is reported when its answers are damaged', async () => {
+  it('is reported if its replies are malformed', async () => {
     await rejects(engines.run(tasks.disturb), (error) => {
       ok(error instanceof EngineDied)
       match(error.message, /Its replies cannot be read/)

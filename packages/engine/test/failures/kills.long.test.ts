@@ -56,7 +56,7 @@ describeBoth('engines that are killed', (language, tasks) => {
   const entries = (length: number): [string, number][] =>
     Array.from({ length }, (_, number) => [file, number])
 
-  it('cost a task at most, which is named; no task runs twice, and all others run', async () => {
+  it('lose at most one task per kill, and run every other task exactly once', async () => {
     const lost: number[] = []
     let read = 0
     for await (const result of engines
@@ -80,7 +80,7 @@ describeBoth('engines that are killed', (language, tasks) => {
     equal(all.size, 6000)
   })
 
-  it('cost nothing with retries', async () => {
+  it('lose no task with retries', async () => {
     let read = 0
     for await (const value of engines.map(tasks.note, entries(2400), { retries: 9 })) {
       equal(value, read ** 2)
@@ -90,7 +90,7 @@ describeBoth('engines that are killed', (language, tasks) => {
     equal(new Set(begun()).size, 2400)
   })
 
-  it('lose the one task that kills each engine, when it has had its retries', async () => {
+  it('fail only the item that kills every engine, once its retries are used up', async () => {
     const items = Array.from({ length: 400 }, (_, number) => number)
     // Known to be short, so that items travel in lists
     await engines.map(tasks.dieOf13, items.slice(100)).toArray()
@@ -103,7 +103,7 @@ describeBoth('engines that are killed', (language, tasks) => {
     equal(died() - before, 2)
   })
 
-  it('lose a call, but not those behind it', async () => {
+  it('fail the running call, but not the calls queued after it', async () => {
     const deadly = rejects(engines.run(tasks.die, true), EngineDied)
     const others = Array.from({ length: 50 }, () => engines.run(tasks.die, false))
     await deadly

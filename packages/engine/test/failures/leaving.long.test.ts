@@ -39,7 +39,7 @@ describeWith('ps', spawnSync('ps').status === 0, 'a program with engines', () =>
     return { program, lines, pids: JSON.parse((await lines.next()).value) }
   }
 
-  it('that is killed leaves no processes and no files', async () => {
+  it('leaves no processes or files behind when it is killed', async () => {
     const { program, pids } = await leaving('loop')
     deepEqual(running(pids), pids)
     program.kill('SIGKILL')
@@ -50,19 +50,19 @@ describeWith('ps', spawnSync('ps').status === 0, 'a program with engines', () =>
     ['exit', 3],
     ['throw', 1],
   ] as const)
-    it(`that ends by ${how} leaves no processes and no files`, async () => {
+    it(`leaves no processes or files behind when it ends by ${how}`, async () => {
       const { program, pids } = await leaving(how, LANGUAGES.slice(-1))
       deepEqual(await once(program, 'exit'), [code, null])
       await nothingIsLeft(pids, folder)
     })
 
-  it('ends by itself when it has nothing to do', async () => {
+  it('exits by itself when its engines are idle', async () => {
     const { program, pids } = await leaving('forget')
     deepEqual(await once(program, 'exit'), [0, null])
     await nothingIsLeft(pids, folder)
   })
 
-  it('decides itself what Ctrl-C does to its tasks', async () => {
+  it('keeps its tasks running if it handles Ctrl-C', async () => {
     const { program, pids, lines } = await leaving('interrupt')
     process.kill(-(program.pid ?? 0), 'SIGINT')
     equal((await lines.next()).value, 'interrupted')

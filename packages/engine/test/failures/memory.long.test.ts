@@ -32,7 +32,7 @@ describeBoth('large arrays', (language) => {
   })
   after(() => engines.close())
 
-  it('take a few times their size of memory, and time in proportion to it', async () => {
+  it('need memory and time in proportion to their size', async () => {
     const send = async (megabytes: number) => {
       const array = new Float64Array((megabytes * MB) / 8).fill(1)
       // Not the time on the clock, for which other processes count
@@ -53,7 +53,7 @@ describeBoth('large arrays', (language) => {
     ok(large < 20 * small + 1_000_000, `${large} µs beside ${small} µs`)
   })
 
-  it('stay in their engines while nobody reads results', async () => {
+  it('do not pile up in the program while results are not read', async () => {
     let taken = 0
     function* arrays(): Generator<Float64Array> {
       for (; taken < 24; taken++) yield new Float64Array((16 * MB) / 8).fill(taken)

@@ -31,7 +31,7 @@ describeBoth('maps', (language, tasks) => {
   after(() => engines.close())
 
   for (const kind of ['now', 'later'] as const)
-    it(`take no more items of an endless source when nobody reads (${kind})`, async () => {
+    it(`stop consuming an infinite source while results are not read (${kind})`, async () => {
       const numbers = new Numbers()
       const results = engines.map(tasks.echo, numbers[kind](), { window: 100 })[Symbol.asyncIterator]()
       for (let index = 0; index < 500; index++) equal((await results.next()).value, index)
@@ -45,7 +45,7 @@ describeBoth('maps', (language, tasks) => {
     })
 
   for (const kind of ['now', 'later'] as const)
-    it(`stop what runs when the reader leaves, and close the source (${kind})`, async () => {
+    it(`cancel running items and close the source on break (${kind})`, async () => {
       const numbers = new Numbers()
       const pids = [...engines].map(({ info }) => info.pid)
       for await (const value of engines.map(tasks.rest, numbers[kind](), { ahead: 0 })) if (value === 3) break
@@ -58,7 +58,7 @@ describeBoth('maps', (language, tasks) => {
       )
     })
 
-  it('let the reader leave while the source waits for an item that never comes', async () => {
+  it('allow a break while the source is waiting for an item that never arrives', async () => {
     async function* stuck(): AsyncGenerator<number> {
       yield 1
       await new Promise(() => {})
@@ -69,7 +69,7 @@ describeBoth('maps', (language, tasks) => {
     }
   })
 
-  it('end with the error of the source', async () => {
+  it('fail with the error that the source throws', async () => {
     const error = new Error('no more disks')
     function* broken(): Generator<number> {
       yield 1
@@ -86,7 +86,7 @@ describeBoth('maps', (language, tasks) => {
     equal(await engines.run(tasks.echo, 5), 5)
   })
 
-  it('report an item that cannot travel at its place, and go on', async () => {
+  it('fail only the item that cannot be sent', async () => {
     const items = Array.from({ length: 100 }, (_, index) => (index === 50 ? Symbol('fifty') : index))
     const failed: number[] = []
     for await (const { status, index } of engines.map(tasks.echo, items as number[]).settled())
@@ -95,7 +95,7 @@ describeBoth('maps', (language, tasks) => {
     await rejects(engines.map(tasks.echo, items as number[]).toArray(), TypeError)
   })
 
-  it('report an item whose getter throws, and go on', async () => {
+  it('fail only the item whose getter throws', async () => {
     const broken = Object.defineProperty({}, 'value', {
       enumerable: true,
       get() {
@@ -122,14 +122,14 @@ describeBoth('maps', (language, tasks) => {
     await idle(engines)
   })
 
-  it('go on with others when an item has taken too long', async () => {
+  it('continue after an item times out', async () => {
     const results: unknown[] = []
     for await (const result of engines.map(tasks.rest, [1, 1e6, 2], { timeout: 200 }).settled())
       results.push(result.status === 'fulfilled' ? result.value : (result.reason as Error).name)
     deepEqual(results, [1, 'TimeoutError', 2])
   })
 
-  it('survive errors of functions that the program gave them', async () => {
+  it('continue if a callback throws', async () => {
     // Mocha has a listener of its own, which would fail the test
     const listeners = process.listeners('uncaughtException')
     process.removeAllListeners('uncaughtException')
@@ -147,7 +147,7 @@ describeBoth('maps', (language, tasks) => {
     }
   })
 
-  it('take nothing for dead while the program computes', async () => {
+  it('do not time out tasks while the event loop of the program is blocked', async () => {
     const pids = [...engines].map(({ info }) => info.pid)
     const results = engines.map(tasks.rest, [10, 20, 30, 40], { timeout: 500 }).toArray()
     const call = engines.with({ timeout: 300 }).run(tasks.rest, 5)
@@ -164,7 +164,7 @@ describeBoth('maps', (language, tasks) => {
 })
 
 describeBoth('engines with concurrency', (language, tasks) => {
-  it('overlap tasks that wait, and lose all of these when they die', async () => {
+  it('overlap asynchronous tasks, and fail all running tasks when they die', async () => {
     await using engines = await Engines.start({ language, count: 1, concurrency: 4 })
     await engines.run(tasks.rest, 1)
     const start = performance.now()
@@ -182,7 +182,7 @@ describeBoth('engines with concurrency', (language, tasks) => {
     for (const each of lost) ok(each.status === 'rejected' && each.reason instanceof EngineDied)
   })
 
-  it('stop one of them, and no other', async () => {
+  it('cancel one task without affecting the others', async () => {
     await using engines = await Engines.start({ language, count: 1, concurrency: 3 })
     const { pid } = engines.at(0)?.info ?? {}
     const others = [engines.run(tasks.rest, 400), engines.run(tasks.rest, 500)]

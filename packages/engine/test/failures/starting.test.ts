@@ -12,39 +12,39 @@ describeBoth('engines that cannot start', (language, tasks) => {
   })
   afterEach(() => rmSync(folder, { recursive: true }))
 
-  it('name an interpreter that is missing, and what to do', async () => {
+  it('report a missing interpreter, with advice', async () => {
     await rejects(Engines.start({ language, command: '/nowhere/interpreter' }), (error: Error) => {
       match(error.message, /There is no interpreter \/nowhere\/interpreter\. .*[Ss]et command/)
       return true
     })
   })
 
-  it('name a working folder that is missing', async () => {
+  it('report a missing working directory', async () => {
     await rejects(
       Engines.start({ language, cwd: join(folder, 'missing') }),
       /folder.*missing, does not exist/,
     )
   })
 
-  it('name a file that is no program', async () => {
+  it('report a command that is not executable', async () => {
     const command = join(folder, 'text')
     writeFileSync(command, 'hello')
     await rejects(Engines.start({ language, command }), /text could not be started.*EACCES/)
   })
 
-  it('name an environment that is refused', async () => {
+  it('report an invalid environment variable', async () => {
     const env = { BROKEN: 'a\0b' }
     await rejects(Engines.start({ language, env, count: 2 }), /could not be started.*null bytes/)
   })
 
-  it('show what was written to stderr', async () => {
+  it('include stderr in the error', async () => {
     await rejects(
       Engines.start({ language, args: ['--no-such-option'] }),
       /exit code \d+.*\n.*no-such-option/s,
     )
   })
 
-  it('are tried three times later on, then all that waits for them is rejected', async () => {
+  it('are restarted three times after a death, and then reject their queued tasks', async () => {
     const command = join(folder, 'interpreter')
     const interpreter = language === 'node' ? process.execPath : 'python3'
     const starts = join(folder, 'starts')
@@ -74,8 +74,8 @@ function isLoss(error: Error): boolean {
   return true
 }
 
-describeBoth('engines that are closed', (language, tasks) => {
-  it('reject what they have, and what waits for them', async () => {
+describeBoth('closed engines', (language, tasks) => {
+  it('reject their running and queued tasks', async () => {
     const engines = await Engines.start({ language, count: 2 })
     const calls = Array.from({ length: 20 }, () => engines.run(tasks.wait))
     const mapped = engines
@@ -91,7 +91,7 @@ describeBoth('engines that are closed', (language, tasks) => {
     await engines.close()
   })
 
-  it('say so to callers that have not awaited their results', async () => {
+  it('tell the caller to await results before close()', async () => {
     const engines = await Engines.start({ language, count: 1 })
     const forgotten = rejects(engines.run(tasks.wait), (error: Error) => {
       match(error.message, /It was closed before the task finished: await results before close\(\)/)
@@ -102,7 +102,7 @@ describeBoth('engines that are closed', (language, tasks) => {
     await forgotten
   })
 
-  it('reject what waits when the last one is removed, but finish what they have', async () => {
+  it('finish their current tasks when removed, and reject queued tasks if no engine remains', async () => {
     await using started = await Engines.start({ language, count: 1 })
     const engines = new Engines(started)
     await engines.run(tasks.rest, 1)

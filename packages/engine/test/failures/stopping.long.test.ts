@@ -15,7 +15,7 @@ function isTimeout(error: Error): boolean {
   return true
 }
 
-describeBoth('tasks that are no longer wanted', (language, tasks) => {
+describeBoth('cancelling tasks', (language, tasks) => {
   let engines: Engines
   let engine: Engine
   let pid: number
@@ -30,17 +30,17 @@ describeBoth('tasks that are no longer wanted', (language, tasks) => {
   })
   after(() => engines.close())
 
-  it('an endless loop is interrupted at its timeout, and variables stay', async () => {
+  it('interrupts an infinite loop on timeout, and keeps the variables', async () => {
     await rejects(engine.with({ timeout: 50 }).run(tasks.loop), isTimeout)
     await isSame(engine, pid)
   })
 
-  it('a promise that is never settled is given up at its timeout, and variables stay', async () => {
+  it('abandons a promise that never settles on timeout, and keeps the variables', async () => {
     await rejects(engine.with({ timeout: 50 }).run(tasks.wait), isTimeout)
     await isSame(engine, pid)
   })
 
-  it('a signal rejects with its reason', async () => {
+  it('rejects with the reason of the aborted signal', async () => {
     const controller = new AbortController()
     const running = engine.with({ signal: controller.signal }).run(tasks.wait)
     const reason = new Error('changed my mind')
@@ -49,19 +49,19 @@ describeBoth('tasks that are no longer wanted', (language, tasks) => {
     await isSame(engine, pid)
   })
 
-  it('a signal that is aborted already rejects at once', async () => {
+  it('rejects immediately if the signal is already aborted', async () => {
     await rejects(engine.with({ signal: AbortSignal.abort() }).run(tasks.loop), { name: 'AbortError' })
     equal(engine.busy, false)
   })
 
-  it('an interrupt right after the call reaches a task that has not begun', async () => {
+  it('interrupts a task that was sent but has not started yet', async () => {
     const running = engine.run(tasks.loop)
     await engine.interrupt()
     await rejects(running, TaskError)
     await isSame(engine, pid)
   })
 
-  it('tasks before and behind are not hit', async () => {
+  it('does not affect the tasks before and after the cancelled task', async () => {
     const controller = new AbortController()
     const before = engine.run(tasks.rest, 300)
     const unwanted = engine.with({ signal: controller.signal }).run(tasks.echo, 2)
@@ -73,7 +73,7 @@ describeBoth('tasks that are no longer wanted', (language, tasks) => {
     await isSame(engine, pid)
   })
 
-  it('interrupt ends what runs, and nothing else', async () => {
+  it('interrupt() stops only the running task', async () => {
     const loop = engine.run(tasks.loop)
     const behind = engine.run(tasks.echo, 7)
     const interrupted = rejects(loop, (error) => error instanceof TaskError)
@@ -84,18 +84,18 @@ describeBoth('tasks that are no longer wanted', (language, tasks) => {
     await isSame(engine, pid)
   })
 
-  it('interrupt does nothing when nothing runs', async () => {
+  it('interrupt() does nothing on an idle engine', async () => {
     await engine.interrupt()
     await isSame(engine, pid)
   })
 
-  it('waiting for an engine does not count for a timeout', async () => {
+  it('does not count time spent queued towards the timeout', async () => {
     const limited = engine.with({ timeout: 200 })
     const results = [1, 2, 3, 4].map(() => limited.run(tasks.rest, 80))
     deepEqual(await Promise.all(results), [80, 80, 80, 80])
   })
 
-  it('tasks behind one that ends just when it is interrupted are not hit', async () => {
+  it('does not affect the next task if a task finishes just as it is interrupted', async () => {
     // In Node.js a late interrupt may still reach the next task, which then counts as one whose engine has died
     const patient = engine.with({ retries: language === 'node' ? 5 : 0 })
     await patient.run(tasks.compute, 10)
@@ -113,7 +113,7 @@ describeBoth('tasks that are no longer wanted', (language, tasks) => {
     }
   })
 
-  it('many can share a signal', async () => {
+  it('lets many tasks share a signal without a listener warning', async () => {
     const warnings: Error[] = []
     const warn = (warning: Error) => warnings.push(warning)
     process.on('warning', warn)
@@ -126,7 +126,7 @@ describeBoth('tasks that are no longer wanted', (language, tasks) => {
     deepEqual(warnings, [])
   })
 
-  it('many tasks that end just when they are stopped leave the others alone', async () => {
+  it('does not affect other tasks when many tasks finish just as they time out', async () => {
     const results = await Promise.allSettled(
       Array.from({ length: 40 }, (_, index) =>
         index % 2 === 0 ? engine.with({ timeout: 3 }).run(tasks.rest, 3) : engine.run(tasks.echo, index),
@@ -145,14 +145,14 @@ async function started(engine: Engine): Promise<void> {
   await engine.idle({ signal: AbortSignal.timeout(100) }).catch(() => {})
 }
 
-describeWithPython('tasks that are no longer wanted: calls of C in Python', () => {
+describeWithPython('cancelling Python tasks that are blocked in C code', () => {
   let engines: Engines
   before(async () => {
     engines = await Engines.start({ language: 'python', count: 1 })
   })
   after(() => engines.close())
 
-  it('time.sleep is interrupted, and variables stay', async () => {
+  it('interrupts time.sleep, and keeps the variables', async () => {
     const engine = engines.at(0) as Engine
     await engine.set({ kept: 1 })
     const { pid } = engine.info
@@ -161,7 +161,7 @@ describeWithPython('tasks that are no longer wanted: calls of C in Python', () =
     await isSame(engine, pid)
   })
 
-  it('what holds the lock of the interpreter is killed, and the cause says so', async () => {
+  it('kills an engine that holds the GIL, and reports that as the cause', async () => {
     const count = python<() => number>('lambda: sum(range(10**11))')
     const start = performance.now()
     await rejects(engines.with({ timeout: 50 }).run(count), (error: Error) => {
@@ -174,7 +174,7 @@ describeWithPython('tasks that are no longer wanted: calls of C in Python', () =
     equal(await engines.run(python<() => number>('lambda: 5')), 5)
   })
 
-  it('what is killed rejects with the reason of its signal, too', async () => {
+  it('rejects with the abort reason even if the engine had to be killed', async () => {
     class Impatience extends Error {}
     const hold = python<() => void>(`
       def hold():

@@ -50,7 +50,7 @@ const LANGUAGES = {
 }
 
 for (const [language, { isThere, double, square, kind }] of Object.entries(LANGUAGES))
-  describeWith('python3', isThere, `Engines for ${language} that programs share`, () => {
+  describeWith('python3', isThere, `Shared ${language} engines`, () => {
     const options = { language, concurrency: 1 } as EngineOptions
     const slow =
       language === 'python'
@@ -62,7 +62,7 @@ for (const [language, { isThere, double, square, kind }] of Object.entries(LANGU
     })
     afterEach(() => group.close())
 
-    it('keep tasks and functions with the same numbers apart', async () => {
+    it('keep the task and function ids of different programs separate', async () => {
       const [one, other] = [new Program(group, options), new Program(group, options)]
       one.tell(KIND.DEFINE, 1, { kind, code: double })
       other.tell(KIND.DEFINE, 1, { kind, code: square })
@@ -72,7 +72,7 @@ for (const [language, { isThere, double, square, kind }] of Object.entries(LANGU
       equal(group.status.length, 1)
     })
 
-    it('report a death to each program, with the tasks that it has lost', async () => {
+    it('report a death to each program, with its lost tasks', async () => {
       const [one, other] = [new Program(group, options), new Program(group, options)]
       await one.hears(KIND.READY)
       one.tell(KIND.CALL, 5, ['ping'])
@@ -86,7 +86,7 @@ for (const [language, { isThere, double, square, kind }] of Object.entries(LANGU
       await one.hears(KIND.READY)
     })
 
-    it('are interrupted only by the program for which they work', async () => {
+    it('can be interrupted only by the program that owns the running task', async () => {
       const [one, other] = [new Program(group, options), new Program(group, options)]
       await other.hears(KIND.READY)
       one.tell(KIND.CALL, 1, ['execute', slow, null])
@@ -95,7 +95,7 @@ for (const [language, { isThere, double, square, kind }] of Object.entries(LANGU
       deepEqual(await other.hears(KIND.VALUE), { task: 1, body: 1 })
     })
 
-    it('finish what a program has begun that is gone, and forget the rest', async () => {
+    it('finish the running task of a disconnected program, and drop its queued tasks', async () => {
       const [one, other] = [new Program(group, options), new Program(group, options)]
       await other.hears(KIND.READY)
       one.tell(KIND.CALL, 1, ['execute', slow, null])

@@ -6,8 +6,8 @@ import { buildCommand, createSpawnError } from '../../src/host/command.ts'
 import { buildEnvironment, computeThreadLimit } from '../../src/host/environment.ts'
 import { inheritFlags, inheritNodeOptions } from '../../src/host/node-flags.ts'
 
-describe('what an engine inherits', () => {
-  it('has no flags that are for the program alone', () => {
+describe('the environment of an engine', () => {
+  it('omits the Node.js flags that apply only to the program', () => {
     const own = [
       '--eval=1',
       '-e',
@@ -31,7 +31,7 @@ describe('what an engine inherits', () => {
     equal(inheritNodeOptions('--inspect --require "/a b/c.js" --title=x', undefined), '--require "/a b/c.js"')
   })
 
-  it('loads the same files in another working folder', () => {
+  it('resolves preloaded files to the same paths in another working directory', () => {
     const file = resolve('package.json')
     const flags = inheritFlags(
       ['-r', './package.json', '--import=./package.json', '--import=node:fs'],
@@ -40,7 +40,7 @@ describe('what an engine inherits', () => {
     deepEqual(flags, ['-r', file, `--import=${pathToFileURL(file)}`, '--import=node:fs'])
   })
 
-  it('limits the threads of numeric libraries, unless the user has', () => {
+  it('limits the threads of numeric libraries, unless the user has set a limit', () => {
     deepEqual(
       [computeThreadLimit(8, 1), computeThreadLimit(8, 3), computeThreadLimit(2, 8)],
       [undefined, 2, 1],
@@ -59,7 +59,7 @@ describe('what an engine inherits', () => {
     ])
   })
 
-  it('is explained if it cannot start', () => {
+  it('is mentioned in the error if the interpreter cannot be spawned', () => {
     const options = { language: 'python', concurrency: 1, command: 'venv/bin/python', cwd: tmpdir() } as const
     const problem = (code: string) =>
       createSpawnError(Object.assign(new Error(code), { code }), buildCommand(options, ''), options).message

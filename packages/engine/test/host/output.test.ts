@@ -9,22 +9,22 @@ function linesOf(...pieces: string[]): string[] {
   return found
 }
 
-describe('the lines of an engine', () => {
-  it('end with LF or CRLF, wherever the pieces end', () => {
+describe('LineSplitter', () => {
+  it('splits at LF and CRLF, regardless of chunk boundaries', () => {
     deepEqual(linesOf('a\r\n\nb', 'c\n', 'd\r', '\n', 'e'), ['a', '', 'bc', 'd…', 'e'])
   })
 
-  it('are each state of a line that is redrawn', () => {
+  it('emits each state of a redrawn line', () => {
     deepEqual(linesOf('\r1%', '\r2%', '\r3%\n', '4%\r', '5%\r'), ['1%…', '2%…', '3%', '4%…', '5%…'])
   })
 
-  it('include the latest state before the next one arrives', async () => {
+  it('emits an unterminated progress line after a delay', async () => {
     const keepAlive = setInterval(() => {}, 1000)
     equal(await new Promise((resolve) => new LineSplitter(resolve).add('\r50%')), '50%')
     clearInterval(keepAlive)
   })
 
-  it('take linear time without a line end', () => {
+  it('takes linear time on input without line feeds', () => {
     const before = process.cpuUsage()
     for (const piece of ['\r12345 rows', '.']) {
       const lines = new LineSplitter(() => {})

@@ -9,7 +9,7 @@ const TCP = 'tcp://127.0.0.1:*'
 describe('A host of engines', () => {
   const { nameserver, host, find, folder } = machines()
 
-  it('refuses to let everybody run code', async () => {
+  it('refuses to start on a public address without authentication', async () => {
     const certificate = Certificate.generate()
     await rejects(
       host({ address: TCP }),
@@ -23,13 +23,13 @@ describe('A host of engines', () => {
     match(String(open.addresses), /^tcp:\/\/(?:127\.0\.0\.1|\[::1\]):\d+$/)
   })
 
-  it('lets no other user of the machine connect to its socket', async () => {
+  it('creates an IPC socket that only its user can access', async () => {
     const path = `${folder()}/host`
     await host({ address: `ipc://${path}` })
     equal(statSync(path).mode & 0o077, 0)
   })
 
-  it('serves programs with known keys alone', async () => {
+  it('serves only programs with known keys', async () => {
     const [root, own, ada, eve] = [1, 2, 3, 4].map(() => Certificate.generate()) as [
       Certificate,
       Certificate,

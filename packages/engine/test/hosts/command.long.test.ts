@@ -13,7 +13,7 @@ describe('The command czmq-engine', () => {
     return { code, out: made.out, err: made.err }
   }
 
-  it('explains itself, and wrong usage', async () => {
+  it('prints its help and version, and reports usage errors', async () => {
     const [help, version, nowhere, open, wrong] = await Promise.all([
       run('--help'),
       run('--version'),
@@ -30,7 +30,7 @@ describe('The command czmq-engine', () => {
     match(wrong.err, /a whole number from 1 to 1024/)
   })
 
-  it('prints what engines do, and ends sessions', async () => {
+  it('prints the status of engines, and ends sessions', async () => {
     const names = await nameserver()
     const served = await host({ nameserver: names.address, tags: ['gpu'], service: '/lab/1' })
     const engines = await find({ nameserver: names.address, session: 'lab' })
@@ -60,7 +60,7 @@ describe('The command czmq-engine', () => {
     equal((await served.status()).engines.length, 0)
   })
 
-  it('reads the nameserver from the environment, and says so if it registers nowhere', async () => {
+  it('reads the nameserver from the environment, and warns if there is none', async () => {
     const alone = await command('--address', `ipc://${folder()}/alone`, '--grace', '2s').ready()
     await until(() => /registers at no nameserver.*CZMQ_REMOTE_NAMESERVER/.test(alone.err))
     const names = await nameserver()
@@ -76,7 +76,7 @@ describe('The command czmq-engine', () => {
     }
   })
 
-  it('lets tasks finish that run when SIGTERM comes', async () => {
+  it('lets running tasks finish after SIGTERM', async () => {
     const names = await nameserver()
     const flags = ['--nameserver', names.address, '--address', `ipc://${folder()}/host`, '--count', '1']
     const served = await command(...flags, '--verbose', '--grace', '30000').ready()

@@ -37,7 +37,7 @@ describe('Engines.find', () => {
     equal((await gpu.status()).engines.length, 2)
   })
 
-  it('has engines of a new host join while a map runs, and those of a host that ends leave', async () => {
+  it('adds the engines of a new host during a map, and removes those of a host that shuts down', async () => {
     const names = await nameserver()
     const first = await host({ nameserver: names.address })
     const engines = await find({ nameserver: names.address })
@@ -61,7 +61,7 @@ describe('Engines.find', () => {
     ok(!before.includes(processesOf(engines)[0] ?? 0))
   })
 
-  it('reports what runs on a host that is killed, or runs it elsewhere if retries allows it', async () => {
+  it('fails the tasks of a killed host, or runs them elsewhere with retries', async () => {
     const names = await nameserver()
     const address = `ipc://${folder()}/killed`
     const killed = command('--nameserver', names.address, '--address', address, '--count', '1')
@@ -103,7 +103,7 @@ describe('Engines.find', () => {
     }
   }
 
-  it('says why there are no engines', async () => {
+  it('explains why it found no engines', async () => {
     const names = await nameserver()
     const soon = { nameserver: names.address, connectTimeout: 1000 }
     await rejects(find(soon), /knows no hosts.*czmq-engine --nameserver/s)

@@ -20,7 +20,7 @@ describe('A lost connection', function () {
     return { cable, service, engines: await find({ nameserver: names.address, patience }) }
   }
 
-  it('disturbs nothing if it is back within patience', async () => {
+  it('has no effect if it is restored within patience', async () => {
     const { cable, engines } = await cabled(60_000)
     const [engine] = engines
     await engine?.set({ a: 5 })
@@ -38,7 +38,7 @@ describe('A lost connection', function () {
     equal(await engine?.get('a'), 5)
   })
 
-  it('is the end of what runs there otherwise, and the host is used again when it is back', async () => {
+  it('fails the running tasks after patience, and the host is used again once it is reachable', async () => {
     const { cable, service, engines } = await cabled(50)
     const before = engines.at(0)
     const endless = engines.run(() => new Promise(() => {}))
@@ -53,7 +53,7 @@ describe('A lost connection', function () {
     equal((await service.status()).engines.length, 1)
   })
 
-  it('ends the engines of a program that was killed, but not those of a session', async () => {
+  it('stops the private engines of a killed program, but not its session engines', async () => {
     const names = await nameserver()
     const service = await host({ nameserver: names.address, linger: 100 })
     const client = program(join(import.meta.dirname, 'client.ts'), names.address)

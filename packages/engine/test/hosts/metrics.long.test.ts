@@ -43,7 +43,7 @@ describe('the tasks of a host', () => {
     return { service, engines, url }
   }
 
-  it('are in its metrics, with the classes of their errors', async () => {
+  it('appear in its metrics, with their error classes', async () => {
     const { service, engines, url } = await start()
     const metrics = async () => (await fetch(`${url}metrics`)).text()
     await all(engines.map(download, numbers(1000)).settled())
@@ -88,7 +88,7 @@ describe('the tasks of a host', () => {
   describeWith('chromium', hasBrowser, 'on the dashboard', function () {
     this.timeout(180_000)
 
-    it('show a busy host, a failing host, and the class of the error', async () => {
+    it('show a busy host, a failing host, and the error class', async () => {
       const { engines, url } = await start()
       const { page, errors } = await openPage(also(await launchBrowser()))
       await engines.map(download, [0, 2]).toArray()

@@ -5,7 +5,7 @@ import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { Etcd } from './etcd.ts'
 import { machines, until } from './machines.ts'
 
-describe('A nameserver that is started again', () => {
+describe('A restarted nameserver', () => {
   const { folder, nameserver, host, find, also } = machines()
 
   /** Hosts are found that another nameserver has registered, and engines that are used do not notice. */
@@ -23,14 +23,14 @@ describe('A nameserver that is started again', () => {
     equal(await engines.at(0)?.get('a'), 5)
   }
 
-  it('knows hosts from its journal', () => survives(() => JournalStore.open(`${folder()}/journal`)))
+  it('restores hosts from its journal', () => survives(() => JournalStore.open(`${folder()}/journal`)))
 
   describeWith(
     'etcd (Debian has it in etcd-server)',
     spawnSync('etcd', ['--version']).status === 0,
     'with etcd',
     () => {
-      it('knows hosts from there', async () => {
+      it('restores hosts from etcd', async () => {
         const etcd = also(await Etcd.start(`${folder()}/etcd`))
         await until(() => etcd.isHealthy())
         await survives(() => EtcdStore.open({ endpoints: etcd.endpoint, timeout: 60_000 }))

@@ -24,7 +24,7 @@ describeNats('the limits of a JetStreamQueue', (nats) => {
     return queue
   }
 
-  it('shortens an error that is too large for a message, and goes on', async () => {
+  it('truncates an error that is too large for a message, and continues', async () => {
     await using queue = served(await nats().open())
     const check = (size: number) =>
       size > 0 ? Promise.reject(Object.assign(new Error('\0'.repeat(size)), { status: 4 })) : 0
@@ -36,7 +36,7 @@ describeNats('the limits of a JetStreamQueue', (nats) => {
     )
   })
 
-  it('fails a message that it cannot read, and carries tables', async () => {
+  it('fails a malformed task message, and supports tables', async () => {
     const options = nats().fresh()
     await using queue = await JetStreamQueue.open(options)
     await queue.submit(twice, [], { id: 'none' })
@@ -51,7 +51,7 @@ describeNats('the limits of a JetStreamQueue', (nats) => {
     )
   })
 
-  it('finds results for as long as they are kept, and says which are not', async () => {
+  it('finds results until they expire, and reports expired results', async () => {
     const options = nats().fresh()
     await using queue = served(await JetStreamQueue.open(options))
     await queue.map(twice, [1, 2], { id: 'a' }).toArray()
@@ -69,7 +69,7 @@ describeNats('the limits of a JetStreamQueue', (nats) => {
     }
   })
 
-  it('refuses other items under the same id, and unknown options', async () => {
+  it('rejects different items under the same id, and unknown options', async () => {
     await using queue = served(await nats().open())
     await queue.map(twice, [1, 2], { id: 'a' }).toArray()
     await rejects(
@@ -83,7 +83,7 @@ describeNats('the limits of a JetStreamQueue', (nats) => {
     await rejects(nats().open({ server: 'x' } as never), /no option server/)
   })
 
-  it('works in an account that requires sizes, on a server with a short duplicate window', async () => {
+  it('works in an account that requires max_bytes, on a server with a short duplicate window', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'czmq-limits-'))
     const account =
       'accounts { A { jetstream { max_bytes_required: true }, users: [{ user: a, password: b }] } }'

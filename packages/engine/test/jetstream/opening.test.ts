@@ -25,7 +25,7 @@ const { JetStreamQueue } = await import('@czmq/engine/jetstream')
 await JetStreamQueue.open({ name: 'a' }).catch(({ message }) => console.log(message))`
 
 describe('JetStreamQueue.open', () => {
-  it('names the packages that are missing', async () => {
+  it('names the NATS packages if they are missing', async () => {
     const args = ['--input-type=module', '--eval', WITHOUT_PACKAGES]
     const { stdout } = await run(process.execPath, args, { cwd: import.meta.dirname, timeout: 60_000 })
     equal(
@@ -41,7 +41,7 @@ describe('JetStreamQueue.open', () => {
     equal(stdout, 'function\n')
   })
 
-  it('refuses names and options that NATS cannot have', async () => {
+  it('rejects invalid names and options', async () => {
     for (const name of ['', 'a b', 'a.b', 'a*', '>', 'a'.repeat(101)])
       await rejects(JetStreamQueue.open({ name }), {
         name: 'TypeError',
@@ -53,7 +53,7 @@ describe('JetStreamQueue.open', () => {
     )
   })
 
-  it('rejects when the server does not respond in time, or refuses', async () => {
+  it('rejects if the server times out or refuses the connection', async () => {
     const peers = new Set<Socket>()
     const silent = createServer((peer) => peers.add(peer)).listen(0, '127.0.0.1')
     await once(silent, 'listening')
@@ -68,8 +68,8 @@ describe('JetStreamQueue.open', () => {
   })
 })
 
-describeNats('A NATS server for queues', (nats) => {
-  it('needs JetStream', async () => {
+describeNats('JetStreamQueue with a NATS server', (nats) => {
+  it('rejects a server without JetStream', async () => {
     const plain = await Nats.make()
     try {
       await rejects(plain.open(), /has no JetStream for this account\. Start it with -js/)
@@ -78,7 +78,7 @@ describeNats('A NATS server for queues', (nats) => {
     }
   })
 
-  it('may have streams and consumers with other options', async () => {
+  it('accepts existing streams and consumers with other settings', async () => {
     const options = nats().fresh()
     const { name } = options
     const connection = await connect({ servers: nats().address })
@@ -110,7 +110,7 @@ describeNats('A NATS server for queues', (nats) => {
     await connection.close()
   })
 
-  it('refuses batches without an id, and options that are wrong', async () => {
+  it('rejects a batch without an id, and invalid options', async () => {
     await using queue = await nats().open()
     const map = (options: object) => () => queue.map(square, [1], options as { id: string }).toArray()
     await rejects(async () => map({})(), /^TypeError: A batch needs an id/)
@@ -120,7 +120,7 @@ describeNats('A NATS server for queues', (nats) => {
     await rejects(queue.serve([] as never), /^TypeError: serve takes engines/)
   })
 
-  it('ends what waits for results when the queue is closed', async () => {
+  it('rejects pending reads when the queue is closed', async () => {
     const queue = await nats().open()
     const results = queue.map(square, [1], { id: 'a' }).toArray()
     const refused = rejects(results, /The queue was closed/)
@@ -128,14 +128,14 @@ describeNats('A NATS server for queues', (nats) => {
     await refused
   })
 
-  it('may be gone when a queue is closed', async () => {
+  it('closes even if the server is unreachable', async () => {
     const gone = await Nats.make('-js')
     const queue = await gone.open()
     await gone.close()
     await queue.close()
   })
 
-  it('is all that the example needs', async () => {
+  it('runs the durable.ts example', async () => {
     const example = join(import.meta.dirname, '../../examples/durable.ts')
     const args = ['--import', 'tsx', example, nats().address]
     const { stdout } = await run(process.execPath, args, { timeout: 60_000 })

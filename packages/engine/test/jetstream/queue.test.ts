@@ -46,7 +46,7 @@ describeNats('JetStreamQueue', (nats) => {
     await served
   }
 
-  it('gives results in order, and gives them again without running the tasks again', async () => {
+  it('returns results in order, and returns them again without rerunning the tasks', async () => {
     await using queue = await nats().open()
     const file = newFile()
     const items = count(300).map((value) => ({ file, value }))
@@ -58,7 +58,7 @@ describeNats('JetStreamQueue', (nats) => {
     deepEqual(noted(file), count(300))
   })
 
-  it('keeps tasks that were submitted twice once, and their results for later', async () => {
+  it('deduplicates tasks that are submitted twice, and keeps their results for later', async () => {
     await using queue = await nats().open()
     const file = newFile()
     const items = count(50).map((value) => ({ file, value }))
@@ -76,7 +76,7 @@ describeNats('JetStreamQueue', (nats) => {
     await rejects(queue.results('another').toArray(), /has no batch "another"/)
   })
 
-  it('reports how each item ended, and runs only those again that failed', async () => {
+  it('reports the outcome of each item, and reruns only the failed items', async () => {
     await using queue = await nats().open()
     const half = (value: number) => {
       if (value % 2 === 1) throw new RangeError(`${value} is odd`)
@@ -102,7 +102,7 @@ describeNats('JetStreamQueue', (nats) => {
     })
   })
 
-  it('takes items of an endless source as results are read, and withdraws the rest when the loop ends', async () => {
+  it('consumes an infinite source as results are read, and withdraws the remaining tasks on break', async () => {
     await using queue = await nats().open()
     let taken = 0
     let isClosed = false
@@ -123,7 +123,7 @@ describeNats('JetStreamQueue', (nats) => {
     assert(taken <= 60 && isClosed, `${taken} items were taken`)
   })
 
-  it('runs a task again whose engine died, and gives up after its retries', async () => {
+  it('retries a task whose engine died, and fails it once its retries are used up', async () => {
     await using queue = await nats().open()
     const file = newFile()
     await serving(queue, async () => {
@@ -138,7 +138,7 @@ describeNats('JetStreamQueue', (nats) => {
     deepEqual(noted(file), [1, 1, 1])
   })
 
-  it('keeps a task that takes longer than the time to acknowledge', async () => {
+  it('does not redeliver a task that runs longer than ackWait', async () => {
     await using queue = await nats().open({ ackWait: 200 })
     const file = newFile()
     await serving(queue, async () => {
@@ -147,7 +147,7 @@ describeNats('JetStreamQueue', (nats) => {
     deepEqual(noted(file), [4])
   })
 
-  it('ends a task that runs longer than its timeout', async () => {
+  it('fails a task that exceeds its timeout', async () => {
     await using queue = await nats().open()
     const wait = () => new Promise<void>(() => {})
     await serving(queue, async () => {
@@ -170,7 +170,7 @@ describeNats('JetStreamQueue', (nats) => {
     })
   })
 
-  it('gives running tasks back when a worker stops, without counting an attempt', async () => {
+  it('requeues running tasks when a worker stops, without counting an attempt', async () => {
     await using queue = await nats().open()
     const file = newFile()
     const items = [{ file, value: 3, time: 2000 }]
@@ -183,7 +183,7 @@ describeNats('JetStreamQueue', (nats) => {
     await serving(queue, async () => deepEqual(await queue.results('long').toArray(), [6]))
   })
 
-  it('stops a worker that lacks the language of a task, which then waits for another one', async () => {
+  it('stops a worker that lacks the language of a task, and leaves the task for another worker', async () => {
     await using queue = await nats().open()
     const twice = python<(value: number) => number>('lambda value: value * 2')
     await queue.submit(twice, [21], { id: 'python', retries: 0 })

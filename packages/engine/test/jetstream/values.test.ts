@@ -28,7 +28,7 @@ describeNats('values in a queue', (nats) => {
     await pythons.close()
   })
 
-  it('mean the same as in engines.map, with and without args', async () => {
+  it('arrive as they do with engines.map, with and without args', async () => {
     const items = [kwargs({ year: 2024 }), float(1), tuple([1]), Buffer.from('item'), { $: 1 }, undefined]
     for (const [index, args] of [
       [],
@@ -54,14 +54,14 @@ describeNats('values in a queue', (nats) => {
     await rejects(queue.submit(show, items, { id: 'wrong', args: 8 as never }), /args must be an array/)
   })
 
-  it('fail only their own item if JavaScript cannot have them', async () => {
+  it('fail only their own item if JavaScript cannot represent them', async () => {
     const make = python<Loose>('lambda n: n or {__import__("decimal").Decimal(1): 1, "1": 2}')
     const statuses = []
     for await (const { status } of queue.map(make, [0, 1], { id: 'keys' }).settled()) statuses.push(status)
     deepEqual(statuses, ['rejected', 'fulfilled'])
   })
 
-  it('are the same items as those of older programs, whose tables have no types', () => {
+  it('match the fingerprints of earlier versions, whose tables have no column types', () => {
     const pack = (name: readonly unknown[]) =>
       packTask(resolveFunction(show), 0, new Table({ name }), { retries: 0, timeout: undefined })
     const stored = computeFingerprint(pack(['a']))
@@ -69,7 +69,7 @@ describeNats('values in a queue', (nats) => {
     throws(() => checkSameItem(0, pack(setColumnType(['b'], 'str')), stored), /another item/)
   })
 
-  it('make older workers fail with the name of what they lack', () => {
+  it('make workers of earlier versions fail with the name of the missing feature', () => {
     const known = resolveFunction(show)
     const cases = [
       [known, kwargs({}), /lacks kwargs\(\)/],

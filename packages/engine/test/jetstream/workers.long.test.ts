@@ -11,7 +11,7 @@ import { Program } from './program.ts'
 const ackWait = 600_000
 
 describeNats('workers of a queue', (nats) => {
-  it('give back the tasks that were on their way when they stopped', async () => {
+  it('requeue the tasks that were in transit when they stopped', async () => {
     const options = nats().fresh({ ackWait })
     const stop = new AbortController()
     // The worker is stopped after the server has sent a task, and before that arrives
@@ -35,7 +35,7 @@ describeNats('workers of a queue', (nats) => {
     await served
   })
 
-  it('give back the tasks that wait behind an endless one', async () => {
+  it('requeue the tasks that are waiting for an engine blocked by an endless task', async () => {
     await using queue = await nats().open({ ackWait })
     await using engines = await Engines.start({ count: 2 })
     const work = (value: number) => (value === 100 ? new Promise<number>(() => {}) : value)
@@ -50,7 +50,7 @@ describeNats('workers of a queue', (nats) => {
     equal(count, 129)
   })
 
-  it('run a task alone that has lost its worker, so that only the one fails that kills them', async () => {
+  it('isolate a task that has lost its worker, so that only the task that kills workers fails', async () => {
     const options = nats().fresh({ ackWait: 2000 })
     await using queue = await JetStreamQueue.open(options)
     const work = async (kills: boolean) => {

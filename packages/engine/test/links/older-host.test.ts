@@ -23,8 +23,8 @@ async function older(options: StartSettings, protocol = ''): Promise<Engine[]> {
   return queues.map((queue) => Engine.of(queue))
 }
 
-describeWith('python3', HAS_PYTHON, 'an older host', () => {
-  it('runs what it knows, and errors name what it lacks', async () => {
+describeWith('python3', HAS_PYTHON, 'a host with an earlier protocol version', () => {
+  it('runs supported tasks, and errors name the unsupported features', async () => {
     await using engines = new Engines()
     engines.adopt(await older({}))
     const text = python<(...args: unknown[]) => string>('str')
@@ -38,7 +38,7 @@ describeWith('python3', HAS_PYTHON, 'an older host', () => {
     await rejects(older({ maxTasks: 5 }), /which lacks maxTasks/)
   })
 
-  it('of the second version gets no tuples as args, and is replaced only after its streams', async () => {
+  it('rejects tuples in args with protocol 2, and replaces an engine only after its streams end', async () => {
     await using engines = new Engines()
     engines.adopt(await older({ maxTasks: 1 }, ',"protocol":2'))
     throws(

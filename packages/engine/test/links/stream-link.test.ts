@@ -56,7 +56,7 @@ class Connection {
 }
 
 describe('StreamLink', () => {
-  it('reaches engines of another host', async () => {
+  it('runs tasks on the engines of another host', async () => {
     const connection = new Connection()
     const engines = await connection.start(2)
     deepEqual(await engines.map((value: number) => value + 1, [1, 2, 3]).toArray(), [2, 3, 4])
@@ -64,7 +64,7 @@ describe('StreamLink', () => {
     await connection.session.close()
   })
 
-  it('reports all tasks of a lost host', async () => {
+  it('fails the tasks of a lost host', async () => {
     const connection = new Connection()
     const engines = await connection.start(1)
     const endless = engines.run(() => new Promise(() => {}))
@@ -73,7 +73,7 @@ describe('StreamLink', () => {
     await connection.session.close()
   })
 
-  it('runs a task once that was sent when its engine had died already', async () => {
+  it('runs a task only once if it was sent after its engine had died', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'czmq-test-'))
     const connection = new Connection()
     const engines = await connection.start(1)

@@ -54,7 +54,7 @@ function readInPieces(stream: Buffer, next: () => number): IncomingMessage[] {
 }
 
 describe('a stream of messages', () => {
-  it('is read in whatever pieces it arrives', () => {
+  it('is parsed regardless of chunk boundaries', () => {
     for (let seed = 1; seed <= 60; seed++) {
       const next = random(seed)
       const messages = Array.from({ length: 12 }, () => messageOf(next))
@@ -75,7 +75,7 @@ describe('a stream of messages', () => {
     deepEqual(found, [expected(message), expected(message)])
   })
 
-  it('does not lose messages behind a large one', () => {
+  it('does not lose the messages after a large message', () => {
     const large = { kind: 2, task: 1, body: 'null', frames: [new Uint8Array(300_000)] }
     const small = { kind: 3, task: 2, body: 'null' }
     const stream = Buffer.concat([...pack(large), ...pack(small), ...pack(small)])
@@ -84,7 +84,7 @@ describe('a stream of messages', () => {
     deepEqual(reader.read(stream.subarray(100_000)), [large, small, small].map(expected))
   })
 
-  it('is refused if it is something else', () => {
+  it('is rejected if it is malformed', () => {
     throws(
       () => new MessageReader().read(Buffer.from('a line that native code has printed, longer than a head')),
       /damaged/,

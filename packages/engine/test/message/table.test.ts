@@ -12,7 +12,7 @@ function sent(table: unknown): { body: string; back: Table } {
 }
 
 describe('Table', () => {
-  it('has typed arrays for numbers, and null for what a row lacks', () => {
+  it('uses typed arrays for numbers, and null for missing cells', () => {
     const table = Table.from([
       { a: 1, b: 'x' },
       { a: 2.5, c: 7 },
@@ -23,12 +23,12 @@ describe('Table', () => {
     deepEqual([...table][1], { a: 2.5, b: null, c: 7 })
   })
 
-  it('gives the arrays and integers inside cells to JSON.stringify', () => {
+  it('serialises typed arrays and bigints inside cells to JSON', () => {
     const row = { ids: new BigInt64Array([1n, 2n ** 60n]), more: { n: [2n], x: new Float32Array([0.5]) } }
     equal(JSON.stringify(Table.from([row])), '[{"ids":[1,"1152921504606846976"],"more":{"n":[2],"x":[0.5]}}]')
   })
 
-  it('gives rows to JSON.stringify, with numbers for the integers that fit', () => {
+  it('serialises to JSON as rows, with safe integers as numbers', () => {
     const table = new Table({ id: new BigInt64Array([1n, 2n ** 60n]), at: [new Date(0), null] })
     equal(
       JSON.stringify(table),
@@ -37,7 +37,7 @@ describe('Table', () => {
     match(inspect(table), /^Table\(2\) \{\s+id: BigInt64Array/)
   })
 
-  it('gives the contents of sets and maps to JSON.stringify', () => {
+  it('serialises the contents of sets and maps to JSON', () => {
     const row = {
       set: new Set([1n, 'a']),
       years: new Map([[2024, new Set([1])]]),
@@ -53,7 +53,7 @@ describe('Table', () => {
     )
   })
 
-  it('is advised for a table of Arrow', () => {
+  it('is suggested in the error for an Arrow table', () => {
     const arrow = new (class Table {
       readonly schema = {}
       readonly numRows = 0
@@ -62,7 +62,7 @@ describe('Table', () => {
     throws(() => sent(arrow), /is a table of apache-arrow, .* Convert it with Table\.from/)
   })
 
-  it('refuses what is not a table', () => {
+  it('rejects invalid columns and rows', () => {
     throws(() => new Table({ a: [1], b: [1, 2] }), {
       name: 'RangeError',
       message: /b has 2 values, but the first one has 1/,
@@ -87,7 +87,7 @@ describe('Table', () => {
     deepEqual([...back], rows)
   })
 
-  it('arrives with the rows that it was made of', () => {
+  it('round-trips random rows', () => {
     const kinds = [
       fc.integer(),
       fc.double({ noNaN: true }),

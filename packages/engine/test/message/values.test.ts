@@ -47,14 +47,14 @@ const { value } = fc.letrec((tie) => ({
 }))
 
 describe('values in messages', () => {
-  it('are read as they were written', () => {
+  it('round-trip unchanged', () => {
     fc.assert(
       fc.property(value, (before) => deepStrictEqual(travelled(before), before)),
       { numRuns: 300, seed: 7 },
     )
   })
 
-  it('keep a Buffer a Buffer, and a view apart from what is around it', () => {
+  it('keep Buffers as Buffers, and include only the viewed part of a subarray', () => {
     equal(Buffer.isBuffer(travelled(Buffer.from('a'))), true)
     const view = travelled(new Float64Array([1, 2, 3, 4]).subarray(1, 3)) as Float64Array
     deepStrictEqual([view.length, view.buffer.byteLength], [2, 16])
@@ -68,7 +68,7 @@ describe('values in messages', () => {
     })
   })
 
-  it('cannot refer to themselves', () => {
+  it('cannot be circular', () => {
     const person: Record<string, unknown> = { name: 'Ada' }
     person.friend = { friend: person }
     throws(() => travelled(person), {
@@ -77,7 +77,7 @@ describe('values in messages', () => {
     })
   })
 
-  it('cannot have a key __proto__, from whichever side', () => {
+  it('cannot have a __proto__ key in either direction', () => {
     throws(
       () => travelled({ rows: [JSON.parse('{ "__proto__": 1 }')] }),
       /^TypeError: value\.rows\[0\] has a key __proto__/,
@@ -98,7 +98,7 @@ describe('values in messages', () => {
     'a proxy': [new Proxy(new Map(), {}), /is a proxy, /],
   }
   for (const [name, [what, message]] of Object.entries(refused))
-    it(`cannot be ${name}, and the error says where it is`, () => {
+    it(`cannot be ${name}, and the error includes its path`, () => {
       throws(() => travelled({ rows: [0, { 'a key': what }] }), message)
     })
 })

@@ -59,7 +59,7 @@ describeWith('python3', HAS_PYTHON, 'stopping tasks of a Python engine', () => {
     }
   })
 
-  it('never hits another task than that of the interrupt', async () => {
+  it('never interrupts a task other than the targeted task', async () => {
     const engine = await start()
     const short = engine.define({
       kind: 'python',
@@ -83,7 +83,7 @@ describeWith('python3', HAS_PYTHON, 'stopping tasks of a Python engine', () => {
     assert.equal(await engine.evaluate('1'), 1)
   })
 
-  it('interrupts a task as soon as it begins, if that was wanted before', async () => {
+  it('interrupts a task as it starts if the interrupt arrived earlier', async () => {
     const engine = await start()
     const first = await begun(engine, 'while True: pass')
     const second = engine.send(KIND.CALL, ['execute', 'while True: pass', null])
@@ -95,7 +95,7 @@ describeWith('python3', HAS_PYTHON, 'stopping tasks of a Python engine', () => {
     }
   })
 
-  it('drops cancelled tasks that have not begun, and aborts the signal of one that has', async () => {
+  it('drops cancelled tasks that are queued, and aborts the signal of a running task', async () => {
     const engine = await start()
     const code =
       'from czmq_engine import task\nt = task()\nprint(t.signal.aborted)\nt.report({"at": t.signal.wait()})'
@@ -110,7 +110,7 @@ describeWith('python3', HAS_PYTHON, 'stopping tasks of a Python engine', () => {
     assert.deepEqual(await engine.call('names'), ['t', 'task'])
   })
 
-  it('ends the process when the program closes the connection, whatever it does', async () => {
+  it('exits when the program closes the connection, even during a task', async () => {
     const engine = await start()
     await engine.call('install', [['a.py', '']])
     const folder = String(await engine.evaluate('__import__("os").path.dirname(__import__("a").__file__)'))
@@ -123,7 +123,7 @@ describeWith('python3', HAS_PYTHON, 'stopping tasks of a Python engine', () => {
 describeWith('python3', HAS_PYTHON, 'a Python engine with concurrency', () => {
   const start = engines()
 
-  it('runs so many tasks at the same time, and knows which of them prints', async () => {
+  it('runs tasks concurrently, and attributes output to the right task', async () => {
     const engine = await start({ args: ['--concurrency', '3'] })
     await engine.execute('import threading; barrier = threading.Barrier(3)')
     const code = 'async def g(x): return x\ndef f(x):\n  barrier.wait()\n  print(x)\n  return g(x)'
@@ -135,7 +135,7 @@ describeWith('python3', HAS_PYTHON, 'a Python engine with concurrency', () => {
     }
   })
 
-  it('interrupts and cancels just the task that is meant', async () => {
+  it('interrupts and cancels only the targeted task', async () => {
     const engine = await start({ args: ['--concurrency', '2'] })
     const other = await begun(engine, 'from czmq_engine import task; task().signal.wait()')
     for (const code of ENDLESS.filter((each) => !each.includes('time.sleep') && !each.includes('async def')))
@@ -148,7 +148,7 @@ describeWith('python3', HAS_PYTHON, 'a Python engine with concurrency', () => {
 describeWith('python3', HAS_PYTHON, 'children of a Python engine', () => {
   const start = engines()
 
-  it('do not speak to the program', async () => {
+  it('do not send messages to the program', async () => {
     const engine = await start()
     await engine.execute(
       'import os\npid = os.fork()\nprint("child" if pid == 0 else "parent")\nif pid: os.waitpid(pid, 0)',
@@ -158,7 +158,7 @@ describeWith('python3', HAS_PYTHON, 'children of a Python engine', () => {
     assert.equal(await engine.evaluate('pid > 0'), true)
   })
 
-  it("cause Python's warning about threads only if a task has started one", async () => {
+  it('trigger the fork warning only if a task has started a thread', async () => {
     const engine = await start()
     await engine.execute(`
 import os, sys, threading, warnings
@@ -172,14 +172,14 @@ def warns():
     assert.equal(await engine.evaluate('warns()'), await engine.evaluate('sys.version_info >= (3, 12)'))
   })
 
-  it('can be those of multiprocessing', async () => {
+  it('can be started by multiprocessing', async () => {
     const engine = await start()
     await engine.execute('import multiprocessing as m\ndef square(x): return x * x')
     await engine.execute('with m.get_context("fork").Pool(2) as pool: squares = pool.map(square, range(4))')
     assert.deepEqual(await engine.evaluate('squares'), [0, 1, 4, 9])
   })
 
-  it('have none of the descriptors of messages, and an empty stdin', async () => {
+  it('inherit no message descriptors, and have an empty stdin', async () => {
     const engine = await start()
     await engine.execute(
       'from subprocess import check_output\nrun = lambda *a: check_output(a, text=True, close_fds=False)',

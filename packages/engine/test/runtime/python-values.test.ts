@@ -52,14 +52,14 @@ describeWith('python3', HAS_PYTHON, 'values of a Python engine', () => {
   })
   after(() => engine.close())
 
-  it('arrive as what they are in Python, and come back', async () => {
+  it('arrive as the matching Python types, and round-trip', async () => {
     for (const [value, python, ...back] of VALUES) {
       assert.equal(await engine.run('repr', value), python)
       assert.deepEqual(await engine.run('lambda x: x', value), back.length === 0 ? value : back[0])
     }
   })
 
-  it('of classes that extend those of Python are these', async () => {
+  it('are sent as their base type if they subclass a built-in type', async () => {
     const code = `
       import collections, enum, datetime
       class Colour(enum.IntEnum): RED = 3
@@ -75,7 +75,7 @@ describeWith('python3', HAS_PYTHON, 'values of a Python engine', () => {
     ])
   })
 
-  it('may be nested 500 deep, but not deeper, and not contain themselves', async () => {
+  it('can be nested 500 levels deep, but not deeper, and cannot be circular', async () => {
     const nested = (depth: number): unknown => (depth === 0 ? new Date(0) : [nested(depth - 1)])
     assert.deepEqual(await engine.run('lambda x: [[x]]', nested(497)), nested(499))
     await engine.execute(
@@ -90,7 +90,7 @@ describeWith('python3', HAS_PYTHON, 'values of a Python engine', () => {
     await assert.rejects(engine.evaluate('deep'), tooDeep)
   })
 
-  it('that cannot travel are named with their place', async () => {
+  it('are reported with their path if they cannot be sent', async () => {
     await engine.execute(
       'class DataFrame: pass\nvalue = {"rows": [1, 2, 3, DataFrame()], "a b": {"__proto__": 1}}',
     )
@@ -115,7 +115,7 @@ describeWith('numpy', HAS_NUMPY, 'arrays of a Python engine with numpy', () => {
   })
   after(() => engine.close())
 
-  it('are numpy arrays that can be changed, without numpy being imported before', async () => {
+  it('arrive as writable numpy arrays, even before numpy is imported', async () => {
     const change = 'def f(a):\n  a[:] = a[::-1].copy()\n  return [str(a.dtype), a.shape, a]'
     for (const [array, dtype] of [
       [new Float64Array([1, 2]), 'float64'],
@@ -146,7 +146,7 @@ describeWith('numpy', HAS_NUMPY, 'arrays of a Python engine with numpy', () => {
     assert.deepEqual(await engine.evaluate('np.zeros((0, 3))'), new NdArray(new Float64Array(), [0, 3]))
   })
 
-  it('and scalars arrive whatever their layout', async () => {
+  it('are converted for any stride and byte order, as are numpy scalars', async () => {
     await engine.call('import', 'numpy', 'np')
     const code =
       '[np.arange(6, dtype=">i4")[::2], np.array([True, False]), np.float64(1.5), np.int64(7), np.bool_(1), np.float32(0.5)]'
@@ -165,7 +165,7 @@ describeWith('numpy', HAS_NUMPY, 'arrays of a Python engine with numpy', () => {
     ])
   })
 
-  it('that JavaScript does not have are refused', async () => {
+  it('are rejected if JavaScript has no matching type', async () => {
     await engine.call('import', 'numpy', 'np')
     for (const [code, message] of [
       [
@@ -192,7 +192,7 @@ describeWith('python3', HAS_PYTHON, 'arrays of a Python engine without numpy', (
     rmSync(hiding, { recursive: true })
   })
 
-  it('are those of the module array', async () => {
+  it('arrive as array.array', async () => {
     for (const array of [
       new Float64Array([1.5, 2]),
       new Int8Array([-1]),

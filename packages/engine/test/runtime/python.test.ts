@@ -22,7 +22,7 @@ describeWith('python3', HAS_PYTHON, 'a Python engine', () => {
     rmSync(folder, { recursive: true })
   })
 
-  it('says what it is', () => {
+  it('reports its language, version, system and pid', () => {
     const ready = engine.messages[0]?.value
     const { language, version, system, pid } = ready as Record<string, unknown>
     assert.equal(language, 'python')
@@ -31,8 +31,8 @@ describeWith('python3', HAS_PYTHON, 'a Python engine', () => {
     assert.equal(typeof pid, 'number')
   })
 
-  describe('keeps variables', () => {
-    it('that are set, read, listed and cleared', async () => {
+  describe('variables', () => {
+    it('can be set, read, listed and cleared', async () => {
       await engine.call('set', { b: [1, { c: 'é' }], a: 5 })
       assert.deepEqual(await engine.call('get', 'a'), 5)
       assert.deepEqual(await engine.call('get', ['a', 'b']), { a: 5, b: [1, { c: 'é' }] })
@@ -43,13 +43,13 @@ describeWith('python3', HAS_PYTHON, 'a Python engine', () => {
       await assert.rejects(engine.call('get', 'a'), { type: 'NameError', message: /'a' is not defined/ })
     })
 
-    it('that evaluate and execute are given, or make', async () => {
+    it('persist after evaluate and execute', async () => {
       assert.equal(await engine.evaluate(' a + b\n', { a: 1, b: 2 }), 3)
       await engine.execute('\n    c = a * 10\n    if c:\n        d = c + k\n', { k: 1 })
       assert.deepEqual(await engine.call('get', ['a', 'c', 'd', 'k']), { a: 1, c: 10, d: 11, k: 1 })
     })
 
-    it('but none of volatile', async () => {
+    it('are restored after volatile', async () => {
       await engine.call('set', { a: 1, gone: 2 })
       const values = await engine.call('volatile', 'a += z\nnew = a * 2\ndel gone', ['new'], { z: 10 })
       assert.deepEqual(values, { new: 22 })
@@ -61,7 +61,7 @@ describeWith('python3', HAS_PYTHON, 'a Python engine', () => {
       assert.equal(await engine.call('get', 'a'), 1)
     })
 
-    it('in __main__, as a script does', async () => {
+    it('live in __main__, as in a script', async () => {
       await engine.execute(
         'import pickle, sys\nclass Point: pass\ncopy = pickle.loads(pickle.dumps(Point()))',
       )
@@ -73,8 +73,8 @@ describeWith('python3', HAS_PYTHON, 'a Python engine', () => {
     })
   })
 
-  describe('runs code', () => {
-    it('with await at its top, in one event loop', async () => {
+  describe('evaluate and execute', () => {
+    it('support top-level await, in a single event loop', async () => {
       await engine.execute(
         'import asyncio\nevent = asyncio.Event()\nloop = asyncio.get_running_loop()\nawait asyncio.sleep(0)',
       )
@@ -82,7 +82,7 @@ describeWith('python3', HAS_PYTHON, 'a Python engine', () => {
       assert.equal(await engine.evaluate('loop is await asyncio.sleep(0, asyncio.get_running_loop())'), true)
     })
 
-    it('and explains that evaluate takes no statements', async () => {
+    it('explain that evaluate does not accept statements', async () => {
       await assert.rejects(engine.evaluate('x = 1'), {
         type: 'SyntaxError',
         message: /Run statements with execute/,
@@ -90,13 +90,13 @@ describeWith('python3', HAS_PYTHON, 'a Python engine', () => {
       await assert.rejects(engine.evaluate('1 +'), { type: 'SyntaxError', message: /invalid syntax/ })
     })
 
-    it('with an empty stdin', async () => {
+    it('run with an empty stdin', async () => {
       await assert.rejects(engine.evaluate('input()'), { type: 'EOFError' })
     })
   })
 
-  describe('finds and calls', () => {
-    it('what is at a path', async () => {
+  describe('name and module resolution', () => {
+    it('reads and calls the value at a path', async () => {
       await engine.execute('import math, os\nconfig = {"rows": [1, {"name": "x"}]}')
       assert.equal(await engine.call('look', ['math', 'pi']), Math.PI)
       assert.equal(await engine.call('look', ['config', 'rows', '1', 'name']), 'x')
@@ -108,7 +108,7 @@ describeWith('python3', HAS_PYTHON, 'a Python engine', () => {
       await assert.rejects(engine.call('look', ['math', 'pie']), { type: 'AttributeError', message: /'pie'/ })
     })
 
-    it('modules, by the names that Python gives them', async () => {
+    it('imports modules under their usual Python names', async () => {
       await engine.call('import', 'math', null)
       await engine.call('import', 'os.path', null)
       await engine.call('import', 'xml.dom', 'dom')
@@ -116,7 +116,7 @@ describeWith('python3', HAS_PYTHON, 'a Python engine', () => {
       assert.equal(await engine.evaluate('dom.__name__'), 'xml.dom')
     })
 
-    it('modules of the working folder, and by the URL of a file with its neighbours', async () => {
+    it('imports from the working directory, and by file URL with sibling imports', async () => {
       writeFileSync(join(folder, 'here.py'), 'value = 7')
       assert.equal(await engine.evaluate('__import__("here").value'), 7)
       const other = join(folder, 'other')
@@ -141,7 +141,7 @@ describeWith('python3', HAS_PYTHON, 'a Python engine', () => {
       await assert.rejects(engine.run(from('none.py', 'x')), { code: 'ENOENT', message: /none\.py/ })
     })
 
-    it('source files that it is sent, in their last version', async () => {
+    it('imports the latest version of installed source files', async () => {
       await engine.call('install', [
         ['fft.py', 'value = 1'],
         ['pack/__init__.py', ''],
@@ -153,7 +153,7 @@ describeWith('python3', HAS_PYTHON, 'a Python engine', () => {
       await assert.rejects(engine.call('install', [['../x.py', '']]), { type: 'ValueError' })
     })
 
-    it('no module that is missing, and says how to install it', async () => {
+    it('explains how to install a missing module', async () => {
       const message =
         /No module named 'absent_one' in \S+python\S*\. Install it with: \S+ -m pip install absent_one/
       await assert.rejects(engine.call('import', 'absent_one.part', null), {
@@ -165,15 +165,15 @@ describeWith('python3', HAS_PYTHON, 'a Python engine', () => {
     })
   })
 
-  describe('runs functions', () => {
-    it('that are expressions, and see its variables', async () => {
+  describe('functions', () => {
+    it('can be expressions that use engine variables', async () => {
       await engine.call('set', { factor: 3 })
       assert.equal(await engine.run('lambda x: x * factor', 2), 6)
       assert.equal(await engine.run('len', 'abc'), 3)
       await assert.rejects(engine.run('1 + 1'), { message: /gives a value of type int/ })
     })
 
-    it('that are the last ones in indented source, and leave no names', async () => {
+    it('can be the last def of an indented source, which leaks no names', async () => {
       await engine.call('set', { factor: 3 })
       const source = `
         import functools
@@ -201,13 +201,13 @@ describeWith('python3', HAS_PYTHON, 'a Python engine', () => {
       })
     })
 
-    it('that are coroutines', async () => {
+    it('can be coroutines', async () => {
       const source = 'import asyncio\nasync def f(x):\n  await asyncio.sleep(0)\n  return x + 1'
       assert.equal(await engine.run(source, 1), 2)
       assert.deepEqual(await engine.list(source, [1, 2]), [[2, 3], {}])
     })
 
-    it('with each item of a list, whose errors have their index', async () => {
+    it('run for each item of a batch, with errors reported by index', async () => {
       const [values, errors] = (await engine.list('lambda x: object() if x == 5 else 6 / x', [
         1,
         0,
@@ -226,7 +226,7 @@ describeWith('python3', HAS_PYTHON, 'a Python engine', () => {
       })
     })
 
-    it('and tells of a wrong one in each task that uses it', async () => {
+    it('fail every task that uses them if their definition is invalid', async () => {
       const wrong = engine.define({ kind: 'source', code: 'x => x' })
       for (let time = 0; time < 2; time++)
         await assert.rejects(engine.run(wrong), { message: /JavaScript function/ })
@@ -234,8 +234,8 @@ describeWith('python3', HAS_PYTHON, 'a Python engine', () => {
     })
   })
 
-  describe('describes errors', () => {
-    it('by the lines of the user alone', async () => {
+  describe('errors', () => {
+    it('have a traceback with only user frames', async () => {
       await engine.execute('def divide(a):\n    return 1 / a')
       const result = engine.execute('x = 0\ndivide(x)')
       const error = (await result.catch((reason: unknown) => reason)) as Required<ErrorBody>
@@ -251,7 +251,7 @@ describeWith('python3', HAS_PYTHON, 'a Python engine', () => {
       assert.doesNotMatch(error.stack, /engine\.py/)
     })
 
-    it('with their causes and codes', async () => {
+    it('include their causes and codes', async () => {
       const code = 'try:\n    open("/no/such")\nexcept OSError as e:\n    raise ValueError("no file") from e'
       await assert.rejects(engine.execute(code), {
         message: 'no file',
@@ -266,21 +266,17 @@ describeWith('python3', HAS_PYTHON, 'a Python engine', () => {
       ['endless recursion', 'def f(): return f()\nf()', 'RecursionError'],
       ['a lack of memory', 'bytearray(2**60)', 'MemoryError'],
       ['an error without text', 'class E(Exception):\n  def __str__(self): 1 / 0\nraise E', 'E'],
-      [
-        'an error that is false',
-        'class Falsy(Exception):\n  def __len__(self): return 0\nraise Falsy',
-        'Falsy',
-      ],
+      ['a falsy error', 'class Falsy(Exception):\n  def __len__(self): return 0\nraise Falsy', 'Falsy'],
       ['KeyboardInterrupt of its own', 'raise KeyboardInterrupt', 'KeyboardInterrupt'],
     ] as const)
-      it(`and survives ${what}`, async () => {
+      it(`do not end the engine: ${what}`, async () => {
         await assert.rejects(engine.execute(code), { type })
         assert.equal(await engine.evaluate('1'), 1)
       })
   })
 
-  describe('prints', () => {
-    it('whole lines in order with the answers, with their task', async () => {
+  describe('output', () => {
+    it('is sent as whole lines, tagged with the task and in order with the replies', async () => {
       const code =
         'import sys\nprint("a", 1)\nprint("two\\nlines")\nprint("é\\udc80", file=sys.stderr)\nprint("rest", end="")'
       const task = engine.send(KIND.CALL, ['execute', code, null])
@@ -298,7 +294,7 @@ describeWith('python3', HAS_PYTHON, 'a Python engine', () => {
       )
     })
 
-    it('by streams that behave like files', async () => {
+    it('goes through streams that behave like files', async () => {
       const code =
         'import sys; write = sys.stdout.buffer.write; write(b"bytes \\xc3"); write(b"\\xa9"); sys.stdout.flush(); out = sys.stdout'
       const task = engine.send(KIND.CALL, ['execute', code, null])
@@ -309,7 +305,7 @@ describeWith('python3', HAS_PYTHON, 'a Python engine', () => {
       ])
     })
 
-    it('and lets native code and other programs write where they want', async () => {
+    it('of native code and subprocesses does not corrupt the replies', async () => {
       await engine.execute(
         'import os, subprocess\nos.write(1, b"native\\n")\nsubprocess.run(["echo", "program"])',
       )
@@ -318,7 +314,7 @@ describeWith('python3', HAS_PYTHON, 'a Python engine', () => {
     })
   })
 
-  it('measures itself', async () => {
+  it('responds to ping and benchmark', async () => {
     assert.equal(await engine.call('ping'), null)
     assert(((await engine.call('benchmark')) as number) > 0)
   })

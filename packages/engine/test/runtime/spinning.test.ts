@@ -54,7 +54,7 @@ describe('spinning', () => {
     })
   })
 
-  it('lets the event loop iterate, and ends at its limit', async () => {
+  it('keeps the event loop running, and stops at its time limit', async () => {
     let [time, polls] = [0, 0]
     const now = () => {
       polls++
@@ -71,7 +71,7 @@ describe('spinning', () => {
     equal(await pollsInThreeIterations(), 1)
   })
 
-  it('refuses what is not a whole number from 0 to 10000', async () => {
+  it('rejects a value that is not an integer from 0 to 10000', async () => {
     const message = /^spin must be a whole number of microseconds from 0 to 10000, not /
     for (const spin of [-1, 0.5, 10_001, Number.NaN, Number.POSITIVE_INFINITY])
       await rejects(Engines.start({ spin }), { name: 'RangeError', code: 'ERR_OUT_OF_RANGE', message })
@@ -96,7 +96,7 @@ for (const language of ['node', 'python'] as const)
   describeEngines(`a ${language} engine with spin`, { language, count: 1, spin: 10_000 }, (engines) => {
     const engine = () => engines().at(0) as Engine
 
-    it('gets large messages whole', async () => {
+    it('receives large messages intact', async () => {
       const bytes = Buffer.from(Float64Array.from(numbers(200_000)).buffer)
       deepEqual(await engine().evaluate('data', { data: bytes }), bytes)
     })

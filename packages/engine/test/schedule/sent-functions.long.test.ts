@@ -14,8 +14,8 @@ const LANGUAGES: Record<'node' | 'python', Returning> = {
   python: (number) => python(`lambda: ${number}`),
 }
 
-describe('Functions that an engine was told of', () => {
-  it('are forgotten if they are many and were not used for long', () => {
+describe('SentFunctions', () => {
+  it('evicts the least recently used functions when it is full', () => {
     const sent = new SentFunctions()
     const functions = Array.from({ length: MANY }, (_, number) => resolveFunction(LANGUAGES.node(number)))
     const [first, second, ...others] = functions
@@ -32,7 +32,7 @@ describe('Functions that an engine was told of', () => {
 
 for (const [language, returning] of Object.entries(LANGUAGES) as ['node' | 'python', Returning][])
   describeEngines(`many functions: ${language}`, { language, count: 1 }, (engines) => {
-    it('can be used again after they were forgotten', async () => {
+    it('can be used again after they were evicted', async () => {
       const functions = Array.from({ length: MANY }, (_, number) => returning(number))
       const results = await Promise.all(functions.map((each) => engines().run(each)))
       deepEqual(results, [...functions.keys()])

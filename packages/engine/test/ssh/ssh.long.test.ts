@@ -29,13 +29,13 @@ describeWith(absent ?? 'sshd', absent === null, 'Engines.ssh', () => {
   })
   after(() => server[Symbol.asyncDispose]())
 
-  it('starts engines of Node.js where czmq-engine is installed, one for each processor', async () => {
+  it('starts one Node.js engine per core on a host with czmq-engine', async () => {
     await using engines = await Engines.ssh(['n1'], { ssh: server.ssh })
     equal(engines.length, Number(execFileSync('nproc')))
     deepEqual(await engines.map((value: number) => value + 1, [1, 2, 3]).toArray(), [2, 3, 4])
   })
 
-  it('has setup, maxTasks, args, streams and tables with engines of Node.js', async () => {
+  it('supports setup, maxTasks, args, streams and tables with Node.js engines', async () => {
     const setup = (value: string) => Object.assign(process.env, { PREPARED: value })
     await using engines = await Engines.ssh(['n1'], {
       count: 1,
@@ -51,12 +51,12 @@ describeWith(absent ?? 'sshd', absent === null, 'Engines.ssh', () => {
     deepEqual(await all(engines.stream(rows, Table.from([{ x: 1 }, { x: 2 }]))), [{ x: 1 }, { x: 2 }])
   })
 
-  it('finds what only login shells have on their PATH', async () => {
+  it('finds programs that are only on the PATH of a login shell', async () => {
     await using engines = await Engines.ssh(['nvm'], { count: 1, ssh: server.ssh })
     equal(await engines.run(() => process.version), process.version)
   })
 
-  it('starts engines of Python where nothing else is', async () => {
+  it('starts Python engines on a host that has only Python', async () => {
     const options = {
       env: { GREETING: "it's $HOME" },
       cwd: '/usr',
@@ -73,7 +73,7 @@ describeWith(absent ?? 'sshd', absent === null, 'Engines.ssh', () => {
     deepEqual(await engines.run(python<(data: Uint8Array) => Uint8Array>('lambda data: data'), large), large)
   })
 
-  it('shares a map among hosts, whose engines are found by their names', async () => {
+  it('distributes a map across hosts, and selects engines by host name', async () => {
     const options = { count: 1, language: 'python', ssh: server.ssh } as const
     await using engines = await Engines.ssh(['n1', 'p2'], options)
     const items = Array.from({ length: 500 }, (_, index) => index)
@@ -87,7 +87,7 @@ describeWith(absent ?? 'sshd', absent === null, 'Engines.ssh', () => {
     equal(engines.where({ host: 'n1' }).length, 1)
   })
 
-  it('interrupts an endless loop of Python, replaces an engine that cannot be interrupted, and tells what has died', async () => {
+  it('interrupts an infinite Python loop, replaces an uninterruptible engine, and reports deaths', async () => {
     await using engines = await Engines.ssh(['p1'], { count: 1, language: 'python', ssh: server.ssh })
     const engine = engines.at(0) as Engine
     const { pid } = engine.info
@@ -112,7 +112,7 @@ describeWith(absent ?? 'sshd', absent === null, 'Engines.ssh', () => {
     ['n1', 'n2'],
     ['p1', 'p2'],
   ] as const)
-    it(`gives the tasks of a lost connection to other hosts, and leaves nothing behind there (${first})`, async () => {
+    it(`moves the tasks of a lost connection to other hosts, and leaves no processes behind (${first})`, async () => {
       const options = { count: 1, language: 'python', ssh: server.ssh } as const
       await using engines = await Engines.ssh([first, second], options)
       const lost = engines.where({ host: first }).at(0) as Engine
@@ -124,7 +124,7 @@ describeWith(absent ?? 'sshd', absent === null, 'Engines.ssh', () => {
       await gone(lost.info.pid)
     })
 
-  it('notices that a host is silent', async () => {
+  it('detects an unresponsive host', async () => {
     const args = [...server.ssh.args, '-o', 'ServerAliveInterval=1', '-o', 'ServerAliveCountMax=1']
     await using engines = await Engines.ssh(['p1'], { count: 1, language: 'python', ssh: { args } })
     const engine = engines.at(0) as Engine
@@ -136,7 +136,7 @@ describeWith(absent ?? 'sshd', absent === null, 'Engines.ssh', () => {
     await gone(engine.info.pid)
   })
 
-  it('lets its program end, and ends with it when that is killed', async () => {
+  it('lets the program exit, and stops its engines if the program is killed', async () => {
     for (const [host, isKilled] of [
       ['p2', false],
       ['p1', true],
@@ -175,7 +175,7 @@ describeWith(absent ?? 'sshd', absent === null, 'Engines.ssh', () => {
     ],
   ]
   for (const [what, host, options, message] of problems)
-    it(`names ${what}`, async () => {
+    it(`reports ${what}`, async () => {
       await rejects(Engines.ssh([host], { ...options, count: 1, ssh: server.ssh }), { message })
     })
 })

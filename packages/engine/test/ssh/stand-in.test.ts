@@ -39,8 +39,8 @@ describe('Engines.ssh refuses', () => {
     })
 })
 
-describe('Engines.ssh names', () => {
-  it('the program ssh that is missing', async () => {
+describe('Engines.ssh reports', () => {
+  it('a missing ssh executable', async () => {
     const ssh = { command: '/nowhere/ssh' }
     await rejects(
       Engines.ssh(['n1'], { ssh }),
@@ -48,14 +48,14 @@ describe('Engines.ssh names', () => {
     )
   })
 
-  it('a host that does not answer in time', async () => {
+  it('a host that does not respond in time', async () => {
     const { ssh } = shell('echo Hello; exec sleep 100')
     await rejects(Engines.ssh(['n1'], { ssh: { ...ssh, timeout: 300 } }), {
       message: 'n1 did not answer by ssh within 300 ms: Hello',
     })
   })
 
-  it('a host with another version', async () => {
+  it('a host with an incompatible version', async () => {
     const options = shell('echo; echo "czmq-engine: 99.0.1 4"; cat > /dev/null')
     await rejects(
       Engines.ssh(['n1'], options),
@@ -71,7 +71,7 @@ describe('Engines.ssh names', () => {
     )
   })
 
-  it('all hosts that it cannot reach', async () => {
+  it('every host that it cannot reach', async () => {
     await rejects(
       Engines.ssh(['n1', 'ada@n2'], shell('echo Connection refused >&2; exit 255')),
       (error: Error) => {
@@ -86,20 +86,20 @@ describe('Engines.ssh names', () => {
   })
 })
 
-describeWithPython('Engines.ssh with a shell in the place of ssh', () => {
-  it('sends what an engine needs', async () => {
+describeWithPython('Engines.ssh with a local shell instead of ssh', () => {
+  it('sends the Python engine to the host', async () => {
     await using engines = await Engines.ssh(['ssh://ada@n1:2222'], { ...shell(HERE), language: 'python' })
     const engine = engines.at(0) as Engine
     match(engine.name, /^n1-python-/)
     deepEqual(await engines.map(python<(n: number) => number>('lambda n: n + 1'), [1, 2]).toArray(), [2, 3])
   })
 
-  it('shows what an interpreter says that ends at once', async () => {
+  it('reports the output of an interpreter that exits immediately', async () => {
     const options: SshOptions = { ...shell(HERE), language: 'python', args: ['--no-such-option'], count: 4 }
     await rejects(Engines.ssh(['n1'], options), /exit code 2 before it was ready:\n.*no-such-option/s)
   })
 
-  it('names an environment that is refused', async () => {
+  it('reports an invalid environment variable', async () => {
     const options: SshOptions = { ...shell(HERE), language: 'python', env: { BROKEN: 'a\0b' } }
     await rejects(Engines.ssh(['n1'], options), /python3 could not be started: embedded null byte/)
   })

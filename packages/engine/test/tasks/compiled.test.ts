@@ -49,14 +49,14 @@ function compiled(compiler: string, body: string): Work {
 describeEngines('functions that are compiled for an older target', { count: 1 }, (engines) => {
   for (const compiler of Object.keys(COMPILERS))
     for (const [name, body] of Object.entries(SOURCES))
-      it(`may have ${name}, with ${compiler}`, async () => {
+      it(`can use ${name} with ${compiler}`, async () => {
         const work = compiled(compiler, body)
         // Node.js 20 cannot run `using` itself
         const expected = name === 'using' ? work : (vm.runInThisContext(`(${sourceOf(body)})`) as Work)
         deepEqual(await engines().run(work), await expected())
       })
 
-  it('may have private members, with TypeScript', async () => {
+  it('can use private members with TypeScript', async () => {
     const body =
       'class Box { #n = 1; static #all = 5; #twice() { return 2 * ++this.#n } read() { return [this.#twice(), Box.#all++, #n in this] } }'
     deepEqual(await engines().run(compiled('TypeScript', `${body}; log.push(...new Box().read())`)), [
@@ -66,7 +66,7 @@ describeEngines('functions that are compiled for an older target', { count: 1 },
     ])
   })
 
-  it('name the compiler of a helper that engines lack', async () => {
+  it('fail with the name of the compiler if they need an unsupported helper', async () => {
     for (const compiler of Object.keys(COMPILERS))
       await rejects(
         engines().run(compiled(compiler, 'class Box { @((method) => method) read() {} }')),

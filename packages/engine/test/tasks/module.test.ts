@@ -6,26 +6,26 @@ import { describeEngines } from '../started.ts'
 const SHAPES = new URL('../modules/shapes.ts', import.meta.url)
 const OLD = new URL('../modules/old.cjs', import.meta.url)
 
-describeEngines('functions of modules for Node engines', { count: 1 }, (engines) => {
+describeEngines('module() functions in Node.js engines', { count: 1 }, (engines) => {
   const shapes = module<typeof Shapes>(SHAPES)
 
-  it('have the imports and variables of their file, and keep their object', async () => {
+  it('keep the imports and variables of their file, and their this value', async () => {
     equal(await engines().run(shapes.deep.er.centimetres, 2), 200)
     equal(await engines().run(shapes.deep.scaled, 2), 6)
   })
 
-  it('can be the default export, and classes', async () => {
+  it('can be a default export or a class', async () => {
     equal(await engines().run(shapes.default, 1), 2)
     equal(await engines().run(module<typeof Shapes.default>(SHAPES), 1), 2)
     deepEqual(await engines().run(shapes.Row as unknown as AnyFunction, ...([1, 2] as never[])), [1, 2])
   })
 
-  it('are found in the file with the other ending, as before and after compiling', async () => {
+  it('are found in the .ts file if the .js file is missing, and vice versa', async () => {
     equal(await engines().run(module<typeof Shapes.default>(new URL('shapes.js', SHAPES)), 1), 2)
     equal(await engines().run(module<(value: number) => number>(new URL('old.cts', OLD)), 1), 2)
   })
 
-  it('know their task', async () => {
+  it('can call task()', async () => {
     const reports: unknown[] = []
     equal(
       await engines()
@@ -36,7 +36,7 @@ describeEngines('functions of modules for Node engines', { count: 1 }, (engines)
     deepEqual(reports, [5])
   })
 
-  it('can be those of CommonJS modules, of packages and of Node.js', async () => {
+  it('can come from CommonJS modules, packages and built-in modules', async () => {
     const old = module<{ (value: number): number; twice(value: number): number }>(OLD)
     deepEqual([await engines().run(old, 1), await engines().run(old.twice, 4)], [2, 8])
     const path = module<typeof import('node:path')>('node:path')
@@ -45,7 +45,7 @@ describeEngines('functions of modules for Node engines', { count: 1 }, (engines)
     equal((await engines().run(esbuild.transform, 'let a: 1', { loader: 'ts' })).code, 'let a;\n')
   })
 
-  it('say what is missing', async () => {
+  it('fail with an error that names a missing package or export', async () => {
     const missing = module<Record<string, AnyFunction>>('no-such-package')
     await rejects(
       engines().run(missing.f as AnyFunction),
@@ -67,8 +67,8 @@ describeEngines('functions of modules for Node engines', { count: 1 }, (engines)
   })
 })
 
-describeEngines('functions of modules for Python engines', { language: 'python', count: 1 }, (engines) => {
-  it('can be functions and classes, however deep', async () => {
+describeEngines('module() functions in Python engines', { language: 'python', count: 1 }, (engines) => {
+  it('can be nested functions and classes', async () => {
     const os = module<{ path: { basename(path: string): string } }>('os')
     equal(await engines().run(os.path.basename, 'a/b'), 'b')
     const { Fraction } = module<{ Fraction: { from_float(value: number): unknown } }>('fractions')
@@ -77,7 +77,7 @@ describeEngines('functions of modules for Python engines', { language: 'python',
     equal(await engines().run(fft.size, [1, 2]), 2)
   })
 
-  it('say what is missing', async () => {
+  it('fail with an error that names a missing module or attribute', async () => {
     const missing = module<Record<string, AnyFunction>>('no_such_package')
     await rejects(
       engines().run(missing.f as AnyFunction),
@@ -89,7 +89,7 @@ describeEngines('functions of modules for Python engines', { language: 'python',
     )
   })
 
-  it('of files for Node.js are refused', async () => {
+  it('are rejected if they come from a JavaScript file', async () => {
     await rejects(engines().run(module<typeof Shapes>(SHAPES).default, 1), /^TypeError: .* is in JavaScript/)
   })
 })

@@ -6,9 +6,9 @@ type Double = (value: number) => number
 
 const DOUBLES = {
   'a lambda': 'lambda value: value * 2',
-  'an expression that gives a function': '__import__("functools").partial(int.__mul__, 2)',
+  'an expression that evaluates to a function': '__import__("functools").partial(int.__mul__, 2)',
   'a def': 'def double(value):\n  return value * 2',
-  'a def that is indented, as in a template': `
+  'an indented def, as in a template string': `
     import math
 
     def half(value):
@@ -18,7 +18,7 @@ const DOUBLES = {
         return math.floor(half(value) * 4)
   `,
   'an async def': 'async def double(value):\n  return value * 2',
-  'a class, which is called':
+  'a class, which is instantiated':
     'class Double(int):\n  def __new__(cls, value):\n    return int.__new__(cls, value * 2)',
 }
 
@@ -26,7 +26,7 @@ describeEngines('functions in Python', { language: 'python', count: 1 }, (engine
   for (const [name, source] of Object.entries(DOUBLES))
     it(`can be ${name}`, async () => equal(await engines().run(python<Double>(source), 21), 42))
 
-  it('take named arguments, of a map too', async () => {
+  it('accept named arguments, including in a map', async () => {
     const named = python<(value: number, options?: never) => number[]>(
       'def f(a, b=0, *, c=0): return [a, b, c]',
     )
@@ -38,7 +38,7 @@ describeEngines('functions in Python', { language: 'python', count: 1 }, (engine
     throws(() => kwargs(5 as never), /^TypeError: kwargs\(\) takes an object/)
   })
 
-  it('can be named variables, which are looked up at each call', async () => {
+  it('can be variable names, which are looked up on each call', async () => {
     const scale = python<Double>('scale')
     await engines().each.execute('def scale(value): return value * 2')
     equal(await engines().run(scale, 3), 6)
@@ -47,12 +47,12 @@ describeEngines('functions in Python', { language: 'python', count: 1 }, (engine
     equal(await engines().run(python<(text: string) => number>('str.__len__'), 'four'), 4)
   })
 
-  it('throw errors of Python', async () => {
+  it('reject with the Python exception', async () => {
     const failing = python<() => void>('def f(): raise ValueError("no")')
     await rejects(engines().run(failing), { name: 'TaskError', type: 'ValueError', message: 'no' })
   })
 
-  it('are refused if there is nothing to call', async () => {
+  it('are rejected if the source is not callable', async () => {
     for (const wrong of ['', 5])
       throws(() => python(wrong as string), /^TypeError: python\(\) takes the source/)
     throws(() => python<Double>('lambda value: value')(1), /This function is in Python/)

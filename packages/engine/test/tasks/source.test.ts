@@ -87,25 +87,25 @@ const REFUSED: Record<string, [AnyFunction, RegExp]> = {
     /is a getter or setter/,
   ],
   'private methods': [Shapes.secret(), /is a private method/],
-  'what is no function': ['x => x' as never, /^A task must be a function, not string/],
+  'not functions': ['x => x' as never, /^A task must be a function, not string/],
 }
 
-describeEngines('functions that travel by their source', { count: 1, output: 'ignore' }, (engines) => {
+describeEngines('functions that are sent as source', { count: 1, output: 'ignore' }, (engines) => {
   for (const [name, double] of Object.entries(DOUBLES))
     it(`can be ${name}`, async () => equal(await engines().run(double as (value: number) => number, 21), 42))
 
   for (const [name, [refused, message]] of Object.entries(REFUSED))
-    it(`cannot be ${name}, which is said before anything is sent`, async () => {
+    it(`are rejected before sending if they are ${name}`, async () => {
       await rejects(engines().run(refused), { name: 'TypeError', message })
       throws(() => engines().map(refused as () => unknown, [1]), { name: 'TypeError', message })
     })
 
-  it('can be classes, which are called', async () => {
+  it('can be classes, which are constructed', async () => {
     class Row extends Array<number> {}
     deepEqual(await engines().run(Row as unknown as AnyFunction, ...([1, 2] as never[])), [1, 2])
   })
 
-  it('cannot return generators, and the error says what to do', async () => {
+  it('cannot return generators, and the error suggests an alternative', async () => {
     const values = function* () {
       yield 1
     }
@@ -115,7 +115,7 @@ describeEngines('functions that travel by their source', { count: 1, output: 'ig
     )
   })
 
-  it('miss the variables around them, and the error names these', async () => {
+  it('fail with an error that names a missing closure variable', async () => {
     const message =
       /^factor is not defined in the engine.*Pass factor as an argument, set it before by set\({ factor }\)/
     const scaled = (value: number) => value * factor
@@ -129,7 +129,7 @@ describeEngines('functions that travel by their source', { count: 1, output: 'ig
     equal(await engines().run(scaled, 2), 10)
   })
 
-  it('miss the imports of their file, also if a compiler has renamed these', async () => {
+  it('fail with an error that explains a missing import, even if a compiler renamed it', async () => {
     const resized = compiled(
       "import { basename } from 'node:path'\nexport default (value) => basename(value)",
       ts.ScriptTarget.ES2022,
@@ -138,7 +138,7 @@ describeEngines('functions that travel by their source', { count: 1, output: 'ig
     await rejects(engines().run(resized), { type: 'ReferenceError', message })
   })
 
-  it('throw errors that have their stack, their causes and the item', async () => {
+  it('throw errors that include the stack, the causes and the item index', async () => {
     const failing = (value: number) => {
       if (value === 1)
         throw Object.assign(new RangeError('too much', { cause: new Error('full') }), { code: 'E_FULL' })
@@ -155,7 +155,7 @@ describeEngines('functions that travel by their source', { count: 1, output: 'ig
     )
   })
 
-  it('end their engine if they leave an error that nobody catches, which EngineDied names', async () => {
+  it('kill their engine with an uncaught exception, which EngineDied quotes', async () => {
     const failing = async () => {
       setTimeout(() => {
         throw new RangeError('too late')
@@ -166,7 +166,7 @@ describeEngines('functions that travel by their source', { count: 1, output: 'ig
     await rejects(engines().run(failing), { name: 'EngineDied', message, output: /RangeError: too late\n/ })
   })
 
-  it('are told how to install a package that is missing', async () => {
+  it('fail with installation advice if a package is missing', async () => {
     const missing = () => import('no-such-package' as string)
     await rejects(
       engines().run(missing),
@@ -174,14 +174,14 @@ describeEngines('functions that travel by their source', { count: 1, output: 'ig
     )
   })
 
-  it('throw errors that cannot be changed as they are', async () => {
+  it('can throw frozen errors', async () => {
     const fail = () => {
       throw Object.freeze(new ReferenceError('a is not defined'))
     }
     await rejects(engines().run(fail), { name: 'TaskError', message: 'a is not defined' })
   })
 
-  it('know their task', async () => {
+  it('can call task()', async () => {
     const reports: unknown[] = []
     const reporting = engines().with({ report: (value) => reports.push(value) })
     const isAborted = await reporting.run(() => {
@@ -192,7 +192,7 @@ describeEngines('functions that travel by their source', { count: 1, output: 'ig
     throws(() => task(), /outside of a task/)
   })
 
-  it('are the same for an engine if they are made anew in a loop', async () => {
+  it('can be recreated in each iteration of a loop', async () => {
     const sizes = []
     for (let round = 0; round < 3; round++)
       sizes.push(await engines().run((value: number) => value + 1, round))

@@ -14,7 +14,7 @@ const shown = [...readme.matchAll(/<!-- examples\/(\S+)\.ts -->\n```ts\n(.*?)```
   ([, name = '', text = '']) => ({ name, text }),
 )
 
-/** What the programs print. */
+/** The expected output of each example. */
 const printed: Readonly<Record<string, string>> = {
   squares: '1\n4\n9\n',
   numpy: 'Float64Array(5) [ 0, 0.25, 0.5, 0.75, 1 ]\n[ 1.3693063937629153, 5 ]\n12.56636\n',
@@ -30,7 +30,7 @@ const printed: Readonly<Record<string, string>> = {
 `,
 }
 
-/** Whether there is what a program needs besides Node.js. */
+/** Whether the dependencies of each example are installed. */
 const canRun: Readonly<Record<string, boolean>> = {
   numpy: HAS_NUMPY,
   live: HAS_PYTHON,
@@ -49,7 +49,7 @@ describe('the README of @czmq/engine', function () {
 
   for (const [name, output] of Object.entries(printed))
     it(`has an example ${name} that runs`, async function () {
-      // Whatever is missing on the build server is a fault of it
+      // In CI, a missing dependency is an error
       if (canRun[name] === false && process.env.CI !== 'true')
         skipWithout(this, 'the programs of the example')
       equal(await run(`${name}.ts`), output)

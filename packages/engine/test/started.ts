@@ -4,12 +4,12 @@ import { Engines, type StartOptions } from '../src/index.ts'
 
 const has = (code: string) => spawnSync('python3', ['-c', code]).status === 0
 export const HAS_PYTHON: boolean = has('')
-/** Whether python3 has a package, without the time that its import takes. */
+/** Returns whether python3 has a package, without spending time on importing it. */
 export const hasPackage = (name: string): boolean =>
   has(`import importlib.util as u; assert u.find_spec("${name}")`)
 export const HAS_NUMPY: boolean = has('import numpy')
 
-/** Tests that share engines, which are started before them and closed after them. */
+/** Defines a suite whose tests share engines. */
 export function describeEngines(
   title: string,
   options: StartOptions,

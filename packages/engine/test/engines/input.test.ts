@@ -1,4 +1,4 @@
-// Wrong input is an error at the call, which names what is wrong.
+// Invalid input throws at the call site, with a message that names the problem.
 
 import { deepEqual, equal, match, rejects, throws } from 'node:assert/strict'
 import { inspect } from 'node:util'
@@ -6,7 +6,7 @@ import { task } from '@czmq/engine'
 import { type Engine, Engines, NdArray, type StartOptions } from '../../src/index.ts'
 import { describeEngines } from '../started.ts'
 
-/** As JavaScript has no types, anything may be passed. */
+/** Bypasses the type checker, as a JavaScript caller would. */
 const wrong = <T>(value: unknown): T => value as T
 
 const STARTS: [unknown, RegExp][] = [
@@ -167,7 +167,7 @@ describe('closed engines', () => {
   it('reject new tasks with an error that explains why', async () => {
     const engines = await Engines.start({ count: 1 })
     const [engine] = engines
-    // The same engines, so these are closed with them
+    // A second container for the same engines, which are closed with the first
     const others = new Engines(engines)
     await engines.with({ retries: 1 }).close()
     deepEqual([engines.length, others.length, [...others]], [0, 0, []])

@@ -47,8 +47,9 @@ const WRITING = {
 }
 
 /**
- * Prints 20 MB, and closes its connection to `port` when the program has stopped reading: the descriptor for answers is
- * still full after two echoes, so after a whole iteration of the program's event loop.
+ * Prints 20 MB, and closes its connection to `port` once the program has stopped reading. It detects that
+ * when the reply pipe is still full after two echoes, which take a whole iteration of the program's event
+ * loop.
  */
 const PRINTING = `
 import select, socket
@@ -76,7 +77,7 @@ async function nextWarning(pattern: RegExp): Promise<string> {
   return ''
 }
 
-/** Runs the command for the other machine on this one, where PATH has Python alone. */
+/** Runs the remote command locally, with only Python on the PATH. */
 const HERE = 'for command; do :; done; PATH=/usr/bin:/bin:/usr/local/bin SHELL=/bin/false; eval "$command"'
 const ssh = (before = '') => ({ command: '/bin/sh', args: ['-c', before + HERE] })
 

@@ -1,4 +1,4 @@
-// What can be done with live engines, in both languages alike.
+// Tests the methods of a single engine, in both languages.
 
 import assert, { deepEqual, equal, match, ok, rejects } from 'node:assert/strict'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
@@ -9,7 +9,7 @@ import { inspect } from 'node:util'
 import { type Engine, type Engines, module, TaskError } from '../../src/index.ts'
 import { describeEngines } from '../started.ts'
 
-/** What is written differently in the two languages. */
+/** The parts that differ between the two languages. */
 const WORDS = {
   node: {
     greet: 'function greet(name) { return "hello " + name }',

@@ -2,7 +2,10 @@ import { equal, ok } from 'node:assert/strict'
 import { all } from '../items.ts'
 import { describeEngines } from '../started.ts'
 
-/** Yields how many interruptible scripts have run. By the engine's clock, each takes 3 ms, as on a busy machine, and a step none. */
+/**
+ * Yields the number of interruptible scripts that have run. The engine's clock is faked, so that each script
+ * takes 3 ms, as on a busy machine, and each step takes no time.
+ */
 async function* scriptCounts(length: number): AsyncGenerator<number> {
   const { prototype } = (await import('node:vm')).Script
   const run = prototype.runInThisContext

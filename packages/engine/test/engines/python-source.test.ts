@@ -31,7 +31,7 @@ describeEngines('a python() source', options, (engines) => {
     equal(await other.run(load, pickled), 'Box')
   })
 
-  // Each runs once complete in itself, and once with a variable of the engine
+  // Each source runs twice: self-contained, and using a variable of the engine
   const sources: Record<string, string> = {
     'top-level global statements':
       'level = 1\ndef raise_it():\n  global level\n  level = TEN\ndef f():\n  raise_it()\n  return level',

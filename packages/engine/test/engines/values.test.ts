@@ -1,4 +1,4 @@
-// Values that go to an engine and come back.
+// Tests round trips of values through an engine.
 
 import assert, { deepStrictEqual, rejects } from 'node:assert/strict'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
@@ -39,7 +39,7 @@ const MATRICES = [
   new NdArray(new Float32Array([1]), []),
 ]
 
-/** What Python has no type for, and what it becomes there. */
+/** Values that Python has no type for, each with the value that is returned instead. */
 const OTHERWISE: Record<string, [before: unknown, after: unknown]> = {
   undefined: [[undefined], [null]],
   'small bigints': [5n, 5],

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { EngineDied, Engines } from '../../src/index.ts'
 import { describeBoth } from './tasks.ts'
 
-/** Kills engines in turn, each at a moment when it may be doing anything. */
+/** Kills the engines in turn, at arbitrary points in their work. */
 class Killer {
   deaths = 0
   readonly #engines: Engines
@@ -16,7 +16,7 @@ class Killer {
     this.#engines = engines
   }
 
-  /** Called with each result: by the clock there would be more deaths on a busy machine. */
+  /** Called for each result. Killing on a timer would cause more deaths on a busy machine. */
   count(result: number): void {
     if (result % 800 === 400) this.#timers.push(setTimeout(() => this.#kill(), Math.random() * 5))
   }
@@ -92,7 +92,7 @@ describeBoth('engines that are killed', (language, tasks) => {
 
   it('fail only the item that kills every engine, once its retries are used up', async () => {
     const items = Array.from({ length: 400 }, (_, number) => number)
-    // Known to be short, so that items travel in lists
+    // Teach the scheduler that the function is short, so that items are batched
     await engines.map(tasks.dieOf13, items.slice(100)).toArray()
     const died = () => [...engines].reduce((sum, { statistics }) => sum + statistics.died, 0)
     const before = died()

@@ -17,7 +17,7 @@ const LANGUAGES = HAS_PYTHON ? ['node', 'python'] : ['node']
 
 interface Leaving {
   program: ChildProcess
-  /** The engines' processes, and those that tasks have started. */
+  /** The pids of the engines and their subprocesses. */
   pids: number[]
   lines: AsyncIterator<string>
 }
@@ -75,7 +75,7 @@ describeWith('ps', spawnSync('ps').status === 0, 'a program with engines', () =>
   })
 })
 
-/** Those that have not ended. One that nobody has waited for is in the list of processes, too. */
+/** Returns the pids that are still running. Zombies are listed by ps too, and are ignored. */
 function running(pids: readonly number[]): number[] {
   const { stdout } = spawnSync('ps', ['-o', 'pid=,stat=', '-p', pids.join()], { encoding: 'utf8' })
   const found = stdout.split('\n').map((line) => line.trim().split(/\s+/))

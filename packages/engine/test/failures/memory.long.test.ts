@@ -4,7 +4,7 @@ import { describeBoth } from './tasks.ts'
 
 const MB = 2 ** 20
 
-/** Bytes that this process has more than before, at most. */
+/** Tracks the peak growth of this process's memory. */
 class Peak {
   bytes = 0
   readonly #before = process.memoryUsage.rss()
@@ -35,21 +35,21 @@ describeBoth('large arrays', (language) => {
   it('need memory and time in proportion to their size', async () => {
     const send = async (megabytes: number) => {
       const array = new Float64Array((megabytes * MB) / 8).fill(1)
-      // Not the time on the clock, for which other processes count
+      // Measure CPU time, because wall-clock time depends on other processes
       const start = process.cpuUsage()
       equal((await engines.run(same, array)).length, array.length)
       const { user, system } = process.cpuUsage(start)
       return user + system
     }
-    // The best of several: others slow down memory, too
+    // Take the best of several runs, because other processes also slow down memory access
     const small = Math.min(await send(8), await send(8), await send(8))
     const peak = new Peak()
     await send(48)
     const most = peak.end()
     ok(most < 5 * 48, `${most} MB`)
     const large = Math.min(await send(48), await send(48))
-    // 6 times the data; were all of it copied for each piece that arrives, it would take seconds more. Less than one can go to the
-    // garbage collector, if the process has much else
+    // With 6 times the data, copying all of it for each chunk would take seconds longer. Garbage collection
+    // can take up to a second if the heap is large
     ok(large < 20 * small + 1_000_000, `${large} µs beside ${small} µs`)
   })
 

@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { EngineDied, Engines } from '../../src/index.ts'
 import { describeBoth } from './tasks.ts'
 
-/** Numbers for ever, which notes how many were taken, and whether it was closed. */
+/** An infinite source of numbers that records how many were taken, and whether it was closed. */
 class Numbers {
   taken = 0
   isClosed = false
@@ -25,7 +25,7 @@ describeBoth('maps', (language, tasks) => {
   let engines: Engines
   before(async () => {
     engines = await Engines.start({ language, count: 2 })
-    // Short items travel in lists, which is where more are taken
+    // Short items are batched, which is when the most items are taken in advance
     await engines.map(tasks.echo, [1, 2, 3, 4]).toArray()
   })
   after(() => engines.close())
@@ -192,7 +192,7 @@ describeBoth('engines with concurrency', (language, tasks) => {
   })
 })
 
-/** Resolves when engines have ended what they have. */
+/** Resolves when all engines are idle. */
 async function idle(engines: Engines): Promise<void> {
   await Promise.all([...engines].map((engine) => engine.idle()))
 }

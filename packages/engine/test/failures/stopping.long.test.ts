@@ -2,13 +2,13 @@ import { deepEqual, equal, match, ok, rejects } from 'node:assert/strict'
 import { type Engine, EngineDied, Engines, python, TaskError } from '../../src/index.ts'
 import { describeBoth, describeWithPython } from './tasks.ts'
 
-/** The engine has kept its variables, so it is still the same process. */
+/** Asserts that the engine still has the same process and variables. */
 async function isSame(engine: Engine, pid: number): Promise<void> {
   equal(engine.info.pid, pid)
   equal(await engine.get('kept'), 1)
 }
 
-/** The engine was not killed. */
+/** Matches a timeout that did not require killing the engine. */
 function isTimeout(error: Error): boolean {
   equal(error.name, 'TimeoutError')
   equal(error.cause, undefined)
@@ -96,7 +96,8 @@ describeBoth('cancelling tasks', (language, tasks) => {
   })
 
   it('does not affect the next task if a task finishes just as it is interrupted', async () => {
-    // In Node.js a late interrupt may still reach the next task, which then counts as one whose engine has died
+    // In Node.js, a late interrupt can still hit the next task, which is then treated as if its engine had
+    // died
     const patient = engine.with({ retries: language === 'node' ? 5 : 0 })
     await patient.run(tasks.compute, 10)
     // The interrupt comes after 110 ms
@@ -140,7 +141,7 @@ describeBoth('cancelling tasks', (language, tasks) => {
   })
 })
 
-/** What runs has begun: nothing tells that, so the engine gets some time. */
+/** Gives the engine time to start its task, because no message reports the start. */
 async function started(engine: Engine): Promise<void> {
   await engine.idle({ signal: AbortSignal.timeout(100) }).catch(() => {})
 }

@@ -4,11 +4,11 @@ import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { python } from '../../src/index.ts'
 import { HAS_PYTHON } from '../started.ts'
 
-/** Engines have it as a global function. */
+/** Engines provide this function as a global. */
 declare const task: typeof import('../../src/index.ts').task
 
 export interface Tasks {
-  /** Returns what it gets. */
+  /** Returns its argument. */
   echo(value: number): number
   /** Appends a number to a file, then returns its square. */
   note(entry: [file: string, number: number]): number
@@ -16,21 +16,21 @@ export interface Tasks {
   loop(): void
   /** Returns a promise that is never settled. */
   wait(): void
-  /** Kills its engine if the number is 13; else it returns its double. */
+  /** Kills its engine if the number is 13, and otherwise doubles the number. */
   dieOf13(number: number): number
-  /** Returns after so many milliseconds, in which it waits for a promise. */
+  /** Waits asynchronously for the given number of milliseconds. */
   rest(milliseconds: number): number
-  /** Returns after so many milliseconds, in which it computes. */
+  /** Keeps the CPU busy for the given number of milliseconds. */
   compute(milliseconds: number): number
   /** Kills its engine when it is called with true. */
   die(isDeadly: boolean): boolean
-  /** Starts another program, which does not end, and returns the number of its process. */
+  /** Starts a subprocess that never exits, and returns its pid. */
   startHelper(): number
   /** Writes to stderr, and ends its engine with exit code 7. */
   fail(): void
-  /** Starts a program that goes on with the output of its engine, reports its process, then kills the engine. */
+  /** Starts a subprocess that inherits the engine's output, reports its pid, and kills the engine. */
   leaveDaemon(): void
-  /** Writes something to the descriptor that is for answers. */
+  /** Writes garbage to the reply descriptor. */
   disturb(): void
 }
 
@@ -142,13 +142,13 @@ const inPython: Tasks = {
 
 export const TASKS = { node, python: inPython }
 
-/** The same tests for engines of Node.js and of Python. */
+/** Defines the same tests for Node.js and Python engines. */
 export function describeBoth(title: string, body: (language: 'node' | 'python', tasks: Tasks) => void): void {
   describe(`${title}: Node.js`, () => body('node', node))
   describeWith('python3', HAS_PYTHON, `${title}: Python`, () => body('python', inPython))
 }
 
-/** `describe`, where there is Python. */
+/** Like `describe`, but skipped if Python is missing. */
 export function describeWithPython(title: string, body: () => void): void {
   describeWith('python3', HAS_PYTHON, title, body)
 }

@@ -8,7 +8,9 @@ import { MessageReader } from '../../src/message/reader.ts'
 import { pack } from '../../src/message/writer.ts'
 import { HAS_PYTHON } from '../started.ts'
 
-/** A program that uses engine 1 of a group, and numbers its tasks and functions from 1, as all programs do. */
+/**
+ * A program that uses engine 1 of a group, and numbers its tasks and functions from 1, as all programs do.
+ */
 class Program {
   readonly #program: HostedProgram
   readonly #reader = new MessageReader()
@@ -27,7 +29,7 @@ class Program {
     for (const piece of pack({ kind, task, body: JSON.stringify(body), engine: 1 })) this.#program.read(piece)
   }
 
-  /** What is said of that kind next. */
+  /** Resolves to the next message of this kind. */
   async hears(kind: number): Promise<{ task: number; body: unknown }> {
     for (;;) {
       const index = this.#said.findIndex((message) => message.kind === kind)

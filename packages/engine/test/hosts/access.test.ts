@@ -42,7 +42,7 @@ describe('A host of engines', () => {
     const engines = await find({ nameserver: address, certificate: ada })
     deepEqual(await engines.map((value: number) => value + 1, [1, 2]).toArray(), [2, 3])
 
-    // Long enough for a busy machine to find out why
+    // Long enough for the reason to be known, even on a busy machine
     const fails = (options: Partial<FindOptions>, reason: RegExp) =>
       rejects(find({ nameserver: address, connectTimeout: 4000, ...options }), reason)
     await Promise.all([

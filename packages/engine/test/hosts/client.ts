@@ -1,4 +1,4 @@
-// A program that uses engines until it is killed: `client.ts NAMESERVER`. Of a session, and of its own.
+// Uses session engines and private engines until it is killed. Usage: client.ts NAMESERVER
 
 import { Engines } from '../../src/index.ts'
 

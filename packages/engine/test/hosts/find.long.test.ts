@@ -3,7 +3,7 @@ import { Context } from '@czmq/remote'
 import { EngineDied, type Engines } from '../../src/index.ts'
 import { machines, until } from './machines.ts'
 
-/** Takes some time, so that all engines have their part. */
+/** Takes long enough for all engines to get some of the work. */
 const slowly = async (value: number) => {
   await new Promise((resolve) => setTimeout(resolve, 10))
   return value * 2
@@ -52,7 +52,7 @@ describe('Engines.find', () => {
     for await (const result of results) {
       equal(result.status, 'fulfilled')
       const isNew = !before.includes(result.engine?.info.pid ?? 0)
-      // The map goes on without the first host
+      // The map continues without the first host
       if (isNew) ended ??= first.close()
       if (ended !== null && engines.length === 1 && isNew) wanted = false
     }

@@ -49,7 +49,7 @@ describe('A lost connection', function () {
     await until(() => engines.length === 1)
     equal(await engines.run(() => 7), 7)
     equal(engines.at(0) === before, false)
-    // The host has ended what the lost connection left behind
+    // The host has stopped the engines of the lost connection
     equal((await service.status()).engines.length, 1)
   })
 

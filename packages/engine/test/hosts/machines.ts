@@ -1,4 +1,4 @@
-// Hosts, nameservers and programs for tests. All of them end with the test.
+// Starts hosts, nameservers and programs for tests, and stops them after each test.
 
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -10,16 +10,16 @@ import { Nameserver, type NameserverOptions } from '@czmq/remote'
 import { EngineService, type ServiceOptions } from '../../src/host/service.ts'
 import { Engines, type FindOptions } from '../../src/index.ts'
 
-/** Options of Node.js for programs in TypeScript, also for the engines that they start: quicker than tsx. */
+/** The Node.js options for running TypeScript, which engines inherit. This loader is faster than tsx. */
 export const TYPESCRIPT: readonly string[] = [
   '--import',
   join(import.meta.dirname, '../../../../scripts/test/loader.mjs'),
 ]
-/** As it is built: these tests start it often, and loading TypeScript would take most of their time. */
+/** The built command. The tests start it often, and loading TypeScript would take most of their time. */
 export const COMMAND = join(import.meta.dirname, '../../dist/cli/main.js')
 const DEADLINE = 90_000
 
-/** A program in a process of its own. */
+/** A program that runs in a child process. */
 export class Program {
   readonly process: ChildProcess
   readonly ended: Promise<number | null>
@@ -40,7 +40,7 @@ export class Program {
     this.ended = once(this.process, 'close').then(([code]) => code as number | null)
   }
 
-  /** Resolves when it has printed a line: it is ready. */
+  /** Resolves when the program has printed a line, which shows that it is ready. */
   async ready(): Promise<this> {
     const lines = createInterface({ input: this.process.stdout as NodeJS.ReadableStream })
     const ended = this.ended.then(() => Promise.reject(new Error(`It has ended: ${this.err}`)))
@@ -68,7 +68,7 @@ export interface Machines {
   also<T extends { close(): Promise<unknown> }>(made: T): T
 }
 
-/** Everything that is started by these ends after each test. */
+/** Returns factories whose resources are closed after each test. */
 export function machines(): Machines {
   let folder = ''
   let number = 0

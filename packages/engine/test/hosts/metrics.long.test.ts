@@ -18,7 +18,7 @@ function compute(): never {
   for (;;);
 }
 
-/** Resolves when `compute` runs, to a function that cancels it. */
+/** Starts `compute`. Once it is running, resolves to a function that cancels it. */
 async function computing(engines: Engines): Promise<() => Promise<void>> {
   const stop = new AbortController()
   let ended = Promise.resolve()

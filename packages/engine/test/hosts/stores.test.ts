@@ -8,7 +8,7 @@ import { machines, until } from './machines.ts'
 describe('A restarted nameserver', () => {
   const { folder, nameserver, host, find, also } = machines()
 
-  /** Hosts are found that another nameserver has registered, and engines that are used do not notice. */
+  /** Asserts that a restarted nameserver still knows the hosts, and that engines in use are unaffected. */
   const survives = async (open: () => Promise<Store>) => {
     const address = `ipc://${folder()}/names`
     const first = await nameserver({ address, store: await open() })

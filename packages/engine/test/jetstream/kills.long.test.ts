@@ -35,7 +35,7 @@ describeNats('A queue whose programs are killed', function (nats) {
     await using engines = await Engines.start({ count: 2, output: 'ignore' })
     await using worker = new Program('worker.ts', nats().address, name)
     await using reader = new Program('reader.ts', nats().address, name, 'night', file, '400')
-    // Workers that are killed have done something
+    // Let each worker finish some tasks before it is killed
     for (const value of values(60)) deepEqual(await reader.line(), String(value * 2))
     const end = new AbortController()
     const served = queue.serve(engines, { signal: end.signal })
@@ -60,7 +60,7 @@ describeNats('A queue whose programs are killed', function (nats) {
       [...counts.keys()].sort((one, other) => one - other),
       values(400),
     )
-    // Those that the killed worker had, and few of those that ran when the server was killed
+    // Only the killed worker's tasks run twice, and a few that were running when the server was killed
     const again = [...counts.values()].filter((times) => times > 1).length
     assert(again <= 40, `${again} tasks ran more than once`)
   })
@@ -74,7 +74,7 @@ describeNats('A queue whose programs are killed', function (nats) {
       name: 'EngineDied',
       message: /lost \S+ of item 0\. It disappeared with its program in the last of 2 attempts$/,
     })
-    // Two of them are killed by the task, one after the other, and the third one says so
+    // The task kills two workers in turn, and the third reports the failure
     await using _one = new Program('worker.ts', nats().address, options.name)
     await using _two = new Program('worker.ts', nats().address, options.name)
     await using _three = new Program('worker.ts', nats().address, options.name)

@@ -18,7 +18,7 @@ describeNats('the limits of a JetStreamQueue', (nats) => {
   })
   after(() => engines.close())
 
-  /** It is served until it is closed. */
+  /** Serves a queue until it is closed. */
   function served(queue: JetStreamQueue): JetStreamQueue {
     void queue.serve(engines)
     return queue

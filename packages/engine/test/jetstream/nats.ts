@@ -7,7 +7,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { JetStreamQueue, type QueueOptions } from '../../src/jetstream.ts'
 
-/** A real NATS server on this machine. What it has stored is there when it starts again. */
+/** A real local NATS server. Its stored data survives a restart. */
 export class Nats {
   readonly #folder = mkdtempSync(join(tmpdir(), 'czmq-nats-'))
   readonly #flags: readonly string[]
@@ -29,7 +29,9 @@ export class Nats {
     return `127.0.0.1:${this.#port}`
   }
 
-  /** Starts it on a port that it chooses, or on the same one as before. It writes the file with its ports when it listens. */
+  /**
+   * Starts the server on a free port, or on its previous port. It writes a ports file once it is listening.
+   */
   async start(): Promise<void> {
     const ports = mkdtempSync(join(this.#folder, 'ports-'))
     const place = ['-a', '127.0.0.1', '-p', String(this.#port), '--ports_file_dir', ports]

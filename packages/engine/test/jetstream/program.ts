@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { createInterface, type Interface } from 'node:readline'
 import { TYPESCRIPT } from '../hosts/machines.ts'
 
-/** A program of this folder in a process of its own. */
+/** Runs a program from this folder in a child process. */
 export class Program implements AsyncDisposable {
   readonly #process: ChildProcess
   readonly #ended: Promise<unknown>

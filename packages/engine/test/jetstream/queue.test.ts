@@ -30,7 +30,7 @@ describeNats('JetStreamQueue', (nats) => {
   })
 
   const newFile = (): string => join(folder, String(++files))
-  /** The values that tasks have noted, each as often as it ran. */
+  /** Returns the values that tasks have recorded, with one entry per run. */
   const noted = (file: string): number[] =>
     readFileSync(file, 'utf8')
       .trimEnd()
@@ -38,7 +38,7 @@ describeNats('JetStreamQueue', (nats) => {
       .map(Number)
       .sort((one, other) => one - other)
 
-  /** Serves a queue while something is done. */
+  /** Serves a queue while a function runs. */
   async function serving(queue: JetStreamQueue, work: () => Promise<void>): Promise<void> {
     const end = new AbortController()
     const served = queue.serve(engines, { signal: end.signal })

@@ -7,7 +7,7 @@ export interface Noted {
   /** A file that gets a line for each time that a task runs. */
   file: string
   value: number
-  /** Milliseconds that it takes. */
+  /** The task's duration in milliseconds. */
   time?: number
 }
 

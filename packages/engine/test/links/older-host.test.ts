@@ -9,7 +9,7 @@ import { type IncomingMessage, KIND } from '../../src/message/message.ts'
 import { all } from '../items.ts'
 import { HAS_PYTHON } from '../started.ts'
 
-/** Engines that report an older protocol; by default none, as those of the first version do. */
+/** Starts engines that report an earlier protocol version. By default they report none, like version 1. */
 async function older(options: StartSettings, protocol = ''): Promise<Engine[]> {
   const withoutProtocol = (message: IncomingMessage): IncomingMessage =>
     message.kind === KIND.READY

@@ -8,10 +8,10 @@ import { HostSession } from '../../src/host/session.ts'
 import { EngineDied, Engines } from '../../src/index.ts'
 import { StreamLink } from '../../src/links/stream-link.ts'
 
-/** A program and a host that hand each other bytes, as they would through a network. */
+/** A program and a host that exchange bytes in memory, in place of a network. */
 class Connection {
   readonly #links: StreamLink[] = []
-  /** What the host says while nothing arrives. */
+  /** The host's data that is held back while delivery is paused. */
   #held: Buffer[] | null = null
   #changed: () => void = () => {}
   readonly session = new HostSession((pieces) => {
@@ -35,7 +35,7 @@ class Connection {
     this.#changed()
   }
 
-  /** Resolves when the host has said a text that has not arrived yet. */
+  /** Holds back the host's data, and resolves once it contains the text. */
   async hold(text: string): Promise<void> {
     this.#held = []
     while (!this.#held.some((piece) => piece.includes(text)))
@@ -84,7 +84,7 @@ describe('StreamLink', () => {
       const { appendFileSync } = await import('node:fs')
       appendFileSync(file, 'ran ')
     }, `${folder}/notes`)
-    // It reaches the new engine, if it is passed on
+    // If the host forwarded this task, it would reach the new process
     for (let turn = 0; turn < 5; turn++) await new Promise((resolve) => setImmediate(resolve))
     connection.release()
     await noted

@@ -14,7 +14,7 @@ function random(seed: number): () => number {
   }
 }
 
-/** Mostly small, and around the sizes from which frames are treated in other ways. */
+/** Frame sizes: mostly small, and some around the thresholds at which frames are handled differently. */
 const SIZES = [0, 1, 7, 8, 100, 5000, 16_383, 16_384, 65_535, 65_536, 200_000]
 
 function messageOf(next: () => number): OutgoingMessage {
@@ -46,7 +46,7 @@ function readInPieces(stream: Buffer, next: () => number): IncomingMessage[] {
   const found: IncomingMessage[] = []
   for (let at = 0; at < stream.length; ) {
     const size = Math.ceil(next() ** 4 * 100_000)
-    // Memory of its own, as the system gives it
+    // Give each chunk its own memory, as a socket does
     found.push(...reader.read(Buffer.from(stream.subarray(at, at + size))))
     at += size
   }

@@ -4,14 +4,14 @@ import { decodeBody } from '../../src/message/decode.ts'
 import { encode } from '../../src/message/encode.ts'
 import { NdArray } from '../../src/message/nd-array.ts'
 
-/** Writes a value as a message has it, and reads it again. */
+/** Encodes a value and decodes it again. */
 function travelled(value: unknown): unknown {
   const frames: Uint8Array[] = []
   const text = JSON.stringify(encode(value, frames))
   return decodeBody([Buffer.from(text), ...frames.map((frame) => Buffer.from(frame))])
 }
 
-/** A list in a list in a list. */
+/** Returns arrays nested to the given depth. */
 function nested(levels: number): unknown {
   return levels === 0 ? 1 : [nested(levels - 1)]
 }

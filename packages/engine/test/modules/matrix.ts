@@ -1,6 +1,6 @@
 import { NdArray } from '@czmq/engine'
 
-/** The rows become columns. */
+/** Transposes a matrix. */
 export function transposed(matrix: NdArray<Float64Array>): NdArray<Float64Array> {
   if (!(matrix instanceof NdArray)) throw new TypeError('not a matrix')
   const [rows = 0, columns = 0] = matrix.shape

@@ -1,5 +1,5 @@
-// A program that leaves its engines in some way, while they may have work: node leaving.ts HOW LANGUAGE…
-// First it prints the numbers of the processes that it has started.
+// Prints the pids of its engines, and then exits in a given way, possibly while they are busy. Usage: node
+// leaving.ts HOW LANGUAGE…
 
 import { Engines } from '../../src/index.ts'
 import { TASKS, type Tasks } from '../failures/tasks.ts'

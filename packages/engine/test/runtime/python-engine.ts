@@ -23,9 +23,9 @@ export interface PythonOptions {
   cwd?: string
 }
 
-/** A Python engine that a test drives by messages alone. */
+/** A Python engine that a test drives with raw messages. */
 export class PythonEngine {
-  /** What the engine has sent, in order. */
+  /** The messages that the engine has sent, in order. */
   readonly messages: Message[] = []
   readonly #process: ChildProcess
   readonly #tasks: Writable
@@ -65,7 +65,7 @@ export class PythonEngine {
     return this
   }
 
-  /** What came without messages: from other programs, or native code. */
+  /** The raw output of subprocesses and native code. */
   get direct(): string {
     return this.#direct
   }
@@ -84,7 +84,7 @@ export class PythonEngine {
     for (const each of this.#waiting) each()
   }
 
-  /** The first message that fits, as soon as it is there. */
+  /** Resolves to the first matching message. */
   async first(fits: (message: Message) => boolean): Promise<Message> {
     let found = this.messages.find(fits)
     while (found === undefined) {
@@ -117,7 +117,7 @@ export class PythonEngine {
     return task
   }
 
-  /** What has become of a task. */
+  /** Resolves to the reply for a task. */
   async answer(task: number): Promise<Message> {
     const isAnswer = [KIND.VALUE, KIND.VALUES, KIND.ERROR, KIND.DROPPED] as number[]
     return this.first((message) => message.task === task && isAnswer.includes(message.kind))
@@ -168,7 +168,7 @@ export class PythonEngine {
       .join('')
   }
 
-  /** Closes the connection, and returns how the process has ended. */
+  /** Closes the connection, and returns the exit status. */
   async close(): Promise<number | null> {
     if (this.#process.exitCode !== null || this.#process.signalCode !== null) return this.#process.exitCode
     const ended = once(this.#process, 'exit')
@@ -179,7 +179,7 @@ export class PythonEngine {
   }
 }
 
-/** Engines that end with the test that has started them. */
+/** Returns a factory for engines that are closed after each test. */
 export function engines(): (options?: PythonOptions) => Promise<PythonEngine> {
   let started: PythonEngine[] = []
   afterEach(async () => {

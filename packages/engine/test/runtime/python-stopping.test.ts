@@ -5,12 +5,12 @@ import { type ErrorBody, KIND } from '../../src/message/message.ts'
 import { HAS_PYTHON } from '../started.ts'
 import { engines, type PythonEngine } from './python-engine.ts'
 
-/** Runs code that prints before it does what may have to be stopped, and returns its number when it has. */
+/** Runs a print statement followed by the code. Resolves to the task number once the output arrives. */
 function begun(engine: PythonEngine, code: string): Promise<number> {
   return printing(engine, `print("begun")\n${code}`)
 }
 
-/** Runs code, and returns its number when it has printed. */
+/** Runs code, and resolves to its task number once it has printed something. */
 async function printing(engine: PythonEngine, code: string): Promise<number> {
   const task = engine.send(KIND.CALL, ['execute', code, null])
   await engine.first((message) => message.kind === KIND.OUTPUT && message.task === task)
@@ -73,7 +73,7 @@ describeWith('python3', HAS_PYTHON, 'stopping tasks of a Python engine', () => {
       if (kind === KIND.ERROR) hits++
       if (index % 2 === 0) {
         assert.equal(kind, KIND.VALUE, `task ${task} was not to be interrupted`)
-        // That one is running, or has just ended
+        // That task is running, or has just finished
         engine.control(KIND.INTERRUPT, task + 1)
       }
     }
@@ -185,7 +185,7 @@ def warns():
       'from subprocess import check_output\nrun = lambda *a: check_output(a, text=True, close_fds=False)',
     )
     assert.equal(await engine.evaluate('run("cat")'), '')
-    // ls reads the folder by 3
+    // ls itself uses descriptor 3 to read the folder
     assert.doesNotMatch(String(await engine.evaluate('run("ls", "/dev/fd")')), /^[4-9]$/m)
   })
 })

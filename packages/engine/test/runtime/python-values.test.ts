@@ -9,7 +9,7 @@ import { PythonEngine } from './python-engine.ts'
 
 const LARGE = new Float64Array(100_000).map((_, index) => index / 3)
 
-/** Values, and what Python says of each. What comes back is the value itself, unless there is a third entry. */
+/** Each entry has a value, its Python repr, and the value that is returned if it differs. */
 const VALUES: readonly (readonly [value: unknown, python: string, back?: unknown])[] = [
   [null, 'None'],
   [undefined, 'None', null],

@@ -12,7 +12,7 @@ import { describeEngines, HAS_PYTHON } from '../started.ts'
 const WAITS = `lllsllll${'l'.repeat(32)}${'s'.repeat(32)}slllll`
 const SPINS = `++++++++${'-'.repeat(31)}+${'-'.repeat(31)}++++++-`
 
-/** A long wait gets its data only when it blocks. */
+/** Simulates the waits in Python. For a long wait, data arrives only once the read blocks. */
 const IN_PYTHON = `
 import os, select, sys
 from czmq_engine import spinning

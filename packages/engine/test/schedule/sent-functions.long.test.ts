@@ -4,7 +4,7 @@ import { SentFunctions } from '../../src/schedule/sent-functions.ts'
 import { resolveFunction } from '../../src/tasks/source.ts'
 import { describeEngines } from '../started.ts'
 
-/** More than an engine keeps. */
+/** More functions than an engine keeps. */
 const MANY = 10_001
 
 type Returning = (number: number) => () => number

@@ -7,11 +7,11 @@ import { createInterface } from 'node:readline'
 import { freePort } from '../../../../test/helpers/port.ts'
 
 const SSHD = '/usr/sbin/sshd'
-/** sshd of the system administrator locks itself in here before it knows who is there. */
+/** The privilege separation directory, which sshd needs when it runs as root. */
 const PRIVILEGE_SEPARATION = '/run/sshd'
 const COMMAND = join(import.meta.dirname, '../../dist/cli/main.js')
 
-/** What keeps these tests from running here, if anything does. */
+/** Returns the missing prerequisite for these tests, if any. */
 export function missing(): string | null {
   const absent = [SSHD, '/usr/bin/ssh', '/usr/bin/python3'].find((file) => !existsSync(file))
   if (absent !== undefined) return absent
@@ -25,20 +25,21 @@ export function missing(): string | null {
 }
 
 /**
- * An SSH server of this machine for the tests alone. Its clients know it by several names: `n1` and `n2` have czmq-engine,
- * `p1` and `p2` only Python, `nvm` has czmq-engine for login shells alone, and `empty` has nothing. `stranger` has a key that the server does
- * not know, the host key of `new` was never seen, that of `changed` was another one, and `unknown` has no address.
+ * A local SSH server for tests. Each host alias simulates a different machine: `n1` and `n2` have
+ * czmq-engine, `p1` and `p2` have only Python, `nvm` has czmq-engine only in login shells, and `empty` has
+ * neither. `stranger` uses an unauthorised key, `new` has an unknown host key, `changed` has a changed host
+ * key, and `unknown` does not resolve.
  */
 export class SshServer implements AsyncDisposable {
   readonly #folder = mkdtempSync(join(tmpdir(), 'czmq-ssh-'))
   #end = async () => {}
 
-  /** Options that lead `Engines.ssh` here. */
+  /** The options that make `Engines.ssh` connect to this server. */
   get ssh(): { args: string[] } {
     return { args: ['-F', this.file('config')] }
   }
 
-  /** The path of a file of the server. `home` is the folder of its users. */
+  /** Returns the path of one of the server's files. `home` is its users' home directory. */
   file(name: string): string {
     return join(this.#folder, name)
   }
@@ -74,7 +75,9 @@ export class SshServer implements AsyncDisposable {
     rmSync(this.#folder, { recursive: true })
   }
 
-  /** Folders with the programs that hosts have. Their profile prints something, as some do. */
+  /**
+   * Creates the folders with each host's programs. The login profile prints some text, as real ones often do.
+   */
   #writeHome(): void {
     mkdirSync(this.file('home'))
     writeFileSync(this.file('home/.bashrc'), 'echo Welcome; printf "no line end"\n')
@@ -86,7 +89,7 @@ export class SshServer implements AsyncDisposable {
     for (const tool of ['env', 'sed']) symlinkSync(`/usr/bin/${tool}`, this.file(`tools/${tool}`))
   }
 
-  /** What a host has follows from the key of its client. */
+  /** Writes the authorised keys. The client's key selects which programs the simulated host has. */
   #writeKeys(): void {
     const system = ['/usr/bin', '/bin']
     const hosts = {
@@ -129,7 +132,7 @@ export class SshServer implements AsyncDisposable {
       ...{ HostKeyAlias: 'tests', UserKnownHostsFile: this.file('known_hosts') },
       ...{ GlobalKnownHostsFile: '/dev/null', IdentitiesOnly: 'yes', IdentityAgent: 'none' },
     }
-    // An address of the other family, so no server for names is asked
+    // An address of the wrong family fails to resolve without a DNS query
     const special =
       'Host new\nHostKeyAlias new\nHost changed\nHostKeyAlias changed\nHost unknown\nAddressFamily inet6\n'
     writeFileSync(this.file('config'), identities.join('') + special + linesOf(common))

@@ -12,9 +12,9 @@ const loop = python<() => void>(`
   def loop():
       while True:
           pass`)
-/** C code, which keeps Python from everything else. */
+/** Runs C code that holds the GIL, so it cannot be interrupted. */
 const hold = python<() => void>('lambda: sum(range(10**12))')
-/** A line for each process that has begun: it tells the test when to act. */
+/** Prints a line whenever a process starts, so that the test knows when to act. */
 const PROGRAM = `import { Engines, python } from '@czmq/engine'
 const [host, args] = process.argv.slice(1)
 const engines = await Engines.ssh([host], { count: 1, language: 'python', ssh: { args: JSON.parse(args) } })
@@ -180,12 +180,12 @@ describeWith(absent ?? 'sshd', absent === null, 'Engines.ssh', () => {
     })
 })
 
-/** The process that has started another one. */
+/** Returns the parent of a process. */
 function parentOf(pid: number): number {
   return Number(execFileSync('ps', ['-o', 'ppid=', '-p', String(pid)]))
 }
 
-/** Resolves when a process has ended that is no child of this one, so nothing else tells. */
+/** Polls until a process has exited. It is not a child of this process, so no event reports that. */
 async function gone(pid: number): Promise<void> {
   for (;;) {
     try {

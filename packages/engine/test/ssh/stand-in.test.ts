@@ -2,16 +2,16 @@ import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import { type Engine, Engines, python, type SshOptions } from '../../src/index.ts'
 import { describeWithPython } from '../failures/tasks.ts'
 
-/** What a shell does in the place of ssh. */
+/** Returns options that run a shell script instead of ssh. */
 function shell(script: string): SshOptions {
   return { count: 1, ssh: { command: '/bin/sh', args: ['-c', script] } }
 }
 
-/** Runs the command for the other machine on this one, where PATH has Python alone. */
+/** Runs the remote command locally, with only Python on the PATH. */
 const HERE = 'for command; do :; done; PATH=/usr/bin:/bin:/usr/local/bin SHELL=/bin/false; eval "$command"'
 
 describe('Engines.ssh refuses', () => {
-  /** Reaches nobody, whatever is let through. */
+  /** Options that connect to nothing, even if a check wrongly passes. */
   const nothing = { command: '/bin/false' }
   const cases: [string, unknown, object, RegExp][] = [
     [

@@ -15,7 +15,7 @@ const COMPILERS: Record<string, (source: string) => string> = {
   esbuild: (source) => transformSync(source, { loader: 'ts', target: 'es2017' }).code,
 }
 
-/** Each returns a log, which must be the same in an engine as in this process. */
+/** Function bodies that return a log, which must be the same in an engine as in this process. */
 const SOURCES: Record<string, string> = {
   using: `
     const resource = (name, key, fails) => ({ [key]() { log.push(name); if (fails) throw new Error(name) } })

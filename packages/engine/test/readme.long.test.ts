@@ -1,9 +1,9 @@
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { execFile } from 'node:child_process'
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
+import { temporaryFolder } from '../../../test/helpers/folder.ts'
 import { skipWithout } from '../../../test/helpers/skip.ts'
 import { HAS_NUMPY, HAS_PYTHON, hasPackage } from './started.ts'
 
@@ -57,13 +57,10 @@ describe('the README of @czmq/engine', function () {
 
   it('has an example that sums a CSV file in parts, even with line breaks in fields', async function () {
     if (!canRun.tables && process.env.CI !== 'true') skipWithout(this, 'pandas')
-    const folder = mkdtempSync(join(tmpdir(), 'czmq-csv-'))
-    const file = join(folder, 'orders.csv')
+    const file = join(temporaryFolder(), 'orders.csv')
     const rows = `"${'a line\r\n'.repeat(20)}",left,1.5\r\nnone,right,2\r\n`
     writeFileSync(file, `\uFEFFnote,side,kg\r\n${rows.repeat(50_000)}last,right,7`)
-    const output = await run('csv/main.ts', file, 'side', 'kg').finally(() =>
-      rmSync(folder, { recursive: true }),
-    )
+    const output = await run('csv/main.ts', file, 'side', 'kg')
     match(output, /'right' +│ +50001 +│ +100007 +│ +7 .*\n.*'left' +│ +50000 +│ +75000 /)
   })
 

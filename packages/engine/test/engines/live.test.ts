@@ -1,11 +1,11 @@
 // Tests the methods of a single engine, in both languages.
 
 import assert, { deepEqual, equal, match, ok, rejects } from 'node:assert/strict'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { inspect } from 'node:util'
+import { temporaryFolder } from '../../../../test/helpers/folder.ts'
 import { type Engine, type Engines, module, TaskError } from '../../src/index.ts'
 import { describeEngines } from '../started.ts'
 
@@ -75,7 +75,7 @@ const CASES: Record<string, Case> = {
     equal(await engine.ns.other.basename('a/b'), 'b')
   },
   'install sends source files, and replaces earlier versions': async (engine, words) => {
-    const folder = mkdtempSync(join(tmpdir(), 'czmq-test-'))
+    const folder = temporaryFolder()
     const file = join(folder, words.file)
     const { size } = module<{ size(values: number[]): number }>(words.installed)
     for (const more of [0, 100]) {
@@ -84,7 +84,6 @@ const CASES: Record<string, Case> = {
       equal(await engine.evaluate(words.used), 3 + more)
       equal(await engine.run(size, [1, 2]), 2 + more)
     }
-    rmSync(folder, { recursive: true })
   },
   'ns calls functions and reads nested values': async (engine, { greet }) => {
     await engine.execute(greet, { a: { b: [{ c: 5 }] } })

@@ -1,8 +1,8 @@
 import { deepEqual, equal, rejects } from 'node:assert/strict'
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import fc from 'fast-check'
+import { temporaryFolder } from '../../../../test/helpers/folder.ts'
 import { type Engine, Engines, module, python, type StartOptions } from '../../src/index.ts'
 import { resolveFunction } from '../../src/tasks/source.ts'
 import { describeEngines } from '../started.ts'
@@ -113,7 +113,7 @@ describeEngines('a python() source', options, (engines) => {
   })
 
   it('loads modules by relative path or with dots in their names, and explains missing ones', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'czmq-source-'))
+    const folder = temporaryFolder()
     try {
       mkdirSync(join(folder, 'lib'))
       for (const name of ['job.py', 'daily-job.v2.py', 'lib/tools.py'])
@@ -125,7 +125,6 @@ describeEngines('a python() source', options, (engines) => {
       await rejects(from('tools'), /but there is lib\/tools\.py\. Set cwd/)
     } finally {
       await engine().evaluate('__import__("os").chdir("/")')
-      rmSync(folder, { recursive: true })
     }
   })
 

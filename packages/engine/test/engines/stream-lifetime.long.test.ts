@@ -1,7 +1,7 @@
 import { deepEqual, equal, match, notEqual, rejects } from 'node:assert/strict'
 import { once } from 'node:events'
-import { setTimeout as delay } from 'node:timers/promises'
 import { Engines } from '../../src/index.ts'
+import { waitForExit } from '../exit.ts'
 import { all } from '../items.ts'
 
 function* pids(): Generator<number> {
@@ -10,14 +10,6 @@ function* pids(): Generator<number> {
 
 async function pidOf(stream: AsyncIterator<number>): Promise<number> {
   return (await stream.next()).value
-}
-
-async function untilExited(pid: number): Promise<void> {
-  try {
-    while (process.kill(pid, 0)) await delay(10)
-  } catch (error) {
-    equal((error as NodeJS.ErrnoException).code, 'ESRCH')
-  }
 }
 
 describe('an engine that reaches its limit with open streams', () => {
@@ -31,10 +23,10 @@ describe('an engine that reaches its limit with open streams', () => {
     for (let row = 1; row < 150; row++) deepEqual([await pidOf(one), await pidOf(three)], [old, successor])
     await one.return?.()
     deepEqual(await all(two), Array(199).fill(old))
-    await untilExited(old)
+    await waitForExit(old)
     equal(await engines.run(() => process.pid), successor)
     await engines.close()
-    await untilExited(successor)
+    await waitForExit(successor)
   })
 
   it('fails only the streams of a retired process if that process dies', async () => {

@@ -1,10 +1,11 @@
 import { deepEqual, equal, match, ok, rejects } from 'node:assert/strict'
+import { until } from '../../../../test/helpers/until.ts'
 import { type Engine, EngineDied, Engines, TaskError } from '../../src/index.ts'
 import { describeBoth } from './tasks.ts'
 
 /** Resolves when an engine has a new process. */
 async function replaced(engine: Engine, pid: number): Promise<void> {
-  while (engine.info.pid === pid) await new Promise((resolve) => setTimeout(resolve, 10))
+  await until(() => engine.info.pid !== pid)
 }
 
 describeBoth('the death of an engine', (language, tasks) => {

@@ -1,7 +1,7 @@
 import { deepEqual, equal, match, ok, rejects } from 'node:assert/strict'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { temporaryFolder } from '../../../../test/helpers/folder.ts'
 import { EngineDied, Engines } from '../../src/index.ts'
 import { describeBoth } from './tasks.ts'
 
@@ -37,19 +37,16 @@ class Killer {
 describeBoth('engines that are killed', (language, tasks) => {
   let engines: Engines
   let killer: Killer
-  let folder: string
   let file: string
   // New engines for each test, because the last kill can come after the last result
   beforeEach(async () => {
     engines = await Engines.start({ language, count: 2 })
     killer = new Killer(engines)
-    folder = mkdtempSync(join(tmpdir(), 'engine-kills-'))
-    file = join(folder, 'numbers')
+    file = join(temporaryFolder(), 'numbers')
   })
   afterEach(async () => {
     killer.stop()
     await engines.close()
-    rmSync(folder, { recursive: true })
   })
 
   const begun = () => readFileSync(file, 'utf8').trimEnd().split('\n').map(Number)

@@ -1,13 +1,12 @@
 import { deepEqual, equal } from 'node:assert/strict'
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { readdirSync } from 'node:fs'
 import { createInterface } from 'node:readline'
-import { setTimeout as pause } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
+import { freshFolder } from '../../../../test/helpers/folder.ts'
+import { until } from '../../../../test/helpers/until.ts'
 import { TYPESCRIPT } from '../hosts/machines.ts'
 import { HAS_PYTHON } from '../started.ts'
 
@@ -23,17 +22,13 @@ interface Leaving {
 }
 
 describeWith('ps', spawnSync('ps').status === 0, 'a program with engines', () => {
-  let folder: string
-  beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'engine-leaving-'))
-  })
-  afterEach(() => rmSync(folder, { recursive: true }))
+  const folder = freshFolder()
 
   async function leaving(how: string, languages = LANGUAGES): Promise<Leaving> {
     const program = spawn(process.execPath, [...TYPESCRIPT, PROGRAM, how, ...languages], {
       stdio: ['ignore', 'pipe', how === 'throw' ? 'ignore' : 'inherit'],
       detached: true,
-      env: { ...process.env, TMPDIR: folder },
+      env: { ...process.env, TMPDIR: folder() },
     })
     const lines = createInterface(program.stdout)[Symbol.asyncIterator]()
     return { program, lines, pids: JSON.parse((await lines.next()).value) }
@@ -43,7 +38,7 @@ describeWith('ps', spawnSync('ps').status === 0, 'a program with engines', () =>
     const { program, pids } = await leaving('loop')
     deepEqual(running(pids), pids)
     program.kill('SIGKILL')
-    await nothingIsLeft(pids, folder)
+    await nothingIsLeft(pids, folder())
   })
 
   for (const [how, code] of [
@@ -53,13 +48,13 @@ describeWith('ps', spawnSync('ps').status === 0, 'a program with engines', () =>
     it(`leaves no processes or files behind when it ends by ${how}`, async () => {
       const { program, pids } = await leaving(how, LANGUAGES.slice(-1))
       deepEqual(await once(program, 'exit'), [code, null])
-      await nothingIsLeft(pids, folder)
+      await nothingIsLeft(pids, folder())
     })
 
   it('exits by itself when its engines are idle', async () => {
     const { program, pids } = await leaving('forget')
     deepEqual(await once(program, 'exit'), [0, null])
-    await nothingIsLeft(pids, folder)
+    await nothingIsLeft(pids, folder())
   })
 
   it('keeps its tasks running if it handles Ctrl-C', async () => {
@@ -71,7 +66,7 @@ describeWith('ps', spawnSync('ps').status === 0, 'a program with engines', () =>
       LANGUAGES.map(() => 1000),
     )
     deepEqual(await once(program, 'exit'), [0, null])
-    await nothingIsLeft(pids, folder)
+    await nothingIsLeft(pids, folder())
   })
 })
 
@@ -85,11 +80,9 @@ function running(pids: readonly number[]): number[] {
 }
 
 async function nothingIsLeft(pids: readonly number[], folder: string): Promise<void> {
-  const end = performance.now() + 20_000
   const left = () => [
     ...running(pids),
     ...readdirSync(folder).filter((name) => name.startsWith('czmq-engine')),
   ]
-  while (left().length > 0 && performance.now() < end) await pause(20)
-  deepEqual(left(), [])
+  await until(() => left().length === 0, { timeout: 20_000 }).catch(() => deepEqual(left(), []))
 }

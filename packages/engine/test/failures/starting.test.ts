@@ -1,16 +1,12 @@
 import { equal, match, ok, rejects } from 'node:assert/strict'
-import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { chmodSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { freshFolder } from '../../../../test/helpers/folder.ts'
 import { EngineDied, Engines } from '../../src/index.ts'
 import { describeBoth } from './tasks.ts'
 
 describeBoth('engines that cannot start', (language, tasks) => {
-  let folder: string
-  beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'engine-starts-'))
-  })
-  afterEach(() => rmSync(folder, { recursive: true }))
+  const folder = freshFolder()
 
   it('report a missing interpreter, with advice', async () => {
     await rejects(Engines.start({ language, command: '/nowhere/interpreter' }), (error: Error) => {
@@ -21,13 +17,13 @@ describeBoth('engines that cannot start', (language, tasks) => {
 
   it('report a missing working directory', async () => {
     await rejects(
-      Engines.start({ language, cwd: join(folder, 'missing') }),
+      Engines.start({ language, cwd: join(folder(), 'missing') }),
       /folder.*missing, does not exist/,
     )
   })
 
   it('report a command that is not executable', async () => {
-    const command = join(folder, 'text')
+    const command = join(folder(), 'text')
     writeFileSync(command, 'hello')
     await rejects(Engines.start({ language, command }), /text could not be started.*EACCES/)
   })
@@ -45,9 +41,9 @@ describeBoth('engines that cannot start', (language, tasks) => {
   })
 
   it('are restarted three times after a death, and then reject their queued tasks', async () => {
-    const command = join(folder, 'interpreter')
+    const command = join(folder(), 'interpreter')
     const interpreter = language === 'node' ? process.execPath : 'python3'
-    const starts = join(folder, 'starts')
+    const starts = join(folder(), 'starts')
     writeFileSync(
       command,
       `#!/bin/sh\nif [ -e '${starts}' ]; then echo again >> '${starts}'; echo 'out of order' >&2; exit 3; fi\nexec '${interpreter}' "$@"\n`,

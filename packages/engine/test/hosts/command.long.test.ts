@@ -2,7 +2,8 @@ import { deepEqual, equal, match } from 'node:assert/strict'
 import { chmodSync, writeFileSync } from 'node:fs'
 import { pathToFileURL } from 'node:url'
 import { Certificate } from 'czmq'
-import { COMMAND, machines, until } from './machines.ts'
+import { until } from '../../../../test/helpers/until.ts'
+import { COMMAND, machines } from './machines.ts'
 
 describe('The command czmq-engine', () => {
   const { nameserver, host, command, program, find, folder } = machines()

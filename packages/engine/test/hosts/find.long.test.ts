@@ -1,7 +1,8 @@
 import { deepEqual, equal, ok, rejects } from 'node:assert/strict'
 import { Context } from '@czmq/remote'
+import { until } from '../../../../test/helpers/until.ts'
 import { EngineDied, type Engines } from '../../src/index.ts'
-import { machines, until } from './machines.ts'
+import { machines } from './machines.ts'
 
 /** Takes long enough for all engines to get some of the work. */
 const slowly = async (value: number) => {

@@ -1,35 +1,36 @@
 import { deepEqual, equal, rejects } from 'node:assert/strict'
 import { join } from 'node:path'
+import { Forwarder } from '../../../../test/helpers/forwarder.ts'
+import { until } from '../../../../test/helpers/until.ts'
 import { EngineDied } from '../../src/index.ts'
-import { Cable } from './cable.ts'
-import { machines, until } from './machines.ts'
+import { machines } from './machines.ts'
 
 describe('A lost connection', function () {
   this.timeout(180_000)
   const { nameserver, host, find, program, also } = machines()
 
-  const cabled = async (patience: number) => {
+  const connectThroughForwarder = async (patience: number) => {
     const names = await nameserver()
-    const cable = also(new Cable())
-    const advertise = await cable.start()
+    const forwarder = also(new Forwarder())
+    const advertise = await forwarder.start()
     const service = await host({
       ...{ nameserver: names.address, address: 'tcp://127.0.0.1:*', insecure: true },
       ...{ advertise, linger: 60_000 },
     })
-    cable.plug(service.addresses[0])
-    return { cable, service, engines: await find({ nameserver: names.address, patience }) }
+    forwarder.backends = service.addresses.slice(0, 1)
+    return { forwarder, service, engines: await find({ nameserver: names.address, patience }) }
   }
 
   it('has no effect if it is restored within patience', async () => {
-    const { cable, engines } = await cabled(60_000)
+    const { forwarder, engines } = await connectThroughForwarder(60_000)
     const [engine] = engines
     await engine?.set({ a: 5 })
     const items = Array.from({ length: 300 }, (_, index) => index)
     const results: number[] = []
     for await (const value of engines.map((item: number) => item + 1, items, { ahead: 1, window: 4 })) {
       results.push(value)
-      if (value % 100 === 0) cable.cut()
-      if (value % 100 === 0) setTimeout(() => cable.mend(), 20)
+      if (value % 100 === 0) forwarder.cut()
+      if (value % 100 === 0) setTimeout(() => forwarder.restore(), 20)
     }
     deepEqual(
       results,
@@ -39,13 +40,13 @@ describe('A lost connection', function () {
   })
 
   it('fails the running tasks after patience, and the host is used again once it is reachable', async () => {
-    const { cable, service, engines } = await cabled(50)
+    const { forwarder, service, engines } = await connectThroughForwarder(50)
     const before = engines.at(0)
     const endless = engines.run(() => new Promise(() => {}))
-    cable.cut()
+    forwarder.cut()
     await rejects(endless, EngineDied)
     await until(() => engines.length === 0)
-    cable.mend()
+    forwarder.restore()
     await until(() => engines.length === 1)
     equal(await engines.run(() => 7), 7)
     equal(engines.at(0) === before, false)

@@ -2,11 +2,10 @@
 
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { Nameserver, type NameserverOptions } from '@czmq/remote'
+import { freshFolder } from '../../../../test/helpers/folder.ts'
 import { EngineService, type ServiceOptions } from '../../src/host/service.ts'
 import { Engines, type FindOptions } from '../../src/index.ts'
 
@@ -17,7 +16,6 @@ export const TYPESCRIPT: readonly string[] = [
 ]
 /** The built command. The tests start it often, and loading TypeScript would take most of their time. */
 export const COMMAND = join(import.meta.dirname, '../../dist/cli/main.js')
-const DEADLINE = 90_000
 
 /** A program that runs in a child process. */
 export class Program {
@@ -65,33 +63,30 @@ export interface Machines {
   command(...args: string[]): Program
   program(file: string, ...args: string[]): Program
   find(options: FindOptions): Promise<Engines>
-  also<T extends { close(): Promise<unknown> }>(made: T): T
+  also<T extends { close(): unknown }>(made: T): T
 }
 
 /** Returns factories whose resources are closed after each test. */
 export function machines(): Machines {
-  let folder = ''
   let number = 0
-  const closers: (() => Promise<unknown>)[] = []
-  const also = <T extends { close(): Promise<unknown> }>(made: T): T => {
+  const closers: (() => unknown)[] = []
+  const also = <T extends { close(): unknown }>(made: T): T => {
     closers.push(() => made.close())
     return made
   }
-  beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'czmq-hosts-'))
-  })
   afterEach(async () => {
     for (const close of closers.splice(0).reverse()) await close()
-    rmSync(folder, { recursive: true })
   })
+  // After the hook above, so that the folder is removed once nothing uses it
+  const folder = freshFolder()
   const program = (file: string, ...args: string[]) => {
     const made = new Program(file, args)
     closers.push(() => made.kill())
     return made
   }
-  const address = () => `ipc://${folder}/${++number}`
+  const address = () => `ipc://${folder()}/${++number}`
   return {
-    folder: () => folder,
+    folder,
     nameserver: async (options = {}) => also(await Nameserver.start({ address: address(), ...options })),
     host: async (options) => {
       const service = `/host/${++number}`
@@ -104,14 +99,5 @@ export function machines(): Machines {
     program,
     also,
     find: async (options) => also(await Engines.find({ connectTimeout: 20_000, ...options })),
-  }
-}
-
-/** Waits until something is so. */
-export async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
-  const end = Date.now() + DEADLINE
-  while (!(await condition())) {
-    if (Date.now() > end) throw new Error(`not within ${DEADLINE} ms: ${condition}`)
-    await new Promise((resolve) => setTimeout(resolve, 10))
   }
 }

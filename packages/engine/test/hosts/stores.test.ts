@@ -1,9 +1,7 @@
 import { equal } from 'node:assert/strict'
-import { spawnSync } from 'node:child_process'
 import { EtcdStore, JournalStore, type Store } from '@czmq/remote'
-import { describeWith } from '../../../../test/helpers/describe-with.ts'
-import { Etcd } from './etcd.ts'
-import { machines, until } from './machines.ts'
+import { describeWithEtcd, EtcdServer } from '../../../../test/helpers/etcd.ts'
+import { machines } from './machines.ts'
 
 describe('A restarted nameserver', () => {
   const { folder, nameserver, host, find, also } = machines()
@@ -25,16 +23,10 @@ describe('A restarted nameserver', () => {
 
   it('restores hosts from its journal', () => survives(() => JournalStore.open(`${folder()}/journal`)))
 
-  describeWith(
-    'etcd (Debian has it in etcd-server)',
-    spawnSync('etcd', ['--version']).status === 0,
-    'with etcd',
-    () => {
-      it('restores hosts from etcd', async () => {
-        const etcd = also(await Etcd.start(`${folder()}/etcd`))
-        await until(() => etcd.isHealthy())
-        await survives(() => EtcdStore.open({ endpoints: etcd.endpoint, timeout: 60_000 }))
-      })
-    },
-  )
+  describeWithEtcd('with etcd', () => {
+    it('restores hosts from etcd', async () => {
+      const etcd = also(await EtcdServer.make())
+      await survives(() => EtcdStore.open({ endpoints: etcd.endpoint, timeout: 60_000 }))
+    })
+  })
 })

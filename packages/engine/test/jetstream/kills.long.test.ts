@@ -1,7 +1,7 @@
 import assert, { deepEqual, rejects } from 'node:assert/strict'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { freshFolder } from '../../../../test/helpers/folder.ts'
 import { Engines, module } from '../../src/index.ts'
 import { JetStreamQueue } from '../../src/jetstream.ts'
 import { describeNats } from './nats.ts'
@@ -13,11 +13,7 @@ const values = (length: number): number[] => Array.from({ length }, (_, index) =
 
 describeNats('A queue whose programs are killed', function (nats) {
   this.timeout(180_000)
-  let folder: string
-  before(() => {
-    folder = mkdtempSync(join(tmpdir(), 'czmq-kills-'))
-  })
-  after(() => rmSync(folder, { recursive: true }))
+  const folder = freshFolder()
 
   /** How often each task ran. */
   function runs(file: string): Map<number, number> {
@@ -30,7 +26,7 @@ describeNats('A queue whose programs are killed', function (nats) {
   it('loses no result when a worker, the reader and the server are killed', async () => {
     const options = nats().fresh({ ackWait: 1000 })
     const { name } = options
-    const file = join(folder, 'all')
+    const file = join(folder(), 'all')
     await using queue = await JetStreamQueue.open(options)
     await using engines = await Engines.start({ count: 2, output: 'ignore' })
     await using worker = new Program('worker.ts', nats().address, name)
@@ -68,7 +64,7 @@ describeNats('A queue whose programs are killed', function (nats) {
   it('fails a task that keeps killing workers once its retries are used up', async () => {
     const options = nats().fresh({ ackWait: 500 })
     await using queue = await JetStreamQueue.open(options)
-    const file = join(folder, 'deadly')
+    const file = join(folder(), 'deadly')
     const results = queue.map(endProgram, [{ file, value: 7 }], { id: 'deadly', retries: 1 }).toArray()
     const refused = rejects(results, {
       name: 'EngineDied',

@@ -1,9 +1,9 @@
 import { deepEqual, equal, match, rejects, throws } from 'node:assert/strict'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { jetstreamManager } from '@nats-io/jetstream'
 import { connect } from '@nats-io/transport-node'
+import { temporaryFolder } from '../../../../test/helpers/folder.ts'
 import { Engines, Table } from '../../src/index.ts'
 import { JetStreamQueue } from '../../src/jetstream.ts'
 import { all } from '../items.ts'
@@ -84,7 +84,7 @@ describeNats('the limits of a JetStreamQueue', (nats) => {
   })
 
   it('works in an account that requires max_bytes, on a server with a short duplicate window', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'czmq-limits-'))
+    const folder = temporaryFolder()
     const account =
       'accounts { A { jetstream { max_bytes_required: true }, users: [{ user: a, password: b }] } }'
     writeFileSync(join(folder, 'nats.conf'), `jetstream { limits { duplicate_window: "1s" } }\n${account}`)
@@ -95,7 +95,6 @@ describeNats('the limits of a JetStreamQueue', (nats) => {
       equal(String(await queue.map(twice, [1], { id: 'a' }).toArray()), '2')
     } finally {
       await strict.close()
-      rmSync(folder, { recursive: true })
     }
   })
 })

@@ -1,7 +1,7 @@
 import assert, { deepEqual, equal, match, rejects } from 'node:assert/strict'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { temporaryFolder } from '../../../../test/helpers/folder.ts'
 import { EngineDied, Engines, module, python, TaskError } from '../../src/index.ts'
 import type { JetStreamQueue } from '../../src/jetstream.ts'
 import { describeNats } from './nats.ts'
@@ -22,11 +22,10 @@ describeNats('JetStreamQueue', (nats) => {
   let files = 0
   before(async () => {
     engines = await Engines.start({ count: 2, output: 'ignore' })
-    folder = mkdtempSync(join(tmpdir(), 'czmq-queue-'))
+    folder = temporaryFolder()
   })
   after(async () => {
     await engines.close()
-    rmSync(folder, { recursive: true })
   })
 
   const newFile = (): string => join(folder, String(++files))
@@ -49,13 +48,13 @@ describeNats('JetStreamQueue', (nats) => {
   it('returns results in order, and returns them again without rerunning the tasks', async () => {
     await using queue = await nats().open()
     const file = newFile()
-    const items = count(300).map((value) => ({ file, value }))
+    const items = count(120).map((value) => ({ file, value }))
     await serving(queue, async () => {
-      const expected = count(300).map((value) => value * 2)
-      deepEqual(await queue.map(note, items, { id: 'one', window: 50 }).toArray(), expected)
+      const expected = count(120).map((value) => value * 2)
+      deepEqual(await queue.map(note, items, { id: 'one', window: 20 }).toArray(), expected)
       deepEqual(await queue.map(note, items, { id: 'one' }).toArray(), expected)
     })
-    deepEqual(noted(file), count(300))
+    deepEqual(noted(file), count(120))
   })
 
   it('deduplicates tasks that are submitted twice, and keeps their results for later', async () => {

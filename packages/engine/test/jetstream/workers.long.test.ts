@@ -1,6 +1,6 @@
 import { deepEqual, equal } from 'node:assert/strict'
-import { once } from 'node:events'
-import { type AddressInfo, connect, createServer } from 'node:net'
+import { Forwarder, mapChunks } from '../../../../test/helpers/forwarder.ts'
+import { portOf } from '../../../../test/helpers/port.ts'
 import { Engines } from '../../src/index.ts'
 import { JetStreamQueue } from '../../src/jetstream.ts'
 import { all, numbers } from '../items.ts'
@@ -15,20 +15,20 @@ describeNats('workers of a queue', (nats) => {
     const options = nats().fresh({ ackWait })
     const stop = new AbortController()
     // The worker is stopped after the server has sent a task, and before that arrives
-    const line = createServer((worker) => {
-      const server = connect(Number(nats().address.split(':')[1]), '127.0.0.1').on('error', () => {})
-      worker.on('error', () => {}).pipe(server)
-      server.on('data', (data) => data.includes('$JS.ACK.') && stop.abort()).pipe(worker)
-    })
-    await once(line.listen(0, '127.0.0.1'), 'listening')
+    const forwarder = new Forwarder(nats().address)
+    forwarder.through = (direction) =>
+      mapChunks((chunk) => {
+        if (direction === 'toClient' && chunk.includes('$JS.ACK.')) stop.abort()
+        return chunk
+      })
+    const servers = `127.0.0.1:${portOf(await forwarder.start())}`
     await using engines = await Engines.start({ count: 1 })
     await using queue = await JetStreamQueue.open(options)
     await queue.submit((value: number) => 2 * value, [1, 2], { id: 'a' })
-    const servers = `127.0.0.1:${(line.address() as AddressInfo).port}`
     const first = await JetStreamQueue.open({ ...options, servers })
     await first.serve(engines, { signal: stop.signal })
     await first.close()
-    line.close()
+    forwarder.close()
     const served = queue.serve(engines)
     deepEqual(await queue.results('a').toArray(), [2, 4])
     await queue.close()

@@ -1,7 +1,6 @@
 import { deepEqual, equal, rejects } from 'node:assert/strict'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { readFileSync } from 'node:fs'
+import { temporaryFolder } from '../../../../test/helpers/folder.ts'
 import { Engine } from '../../src/engines/engine.ts'
 import { startEngines } from '../../src/engines/start.ts'
 import { HostSession } from '../../src/host/session.ts'
@@ -74,7 +73,7 @@ describe('StreamLink', () => {
   })
 
   it('runs a task only once if it was sent after its engine had died', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'czmq-test-'))
+    const folder = temporaryFolder()
     const connection = new Connection()
     const engines = await connection.start(1)
     const replaced = connection.hold('"language"')
@@ -90,6 +89,5 @@ describe('StreamLink', () => {
     await noted
     equal(readFileSync(`${folder}/notes`, 'utf8'), 'ran ')
     await connection.session.close()
-    rmSync(folder, { recursive: true })
   })
 })

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
+import { temporaryFolder } from '../../../../test/helpers/folder.ts'
 import { NdArray } from '../../src/message/nd-array.ts'
 import { HAS_NUMPY, HAS_PYTHON } from '../started.ts'
 import { PythonEngine } from './python-engine.ts'
@@ -183,13 +183,12 @@ describeWith('python3', HAS_PYTHON, 'arrays of a Python engine without numpy', (
   let engine: PythonEngine
   let hiding: string
   before(async () => {
-    hiding = mkdtempSync(join(tmpdir(), 'czmq-python-'))
+    hiding = temporaryFolder()
     writeFileSync(join(hiding, 'numpy.py'), 'raise ImportError("hidden by a test")')
     engine = await PythonEngine.start({ env: { PYTHONPATH: hiding } })
   })
   after(async () => {
     await engine.close()
-    rmSync(hiding, { recursive: true })
   })
 
   it('arrive as array.array', async () => {

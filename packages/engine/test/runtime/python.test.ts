@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { mkdirSync, realpathSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
+import { temporaryFolder } from '../../../../test/helpers/folder.ts'
 import { NamedArguments } from '../../src/message/encode.ts'
 import { type ErrorBody, KIND } from '../../src/message/message.ts'
 import { HAS_PYTHON } from '../started.ts'
@@ -13,13 +13,12 @@ describeWith('python3', HAS_PYTHON, 'a Python engine', () => {
   let engine: PythonEngine
   let folder: string
   before(async () => {
-    folder = realpathSync(mkdtempSync(join(tmpdir(), 'czmq-python-')))
+    folder = realpathSync(temporaryFolder())
     engine = await PythonEngine.start({ cwd: folder })
   })
   beforeEach(() => engine.call('clear'))
   after(async () => {
     await engine.close()
-    rmSync(folder, { recursive: true })
   })
 
   it('reports its language, version, system and pid', () => {

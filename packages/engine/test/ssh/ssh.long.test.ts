@@ -3,6 +3,7 @@ import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { type Engine, EngineDied, Engines, python, Table } from '../../src/index.ts'
+import { waitForExit } from '../exit.ts'
 import { all } from '../items.ts'
 import { missing, SshServer } from './server.ts'
 
@@ -121,7 +122,7 @@ describeWith(absent ?? 'sshd', absent === null, 'Engines.ssh', () => {
       process.kill(parentOf(parentOf(lost.info.pid)))
       deepEqual(await results, [2, 4, 6, 8])
       await stuck
-      await gone(lost.info.pid)
+      await waitForExit(lost.info.pid)
     })
 
   it('detects an unresponsive host', async () => {
@@ -133,7 +134,7 @@ describeWith(absent ?? 'sshd', absent === null, 'Engines.ssh', () => {
     process.kill(connection, 'SIGSTOP')
     await stuck
     process.kill(connection, 'SIGKILL')
-    await gone(engine.info.pid)
+    await waitForExit(engine.info.pid)
   })
 
   it('lets the program exit, and stops its engines if the program is killed', async () => {
@@ -150,7 +151,7 @@ describeWith(absent ?? 'sshd', absent === null, 'Engines.ssh', () => {
       const [pid] = (await once(program.stdout, 'data')) as [Buffer]
       if (isKilled) program.kill('SIGKILL')
       deepEqual(await ended, isKilled ? [null, 'SIGKILL'] : [0, null])
-      await gone(Number(String(pid)))
+      await waitForExit(Number(String(pid)))
     }
   })
 
@@ -183,16 +184,4 @@ describeWith(absent ?? 'sshd', absent === null, 'Engines.ssh', () => {
 /** Returns the parent of a process. */
 function parentOf(pid: number): number {
   return Number(execFileSync('ps', ['-o', 'ppid=', '-p', String(pid)]))
-}
-
-/** Polls until a process has exited. It is not a child of this process, so no event reports that. */
-async function gone(pid: number): Promise<void> {
-  for (;;) {
-    try {
-      process.kill(pid, 0)
-    } catch {
-      return
-    }
-    await new Promise((resolve) => setTimeout(resolve, 20))
-  }
 }

@@ -42,7 +42,7 @@ describe('the built package', () => {
       })
       match(
         stdout,
-        /^The program of engines, .*node\.cjs, is missing\. .* --external:@czmq\/engine\. With Next\.js, .* serverExternalPackages\n$/,
+        /^The engine runtime .*node\.cjs is missing\. .* --external:@czmq\/engine\. With Next\.js, .* serverExternalPackages\n$/,
       )
     })
 })

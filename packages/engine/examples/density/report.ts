@@ -26,8 +26,8 @@ export function formatReport(files: readonly Measurement[]): string {
     .sort((one, other) => computeDensity(one) - computeDensity(other))
   return [
     `${files.length} files with ${formatMegabytes(bytes)}, of which ${formatMegabytes(information)} are information: ${formatPercent(information / Math.max(1, bytes))}`,
-    ...formatRanking('They repeat themselves:', ranked.slice(0, MAX_FILES_SHOWN)),
-    ...formatRanking('They say something new in every line:', ranked.slice(-MAX_FILES_SHOWN).reverse()),
+    ...formatRanking('Most repetitive:', ranked.slice(0, MAX_FILES_SHOWN)),
+    ...formatRanking('Least repetitive:', ranked.slice(-MAX_FILES_SHOWN).reverse()),
   ].join('\n')
 }
 

@@ -6,21 +6,21 @@ import type { HostFlags } from './serve.ts'
 import type { ClientFlags } from './status.ts'
 
 const HELP_FOOTER = `
-A program that may use engines may do whatever the user of this command may. So at addresses of TCP it needs a certificate, and those of
-the programs; "czmq-remote keygen NAME" makes them. At an address of ipc:// only programs of the same user can connect.
+A program that uses engines can run any code as the user of this command. A TCP address therefore requires
+--certificate and --clients. Create the certificates with "czmq-remote keygen NAME". An ipc:// address
+accepts only programs of the same user.
 
 Examples:
   czmq-engine --nameserver 'tcp://n0:2012#<key>' --address 'tcp://n1:*' --certificate n1 --clients keys --tag gpu
   czmq-engine status --nameserver 'tcp://n0:2012#<key>' --certificate ada
 
-Exit codes: 0, 1 after a failure, 2 for wrong usage. After SIGTERM or SIGINT, the host shuts down properly and exits with 0.`
+Exit codes: 0 on success, 1 on failure, 2 for invalid usage. On SIGTERM or SIGINT, the host shuts down
+gracefully and exits with 0.`
 
 /** Defines the commands and options. Each command imports its implementation only when it runs. */
 export function createProgram(): Command {
   const root = new Command('czmq-engine')
-    .description(
-      'Offers engines of this machine: interpreters of JavaScript and Python that run tasks of programs elsewhere',
-    )
+    .description('Runs JavaScript and Python engines on this machine for remote programs')
     .version(getPackageVersion(), '-V, --version', 'print the version')
     .enablePositionalOptions()
     .helpCommand(true)
@@ -45,14 +45,18 @@ function addHostFlags(root: Command): void {
       'the address that programs connect to; * for the same port (can be repeated)',
       collectValues,
     )
-    .option('--clients <folder>', 'a folder with the public certificates of programs that may use engines')
-    .option('--insecure', 'allow everyone who can connect to use engines')
+    .option('--clients <folder>', 'a folder with the public certificates of the allowed programs')
+    .option('--insecure', 'let any program that can connect run code, without authentication')
     .option('--service <name>', 'the name of the host (default: /engines/MACHINE/PROCESS)')
-    .option('--tag <tag>', 'a tag by which programs choose hosts (can be repeated)', collectValues)
-    .option('--count <number>', 'engines for each program (default: one for each CPU core)', parseCount)
+    .option('--tag <tag>', 'a tag that programs can select this host by (can be repeated)', collectValues)
+    .option(
+      '--count <number>',
+      'the maximum number of engines per program (default: one per CPU core)',
+      parseCount,
+    )
     .option(
       '--linger <time>',
-      'how long engines wait for a program that has disappeared (default: 30s)',
+      'how long to keep the engines of a disconnected program (default: 30s)',
       parseTime,
     )
     .option(
@@ -70,7 +74,7 @@ function addHostFlags(root: Command): void {
         return
       }
       if (flags.address === undefined)
-        root.error('error: --address is missing: where to listen, such as tcp://HOST:* or ipc://PATH')
+        root.error('error: --address is missing. Specify where to listen, such as tcp://HOST:* or ipc://PATH')
       const { serve } = await import('./serve.ts')
       await serve(flags)
     })
@@ -83,23 +87,23 @@ function addClientFlags(command: Command, nameserver: string): Command {
       `the address of a nameserver: tcp://n0:2012#<key>; the key can be the path of the public certificate (can be repeated; default: ${NAMESERVER_VARIABLE}, or else ${nameserver})`,
       collectValues,
     )
-    .option('--certificate <file>', 'the path of the certificate, with the file of the secret key beside it')
+    .option('--certificate <file>', 'the path of the certificate; its secret key file must be next to it')
     .option(
       '--allow-exposed',
-      'accept a secret key that all users can read, as on a mount of Docker or Kubernetes',
+      'accept a secret key that all users can read, as in a Docker or Kubernetes mount',
     )
 }
 
 function addTargetFlags(command: Command): Command {
   return addClientFlags(command, DEFAULT_NAMESERVER).option(
     '--at <address>',
-    'the address of the host; no nameserver is asked then',
+    'connect to the host at this address, without a nameserver',
   )
 }
 
 function createStatusCommand(): Command {
   return addTargetFlags(new Command('status'))
-    .description('Print hosts and what their engines do. Lists of short items count as one task.')
+    .description('Print the status of each host and its engines.')
     .option('-j, --json', 'print a line of JSON for each host')
     .action(async (flags: ClientFlags & { json?: true }) => {
       const { printStatus } = await import('./status.ts')
@@ -109,7 +113,7 @@ function createStatusCommand(): Command {
 
 function createEndCommand(): Command {
   return addTargetFlags(new Command('end'))
-    .description('End the engines of a session, which stay when their programs have ended.')
+    .description('Stop the engines of a session, which otherwise outlive their programs.')
     .argument('<session>')
     .action(async (session: string, flags: ClientFlags) => {
       const { endSession } = await import('./status.ts')

@@ -15,7 +15,7 @@ export interface HostFlags
   clients?: string
 }
 
-const NO_NAMESERVER_WARNING = `the host registers at no nameserver, so programs need its address; set --nameserver or ${NAMESERVER_VARIABLE}`
+const NO_NAMESERVER_WARNING = `no nameserver is configured, so Engines.find cannot find this host. Set --nameserver or ${NAMESERVER_VARIABLE}`
 const TERMINATION_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
 /** Runs a host until the process receives a termination signal. */

@@ -11,5 +11,7 @@ export function checkOptionNames(options: object, names: Readonly<Record<string,
     throw new TypeError(`options must be an object, such as { ${Object.keys(names)[0]}: … }`)
   const unknownName = Object.keys(options).find((name) => !Object.hasOwn(names, name))
   if (unknownName !== undefined)
-    throw new TypeError(`There is no option ${unknownName} here, only ${Object.keys(names).join(', ')}`)
+    throw new TypeError(
+      `There is no option ${unknownName}. The valid options are ${Object.keys(names).join(', ')}`,
+    )
 }

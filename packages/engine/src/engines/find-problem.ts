@@ -5,7 +5,7 @@ import type { KnownHost } from './known-host.ts'
 export function describeProblem(error: unknown): string {
   if (!(error instanceof Error)) return String(error)
   if (error.name !== 'AccessDenied') return error.message
-  return 'it does not know this program: set certificate to one with its secret key, and copy the public one to the folder of its --clients'
+  return 'it rejected this program. Set the certificate option, and copy the public certificate to its --clients folder'
 }
 
 /**
@@ -20,7 +20,7 @@ export function createNotFoundError(
   time: number,
 ): Error {
   const problems = hosts.map((host) => `${host.service}: ${host.describeMismatch(options) ?? host.problem}`)
-  const none = nameserver ?? 'it knows no hosts. To start one: czmq-engine --nameserver ADDRESS'
+  const none = nameserver ?? 'no hosts are registered. To start one, run: czmq-engine --nameserver ADDRESS'
   const reasons =
     problems.length > 0 ? problems : [`nameserver ${[options.nameserver].flat().join(', ')}: ${none}`]
   return new Error(`No host provided engines to this program within ${time} ms\n  ${reasons.join('\n  ')}`)

@@ -36,7 +36,7 @@ export class KnownHost {
 
   /** Returns the reason why the host does not match the options, or null if it matches. */
   describeMismatch({ language = 'node', tags = [] }: FindOptions): string | null {
-    if (this.#data === null) return 'it does not say which engines it has'
+    if (this.#data === null) return 'its nameserver record does not describe any engines'
     if (this.#data.languages[language] === undefined) return `it has no engines for ${language}`
     const missing = tags.filter((tag) => !this.record.metadata.includes(tag))
     return missing.length > 0 ? `it does not have the tag ${missing.join(', ')}` : null

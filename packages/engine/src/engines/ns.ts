@@ -30,7 +30,7 @@ export function createNamespace(
       },
       deleteProperty: () => {
         throw new TypeError(
-          'Variables of an engine cannot be deleted here. Use execute, or clear for all of them',
+          'Variables cannot be deleted through ns. Use execute() to delete one, or clear() to delete all',
         )
       },
     })

@@ -73,7 +73,7 @@ export class Results<T, S = Settled<T>> implements AsyncIterable<T> {
 
   /** Formats the object for `console.log`. */
   [inspect.custom](): string {
-    return 'Results { read them by for await, toArray() or settled() }'
+    return 'Results { read them with for await, toArray() or settled() }'
   }
 
   #begin(isSettling: boolean): void {

@@ -47,7 +47,7 @@ export function resolveRuntimeFile(name: string): string {
     : name
   if (path !== name && existsSync(path)) return path
   throw new Error(
-    `The program of engines, ${path}, is missing. If your program is bundled, leave this package out of the bundle. ` +
+    `The engine runtime ${path} is missing. If your program is bundled, leave this package out of the bundle. ` +
       "With esbuild, use --external:@czmq/engine. With Next.js, add '@czmq/engine' to serverExternalPackages",
   )
 }

@@ -213,7 +213,7 @@ export class BatchRun implements ResultRun {
 
   #failExpired(index: number): void {
     const value = new Error(
-      `The queue has no result for item ${index}: it was older than keep, or its task was withdrawn`,
+      `The queue has no result for item ${index}: it has expired (see the keep option), or its task was withdrawn`,
     )
     if (this.#pending.has(index)) this.#settle({ index, value, failed: true })
   }

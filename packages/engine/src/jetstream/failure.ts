@@ -52,7 +52,7 @@ export function toDeathFailure(error: unknown, { name, attempts }: Attempt): Fai
 
 /** Creates the failure for a task that has used up its attempts, and whose last worker disappeared. */
 export function createLossFailure({ name, attempts, place }: Attempt): Failure {
-  const problem = `It disappeared with its program ${describeAttempts(attempts)}`
+  const problem = `Its worker disappeared ${describeAttempts(attempts)}`
   return { kind: 'died', engine: place, name, death: { signal: null, exitCode: null, output: '', problem } }
 }
 

@@ -61,7 +61,9 @@ export function encodeBatchId(id: unknown): string {
     throw new TypeError("A batch needs an id, so that it can resume after a crash: { id: 'night-17' }")
   const token = percentEncode(id)
   if (token.length > MAX_ID_BYTES)
-    throw new TypeError(`The id of a batch may have ${MAX_ID_BYTES} bytes when encoded, not ${token.length}`)
+    throw new TypeError(
+      `The id of a batch may have at most ${MAX_ID_BYTES} bytes when encoded, not ${token.length}`,
+    )
   return token
 }
 
@@ -72,7 +74,7 @@ function percentEncode(id: string): string {
       (character) => `%${character.charCodeAt(0).toString(16).toUpperCase()}`,
     )
   } catch (cause) {
-    throw new TypeError('The id of a batch has half of a surrogate pair, which is not a character', { cause })
+    throw new TypeError('The id of a batch is not valid Unicode: it contains a lone surrogate', { cause })
   }
 }
 

@@ -173,7 +173,7 @@ function computeLegacyFingerprint(task: Uint8Array): number {
 export function checkSameItem(index: number, task: Uint8Array, stored: number): void {
   if (stored !== 0 && stored !== computeFingerprint(task) && stored !== computeLegacyFingerprint(task))
     throw new Error(
-      `A batch with this id exists, and has a result for another item ${index}. Use a new id for other items or other args`,
+      `A batch with this id exists, but its item ${index} is different. Use a new id if the items or args have changed`,
     )
 }
 

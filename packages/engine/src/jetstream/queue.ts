@@ -141,7 +141,7 @@ export class JetStreamQueue implements AsyncDisposable {
       count ??= await this.#store.getExpiredCount(batch, signal)
       if (count === undefined)
         throw new Error(
-          `The queue has no batch ${JSON.stringify(id)}: it was not submitted, or its results were older than keep`,
+          `The queue has no batch ${JSON.stringify(id)}: it was not submitted, or its results have expired (see the keep option)`,
         )
     }
     // The generator is lazy, so `prepare` has set `count` before the first item is taken

@@ -48,7 +48,7 @@ export class BatchSizes {
         () => true,
         (error: Error) => {
           process.emitWarning(
-            `The stream ${name} could not be created (${error.message}), so results(id) finds a batch only for keep after its submission`,
+            `The stream ${name} could not be created (${error.message}), so results(id) cannot find a batch that was submitted longer ago than the keep option`,
           )
           return false
         },

@@ -74,7 +74,7 @@ export function checkHost(host: unknown): void {
   // ssh would parse it as an option, and some options run programs
   if (host.startsWith('-') || parseHostName(host).startsWith('-'))
     throw new TypeError(
-      `${JSON.stringify(host)} is an option, not a host. Options of ssh belong to { ssh: { args } }`,
+      `${JSON.stringify(host)} is an option, not a host. Pass ssh options in { ssh: { args } }`,
     )
   // biome-ignore lint/suspicious/noControlCharactersInRegex: they are intended
   if (/[\s\0-\x1f\x7f]/.test(host)) throw new TypeError(`The host ${JSON.stringify(host)} contains a space`)

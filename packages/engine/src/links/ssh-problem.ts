@@ -27,13 +27,13 @@ const ADVICE: readonly (readonly [RegExp, string])[] = [
   [/could not resolve/i, 'Check the name, or add it to ~/.ssh/config'],
   [
     /permission denied|too many authentication/i,
-    'Nothing can ask for a password here, so ssh needs a key or an agent: ssh-copy-id HOST',
+    'Password prompts are disabled, so ssh needs a key or an agent. To install your key, run: ssh-copy-id HOST',
   ],
   [/identification has changed/i, 'If the machine was set up again, remove its old key: ssh-keygen -R HOST'],
   [/host key verification/i, 'To accept its key, connect once by hand: ssh HOST'],
   [
     /refused|timed out|no route|unreachable/i,
-    'Check that sshd runs there, and that no firewall is in between',
+    'Check that sshd runs there, and that no firewall blocks the connection',
   ],
   [
     DROPPED_BEFORE_LOGIN,
@@ -52,7 +52,7 @@ export function createConnectError({ host, language, settings }: Target, failure
   const quoted = output && `: ${output}`
   if (error !== undefined) return createSpawnError(error, settings.command ?? 'ssh')
   if (timedOutAfter !== null)
-    return new Error(`${host} did not answer by ssh within ${timedOutAfter} ms${quoted}`)
+    return new Error(`${host} did not respond over ssh within ${timedOutAfter} ms${quoted}`)
   if (isNotInstalled) return new Error(`${describeMissing(host, language)}${quoted}`)
   if (exitCode !== EXIT_SSH_ERROR)
     return new Error(`${host} ended with exit code ${exitCode} before an engine could start${quoted}`)
@@ -68,7 +68,7 @@ function describeMissing(host: string, language: 'node' | 'python'): string {
 
 function createSpawnError(error: NodeJS.ErrnoException, command: string): Error {
   const advice =
-    'Install the client of OpenSSH (Debian: apt-get install openssh-client), or set { ssh: { command } } to its path'
+    'Install the OpenSSH client (Debian: apt-get install openssh-client), or set { ssh: { command } } to its path'
   return error.code === 'ENOENT'
     ? new Error(`There is no program ${command}. ${advice}`, { cause: error })
     : new Error(`${command} could not be started: ${error.message}`, { cause: error })

@@ -102,13 +102,13 @@ export function explainError(error: unknown): unknown {
   if (compiler !== undefined)
     return replaceMessage(
       error,
-      `${name} is missing in the engine. It is a helper that ${compiler} has added to the file around the function. ` +
+      `${name} is missing in the engine. It is a helper that ${compiler} has added to the enclosing file. ` +
         'Use module() for functions of that file, or compile for a newer target',
     )
   return replaceMessage(
     error,
-    `${name} is not defined in the engine, which gets the source of the function alone. ${suggestFix(name)}import it inside of the function ` +
-      'by await import(…), or use module() for functions of a file',
+    `${name} is not defined in the engine, which receives only the function's source. ${suggestFix(name)}import it inside the function ` +
+      'with await import(…), or export the function from a file and use module()',
   )
 }
 
@@ -116,8 +116,8 @@ export function explainError(error: unknown): unknown {
  * Suggests a fix for a missing name. Compilers rename imports to names such as `work_js_1` or `import_work`.
  */
 function suggestFix(name: string): string {
-  if (/_\d+(?:__)?$|^import_/.test(name)) return 'It is an import of the file around it: '
-  return `Pass ${name} as an argument, set it before by set({ ${name} }), `
+  if (/_\d+(?:__)?$|^import_/.test(name)) return 'It is imported by the enclosing file, so '
+  return `Pass ${name} as an argument, define it first with set({ ${name} }), `
 }
 
 /**

@@ -67,7 +67,7 @@ export function addImportAdvice(error: unknown, specifier?: string): unknown {
 }
 
 function formatRelativeAdvice(specifier: string): string {
-  return `. Relative names begin in the working folder of the engine. For a file beside yours, use new URL('${specifier}', import.meta.url)`
+  return `. Relative paths are resolved from the engine's working directory. For a file beside yours, use new URL('${specifier}', import.meta.url)`
 }
 
 /** Replaces an error's message, including the copy in its stack. A frozen error is left unchanged. */

@@ -25,7 +25,7 @@ export function set(values: Values): void {
   for (const [name, value] of Object.entries(values)) {
     const own = Object.getOwnPropertyDescriptor(globalThis, name)
     if (own?.configurable === false)
-      throw new TypeError(`${name} cannot be a variable: it belongs to JavaScript`)
+      throw new TypeError(`${name} cannot be a variable: it is a read-only JavaScript global`)
     if (own && builtInNames.has(name) && !replacedGlobals.has(name)) replacedGlobals.set(name, own)
     define(name, { value, writable: true, enumerable: true, configurable: true })
   }

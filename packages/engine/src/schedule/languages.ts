@@ -38,7 +38,7 @@ export function createNoEngineError(
   }
   const advice =
     uses.language === 'node'
-      ? "Give Python engines a function of python('…') or of a module"
+      ? "For Python engines, use python('…') or module()"
       : "Start engines with { language: 'python' }"
   return new TypeError(
     `${uses.name} is in ${LANGUAGE_NAMES[uses.language]}, which none of these engines runs. ${advice}`,

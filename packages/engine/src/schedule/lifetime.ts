@@ -71,7 +71,7 @@ export class Lifetime {
     if (!isNew || limit === undefined || bytes <= limit || warnedLimits.has(limit)) return
     warnedLimits.add(limit)
     process.emitWarning(
-      `maxMemory is ${limit} bytes, but a new engine already takes ${bytes}. So it is replaced after each task. Raise maxMemory, which counts bytes`,
+      `maxMemory is ${limit} bytes, but a new engine already takes ${bytes}, so it will be replaced after every task. Raise maxMemory; its unit is bytes`,
     )
   }
 

@@ -19,7 +19,7 @@ import { WaitingReaders } from './waiting-readers.ts'
 import { DEFAULT_AHEAD_MS, Window } from './window.ts'
 
 const BATCH_DEATH_ADVICE =
-  'These items were sent as one list. With retries: 1, they run again and each fails alone'
+  'These items were sent as one batch. With retries: 1, they are retried one at a time'
 
 export class MapRun implements JobSource, ItemListener {
   readonly ahead: number

@@ -41,7 +41,7 @@ function createMember(module: string, path: readonly string[]): object {
   const found = new Map<string, object>()
   const name = [module, ...path].join('.')
   const task: AnyFunction = () => {
-    throw new Error(`${name} is a function for engines: call it by engines.run(…) or engines.map(…)`)
+    throw new Error(`${name} can only run in an engine. Call it with engines.run(…) or engines.map(…)`)
   }
   const functions = new Proxy(task, {
     get: (target, key) => {

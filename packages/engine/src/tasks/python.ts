@@ -19,7 +19,9 @@ export function python<F extends AnyFunction>(source: string): F {
       'python() takes the source of a function: an expression such as "lambda x: x * 2", or a def',
     )
   const task: AnyFunction = () => {
-    throw new Error('This function is in Python: call it by engines.run(…) or engines.map(…)')
+    throw new Error(
+      'A Python function can only run in an engine. Call it with engines.run(…) or engines.map(…)',
+    )
   }
   const define = () => ({ kind: 'python', code: source }) as const
   register(task, { name: findFunctionName(source), language: 'python', source, define })

@@ -63,7 +63,7 @@ function describeUnsendable(text: string): string {
   if (/\[native code\]\s*\}$/.test(text)) return 'is native or bound, so it has no source'
   if (ACCESSOR.test(text)) return 'is a getter or setter'
   if (/^(?:async\s*)?\*?\s*#/.test(text)) return 'is a private method'
-  return 'uses something of the code around it, such as a private member, super or new.target'
+  return 'depends on its enclosing code, such as a private member, super or new.target'
 }
 
 function isExpression(text: string): boolean {

@@ -23,7 +23,7 @@ const STARTS: [unknown, RegExp][] = [
   [{ env: ['A=1'] }, /^TypeError: env must be an object/],
   [{ env: { A: 1 } }, /^TypeError: env\.A must be a string, not 1/],
   [5, /^TypeError: options must be an object, not 5/],
-  [{ cores: 2 }, /^TypeError: There is no option cores here, only count, language, /],
+  [{ cores: 2 }, /^TypeError: There is no option cores\. The valid options are count, language, /],
   [{ command: '/no/such/program' }, /There is no interpreter \/no\/such\/program/],
   [{ cwd: '/no/such/folder' }, /The working folder of the engines, \/no\/such\/folder, does not exist/],
 ]
@@ -72,7 +72,7 @@ const OPTIONS: [unknown, RegExp][] = [
   [{ retries: 0.5 }, /^RangeError: retries must be a whole number/],
   [{ signal: {} }, /^TypeError: signal must be an AbortSignal/],
   [{ report: 5 }, /^TypeError: report must be a function/],
-  [{ timeot: 5 }, /^TypeError: There is no option timeot here, only signal, timeout, /],
+  [{ timeot: 5 }, /^TypeError: There is no option timeot\. The valid options are signal, timeout, /],
   [[1, 2], /^TypeError: options must be an object, such as { signal: … }/],
 ]
 
@@ -116,7 +116,7 @@ describeEngines('the arguments of Engines methods', { count: 2 }, (engines) => {
     throws(() => engines().map(() => 1, [], { window: 0 }), /^RangeError: window/)
     throws(
       () => engines().where(wrong({ lang: 'node' })),
-      /^TypeError: There is no option lang here, only name, /,
+      /^TypeError: There is no option lang\. The valid options are name, /,
     )
     throws(() => new Engines([wrong(5)]), /^TypeError: 5 is not an engine/)
   })

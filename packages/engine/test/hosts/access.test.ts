@@ -46,8 +46,8 @@ describe('A host of engines', () => {
     const fails = (options: Partial<FindOptions>, reason: RegExp) =>
       rejects(find({ nameserver: address, connectTimeout: 4000, ...options }), reason)
     await Promise.all([
-      fails({ certificate: eve }, /\/host\/\d+: it does not know this program.*--clients/),
-      fails({}, /\/host\/\d+: it does not know this program/),
+      fails({ certificate: eve }, /\/host\/\d+: it rejected this program.*--clients/),
+      fails({}, /\/host\/\d+: it rejected this program/),
       fails({ nameserver: names.address }, /nameserver tcp:.* its key is needed/),
       fails({ nameserver: `${names.address}#${eve.publicKey}` }, /Check the public key after "#"/),
     ])

@@ -26,7 +26,7 @@ describe('The command czmq-engine', () => {
     match(help.out, /--nameserver.*--address.*--clients.*status.*czmq-remote keygen.*Exit codes/s)
     match(version.out, /^\d+\.\d+\.\d+\n$/)
     deepEqual([nowhere.code, open.code, wrong.code], [2, 2, 2])
-    match(nowhere.err, /--address is missing: where to listen/)
+    match(nowhere.err, /--address is missing\. Specify where to listen/)
     match(open.err, /^czmq-engine: At tcp:\/\/127\.0\.0\.1:\* anybody could connect/)
     match(wrong.err, /a whole number from 1 to 1024/)
   })
@@ -63,7 +63,7 @@ describe('The command czmq-engine', () => {
 
   it('reads the nameserver from the environment, and warns if there is none', async () => {
     const alone = await command('--address', `ipc://${folder()}/alone`, '--grace', '2s').ready()
-    await until(() => /registers at no nameserver.*CZMQ_REMOTE_NAMESERVER/.test(alone.err))
+    await until(() => /no nameserver is configured.*CZMQ_REMOTE_NAMESERVER/.test(alone.err))
     const names = await nameserver()
     const certificate = `${folder()}/ada`
     await Certificate.generate().save(certificate)

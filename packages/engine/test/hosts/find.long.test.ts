@@ -107,11 +107,12 @@ describe('Engines.find', () => {
   it('explains why it found no engines', async () => {
     const names = await nameserver()
     const soon = { nameserver: names.address, connectTimeout: 1000 }
-    await rejects(find(soon), /knows no hosts.*czmq-engine --nameserver/s)
+    await rejects(find(soon), /no hosts are registered.*czmq-engine --nameserver/s)
     await host({ nameserver: names.address, tags: ['cpu'] })
     const com = also(new Context({ nameserver: names.address }))
     await com.nameserver().register('tcp://127.0.0.1:1', ['org.czmq.engines'], '/other')
-    const unfit = /\/host\/\d+: it does not have the tag gpu\n.*\/other: it does not say which engines it has/
+    const unfit =
+      /\/host\/\d+: it does not have the tag gpu\n.*\/other: its nameserver record does not describe any engines/
     await rejects(find({ ...soon, tags: ['gpu'] }), unfit)
     await rejects(find({ ...soon, command: '/no/such/node' }), /There is no interpreter \/no\/such\/node/)
     await rejects(

@@ -68,7 +68,7 @@ describeNats('A queue whose programs are killed', function (nats) {
     const results = queue.map(endProgram, [{ file, value: 7 }], { id: 'deadly', retries: 1 }).toArray()
     const refused = rejects(results, {
       name: 'EngineDied',
-      message: /lost \S+ of item 0\. It disappeared with its program in the last of 2 attempts$/,
+      message: /lost \S+ of item 0\. Its worker disappeared in the last of 2 attempts$/,
     })
     // The task kills two workers in turn, and the third reports the failure
     await using _one = new Program('worker.ts', nats().address, options.name)

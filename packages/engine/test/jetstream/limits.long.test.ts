@@ -63,7 +63,10 @@ describeNats('the limits of a JetStreamQueue', (nats) => {
       await expire('batch.a')
       deepEqual(await queue.results('a').toArray(), [2, 4])
       await expire('result.a.1')
-      await rejects(queue.results('a').toArray(), /no result for item 1: it was older than keep/)
+      await rejects(
+        queue.results('a').toArray(),
+        /no result for item 1: it has expired \(see the keep option\)/,
+      )
     } finally {
       await client.close()
     }
@@ -72,11 +75,8 @@ describeNats('the limits of a JetStreamQueue', (nats) => {
   it('rejects different items under the same id, and unknown options', async () => {
     await using queue = served(await nats().open())
     await queue.map(twice, [1, 2], { id: 'a' }).toArray()
-    await rejects(
-      queue.map(twice, [1, 5], { id: 'a' }).toArray(),
-      /has a result for another item 1\. Use a new id/,
-    )
-    await rejects(queue.submit(twice, [5], { id: 'a' }), /has a result for another item 0/)
+    await rejects(queue.map(twice, [1, 5], { id: 'a' }).toArray(), /its item 1 is different\. Use a new id/)
+    await rejects(queue.submit(twice, [5], { id: 'a' }), /its item 0 is different/)
     throws(() => queue.map(twice, [1], { id: 'b', retry: 0 } as never), /no option retry/)
     throws(() => queue.results('a', { order: false } as never), /no option order/)
     await rejects(queue.serve(engines, { grase: 1 } as never), /no option grase/)

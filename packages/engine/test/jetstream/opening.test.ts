@@ -114,7 +114,7 @@ describeNats('JetStreamQueue with a NATS server', (nats) => {
     await using queue = await nats().open()
     const map = (options: object) => () => queue.map(square, [1], options as { id: string }).toArray()
     await rejects(async () => map({})(), /^TypeError: A batch needs an id/)
-    await rejects(async () => map({ id: '\ud800' })(), /half of a surrogate pair/)
+    await rejects(async () => map({ id: '\ud800' })(), /contains a lone surrogate/)
     await rejects(async () => map({ id: 'a', window: 0 })(), /^RangeError: window must be/)
     await rejects(async () => map({ id: 'a', signal: 1 })(), /^TypeError: signal must be an AbortSignal/)
     await rejects(queue.serve([] as never), /^TypeError: serve takes engines/)

@@ -50,7 +50,10 @@ describeNats('values in a queue', (nats) => {
       '[(1, 2, 9), {}]',
       "[(3, 9), {'a': 4}]",
     ])
-    await rejects(queue.starmap(show, items, { id: 'star', args: [8] }).toArray(), /result for another item/)
+    await rejects(
+      queue.starmap(show, items, { id: 'star', args: [8] }).toArray(),
+      /its item \d+ is different/,
+    )
     await rejects(queue.submit(show, items, { id: 'wrong', args: 8 as never }), /args must be an array/)
   })
 
@@ -66,7 +69,7 @@ describeNats('values in a queue', (nats) => {
       packTask(resolveFunction(show), 0, new Table({ name }), { retries: 0, timeout: undefined })
     const stored = computeFingerprint(pack(['a']))
     checkSameItem(0, pack(setColumnType(['a'], 'str')), stored)
-    throws(() => checkSameItem(0, pack(setColumnType(['b'], 'str')), stored), /another item/)
+    throws(() => checkSameItem(0, pack(setColumnType(['b'], 'str')), stored), /its item 0 is different/)
   })
 
   it('make workers of earlier versions fail with the name of the missing feature', () => {

@@ -95,7 +95,7 @@ describeWith('python3', HAS_PYTHON, 'values of a Python engine', () => {
       'class DataFrame: pass\nvalue = {"rows": [1, 2, 3, DataFrame()], "a b": {"__proto__": 1}}',
     )
     const message =
-      'result.rows[3] is a DataFrame, which cannot leave the engine. Keep it under a name, and send what you need of it'
+      'result.rows[3] is a DataFrame, which cannot leave the engine. Keep it in a variable, and return only the parts that you need'
     await assert.rejects(engine.evaluate('value'), { type: 'TypeError', travel: true, message })
     await assert.rejects(engine.evaluate('{"a b": value["a b"]}'), {
       travel: true,

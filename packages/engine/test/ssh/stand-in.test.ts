@@ -44,14 +44,14 @@ describe('Engines.ssh reports', () => {
     const ssh = { command: '/nowhere/ssh' }
     await rejects(
       Engines.ssh(['n1'], { ssh }),
-      /There is no program \/nowhere\/ssh\. Install the client of OpenSSH/,
+      /There is no program \/nowhere\/ssh\. Install the OpenSSH client/,
     )
   })
 
   it('a host that does not respond in time', async () => {
     const { ssh } = shell('echo Hello; exec sleep 100')
     await rejects(Engines.ssh(['n1'], { ssh: { ...ssh, timeout: 300 } }), {
-      message: 'n1 did not answer by ssh within 300 ms: Hello',
+      message: 'n1 did not respond over ssh within 300 ms: Hello',
     })
   })
 

@@ -61,7 +61,7 @@ describeEngines('module() functions in Node.js engines', { count: 1 }, (engines)
   })
 
   it('cannot be called in the program', () => {
-    throws(() => shapes.default(1), /is a function for engines: call it by engines\.run\(…\)/)
+    throws(() => shapes.default(1), /can only run in an engine\. Call it with engines\.run\(…\)/)
     for (const wrong of ['', 5, 'https://example.com/a.js'])
       throws(() => module(wrong as string), /^TypeError: module\(\) takes/)
   })

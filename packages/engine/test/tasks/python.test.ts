@@ -55,7 +55,7 @@ describeEngines('functions in Python', { language: 'python', count: 1 }, (engine
   it('are rejected if the source is not callable', async () => {
     for (const wrong of ['', 5])
       throws(() => python(wrong as string), /^TypeError: python\(\) takes the source/)
-    throws(() => python<Double>('lambda value: value')(1), /This function is in Python/)
+    throws(() => python<Double>('lambda value: value')(1), /A Python function can only run in an engine/)
     await rejects(engines().run(python('5')), /python\(\) needs a function/)
     await rejects(engines().run(python('def f(: pass')), { type: 'SyntaxError' })
     await rejects(

@@ -117,7 +117,7 @@ describeEngines('functions that are sent as source', { count: 1, output: 'ignore
 
   it('fail with an error that names a missing closure variable', async () => {
     const message =
-      /^factor is not defined in the engine.*Pass factor as an argument, set it before by set\({ factor }\)/
+      /^factor is not defined in the engine.*Pass factor as an argument, define it first with set\({ factor }\)/
     const scaled = (value: number) => value * factor
     await rejects(engines().run(scaled, 1), { name: 'TaskError', type: 'ReferenceError', message })
     await rejects(
@@ -134,7 +134,7 @@ describeEngines('functions that are sent as source', { count: 1, output: 'ignore
       "import { basename } from 'node:path'\nexport default (value) => basename(value)",
       ts.ScriptTarget.ES2022,
     )
-    const message = /^node_path_1 is not defined .*It is an import of the file around it: import it inside/
+    const message = /^node_path_1 is not defined .*It is imported by the enclosing file, so import it inside/
     await rejects(engines().run(resized), { type: 'ReferenceError', message })
   })
 

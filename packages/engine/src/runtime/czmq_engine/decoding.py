@@ -86,6 +86,6 @@ def make_hashable(value: Any) -> Any:
     except TypeError:
         name = type(value).__name__
         raise TypeError(
-            f'a {name} can be neither a key of a dict nor in a set, as Map and Set of JavaScript allow'
+            f'a {name} cannot be a dict key or set member in Python, although Map and Set allow it'
         ) from None
     return value

@@ -35,7 +35,7 @@ def describe(error: BaseException, depth: int = 0) -> dict[str, Any]:
     try:
         message = str(error)
     except BaseException:
-        message = '(the text of this error could not be made)'
+        message = '(this error could not be converted to a string)'
     advice = format_import_advice(error.name) if isinstance(error, ModuleNotFoundError) and error.name else ''
     message += advice
     name = 'TypeError' if isinstance(error, SerializationError) else type(error).__name__

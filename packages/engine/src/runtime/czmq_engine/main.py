@@ -141,4 +141,4 @@ def main(arguments: list[str]) -> None:
     except OSError:
         if state.engine:
             raise
-        sys.exit("This is an engine of @czmq/engine, which starts it: Engines.start({ language: 'python' })")
+        sys.exit("This file is started by @czmq/engine. Use Engines.start({ language: 'python' })")

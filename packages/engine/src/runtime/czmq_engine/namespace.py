@@ -111,7 +111,7 @@ class Namespace:
         for name, text in files:
             path = os.path.realpath(os.path.join(folder, name))
             if not path.startswith(folder + os.sep):
-                raise ValueError(f'{name!r} is not a name for a file: it must not lead out of the folder')
+                raise ValueError(f'{name!r} is not a valid file name: it must not lead out of the folder')
             os.makedirs(os.path.dirname(path), exist_ok=True)
             with open(path, 'w', encoding='utf-8', newline='') as file:
                 file.write(text)

@@ -73,5 +73,5 @@ def simplify(value: Any) -> Any:
         name = f'{package}.{name}'
     raise SerializationError(
         f'is {"an" if name[:1] in "AEIOUaeio" else "a"} {name}, which cannot leave the engine. '
-        + ADVICE.get(name, 'Keep it under a name, and send what you need of it')
+        + ADVICE.get(name, 'Keep it in a variable, and return only the parts that you need')
     )

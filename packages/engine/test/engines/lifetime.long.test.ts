@@ -1,7 +1,7 @@
 import { deepEqual, equal, match, notEqual, ok, rejects } from 'node:assert/strict'
 import { execFile } from 'node:child_process'
 import { on } from 'node:events'
-import { readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
@@ -309,7 +309,7 @@ describeWith('python3', HAS_PYTHON, 'the lifecycle of engines', () => {
     } as const
     const engines = also(await Engines.ssh(['n1'], options))
     equal(engines.length, availableParallelism())
-    match(String(await engines.run(module<{ getcwd: Loose }>('os').getcwd)), /czmq-hosts-/)
+    equal(String(await engines.run(module<{ getcwd: Loose }>('os').getcwd)), realpathSync(folder()))
   })
 
   it('over ssh, limits concurrent logins to eight, and retries dropped connections', async () => {

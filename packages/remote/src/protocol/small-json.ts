@@ -26,19 +26,19 @@ const STRING_CACHE_SIZE = 512
 const MAX_CACHED_LENGTH = 40
 const stringCache: string[] = new Array<string>(STRING_CACHE_SIZE).fill('')
 
-let bytes: Buffer = Buffer.alloc(0)
-let position = 0
+let inputBytes: Buffer = Buffer.alloc(0)
+let inputOffset = 0
 
 /** Parses small JSON. Returns undefined for invalid or unusual input, which is left to `JSON.parse`. */
 export function readSmallJson(json: Buffer): unknown {
-  bytes = json
-  position = 0
+  inputBytes = json
+  inputOffset = 0
   const value = read(0)
-  return position === json.length ? value : undefined
+  return inputOffset === json.length ? value : undefined
 }
 
 function read(depth: number): unknown {
-  const first = bytes[position] as number
+  const first = inputBytes[inputOffset] as number
   if (first === QUOTE) return readString()
   if (first === OPEN_OBJECT) return depth < MAX_DEPTH ? readObject(depth + 1) : undefined
   if (first === OPEN_LIST) return depth < MAX_DEPTH ? readList(depth + 1) : undefined
@@ -47,35 +47,39 @@ function read(depth: number): unknown {
 }
 
 function readInteger(): number | undefined {
-  const isNegative = bytes[position] === MINUS
-  if (isNegative) position++
-  const start = position
+  const isNegative = inputBytes[inputOffset] === MINUS
+  if (isNegative) inputOffset++
+  const start = inputOffset
   let value = 0
-  for (let byte = bytes[position] as number; byte >= ZERO && byte <= NINE; byte = bytes[++position] as number)
+  for (
+    let byte = inputBytes[inputOffset] as number;
+    byte >= ZERO && byte <= NINE;
+    byte = inputBytes[++inputOffset] as number
+  )
     value = value * 10 + byte - ZERO
-  const digits = position - start
-  if (digits === 0 || digits > MAX_DIGITS || (bytes[start] === ZERO && (digits > 1 || isNegative)))
+  const digits = inputOffset - start
+  if (digits === 0 || digits > MAX_DIGITS || (inputBytes[start] === ZERO && (digits > 1 || isNegative)))
     return undefined
   return isNegative ? -value : value
 }
 
 /** Reads an ASCII string without escapes. */
 function readString(): string | undefined {
-  const start = ++position
+  const start = ++inputOffset
   let hash = 0
-  let byte = bytes[position] as number
+  let byte = inputBytes[inputOffset] as number
   while (byte !== QUOTE) {
     if (!(byte >= 0x20 && byte < 0x80) || byte === BACKSLASH) return undefined
     hash = (hash * 31 + byte) | 0
-    byte = bytes[++position] as number
+    byte = inputBytes[++inputOffset] as number
   }
-  return getCachedString(start, position++, hash & (STRING_CACHE_SIZE - 1))
+  return getCachedString(start, inputOffset++, hash & (STRING_CACHE_SIZE - 1))
 }
 
 function getCachedString(start: number, end: number, slot: number): string {
   const found = stringCache[slot] as string
   if (matchesBytes(found, start, end)) return found
-  const text = bytes.toString('latin1', start, end)
+  const text = inputBytes.toString('latin1', start, end)
   if (text.length <= MAX_CACHED_LENGTH) stringCache[slot] = text
   return text
 }
@@ -83,21 +87,21 @@ function getCachedString(start: number, end: number, slot: number): string {
 function matchesBytes(text: string, start: number, end: number): boolean {
   if (text.length !== end - start) return false
   for (let index = 0; index < text.length; index++)
-    if (text.charCodeAt(index) !== bytes[start + index]) return false
+    if (text.charCodeAt(index) !== inputBytes[start + index]) return false
   return true
 }
 
 function readList(depth: number): unknown[] | undefined {
   const list: unknown[] = []
-  if (bytes[++position] === CLOSE_LIST) {
-    position++
+  if (inputBytes[++inputOffset] === CLOSE_LIST) {
+    inputOffset++
     return list
   }
   for (;;) {
     const value = read(depth)
     if (value === undefined) return undefined
     list.push(value)
-    const next = bytes[position++]
+    const next = inputBytes[inputOffset++]
     if (next === CLOSE_LIST) return list
     if (next !== COMMA) return undefined
   }
@@ -105,17 +109,17 @@ function readList(depth: number): unknown[] | undefined {
 
 function readObject(depth: number): Record<string, unknown> | undefined {
   const object: Record<string, unknown> = {}
-  if (bytes[++position] === CLOSE_OBJECT) {
-    position++
+  if (inputBytes[++inputOffset] === CLOSE_OBJECT) {
+    inputOffset++
     return object
   }
   for (;;) {
-    const key = bytes[position] === QUOTE ? readString() : undefined
-    if (key === undefined || key === '__proto__' || bytes[position++] !== COLON) return undefined
+    const key = inputBytes[inputOffset] === QUOTE ? readString() : undefined
+    if (key === undefined || key === '__proto__' || inputBytes[inputOffset++] !== COLON) return undefined
     const value = read(depth)
     if (value === undefined) return undefined
     assign(object, key, value)
-    const next = bytes[position++]
+    const next = inputBytes[inputOffset++]
     if (next === CLOSE_OBJECT) return object
     if (next !== COMMA) return undefined
   }
@@ -142,8 +146,8 @@ const LITERALS: readonly (readonly [text: string, value: boolean | null])[] = [
 
 function readLiteral(): boolean | null | undefined {
   for (const [text, value] of LITERALS) {
-    if (!matchesBytes(text, position, position + text.length)) continue
-    position += text.length
+    if (!matchesBytes(text, inputOffset, inputOffset + text.length)) continue
+    inputOffset += text.length
     return value
   }
   return undefined

@@ -1,4 +1,5 @@
-// Our changes to the libraries: packages/native/patches/<source>/*.patch. The first line of a patch describes it for users.
+// Our changes to the libraries: packages/native/patches/<source>/*.patch. The first line of a patch describes
+// it for users.
 
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -45,7 +45,8 @@ export function installSystemPackages(needs, machine) {
 }
 
 /**
- * Like {@link installSystemPackages}, for needs that only some tests have. Prints a failure instead of throwing.
+ * Like {@link installSystemPackages}, for needs that only some tests have. Prints a failure instead of
+ * throwing.
  *
  * @param {Need[]} needs
  * @param {Machine} machine

@@ -18,7 +18,9 @@ const LONG_SUFFIX = '.long.test.ts'
  */
 const GROUP_SIZES = { quick: 80, long: 4 }
 
-/** A group has at most this share of the remaining files, so that all processes end at about the same time. */
+/**
+ * A group has at most this share of the remaining files, so that all processes end at about the same time.
+ */
 const MAX_GROUP_SHARE = 0.25
 const MIN_GROUP_LIMIT = 24
 

@@ -76,7 +76,8 @@ export function zigLibraryFolder(machine) {
 }
 
 /**
- * Throws unless the pinned packages are installed. micromamba has checked each download against the digest that it records.
+ * Throws unless the pinned packages are installed. micromamba has checked each download against the digest
+ * that it records.
  *
  * @param {string} folder of the conda environment
  */

@@ -1,4 +1,5 @@
-// Verifies an ad hoc code signature: a digest of each page of the file. macOS kills a process that reads a page whose digest is wrong.
+// Verifies an ad hoc code signature: a digest of each page of the file. macOS kills a process that reads a
+// page whose digest is wrong.
 
 import { createHash } from 'node:crypto'
 

@@ -5,7 +5,9 @@ import { unityBuild } from './cmake.mjs'
 
 /** @typedef {import('../job.mjs').Job} Job */
 
-/** With semantic interposition, GCC would inline no global function, because another library might replace it. */
+/**
+ * With semantic interposition, GCC would inline no global function, because another library might replace it.
+ */
 export const elfFlags = ['-fPIC', '-fno-semantic-interposition', '-fstack-protector-strong']
 /**
  * Declares Node's functions weak, so that a runtime without libuv can still load the binary as its libczmq.

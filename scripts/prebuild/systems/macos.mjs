@@ -19,7 +19,8 @@ const MACOS_FEATURES = [
 
 /** @type {import('../targets.mjs').System} */
 export const macos = {
-  // zig's linker takes no list of exports, so the compiler hides everything except the API of libzmq and libczmq
+  // zig's linker takes no list of exports, so the compiler hides everything except the API of libzmq and
+  // libczmq
   flags: () => ['-fvisibility=hidden', '-DSODIUM_STATIC', '-fstack-protector-strong'],
   addonFlags: weakNodeFunctionFlags,
   sources: ['packages/native/thread-stacks.c'],

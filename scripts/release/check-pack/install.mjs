@@ -26,7 +26,8 @@ export function selectCzmqTarballs(packed) {
 }
 
 /**
- * Installs the tarballs in an empty folder, without install scripts. Throws unless npm chose the target's native package and no other.
+ * Installs the tarballs in an empty folder, without install scripts. Throws unless npm chose the target's
+ * native package and no other.
  *
  * @param {import('./isolation.mjs').NodeRunner} runNode runs npm
  * @param {Tarball[]} packed

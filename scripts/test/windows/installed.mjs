@@ -1,4 +1,5 @@
-// Installs the tarballs with npm for Windows, in an empty folder and without install scripts, and runs the tests of test/package/installed there.
+// Installs the tarballs with npm for Windows, in an empty folder and without install scripts, and runs the
+// tests of test/package/installed there.
 
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { availableParallelism, loadavg, tmpdir } from 'node:os'

@@ -1,0 +1,18 @@
+import assert from 'node:assert/strict'
+import { appendFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { followReport } from '../../scripts/test/report.mjs'
+import { temporaryFolder } from '../helpers/folder.ts'
+
+describe('the report of a mocha process', () => {
+  it('applies each line once, even if a read ends inside a character', () => {
+    const file = join(temporaryFolder(), 'report.jsonl')
+    const readReport = followReport(file)
+    const reports = [readReport()]
+    for (const byte of Buffer.from('{"failure":"ä"}\n{"failure":"€"}\n')) {
+      appendFileSync(file, Buffer.of(byte))
+      reports.push(readReport())
+    }
+    assert.deepEqual([reports[0]?.failures, readReport().failures], [[], ['ä', '€']])
+  })
+})

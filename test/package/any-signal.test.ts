@@ -1,7 +1,7 @@
 import { equal, ok } from 'node:assert/strict'
 import { once } from 'node:events'
 import { setImmediate } from 'node:timers/promises'
-import { anySignal as device } from '../../packages/device/src/session/any-signal.ts'
+import { anySignal as device } from '../../packages/device/src/common/any-signal.ts'
 import { anySignal as engine } from '../../packages/engine/src/common/any-signal.ts'
 import { anySignal as remote } from '../../packages/remote/src/common/abort-signals.ts'
 

@@ -1,6 +1,6 @@
 import { basename, resolve } from 'node:path'
+import { FileCache } from '../common/file-cache.ts'
 import { InvalidTemplate } from '../target/errors.ts'
-import { FileCache } from '../textfsm/file-cache.ts'
 import { fill, type Value } from './fill.ts'
 import { type Line, linesOf, type Slot } from './lines.ts'
 
@@ -8,7 +8,7 @@ import { type Line, linesOf, type Slot } from './lines.ts'
 const PLACE = /(\$\$\{)|\$\{([^}\n]*)(\}?)/g
 const NAME = /^[\p{L}_][\p{L}\p{N}_.-]*$/u
 
-const files = new FileCache(read)
+const files = new FileCache(InvalidTemplate, read)
 
 /**
  * The lines of a configuration, without the indentation that all of them have.

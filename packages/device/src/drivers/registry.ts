@@ -1,3 +1,4 @@
+import { nearest } from '../common/nearest.ts'
 import type { Configuration } from '../config/configuration.ts'
 import type { Behaviour } from '../session/behaviour.ts'
 import type { Rules } from '../session/machine.ts'
@@ -7,7 +8,6 @@ import type { Transfer } from '../transfer/types.ts'
 import { check } from './check.ts'
 import { common } from './data/common.ts'
 import { known } from './data/index.ts'
-import { nearest } from './nearest.ts'
 import { PLATFORMS } from './platforms.ts'
 import type { Backup, Driver, DriverData } from './types.ts'
 

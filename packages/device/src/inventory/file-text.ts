@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from 'node:fs'
 import { homedir } from 'node:os'
+import { readText } from '../common/text-file.ts'
 import { InvalidInventory } from '../target/errors.ts'
-import { readText } from '../textfsm/text-file.ts'
 import { mistake } from './source.ts'
 
 const LARGEST_FILE = 8 * 1024 * 1024

@@ -1,4 +1,4 @@
-import { quote } from './text.ts'
+import { quote } from '../common/text.ts'
 
 /** What a device is in. Its prompt shows it, also if another command than those in `to` has led there. */
 export interface Mode {

@@ -1,4 +1,4 @@
-import { quote } from './text.ts'
+import { quote } from '../common/text.ts'
 
 /** How prompts end. A question that ends like this is told apart by its words. */
 const END = /[>#$%\]:)] ?$/

@@ -1,6 +1,6 @@
+import { anySignal } from '../common/any-signal.ts'
 import { ModeUnreachable } from '../target/errors.ts'
 import type { Secret } from '../target/secret.ts'
-import { anySignal } from './any-signal.ts'
 import type { Behaviour } from './behaviour.ts'
 import { Conversation } from './conversation.ts'
 import { Dialogue } from './dialogue.ts'

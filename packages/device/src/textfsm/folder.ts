@@ -1,8 +1,8 @@
 import { existsSync, statSync } from 'node:fs'
 import { isAbsolute, join, resolve } from 'node:path'
+import { FileCache } from '../common/file-cache.ts'
 import { InvalidTemplate } from '../target/errors.ts'
 import type { Row } from './column.ts'
-import { FileCache } from './file-cache.ts'
 import { type Origin, TemplateIndex } from './index-file.ts'
 import { parseJoined } from './join.ts'
 import { readTemplate } from './template.ts'
@@ -12,8 +12,8 @@ import { readTemplate } from './template.ts'
 /** Where a folder of templates may be below the one that was named, as in a clone of ntc-templates. */
 const BELOW = ['', 'templates', 'ntc_templates/templates']
 
-const templates = new FileCache(readTemplate)
-const indexes = new FileCache((text, file) => new TemplateIndex(text, file))
+const templates = new FileCache(InvalidTemplate, readTemplate)
+const indexes = new FileCache(InvalidTemplate, (text, file) => new TemplateIndex(text, file))
 
 /**
  * The rows that TextFSM finds in the output of a command.

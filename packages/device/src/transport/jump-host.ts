@@ -8,12 +8,12 @@ import {
   DeviceError,
 } from '../target/errors.ts'
 import { originOf, type Secret } from '../target/secret.ts'
-import { type OpenSshTarget, openSsh } from './openssh.ts'
+import type { SshProcess } from './openssh/ssh-process.ts'
+import { type OpenSshTarget, openSsh } from './openssh/transport.ts'
 import type { Jump, Passage } from './passage.ts'
 import { theReaper } from './reaper.ts'
 import { sharedConfig } from './ssh-config.ts'
 import { failureOf } from './ssh-failures.ts'
-import type { SshProcess } from './ssh-process.ts'
 
 /** Connections to jump hosts, by all that makes them different. */
 const connections = new Map<string, Connection>()

@@ -4,7 +4,7 @@ import { access, mkdtemp, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { ASKPASS } from './askpass-program.ts'
+import { ASKPASS } from './openssh/askpass-program.ts'
 
 /**
  * Runs beside this process. When this process has ended, even by a signal, it ends the sessions, because many routers allow only five; it leaves

@@ -2,7 +2,7 @@ import { closeSync, constants, existsSync, openSync, writeSync } from 'node:fs'
 import { readFile, rm } from 'node:fs/promises'
 import { Socket } from 'node:net'
 import { join } from 'node:path'
-import { type Reaper, theReaper } from './reaper.ts'
+import { type Reaper, theReaper } from '../reaper.ts'
 
 /** Answers a question of ssh. If it rejects, there is no answer, and that ssh has to be ended. */
 export type Answer = (question: string) => Promise<string>

@@ -1,14 +1,14 @@
 import { writeFile } from 'node:fs/promises'
-import { type Circumstances, DeviceError } from '../target/errors.ts'
-import type { Secret } from '../target/secret.ts'
-import type { Address } from '../target/url.ts'
+import { type Circumstances, DeviceError } from '../../target/errors.ts'
+import type { Secret } from '../../target/secret.ts'
+import type { Address } from '../../target/url.ts'
+import type { Request } from '../channel.ts'
+import type { Jump } from '../passage.ts'
+import { type SshOptions, sshConfig } from '../ssh-config.ts'
+import { hasSpoken } from '../ssh-failures.ts'
+import type { SshAnswer } from '../ssh-questions.ts'
 import { answerQuestions } from './askpass.ts'
-import type { Request } from './channel.ts'
-import type { Jump } from './passage.ts'
-import { type SshOptions, sshConfig } from './ssh-config.ts'
-import { hasSpoken } from './ssh-failures.ts'
 import { SshProcess } from './ssh-process.ts'
-import type { SshAnswer } from './ssh-questions.ts'
 
 export interface OpenSshTarget extends SshOptions {
   address: Address

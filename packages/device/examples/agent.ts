@@ -2,7 +2,8 @@ import { Inventory, secret } from '@czmq/device'
 import { Agent, devices } from '@czmq/device/agent'
 import { Context, Nameserver } from '@czmq/remote'
 
-// In production, each of these parts is a program of its own: one nameserver, agents on several machines, and any number of clients
+// In production, these are separate programs: one nameserver, agents on several machines, and any number of
+// clients
 await using names = await Nameserver.start({ address: 'ipc://names' })
 const nameserver = names.address
 

@@ -1,14 +1,17 @@
 import { ConfigurationError, type DaemonOptions } from '@czmq/remote'
 import { isWindows } from '../target/platform.ts'
 
-/** Sockets that are files, which belong to their user. Names that begin with @ do not, and on Windows no mode protects the file. */
+/**
+ * Endpoints that only the current user can reach: inproc, and IPC socket files. Abstract names (@…) have no
+ * file permissions, and on Windows no mode protects the file.
+ */
 const PRIVATE = isWindows ? /^inproc:/ : /^(?:ipc:\/\/(?!@)|inproc:)/
 
 /**
- * Checks that only known programs can use the devices: an agent logs in for its callers. Other users of the machine could connect to
- * 127.0.0.1, too.
+ * Checks that only known programs can use the devices, because an agent logs in on behalf of its callers.
+ * Even 127.0.0.1 is open to other users of the machine.
  *
- * @throws ConfigurationError that says what is missing
+ * @throws ConfigurationError naming the missing option
  */
 export function checkAccess({
   address,

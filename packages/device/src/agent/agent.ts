@@ -12,19 +12,22 @@ import { type AgentApi, type Answer, changeOptionsFrom, DEVICES, optionsFrom, VE
 import { tablesOf } from './tables.ts'
 import { copyFor } from './transfers.ts'
 
-/** Options of an agent: those of a daemon of `@czmq/remote`, and its devices. Times are in ms. */
+/** The options of an agent: the daemon options of `@czmq/remote`, plus the devices. Times are in ms. */
 export interface AgentOptions extends DaemonOptions {
-  /** The nameservers by which agents share the devices, and clients find them. */
+  /** The nameservers through which agents share the devices and clients find them. */
   nameserver: string | readonly string[]
-  /** The devices. All agents that share them have the same ones. */
+  /** The devices to drive. Agents that share devices must have the same inventory. */
   devices: Inventory
-  /** The data about a device that clients get from `list()` and `watch()`: at most 16,000 characters of JSON. */
+  /**
+   * Reads the facts about a device, which clients get from `list()` and `watch()`. The result may have at
+   * most 16,000 characters of JSON.
+   */
   facts?: (device: Device) => Promise<Readonly<Record<string, unknown>>>
-  /** How often the facts are read; every 5 minutes by default. */
+  /** The interval in ms at which facts are read; 5 minutes by default. */
   every?: number
   /**
-   * How long a device stays with an agent that has stopped responding; 15 s by default. An agent that cannot renew this stops
-   * sending after two thirds of it.
+   * How long in ms a device stays assigned to an agent that has stopped responding; 15 s by default. An agent
+   * that cannot renew its lease stops sending after two thirds of this time.
    */
   lease?: number
 }
@@ -34,11 +37,12 @@ const GRACE = 5000
 const EVERY = 300_000
 
 /**
- * Drives devices for programs elsewhere, which find them by `devices()`. Agents with the same devices share them: each device is
- * driven by one agent, and by another one when that ends.
+ * Drives devices on behalf of remote programs, which find them with `devices()`. Agents with the same
+ * inventory share its devices: one agent drives each device, and another takes over if that agent stops.
  *
  * @example
- * const agent = await Agent.start({ nameserver, address: 'ipc:///run/user/1000/agent', devices: await Inventory.read('hosts.yaml') })
+ * const agent = await Agent.start({ nameserver, address: 'ipc:///run/user/1000/agent', devices: await
+ * Inventory.read('hosts.yaml') })
  */
 export class Agent implements AsyncDisposable {
   readonly #daemon: Daemon
@@ -52,9 +56,10 @@ export class Agent implements AsyncDisposable {
   }
 
   /**
-   * Starts an agent. It takes its devices as soon as a nameserver responds.
+   * Starts an agent. It claims its devices as soon as a nameserver responds.
    *
-   * @throws ConfigurationError (rejects with) if anybody could use the devices, and for wrong options
+   * @throws ConfigurationError (rejects with) if access to the devices is unrestricted, or an option is
+   *   invalid
    */
   static async start({ devices, facts, every = EVERY, ...given }: AgentOptions): Promise<Agent> {
     checkAccess(given)
@@ -81,7 +86,7 @@ export class Agent implements AsyncDisposable {
     return agent
   }
 
-  /** Its name at the nameservers. */
+  /** The agent's name at the nameservers. */
   get service(): string {
     return this.#daemon.service
   }
@@ -91,12 +96,12 @@ export class Agent implements AsyncDisposable {
     return this.#daemon.addresses
   }
 
-  /** Resolves when the nameservers know the agent, and rejects if they refuse it. */
+  /** Resolves when the agent is registered, and rejects if the nameservers refuse it. */
   get registered(): Promise<void> {
     return this.#daemon.registered
   }
 
-  /** The names of the devices that it drives now. */
+  /** The names of the devices that this agent currently drives. */
   get driving(): string[] {
     return this.#claimed.driving
   }
@@ -109,7 +114,7 @@ export class Agent implements AsyncDisposable {
     ): Promise<Answer<T>> => {
       const warnings: Warning[] = []
       try {
-        // Throws for a device of the inventory that cannot be used
+        // Throws if the device's inventory entry is invalid
         if (names.has(name)) devices.get(name)
         const value = await this.#claimed
           .deviceFor(name)
@@ -166,14 +171,17 @@ export class Agent implements AsyncDisposable {
     }
   }
 
-  /** Hands its devices over to other agents at once. Commands that run may finish within `grace` ms (5 s by default). */
+  /**
+   * Hands the devices over to other agents at once. Running commands get `grace` ms to finish (5 s by
+   * default).
+   */
   async close(): Promise<void> {
-    // The others have to know first that this agent takes no devices any more
+    // The other agents must first learn that this one no longer takes devices
     await Promise.all([this.#daemon.close(), this.#claimed.end()])
     await this.#context.close()
   }
 
-  /** {@link close}, for `await using`. */
+  /** Calls {@link close}, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close()
   }

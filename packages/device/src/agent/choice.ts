@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto'
 import type { Inventory } from '../inventory/inventory.ts'
 
 /**
- * Which agent is to drive a device: the one with the highest hash of both names (rendezvous hashing). So all agents choose the same one,
- * and one that starts or ends changes nothing for the devices of the others.
+ * Chooses the agent for a device by rendezvous hashing: the highest hash of both names wins. All agents make
+ * the same choice, and an agent that joins or leaves does not move devices between the others.
  */
 export function chosenFor(device: string, agents: Iterable<string>): string | undefined {
   let best: string | undefined
@@ -17,7 +17,7 @@ export function chosenFor(device: string, agents: Iterable<string>): string | un
   return best
 }
 
-/** What agents share that have the same devices: a hash of their names. */
+/** Returns a hash of the device names, which identifies agents with the same inventory. */
 export function groupOf(devices: Inventory): string {
   const names = [...devices].map(({ name }) => name).sort()
   return createHash('sha256').update(JSON.stringify(names)).digest('base64url').slice(0, 22)

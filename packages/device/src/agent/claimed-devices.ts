@@ -11,18 +11,18 @@ import { Repeated } from './repeated.ts'
 
 export interface ClaimedDevicesOptions extends FactsOptions {
   readonly context: Context
-  /** The agent's name at the nameservers, and what tells it from one that had the name before. */
+  /** The agent's name at the nameservers. `boot` distinguishes it from earlier agents of that name. */
   readonly service: string
   readonly boot: string
   readonly devices: Inventory
   readonly lease: number
-  /** How long a command may go on after its device was given away. */
+  /** How long in ms a command may keep running after its device was reassigned. */
   readonly grace: number
 }
 
 /**
- * The devices that an agent drives at present. All that is asked of nameservers is asked in turns (`#settle`): so none can be
- * claimed and given back at the same time.
+ * The devices that an agent currently drives. All nameserver requests run in `#reconcile`, one pass at a
+ * time, so a device is never claimed and released concurrently.
  */
 export class ClaimedDevices {
   readonly #options: ClaimedDevicesOptions
@@ -34,7 +34,7 @@ export class ClaimedDevices {
   readonly #agents = new Records(() => this.#ask())
   readonly #names = new Records((record, isThere) => this.#seen(record, isThere))
   readonly #turns = new Repeated(() => this.#settle())
-  /** Devices whose last command has ended, so that they can be given back. */
+  /** Devices whose last command has finished and that can now be released. */
   readonly #finished = new Set<string>()
   readonly #leaving = new Set<Promise<void>>()
   readonly #warned = new Set<string>()
@@ -51,7 +51,7 @@ export class ClaimedDevices {
     this.#facts = new Facts(options, this.#managed, (name) => this.#tellSoon(name))
   }
 
-  /** What other agents have to know about this one. */
+  /** Returns the registration data by which other agents recognise one with the same inventory. */
   static dataFor(devices: Inventory): { inventory: string } {
     return { inventory: groupOf(devices) }
   }
@@ -60,7 +60,7 @@ export class ClaimedDevices {
     return [...this.#managed.keys()].filter((name) => this.#claims.isHeld(name))
   }
 
-  /** The devices of {@link driving}. */
+  /** The devices that {@link driving} names. */
   get held(): ManagedDevice[] {
     return this.driving.flatMap((name) => this.#managed.get(name) ?? [])
   }
@@ -88,7 +88,10 @@ export class ClaimedDevices {
     void this.#turns.ask()
   }
 
-  /** A device that is gone was given back, or forgotten by a nameserver. */
+  /**
+   * Handles a change to a device's record. A record disappears if it was released, or if a nameserver lost
+   * it.
+   */
   #seen({ service, boot }: NameRecord, isThere: boolean): void {
     const name = service.slice(PREFIX.length)
     if (isThere && boot !== this.#options.boot) this.#holders.see(name)
@@ -107,7 +110,7 @@ export class ClaimedDevices {
     const record = this.#agents.get(service)
     if (record?.boot === boot) this.#self = record
     const self = this.#self
-    // Other agents do not know of this one yet
+    // This agent is not registered yet, so the others cannot see it
     if (self === undefined) return
     const wanted = this.#wanted()
     for (const [name, managed] of this.#managed)
@@ -119,7 +122,10 @@ export class ClaimedDevices {
     this.#facts.read()
   }
 
-  /** The devices that this agent is to drive, as all agents see it that have the same ones. */
+  /**
+   * Returns the devices assigned to this agent. All agents with the same inventory compute the same
+   * assignment.
+   */
   #wanted(): ReadonlySet<string> {
     const { service, devices } = this.#options
     if (this.#isEnding) return new Set()
@@ -168,7 +174,7 @@ export class ClaimedDevices {
     for (const name of this.#managed.keys()) if (!this.#claims.isHeld(name)) this.#drop(name)
   }
 
-  /** The device is another agent's, or may soon be. */
+  /** Stops driving a device that another agent holds or may soon hold. */
   #drop(name: string): void {
     const managed = this.#managed.get(name)
     this.#managed.delete(name)
@@ -184,7 +190,7 @@ export class ClaimedDevices {
     })
   }
 
-  /** Gives all devices back, each as soon as its command has ended. */
+  /** Releases all devices, each as soon as its command has finished. */
   async end(): Promise<void> {
     this.#isEnding = true
     await this.#turns.ask()

@@ -10,20 +10,26 @@ import {
 } from '@czmq/remote'
 import { type Moment, now, since } from './clock.ts'
 
-/** What the names of devices begin with at nameservers. */
+/** The prefix of device names at the nameservers. */
 export const PREFIX = '/device/'
 
-/** An agent sends nothing after this part of its lease without a renewal; another agent gets the device when all of it has passed. */
+/**
+ * An agent stops sending after this fraction of its lease without a renewal. Another agent gets the device
+ * only after the whole lease.
+ */
 const SURE = 2 / 3
-/** Devices are looked at after each third of it. */
+/**
+ * A claim is renewed after this fraction of the lease. It is below 1/3, the interval at which claims are
+ * checked.
+ */
 const FRESH = 1 / 4
 
-/** Where clients reach the agent that has a device, and what it knows of the device. */
+/** The address of the agent that holds a device, and its data about the device. */
 export type Claimant = Pick<NameRecord, 'address' | 'key' | 'boot' | 'data'>
 
 /**
- * The devices that this agent may drive: their names at the nameservers are locks with a lease. Whether one is held is told by the clock at
- * each question, so a process that was stopped knows at once that its time is over.
+ * The agent's claims on devices. A device's name at the nameservers is a lock with a lease. Every check reads
+ * the clock, so a process that was suspended sees at once that its lease has expired.
  */
 export class Claims {
   readonly #context: Context
@@ -41,22 +47,23 @@ export class Claims {
     return renewed !== undefined && since(renewed) < this.#lease * SURE
   }
 
-  /** Whether it need not be renewed yet. */
+  /** Returns whether the claim is too recent to need renewal. */
   isFresh(device: string): boolean {
     const renewed = this.#renewed.get(device)
     return renewed !== undefined && !this.#due.has(device) && since(renewed) < this.#lease * FRESH
   }
 
-  /** The nameservers are to be told something new, or have forgotten the device. */
+  /** Marks a claim for renewal, because its data changed or a nameserver lost it. */
   renewSoon(device: string): void {
     this.#due.add(device)
   }
 
   /**
-   * Claims a device, or renews that. The time counts from before the nameservers are asked.
+   * Claims a device, or renews the claim. The lease is counted from before the request.
    *
-   * @returns `false` if it is another agent's, `true` if not: then {@link isHeld} says whether a nameserver has answered.
-   * @throws AccessDenied or BadRequest if a nameserver refuses the name to whoever asks for it
+   * @returns `false` if another agent holds the device. Otherwise `true`, even if no nameserver replied:
+   *   check {@link isHeld}.
+   * @throws AccessDenied or BadRequest if a nameserver refuses the registration for another reason
    */
   async renew(device: string, { data, ...about }: Claimant): Promise<boolean> {
     const begun = now()
@@ -70,14 +77,14 @@ export class Claims {
       if (refusals.length < answers.length) this.#renewed.set(device, begun)
       return true
     }
-    // Several nameservers may have given it to several agents
+    // Different nameservers may have granted the name to different agents
     if (refusals.length < answers.length) await this.release(device, about.boot)
     this.#renewed.delete(device)
     if (refusal instanceof NameTaken) return false
     throw refusal
   }
 
-  /** Gives a device back, so that another agent gets it at once. */
+  /** Releases a device, so that another agent can claim it at once. */
   async release(device: string, boot: string): Promise<void> {
     this.#renewed.delete(device)
     await this.#ask((each) => each.unregister(PREFIX + device, boot))
@@ -86,7 +93,7 @@ export class Claims {
   #ask<Result>(
     question: (nameserver: ReturnType<Claims['nameserverAt']>) => PromiseLike<Result>,
   ): Promise<PromiseSettledResult<Awaited<Result>>[]> {
-    // What is to be discovered in the network has no address before it was found
+    // Skip nameservers that discovery has not found yet: they have no address
     const known = this.#context.nameservers.filter((each) => each.includes('://'))
     return Promise.allSettled(known.map(async (each) => question(this.nameserverAt(each))))
   }

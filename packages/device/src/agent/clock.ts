@@ -1,4 +1,4 @@
-/** A moment, by both clocks. */
+/** A point in time on both the monotonic clock and the wall clock. */
 export interface Moment {
   readonly monotonic: number
   readonly wall: number
@@ -9,8 +9,8 @@ export function now(): Moment {
 }
 
 /**
- * The ms since a moment, by the clock that counts more of them: one stands still while a virtual machine or a laptop is suspended, the
- * other one can be set back.
+ * Returns the ms elapsed since `moment`, by whichever clock has advanced more. The monotonic clock stops
+ * while a virtual machine or laptop is suspended, and the wall clock can be set back.
  */
 export function since({ monotonic, wall }: Moment): number {
   return Math.max(performance.now() - monotonic, Date.now() - wall)

@@ -6,15 +6,15 @@ import { remoteDevice } from './remote-device.ts'
 /** A device that an agent drives. */
 export interface Known {
   readonly name: string
-  /** The name of its agent. */
+  /** The name of the agent that drives the device. */
   readonly agent: string
-  /** What the agent has read from it. */
+  /** The facts that the agent has read from the device. */
   readonly facts: Readonly<Record<string, unknown>>
-  /** Why the facts could not be read the last time. */
+  /** The error message, if the last attempt to read the facts failed. */
   readonly problem?: string
 }
 
-/** A change: an agent drives the device now, its facts or its agent have changed, or no agent drives it. */
+/** An event of {@link Devices.watch}. */
 export interface KnownChange {
   readonly type: 'registered' | 'changed' | 'gone'
   readonly device: Known
@@ -23,18 +23,19 @@ export interface KnownChange {
 /** All devices that agents drive. */
 export interface Devices {
   /**
-   * The device of this name, always the same. Agents are asked by its first command, which rejects with a `RangeError` if none has such a device.
-   * Members that cannot be used from another program, such as `rules`, throw a `TypeError`.
+   * Returns the device with this name, the same object on every call. Its first command looks up the agent,
+   * and rejects with a `RangeError` if no agent has the device. Members that cannot be used remotely, such as
+   * `rules`, throw a `TypeError`.
    */
   get(name: string): Device
-  /** The devices that are driven now. */
+  /** Resolves to the devices that agents currently drive. */
   list(): Promise<Known[]>
   /** Yields the current devices, then every change, until the loop ends or the signal is aborted. */
   watch(options?: { signal?: AbortSignal }): AsyncIterable<KnownChange>
 }
 
 /**
- * The devices of all agents that are registered at the nameservers of a context.
+ * Returns the devices of all agents that are registered at the context's nameservers.
  *
  * @example
  * const all = devices(new Context({ nameserver: 'tcp://127.0.0.1:2012' }))
@@ -58,7 +59,7 @@ export function devices(context: Context): Devices {
   }
 }
 
-/** Whatever a nameserver says may be anybody's. */
+/** Converts a nameserver record, checking each field because any program may have registered it. */
 function knownOf({ service, data = {} }: NameRecord): Known {
   const { agent, facts, problem } = data
   return {

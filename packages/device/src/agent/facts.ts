@@ -6,14 +6,14 @@ import { Repeated } from './repeated.ts'
 export interface FactsOptions {
   readonly devices: Inventory
   readonly facts: ((device: Device) => Promise<Readonly<Record<string, unknown>>>) | undefined
-  /** In ms. */
+  /** The interval between reads, in ms. */
   readonly every: number
 }
 
-/** A nameserver keeps 16,384 characters for each name; some are the agent's. */
+/** A nameserver stores 16,384 characters per name, and the agent needs some of them itself. */
 const LONGEST = 16_000
 
-/** Reads the facts of all devices that an agent drives: once it has them, and then again and again. */
+/** Reads the facts of each device when the agent claims it, and periodically after that. */
 export class Facts {
   readonly #options: FactsOptions
   readonly #managed: ReadonlyMap<string, ManagedDevice>
@@ -23,7 +23,7 @@ export class Facts {
   readonly #ended = new AbortController()
   #timer: NodeJS.Timeout | undefined
 
-  /** @param changed is called when nameservers are to be told something new about a device */
+  /** @param changed called when a device's facts have changed and must be published */
   constructor(
     options: FactsOptions,
     managed: ReadonlyMap<string, ManagedDevice>,
@@ -34,7 +34,7 @@ export class Facts {
     this.#changed = changed
   }
 
-  /** Reads those that are due; the others when their time comes. */
+  /** Reads the facts that are due, and starts the timer for later reads. */
   read(): void {
     if (this.#options.facts === undefined || this.#ended.signal.aborted) return
     void this.#turns.ask()

@@ -1,4 +1,4 @@
-// Errors of devices on their way from an agent to its client, where they are instances of the same classes.
+// Carries device errors from an agent to its client, which recreates them with the same classes.
 
 import {
   Gone,
@@ -36,7 +36,7 @@ import {
 } from '../target/errors.ts'
 import type { Answer } from './messages.ts'
 
-/** Those that a device can fail with and that have no fields of their own. */
+/** The error classes that have no fields beyond those of `DeviceError`. */
 const CLASSES: readonly (new (message: string, about: Circumstances) => DeviceError)[] = [
   AuthenticationFailed,
   Cancelled,
@@ -59,14 +59,14 @@ const CLASSES: readonly (new (message: string, about: Circumstances) => DeviceEr
   UnsupportedProtocol,
 ]
 
-/** What an error has besides its message and the name of its class. */
+/** The fields of an error other than its message and class name. */
 interface Details extends Omit<Circumstances, 'cause'> {
   readonly changed?: boolean
   readonly reply?: ReplyParts
   readonly replies?: readonly ReplyParts[]
 }
 
-/** An error as an agent throws it for its caller. */
+/** Converts an error to the form that an agent throws to its caller. */
 export function failureToSend(error: unknown): unknown {
   if (!(error instanceof DeviceError)) return error
   const { device, hop, state, screen, delivered } = error
@@ -81,14 +81,17 @@ export function failureToSend(error: unknown): unknown {
   return new RemoteError(error.message, { type: error.name, data })
 }
 
-/** An older client reads no warnings. It would take a call without a result for a success, so it gets the warning as an error. */
+/**
+ * Throws the first warning as an error if the client ignores warnings, as early builds of 0.1.0 do. Such a
+ * client would otherwise treat a call without a result as a success.
+ */
 export function noticed(device: string, answer: Answer<null>, readsWarnings = false): Answer<null> {
   const [warning] = answer.warnings ?? []
   if (readsWarnings || warning === undefined) return answer
   throw failureToSend(new DeviceError(warning.message, { device, delivered: 'unknown' }))
 }
 
-/** The error for a call that has failed, at the agent or on the way there. */
+/** Converts the error of a failed call, whether it arose in the agent or in transit. */
 export function failureFrom(cause: unknown, device: string): unknown {
   if (!(cause instanceof RemoteError)) return cause
   const { message, type, data } = cause
@@ -102,12 +105,12 @@ export function failureFrom(cause: unknown, device: string): unknown {
       ...about,
       delivered: 'unknown',
     })
-  // Wrong arguments, or a caller who is not allowed to use devices
+  // Invalid arguments, or a caller that is not allowed to use devices
   if (type === 'TypeError') return new TypeError(message, { cause })
   return type === 'RangeError' ? new RangeError(message, { cause }) : new DeviceError(message, about)
 }
 
-/** After these, nobody knows what the agent has done. */
+/** Errors after which it is unknown whether the agent ran the command. */
 const LOST = [RemotelyLost, Gone, SessionExpired, TimedOut]
 
 function fromAgent(
@@ -122,7 +125,7 @@ function fromAgent(
   return new Class(message, about)
 }
 
-/** A reply as the agent has got it. */
+/** Rebuilds a reply from the fields that the agent sent. */
 export function replyFrom({ platform, ...parts }: ReplyParts): Reply {
   return new Reply(parts, platform)
 }

@@ -2,8 +2,8 @@ import { type Context, call } from '@czmq/remote'
 import { type Moment, now, since } from './clock.ts'
 
 /**
- * The devices of other agents, as nameservers have told. One that keeps its names in memory and was restarted gives away whatever it is asked for, although
- * the agents that had the devices count on their leases.
+ * Tracks when other agents were last seen holding each device. After a restart, an in-memory nameserver
+ * grants any name, although the previous holders still rely on their leases.
  */
 export class Holders {
   readonly #context: Context
@@ -15,12 +15,12 @@ export class Holders {
     this.#lease = lease
   }
 
-  /** Another agent has the device. */
+  /** Records that another agent holds the device. */
   see(device: string): void {
     this.#told.set(device, now())
   }
 
-  /** Which of these devices may be another agent's without the nameserver knowing it. */
+  /** Returns the devices that another agent may still hold without the nameserver's knowledge. */
   async forgotten(devices: readonly string[]): Promise<ReadonlySet<string>> {
     const told = new Map(devices.flatMap((each) => this.#agedOf(each)))
     if (told.size === 0) return new Set()
@@ -34,7 +34,7 @@ export class Holders {
     return moment === undefined ? [] : [[device, since(moment)]]
   }
 
-  /** One that does not answer gives nothing away. */
+  /** Returns the nameserver's uptime in ms, or 0 if it does not reply. It grants no names in that case. */
   async #uptime(): Promise<number> {
     try {
       return (await call(this.#context.nameserver(), { timeout: this.#lease / 3 }).stat()).uptime

@@ -7,13 +7,13 @@ import { ConnectionLost, DeviceError } from '../target/errors.ts'
 /** What an agent knows about a device. */
 export interface About {
   readonly facts: Readonly<Record<string, unknown>>
-  /** Why the facts could not be read the last time. */
+  /** The error message, if the last attempt to read the facts failed. */
   readonly problem?: string
 }
 
-/** A device that this agent drives, until another one does. */
+/** A device that this agent drives until it is reassigned. */
 export class ManagedDevice {
-  /** What nameservers are told about it. */
+  /** The data that is published at the nameservers. */
   about: About = { facts: {} }
   readonly device: Device
   readonly #isHeld: () => boolean
@@ -21,7 +21,7 @@ export class ManagedDevice {
   readonly #ended = new AbortController()
   #isEnding = false
 
-  /** @param isHeld whether no other agent can have the device now */
+  /** @param isHeld returns whether this agent's lease on the device is still valid */
   constructor(device: Device, isHeld: () => boolean) {
     this.device = device
     this.#isHeld = isHeld
@@ -39,14 +39,15 @@ export class ManagedDevice {
   }
 
   /**
-   * Does something with the device when it is its turn.
+   * Runs `work` after earlier work on the device has finished.
    *
-   * @throws Moved if nothing was sent because the device is another agent's by now
+   * @throws Moved if the device was reassigned before anything was sent
    */
   run<T>(work: (device: Device, signal: AbortSignal) => Promise<T>, signal: AbortSignal): Promise<T> {
     return this.#queue.run(async () => {
       if (this.#isEnding || !this.#maySend()) throw this.#moved()
-      // Not AbortSignal.any: Node 20 would keep a little memory for each command, as long as the device is driven
+      // With AbortSignal.any, Node 20 would leak a little memory per command for as long as the device is
+      // driven
       const either = new AbortController()
       const abort = () => either.abort()
       const sources = [signal, this.#ended.signal]
@@ -73,18 +74,21 @@ export class ManagedDevice {
     return new ConnectionLost('The agent stopped driving the device while a command was running', about)
   }
 
-  /** Lets the command that runs finish, for `grace` ms at most, and ends the session. Commands that wait go to the next agent. */
+  /**
+   * Gives the running command at most `grace` ms to finish, then closes the session. Queued commands are
+   * redirected to the next agent.
+   */
   async end(grace: number): Promise<void> {
     this.#isEnding = true
     const timer = setTimeout(() => void this.stop(), grace)
     await this.#queue.run(async () => {})
-    // Waits for commands of this process, too, such as those that read facts
+    // Also waits for this process's own commands, such as those that read facts
     await this.device.close().catch(() => {})
     clearTimeout(timer)
     this.#ended.abort()
   }
 
-  /** Sends nothing from now on. */
+  /** Disconnects at once and blocks any further sending. */
   async stop(): Promise<void> {
     this.#ended.abort()
     await hangUp(this.device).catch(() => {})

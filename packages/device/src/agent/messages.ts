@@ -9,19 +9,22 @@ import type { Sent, SentTransfer } from './transfers.ts'
 /** The interface that agents provide. */
 export const DEVICES = 'org.czmq.device'
 
-/** The version of {@link AgentApi}. Agents of version 1 have neither `version` nor `confirm`, and ignore `onUnclear`. */
+/**
+ * The version of {@link AgentApi}. Agents of version 1 have neither `version` nor `confirm`, and ignore
+ * `onUnclear`.
+ */
 export const VERSION = 2
 
-/** What an agent has returned, and what the device is in now. */
+/** The result of a call to an agent, with the device's current state. */
 export interface Answer<T> {
   readonly value: T
   readonly mode: string | null
   readonly reached: string | null
-  /** For the client to emit. Older agents send none. */
+  /** Warnings for the client to emit. Early builds of 0.1.0 send none. */
   readonly warnings?: readonly Warning[]
 }
 
-/** What can be done with a device; its name comes first. */
+/** The remote methods of an agent. The first argument is the device's name. */
 export interface AgentApi {
   version(): number
   /** Whether the device is in the agent's inventory. */
@@ -44,14 +47,14 @@ export interface AgentApi {
   close(device: string, readsWarnings?: boolean): Promise<Answer<null>>
 }
 
-/** Options of a command without its signal, which is the signal of the call. */
+/** Command options as they are sent. The signal is left out, because it cancels the remote call instead. */
 export interface SentOptions extends Omit<CommandOptions, 'signal' | 'answers'> {
   readonly answers?: readonly SentAnswer[]
 }
 
 export type SentConfigureOptions = SentOptions & Omit<ConfigureOptions, keyof CommandOptions>
 
-/** An answer that is a secret is in a field that logs hide. */
+/** An answer to a question of the device. A secret is sent in `secret`, a field that logs redact. */
 interface SentAnswer {
   readonly question: RegExp
   readonly answer?: string
@@ -71,9 +74,9 @@ export async function optionsToSend({ signal: _, answers, ...others }: CommandOp
 }
 
 /**
- * The options as they were given to the client.
+ * Restores the options that the client was given.
  *
- * @throws TypeError for a question that could hold up all devices of the agent
+ * @throws TypeError for a pattern so slow that it could block all of the agent's devices
  */
 export function optionsFrom(sent: SentOptions | undefined, signal: AbortSignal): CommandOptions {
   const { answers, timeout, newPrompt } = sent ?? {}
@@ -91,7 +94,7 @@ export function optionsFrom(sent: SentOptions | undefined, signal: AbortSignal):
   }
 }
 
-/** The same for a call that changes the device. */
+/** Like {@link restoreOptions}, for a call that changes the configuration. */
 export function changeOptionsFrom(
   sent: SentConfigureOptions | undefined,
   signal: AbortSignal,

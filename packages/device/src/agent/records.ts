@@ -1,11 +1,11 @@
 import type { Context, NameFilter, NameRecord } from '@czmq/remote'
 
-/** Records of a nameserver, kept up to date; a nameserver that is away changes nothing. */
+/** A live copy of nameserver records. The copy stays unchanged while the nameserver is unreachable. */
 export class Records implements Iterable<NameRecord> {
   readonly #known = new Map<string, NameRecord>()
   readonly #changed: (record: NameRecord, isThere: boolean) => void
 
-  /** @param changed is told of each record that is new, different or gone */
+  /** @param changed called for each record that is added, changed or removed */
   constructor(changed: (record: NameRecord, isThere: boolean) => void) {
     this.#changed = changed
   }
@@ -14,7 +14,7 @@ export class Records implements Iterable<NameRecord> {
     return this.#known.get(service)
   }
 
-  /** Resolves when the context is closed. */
+  /** Keeps the copy up to date. Resolves when the context is closed. */
   async follow(context: Context, filter: NameFilter): Promise<void> {
     for await (const { type, record } of context.watch(filter)) {
       if (type === 'gone') this.#known.delete(record.service)

@@ -24,7 +24,7 @@ function tooOld(device: string, feature: string): TypeError {
   )
 }
 
-/** Does the agent know unclear replies and `confirm()`? */
+/** Returns whether the agent supports unclear replies and `confirm()`. */
 async function isCurrent(agent: AgentCalls): Promise<boolean> {
   try {
     return (await agent.version()) >= VERSION
@@ -34,7 +34,7 @@ async function isCurrent(agent: AgentCalls): Promise<boolean> {
   }
 }
 
-/** A device that an agent drives. */
+/** Creates a proxy for a device that an agent drives. */
 export function remoteDevice(context: Context, name: string): Device {
   const route = new Route(context, name)
   let mode: string | null = null
@@ -70,7 +70,7 @@ export function remoteDevice(context: Context, name: string): Device {
       const needsVerdicts = text === '' || options.onUnclear === 'stop'
       if (!needsVerdicts || (await isCurrent(agent))) return agent.configure(name, text, sent)
       if (text !== '') throw tooOld(name, "onUnclear: 'stop'")
-      // An older agent would confirm a trial commit
+      // Given no lines, an agent of version 1 would confirm a trial commit
       return { ...(options.save ? await agent.save(name, sent) : await agent.open(name)), value: [] }
     }, options.signal)
     return replies.map(replyFrom)
@@ -94,7 +94,7 @@ export function remoteDevice(context: Context, name: string): Device {
       remote,
     })
   const parts = {
-    // The agent keeps the order of calls
+    // No queue is needed here, because the agent runs calls in order
     ...filesOf(name, copier, (work) => work()),
     run,
     configure,
@@ -131,7 +131,7 @@ export function remoteDevice(context: Context, name: string): Device {
 
 type AgentCalls = Parameters<Parameters<Route['call']>[0]>[0]
 
-/** @throws TypeError */
+/** Throws a TypeError for a member that cannot be used remotely. */
 function refuse(device: string, member: string): never {
   throw new TypeError(
     `${member} of ${device} can only be used in the program of its agent, with devices.get(${JSON.stringify(device)}) of the inventory there`,

@@ -1,4 +1,4 @@
-/** Work that never runs twice at the same time; when it is asked for while it runs, it is done once more. */
+/** A task that never runs concurrently with itself. A request during a run causes one more run. */
 export class Repeated {
   readonly #work: () => Promise<void>
   #running: Promise<void> | null = null
@@ -9,7 +9,7 @@ export class Repeated {
     this.#work = work
   }
 
-  /** Resolves when the work has been done from the beginning since this call. */
+  /** Requests a run. Resolves when a run that started after this call has finished. */
   async ask(): Promise<void> {
     this.#isWanted = true
     while (this.#isWanted || this.#running !== null) {

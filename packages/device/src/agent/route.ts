@@ -5,11 +5,11 @@ import { PREFIX } from './claims.ts'
 import { failureFrom } from './failures.ts'
 import { type AgentApi, DEVICES } from './messages.ts'
 
-/** How long an agent is looked for, in ms: when one has died, the next one has the device after its lease, 15 s by default. */
+/** How long to look for an agent. If one dies, the next takes over after its lease, 15 s by default. */
 const PATIENCE = 30_000
 const PAUSE = 100
 
-/** The way to a device, whichever agent drives it. */
+/** Routes calls to the agent that currently drives a device. */
 export class Route {
   readonly #context: Context
   readonly #name: string
@@ -21,7 +21,7 @@ export class Route {
   }
 
   /**
-   * Asks the agent that drives the device. If nothing has reached the device, the next agent is asked, and never otherwise.
+   * Calls the agent that drives the device. Retries with the next agent only if nothing reached the device.
    *
    * @throws DeviceError, or RangeError if no agent has such a device
    */
@@ -32,7 +32,7 @@ export class Route {
       try {
         if (signal?.aborted) throw new Cancelled('The signal was aborted', { device: this.#name })
         this.#agent ??= await this.#locate()
-        // The device limits silence, and heartbeats tell whether the agent is there
+        // No call timeout is needed: the device has its own, and heartbeats detect a lost agent
         const agent = call(this.#agent, { timeout: Number.POSITIVE_INFINITY, ...(signal && { signal }) })
         return await question(agent)
       } catch (error) {
@@ -50,13 +50,13 @@ export class Route {
   }
 
   /**
-   * Nobody drives the device at present. Is there an agent that could?
+   * Returns whether any agent has the device in its inventory. Called when no agent drives it.
    *
-   * @throws RangeError if there are agents, and none has it
+   * @throws RangeError if agents exist, and none of them has the device
    */
   async #checkKnown(): Promise<boolean> {
     const agents = await this.#context.lookup(DEVICES).catch(() => [])
-    // Agents with the same devices have the same hash of their names
+    // Agents with the same inventory have the same hash, so ask one of each group
     const groups = new Map(agents.map((each) => [String(each.data?.inventory), each]))
     const answers = [...groups.values()].map(async ({ service }) =>
       (await this.#context.locate<AgentApi>(DEVICES, { service })).has(this.#name),
@@ -78,7 +78,7 @@ export class Route {
   }
 }
 
-/** Whether the device has not got anything. */
+/** Returns whether the error guarantees that nothing reached the device. */
 function isUndelivered(error: unknown): boolean {
   return [Moved, ServiceNotAvailable, ServiceNotFound].some((each) => error instanceof each)
 }

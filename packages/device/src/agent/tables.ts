@@ -1,9 +1,10 @@
-// An agent and its devices, as the dashboard of @czmq/remote shows them. Commands and their output are never part of it.
+// The tables about an agent and its devices for the dashboard of @czmq/remote. They never include commands or
+// output.
 
 import type { Table } from '@czmq/remote'
 import type { ManagedDevice } from './managed-device.ts'
 
-/** @param inventory how many devices all agents of the inventory share */
+/** @param inventory the number of devices in the shared inventory */
 export function tablesOf(managed: readonly ManagedDevice[], inventory: number): Table[] {
   const agent = {
     'devices in inventory': inventory,

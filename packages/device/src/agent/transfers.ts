@@ -1,4 +1,7 @@
-/** Files travel between an agent and its client by callbacks. An agent never reads or writes a file of its own machine for a client. */
+/**
+ * Transfers files between an agent and its client through callbacks. An agent never reads or writes its own
+ * machine's files for a client.
+ */
 
 import { call } from '@czmq/remote'
 import type { Device } from '../device/device.ts'
@@ -7,7 +10,7 @@ import type { End } from '../device/transfer.ts'
 import { checkName } from '../transfer/names.ts'
 import type { Sink, Source, TransferOptions, TransferProgress, Transferred } from '../transfer/types.ts'
 
-/** A transfer as a client asks for it. */
+/** A client's request for a transfer. */
 export interface SentTransfer extends Pick<TransferOptions, 'protocol' | 'checksum' | 'timeout'> {
   readonly remote: string
   readonly source?: Source
@@ -15,12 +18,12 @@ export interface SentTransfer extends Pick<TransferOptions, 'protocol' | 'checks
   readonly progress?: (progress: TransferProgress) => void
 }
 
-/** What an agent returns for it. */
+/** The result of a transfer, as an agent returns it. */
 export type Sent = Omit<Transferred, 'local'>
 
 /**
- * Lets an agent copy a file of this machine. What fails here, such as a full disk or the caller's `progress`, ends the transfer and is
- * thrown as it is.
+ * Asks an agent to copy a file from or to this machine. A local error, such as a full disk or an exception in
+ * `progress`, aborts the transfer and is rethrown unchanged.
  */
 export async function askToCopy(
   ask: (sent: SentTransfer, signal: AbortSignal) => Promise<Sent>,
@@ -65,7 +68,7 @@ export async function askToCopy(
   }
 }
 
-/** Does what a client has asked for. */
+/** Runs the transfer that a client has requested. */
 export function copyFor(device: Device, sent: SentTransfer, signal: AbortSignal): Promise<Sent> {
   const { remote, protocol, checksum, timeout, progress } = sent
   const given = Object.entries({ protocol, checksum, timeout }).filter(([, value]) => value !== undefined)
@@ -79,7 +82,7 @@ export function copyFor(device: Device, sent: SentTransfer, signal: AbortSignal)
 }
 
 function endOf({ source, sink }: SentTransfer, signal: AbortSignal): End {
-  // Heartbeats tell whether the client is there
+  // No timeout is needed, because heartbeats detect a lost client
   const patient = { timeout: Number.POSITIVE_INFINITY, signal }
   if (typeof sink === 'function')
     return { sink: async (pieces) => void (await call(sink, patient)([Buffer.concat(pieces)])) }

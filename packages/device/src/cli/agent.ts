@@ -6,7 +6,7 @@ import { type DeviceFlags, devicesOf } from './devices.ts'
 import { endInOrder, interruption, UsageError } from './ending.ts'
 import { print } from './output.ts'
 
-/** What the command line says of an agent. */
+/** The command-line options of `agent`. */
 export interface AgentFlags extends DeviceFlags {
   nameserver?: string[]
   address: string[]
@@ -22,7 +22,7 @@ export interface AgentFlags extends DeviceFlags {
   every?: number
 }
 
-/** `agent`: drives devices for programs elsewhere, until a signal comes. */
+/** `agent`: drives devices for remote programs until the process receives a signal. */
 export async function agent(flags: AgentFlags): Promise<void> {
   const nameserver = nameserversOf(flags)
   const { address, advertise, clients, insecure, service, lease, grace, every } = flags
@@ -54,7 +54,10 @@ export async function agent(flags: AgentFlags): Promise<void> {
   endInOrder()
 }
 
-/** Programs find devices only through nameservers, so an agent that would register nowhere does not start. */
+/**
+ * Returns the nameserver addresses. At least one is required, because programs find devices only through
+ * nameservers.
+ */
 function nameserversOf({ nameserver }: AgentFlags): string[] {
   const all =
     nameserver ?? (process.env.CZMQ_REMOTE_NAMESERVER ?? '').split(',').filter((each) => each !== '')
@@ -62,7 +65,7 @@ function nameserversOf({ nameserver }: AgentFlags): string[] {
   throw new UsageError('The agent would register nowhere. Use --nameserver, or set CZMQ_REMOTE_NAMESERVER')
 }
 
-/** The output of a command for each fact. */
+/** Builds the `facts` function, which runs one command for each `--fact`. */
 function factsOf({ fact }: AgentFlags): AgentOptions['facts'] {
   if (fact === undefined) return undefined
   return async (device: Device) => {

@@ -2,15 +2,15 @@ import { createInterface } from 'node:readline'
 import { Writable } from 'node:stream'
 import { endBy, UsageError } from './ending.ts'
 
-/** Asks for a secret on the terminal, without an echo. Ctrl-C ends the command. */
+/** Prompts for a secret on the terminal, without echo. Ctrl-C ends the command. */
 export async function askSecret(name: string, instead: string): Promise<string> {
   const { stdin: input, stderr } = process
   if (!input.isTTY || !stderr.isTTY)
     throw new UsageError(`There is no terminal to ask for the ${name}. Use ${instead}.`)
-  // What is typed would be shown there
+  // Discards readline's echo of the typed text
   const output = new Writable({ write: (_chunk, _encoding, done) => done() })
   const lines = createInterface({ input, output, terminal: true, historySize: 0 })
-  // Only now: people and programs may type as soon as they are asked
+  // Prompt only after echo is off, because input may follow the prompt immediately
   stderr.write(`${name}: `)
   try {
     return await new Promise((resolve, reject) => {

@@ -2,17 +2,20 @@ import { createHash, randomUUID } from 'node:crypto'
 import { chmod, lstat, mkdir, open, readdir, readFile, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 
-/** What is not safe in a file name on every system: signs, a leading dot or hyphen, a dot or space at the end. */
+/**
+ * Characters that are unsafe in a file name on some system: most punctuation, a leading dot, space or hyphen,
+ * and a trailing dot or space.
+ */
 const UNSAFE = /[^\p{L}\p{M}\p{N}_.@+=,() -]|^[. -]|[. ]$/gu
 const RESERVED_BY_WINDOWS = /^(con|prn|aux|nul|com\d|lpt\d)(\.|$)/i
 const LONGEST_NAME = 200
 const OWNER_ONLY = 0o600
 
-/** What a backup has done to the file of a device. */
+/** The effect of a backup on a device's file. */
 export interface Change {
   readonly file: string
   readonly change: 'new' | 'changed' | 'unchanged'
-  /** Numbers of lines. A line that has only moved is in neither. */
+  /** `added` and `removed` count lines. A line that only moved counts as neither. */
   readonly added: number
   readonly removed: number
 }
@@ -20,7 +23,7 @@ export interface Change {
 /** A folder with a file for each device. */
 export class BackupFolder {
   readonly path: string
-  /** The names of the files, by those of the devices. */
+  /** Maps device names to file names. */
   readonly files: ReadonlyMap<string, string>
 
   private constructor(path: string, files: ReadonlyMap<string, string>) {
@@ -34,7 +37,7 @@ export class BackupFolder {
     return new BackupFolder(path, fileNames(devices, await readdir(path)))
   }
 
-  /** Replaces the file of a device in one step, unless it already has this configuration. */
+  /** Replaces a device's file atomically, unless it already holds this configuration. */
   async save(device: string, configuration: string): Promise<Change> {
     const file = this.files.get(device)
     if (file === undefined) throw new RangeError(`The folder has no file for ${JSON.stringify(device)}`)
@@ -46,7 +49,7 @@ export class BackupFolder {
   }
 
   async #replace(path: string, text: string): Promise<void> {
-    // No device's file begins with a dot
+    // A device's file never begins with a dot, so this name cannot collide
     const temporary = join(this.path, `.${randomUUID()}.tmp`)
     const handle = await open(temporary, 'wx', OWNER_ONLY)
     try {
@@ -62,20 +65,24 @@ export class BackupFolder {
   }
 }
 
-/** The text of a file, which only its owner can read afterwards; null if there is none. A link is not followed, so it is replaced. */
+/**
+ * Reads a file and restricts its permissions to the owner. Returns null if it is missing or not a regular
+ * file, so a symbolic link is replaced instead of followed.
+ */
 async function privateText(path: string): Promise<string | null> {
   const found = await lstat(path).catch((error: NodeJS.ErrnoException) => {
     if (error.code !== 'ENOENT') throw error
   })
   if (!found?.isFile()) return null
-  // After a checkout by git, for example
+  // A git checkout, for example, makes the file readable by others
   if (found.mode & 0o077) await chmod(path, OWNER_ONLY)
   return readFile(path, 'utf8')
 }
 
 /**
- * A file name for each device, which cannot lead out of the folder. macOS and Windows take `SW1` and `sw1` for one file, so the second
- * of such names gets a hash. It keeps that as long as its file is among the `existing` ones.
+ * Assigns each device a file name that cannot escape the folder. macOS and Windows treat `SW1` and `sw1` as
+ * the same file, so the second such name gets a hash suffix. It keeps the suffix as long as its file is in
+ * `existing`.
  */
 export function fileNames(devices: readonly string[], existing: readonly string[]): Map<string, string> {
   const folded = (name: string) => name.normalize('NFD').toUpperCase().toLowerCase()

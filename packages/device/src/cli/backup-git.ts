@@ -6,16 +6,16 @@ import { DeviceError } from '../target/errors.ts'
 import { environmentWithout } from '../transport/environment.ts'
 import { UsageError } from './ending.ts'
 
-/** Variables that would lead git to another repository, as in its hooks. */
+/** Environment variables that would point git at another repository. They are set inside git hooks. */
 const ELSEWHERE = /^GIT_(DIR|WORK_TREE|INDEX_FILE|COMMON_DIR|OBJECT_DIRECTORY)$/
-/** For machines where git knows no user. */
+/** The fallback author, for machines where git has no user configured. */
 const IDENTITY = ['-c', 'user.name=czmq-device', '-c', 'user.email=czmq-device@localhost']
 const MOST_NAMED = 100
-/** Another backup holds a lock of the repository, or has just committed the same files. */
+/** Git errors that mean another backup holds a lock or has just committed the same files. */
 const CONCURRENT = /\.lock\b|cannot lock ref|nothing (added )?to commit|no changes added to commit/
 const [ATTEMPTS, RETRY_MS] = [6, 100]
 
-/** The history of a folder of backups, kept by the system's git. */
+/** The history of a backup folder, kept by the system's git. */
 export class History {
   readonly #folder: string
 
@@ -24,10 +24,10 @@ export class History {
   }
 
   /**
-   * Creates a repository in the folder. One above it is used only if it already has files of the folder: it may be published, and
-   * configurations have secrets.
+   * Opens the folder's repository, creating it if necessary. An enclosing repository is used only if it
+   * already tracks files in the folder, because it may be public and configurations contain secrets.
    *
-   * @throws UsageError if there is no git
+   * @throws UsageError if git is not installed
    */
   static async open(folder: string): Promise<History> {
     const history = new History(folder)
@@ -36,7 +36,7 @@ export class History {
         if (error instanceof UsageError) throw error
         return null
       })
-    // git passes over a .git that an interrupted run has left incomplete, and would use the repository above it
+    // git ignores a .git that an interrupted run left incomplete, and would use the enclosing repository
     const isUsable = existsSync(join(folder, '.git'))
       ? (await ask('rev-parse', '--show-prefix'))?.trim() === ''
       : Boolean(await ask('ls-files'))
@@ -48,9 +48,10 @@ export class History {
   }
 
   /**
-   * Commits those of these files that differ from the last commit, and nothing else. That includes what an earlier run could not commit.
+   * Commits the given files that differ from the last commit, and nothing else. This includes changes that an
+   * earlier run failed to commit.
    *
-   * @returns the short name of the commit; null if nothing differs
+   * @returns the abbreviated commit hash, or null if nothing changed
    */
   async commit(files: Iterable<string>): Promise<string | null> {
     const present = new Set([...files].filter((file) => existsSync(join(this.#folder, file))))
@@ -80,7 +81,7 @@ export class History {
     return (await this.#git(['rev-parse', '--short', 'HEAD'])).trim()
   }
 
-  /** @param files are written to its input */
+  /** Runs git and resolves to its output. `files` are written to its stdin. */
   #git(args: readonly string[], files: Iterable<string> = []): Promise<string> {
     const env = Object.fromEntries(
       Object.entries(environmentWithout([])).filter(([name]) => !ELSEWHERE.test(name)),
@@ -102,7 +103,7 @@ export class History {
             ),
           )
       })
-      // If git has ended early, its own error says why
+      // Ignore write errors: if git exits early, its own error is reported
       child.stdin?.on('error', () => {}).end([...files].map((file) => `${file}\0`).join(''))
     })
   }

@@ -17,10 +17,10 @@ export interface BackupFlags extends OutputFlags {
   every?: number
 }
 
-/** `backup`: the configuration of each device in a file of its own, once or again and again. */
+/** `backup`: saves each device's configuration to its own file, once or periodically. */
 export async function backup(path: string, flags: BackupFlags): Promise<void> {
   const inventory = await devicesOf(flags)
-  // git has copies of the configurations, too
+  // The files that git creates contain the configurations too
   process.umask(0o077)
   let start = performance.now()
   await round(inventory, path, flags)
@@ -28,7 +28,7 @@ export async function backup(path: string, flags: BackupFlags): Promise<void> {
     const wait = Math.max(start + flags.every - performance.now(), 0)
     await sleep(wait, null, { signal: interruption })
     start = performance.now()
-    // A full disk or a locked repository may be fine again in the next round
+    // A full disk or a locked repository may have recovered by the next round
     await round(inventory, path, flags).catch(reportFailure)
   }
 }
@@ -49,7 +49,7 @@ async function round(inventory: Inventory, path: string, flags: BackupFlags): Pr
   const time = flags.every === undefined ? '' : `${new Date().toISOString().replace(/\.\d+/, '')} `
   const toResult = (outcome: Outcome<Change>) => resultOf(outcome, time.trim())
   await workOn(inventory, work, toResult, { ...flags, summary: (results) => summaryOf(results, time) })
-  // The file of a device that has failed may be from a run that kept secrets
+  // When hiding secrets, skip devices that failed: their files may date from a run that kept secrets
   const commit = await history
     ?.commit(secrets === 'hide' ? saved : folder.files.values())
     .catch(reportFailure)
@@ -74,7 +74,7 @@ function described({ change, added, removed }: Change): string {
   return added + removed === 0 ? 'changed, lines have moved' : `changed, ${lines} added, ${removed} removed`
 }
 
-/** A line for each device that has changed, and the sums. */
+/** Formats one line for each changed device, followed by the totals. */
 function summaryOf(results: readonly Result[], time: string): string {
   const changed = results
     .filter(({ text }) => text !== '')

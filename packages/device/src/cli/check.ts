@@ -8,7 +8,7 @@ import { driverOf, isProgram, loadDrivers } from './driver-file.ts'
 import { markFailure, note } from './ending.ts'
 import { print } from './output.ts'
 
-/** `check`: what is wrong in files with drivers or devices. */
+/** `check`: validates driver files and inventories. */
 export async function check(files: readonly string[], flags: DeviceFlags): Promise<void> {
   for (const file of files)
     try {
@@ -28,7 +28,7 @@ async function driversIn(file: string): Promise<string> {
   return `${names.length === 1 ? 'the driver' : 'the drivers'} ${names.join(', ')}`
 }
 
-/** Reports each device that cannot be used as a failure. */
+/** Returns a summary of an inventory, and reports each unusable device as a failure. */
 async function devicesIn(file: string, vaultPasswordFile: string | undefined): Promise<string> {
   const vaultPassword = vaultPasswordFile === undefined ? undefined : secret.file(vaultPasswordFile)
   const { entries, warnings } = await readEntries(file, {}, vaultPassword)

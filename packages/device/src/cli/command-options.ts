@@ -11,7 +11,7 @@ import {
   variable,
 } from './parsing.ts'
 
-/** Which devices, and how to log in there. */
+/** Adds the options that select devices and log in to them. */
 export function withDevices(command: Command): Command {
   return command
     .option(
@@ -40,7 +40,7 @@ export function withDevices(command: Command): Command {
     .option('--connect-timeout <time>', 'the longest wait in a login; 15s by default', duration)
 }
 
-/** For commands that may ask something. */
+/** Adds the option that answers a device's questions. */
 export function withAnswers(command: Command): Command {
   return command.option(
     '-a, --answer <pattern=text>',
@@ -49,21 +49,21 @@ export function withAnswers(command: Command): Command {
   )
 }
 
-/** For commands whose output is printed. */
+/** Adds the options for printing a command's output. */
 export function withOutput(command: Command): Command {
   return withEach(command)
     .option('-r, --rows', 'print rows instead of text, by the templates in NTC_TEMPLATES_DIR')
     .option('--template <file>', 'print rows by this TextFSM template')
 }
 
-/** For commands that work on many devices. */
+/** Adds the options for working on many devices. */
 export function withEach(command: Command): Command {
   return command
     .option('-l, --limit <number>', 'how many devices are asked at once; 100 by default', positive)
     .option('-j, --json', 'print a line of JSON for each device, as soon as it has replied')
 }
 
-/** For commands that change devices. */
+/** Adds the options for changing a configuration. */
 export function withChange(command: Command): Command {
   return withEach(withDevices(command))
     .option('--save', 'also keep the configuration for the next start')

@@ -19,11 +19,14 @@ export interface ConfigureFlags extends OutputFlags, Pick<ConfigureOptions, 'onE
   remark?: RegExp[]
 }
 
-/** `configure`: sends the lines of a file, in which `${site}` is the value of that field of the inventory; or compares them. */
+/**
+ * `configure`: sends the lines of a template, or compares them with the running configuration. `${site}` in
+ * the template stands for the inventory field `site`.
+ */
 export async function configure(file: string, flags: ConfigureFlags): Promise<void> {
   const fill = templateWith(file)
   const inventory = await devicesOf(flags)
-  // A value that is missing for the last device is found before the first one is changed
+  // Fill in all templates first, so that a missing value is found before any device is changed
   const usable = [...inventory].filter(({ error }) => error === undefined)
   const lines = new Map(usable.map((entry) => [entry.name, fill((name) => valueFor(entry, name))]))
   const linesFor = ({ name }: Entry) => lines.get(name) ?? []
@@ -115,7 +118,7 @@ function change(
   }
 }
 
-/** A line for each device, and the sum of their unclear replies. */
+/** Formats one line for each device, followed by the total of unclear replies. */
 function summary(results: readonly Result[], isSingle: boolean): string {
   const counts = results.flatMap(({ json }) => (typeof json.unclear === 'number' ? [json.unclear] : []))
   const sum = counted(

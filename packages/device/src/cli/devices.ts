@@ -4,7 +4,7 @@ import { askSecret } from './ask.ts'
 import { loadDrivers } from './driver-file.ts'
 import { note, UsageError } from './ending.ts'
 
-/** Which devices are meant, and how to log in there. */
+/** The command-line options that select devices and log in to them. */
 export interface DeviceFlags {
   inventory?: string
   vaultPasswordFile?: string
@@ -25,7 +25,11 @@ export interface DeviceFlags {
   connectTimeout?: number
 }
 
-/** @throws UsageError if there is no device */
+/**
+ * Builds the inventory that the options select.
+ *
+ * @throws UsageError if no device is selected
+ */
 export async function devicesOf(flags: DeviceFlags): Promise<Inventory> {
   const { inventory: file, host, filter = [], driverFile = [] } = flags
   if ((file === undefined) === (host === undefined))
@@ -41,7 +45,7 @@ export async function devicesOf(flags: DeviceFlags): Promise<Inventory> {
         : await Inventory.read(file, { defaults, ...vault })
     return filter.reduce((some, [name, value]) => some.filter({ [name]: value }), all)
   }
-  // Nobody should have to type a password for devices that do not exist
+  // Check the selection with empty passwords first, to avoid prompting when no device matches
   const found = await find(await secretsOf(flags, async () => ''))
   for (const warning of found.warnings) note(warning)
   const wanted = filter.map((pair) => pair.join('=')).join(' and ')

@@ -5,18 +5,18 @@ import { driver } from '../drivers/registry.ts'
 import type { Driver, DriverData } from '../drivers/types.ts'
 import { InvalidDriver } from '../target/errors.ts'
 
-/** Fields whose texts are patterns if they are written as `/…/`: JSON has no regular expressions. */
+/** Fields in which a string of the form `/…/` is a regular expression, since JSON has no such type. */
 const PATTERNS = ['when', 'prompt', 'refusals', 'remarks', 'relearn', 'logs']
 
-/** Whether a file is a program, which can only have drivers in it. */
+/** Returns whether a file is JavaScript or TypeScript. Such a file holds drivers, never an inventory. */
 export function isProgram(file: string): boolean {
   return /^\.[cm]?[jt]s$/i.test(extname(file))
 }
 
 /**
- * Checks the drivers of a file, and registers them: those that a program exports, or the one in a file of JSON.
+ * Validates and registers the drivers that a module exports, or the driver in a JSON file.
  *
- * @throws InvalidDriver, with the file and the field
+ * @throws InvalidDriver naming the file and the field
  */
 export async function loadDrivers(file: string): Promise<Driver[]> {
   const found = isProgram(file) ? await exportsOf(file) : [driverOf(file)]
@@ -28,7 +28,7 @@ export async function loadDrivers(file: string): Promise<Driver[]> {
   return data.map(({ checked: _, ...each }) => within(file, () => driver(each)))
 }
 
-/** The driver in a file of JSON; null if it has something else, such as an inventory. */
+/** Reads the driver in a JSON file. Returns null if the file holds something else, such as an inventory. */
 export function driverOf(file: string): unknown {
   try {
     const content: unknown = JSON.parse(readFileSync(file, 'utf8'), revived)
@@ -49,7 +49,7 @@ function patternOf(value: unknown): unknown {
   try {
     return new RegExp(source, flags)
   } catch {
-    // The check of the driver names the field
+    // Driver validation rejects the string later, and names the field
     return value
   }
 }

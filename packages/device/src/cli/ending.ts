@@ -11,10 +11,10 @@ import {
 } from '../target/errors.ts'
 import { printable } from './printable.ts'
 
-/** Exit codes. After a signal it is 128 and the number of the signal. */
+/** Exit codes. After a signal, the exit code is 128 plus the signal's number. */
 const [FAILURE, USAGE] = [1, 2]
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
-/** What is wrong with a command line before anything was sent. */
+/** Errors that indicate wrong usage, detected before anything was sent. */
 const MISTAKES = [
   DriverNotFound,
   InvalidDriver,
@@ -24,21 +24,21 @@ const MISTAKES = [
   UnsupportedProtocol,
 ]
 
-/** The command was used wrongly. */
+/** The error for an invalid command line. */
 export class UsageError extends Error {}
 
 const controller = new AbortController()
 let signalled = 0
 
-/** Aborted when the command is asked to end, or nobody reads its output any more. */
+/** Aborted when the process receives a termination signal, or when stdout is closed. */
 export const interruption: AbortSignal = controller.signal
 
-/** Whether a signal such as that of Ctrl-C has ended the command. */
+/** Returns whether a signal such as SIGINT has interrupted the command. */
 export function isInterrupted(): boolean {
   return signalled > 0
 }
 
-/** Catches signals from now on. A second one ends the process at once. */
+/** Installs the signal handlers. A second signal kills the process at once. */
 export function watchEnding(): void {
   for (const name of SIGNALS) process.on(name, interrupt)
   process.stdout.on('error', () => controller.abort())
@@ -50,28 +50,28 @@ function interrupt(name: NodeJS.Signals): void {
   endBy(name)
 }
 
-/** The command was to go on until a signal came, so that is success. */
+/** Treats the signal as a successful exit, for commands that run until they are stopped. */
 export function endInOrder(): void {
   signalled = 0
 }
 
-/** What a signal does, for Ctrl-C that was read as a key. */
+/** Interrupts the command as if the signal had arrived. Also used when Ctrl-C is read as a key. */
 export function endBy(name: NodeJS.Signals): void {
   signalled = 128 + constants.signals[name]
   controller.abort()
 }
 
-/** Says on stderr what is not a result. */
+/** Prints a diagnostic message to stderr. */
 export function note(text: string): void {
   process.stderr.write(`${printable(text)}\n`)
 }
 
-/** Devices have failed, and that was printed. */
+/** Sets the exit code for a failure that has already been printed. */
 export function markFailure(): void {
   process.exitCode = FAILURE
 }
 
-/** Prints what went wrong, unless the command was asked to end. */
+/** Prints an error and sets the exit code, unless the command was interrupted. */
 export function report(error: unknown): void {
   if (error instanceof CommanderError) {
     process.exitCode = error.exitCode === 0 ? 0 : USAGE
@@ -85,13 +85,13 @@ export function report(error: unknown): void {
   )
 }
 
-/** Errors of the system in a line; for everything else, which is a mistake of ours, the stack helps. */
+/** Returns the message of a system error. Any other error is a bug, so its stack is returned. */
 function described(error: unknown): string {
   if (!(error instanceof Error)) return String(error)
   return 'code' in error ? error.message : (error.stack ?? error.message)
 }
 
-/** Ends the process when what was printed has been read. */
+/** Flushes stdout and exits. */
 export async function finish(): Promise<never> {
   const { stdout } = process
   if (!stdout.destroyed && !stdout.writableEnded)

@@ -2,7 +2,7 @@
 import { finish, report, watchEnding } from './ending.ts'
 import { program } from './program.ts'
 
-/** The command `czmq-device`; nothing imports this file. */
+/** The entry point of the `czmq-device` command. Nothing imports this file. */
 watchEnding()
 try {
   await program().parseAsync()

@@ -1,6 +1,6 @@
 import { UsageError } from './ending.ts'
 
-/** Says what to install if an optional package is missing. */
+/** Rethrows a missing optional package as an error that says what to install. */
 export function explainMissing(error: unknown): never {
   const isMissing = error instanceof Error && 'code' in error && error.code === 'ERR_MODULE_NOT_FOUND'
   if (!isMissing) throw error

@@ -1,13 +1,13 @@
 import { printable } from './printable.ts'
 
-/** Prints what may have text of devices in it, and waits until it was read. */
+/** Prints text with control characters escaped, and waits until it is flushed. */
 export async function print(text: string): Promise<void> {
   const { stdout } = process
   if (text === '' || stdout.destroyed) return
   await new Promise<void>((resolve) => void stdout.write(printable(text), () => resolve()))
 }
 
-/** An object in a line of its own, for programs. */
+/** Prints an object as one line of JSON. */
 export async function printJson(value: object): Promise<void> {
   await print(`${JSON.stringify(value)}\n`)
 }

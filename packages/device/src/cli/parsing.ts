@@ -2,13 +2,13 @@ import { existsSync } from 'node:fs'
 import { InvalidArgumentError } from 'commander'
 import { isEncoding } from '../target/encoding.ts'
 
-/** Texts of the command line, as values. What is wrong is an error of usage. */
+/** Milliseconds per unit of time. */
 
 const UNITS: Readonly<Record<string, number>> = { '': 1, ms: 1, s: 1000, m: 60_000, h: 3_600_000 }
-/** The longest that a timer takes. */
+/** The longest delay that `setTimeout` accepts. */
 const LONGEST = 2 ** 31 - 1
 
-/** `'500'`, `'500ms'`, `'2s'` or `'1.5m'`, in ms. */
+/** Parses `'500'`, `'500ms'`, `'2s'` or `'1.5m'` into ms. */
 export function duration(text: string): number {
   const [, number = '', unit = ''] = /^(\d+(?:\.\d+)?)(ms|s|m|h|)$/.exec(text) ?? []
   const milliseconds = Math.round(Number(number) * (UNITS[unit] ?? 0))
@@ -17,14 +17,14 @@ export function duration(text: string): number {
   return milliseconds
 }
 
-/** `'5'`, `'5m'`, `'300s'` or `'1h'`, in whole minutes. */
+/** Parses `'5'`, `'5m'`, `'300s'` or `'1h'` into whole minutes. */
 export function minutes(text: string): number {
   const value = /^\d+$/.test(text) ? positive(text) : duration(text) / 60_000
   if (!Number.isInteger(value)) throw new InvalidArgumentError('Use whole minutes, such as 5 or 5m.')
   return value
 }
 
-/** Regular expressions, for options that can be repeated. */
+/** Collects the regular expressions of a repeatable option. */
 export function patterns(text: string, before: readonly RegExp[] | undefined): RegExp[] {
   try {
     return [...(before ?? []), new RegExp(text)]
@@ -33,7 +33,7 @@ export function patterns(text: string, before: readonly RegExp[] | undefined): R
   }
 }
 
-/** A whole number, 1 or more. */
+/** Parses an integer of at least 1. */
 export function positive(text: string): number {
   const value = Number(text)
   if (!/^\d+$/.test(text) || value < 1 || !Number.isSafeInteger(value))
@@ -41,12 +41,12 @@ export function positive(text: string): number {
   return value
 }
 
-/** For options that can be repeated. */
+/** Collects the values of a repeatable option. */
 export function several(text: string, before: readonly string[] | undefined): string[] {
   return [...(before ?? []), text]
 }
 
-/** `name=value`, for options that can be repeated. */
+/** Collects the `name=value` pairs of a repeatable option. */
 export function pairs(
   text: string,
   before: readonly (readonly [string, string])[] | undefined,
@@ -56,7 +56,7 @@ export function pairs(
   return [...(before ?? []), [name, value]]
 }
 
-/** `pattern=text`, for questions of devices. */
+/** Collects `pattern=text` pairs, which answer a device's questions. */
 export function answers(text: string, before: readonly [RegExp, string][] | undefined): [RegExp, string][] {
   const [, pattern = '', answer = ''] = /^([^=]+)=(.*)$/s.exec(text) ?? []
   try {
@@ -65,19 +65,19 @@ export function answers(text: string, before: readonly [RegExp, string][] | unde
   throw new InvalidArgumentError('Use a regular expression and the answer, such as "filename=".')
 }
 
-/** The name of an encoding that devices can have. */
+/** Checks that an encoding is supported. */
 export function encoding(name: string): string {
   if (!isEncoding(name)) throw new InvalidArgumentError('Use an encoding such as utf-8, gbk or latin1.')
   return name
 }
 
-/** The path of a file that exists: ssh leaves out one that does not. */
+/** Checks that a file exists, because ssh would silently ignore a missing one. */
 export function existingFile(path: string): string {
   if (!existsSync(path)) throw new InvalidArgumentError('There is no such file.')
   return path
 }
 
-/** The name of an environment variable that is set: the value itself is read when it is needed. */
+/** Checks that an environment variable is set, and returns its name. The value is read when it is needed. */
 export function variable(name: string): string {
   if (process.env[name] === undefined)
     throw new InvalidArgumentError('There is no environment variable of this name.')

@@ -6,7 +6,7 @@ import type { OutputFlags } from './run.ts'
 import { block, failuresOf } from './summary.ts'
 import { table } from './table.ts'
 
-/** `poll`: a command again and again, until Ctrl-C. */
+/** `poll`: runs a command periodically until Ctrl-C. */
 export async function poll(words: readonly string[], flags: OutputFlags & { every: number }): Promise<void> {
   const inventory = await devicesOf(flags)
   const hasHeadings = process.stdout.isTTY && !flags.json

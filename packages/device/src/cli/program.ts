@@ -23,13 +23,13 @@ A time is a number of ms, or has a unit: 2000, 2s, 5m, 1h.
 Put a command with options of its own in quotes. Results go to stdout, failures to stderr.
 Exit codes: 0, 1 if a device failed, 2 for wrong usage, 130 after Ctrl-C (0 for agent).`
 
-/** The whole command line. What it does is loaded when it is needed. */
+/** Builds the command-line parser. Each command's implementation is loaded on demand. */
 export function program(): Command {
   const all = new Command('czmq-device')
     .description('Commands on hosts and network devices over ssh and telnet')
     .version(version(), '-V, --version', 'print the version')
     .showHelpAfterError('(--help lists all options)')
-    // The value of an option that does not exist may be a password
+    // Hide the value of an unknown option, because it may be a password
     .configureOutput({ outputError: (text, write) => write(text.replace(/(option '[^=']*=).*'/s, "$1…'")) })
     .addHelpText('after', AFTERWORD)
   const commands = [

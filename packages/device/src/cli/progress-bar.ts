@@ -2,7 +2,7 @@ import type { TransferProgress } from '../transfer/types.ts'
 
 const WIDTH = 20
 
-/** How far the transfers of all devices are, as one line. */
+/** A one-line progress bar for the transfers of all devices. */
 export class ProgressBar {
   readonly #count: number
   readonly #running = new Map<string, TransferProgress>()
@@ -20,14 +20,17 @@ export class ProgressBar {
     this.#running.set(device, progress)
   }
 
-  /** The transfer of a device has succeeded or failed. */
+  /** Records that a device's transfer has succeeded or failed. */
   end(device: string): void {
     this.#endedBytes += this.#running.get(device)?.bytes ?? 0
     this.#running.delete(device)
     this.#ended++
   }
 
-  /** Each device counts the same, because the size of a file is not known before its turn. */
+  /**
+   * The current line. All devices have equal weight, because a file's size is unknown until its transfer
+   * starts.
+   */
   get text(): string {
     const running = [...this.#running.values()]
     const share =

@@ -1,4 +1,4 @@
-/** How far the work on many devices is: one line on stderr, if that is a terminal. */
+/** Shows the progress of work on many devices as one line on stderr, if stderr is a terminal. */
 export class Progress {
   readonly #count: number
   readonly #isShown: boolean
@@ -8,32 +8,32 @@ export class Progress {
   #failed = 0
   #timer: NodeJS.Timeout | null = null
 
-  /** @param detail what the line begins with, such as a bar; it may change at any time */
+  /** @param detail returns the start of the line, such as a bar; it is polled on every redraw */
   constructor(count: number, detail?: () => string) {
     this.#detail = detail
     this.#count = count
     this.#isShown = process.stderr.isTTY === true && (count > 1 || detail !== undefined)
   }
 
-  /** The work on a device begins. */
+  /** Records that work on a device has started. */
   begin(): void {
     this.#running++
     this.#plan()
   }
 
-  /** The outcome of a device is known. */
+  /** Records the outcome of a device. */
   end(isFailure: boolean): void {
     this.#done++
     if (isFailure) this.#failed++
     this.#plan()
   }
 
-  /** The work on a device is over. */
+  /** Records that work on a device is no longer running. */
   leave(): void {
     this.#running--
   }
 
-  /** Removes the line, before something else is printed. */
+  /** Erases the line, so that something else can be printed. */
   clear(): void {
     if (this.#timer !== null) clearTimeout(this.#timer)
     this.#timer = null
@@ -45,7 +45,7 @@ export class Progress {
     this.#plan()
   }
 
-  /** Not for each device: terminals are slow. */
+  /** Schedules a redraw. Redraws are throttled, because terminals are slow. */
   #plan(): void {
     if (!this.#isShown) return
     this.#timer ??= setTimeout(() => {
@@ -56,7 +56,7 @@ export class Progress {
         `${this.#running} running`,
       ]
       const line = [...(this.#detail ? [this.#detail()] : []), ...(this.#count > 1 ? parts : [])].join(', ')
-      // A line that wraps cannot be replaced
+      // Truncate the line, because a wrapped line cannot be overwritten
       process.stderr.write(`\r\x1b[K${line.slice(0, (process.stderr.columns || 200) - 1)}`)
       if (this.#detail) this.#plan()
     }, 100)

@@ -14,7 +14,7 @@ export interface AnswerFlags {
   answer?: [question: RegExp, answer: string][]
 }
 
-/** `record`: runs the commands that are typed, or that another program or a file has, and keeps a transcript of the session. */
+/** `record`: runs the commands from stdin, and writes a transcript of the session. */
 export async function record(file: string, flags: DeviceFlags & AnswerFlags): Promise<void> {
   const inventory = await devicesOf(flags)
   const [entry, ...others] = inventory
@@ -36,13 +36,13 @@ async function runLines(device: Device, answers: Answers): Promise<void> {
   const { stdin: input, stderr: output } = process
   const isTyped = input.isTTY === true
   const lines = createInterface({ input, output, terminal: isTyped, prompt: `${device.name}> ` })
-  // The terminal reads Ctrl-C as a key
+  // In raw mode, Ctrl-C arrives as a key instead of a signal
   lines.on('SIGINT', () => endBy('SIGINT'))
   interruption.addEventListener('abort', () => lines.close())
   if (isTyped) lines.prompt()
   for await (const line of lines) {
     if (line.trim() !== '') await runLine(device, line, answers)
-    // A device ends the session after "exit", for example
+    // The device may have closed the session, for example after "exit"
     if (interruption.aborted || (isTyped && device.mode === null)) break
     if (isTyped) lines.prompt()
   }

@@ -4,19 +4,19 @@ import { DeviceError } from '../target/errors.ts'
 
 type Row = Readonly<Record<string, unknown>>
 
-/** What one device has returned, as the command prints it. */
+/** The result of one device, ready for printing. */
 export interface Result {
   readonly device: string
   readonly text: string
-  /** By a template, if they were asked for. */
+  /** The rows parsed by a template, or null if none were requested. */
   readonly rows: readonly Row[] | null
   /** Why the device failed, or null. */
   readonly failure: string | null
-  /** Everything, for programs. */
+  /** The complete result, for `--json`. */
   readonly json: Row
 }
 
-/** How replies are parsed: not at all, by the template for the device and the command, or by this one. */
+/** The options for parsing replies. `rows` picks a template by device and command; `template` names one. */
 export interface Parsing {
   rows?: true
   template?: string
@@ -42,7 +42,7 @@ export function resultOf({ device, value, error }: Outcome<Reply>, parsing: Pars
   }
 }
 
-/** What errors ask for, as options of the command. */
+/** Replaces advice about API options in error messages with the equivalent command-line options. */
 const OPTIONS: readonly (readonly [field: string, options: string])[] = [
   [
     'Set password.',
@@ -51,11 +51,11 @@ const OPTIONS: readonly (readonly [field: string, options: string])[] = [
   ['Set secrets.enable.', 'Use --ask-enable or --enable-env.'],
 ]
 
-/** The result for a device that has failed. */
+/** Builds the result for a device that failed. */
 export function failed(device: string, error: DeviceError): Result {
   const { name, delivered, screen } = error
   const message = OPTIONS.reduce((text, [field, options]) => text.replace(field, options), error.message)
-  // It shows what the device waits for
+  // The last line on the screen shows what the device is waiting for
   const last = name === 'Timeout' ? screen.trimEnd().split('\n').at(-1) : ''
   const json = { device, ok: false, error: name, message, delivered, screen }
   return {

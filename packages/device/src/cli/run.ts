@@ -17,7 +17,7 @@ export interface OutputFlags extends DeviceFlags, Parsing {
   json?: true
 }
 
-/** `run`: a command on all devices. */
+/** `run`: runs a command on all devices. */
 export async function run(words: readonly string[], flags: OutputFlags & AnswerFlags): Promise<void> {
   const command = words.join(' ')
   const answers = flags.answer && { answers: flags.answer }
@@ -26,13 +26,13 @@ export async function run(words: readonly string[], flags: OutputFlags & AnswerF
 }
 
 interface WorkOptions extends Pick<OutputFlags, 'limit' | 'json'> {
-  /** More for the line of progress. */
+  /** Returns extra text for the progress line. */
   detail?: () => string
-  /** What is printed at the end, instead of each device's text. */
+  /** Formats the final output, instead of the default summary. */
   summary?: (results: readonly Result[], isSingle: boolean) => string
 }
 
-/** Does something with all devices, shows how far that is, and prints the results. */
+/** Runs `work` on all devices, shows the progress, and prints the results. */
 export async function workOn<T>(
   inventory: Inventory,
   work: Work<T>,
@@ -63,7 +63,7 @@ export async function workOn<T>(
     progress.resume()
   }
   progress.clear()
-  // In the order of the inventory, whichever was first
+  // Print in inventory order, not in order of completion
   const sorted = names.flatMap((name) => results.get(name) ?? [])
   for (const [name, all] of warnings) for (const { message } of all) note(`${name}: ${message}`)
   if (!json) await print(summary(sorted, names.length === 1))
@@ -79,7 +79,7 @@ function reportFailures(results: readonly Result[], count: number): void {
   note(failuresOf(failed))
 }
 
-/** Of those that were running nobody knows how far their command got. */
+/** Lists the devices that were interrupted. It is unknown how far a running command got. */
 function reportStopped(stopped: readonly Cancelled[]): void {
   const [running, waiting] = ['unknown', false].map((state) =>
     stopped.filter(({ delivered }) => delivered === state).map(({ device }) => device),

@@ -2,12 +2,12 @@ import { printable } from './printable.ts'
 import type { Result } from './result.ts'
 import { list, table } from './table.ts'
 
-/** What is longer than this has a block of its own. */
+/** Longer output is printed as a block instead of a table row. */
 const SHORT = 120
 
 /**
- * Outputs for people: that of a single device as it is; otherwise a table with a line for each device, then longer outputs below the names of the
- * devices that have them.
+ * Formats results for reading. A single device's output is printed unchanged. For several devices, short
+ * outputs form a table, and longer ones follow under their devices' names.
  */
 export function summaryOf(results: readonly Result[], isSingle: boolean): string {
   const worked = results.filter(({ failure }) => failure === null)
@@ -25,14 +25,14 @@ export function summaryOf(results: readonly Result[], isSingle: boolean): string
   )
 }
 
-/** Equal outputs are printed once. */
+/** Formats long outputs as blocks. Identical outputs are printed once. */
 function blocks(results: readonly Result[]): string[] {
   const names = new Map<string, string[]>()
   for (const { device, text } of results) names.set(text, [...(names.get(text) ?? []), device])
   return [...names].map(([text, devices]) => block(devices.join(', '), text))
 }
 
-/** A text below a heading. */
+/** Formats text under a heading. */
 export function block(heading: string, text: string): string {
   return `==> ${printable(heading)} <==\n${lineEnded(text)}`
 }
@@ -41,7 +41,7 @@ function lineEnded(text: string): string {
   return text === '' ? '' : `${printable(text)}\n`
 }
 
-/** Failures, with what refused commands have printed. */
+/** Formats the failures, including the output of refused commands. */
 export function failuresOf(results: readonly Result[]): string {
   return results
     .filter(({ failure }) => failure !== null)

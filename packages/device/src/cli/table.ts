@@ -2,7 +2,7 @@ import { printable } from './printable.ts'
 
 type Row = Readonly<Record<string, unknown>>
 
-/** Columns that are as wide as their longest value; the last one is as long as it is. */
+/** Aligns cells in columns, each as wide as its longest value. The last column is not padded. */
 export function columns(lines: readonly (readonly string[])[]): string {
   const widths: number[] = []
   for (const line of lines)
@@ -13,12 +13,12 @@ export function columns(lines: readonly (readonly string[])[]): string {
     .join('')
 }
 
-/** Columns that have headings on a terminal. Programs that read a pipe get only the values. */
+/** Formats columns, with headings only if stdout is a terminal. */
 export function list(headings: readonly string[], lines: readonly (readonly string[])[]): string {
   return columns(process.stdout.isTTY && lines.length > 0 ? [headings, ...lines] : lines)
 }
 
-/** A table with the names of its columns above. */
+/** Formats rows as a table with column headings. */
 export function table(rows: readonly Row[]): string {
   const names = [...new Set(rows.flatMap((row) => Object.keys(row)))]
   const heading = names.map((name) => printable(name).toUpperCase())

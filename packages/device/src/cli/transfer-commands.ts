@@ -2,7 +2,7 @@ import { Command, Option } from 'commander'
 import { withDevices, withEach } from './command-options.ts'
 import type { TransferFlags } from './transfer.ts'
 
-/** The commands `upload` and `download`. */
+/** Builds the commands `upload` and `download`. */
 export function transferCommands(): Command[] {
   return [
     withTransfer(new Command('upload'))

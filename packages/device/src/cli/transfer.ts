@@ -17,14 +17,14 @@ export interface TransferFlags extends OutputFlags {
   checksum: boolean
 }
 
-/** `upload`: one file to all devices. */
+/** `upload`: copies one file to all devices. */
 export async function upload(local: string, remote: string, flags: TransferFlags): Promise<void> {
   checkNames(local, remote)
   if (!(await stat(local).catch(() => null))?.isFile()) throw new UsageError(`${local} is not a file`)
   await copyAll(await devicesOf(flags), (device, options) => device.upload(local, remote, options), flags)
 }
 
-/** `download`: one file of each device. With several devices, each gets a folder in `local`. */
+/** `download`: copies one file from each device. With several devices, each gets a subfolder of `local`. */
 export async function download(remote: string, local: string, flags: TransferFlags): Promise<void> {
   checkNames(local, remote)
   const inventory = await devicesOf(flags)
@@ -44,7 +44,7 @@ export async function download(remote: string, local: string, flags: TransferFla
   )
 }
 
-/** A name that stays in its folder on any system, and differs for different devices. */
+/** Escapes a device's name into a distinct folder name that cannot leave its parent folder on any system. */
 function folderNameOf(device: string): string {
   return device.replace(/^\.|\.$|[^\p{L}\p{N}_.@+-]/gu, (letter) =>
     Buffer.from(letter).toString('hex').toUpperCase().replace(/../g, '%$&'),

@@ -1,6 +1,9 @@
 const sources = new WeakMap<AbortSignal, readonly AbortSignal[]>()
 
-/** `AbortSignal.any`, whose result keeps its sources: Node 20 would collect one made by `AbortSignal.timeout`, and never abort it. */
+/**
+ * Like `AbortSignal.any`, but keeps the sources alive. Node 20 would garbage-collect a source from
+ * `AbortSignal.timeout`, and the result would never abort.
+ */
 export function anySignal(...signals: AbortSignal[]): AbortSignal {
   const any = AbortSignal.any(signals)
   sources.set(any, signals)

@@ -1,16 +1,21 @@
-/** The name that is most like another one; undefined if none is so similar that it may be a misspelling. */
+/**
+ * Returns the known name closest to `name`, or undefined if none is close enough to suggest a misspelling.
+ */
 export function nearest(name: string, known: readonly string[]): string | undefined {
   const most = Math.min(2, Math.floor(name.length / 2))
   const similar = known
     .filter((each) => Math.abs(each.length - name.length) <= most && missingLetters(each, name) <= most)
     .map((each) => ({ each, cost: distance(each, name), isAnagram: sorted(each) === sorted(name) }))
     .filter(({ cost }) => cost <= most)
-  // Two letters that are swapped are one slip
+  // A transposition counts as one edit
   const costOf = ({ cost, isAnagram }: (typeof similar)[number]) => (isAnagram ? cost / 2 : cost)
   return similar.sort((one, other) => costOf(one) - costOf(other))[0]?.each
 }
 
-/** A lower bound of the distance that is quick to compute: an inventory may have an unknown name in each row. */
+/**
+ * Returns a cheap lower bound on the edit distance. Speed matters, because every row of an inventory may have
+ * an unknown name.
+ */
 function missingLetters(one: string, other: string): number {
   let count = 0
   for (const letter of other) if (!one.includes(letter)) count++
@@ -21,7 +26,7 @@ function sorted(name: string): string {
   return [...name].sort().join('')
 }
 
-/** How many letters have to be changed, added or removed. */
+/** Returns the Levenshtein distance between two strings. */
 function distance(one: string, other: string): number {
   let row = Array.from({ length: other.length + 1 }, (_, index) => index)
   for (const [index, letter] of [...one].entries()) {

@@ -4,9 +4,9 @@ import { TextDecoder } from 'node:util'
 const MARKS: Readonly<Record<string, string>> = { fffe: 'utf-16le', feff: 'utf-16be' }
 
 /**
- * The content of a text file as people save them: UTF-8, or UTF-16 with a byte order mark, as Windows writes it.
+ * Reads a text file in UTF-8, or in UTF-16 with a byte order mark, as Windows tools write it.
  *
- * @throws Error if it cannot be read, or is neither.
+ * @throws Error if the file cannot be read or has another encoding
  */
 export function readText(file: string): string {
   const bytes = readFileSync(file)

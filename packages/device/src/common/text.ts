@@ -1,4 +1,4 @@
-/** Text as a pattern that matches only it. */
+/** Escapes text for literal use in a regular expression. */
 export function quote(text: string): string {
   return text.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&')
 }

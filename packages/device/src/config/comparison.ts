@@ -5,7 +5,10 @@ import { ownersOf, replacedOf } from './replacements.ts'
 import { checkText } from './source.ts'
 import { Beginnings, type Statement, without } from './statement.ts'
 
-/** First what is removed, the last statement first, because others may refer to earlier ones; then what is added. */
+/**
+ * The edits for one block. Removals are sent first, in reverse order, because later statements may refer to
+ * earlier ones.
+ */
 export interface Change {
   readonly remove: readonly Edit[]
   readonly add: readonly Edit[]
@@ -15,7 +18,7 @@ type Statements = readonly Statement[]
 
 const NONE: Change = { remove: [], add: [] }
 
-/** Compares the statements of one block after the other. */
+/** Compares two configurations block by block. */
 export class Comparison {
   readonly #dialect: Dialect
 
@@ -24,8 +27,10 @@ export class Comparison {
   }
 
   /**
-   * @param block the line above them, or null at the top
-   * @param outer what lines begin with that are lost with something in an enclosing block
+   * Returns the edits that turn the running statements of a block into the wanted ones.
+   *
+   * @param block the line that opens the block, or null at the top level
+   * @param outer the prefixes of lines that a removal in an enclosing block also removes
    */
   of(all: Statements, wanted: Statements, block: string | null = null, outer?: Beginnings): Change {
     if (all.length === 0 && wanted.length === 0) return NONE
@@ -56,7 +61,7 @@ export class Comparison {
       }),
       ...[...owners].reverse().map(([name, statement]) => ({ line: this.#negated(name), statement })),
     ])
-    // `no ip http server` both removes a line and is the wanted one
+    // `no ip http server` can be both a removal and a wanted line, so send it only once
     const sent = new Set(remove.flatMap(({ line, inside }) => (inside ? [] : [line])))
     const add = afterResets(wanted, dialect.grammar).flatMap((each) => {
       const change = changes.get(each)
@@ -76,7 +81,10 @@ export class Comparison {
     return ownersOf(running, (each) => removed.has(each) && !replaced.has(each), this.#dialect)
   }
 
-  /** A line that cannot be removed goes only with its block. */
+  /**
+   * Returns whether a block must be removed and recreated, because a line in it cannot be removed on its own
+   * or changes the meaning of the others.
+   */
   #isRebuilt(from: Statement, to: Statement): boolean {
     const { lasting, basic } = this.#dialect.grammar
     if ((from.children.length === 0 && to.children.length === 0) || matched(from.line, lasting) !== null)
@@ -89,7 +97,7 @@ export class Comparison {
     )
   }
 
-  /** May a reset undo it between its removal and the end? */
+  /** Returns whether a later reset might undo this line, so that it must be sent again. */
   #isReset({ line }: Statement): boolean {
     return this.#dialect.grammar.resets?.some(({ lost }) => lost.test(line)) ?? false
   }
@@ -102,7 +110,7 @@ export class Comparison {
     return [{ line: this.#negated(matched(line, short) ?? matched(line, together) ?? written), statement }]
   }
 
-  /** Lines that are removed by the same command need it once. */
+  /** Drops duplicate commands, which arise when one command removes several lines. */
   #once(edits: readonly Edit[]): Edit[] {
     const seen = new Set<string>()
     return edits.filter(({ line, statement, inside }) => {

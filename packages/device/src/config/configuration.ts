@@ -3,65 +3,90 @@ import { diffBlocks } from './diff.ts'
 import type { Grammar } from './grammar.ts'
 import { diffSetLines } from './set-lines.ts'
 
-/** How a device is configured: commands, and the form of its configuration. */
+/** The commands that configure a device, and the syntax of its configuration. */
 export interface Configuration {
-  /** Shows the running configuration. */
+  /** The command that shows the running configuration. */
   show: string
-  /** Keeps the configuration for the next start. */
+  /** The command that saves the configuration, so that it survives a restart. */
   save?: string
-  /** The mode for `save`, if it is not `start`. */
+  /** The mode in which `save` runs; the driver's `start` mode by default. */
   saveIn?: string
-  /** The device keeps each change for the next start by itself. So does one that has `commit` and no `save`. */
+  /**
+   * Set if the device saves every change automatically. This is implied if there is a `commit` but no `save`.
+   */
   autosave?: true
-  /** Opens a candidate named `%n`, instead of the step to the mode `config`. If that has no effect, the step is used. */
+  /**
+   * The command that opens a candidate configuration named `%n`. It replaces the step to the mode `config`,
+   * which remains the fallback if the command has no effect.
+   */
   session?: string
-  /** The prompt while there is a candidate, if only some versions of the device have one. */
+  /**
+   * Matches the prompt while a candidate is open. Set it if only some versions of the device have candidates.
+   */
   candidate?: RegExp
-  /** The mode for `commit` and `discard`, if it is not `config`. */
+  /** The mode in which `commit` and `discard` run; `config` by default. */
   commitIn?: string
-  /** Commits the candidate configuration, on devices that have one. */
+  /** The command that commits the candidate configuration, on devices that have one. */
   commit?: string
-  /** Commits, but the device rolls back after `%m` minutes (or `%s` seconds, or `%t` as hh:mm:ss) unless `accept` follows. */
+  /**
+   * The command for a trial commit, which the device rolls back after `%m` minutes (or `%s` seconds, or `%t`
+   * as hh:mm:ss) unless `accept` follows.
+   */
   confirm?: string
-  /** Confirms such a commit; `commit` by default. */
+  /** The command that confirms a trial commit; `commit` by default. */
   accept?: string
-  /** The device rolls back as soon as the mode `config` is left, so the session stays in it until the commit is confirmed. */
+  /**
+   * Set if leaving the mode `config` rolls a trial commit back. The session then stays in that mode until the
+   * commit is confirmed.
+   */
   confirmsInMode?: true
-  /** The line that the device prints above each prompt while a commit waits to be confirmed. */
+  /** Matches the line that the device prints above each prompt while a commit awaits confirmation. */
   countdown?: RegExp
-  /** Finds the names of candidates that wait to be confirmed: the first group of `name` in each line of the output of `command`. */
+  /**
+   * Lists the candidates that await confirmation. `name` is matched against each output line of `command`,
+   * and its first group is a candidate's name.
+   */
   unconfirmed?: { command: string; name: RegExp }
-  /** Leads to the top level of the configuration, if `discard` needs that. */
+  /** The command that returns to the top level of the configuration, if `discard` requires that. */
   top?: string
   /** Answers to the questions of `commit`, `confirm`, `discard` and `save`. */
   answers?: readonly (readonly [question: RegExp, answer: string])[]
-  /** Drops the candidate. */
+  /** The command that discards the candidate. */
   discard?: string
-  /** Shows uncommitted changes. If there are any, another user is editing, and no line is sent. */
+  /**
+   * The command that shows uncommitted changes. If there are any, another user is editing, and no line is
+   * sent.
+   */
   pending?: string
-  /** What the output of `pending` has if there are changes; by default, any output means changes. */
+  /** Matches the output of `pending` if there are changes. By default, any output means changes. */
   changes?: RegExp
-  /** Lines by which the device refuses a line of a configuration, besides those by which it refuses any command. */
+  /** Patterns for refusals of a configuration line, in addition to the driver's refusals of any command. */
   refusals?: readonly RegExp[]
-  /** Lines that are usually refusals, but not always. A reply with one is unclear, and prevents the commit or the save that follows. */
+  /**
+   * Patterns for lines that usually, but not always, mean a refusal. A matching reply is unclear, and
+   * prevents the following commit or save.
+   */
   likelyRefusals?: readonly RegExp[]
-  /** The longest line that the device takes whole. */
+  /** The maximum length in bytes of a line that the device accepts without truncating it. */
   maxLineBytes?: number
-  /** What comments start with; `!` by default. */
+  /** The prefix of comments; `!` by default. */
   comment?: string
   /** The prefix that removes a line; `no` by default. */
   negate?: string
-  /** Exceptions in a configuration of indented blocks; or `set`, if it consists of `set` lines, as that of Junos. */
+  /**
+   * The grammar of a configuration of indented blocks, or `'set'` for one that consists of `set` lines, as on
+   * Junos.
+   */
   grammar?: Grammar | 'set'
-  /** `false` if the configuration has a form that `diff` does not know, so that it refuses. */
+  /** Set to `false` if `diff` does not understand this configuration's syntax and must refuse to run. */
   diff?: false
 }
 
 /**
- * The lines that lead from the configuration that runs to the wanted one.
+ * Returns the lines that turn the running configuration into the wanted one.
  *
- * @throws InvalidTemplate for a line that cannot be read, or if nothing is wanted: all of the configuration would be removed
- * @throws InvalidDriver if the form of the configuration is not known
+ * @throws InvalidTemplate if a line cannot be parsed, or if `wanted` is empty, which would remove everything
+ * @throws InvalidDriver if the syntax of the configuration is not supported
  */
 export function diff(
   running: string,

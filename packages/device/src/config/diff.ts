@@ -11,9 +11,9 @@ type Statements = readonly Statement[]
 const INTERFACE = /^(int[a-z]*) ([a-z-]+) ?(\d.*)$/i
 
 /**
- * The lines that lead from one configuration of indented blocks to another.
+ * Returns the lines that turn one configuration of indented blocks into another.
  *
- * @throws InvalidTemplate for a line that cannot be read
+ * @throws InvalidTemplate if a line cannot be parsed
  */
 export function diffBlocks(running: string, wanted: string, dialect: Dialect): string[] {
   const { grammar } = dialect
@@ -30,7 +30,10 @@ export function diffBlocks(running: string, wanted: string, dialect: Dialect): s
   return [...linesOf(edits), ...notes.map((note) => `${dialect.comment} ${note}`)]
 }
 
-/** Lines that both configurations have need not be understood. */
+/**
+ * Rejects misplaced lines and abbreviated interface names. Lines that both configurations share need no
+ * check.
+ */
 function checkDifferent(removed: Statements, added: Statements, { misplaced }: Grammar): void {
   const stray = [...added, ...removed].find(({ line }) => matched(line, misplaced) !== null)
   if (stray)
@@ -47,7 +50,7 @@ function checkDifferent(removed: Statements, added: Statements, { misplaced }: G
   }
 }
 
-/** Definitions are added before the lines that use them, and removed after those lines have changed. */
+/** Orders the edits so that a definition is added before its uses, and removed after they have changed. */
 function inSequence({ remove, add }: Change, wanted: Statements, { definitions = [] }: Grammar): Edit[] {
   const rankOf = ({ line }: Statement) => definitions.findIndex((each) => each.test(line))
   const nameOf = (each: Statement) => {
@@ -68,7 +71,7 @@ function inSequence({ remove, add }: Change, wanted: Statements, { definitions =
   ]
 }
 
-/** Notes on what only the device can write, if the wanted configuration has more or other of it. */
+/** Returns a note for each new or changed statement that only the device itself can generate. */
 function omissions(running: Statements, wanted: Statements): string[] {
   const whole = ({ key, children }: Statement): string => [key, ...children.map(whole), ''].join('\n')
   const known = new Set(running.map(whole))

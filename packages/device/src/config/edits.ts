@@ -3,20 +3,23 @@ import type { Statement } from './statement.ts'
 /** A command to send, with the commands inside the block that it enters. */
 export interface Edit {
   readonly line: string
-  /** What it adds, removes or enters. */
+  /** The statement that the command adds, removes or enters. */
   readonly statement: Statement
-  /** The further lines of a text. */
+  /** The remaining lines of a multi-line text. */
   readonly text?: readonly string[]
-  /** Present if it enters a block. */
+  /** The edits inside the block, if the command enters one. */
   readonly inside?: readonly Edit[]
 }
 
-/** The edit that enters a block for other edits; none if there are none. */
+/** Wraps edits in the command that enters their block. Returns an empty list if there are no edits. */
 export function inBlock(statement: Statement, inside: readonly Edit[]): Edit[] {
   return inside.length === 0 ? [] : [{ line: statement.written, statement, inside }]
 }
 
-/** The lines to send. Every block is left, so that the next line cannot be taken for one of its own. */
+/**
+ * Renders edits as lines to send. Every block is exited explicitly, so that the next line is not read as part
+ * of it.
+ */
 export function linesOf(edits: readonly Edit[], indent = ''): string[] {
   const runs: Run[] = []
   for (const edit of edits) {
@@ -45,7 +48,7 @@ interface Run {
 }
 
 interface Range {
-  /** All but the number. */
+  /** The whole edit without its number, for comparison. */
   readonly form: string
   readonly before: string
   readonly separator: string
@@ -54,7 +57,10 @@ interface Range {
   last: number
 }
 
-/** The text of a certificate ends with `quit`, which leaves its block. */
+/**
+ * Renders the lines that follow an edit's first line. A certificate ends with `quit`, which already exits its
+ * block.
+ */
 function restOf({ text = [], inside }: Edit, indent: string): readonly string[] {
   if (inside === undefined) return text
   return [
@@ -66,7 +72,7 @@ function restOf({ text = [], inside }: Edit, indent: string): readonly string[] 
 
 function memberOf({ line, statement: { range } }: Edit, rest: readonly string[]): Range | null {
   if (range === undefined) return null
-  // The line may have gained or lost the word that negates it
+  // Parse the line again, because its negation prefix may have been added or removed
   const [, before, number, after = ''] = /^(\D* )(\d+)(.*)$/.exec(line) ?? []
   if (before === undefined || /\d/.test(range.prefix)) return null
   const form = [before, after, ...rest].join('\n')

@@ -1,12 +1,12 @@
 import type { Edit } from './edits.ts'
 import type { Statement } from './statement.ts'
 
-/** Brings up an interface, a protocol or a neighbour. */
+/** Matches a line that brings up an interface, a protocol or a neighbour. */
 const ENABLING = /^(no|undo) (neighbor \S+ )?shutdown\b/
 
 /**
- * Moves the lines that bring something up behind all others. Otherwise a port would forward before it has its access list and its
- * VLAN, and would stay so if a later line is refused.
+ * Moves the lines that bring something up to the end. Otherwise a port would forward traffic before it has
+ * its access list and VLAN, and would stay that way if a later line is refused.
  */
 export function enablingLast(edits: readonly Edit[], running: readonly Statement[]): Edit[] {
   const others = withoutEnabling(edits, running)
@@ -14,7 +14,7 @@ export function enablingLast(edits: readonly Edit[], running: readonly Statement
   const [last, next] = [others.at(-1), enabling[0]]
   if (last?.inside === undefined || next?.inside === undefined || last.line !== next.line)
     return [...others, ...enabling]
-  // The block need not be entered twice in a row
+  // Avoid entering the same block twice in a row
   return [...others.slice(0, -1), { ...last, inside: [...last.inside, ...next.inside] }, ...enabling.slice(1)]
 }
 
@@ -26,7 +26,10 @@ function onlyEnabling(edits: readonly Edit[]): Edit[] {
   })
 }
 
-/** A new block stays even if nothing is left in it, because other lines may refer to it. */
+/**
+ * Removes the enabling lines. A new block is kept even if it becomes empty, because other lines may refer to
+ * it.
+ */
 function withoutEnabling(edits: readonly Edit[], running: readonly Statement[]): Edit[] {
   let blocks: Map<string, Statement> | undefined
   return edits.flatMap((edit) => {

@@ -1,16 +1,16 @@
 import { InvalidTemplate } from '../target/errors.ts'
 import { isEmpty, type Line, type Slot } from './lines.ts'
 
-/** A value for a template. A list makes a line for each of its strings; `null` leaves the line out. */
+/** A value for a template. A list produces one line for each of its strings; `null` omits the line. */
 export type Value = string | number | boolean | null | readonly string[]
 
 const CONTROL = /\p{Cc}/u
 
 /**
- * The lines of a template with values in them.
+ * Substitutes values into the lines of a template.
  *
- * @param source what messages call the template
- * @throws InvalidTemplate for a value that is missing, or that would be more than a part of its line
+ * @param source the template's name in error messages
+ * @throws InvalidTemplate if a value is missing, or would break out of its line
  */
 export function fill(lines: readonly Line[], find: (slot: Slot) => unknown, source: string): string[] {
   const filledLines = lines.filter((each) => !isEmpty(each))
@@ -32,9 +32,9 @@ export function fill(lines: readonly Line[], find: (slot: Slot) => unknown, sour
   })
 }
 
-/** One line, except for a list or null. */
+/** Fills in one line. A list produces several lines, and null produces none. */
 function fillLine({ parts }: Line, find: (slot: Slot) => unknown): string[] {
-  // `${isTrunk && 'switchport mode trunk'}` is a line or none
+  // Lets `${isTrunk && 'switchport mode trunk'}` omit its line when the condition is false
   const isAlone = parts.every((part) => typeof part !== 'string' || part.trim() === '')
   const texts = parts.map((part) => {
     if (typeof part === 'string') return [checked(part, 'the text')]
@@ -57,7 +57,10 @@ function textsOf(value: unknown, name: string): string[] {
   })
 }
 
-/** What follows a line break would be a command of its own. Values may be secret, so only the character is named. */
+/**
+ * Rejects control characters, because text after a line break would run as another command. The error names
+ * only the character, since the value may be secret.
+ */
 function checked(text: string, name: string): string {
   const code = CONTROL.exec(text)?.[0].charCodeAt(0)
   if (code === undefined) return text

@@ -1,53 +1,85 @@
 /**
- * What is particular about the lines of a configuration. Only exceptions are named: any other line is added as it is written, and removed by
- * `negate` before all of it. Patterns are matched against lines without their indentation.
+ * The special cases in the syntax of a configuration. Any other line is added as written, and removed by
+ * prefixing it with `negate`. Patterns are matched against lines without their indentation.
  */
 export interface Grammar {
-  /** Lines, and the blocks that they start, that are not configuration: the version, the size. */
+  /** Lines that are not configuration, such as the version or the size. Their blocks are ignored too. */
   ignored?: readonly RegExp[]
-  /** Lines, and the blocks that they start, that only the device can write: certificates. A difference in them is reported as a comment. */
+  /**
+   * Lines and blocks that only the device can generate, such as certificates. A difference in them is
+   * reported as a comment.
+   */
   generated?: readonly RegExp[]
-  /** Lines that cannot stand outside a block. There they are a mistake, such as a lost indentation, and are refused. */
+  /**
+   * Lines that are valid only inside a block. At the top level they indicate a mistake, such as lost
+   * indentation, and are rejected.
+   */
   misplaced?: readonly RegExp[]
   /** Lines that only state the default of their block. */
   implied?: readonly RegExp[]
-  /** Lines that cannot be removed. If they start a block, the lines in it are removed. */
+  /**
+   * Lines that cannot be removed. If such a line starts a block, the block's contents are removed instead.
+   */
   lasting?: readonly RegExp[]
-  /** Lines that change the meaning of others in their block. If one is added or removed, the block is rewritten. */
+  /**
+   * Lines that change the meaning of others in their block. If one is added or removed, the block is
+   * rewritten.
+   */
   basic?: readonly RegExp[]
-  /** If a `line` is added or removed, the device drops the lines of its block that match `lost`. They are written again behind it. */
+  /**
+   * If a line matching `line` is added or removed, the device drops the lines of the same block that match
+   * `lost`. These are sent again afterwards.
+   */
   resets?: readonly { readonly line: RegExp; readonly lost: RegExp }[]
-  /** Lines that occur once per block for each matching text, so that a new one replaces the old one. */
+  /**
+   * Settings with a single value: a new line replaces the line of its block that has the same matched text.
+   */
   single?: readonly RegExp[]
-  /** Lines that are removed by the text that matches, because the device does not accept the rest. */
+  /**
+   * Lines that are removed by negating only the matched text, because the device does not accept the rest.
+   */
   short?: readonly RegExp[]
-  /** Lines that create what the first group matches, a neighbour for example. Without it, all lines that begin so are lost; and so is what belongs to the second group. */
+  /**
+   * Lines that create an object, such as a neighbour, which the first group matches. Removing the object
+   * removes all lines that begin with it. An optional second group names a parent, such as a peer group,
+   * whose removal also removes the object.
+   */
   owners?: readonly RegExp[]
   /**
-   * Lines that define something for other lines to use, such as an access list; they are added before other lines, in the order of
-   * these patterns. If a pattern has a group for the name, what is no longer defined is removed last.
+   * Lines that define something for other lines to use, such as an access list. They are added first, in the
+   * order of these patterns. If a pattern captures the name in a group, obsolete definitions are removed
+   * last.
    */
   definitions?: readonly RegExp[]
-  /** Blocks with lines whose order counts, such as access lists. New lines are added at their end, unless all lines begin with a number. */
+  /**
+   * Blocks in which the order of lines matters, such as access lists. New lines are appended, unless all
+   * lines begin with a number.
+   */
   ordered?: readonly RegExp[]
-  /** Lines whose order counts among those with the same matching text, such as the classes of a policy. New ones are added at the end. */
+  /**
+   * Lines whose order matters among those with the same matched text, such as the classes of a policy. New
+   * lines are appended.
+   */
   appended?: readonly RegExp[]
-  /** Lines whose order counts, and which are removed together, by the text that matches. */
+  /** Lines whose order matters, and which can only be removed all at once, by negating the matched text. */
   together?: readonly RegExp[]
-  /** Lines to which the device adds a number, `seq 5` for example, behind the text that matches. */
+  /** Lines in which the device inserts a sequence number, such as `seq 5`, after the matched text. */
   numbered?: readonly RegExp[]
-  /** Lines that stand for one line for each number of a list, such as `1,10-20`, which follows the text that matches. */
+  /**
+   * Lines in which a list of numbers, such as `1,10-20`, follows the matched text. They stand for one line
+   * per number.
+   */
   lists?: readonly RegExp[]
-  /** The same for a first and a last number, as in `line vty 0 4`. */
+  /** Like `lists`, but with a first and a last number, as in `line vty 0 4`. */
   spans?: readonly RegExp[]
   /**
-   * The start of a text of several lines, such as a banner. It ends with what the first group matches, or with a line that matches
-   * `end`.
+   * Lines that start a multi-line text, such as a banner. The text ends at the delimiter that the first group
+   * matches, or at a line that matches `end`.
    */
   text?: readonly (RegExp | { readonly start: RegExp; readonly end: RegExp })[]
 }
 
-/** The part of a line that the first of these patterns matches. */
+/** Returns the text matched by the first pattern that matches the line, or null. */
 export function matched(line: string, patterns: readonly RegExp[] = []): string | null {
   for (const pattern of patterns) {
     const found = pattern.exec(line)
@@ -56,11 +88,11 @@ export function matched(line: string, patterns: readonly RegExp[] = []): string 
   return null
 }
 
-/** The words and the grammar of a configuration of indented blocks. */
+/** The keywords and grammar of a configuration of indented blocks. */
 export interface Dialect {
-  /** What comments start with. */
+  /** The prefix of comments. */
   readonly comment: string
-  /** The word that removes the line behind it. */
+  /** The keyword that negates a line, such as `no`. */
   readonly negate: string
   readonly grammar: Grammar
 }

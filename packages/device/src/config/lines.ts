@@ -1,17 +1,19 @@
-/** A place for a value, by its name. */
+/** A named placeholder for a value. */
 export interface Slot {
   readonly name: string
 }
 
-/** A line of a template: text and places for values, in their order. */
+/** A line of a template: a sequence of text and placeholders. */
 export interface Line {
-  /** From 1, as in the file. */
+  /** The line number in the file, starting at 1. */
   readonly number: number
   readonly indent: number
   readonly parts: readonly (string | Slot)[]
 }
 
-/** The lines of a template, without the indentation that all of them have, and without empty lines at the ends. */
+/**
+ * Splits a template into lines, and strips the common indentation and any leading and trailing empty lines.
+ */
 export function linesOf(parts: readonly (string | Slot)[]): Line[] {
   const lines = split(parts).map(
     (each, index): Line => ({ number: index + 1, indent: indentOf(each), parts: each }),
@@ -34,7 +36,7 @@ function split(parts: readonly (string | Slot)[]): (string | Slot)[][] {
     if (first !== undefined) lines.at(-1)?.push(first)
     for (const each of more) lines.push([each])
   }
-  // Devices take a tab for a request to complete the word
+  // Devices treat a tab as a request for completion
   return lines.map((line) =>
     line.map((part) => (typeof part === 'string' ? part.replaceAll('\t', ' ') : part)),
   )

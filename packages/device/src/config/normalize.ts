@@ -2,12 +2,15 @@ import { type Grammar, matched } from './grammar.ts'
 import { unreadable } from './source.ts'
 import { reworded, type Statement } from './statement.ts'
 
-/** The most lines that the ranges of one configuration may stand for. */
+/** The maximum number of lines that the ranges of one configuration may expand to. */
 const MOST = 500_000
 const LIST = /^\d+(?:-\d+)?(?:, ?\d+(?:-\d+)?)*(?= |$)/
 const SPAN = /^\d+(?: \d+)?$/
 
-/** Brings statements into one form, however they were written: ranges are spelled out, parts of a block joined, and entries numbered. */
+/**
+ * Converts statements to a canonical form: expands ranges, merges the parts of a block, and numbers list
+ * entries.
+ */
 export function normalized(root: readonly Statement[], grammar: Grammar): Statement[] {
   let count = 0
   const level = (statements: readonly Statement[], isOrdered: boolean, isInRange: boolean): Statement[] => {
@@ -33,7 +36,7 @@ export function normalized(root: readonly Statement[], grammar: Grammar): Statem
   return level(root, false, false)
 }
 
-/** One statement for each number of a range, or else the statement itself. */
+/** Expands a range into one statement per number. Any other statement is returned unchanged. */
 function membersOf(statement: Statement, { lists, spans }: Grammar): Statement[] {
   const list = matched(statement.line, lists)
   const prefix = list ?? matched(statement.line, spans)
@@ -55,7 +58,10 @@ function membersOf(statement: Statement, { lists, spans }: Grammar): Statement[]
   }))
 }
 
-/** A block may be written in several parts, and a line twice. In a list whose order counts, each line is an entry. */
+/**
+ * Merges repeated blocks and drops duplicate lines. Duplicates are kept in ordered lists, where each line is
+ * an entry.
+ */
 function merged(statements: readonly Statement[], isEntry: (each: Statement) => boolean): Statement[] {
   const firsts = new Map<string, Statement>()
   return statements.flatMap((each) => {
@@ -71,7 +77,9 @@ function merged(statements: readonly Statement[], isEntry: (each: Statement) => 
   })
 }
 
-/** The device gives a line without a number the highest one of its list, plus 5. */
+/**
+ * Adds sequence numbers as the device does: an unnumbered line gets the highest number in its list plus 5.
+ */
 function numbered(statements: readonly Statement[], { numbered: lists = [] }: Grammar): Statement[] {
   const highest = new Map<string, number>()
   return statements.map((statement) => {

@@ -1,12 +1,12 @@
 import { type Grammar, matched } from './grammar.ts'
 import { grouped, type Statement, without } from './statement.ts'
 
-/** The running statements that stay, each with the wanted one that it equals. */
+/** Maps each running statement that is kept to the equal wanted statement. */
 export type Pairs = Map<Statement, Statement>
 
 type Statements = readonly Statement[]
 
-/** What stays of a block whose lines are all in order. The device adds new ones at the end, unless they have numbers. */
+/** Pairs the statements of an ordered block. The device appends new entries, unless they are numbered. */
 export function pairsOfOrdered(running: Statements, wanted: Statements, grammar: Grammar): Pairs {
   const isEntry = ({ line }: Statement) => /^(\d+|sequence|permit|deny|remark) /.test(line)
   const isNumbered = [...running, ...wanted]
@@ -16,7 +16,10 @@ export function pairsOfOrdered(running: Statements, wanted: Statements, grammar:
   return isNumbered && hasEntries ? pairsOf(running, wanted, grammar) : inOrder(running, wanted)
 }
 
-/** What stays: the statements that both have, unless their place in a list changes, or another change takes them away. */
+/**
+ * Pairs the statements that both configurations have, except those that move within a list or that another
+ * change removes.
+ */
 export function pairsOf(running: Statements, wanted: Statements, grammar: Grammar): Pairs {
   const byKey = new Map(wanted.map((each) => [each.key, each]))
   const isListed = ({ line }: Statement) =>
@@ -28,7 +31,7 @@ export function pairsOf(running: Statements, wanted: Statements, grammar: Gramma
   }
   for (const [now, then] of listsOf(running, wanted, grammar.appended))
     for (const [from, to] of inOrder(now, then)) pairs.set(from, to)
-  // Lines that are removed together have to be written again, unless new ones only follow them
+  // Lines that are removed together must all be sent again, unless new lines are only appended
   for (const [now, then] of listsOf(running, wanted, grammar.together))
     if (now.every(({ key }, index) => key === then[index]?.key))
       for (const [from, to] of inOrder(now, then)) pairs.set(from, to)
@@ -45,7 +48,10 @@ function listsOf(
   return [...(now ?? [])].map(([name, list]) => [list, then?.get(name) ?? []])
 }
 
-/** New lines are added at the end, so only those stay that are the beginning of the wanted ones. */
+/**
+ * Pairs the longest prefix of `wanted` that occurs in order in `running`, because new lines can only be
+ * appended.
+ */
 function inOrder(running: Statements, wanted: Statements): Pairs {
   const pairs: Pairs = new Map()
   const rest = running.values()
@@ -58,7 +64,7 @@ function inOrder(running: Statements, wanted: Statements): Pairs {
   return pairs
 }
 
-/** The running statements that the device drops when the others change. */
+/** Returns the running statements that the device drops as a side effect of other changes. */
 function resetOf(running: Statements, wanted: Statements, { resets = [] }: Grammar): Statements {
   if (resets.length === 0) return []
   const changed = [...without(running, wanted), ...without(wanted, running)]
@@ -66,7 +72,7 @@ function resetOf(running: Statements, wanted: Statements, { resets = [] }: Gramm
   return running.filter((each) => active.some(({ lost }) => lost.test(each.line)))
 }
 
-/** Moves lines behind the one that would take them away. */
+/** Moves lines after the line that would reset them. */
 export function afterResets(statements: Statements, { resets = [] }: Grammar): Statements {
   return resets.reduce((all, { line, lost }) => {
     const end = all.findLastIndex((each) => line.test(each.line)) + 1

@@ -2,8 +2,8 @@ import type { Dialect } from './grammar.ts'
 import { Beginnings, type Statement } from './statement.ts'
 
 /**
- * The statements that need no removal, because an added one takes their place: another value of the same setting, or
- * `ip address 10.0.0.1/24` instead of `no ip address`.
+ * Returns the statements that need no removal, because an added statement overrides them: a new value for the
+ * same setting, or `ip address 10.0.0.1/24` after `no ip address`.
  */
 export function replacedOf(
   removed: readonly Statement[],
@@ -31,7 +31,10 @@ export function replacedOf(
   )
 }
 
-/** What is removed with all lines about it, `neighbor 10.0.0.2` for example, and a statement that creates it. */
+/**
+ * Finds the objects that are removed together with all their lines, such as `neighbor 10.0.0.2`. Maps each to
+ * a statement that creates it.
+ */
 export function ownersOf(
   running: readonly Statement[],
   isRemoved: (each: Statement) => boolean,

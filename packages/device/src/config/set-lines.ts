@@ -2,10 +2,10 @@ import { type SetLine, setLinesOf } from './set-reader.ts'
 import { SetNode } from './set-tree.ts'
 import { checkText, nothingWanted } from './source.ts'
 
-/** The last words before the entries of a list whose order counts, and whose entries are moved by `insert`. */
+/** Matches the end of the path of an ordered list whose entries can be moved with `insert`. */
 const MOVED =
   /(?<!\b(filter|policy-statement|term|rule|rule-set|group|description)) (term|rule)$|(to-zone \S+|policies global) policy$/
-/** The same for lists of values, which are written again. */
+/** Matches the end of the path of an ordered list of values, which must be rewritten to change the order. */
 const REWRITTEN =
   /(^| )((vrf-|instance-)?(import|export)|import-(policy|rib)|(input|output)-(list|chain)|apply-groups|authentication-order|proposals|domain-search|(name|radius|tacplus)-server|next-hop-groups)$/
 const OPPOSITES: Readonly<Record<string, string>> = { deactivate: 'activate', protect: 'unprotect' }
@@ -18,9 +18,9 @@ interface List {
 }
 
 /**
- * The lines that lead from one configuration of `set` lines, as Junos shows it by `display set`, to another.
+ * Returns the lines that turn one configuration of `set` lines (Junos's `display set`) into another.
  *
- * @throws InvalidTemplate for a line that cannot be read
+ * @throws InvalidTemplate if a line cannot be parsed
  */
 export function diffSetLines(running: string, wanted: string): string[] {
   const [from, to] = [setLinesOf(running, 'running'), setLinesOf(wanted, 'desired')]
@@ -67,15 +67,16 @@ export function diffSetLines(running: string, wanted: string): string[] {
 
 function treeOf(lines: readonly SetLine[]): SetNode {
   const root = new SetNode()
-  // They decide the order of entries
+  // Add the `set` lines first, because they determine the order of entries
   for (const { verb, path } of lines) if (verb === 'set') root.add(verb, path)
   for (const { verb, path } of lines) if (verb !== 'set') root.add(verb, path)
   return root
 }
 
 /**
- * The shortest path that is wanted no more; empty if longer lines continue this one. Junos refuses the value of an option that has only one
- * (`host-name r1`), so a last word that has nothing beside it is left out.
+ * Returns the shortest prefix of `path` that is no longer wanted, or an empty path if wanted lines extend it.
+ * Junos refuses to delete a single-valued option with its value (`host-name r1`), so a last word without
+ * siblings is omitted.
  */
 function deletionOf(path: readonly string[], before: SetNode, after: SetNode): readonly string[] {
   const kept = after.along(path).filter(({ isSet }) => isSet).length
@@ -85,7 +86,7 @@ function deletionOf(path: readonly string[], before: SetNode, after: SetNode): r
   return path.slice(0, isValue ? kept : kept + 1)
 }
 
-/** The lists of both configurations whose last words match. */
+/** Returns the lists that both configurations have and whose paths match `pattern`. */
 function listsOf(wanted: readonly SetLine[], before: SetNode, after: SetNode, pattern: RegExp): List[] {
   const seen = new Set<SetNode>()
   return wanted.flatMap(({ path }) => {
@@ -100,7 +101,7 @@ function listsOf(wanted: readonly SetLine[], before: SetNode, after: SetNode, pa
   })
 }
 
-/** Each entry that has to move, and the entry before which it belongs. The device adds new entries at the end. */
+/** Returns each entry that must move, with the entry that it must precede. The device appends new entries. */
 function movesIn({ from, to }: List, deleted: ReadonlyMap<SetNode, unknown>): [name: string, next: string][] {
   const wanted = to.names
   const kept = [...from.children].filter(

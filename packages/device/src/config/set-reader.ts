@@ -3,19 +3,19 @@ import { type Side, type Source, sourcesOf, unreadable } from './source.ts'
 /** A line of Junos's `show configuration | display set`. */
 export interface SetLine {
   readonly verb: string
-  /** Its words; in quotes only if they need them. */
+  /** The words after the verb, quoted only where necessary. */
   readonly path: readonly string[]
   readonly source: Source
 }
 
 const VERBS: readonly string[] = ['set', 'deactivate', 'protect']
-/** Comments, and what the device prints before its prompt. */
+/** Matches comments, empty lines, and the status lines that the device prints before its prompt. */
 const NO_STATEMENT = /^(#|\/\*.*\*\/$|\{(master|backup|primary|secondary|line)[\w:-]*\}|\[edit\]$|$)/
 const WORD = /"(?:[^"\\]|\\.)*"|##.*|[[\]]|(?:[^\s"[\]]|\[[^\s"[\]]*\])+|"/g
 const ADVICE = 'Give set lines, as "show configuration | display set" prints them'
 
 /**
- * Reads a configuration of `set` lines.
+ * Parses a configuration of `set` lines.
  *
  * @throws InvalidTemplate for any other line
  */
@@ -28,13 +28,13 @@ export function setLinesOf(text: string, side: Side): SetLine[] {
     if (!VERBS.includes(verb) || path.length === 0 || /^[^"]*[;{}]$/.test(path.at(-1) ?? ''))
       throw unreadable(source, `is not a set line. ${ADVICE}`)
     if (path.includes('"')) throw unreadable(source, 'has a quote that is not closed')
-    // The version is that of the software
+    // The software version is not a setting
     if (path[0] === 'version') return []
     return pathsOf(path, source).map((each) => ({ verb, path: each.map(unquoted), source }))
   })
 }
 
-/** `[ a b ]` at the end stands for a line with each value. */
+/** Expands a trailing `[ a b ]` into one path per value. */
 function pathsOf(path: readonly string[], source: Source): (readonly string[])[] {
   const [start, end] = [path.indexOf('['), path.indexOf(']')]
   if (start < 0 && end < 0) return [path]

@@ -1,10 +1,10 @@
-/** A word of `set` lines, with the words that follow it in any of them. */
+/** A node in the prefix tree of `set` lines. Each edge is one word. */
 export class SetNode {
-  /** In the order of their first lines. */
+  /** The child nodes by word, in order of first appearance. */
   readonly children = new Map<string, SetNode>()
   /** The verbs of the lines that end here. */
   readonly verbs = new Set<string>()
-  /** A `set` line ends here or below. */
+  /** Whether a `set` line ends at or below this node. */
   isSet = false
 
   add(verb: string, path: readonly string[]): void {
@@ -18,7 +18,7 @@ export class SetNode {
     node.verbs.add(verb)
   }
 
-  /** The nodes for the words of a path, as far as they exist. */
+  /** Returns the nodes along a path, up to the first missing word. */
   along(path: readonly string[]): SetNode[] {
     const nodes: SetNode[] = []
     for (const word of path) {
@@ -29,7 +29,7 @@ export class SetNode {
     return nodes
   }
 
-  /** Does it have this line? */
+  /** Returns whether the tree contains this line. */
   has(verb: string, path: readonly string[]): boolean {
     return this.along(path)[path.length - 1]?.verbs.has(verb) ?? false
   }

@@ -1,23 +1,23 @@
 import { InvalidTemplate } from '../target/errors.ts'
 
-/** Which of the two configurations a text is. */
+/** Identifies one of the two configurations that are compared. */
 export type Side = 'running' | 'desired'
 
-/** A line as it was written, and where. */
+/** A line as it was written, with its position. */
 export interface Source {
   readonly side: Side
-  /** From 1. */
+  /** The line number, starting at 1. */
   readonly number: number
   readonly text: string
 }
 
-/** What follows these words may be a secret. */
+/** Matches keywords that may be followed by a secret, and the rest of the line. */
 const SECRET = /\b(password|secret|key|key-string|community|psk|md5|sha\w*|ascii-text|hexadecimal)\s.*/i
-/** What a backup has in place of a secret. A device would take it as the new password. */
+/** The placeholder for a secret in a backup. A device would accept it as the new password. */
 export const HIDDEN = '<hidden>'
 const CONTROL = /(?!\t)[\p{Cc}\ufffd]/u
 
-/** The lines of a configuration. Devices show the character Ctrl-C, which ends a banner, as `^C`. */
+/** Splits a configuration into lines. Ctrl-C, which delimits banners, becomes `^C`, as devices show it. */
 export function sourcesOf(text: string, side: Side): Source[] {
   return text
     .replace(/^\ufeff/, '')
@@ -33,26 +33,26 @@ export function sourcesOf(text: string, side: Side): Source[] {
     })
 }
 
-/** @throws InvalidTemplate if a line that is to be sent is not text */
+/** @throws InvalidTemplate if the line contains a control character or undecodable bytes */
 export function checkText(source: Source): void {
   if (CONTROL.test(source.text))
     throw unreadable(source, 'has a control character, or bytes of another encoding')
 }
 
-/** The start of a line, without secrets, for messages. */
+/** Returns the start of a line for error messages, with secrets removed. */
 export function excerptOf({ text }: Source): string {
   const shown = text.trim().slice(0, 200).replace(SECRET, '$1 …')
   return JSON.stringify(shown.length > 80 ? `${shown.slice(0, 80)}…` : shown)
 }
 
-/** The error for a line that `diff` cannot account for. */
+/** Creates the error for a line that `diff` cannot handle. */
 export function unreadable(source: Source, problem: string): InvalidTemplate {
   return new InvalidTemplate(
     `In the ${source.side} configuration, line ${source.number}, ${excerptOf(source)}, ${problem}`,
   )
 }
 
-/** The error for a desired configuration in which no line counts. */
+/** Creates the error for a desired configuration without any statement. */
 export function nothingWanted(): InvalidTemplate {
   return new InvalidTemplate(
     'The desired configuration is empty, so everything would be removed. Pass the complete configuration',

@@ -2,28 +2,33 @@ import type { Source } from './source.ts'
 
 /** A line of a configuration, with the lines that are indented below it. */
 export interface Statement {
-  /** For patterns: without indentation, and with single spaces outside descriptions and quotes. */
+  /** The line that patterns match: no indentation, and single spaces outside descriptions and quotes. */
   readonly line: string
-  /** For the device: as it was written. */
+  /** The line as it was written, which is sent to the device. */
   readonly written: string
-  /** Equal for statements that mean the same, whatever is below them. */
+  /** The comparison key. It is equal for equivalent statements, regardless of their children. */
   readonly key: string
-  /** The further lines of a text that starts in `line`. */
+  /** The remaining lines of a multi-line text that starts in `line`. */
   readonly text: readonly string[]
   readonly source: Source
-  /** If it is one of a range of numbers: what stands between the first and the last of them, and before them. */
+  /**
+   * Set if the statement was expanded from a range: the text before the range, and the separator between its
+   * bounds.
+   */
   readonly range?: { readonly separator: string; readonly prefix: string }
   children: Statement[]
-  /** It has lines below it, or an `exit` behind it. */
+  /** Whether the statement has children, or is followed by `exit`. */
   isBlock: boolean
 }
 
-/** The same statement with another line. */
+/** Returns a copy of the statement with a different line. */
 export function reworded(statement: Statement, line: string): Statement {
   return { ...statement, line, written: line, key: line }
 }
 
-/** Statements by what `groupOf` returns for them, in their order; those with null are left out. */
+/**
+ * Groups statements by the result of `groupOf`, keeping their order. Statements that yield null are skipped.
+ */
 export function grouped(
   statements: readonly Statement[],
   groupOf: (each: Statement) => string | null,
@@ -39,26 +44,26 @@ export function grouped(
   return groups
 }
 
-/** The statements that `others` do not have. */
+/** Returns the statements of `some` that are not in `others`. */
 export function without(some: readonly Statement[], others: readonly Statement[]): Statement[] {
   const known = new Set(others.map(({ key }) => key))
   return some.filter(({ key }) => !known.has(key))
 }
 
-/** Beginnings of lines, in whole words. */
+/** A set of line prefixes, each consisting of whole words. */
 export class Beginnings {
   readonly #all: ReadonlySet<string>
   readonly #longest: number
   readonly #outer: Beginnings | undefined
 
-  /** @param outer those of the enclosing block, which count, too */
+  /** @param outer the prefixes of the enclosing block, which also apply */
   constructor(all: Iterable<string>, outer?: Beginnings) {
     this.#all = new Set(all)
     this.#longest = [...this.#all].reduce((most, { length }) => Math.max(most, length), 0)
     this.#outer = outer
   }
 
-  /** Those that a longer line begins with. */
+  /** Returns the members that are proper prefixes of `line`. */
   of(line: string): string[] {
     const found = this.#outer?.of(line) ?? []
     for (let end = line.indexOf(' '); end > 0 && end <= this.#longest; end = line.indexOf(' ', end + 1))

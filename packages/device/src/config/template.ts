@@ -4,14 +4,16 @@ import { InvalidTemplate } from '../target/errors.ts'
 import { fill, type Value } from './fill.ts'
 import { type Line, linesOf, type Slot } from './lines.ts'
 
-/** `$${` is the text `${`; any other "$" stands for itself, as in the hashes of passwords. */
+/**
+ * Matches `${name}`, or `$${`, which escapes a literal `${`. Any other "$" is literal, as in password hashes.
+ */
 const PLACE = /(\$\$\{)|\$\{([^}\n]*)(\}?)/g
 const NAME = /^[\p{L}_][\p{L}\p{N}_.-]*$/u
 
 const files = new FileCache(InvalidTemplate, read)
 
 /**
- * The lines of a configuration, without the indentation that all of them have.
+ * A template tag that returns configuration lines, with their common indentation removed.
  *
  * @throws InvalidTemplate for a value with a line break or another control character
  * @example
@@ -30,9 +32,11 @@ export function config(text: TemplateStringsArray, ...values: Value[]): string[]
 }
 
 /**
- * A template in a file, where `${port}` stands for the value `port`. The file is read now, and again when it has changed.
+ * Loads a template file, in which `${port}` stands for the value `port`. The file is read at once, and again
+ * whenever it has changed.
  *
- * @throws InvalidTemplate if the file cannot be read or has a mistake; the function that is returned, for wrong or missing values
+ * @throws InvalidTemplate if the file is unreadable or invalid. The returned function throws it for invalid
+ *   or missing values.
  * @example
  * const access = template<{ port: string; vlan: number }>('access-port.txt')
  * await sw1.configure(access({ port: 'Gi0/1', vlan: 42 }))
@@ -47,7 +51,7 @@ export function template<Values extends { readonly [Name in keyof Values]: Value
   }
 }
 
-/** Like `template`, with a function that finds each value by its name. */
+/** Like `template`, but the returned function takes a callback that looks up each value by name. */
 export function templateWith(file: string): (find: (name: string) => unknown) => string[] {
   const path = resolve(file)
   files.get(path)

@@ -1,17 +1,17 @@
 import type { Grammar } from './grammar.ts'
 
-/** A line, with the rest of a text of several lines that starts in it. */
+/** One command: a single line, or all lines of a multi-line text such as a banner. */
 export interface Passage {
-  /** Where its first line is among all lines. */
+  /** The index of its first line in the configuration. */
   readonly index: number
   readonly lines: string[]
-  /** Equal for equal texts, whatever encloses them. Null if the line starts no text. */
+  /** The multi-line text with its delimiters normalised, for comparison. Null for an ordinary line. */
   readonly content: string | null
-  /** False if the end of the text is missing. */
+  /** False if the text has no closing delimiter. */
   readonly isClosed: boolean
 }
 
-/** Divides lines into commands: a banner with all its lines is one. */
+/** Groups lines into commands. A banner with all its lines is one command. */
 export function passagesOf(lines: readonly string[], grammar: Grammar): Passage[] {
   const passages: Passage[] = []
   for (let index = 0; index < lines.length; ) {

@@ -4,18 +4,18 @@ import { type Side, type Source, sourcesOf, unreadable } from './source.ts'
 import type { Statement } from './statement.ts'
 import { type Passage, passagesOf } from './texts.ts'
 
-/** What ends a block, or the whole configuration. */
+/** Matches a line that ends a block or the whole configuration. */
 const EXIT = /^(exit(-[\w-]+)?|end)$/
-/** Where text begins whose spaces count. */
+/** Matches the start of free text, in which spaces are significant. */
 const FREE_TEXT = /"|(?:^|\s)(?:description|remark|location|contact)\s+/
 /** Lines that a configuration often begins with, and that never start a block. */
 const HEADER = /^(hostname|version|frr version|Building|Current) /
 const DEEPEST = 64
 
 /**
- * Reads a configuration of indented blocks.
+ * Parses a configuration of indented blocks.
  *
- * @throws InvalidTemplate for a line that cannot be read
+ * @throws InvalidTemplate if a line cannot be parsed
  */
 export function statementsOf(configuration: string, side: Side, { comment, grammar }: Dialect): Statement[] {
   const root: Statement[] = []
@@ -48,7 +48,7 @@ export function statementsOf(configuration: string, side: Side, { comment, gramm
   return normalized(root, grammar)
 }
 
-/** `version 2` below `router rip` is a setting like any other. */
+/** Header lines are ignored only at the top level: `version 2` under `router rip` is an ordinary setting. */
 function isIgnored({ line }: Statement, parent: Statement | undefined, { ignored }: Grammar): boolean {
   return matched(line, ignored) !== null && !(parent && HEADER.test(line))
 }
@@ -67,7 +67,7 @@ function withFreeText(written: string): string {
   return written.slice(0, start).replace(/\s+/g, ' ') + written.slice(start)
 }
 
-/** Lines, each with the rest of the text that starts in it. */
+/** Groups lines by command, keeping the lines of a multi-line text together. */
 export function joined(lines: readonly string[], grammar: Grammar): string[][] {
   return passagesOf(lines, grammar).map((each) => each.lines)
 }

@@ -9,17 +9,20 @@ import { Reply } from './reply.ts'
 
 /** Options of {@link Device.backup}. */
 export interface BackupOptions extends Pick<CommandOptions, 'timeout' | 'signal'> {
-  /** `'hide'` replaces passwords, keys and communities with `<hidden>`. The default, `'keep'`, leaves them as the device shows them. */
+  /**
+   * `'hide'` replaces passwords, keys and communities with `<hidden>`. The default, `'keep'`, leaves them as
+   * the device shows them.
+   */
   secrets?: 'keep' | 'hide'
 }
 
-/** A few sentences, and nothing else: "The system is not ready". */
+/** Matches output that is only a message of up to three lines, such as "The system is not ready". */
 const MESSAGE = /^(?:[% ]*[A-Z][A-Za-z]*[:,]? .*(?:\n+|$)){1,3}$/
 
-/** What devices show in place of a secret that they withhold. */
+/** Matches the placeholders that devices show for withheld secrets. */
 const MASK = /\/\* SECRET-DATA \*\/|(?<=[\s"'=])(\*{3,}|<removed>|FortinetPasswordMask|ENC XXXX)(?=[\s"';]|$)/
 
-/** The whole configuration, without volatile lines. */
+/** Reads the whole configuration, without volatile lines. */
 export async function backup(connection: Connection, options: BackupOptions): Promise<string> {
   const { secrets = 'keep', ...limits } = options
   if (secrets !== 'keep' && secrets !== 'hide')
@@ -43,7 +46,7 @@ export async function backup(connection: Connection, options: BackupOptions): Pr
       )
     return text
   }
-  // The error may be printed or logged
+  // Hide secrets in the error, because it may be printed or logged
   const parts = { ...Reply.partsOf(reply), text: hideSecrets(reply.text, data), ok: false }
   const error = connection.replies.refusal(new Reply(parts, parts.platform))
   if (reply.ok)
@@ -51,7 +54,10 @@ export async function backup(connection: Connection, options: BackupOptions): Pr
   throw Object.assign(error, { screen: hideSecrets(error.screen, data) })
 }
 
-/** The reply to the first command that the device knows, or else the first refusal. */
+/**
+ * Tries the backup commands in order. Returns the first successful reply with output, or else the first
+ * refusal.
+ */
 async function shown(connection: Connection, { commands }: Backup, limits: CommandOptions): Promise<Reply> {
   const [first = '', ...others] = commands
   let reply = await connection.run(first, limits)
@@ -69,7 +75,7 @@ function withoutVolatile(text: string, { volatile = [] }: Backup): string {
   return lines.slice(Math.max(0, lines.findIndex(isText)), lines.findLastIndex(isText) + 1).join('\n')
 }
 
-/** Why the text is not a whole configuration, or null if it is one. */
+/** Returns why the text is not a complete configuration, or null if it is complete. */
 function defectOf(text: string, data: Backup): string | null {
   const { begin, end, omissions = [] } = data
   if (text === '') return 'is empty'
@@ -80,7 +86,7 @@ function defectOf(text: string, data: Backup): string | null {
   return hasLine([lines.at(-1)?.trimEnd() ?? ''], [end]) ? null : 'does not have its last line'
 }
 
-/** What shows that the device has withheld secrets, or null. */
+/** Describes the evidence that the device has withheld secrets, or returns null. */
 function evidenceOfWithheld({ command, text }: Reply, data: Backup): string | null {
   const masked = text
     .split('\n')

@@ -3,7 +3,7 @@ import type { ConfigureOptions } from './options.ts'
 import type { Said } from './replies.ts'
 import type { Reply } from './reply.ts'
 
-/** Sends the commands of one change, acts on the verdict about each reply, and keeps the replies. */
+/** Sends the commands of one change, acts on the verdict for each reply, and collects the replies. */
 export class ChangeLog {
   readonly replies: Reply[] = []
   readonly #connection: Connection
@@ -14,7 +14,7 @@ export class ChangeLog {
     this.#options = options
   }
 
-  /** Sends a line of the caller. */
+  /** Sends one of the caller's lines. */
   async line(line: string): Promise<void> {
     const reply = this.#judgeLine(await this.#connection.exchange(line, this.#options))
     if (this.#options.onError === 'continue' && this.#isRefusal(reply)) this.replies.push(reply)
@@ -22,9 +22,9 @@ export class ChangeLog {
   }
 
   /**
-   * Sends a command of the driver, such as a commit, which has to succeed.
+   * Sends one of the driver's commands, such as a commit, which must succeed.
    *
-   * @param remarks further replies that mean success for this command
+   * @param remarks additional patterns that mean success for this command
    */
   async command(command: string, remarks: readonly RegExp[] = []): Promise<void> {
     const connection = this.#connection
@@ -41,7 +41,10 @@ export class ChangeLog {
     this.#keep(reply)
   }
 
-  /** Leads to a mode. A device may apply a block only when it is left, so a step out of the mode `config` is judged like a line. */
+  /**
+   * Enters a mode. A step out of the mode `config` is judged like a configuration line, because a device may
+   * apply a block only on leaving it.
+   */
   readonly enter = async (mode: string): Promise<void> => {
     const { replies } = this.#connection
     const steps: (readonly [said: Said, from: string])[] = []
@@ -56,7 +59,8 @@ export class ChangeLog {
   }
 
   /**
-   * A change with a line that was likely refused is neither committed nor saved, unless the caller has asked for that.
+   * Prevents a commit or save after a line that was probably refused, unless the caller set `onUnclear:
+   * 'warn'`.
    *
    * @throws CommandFailed once for such a line
    */

@@ -7,15 +7,18 @@ import { inMode, returnTo } from './in-mode.ts'
 import type { ConfigureOptions } from './options.ts'
 import type { Reply } from './reply.ts'
 
-/** The last line of a configuration as devices show it. It would leave a candidate before its commit. */
+/**
+ * Matches the last line of a configuration as devices show it. Sending it would leave the candidate before
+ * the commit.
+ */
 export const END: RegExp = /^\s*(end|return)\s*$/
-/** The line above the prompt at the top level of a configuration. */
+/** Matches the line above the prompt at the top level of a configuration. */
 const TOP = /\[(edit|\/|\w+:\/)?\]\n/
-/** What the names of this package's candidates begin with. */
+/** The prefix of the candidate names that this package creates. */
 const OWN_PREFIX = 'czmq-'
 /** Replies that are not failures if no line was sent. */
 const NOTHING_TO_DO = [/^No (configuration to commit|confirm pending)/]
-/** How a device without named candidates refuses the command for one. */
+/** Matches the refusal of `session` by a device that has no named candidates. */
 const UNKNOWN_COMMAND = /\b(invalid|incomplete|unavailable|unknown|unrecognized)\b/i
 
 /** One change of a device's configuration: its lines, its commit, and its save. */
@@ -44,9 +47,10 @@ export class Change {
   }
 
   /**
-   * Confirms the trial commit that waits.
+   * Confirms the pending trial commit.
    *
-   * @param ifNone with `'commit'`, an empty change is committed instead, which confirms one on most devices
+   * @param ifNone what to do if none is known. `'commit'` commits an empty change, which confirms a trial
+   *   commit on most devices
    */
   confirm(ifNone: 'fail' | 'commit'): Promise<void> {
     const { trial } = this.#connection
@@ -84,7 +88,10 @@ export class Change {
       )
   }
 
-  /** Calls `work` with the mode to return to, which is the present one by default. After a failure, it returns there. */
+  /**
+   * Calls `work` with the mode to return to, by default the current one. Returns to that mode if `work`
+   * fails.
+   */
   async #returning(mode: string | null, work: (before: string | null) => Promise<void>): Promise<void> {
     const connection = this.#connection
     await connection.open(this.#options.signal)
@@ -93,14 +100,14 @@ export class Change {
       try {
         await work(before)
       } catch (error) {
-        // The first failure counts
+        // Report the original error, even if restoring the mode fails too
         if (!connection.trial.isHeld) await returnTo(connection, before).catch(() => {})
         throw error
       }
     })
   }
 
-  /** @param now the mode in which the caller is, if it is not the one to return to */
+  /** @param now the caller's current mode, if it differs from the mode to return to */
   async #edit(lines: readonly string[], before: string | null, now = before): Promise<void> {
     await this.#enter()
     await this.#checkCandidate(now)
@@ -115,13 +122,16 @@ export class Change {
     await this.#leave(before)
   }
 
-  /** The name of the candidate whose commit waits, or null if none can wait. Another session may have made the commit. */
+  /**
+   * Returns the name of the candidate that awaits confirmation, or null if there can be none. Another session
+   * may have made the commit.
+   */
   async #findWaiting(ifNone: 'fail' | 'commit'): Promise<string | null> {
     const connection = this.#connection
     const { unconfirmed, confirmsInMode, countdown } = this.#configuration
     const { waiting } = connection.trial
     if (countdown !== undefined && (waiting?.hasCountdown ?? ifNone === 'fail')) {
-      // The last prompt may be old
+      // Request a new prompt, because the last one may be stale
       await connection.run('', {})
       if (connection.hasCountdown) return this.#name
       connection.trial.set(null)
@@ -148,7 +158,10 @@ export class Change {
     if (start !== null) await this.#log.enter(start)
   }
 
-  /** Leads to the mode for lines. A device to whose mode `config` no step leads takes them in any mode. */
+  /**
+   * Enters the configuration mode. If no step leads to the mode `config`, the device accepts lines in any
+   * mode.
+   */
   async #enter(): Promise<void> {
     const connection = this.#connection
     const { session } = this.#configuration
@@ -156,14 +169,14 @@ export class Change {
     if (session !== undefined) {
       await this.#toStart()
       const reply = connection.replies.ofChange(await connection.exchange(this.#filled(session), {}))
-      // Without the candidate, each line would apply at once
+      // Without the candidate, each line would take effect at once
       if (connection.mode !== 'config' && !reply.ok && !UNKNOWN_COMMAND.test(reply.text))
         throw connection.replies.refusal(reply, this.replies)
     }
     await this.#log.enter('config')
   }
 
-  /** A commit that waits to be confirmed may need the session to stay where it is. */
+  /** Returns to the earlier mode, unless a trial commit requires the session to stay in this one. */
   async #leave(before: string | null): Promise<void> {
     if (!this.#connection.trial.isHeld) await returnTo(this.#connection, before, this.#log.enter)
   }
@@ -178,11 +191,11 @@ export class Change {
       throw new InvalidDriver(
         `${connection.name} has no candidate configuration in this version or mode, so no line was sent. Leave out confirm and onError: 'discard'`,
       )
-    // What is in the candidate of a caller who is in this mode already is the caller's own
+    // If the caller was already in this mode, any uncommitted changes are the caller's own
     if (pending === undefined || before === 'config') return
     const reply = connection.replies.of(await connection.exchange(pending, {}))
     if (reply.text.search(changes) < 0) return
-    // Otherwise changes of others would be committed or dropped with ours
+    // Another user's changes would be committed or discarded together with ours
     const error = connection.replies.refusal(reply)
     error.message = `${connection.name} has uncommitted changes, so no line was sent. Commit or discard them first`
     throw error
@@ -190,7 +203,7 @@ export class Change {
 
   async #line(line: string): Promise<void> {
     if (this.#hasCandidate && END.test(line)) return
-    // The text may have an "end" or an "exit" too many
+    // Enter the mode again, in case the lines contained an extra "end" or "exit"
     if (this.#connection.mode !== 'other') await this.#enter()
     await this.#log.line(line)
   }

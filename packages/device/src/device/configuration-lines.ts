@@ -6,7 +6,11 @@ import type { Connection } from './connection.ts'
 
 const CONTROL = /\p{Cc}/u
 
-/** @throws InvalidDriver if the driver does not say how the device is configured */
+/**
+ * Resolves to the driver's `configuration`.
+ *
+ * @throws InvalidDriver if the driver has none
+ */
 export async function configurationOf(connection: Connection, signal?: AbortSignal): Promise<Configuration> {
   const { configuration } = await connection.knownProfile(signal)
   if (configuration !== null) return configuration
@@ -16,9 +20,10 @@ export async function configurationOf(connection: Connection, signal?: AbortSign
 }
 
 /**
- * What is typed, without comments. A text that the device reads without prompts, such as a banner, is one entry with returns in it.
+ * Returns the commands to type, without comments and empty lines. A multi-line text such as a banner, which
+ * the device reads without prompting, becomes one entry joined by carriage returns.
  *
- * @throws InvalidTemplate for a line that the device would not take as it is
+ * @throws InvalidTemplate for a line that the device would not take literally
  */
 export function linesToSend(text: string | readonly string[], configuration: Configuration): string[] {
   const lines = typeof text === 'string' ? text.split(/\r\n?|\n/) : text
@@ -30,7 +35,7 @@ export function linesToSend(text: string | readonly string[], configuration: Con
 
 function checkedLine(line: unknown, index: number): string {
   if (typeof line !== 'string') throw new TypeError(`Line ${index + 1} is ${typeof line}, not a string`)
-  // Devices take a tab for a request to complete the word, and "?" for a request for help
+  // Devices treat a tab as a request for completion, and "?" as a request for help
   const text = line.replaceAll('\t', ' ')
   const found = CONTROL.test(text)
     ? 'a line break or another control character'

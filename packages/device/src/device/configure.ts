@@ -7,12 +7,13 @@ import type { Connection } from './connection.ts'
 import { type ChangeOptions, type ConfigureOptions, type ConfirmOptions, checkNumber } from './options.ts'
 import type { Reply } from './reply.ts'
 
-/** A line that commits for good. */
+/** Matches a line that commits permanently. */
 const COMMIT = /^\s*commit(\s*$|\s+(and-quit|comment|label|synchronize|force|full|replace)\b)/
 const ON_ERROR: readonly unknown[] = ['stop', 'continue', 'discard', undefined]
 
 /**
- * Sends lines in the mode `config`, commits them if the device has a candidate, and returns to the mode before.
+ * Sends lines in the mode `config`, commits them if the device has a candidate, and returns to the previous
+ * mode.
  *
  * @throws InvalidTemplate or InvalidDriver before anything is sent
  */
@@ -51,12 +52,15 @@ function checkLines(
     )
 }
 
-/** A text without settings is not committed, because that could confirm a trial commit. */
+/**
+ * Returns whether the lines contain no settings. Such lines are not committed, because that could confirm a
+ * trial commit.
+ */
 function isNothing(lines: readonly string[], { commit }: Configuration): boolean {
   return lines.every((line) => commit !== undefined && END.test(line))
 }
 
-/** Confirms the trial commit that waits. */
+/** Confirms the pending trial commit. */
 export async function confirm(connection: Connection, options: ConfirmOptions): Promise<Reply[]> {
   const configuration = await configurationOf(connection, options.signal)
   if (configuration.confirm === undefined)
@@ -67,7 +71,7 @@ export async function confirm(connection: Connection, options: ConfirmOptions): 
   return change.replies
 }
 
-/** Keeps the running configuration for the next start. */
+/** Saves the running configuration, so that it survives a restart. */
 export async function save(connection: Connection, options: ChangeOptions): Promise<void> {
   const configuration = await configurationOf(connection, options.signal)
   checkOptions(connection.name, configuration, { save: true })

@@ -19,21 +19,24 @@ import { sessionOf } from './session-of.ts'
 import { Trial } from './trial.ts'
 import { emitWarning, type Warning } from './warnings.ts'
 
-/** In the mode `config`, these commands run others, which are not lines of a configuration. */
+/** Matches the prefixes that run an operational command from within the mode `config`. */
 const RUNNING = /^\s*(do|run)\s/
 
-/** A device and its session, which is opened when it is needed. */
+/** The connection to a device. Its session is opened on demand. */
 export class Connection {
   readonly name: string
   readonly rules: Map<string, Rule> = new OwnRules()
   readonly trial: Trial
-  /** The first unclear reply that was likely a refusal, until it has prevented a commit or a save. */
+  /**
+   * The first unclear reply that was probably a refusal. It is cleared once it has prevented a commit or a
+   * save.
+   */
   likelyRefusal: Reply | null = null
   /** See {@link collectWarnings}. */
   warnings: Warning[] | null = null
   /** See {@link guardDevice}. */
   guard: Guard = () => {}
-  /** The last host that has let us in. */
+  /** The last host that accepted the login. */
   reached: string | null = null
   readonly #to: Destination
   readonly #options: Required<DeviceOptions>
@@ -67,12 +70,12 @@ export class Connection {
     return this.#session?.mode ?? null
   }
 
-  /** The last prompt, with the line above it if that says where the device is. */
+  /** The last prompt, including the line above it if that line identifies the mode. */
   get prompt(): string {
     return this.#session?.position.prompt ?? ''
   }
 
-  /** Does the last prompt say that a trial commit waits to be confirmed? */
+  /** Whether the last prompt shows that a trial commit awaits confirmation. */
   get hasCountdown(): boolean {
     return this.#session?.hasCountdown ?? false
   }
@@ -82,27 +85,27 @@ export class Connection {
     else this.warnings.push({ code, message })
   }
 
-  /** What the driver says about the device. With `autodetect`, it is that of `common` until the first login. */
+  /** The resolved driver. With `autodetect`, it is the profile of `common` until the first login. */
   get profile(): Profile {
     return this.#choice.profile
   }
 
-  /** Resolves to the final profile. It logs in only if the driver depends on the device. */
+  /** Resolves to the final profile. Logs in only if the driver has to be detected. */
   async knownProfile(signal?: AbortSignal): Promise<Profile> {
     if (!this.#choice.isFinal) await this.open(signal)
     return this.profile
   }
 
-  /** Opens a session, whatever the last one was in. */
+  /** Opens a session without restoring the state of an earlier one. */
   begin(): Promise<Session> {
     if (this.mode === null) this.#continuity.forget()
     return this.open()
   }
 
   /**
-   * Resolves to a session that is in the state in which the last command left the device.
+   * Resolves to a session in the state that the last command left behind, logging in again if necessary.
    *
-   * @param command the next one, which need not be told about the loss of its own effect
+   * @param command the next command. If it alone produced the lost state, the loss is not reported
    * @throws ConnectionLost once, if a session has ended in a state that cannot be restored
    */
   async open(signal?: AbortSignal, command = ''): Promise<Session> {
@@ -141,7 +144,7 @@ export class Connection {
         await this.#choice.settle(session, () => this.#detect(session, signal), replay?.driver)
         this.observer.title = this.#title()
         session.use(this.profile.behaviour)
-        // The prompt that the shell was given would hide the driver's modes
+        // The prompt that was set in the shell would hide the driver's modes, so log in again
         isUsable = !(session.position.isShell && this.profile.hidesShell)
       }
       const refused = isUsable ? await session.setUp(signal, this.#rules()) : null
@@ -157,7 +160,7 @@ export class Connection {
     return this.#logIn(signal)
   }
 
-  /** The longest silence of a command, in ms. */
+  /** The default inactivity timeout of a command, in ms. */
   get timeout(): number {
     return this.#options.timeout
   }
@@ -166,7 +169,7 @@ export class Connection {
     return `${this.#to.address.protocol}://${this.#to.hop}/${this.#choice.name}`
   }
 
-  /** Resolves to the name of the driver that fits. */
+  /** Resolves to the name of the matching driver. */
   async detect(): Promise<string> {
     const session = await this.open()
     return this.#detect(session).catch(async (error: unknown) => {
@@ -180,7 +183,7 @@ export class Connection {
     return detect(run, session.position)
   }
 
-  /** A session that is open already is recorded from its prompt on. */
+  /** Starts a transcript. If a session is already open, the transcript begins at its current prompt. */
   record(file: string): void {
     const line = this.mode === null ? null : (this.#session?.screen.split('\n').at(-1) ?? null)
     this.observer.record(file, line)
@@ -205,7 +208,7 @@ export class Connection {
     return reply
   }
 
-  /** Runs a command, and leaves the verdict to the caller. */
+  /** Runs a command and returns its raw output, for the caller to judge. */
   async exchange(command: string, options: CommandOptions): Promise<Said> {
     const session = await this.open(options.signal, command)
     const start = performance.now()
@@ -220,7 +223,7 @@ export class Connection {
     }
   }
 
-  /** @throws InvalidTemplate unless each of these commands would arrive whole in the present mode */
+  /** @throws InvalidTemplate if any of the commands would be truncated in the current mode */
   async checkLengths(commands: readonly string[], signal?: AbortSignal): Promise<void> {
     const session = await this.open(signal)
     try {
@@ -238,7 +241,7 @@ export class Connection {
     return new InvalidTemplate(message, this.endpoint.about(session, isBegun && 'unknown'))
   }
 
-  /** Leads to a mode by the driver's shortest path. */
+  /** Enters a mode by the driver's shortest path. */
   async enter(mode: string, onStep?: StepLimits['onStep']): Promise<void> {
     const session = await this.open()
     let refused: RefusedStep | null
@@ -254,7 +257,7 @@ export class Connection {
     if (refused !== null) throw this.replies.refusedStep(refused)
   }
 
-  /** Runs `work`. If the session is lost meanwhile, only the state before it counts as lost. */
+  /** Runs `work`. If the session is lost meanwhile, only the state from before `work` counts as lost. */
   keepingState<T>(work: () => Promise<T>): Promise<T> {
     return this.#continuity.during(work, () => this.mode === null)
   }
@@ -263,7 +266,10 @@ export class Connection {
     return [...this.rules.values()]
   }
 
-  /** After a failure nobody knows what the device would still send, so the session is closed. */
+  /**
+   * Closes the session after a failure, because the device may still send anything. Returns the error to
+   * throw.
+   */
   async #failed(session: Session, cause: unknown, delivered: false | 'unknown'): Promise<unknown> {
     const about = this.endpoint.about(session, delivered)
     if (this.#session === session) this.#session = null
@@ -273,7 +279,7 @@ export class Connection {
     if (!(error instanceof DeviceError)) return error
     if (this.#continuity.takeVariables())
       error.message += ". The session is closed, and the shell's variables are lost"
-    // It may have happened on the way
+    // Keep the error's own hop, because the failure may have occurred on a jump host
     return Object.assign(error, about, { hop: error.hop ?? about.hop })
   }
 }

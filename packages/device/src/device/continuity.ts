@@ -1,26 +1,32 @@
 import { LEAVING } from '../session/exchange.ts'
 import type { Position } from '../session/session.ts'
 
-/** A command that only changes the directory, and can be repeated safely. */
+/** Matches a command that only changes the directory, and is safe to repeat. */
 const PLAIN_CD = /^\s*cd( +([\w~/.@+,:=][\w~/.@+,:=-]*|'[^'\n]*'|"[^"$`\n]*"))?\s*$/
-/** Commands after which a shell is in another directory, or is another user's. */
+/** Matches commands that change a shell's directory or user. */
 const MOVING = /(^|[;&\n])\s*(cd|pushd|popd|su|newgrp|sudo +(su|-[is]))(\s|;|$)/
-/** Commands that set variables or options of a shell. */
+/** Matches commands that set variables or options of a shell. */
 const SETTING = /(^|[;&\n])\s*((export|setenv|source|\.|set|unset|umask|alias)\s|\w+=\S*\s*(;|$))/
-/** So many relative changes of the directory are repeated. */
+/** The maximum number of `cd` commands that are repeated in a new session. */
 const MOST = 64
 
-/** What a session that has ended was in: how to get there again, or a description of what cannot be restored. */
+/**
+ * The state of an ended session: either the mode and commands that restore it, or a description of what
+ * cannot be restored.
+ */
 export type Lost = { readonly mode: string; readonly commands: readonly string[] } | { readonly what: string }
 
-/** Remembers the state that commands have led to, so that the next session does not silently run commands in another one. */
+/**
+ * Tracks the state that commands have produced, so that the next session does not silently run commands in a
+ * different state.
+ */
 export class Continuity {
-  /** Where the login has led, and where the last command has. */
+  /** The positions after the login and after the last command. */
   #home: Position | null = null
   #last: Position | null = null
-  /** The commands that lead to the shell's directory. */
+  /** The `cd` commands that lead to the shell's current directory. */
   #path: string[] = []
-  /** The first two different commands that have moved the shell in another way. */
+  /** The first two distinct commands that changed the directory or user in a way that cannot be replayed. */
   #moves = new Set<string>()
   #hasVariables = false
   #kept: Lost | null = null
@@ -30,11 +36,15 @@ export class Continuity {
     this.#home = home
   }
 
-  /** @param position null if the command has ended the session, as `exit` does */
+  /**
+   * Records the effect of a command.
+   *
+   * @param position null if the command ended the session, as `exit` does
+   */
   note(position: Position | null, command = '', isOk = true): void {
     if (position === null && LEAVING.test(command)) this.forget()
     if (position === null) return
-    // Another user's shell has a directory of its own
+    // A different prompt may mean another user's shell, which has its own directory
     if (this.#path.length > 0 && position.prompt !== this.#last?.prompt) this.#move('cd')
     this.#last = position
     if (!position.isShell) return
@@ -57,26 +67,35 @@ export class Continuity {
     this.#kept = null
   }
 
-  /** Whether variables are lost with a command that has failed. Its error says so, and the next command does not. */
+  /**
+   * Returns whether shell variables were set, and resets the flag. The failed command's error reports their
+   * loss, so the next command need not.
+   */
   takeVariables(): boolean {
     const had = this.#hasVariables
     this.#hasVariables = false
     return had
   }
 
-  /** What was lost, once. A command that is the only one to have moved a shell moves it again by itself. */
+  /**
+   * Returns the lost state and forgets it. If `next` is the only command that moved the shell, running it
+   * restores that move.
+   */
   take(next: string): Lost | null {
     const lost = this.#kept ?? this.#lost(next)
     this.forget()
     return lost
   }
 
-  /** The login that was to restore it has failed. */
+  /** Puts the lost state back, after the login that should have restored it failed. */
   keep(lost: Lost | null): void {
     this.#kept = lost
   }
 
-  /** Modes that `work` passes through are not the caller's state. */
+  /**
+   * Runs `work`. If it loses the session, the modes that it passed through do not count as the caller's
+   * state.
+   */
   async during<T>(work: () => Promise<T>, isLost: () => boolean): Promise<T> {
     const before = this.#last
     try {
@@ -99,7 +118,10 @@ export class Continuity {
   }
 }
 
-/** Digits may be a clock, and a star says that something is not saved. */
+/**
+ * Returns a key for comparing positions. It ignores digits, which may be a clock, and the asterisk that marks
+ * unsaved changes.
+ */
 function shapeOf({ mode, prompt }: Position): string {
   return `${mode} ${prompt.replace(/[\d*]/g, '')}`
 }

@@ -2,10 +2,12 @@ import { allDrivers, ancestry, behaviourOf } from '../drivers/registry.ts'
 import type { Driver } from '../drivers/types.ts'
 import type { Output, Position } from '../session/session.ts'
 
-/** A system names itself at the beginning of an output. */
+/** The number of characters to search. A system identifies itself near the start of its output. */
 const SIGHT = 8192
 
-/** Resolves to the name of the one driver that recognises the device, or to `common` if none or several do. */
+/**
+ * Resolves to the name of the one driver that recognises the device, or to `common` if none or several do.
+ */
 export async function detect(run: (command: string) => Promise<Output>, position: Position): Promise<string> {
   const drivers = allDrivers().filter((driver) => isPossible(driver, position))
   for (const command of commandsOf(drivers)) {
@@ -13,7 +15,7 @@ export async function detect(run: (command: string) => Promise<Output>, position
     const found = drivers.filter(
       ({ detect }) => detect?.command === command && text.search(detect.output) >= 0,
     )
-    // A driver is more exact than the one that it extends
+    // Prefer a driver to the one that it extends, because it is more specific
     const [best, other] = found.filter(
       (one) => !found.some((each) => each !== one && ancestry(each).includes(one)),
     )
@@ -28,7 +30,10 @@ function isPossible(driver: Driver, { prompt, isShell }: Position): boolean {
   return isShell || !behaviourOf(driver).modes.hasShell
 }
 
-/** First the commands that recognise most drivers, and last those of drivers that others extend. */
+/**
+ * Orders the detection commands. Those that recognise the most drivers run first, and those of base drivers
+ * last.
+ */
 function commandsOf(drivers: readonly Driver[]): string[] {
   const weights = new Map<string, number>()
   for (const driver of drivers) {

@@ -21,94 +21,116 @@ import { Queue } from './queue.ts'
 import type { Reply } from './reply.ts'
 import { transfer } from './transfer.ts'
 
-/** A device: call it with a command. Calls run one after the other; the first one logs in, and so does the next one after a session has ended. */
+/**
+ * A device, which is a function that runs a command. Calls run in order. The first call logs in, as does the
+ * first call after a session has ended.
+ */
 export interface Device extends AsyncDisposable, Files {
   /**
-   * Resolves to what the command prints.
+   * Runs a command and resolves to its output.
    *
-   * @throws CommandFailed if the device refuses it, or its exit status is not 0
+   * @throws CommandFailed if the device refuses the command, or its exit status is not 0
    */
   (command: string, options?: CommandOptions): Promise<string>
-  /** Resolves to the full reply. A command that fails has `ok: false`. */
+  /** Runs a command and resolves to the full reply. A failed command has `ok: false` instead of rejecting. */
   run(command: string, options?: CommandOptions): Promise<Reply>
   /**
-   * Switches to a mode of the driver, by the shortest path: `privileged` or `config`, for example. It is left by entering
-   * another one.
+   * Switches to one of the driver's modes, such as `privileged` or `config`, by the shortest path. To leave a
+   * mode, enter another.
    *
    * @throws ModeUnreachable if the driver has no such mode, or no path to it
-   * @throws AuthenticationFailed if the secret for it is wrong
+   * @throws AuthenticationFailed if the secret for the mode is wrong
    */
   enter(mode: string): Promise<void>
   /**
-   * Sends the lines of a configuration one by one, and returns to the mode before. Resolves to their replies. A reply
-   * that is neither a known remark nor a known refusal has `ok: false` and `unclear: true`, and causes a warning.
+   * Sends configuration lines one by one, returns to the previous mode, and resolves to the replies. A reply
+   * that is neither a known remark nor a known refusal has `ok: false` and `unclear: true`, and causes a
+   * warning.
    *
-   * @throws CommandFailed if the device refuses a line: `reply` is that of the line, `replies` are those before it
-   * @throws InvalidTemplate for a line that cannot be sent, and InvalidDriver for an option that the device does not have; nothing was sent then
+   * @throws CommandFailed if the device refuses a line. `reply` is the refusal, and `replies` holds the
+   *   earlier replies
+   * @throws InvalidTemplate if a line cannot be sent, or InvalidDriver if the device does not support an
+   *   option. Nothing was sent in either case
    */
   configure(lines: string | readonly string[], options?: ConfigureOptions): Promise<Reply[]>
   /**
-   * Confirms the trial commit of `configure(lines, { confirm })`, so that the device does not roll it back. Resolves to the replies.
+   * Confirms the trial commit of `configure(lines, { confirm })`, so that the device does not roll it back.
+   * Resolves to the replies.
    *
-   * @throws NothingToConfirm if none waits, or if it is too late
-   * @throws InvalidDriver if the device has no trial commits
+   * @throws NothingToConfirm if no trial commit is pending, or its time has expired
+   * @throws InvalidDriver if the device does not support trial commits
    */
   confirm(options?: ConfirmOptions): Promise<Reply[]>
   /**
-   * Resolves to the lines that turn the running configuration into the desired one. That must be complete: anything that it
-   * omits is removed.
+   * Resolves to the lines that turn the running configuration into `wanted`. `wanted` must be complete,
+   * because anything that it omits is removed.
    */
   diff(wanted: string | readonly string[]): Promise<string[]>
   /**
-   * Keeps the running configuration for the next start. On a device that does so by itself, nothing is sent.
+   * Saves the running configuration, so that it survives a restart. Sends nothing to a device that saves
+   * automatically.
    *
    * @throws CommandFailed if the device does not report success
    */
   save(options?: ChangeOptions): Promise<void>
   /**
-   * Resolves to the whole configuration, without lines that change by themselves, such as times and sizes. If the
-   * device has withheld its secrets, a warning says so.
+   * Resolves to the whole configuration, without volatile lines such as times and sizes. Emits a warning if
+   * the device has withheld its secrets.
    *
-   * @throws CommandFailed if the device refuses to show it, or the output is incomplete
-   * @throws InvalidDriver if the driver has no command for it
+   * @throws CommandFailed if the device refuses to show the configuration, or the output is incomplete
+   * @throws InvalidDriver if the driver has no backup command
    */
   backup(options?: BackupOptions): Promise<string>
-  /** Resolves to the name of the driver that fits the device, or to `common`. It sends only commands that read, such as `show version`. */
+  /**
+   * Resolves to the name of the driver that matches the device, or to `common`. Sends only read-only
+   * commands, such as `show version`.
+   */
   detect(): Promise<string>
-  /** Logs in now, and not with the first command. If a session was lost, this accepts that its mode and directory are lost, too. */
+  /**
+   * Logs in now, instead of at the first command. If a session was lost, this also accepts the loss of its
+   * mode and directory.
+   */
   open(): Promise<void>
-  /** Ends the session. The next command would open another one. If that rolls a trial commit back, a warning says so. */
+  /**
+   * Closes the session; the next command opens a new one. Emits a warning if closing rolls a trial commit
+   * back.
+   */
   close(): Promise<void>
   /**
-   * Calls `listener` with each new state of the session: `connecting`, `login`, `learning`, a mode or `closed`; or with all text that
-   * the device sends, as soon as it is received: echo, output, prompts, and what it prints by itself. Secrets are hidden in it.
+   * Adds a listener. For `'state'`, it receives each new state of the session: `connecting`, `login`,
+   * `learning`, a mode or `closed`. Otherwise it receives all text from the device as it arrives: echo,
+   * output, prompts and unsolicited messages, with secrets hidden.
    *
    * @returns a function that removes the listener
    */
   on(event: Topic, listener: (text: string) => void): () => void
   /**
-   * Appends a transcript of this session and of later ones to a file that only its owner can read. Secrets are hidden in it. Commands
-   * are refused while it cannot be written. `device('replay:///path/file')` plays it.
+   * Appends a transcript of this and all later sessions to a file that only its owner can read. Secrets are
+   * hidden. Commands are rejected while the file cannot be written. `device('replay:///path/file')` replays
+   * the transcript.
    *
    * @throws TranscriptFailed if the file cannot be written
    */
   record(file: string): void
-  /** The host. */
+  /** The device's name; its host by default. */
   readonly name: string
   /**
-   * The mode that the device is in, or null while no session is open. It is `other` if the driver does not know the prompt, and `exec`
-   * if it has no modes.
+   * The current mode, or null if no session is open. It is `other` if the driver does not recognise the
+   * prompt, and `exec` if the driver has no modes.
    */
   readonly mode: string | null
-  /** The last host that accepted the login, as `user@host:port`: the device or a jump host. It is null before the first login. */
+  /**
+   * The last host that accepted the login, as `user@host:port`: the device or a jump host. It is null before
+   * the first login.
+   */
   readonly reached: string | null
-  /** Rules for this device only. They take precedence over those of its driver. */
+  /** Rules for this device only. They take precedence over the driver's rules. */
   readonly rules: Map<string, Rule>
 }
 
 /**
- * Creates a device, which connects at its first command. With several targets, the last is the device and the others are jump
- * hosts, the nearest first.
+ * Creates a device, which connects at its first command. With several targets, the last is the device and the
+ * others are jump hosts, the nearest first.
  *
  * @throws InvalidUrl, UnsupportedProtocol or DriverNotFound
  * @example
@@ -165,7 +187,7 @@ export function device(target: Target | readonly Target[], options: DeviceOption
     rules: connection.rules,
     [Symbol.asyncDispose]: close,
   }
-  // A function has a name of its own, which cannot be assigned
+  // A function's `name` is read-only, so it has to be redefined
   Object.defineProperty(call, 'name', { value: connection.name })
   Object.defineProperty(call, 'mode', { get: () => connection.mode, enumerable: true })
   Object.defineProperty(call, 'reached', { get: () => connection.reached, enumerable: true })

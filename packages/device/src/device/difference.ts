@@ -3,7 +3,7 @@ import { configurationOf } from './configuration-lines.ts'
 import type { Connection } from './connection.ts'
 import { inMode } from './in-mode.ts'
 
-/** The lines that lead from the configuration that runs to the wanted one. */
+/** Resolves to the lines that turn the device's running configuration into the wanted one. */
 export async function difference(connection: Connection, wanted: string): Promise<string[]> {
   const configuration = await configurationOf(connection)
   const { behaviour } = connection.profile
@@ -12,7 +12,7 @@ export async function difference(connection: Connection, wanted: string): Promis
   return diff(running.text, wanted, configuration)
 }
 
-/** The results of `diff`. */
+/** The arrays that `diff` has returned. */
 const differences = new WeakSet<readonly string[]>()
 
 /** Marks lines as a result of `diff`. */
@@ -21,7 +21,10 @@ export function asDifference(lines: string[]): string[] {
   return lines
 }
 
-/** A copy of what `configure` was given. `[]` confirms a trial commit, but a `diff` that finds nothing does not ask for that. */
+/**
+ * Copies the lines passed to `configure`. An empty result of `diff` becomes `''`, because `[]` would confirm
+ * a trial commit.
+ */
 export function linesFrom(text: string | readonly string[]): string | readonly string[] {
   if (!Array.isArray(text)) return text
   return text.length === 0 && differences.has(text) ? '' : [...text]

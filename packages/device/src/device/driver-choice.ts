@@ -15,20 +15,26 @@ import type { Transfer } from '../transfer/types.ts'
 
 const AUTODETECT = 'autodetect'
 
-/** A driver, with what it has of those that it extends. */
+/** A driver with its inherited fields resolved. */
 export interface Profile {
   readonly name: string
-  /** The names by which templates are found: the one that the user gave, then the driver's name and its aliases. */
+  /**
+   * The names under which templates are looked up: the user's platform name, then the driver's name and
+   * aliases.
+   */
   readonly platforms: readonly string[]
   readonly behaviour: Behaviour
   readonly configuration: Configuration | null
   readonly backup: Backup | null
   readonly transfer: Transfer | null
-  /** It has modes, and none of them is treated as a shell. */
+  /** Whether the driver has modes, none of which is a shell. */
   readonly hidesShell: boolean
 }
 
-/** The driver of one device. With `autodetect`, and with a driver that has variants, the first login decides. */
+/**
+ * Selects the driver of one device. With `autodetect`, or a driver that has variants, the first login
+ * decides.
+ */
 export class DriverChoice {
   profile: Profile
   readonly #platform: string
@@ -49,12 +55,17 @@ export class DriverChoice {
     return this.#isSettled || (!this.#isAutomatic && this.#driver.variants === undefined)
   }
 
-  /** The name with which a session that begins now can be played again. */
+  /** The driver name to record in a transcript, so that a session starting now can be replayed. */
   get name(): string {
     return this.#isAutomatic ? AUTODETECT : this.#driver.name
   }
 
-  /** @param recorded the driver of a transcript, which has the commands of a detection only if that is `autodetect` */
+  /**
+   * Makes the final choice after the login.
+   *
+   * @param recorded the driver of a replayed transcript. The transcript contains detection commands only if
+   *   this is `autodetect`
+   */
   async settle(session: Session, detect: () => Promise<string>, recorded = AUTODETECT): Promise<void> {
     if (this.#isAutomatic) this.#driver = findDriver(recorded === AUTODETECT ? await detect() : recorded)
     const { prompt } = session.position
@@ -66,7 +77,10 @@ export class DriverChoice {
   }
 }
 
-/** The index of ntc-templates has netmiko's spelling, in lower case and mostly without an ending for the protocol. */
+/**
+ * Returns the spellings to look up. The ntc-templates index uses netmiko's: lower case, and mostly without a
+ * protocol suffix.
+ */
 function namesOfPlatform(platform: string): string[] {
   const key = keyOf(platform)
   return key === AUTODETECT ? [] : [platform, key]
@@ -86,7 +100,9 @@ function profileOf(driver: Driver, platform: string): Profile {
   }
 }
 
-/** A device has to let us in before it can be recognised, so the questions at the login of any recognisable device are answered. */
+/**
+ * Adds the login rules of all detectable drivers, because the login has to succeed before detection can run.
+ */
 function withAllLogins(profile: Profile): Profile {
   const rules = allDrivers()
     .flatMap(({ detect, rules: own = {} }) => (detect === undefined ? [] : Object.values(own)))

@@ -9,7 +9,7 @@ import type { Channel, Request } from '../transport/channel.ts'
 import type { DeviceOptions } from './options.ts'
 import { channelsOf, type TransportContext } from './transport-of.ts'
 
-/** What all sessions and transfers of a device share: the route to it, its secrets and its encoding. */
+/** The state that all sessions and transfers of a device share: its route, secrets and encoding. */
 export class Endpoint {
   readonly name: string
   readonly route: Route
@@ -28,7 +28,7 @@ export class Endpoint {
     this.#keyring = new Keyring(secrets, user === null ? host : `${user}@${host}`, this.redactor)
   }
 
-  /** @param reached is told each host that has let us in */
+  /** @param reached called with each host that accepts the login */
   context(reached: (hop: string) => void): TransportContext {
     const { connectTimeout, settle } = this.#options
     const { name: device, redactor } = this
@@ -36,7 +36,7 @@ export class Endpoint {
   }
 
   /**
-   * Makes connections beside the session, for files. Each one logs in.
+   * Returns a function that opens a separate connection for a file transfer. Each connection logs in.
    *
    * @throws UnsupportedProtocol unless the device is reached by ssh, directly or through tunnels
    */
@@ -45,7 +45,7 @@ export class Endpoint {
     return channelsOf(this.route, context)
   }
 
-  /** The same error of such a connection, without secrets, and with where it happened. */
+  /** Adds the device and hop to an error from a transfer connection, and hides secrets in its message. */
   explained(error: DeviceError, delivered: boolean | 'unknown'): DeviceError {
     return Object.assign(error, {
       message: this.redactor.hideAll(error.message),
@@ -55,7 +55,7 @@ export class Endpoint {
     })
   }
 
-  /** @throws InvalidTemplate if the device's encoding does not have a character of the text */
+  /** @throws InvalidTemplate if the text has a character that the device's encoding cannot represent */
   checkEncoding(text: string): void {
     const missing = this.#encoding.missingIn(text)
     if (missing === null) return
@@ -63,7 +63,7 @@ export class Endpoint {
     throw new InvalidTemplate(message, this.about(null, false))
   }
 
-  /** What an error says about where it happened. */
+  /** Returns the error fields that describe where a failure occurred. */
   about(session: Session | null, delivered: boolean | 'unknown'): Required<Omit<Circumstances, 'cause'>> {
     const { state = 'closed', screen = '' } = session ?? {}
     return { device: this.name, hop: this.route.target.hop, state, screen, delivered }

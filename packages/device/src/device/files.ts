@@ -5,41 +5,44 @@ import type { TransferOptions, Transferred } from '../transfer/types.ts'
 import { checkOptions } from './options.ts'
 import type { End } from './transfer.ts'
 
-/** What a device does with files. */
+/** The file transfer methods of a device. */
 export interface Files {
   /**
-   * Copies a file to the device, by SFTP or else by SCP. Its size is verified, and its checksum if the driver has a command for that.
+   * Copies a file to the device by SFTP, falling back to SCP. Verifies its size, and its checksum if the
+   * driver has a checksum command.
    *
-   * @param remote a file, or a folder for a file of the same name; never a pattern
-   * @throws TransferFailed if a file cannot be read or written, or the copy differs. A part of it may be left on the device
+   * @param remote a file, or a folder in which the file keeps its name; never a pattern
+   * @throws TransferFailed if a file cannot be read or written, or the copy differs. A partial file may
+   *   remain on the device
    * @throws UnsupportedProtocol unless the device is reached by ssh, directly or through tunnels
    */
   upload(local: string, remote: string, options?: TransferOptions): Promise<Transferred>
   /**
-   * Copies a file from the device, as `upload` does. If that fails, the local file stays as it was.
+   * Copies a file from the device, in the same way as `upload`. If the transfer fails, the local file is left
+   * unchanged.
    *
-   * @param local a file, or a folder for a file of the same name
+   * @param local a file, or a folder in which the file keeps its name
    */
   download(remote: string, local: string, options?: TransferOptions): Promise<Transferred>
 }
 
-/** Copies between the device and an end that is open already. */
+/** Copies between the device and an open source or sink. */
 export type Copier = (
   end: End,
   remote: string,
   options: TransferOptions,
 ) => Promise<Omit<Transferred, 'local'>>
 
-/** Not a member of devices, because only agents need it. */
+/** The copier of each device. It is not a public member, because only agents need it. */
 const copiers = new WeakMap<object, Copier>()
 
-/** Lets {@link copierOf} find how a device copies files. */
+/** Registers a device's copier for {@link copierOf}, and returns the device. */
 export function withCopier<Device extends object>(device: Device, copier: Copier): Device {
   copiers.set(device, copier)
   return device
 }
 
-/** How a device copies the files of an agent's client, which are not on this machine. */
+/** Returns a device's copier. Agents use it for their clients' files, which are on other machines. */
 export function copierOf(device: object): Copier {
   const copier = copiers.get(device)
   if (copier === undefined) throw new TypeError('This object was not created by device()')
@@ -47,9 +50,9 @@ export function copierOf(device: object): Copier {
 }
 
 /**
- * `upload` and `download` for the files of this machine.
+ * Creates `upload` and `download` for local files.
  *
- * @param inTurn runs a transfer when the calls before it have ended
+ * @param enqueue runs a transfer after all earlier calls have finished
  */
 export function filesOf(
   device: string,
@@ -79,7 +82,7 @@ export function filesOf(
   }
 }
 
-/** Checks what a caller has given, before anything is opened. */
+/** Validates the arguments of a transfer before anything is opened. */
 export function checkTransfer(remote: string, options: TransferOptions): void {
   const { protocol, progress } = options
   checkName('remote', remote)

@@ -2,7 +2,7 @@ import type { Transport } from '../session/transport.ts'
 import type { Profile } from './driver-choice.ts'
 import type { Warning } from './warnings.ts'
 
-/** Is asked before a session is opened, and before each text that is typed; throws if that may not be done now. */
+/** Called before a session is opened and before each write. Throws to forbid the action. */
 export type Guard = () => void
 
 interface Guarded {
@@ -13,21 +13,26 @@ interface Guarded {
   close(): Promise<void>
 }
 
-/** Not a member of devices, because only agents need it. */
+/**
+ * The connection of each device. It is not a public member, because only agents and the command line need it.
+ */
 const connections = new WeakMap<object, Guarded>()
 
-/** Lets {@link guardDevice} find the connection of a device. */
+/** Registers a device's connection for the functions in this file, and returns the device. */
 export function guardable<Device extends object>(device: Device, connection: Guarded): Device {
   connections.set(device, connection)
   return device
 }
 
-/** From now on, nothing is sent to a device before `guard` was asked. What it throws fails the command, and ends the session. */
+/**
+ * Installs a guard that is called before anything is sent. If it throws, the command fails and the session
+ * ends.
+ */
 export function guardDevice(device: object, guard: Guard): void {
   connectionOf(device).guard = guard
 }
 
-/** Ends the session at once, also while a command runs. */
+/** Closes the session at once, even while a command is running. */
 export function hangUp(device: object): Promise<void> {
   return connectionOf(device).close()
 }
@@ -48,12 +53,15 @@ export async function collectWarnings<T>(
   }
 }
 
-/** Would closing the session roll a trial commit back? */
+/** Returns whether closing the session would roll a trial commit back. */
 export function holdsTrial(device: object): boolean {
   return connectionOf(device).trial.isHeld
 }
 
-/** Does the device roll trial commits back when their session ends? It logs in only if the driver depends on the device. */
+/**
+ * Resolves to whether the device rolls a trial commit back when its session ends. Logs in only if the driver
+ * has to be detected.
+ */
 export async function trialNeedsSession(device: object, signal: AbortSignal): Promise<boolean> {
   return (await connectionOf(device).knownProfile(signal)).configuration?.confirmsInMode === true
 }
@@ -64,7 +72,7 @@ function connectionOf(device: object): Guarded {
   return connection
 }
 
-/** The same way to a device, with a guard. */
+/** Wraps a transport so that `guard` is called before each open and write. */
 export function guarded(transport: Transport, guard: Guard): Transport {
   return {
     open: async (listener, signal) => {

@@ -2,7 +2,7 @@ import { HIDDEN } from '../config/source.ts'
 import { secrets as everywhere } from '../drivers/data/secrets.ts'
 import type { Backup } from '../drivers/types.ts'
 
-/** The text with as many lines as before, and without secrets. */
+/** Masks the secrets in a configuration, keeping the number of lines. */
 export function hideSecrets(text: string, { secrets = [] }: Pick<Backup, 'secrets'>): string {
   return [...secrets, ...everywhere].reduce<string>(
     (rest, each) =>

@@ -1,13 +1,14 @@
 import { ModeUnreachable } from '../target/errors.ts'
 import type { Connection } from './connection.ts'
 
-/** Leads to a mode. */
+/** Enters a mode. */
 export type Enter = (mode: string) => Promise<void>
 
 /**
- * Works in a mode, or in the present one if it is null, and returns to the mode before, also after a failure.
+ * Runs `work` in `mode`, or in the current mode if `mode` is null. Then returns to the previous mode, even
+ * after a failure.
  *
- * @throws ModeUnreachable if leaving the present mode would roll a trial commit back
+ * @throws ModeUnreachable if leaving the current mode would roll a trial commit back
  */
 export async function inMode<T>(
   connection: Connection,
@@ -29,14 +30,17 @@ export async function inMode<T>(
       await returnTo(connection, before, enter)
       return result
     } catch (error) {
-      // The first failure counts
+      // Report the original error, even if restoring the mode fails too
       await returnTo(connection, before).catch(() => {})
       throw error
     }
   })
 }
 
-/** Does nothing if the session is lost, or if the driver has no way back, as to a table of FortiOS. */
+/**
+ * Returns to an earlier mode. Does nothing if the session is lost or the driver has no path to that mode,
+ * such as a FortiOS table.
+ */
 export async function returnTo(
   connection: Connection,
   mode: string | null,

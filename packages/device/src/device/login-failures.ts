@@ -2,14 +2,19 @@ import { AuthenticationFailed, ConnectionLost, type DeviceError, Timeout } from 
 
 const DENIED = /denied|incorrect|invalid|fail|\bbad\b|wrong|not authori[sz]ed/i
 
-/** A shell shows its prompt when its startup files have ended. */
+/**
+ * Creates the error for a local shell that prints nothing, typically because its startup files are blocked.
+ */
 export function silentProgram(command: string): Timeout {
   return new Timeout(
     `${command || 'Your shell'} has printed nothing, not even a prompt. If its startup files wait for something, start it without them (local:///bin/bash --norc), or set a longer connectTimeout.`,
   )
 }
 
-/** Some devices end the session when a password was wrong, and say so in the last lines. A host on the way may add that it is over. */
+/**
+ * Creates the error for a session that ended during the login. Some devices disconnect after a wrong password
+ * and say so in their last lines, after which a jump host may print its own message.
+ */
 export function endOfLogin(screen: string): DeviceError {
   const last = screen.split('\n').filter((line) => line.trim() !== '')
   const said = last.slice(-4).findLast((line) => DENIED.test(line))

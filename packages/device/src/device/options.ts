@@ -2,54 +2,66 @@ import { Cancelled } from '../target/errors.ts'
 import { checkNames } from '../target/names.ts'
 import type { Secret } from '../target/secret.ts'
 
-/** Times are in ms. */
+/** The options of {@link device}. Times are in ms. */
 export interface DeviceOptions {
-  /** The longest wait for a connection, and for each step of a login; 15 s by default. */
+  /** The timeout in ms for connecting, and for each step of the login; 15 s by default. */
   connectTimeout?: number
-  /** The longest silence while a command runs; 30 s by default. */
+  /** How long in ms a command may produce no output; 30 s by default. */
   timeout?: number
-  /** How long the device must be silent after a learned prompt for the reply to be complete; 5 ms by default. */
+  /**
+   * How long in ms the device must stay silent after a learned prompt before the reply counts as complete; 5
+   * by default.
+   */
   settle?: number
-  /** The largest output of a command, in characters; 64 Mi by default. */
+  /** The maximum output of a command, in characters; 64 Mi by default. */
   maxOutput?: number
 }
 
 /** Options of one command. */
 export interface CommandOptions {
-  /** Answers to the command's questions. The first question that matches the last line applies. */
+  /** Answers to the command's questions. The first pattern that matches the last line applies. */
   answers?: readonly (readonly [question: RegExp, answer: string | Secret])[]
-  /** The longest silence in ms. `AbortSignal.timeout()` limits the whole. */
+  /**
+   * How long in ms the command may produce no output; the device's `timeout` by default. Use
+   * `AbortSignal.timeout()` to limit the total time.
+   */
   timeout?: number
   signal?: AbortSignal
-  /** The command changes the prompt, or starts a program with another one, in a way that no driver knows. */
+  /**
+   * Set this if the command changes the prompt, or starts a program with its own prompt, and the driver does
+   * not expect that.
+   */
   newPrompt?: boolean
-  /** The largest output, in characters; that of the device by default. */
+  /** The maximum output, in characters; the device's `maxOutput` by default. */
   maxOutput?: number
 }
 
 /** Options of calls that change a device. */
 export interface ChangeOptions extends CommandOptions {
   /**
-   * What to do if a reply is unclear: neither empty, nor a known remark, nor a known refusal. `'warn'` emits a warning
-   * and goes on. `'stop'` handles it as a refusal. The default is like `'warn'`, but a reply that is likely a refusal prevents the commit
-   * or the save.
+   * What to do if a reply is unclear: neither empty, nor a known remark, nor a known refusal. `'warn'` emits
+   * a warning and continues. `'stop'` treats it as a refusal. The default is like `'warn'`, except that a
+   * probable refusal prevents the commit or save.
    */
   onUnclear?: 'warn' | 'stop'
-  /** Replies that mean success, besides the driver's. The lines that a pattern matches are accepted; it may span several. */
+  /**
+   * Patterns for replies that mean success, in addition to the driver's. All lines that a pattern matches are
+   * accepted, and a pattern may span several lines.
+   */
   remarks?: readonly RegExp[]
 }
 
 /** Options of `confirm()`. */
 export interface ConfirmOptions extends ChangeOptions {
-  /** Also keep the configuration for the next start. */
+  /** Whether to also save the configuration, so that it survives a restart; `false` by default. */
   save?: boolean
 }
 
 export interface ConfigureOptions extends ConfirmOptions {
   /**
-   * What to do if a line is refused. `'stop'`, the default, sends no further line. `'continue'` sends the others, and the
-   * line's reply has `ok: false`. `'discard'` is like `'stop'`, but requires a device with a candidate configuration. Both
-   * discard the candidate.
+   * What to do if a line is refused. `'stop'`, the default, sends no further lines and discards the candidate
+   * configuration, if there is one. `'discard'` is the same, but requires a device that has a candidate.
+   * `'continue'` sends the remaining lines, and the refused line's reply has `ok: false`.
    */
   onError?: 'stop' | 'continue' | 'discard'
   /** The device rolls the lines back after this many minutes, unless `confirm()` follows. */
@@ -58,7 +70,7 @@ export interface ConfigureOptions extends ConfirmOptions {
 
 const COMMAND = ['answers', 'timeout', 'signal', 'newPrompt', 'maxOutput']
 const CHANGE = [...COMMAND, 'onUnclear', 'remarks']
-/** The names of the options, by method. */
+/** The valid option names for each method. */
 const NAMES = {
   'a command': COMMAND,
   'save()': CHANGE,
@@ -85,18 +97,18 @@ export function withDefaults(options: DeviceOptions): Required<DeviceOptions> {
 }
 
 export function checkNumber(name: string, value: unknown): void {
-  // Longer timers end at once in Node.js
+  // Node.js fires longer timers immediately
   if (typeof value === 'number' && value > 0 && value <= 2 ** 31 - 1) return
   throw new RangeError(`${name} is ${String(value)}, not a number from 1 to ${2 ** 31 - 1}`)
 }
 
-/** Checks what a caller has given, before anything is opened. */
+/** Validates a command and its options before anything is opened. */
 export function checkCommand(command: unknown, options: CommandOptions): void {
   if (typeof command !== 'string') throw new TypeError(`The command is ${typeof command}, not a string`)
   checkOptions('a command', options)
 }
 
-/** The same for the options of any method. */
+/** Validates the options of any method. */
 export function checkOptions(method: keyof typeof NAMES, options: ChangeOptions): void {
   checkNames(`option of ${method}`, options, NAMES[method])
   const { timeout, answers, signal, onUnclear = 'warn', remarks = [] } = options

@@ -2,9 +2,12 @@ import { mistakesOfRule } from '../drivers/check-rules.ts'
 import type { Rule } from '../session/machine.ts'
 import { InvalidDriver } from '../target/errors.ts'
 
-/** Rules of one device. A mistake is told when the rule is set, and not when a device asks something at night. */
+/**
+ * The rules of one device. Each rule is validated when it is set, so that a mistake does not stay hidden
+ * until the rule fires.
+ */
 export class OwnRules extends Map<string, Rule> {
-  /** @throws InvalidDriver for a rule with a mistake */
+  /** @throws InvalidDriver if the rule is invalid */
   override set(name: string, rule: Rule): this {
     for (const [field, problem] of mistakesOfRule(name, rule))
       throw new InvalidDriver(`The rule is invalid: ${field} ${problem}`)

@@ -1,4 +1,4 @@
-/** Runs one piece of work after the other. */
+/** Runs asynchronous tasks one at a time, in order. */
 export class Queue {
   #last: Promise<unknown> = Promise.resolve()
 

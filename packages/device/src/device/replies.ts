@@ -7,10 +7,10 @@ import { verdictOf } from './verdict.ts'
 
 const INCOMPLETE = 'The command is not complete: a quote, a bracket or a block in it is not closed'
 const DROPPED = 'The echo of the line lacks its characters outside ASCII'
-/** A line that says why a device has refused a command. */
+/** Matches a line that gives the reason for a refusal. */
 const REASON = /^ *%|error|fail|invalid|MINOR|MAJOR/i
 
-/** What replies and their errors need to know about a device. */
+/** The information about a device that is needed to build replies and errors. */
 export interface Source {
   readonly name: string
   profile(): Profile
@@ -19,7 +19,7 @@ export interface Source {
   circumstances(): Circumstances
 }
 
-/** A command and what the device said to it. */
+/** A command and its raw output. */
 export interface Said {
   readonly command: string
   readonly output: Output
@@ -27,7 +27,7 @@ export interface Said {
   readonly duration: number
 }
 
-/** Makes the replies of a device, and the errors for those that are not `ok`. */
+/** Builds a device's replies, and the errors for failed ones. */
 export class Replies {
   readonly #source: Source
 
@@ -41,9 +41,9 @@ export class Replies {
   }
 
   /**
-   * The reply to a change, which is accepted, refused or unclear.
+   * Builds the reply to a change, which is accepted, refused or unclear.
    *
-   * @param remarks the caller's
+   * @param remarks the caller's patterns for success
    */
   ofChange(said: Said, remarks?: readonly RegExp[]): Reply {
     const verdict = verdictOf(said, this.#source.profile(), remarks)
@@ -58,27 +58,40 @@ export class Replies {
     return verdictOf(said, this.#source.profile(), remarks) === 'likely refused'
   }
 
-  /** The reply to a step that has reached its mode. The prompt proves the step, so only text that looks like an error is unclear. */
+  /**
+   * Builds the reply to a step that reached its mode. The prompt proves success, so only text that looks like
+   * an error makes it unclear.
+   */
   ofStep(said: Said, remarks: readonly RegExp[]): Reply {
     const reply = this.ofChange(said, remarks)
     const unclear = !reply.ok && (!reply.unclear || /^ *%/m.test(reply.text))
     return this.#made({ ...reply, ok: !unclear, unclear })
   }
 
-  /** The reply to a command that the caller sends in the mode `config`. It may be any command, so only text that begins like an error is unclear. */
+  /**
+   * Builds the reply to a command that the caller runs in the mode `config`. It may be any command, so only
+   * text that begins like an error makes it unclear.
+   */
   ofLine(said: Said): Reply {
     const reply = this.ofChange(said)
     return reply.unclear && !/^%/m.test(reply.text) ? this.of(said) : reply
   }
 
-  /** @param replies those of the lines before it */
+  /**
+   * Creates the error for a refused command.
+   *
+   * @param replies the replies to the earlier lines
+   */
   refusal(reply: Reply, replies: readonly Reply[] = []): CommandFailed {
     const hidden = Reply.hidden(reply)
     const about = { ...this.#source.circumstances(), reply: hidden, replies: replies.map(Reply.hidden) }
     return new CommandFailed(messageOf(hidden), about)
   }
 
-  /** The warning for an unclear reply. Configuration lines have secrets that the package was not told about. */
+  /**
+   * Returns the warning for an unclear reply. Secrets are also masked by pattern, because configuration lines
+   * may contain unregistered ones.
+   */
   warning(reply: Reply): string {
     const { command, text } = Reply.hidden(reply)
     const data = this.#source.profile().backup ?? {}

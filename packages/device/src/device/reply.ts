@@ -1,38 +1,41 @@
 import { type Circumstances, DeviceError } from '../target/errors.ts'
 import { rowsOf } from '../textfsm/folder.ts'
 
-/** What the templates for a device are found by. */
+/** The names by which a device's TextFSM templates are looked up. */
 export interface Platform {
   readonly platforms: readonly string[]
   readonly hostname: string
 }
 
-/** Older agents send no `unclear`. */
+/** `unclear` is optional, because agents from early builds of 0.1.0 do not send it. */
 type Fields = Omit<Reply, 'toString' | 'rows' | 'unclear'> & { readonly unclear?: boolean }
 
-/** What a {@link Reply} is made of. */
+/** The serialisable fields of a {@link Reply}. */
 export interface ReplyParts extends Fields {
   readonly platform: Platform
 }
 
-/** All about one command. */
+/** The result of one command. */
 export class Reply {
   readonly command: string
-  /** What it printed, without echo, prompt and escape sequences. */
+  /** The output, without echo, prompt and escape sequences. */
   readonly text: string
   /** `false` if the device refused the command, its exit status is not 0, or the reply is unclear. */
   readonly ok: boolean
-  /** `true` if the reply to a change is neither a known remark nor a known refusal. The device may or may not have made the change. */
+  /**
+   * `true` if the reply to a change is neither a known remark nor a known refusal. The device may or may not
+   * have made the change.
+   */
   readonly unclear: boolean
   /** The exit status, if a shell ran the command; otherwise null. */
   readonly status: number | null
-  /** In ms. */
+  /** The time that the command took, in ms. */
   readonly duration: number
 
   readonly #device: Platform
   readonly #hide: (text: string) => string
 
-  /** @param hide hides the secrets of the device in a text */
+  /** @param hide masks the device's secrets in a text */
   constructor(
     { command, text, ok, unclear = false, status, duration }: Fields,
     device: Platform,
@@ -49,10 +52,10 @@ export class Reply {
   }
 
   /**
-   * The rows that a template of TextFSM finds in the output. Without one, it is that of ntc-templates for the platform and the command,
-   * in the folder `NTC_TEMPLATES_DIR`.
+   * Parses the output into rows with a TextFSM template. By default, the template for the platform and
+   * command is taken from ntc-templates, in the folder `NTC_TEMPLATES_DIR`.
    *
-   * @throws InvalidTemplate if there is none, if it is wrong, or if it does not fit the output
+   * @throws InvalidTemplate if the template is missing or invalid, or does not fit the output
    */
   rows<Row = Record<string, string | string[]>>(template?: string): Row[] {
     return rowsOf(this.text, { ...this.#device, command: this.command }, template) as Row[]
@@ -63,13 +66,13 @@ export class Reply {
     return this.text
   }
 
-  /** The same without secrets, for errors and reports of failures. @internal */
+  /** Returns a copy without secrets, for errors and failure reports. @internal */
   static hidden(reply: Reply): Reply {
     const hide = reply.#hide
     return new Reply({ ...reply, command: hide(reply.command), text: hide(reply.text) }, reply.#device, hide)
   }
 
-  /** What another process needs to make the same reply. @internal */
+  /** Returns the fields from which another process can rebuild the reply. @internal */
   static partsOf(reply: Reply): ReplyParts {
     const { command, text, ok, unclear, status, duration } = reply
     return { command, text, ok, unclear, status, duration, platform: reply.#device }
@@ -79,7 +82,7 @@ export class Reply {
 /** The device refused a command, or its exit status is not 0. */
 export class CommandFailed extends DeviceError {
   readonly reply: Reply
-  /** The replies to the lines before it, if it was a line of a configuration. */
+  /** The replies to the earlier lines, if the command was a configuration line. */
   readonly replies: readonly Reply[]
 
   constructor(message: string, about: Circumstances & { reply: Reply; replies?: readonly Reply[] }) {

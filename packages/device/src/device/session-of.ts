@@ -9,7 +9,7 @@ import { Replay } from '../transport/replay.ts'
 import { type Guard, guarded } from './guard.ts'
 import { type TransportContext, transportOf } from './transport-of.ts'
 
-/** Programs of local:// that are shells. Without a name, it is the user's. */
+/** Matches the local:// programs that are shells. An empty name means the user's shell. */
 const SHELL = /^(\S*\/)?(ba|da|a|k|z|fi|t?c)?sh( |$)|^$/
 
 export interface SessionParts {
@@ -18,7 +18,7 @@ export interface SessionParts {
   guard: Guard
 }
 
-/** A session that is not open yet, and its transport if that plays a transcript. */
+/** Creates an unopened session. `replay` is its transport if it replays a transcript, and null otherwise. */
 export function sessionOf(
   route: Route,
   context: TransportContext,
@@ -28,7 +28,7 @@ export function sessionOf(
   const replay = transport instanceof Replay ? transport : null
   const { address, encoding } = route.target
   const notes = address.protocol === 'telnet' ? ['telnet, not encrypted'] : []
-  // A transcript has the text, not the device's bytes
+  // A replay needs no transcoding, because a transcript holds text instead of the device's bytes
   const seen = observed(replay ?? transcoded(transport, encodingOf(encoding)), observer, notes)
   const isLocalShell = address.protocol === 'local' && SHELL.test(address.host)
   const session: Session = new Session({

@@ -7,15 +7,15 @@ import type { Connection } from './connection.ts'
 import { inMode } from './in-mode.ts'
 import { checksumAtDevice, hasOnlyGrown } from './verification.ts'
 
-/** The shortest time between two reports, in ms. */
+/** The minimum interval between progress reports. */
 const INTERVAL = 100
-/** How fast a device computes a checksum at least, in bytes per ms. */
+/** The lowest speed at which a device is assumed to compute a checksum. */
 const SLOWEST = 500
 
-/** One end of a transfer, which may be on the machine of an agent's client. */
+/** The local end of a transfer, which may be on the machine of an agent's client. */
 export type End = { readonly source: Source } | { readonly sink: Sink }
 
-/** Copies a file over a connection of its own, and verifies it in the session. */
+/** Copies a file over a separate connection, then verifies it through the session. */
 export async function transfer(
   connection: Connection,
   end: End,
@@ -29,7 +29,7 @@ export async function transfer(
     const channel = connection.endpoint.channels()
     const { transfer: data } = await connection.knownProfile(signal)
     const checksum = options.checksum === false ? undefined : data?.checksum
-    // A name that cannot be verified is refused before the file is copied
+    // Reject a name that the checksum command cannot take before copying the file
     if (checksum) argumentOf(remote, data)
     const hash = checksum && createHash(checksum.algorithm)
     const throttled = throttle(progress)
@@ -50,7 +50,7 @@ export async function transfer(
       inMode(connection, connection.profile.behaviour.start, () => connection.run(command, limits))
     const sumBy = (command: string) => checksumAtDevice(copied, own, { ...data, command }, run)
     let found = await sumBy(checksum.command)
-    // A log may have grown since it was copied
+    // A log file may have grown since it was copied
     if (found.sum !== own && 'sink' in end) {
       if (checksum.prefix !== undefined) found = await sumBy(checksum.prefix)
       else if (
@@ -71,7 +71,7 @@ export async function transfer(
   }
 }
 
-/** Both protocols take the bytes in their order. */
+/** Wraps an end so that its bytes are hashed. This relies on both protocols processing bytes in order. */
 function hashed(end: End, hash: Hash): End {
   if ('sink' in end) {
     const sink: Sink = async (pieces) => {
@@ -89,7 +89,9 @@ function hashed(end: End, hash: Hash): End {
   return { source: { ...end.source, read } }
 }
 
-/** The end is reported when the device has confirmed it. */
+/**
+ * Limits the rate of progress reports. Completion is reported separately, once the device has confirmed it.
+ */
 function throttle(progress: TransferOptions['progress']): Report {
   let last = Number.NEGATIVE_INFINITY
   return (bytes, total) => {

@@ -18,7 +18,7 @@ import { Tcp } from '../transport/tcp.ts'
 import { Telnet } from '../transport/telnet.ts'
 import { TypedHop } from '../transport/typed-hop.ts'
 
-/** What each transport on the way to a device needs to know. */
+/** The settings that all transports on the route to a device share. */
 export interface TransportContext {
   device: string
   /** The secrets of the device itself. */
@@ -26,17 +26,20 @@ export interface TransportContext {
   redactor: Redactor
   connectTimeout: number
   settle: number
-  /** Called for each host on the way that has let us in. */
+  /** Called with each host on the route that accepts the login. */
   reached(hop: string): void
 }
 
-/** A host on the way, or the device itself, with its own secrets. */
+/** A jump host or the device itself, with its own secrets. */
 interface Stop {
   to: Destination
   keyring: Keyring
 }
 
-/** The way to a device, which is not open yet: tunnels as far as hosts forward connections, and from there on what is typed. */
+/**
+ * Builds the unopened transport to a device. It tunnels through the hosts that forward connections. From the
+ * first host that does not, it types ssh or telnet commands into a shell.
+ */
 export function transportOf({ hops, target }: Route, context: TransportContext): Transport {
   const secrets = [...hops, target].flatMap(secretsOf)
   const stops = [
@@ -55,7 +58,7 @@ export function transportOf({ hops, target }: Route, context: TransportContext):
 }
 
 /**
- * Makes connections to a device that run a request instead of a terminal.
+ * Returns a function that connects to the device and runs a request instead of a terminal.
  *
  * @throws UnsupportedProtocol unless the device is reached by ssh, directly or through tunnels
  */
@@ -89,7 +92,7 @@ export function channelsOf(
 
 type Way = Pick<OpenSshTarget, 'jump' | 'secrets' | 'request'>
 
-/** Does a host forward connections? */
+/** Returns whether a host forwards connections. */
 function leadsOn({ address, onward }: Destination): boolean {
   return address.protocol === 'ssh' && onward !== 'shell'
 }
@@ -104,7 +107,7 @@ function jumpHost(stop: Stop, way: Way, context: TransportContext): JumpHost {
   return new JumpHost({ ...sshTarget(stop, context), ...way }, secretsOf(stop.to), reached)
 }
 
-/** From this machine, or from a host that forwards the connection. */
+/** Creates a transport that connects from this machine, or through a forwarding jump host. */
 function direct(stop: Stop, way: Way, context: TransportContext): Transport {
   const { address, hop } = stop.to
   const about = { device: context.device, hop }
@@ -135,7 +138,7 @@ function connector(
   }
 }
 
-/** From the shell of the host before it. */
+/** Creates a transport that connects by typing a command into the previous host's shell. */
 function typed(from: Stop, transport: Transport, next: Stop, context: TransportContext): Transport {
   const { device, redactor, connectTimeout, settle } = context
   const behaviour = behaviourOf(findDriver(from.to.driver))
@@ -161,7 +164,7 @@ function sshTarget({ to, keyring }: Stop, context: TransportContext): Omit<OpenS
   }
 }
 
-/** The name of a user is no secret. */
+/** Returns a destination's secrets, except the user name, which is not confidential. */
 function secretsOf({ secrets }: Destination): Secret[] {
   return Object.entries(secrets).flatMap(([name, each]) => (name === 'user' ? [] : [each]))
 }

@@ -2,20 +2,20 @@
 export interface TrialCommit {
   /** The name of its candidate, on devices that name them. */
   readonly name: string
-  /** The mode to return to when it is confirmed. */
+  /** The mode to return to after the confirmation. */
   readonly before: string | null
-  /** When the device rolls back, by `Date.now()`. */
+  /** The time of the rollback, as returned by `Date.now()`. */
   readonly deadline: number
-  /** The device also rolls back when the session ends, or leaves the mode `config`. */
+  /** Whether the device also rolls back when the session ends or leaves the mode `config`. */
   readonly needsSession: boolean
-  /** The device has shown above its prompt that the commit waits. */
+  /** Whether the device showed a countdown above its prompt. */
   readonly hasCountdown: boolean
 }
 
 /** The names of the devices whose sessions hold a trial commit. */
 const holders = new Map<Trial, string>()
 
-/** The trial commit that was last made at a device. */
+/** Tracks the most recent trial commit of a device. */
 export class Trial {
   readonly #device: string
   readonly #warn: (message: string) => void
@@ -31,17 +31,17 @@ export class Trial {
     return this.#waiting
   }
 
-  /** Does a commit wait whose time is not over? */
+  /** Whether a trial commit is pending and has not expired. */
   get isRunning(): boolean {
     return this.#waiting !== null && Date.now() < this.#waiting.deadline
   }
 
-  /** Would leaving the mode `config` roll a commit back? */
+  /** Whether leaving the mode `config` would roll a commit back. */
   get isHeld(): boolean {
     return this.#waiting?.needsSession === true
   }
 
-  /** @param commit null if none waits any more */
+  /** @param commit the pending commit, or null if there is no longer one */
   set(commit: TrialCommit | null): void {
     this.#waiting = commit
     this.#isLost = false
@@ -51,7 +51,7 @@ export class Trial {
     if (holders.size > 0) process.on('exit', warnAtExit)
   }
 
-  /** The session has ended, or has left the mode `config`. */
+  /** Records that the session has ended or left the mode `config`, which loses a held commit. */
   release(): void {
     if (!this.isHeld) return
     this.set(null)
@@ -59,7 +59,7 @@ export class Trial {
     this.#warn(`${ROLLED_BACK}. Call confirm() in the same session`)
   }
 
-  /** Why it is too late to confirm the commit, or null. It is reported once. */
+  /** Returns why it is too late to confirm the commit, or null. Each loss is returned only once. */
   takeLoss(): string | null {
     const isLate = this.#waiting !== null && Date.now() >= this.#waiting.deadline
     if (!isLate && !this.#isLost) return null
@@ -73,7 +73,10 @@ export class Trial {
 export const ROLLED_BACK =
   'The device rolls the trial commit back, because its session has ended or has left the mode config'
 
-/** Sessions do not keep a process alive. `process.emitWarning` would wait for a tick that never comes. */
+/**
+ * Warns about held commits at process exit, which open sessions do not prevent. Emits the event directly,
+ * because `process.emitWarning` would wait for another tick.
+ */
 function warnAtExit(): void {
   for (const device of holders.values()) {
     const warning = new Error(`${device}: ${ROLLED_BACK}. Call confirm() before the process exits`)

@@ -1,4 +1,5 @@
-// An accepted configuration line usually has no reply. So any text in a reply needs an explanation before the line counts as done.
+// An accepted configuration line usually produces no output. So a line counts as accepted only if all text in
+// its reply is recognised as harmless.
 
 import { isLog } from '../session/logs.ts'
 import { checksFor, failsCheck, hasLine, hasRefusal } from '../session/refusal.ts'
@@ -7,7 +8,10 @@ import type { Profile } from './driver-choice.ts'
 
 export type Verdict = 'accepted' | 'refused' | 'likely refused' | 'unclear'
 
-/** Commands that only display something, also in the mode `config`. Their output is not about a change. */
+/**
+ * Matches commands that only display something, even in the mode `config`. Their output says nothing about a
+ * change.
+ */
 const DISPLAYING = /^\s*((do|run)\s+)?((sho?|dis(p\w*)?|more)\s|(show|get|info|compare|pwd|where)(\s|$))/
 /** Only the beginning of a line is matched, because a device can send lines of any length. */
 const MAX_LINE_LENGTH = 2000
@@ -15,7 +19,7 @@ const MAX_LINE_LENGTH = 2000
 /**
  * Judges the whole reply to a configuration line, a commit, a save, or a step that leaves a block.
  *
- * @param remarks the caller's, which take precedence over everything that the driver knows
+ * @param remarks the caller's patterns for success, which take precedence over all of the driver's patterns
  */
 export function verdictOf(
   { command, output }: { command: string; output: Output },
@@ -30,7 +34,7 @@ export function verdictOf(
   const isDeclared = said.length < lines.length
   const checks = checksFor(command, behaviour.checks)
   const successes = checks.map(({ success }) => success)
-  // What the caller has declared stands in for the driver's words of success
+  // A matching remark from the caller replaces the success message that the driver requires
   const required = isDeclared ? checks.map(({ success: _, ...rest }) => rest) : checks
   if (output.status === null && failsCheck(command, said.join('\n'), required)) return 'refused'
   const isOurs = ownLinesOf(command, output)
@@ -46,7 +50,7 @@ export function verdictOf(
   return hasLine(unknown, configuration?.likelyRefusals ?? []) ? 'likely refused' : 'unclear'
 }
 
-/** The lines that no remark matches. A remark may span several lines. */
+/** Removes the lines that a remark matches. A remark may span several lines. */
 function withoutRemarks(lines: readonly string[], remarks: readonly RegExp[]): readonly string[] {
   if (remarks.length === 0) return lines
   const text = lines.join('\n')
@@ -61,7 +65,10 @@ function withoutRemarks(lines: readonly string[], remarks: readonly RegExp[]): r
   })
 }
 
-/** Recognises questions that were answered, and typed lines that the device has repeated, such as those of a banner. */
+/**
+ * Returns a predicate for lines that we caused: answered questions, and echoes of typed lines such as a
+ * banner's.
+ */
 function ownLinesOf(command: string, { questions = [] }: Output): (line: string) => boolean {
   const typed = new Set(command.split('\r').map((line) => line.trim()))
   const asked = questions.map((each) => each.trim()).filter((each) => each !== '')

@@ -6,10 +6,10 @@ import type { Copied, Sink, Transfer } from '../transfer/types.ts'
 import type { Reply } from './reply.ts'
 
 /**
- * Resolves to the name of the copied file on the device, and to the checksum that a command prints for it.
+ * Runs the checksum command on the device. Resolves to the file's name there and its checksum.
  *
- * @param own the checksum of the copied bytes, whose length tells a checksum from other words
- * @throws TransferFailed if the device prints none
+ * @param own the checksum of the copied bytes; its length identifies the checksum in the output
+ * @throws TransferFailed if the output contains no checksum
  */
 export async function checksumAtDevice(
   { places, bytes }: Copied,
@@ -34,7 +34,7 @@ export async function checksumAtDevice(
   )
 }
 
-/** Reads a file again, and resolves to whether it is longer now and begins with the bytes that were copied. */
+/** Reads a file again, and resolves to whether it has grown but still begins with the copied bytes. */
 export async function hasOnlyGrown(
   first: { remote: string; bytes: number; algorithm: string; sum: string },
   options: CopyOptions,

@@ -1,4 +1,4 @@
-/** Something that the caller should know about a call that has succeeded. */
+/** A warning about a call that succeeded. */
 export interface Warning {
   readonly code: `CZMQ_DEVICE_${string}`
   readonly message: string

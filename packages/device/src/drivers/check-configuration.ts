@@ -44,7 +44,7 @@ const PAIRS: Readonly<Record<string, readonly string[]>> = {
   text: ['start', 'end'],
 }
 
-/** What is wrong with the way in which a driver configures devices. */
+/** Validates a driver's `configuration`. */
 export function* mistakesOfConfiguration(configuration: Configuration): Iterable<Mistake> {
   yield* mistakesOfFields('configuration', configuration, [
     ...COMMANDS,
@@ -85,7 +85,7 @@ export function* mistakesOfConfiguration(configuration: Configuration): Iterable
       yield* mistakesOfEntry(`configuration.grammar.${name}[${index}]`, each, PAIRS[name])
 }
 
-/** An entry of a grammar is a pattern, or an object with these two patterns. */
+/** Validates a grammar entry, which is a pattern, or an object with the two patterns that `pair` names. */
 function* mistakesOfEntry(
   field: string,
   entry: unknown,

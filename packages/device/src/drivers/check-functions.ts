@@ -2,7 +2,7 @@ import { mistakesOfFields } from './check-configuration.ts'
 import { type Mistake, mistakesOfLine, mistakesOfPattern } from './check-rules.ts'
 import type { Backup, DriverData } from './types.ts'
 
-/** What is wrong with the way in which a driver checks replies, makes backups, and recognises its devices. */
+/** Validates a driver's `checks`, `backup`, `detect` and `variants`, and its references to modes. */
 export function* mistakesOfFunctions(data: DriverData, modes: readonly string[]): Iterable<Mistake> {
   const { checks = [], backup, detect, variants = {}, configuration } = data
   for (const [index, each] of checks.entries()) {
@@ -52,7 +52,7 @@ function* mistakesOfBackup(backup: Backup): Iterable<Mistake> {
   }
 }
 
-/** Fields that are undefined are optional. */
+/** Validates each field as a pattern, skipping those that are undefined. */
 function* mistakesOfPatterns(name: string, fields: Readonly<Record<string, unknown>>): Iterable<Mistake> {
   for (const [field, each] of Object.entries(fields))
     if (each !== undefined) yield* mistakesOfPattern(`${name}.${field}`, each)

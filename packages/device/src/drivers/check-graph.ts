@@ -5,7 +5,7 @@ import { type Mistake, mistakesOfLine, mistakesOfPattern } from './check-rules.t
 const LOGIN = ['connecting', 'login', 'learning', 'other']
 const FIELDS = ['prompt', 'to', 'shell', 'above']
 
-/** What is wrong with the modes of a driver. The first one is that in which a login ends. */
+/** Validates a driver's modes. A login is assumed to end in the first mode. */
 export function* mistakesOfModes(modes: Readonly<Record<string, Mode>>, start?: string): Iterable<Mistake> {
   const names = Object.keys(modes)
   for (const [name, mode] of Object.entries(modes)) {
@@ -55,7 +55,7 @@ function* samePrompts(modes: Readonly<Record<string, Mode>>): Iterable<Mistake> 
   }
 }
 
-/** Modes that nothing leads to, and modes that cannot be left. */
+/** Finds modes that cannot be reached or cannot be left. */
 function* deadEnds(modes: Readonly<Record<string, Mode>>): Iterable<Mistake> {
   const [first = ''] = Object.keys(modes)
   const next = (mode: string) => Object.keys(modes[mode]?.to ?? {})
@@ -73,7 +73,7 @@ function* deadEnds(modes: Readonly<Record<string, Mode>>): Iterable<Mistake> {
   }
 }
 
-/** What is wrong with the states that rules name. `inherited` are rules of the drivers that this one extends. */
+/** Validates the states that rules refer to. `inherited` holds the rules of the parent drivers. */
 export function* mistakesOfStates(
   rules: Readonly<Record<string, Rule>>,
   inherited: readonly Rule[],
@@ -101,7 +101,7 @@ export function* mistakesOfStates(
   yield* hidden(Object.entries(rules))
 }
 
-/** Rules that are never used, because one before them matches the same in the same states. */
+/** Finds rules that never fire, because an earlier rule has the same pattern and states. */
 function* hidden(rules: readonly (readonly [string, Rule])[]): Iterable<Mistake> {
   for (const [index, [name, rule]] of rules.entries()) {
     const covers = (other: Rule) =>
@@ -118,7 +118,7 @@ function* hidden(rules: readonly (readonly [string, Rule])[]): Iterable<Mistake>
 
 function reachable(from: readonly string[], next: (state: string) => readonly string[]): ReadonlySet<string> {
   const found = new Set(from)
-  // The loop also visits what is added in it
+  // Iterating over a Set also visits the entries added during the loop
   for (const state of found) for (const each of next(state)) found.add(each)
   return found
 }

@@ -1,12 +1,12 @@
 import type { Rule } from '../session/machine.ts'
 import { slowPart } from './repetition.ts'
 
-/** What is wrong, and in which field. */
+/** An invalid field of a driver, and a description of the problem. */
 export type Mistake = readonly [field: string, problem: string]
 
 const FIELDS = ['in', 'when', 'send', 'to', 'fail', 'wait', 'times', 'hide']
 const FAILURES = ['AuthenticationFailed', 'ConnectionRefused', 'CommandFailed', 'ConnectionLost']
-/** States of a login, before there is a mode. */
+/** The states of a login, before the session has a mode. */
 const LOGIN = ['connecting', 'login', 'learning']
 
 export function* mistakesOfPattern(field: string, pattern: unknown): Iterable<Mistake> {
@@ -24,7 +24,7 @@ export function* mistakesOfLine(field: string, line: unknown): Iterable<Mistake>
   if (typeof line !== 'string' || /[\r\n]/.test(line)) yield [field, 'is not one line of text']
 }
 
-/** What is wrong with a rule, whatever others there are. */
+/** Validates a single rule, independently of the others. */
 export function* mistakesOfRule(field: string, rule: Rule): Iterable<Mistake> {
   if (typeof rule !== 'object' || rule === null) return yield [field, 'is not a rule']
   const unknown = Object.keys(rule).find((each) => !FIELDS.includes(each))

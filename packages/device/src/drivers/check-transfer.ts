@@ -4,7 +4,7 @@ import { type Mistake, mistakesOfLine } from './check-rules.ts'
 
 const ALGORITHMS = ['md5', 'sha1', 'sha256', 'sha512']
 
-/** What is wrong with the way in which a driver verifies files. */
+/** Validates a driver's `transfer`. */
 export function* mistakesOfTransfer(transfer: Transfer): Iterable<Mistake> {
   yield* mistakesOfFields('transfer', transfer, ['checksum', 'shell'])
   const { checksum } = transfer

@@ -30,13 +30,17 @@ const FIELDS: readonly string[] = [
 ]
 const NAME = /^[a-z0-9][\w.-]*$/i
 
-/** What a driver has of those that it extends. */
+/** The modes and rules that a driver inherits. */
 export interface Inherited {
   readonly modes: Readonly<Record<string, Mode>>
   readonly rules: readonly Rule[]
 }
 
-/** @throws InvalidDriver for the first mistake, which names the field */
+/**
+ * Validates a driver.
+ *
+ * @throws InvalidDriver naming the first invalid field
+ */
 export function check(data: DriverData, inherited: Inherited): void {
   for (const [field, problem] of mistakesOf(data, inherited))
     throw new InvalidDriver(`The driver ${JSON.stringify(data.name)} is invalid: ${field} ${problem}`)

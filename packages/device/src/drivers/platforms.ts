@@ -1,8 +1,8 @@
 const words = (text: string): readonly string[] => text.trim().split(/\s+/)
 
 /**
- * Names that netmiko, ntc-templates, Ansible, NAPALM and NetBox have for platforms, by the driver of their family. Those under `common` have no
- * driver. A driver's own name or alias takes precedence.
+ * The platform names of netmiko, ntc-templates, Ansible, NAPALM and NetBox, grouped by the driver that
+ * handles them. Those under `common` have no dedicated driver. A driver's own name or alias takes precedence.
  */
 export const PLATFORMS: Readonly<Record<string, readonly string[]>> = {
   'cisco-nxos': words('cisco_nexus'),

@@ -15,16 +15,16 @@ const drivers = new Map<string, Driver>()
 const families = new Map(
   Object.entries(PLATFORMS).flatMap(([family, names]) => names.map((name) => [keyOf(name), family] as const)),
 )
-/** The keys of drivers and families, by their spelling without hyphens. */
+/** Maps a name without hyphens to the key of its driver or platform. */
 const byLetters = new Map([...families.keys()].map((key) => [key.replaceAll('-', ''), key]))
 const behaviours = new WeakMap<Driver, Behaviour>()
 const parents = new WeakMap<Driver, Driver>()
 for (const each of [common, ...known]) register(each)
 
 /**
- * Checks a driver, and registers it: its name can be used in URLs from now on.
+ * Validates and registers a driver, so that its name can be used in URLs.
  *
- * @throws InvalidDriver, with the field that has the mistake
+ * @throws InvalidDriver naming the invalid field
  */
 export function driver(data: DriverData): Driver {
   const parent = drivers.get(keyOf(String(data.extends ?? common.name)))
@@ -48,7 +48,7 @@ function register(data: DriverData): Driver {
   return made
 }
 
-/** Netmiko's names have "_" in them, and an ending for the protocol. */
+/** Normalises a driver name. Netmiko's names contain "_", and may end with a protocol. */
 export function keyOf(name: string): string {
   return name
     .toLowerCase()
@@ -56,7 +56,7 @@ export function keyOf(name: string): string {
     .replace(/-(telnet|ssh|serial)$/, '')
 }
 
-/** @throws DriverNotFound, with the name that is most like it */
+/** @throws DriverNotFound suggesting the closest name */
 export function findDriver(name: string): Driver {
   const found = driverNamed(name) ?? familyOf(name)
   if (found === undefined)
@@ -64,17 +64,19 @@ export function findDriver(name: string): Driver {
   return found
 }
 
-/** Whether `findDriver` accepts a name. */
+/** Returns whether `findDriver` accepts a name. */
 export function isDriverName(name: string): boolean {
   return (driverNamed(name) ?? familyOf(name)) !== undefined
 }
 
-/** Whether a name is that of a known platform that has no driver, so that `common` drives it. */
+/**
+ * Returns whether a name belongs to a known platform without a dedicated driver, for which `common` is used.
+ */
 export function isGeneric(name: string): boolean {
   return isPlatformOnly(name) && findDriver(name).name === common.name
 }
 
-/** Whether a name is accepted, but is not one of a driver's own. */
+/** Returns whether a name is a known platform, but not a driver's name or alias. */
 export function isPlatformOnly(name: string): boolean {
   return driverNamed(name) === undefined && familyOf(name) !== undefined
 }
@@ -88,13 +90,16 @@ function familyOf(name: string): Driver | undefined {
   return family === undefined ? undefined : (drivers.get(family) ?? drivers.get(common.name))
 }
 
-/** People divide names differently: "Cisco NX-OS" in NetBox is netmiko's cisco_nxos. */
+/**
+ * Looks up a key, ignoring hyphens if necessary. Tools split names differently: NetBox's "Cisco NX-OS" is
+ * netmiko's cisco_nxos.
+ */
 function lookUp<T>(all: ReadonlyMap<string, T>, key: string): T | undefined {
   if (all.has(key) || !key.includes('-')) return all.get(key)
   return all.get(byLetters.get(key.replaceAll('-', '')) ?? key)
 }
 
-/** Everything about a driver, with what it has of others. */
+/** Returns a driver's session behaviour, including inherited fields. */
 export function behaviourOf(driver: Driver): Behaviour {
   const behaviour = behaviours.get(driver) ?? combine(driver)
   behaviours.set(driver, behaviour)
@@ -122,31 +127,31 @@ function combine(driver: Driver): Behaviour {
 }
 
 function inherit(line: readonly Driver[]): Omit<DriverData, 'name' | 'rules'> & { rules: Rules } {
-  // Of each field, the nearest driver's counts
+  // For each field, the most derived driver wins
   return { ...Object.assign({}, ...line.toReversed()), rules: rulesOf(line) }
 }
 
-/** How devices of a driver are configured, or null if neither it nor those that it extends say that. */
+/** Returns the driver's own or inherited `configuration`, or null. */
 export function configurationOf(driver: Driver): Configuration | null {
   return ancestry(driver).find(({ configuration }) => configuration !== undefined)?.configuration ?? null
 }
 
-/** How the configuration of a driver's devices is read, or null. */
+/** Returns the driver's own or inherited `backup`, or null. */
 export function backupOf(driver: Driver): Backup | null {
   return ancestry(driver).find(({ backup }) => backup !== undefined)?.backup ?? null
 }
 
-/** How the files of a driver's devices are named and verified, or null. */
+/** Returns the driver's own or inherited `transfer`, or null. */
 export function transferOf(driver: Driver): Transfer | null {
   return ancestry(driver).find(({ transfer }) => transfer !== undefined)?.transfer ?? null
 }
 
-/** All drivers that are registered. */
+/** Returns all registered drivers. */
 export function allDrivers(): Driver[] {
   return [...new Set(drivers.values())]
 }
 
-/** The rules of each driver, without those that a driver before it replaces. */
+/** Returns the rules of each driver in the chain, without those that a derived driver overrides. */
 function rulesOf(line: readonly Driver[]): Rules {
   const names = new Set<string>()
   return line.map(({ rules = {} }) => {
@@ -156,7 +161,7 @@ function rulesOf(line: readonly Driver[]): Rules {
   })
 }
 
-/** The driver, its parent, and so on. */
+/** Returns the driver followed by its ancestors. */
 export function ancestry(driver: Driver): Driver[] {
   const parent = parents.get(driver)
   return parent === undefined ? [driver] : [driver, ...ancestry(parent)]

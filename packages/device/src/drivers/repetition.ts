@@ -1,12 +1,12 @@
 /**
- * A repetition in a repetition, such as `(a+)+` or `(a|a)*`, tries so many ways on a line that almost matches that it never ends. The line is
- * the device's choice, so drivers may not have one.
+ * Detects catastrophic backtracking. A nested repetition such as `(a+)+` or `(a|a)*` takes exponential time
+ * on a line that almost matches. The device controls the input, so drivers must not contain such patterns.
  */
 
 interface Part {
-  /** Something in it is repeated. */
+  /** Whether the part contains a repetition. */
   readonly repeats: boolean
-  /** What it begins with, if that is one character or class. */
+  /** The first atom, if it is a single character or class. */
   readonly first: string | null
 }
 
@@ -15,7 +15,7 @@ const ATOM =
 const GROUP = /\((?:\?(?:<?[=!]|<[^>]*>|[a-z-]*:))?/y
 const QUANTIFIER = /(?:[*+?]|\{(\d+)(,?)(\d*)\})\??/y
 
-/** @returns the part of the pattern that takes too long, or null */
+/** Returns the part of the pattern that can backtrack catastrophically, or null. */
 export function slowPart({ source }: RegExp): string | null {
   const reader = new Reader(source)
   reader.alternatives()
@@ -31,7 +31,7 @@ class Reader {
     this.#source = source
   }
 
-  /** Everything up to the end of a group. */
+  /** Reads the alternatives up to the end of the current group. */
   alternatives(): readonly Part[] {
     const parts: Part[] = []
     do parts.push(this.#sequence())
@@ -62,7 +62,7 @@ class Reader {
     return { parts, atom: null }
   }
 
-  /** Can it be there more than once? */
+  /** Reads a quantifier, and returns whether it allows more than one occurrence. */
   #isRepeated(): boolean {
     const found = this.#take(QUANTIFIER)
     if (found === null || found[0].startsWith('?')) return false
@@ -78,7 +78,7 @@ class Reader {
   }
 }
 
-/** Do two alternatives begin with the same letter? */
+/** Returns whether two alternatives can begin with the same character. */
 function isAmbiguous(parts: readonly Part[]): boolean {
   const firsts = parts.flatMap(({ first }) => (first === null ? [] : [new RegExp(`^(?:${first})$`)]))
   const letters = Array.from({ length: 95 }, (_, index) => String.fromCharCode(32 + index))

@@ -4,83 +4,95 @@ import type { Mode } from '../session/modes.ts'
 import type { Check } from '../session/refusal.ts'
 import type { Transfer } from '../transfer/types.ts'
 
-/** How the whole configuration of a device is read. */
+/** Describes how to read a device's whole configuration. */
 export interface Backup {
-  /** Commands that show it. The first one that the device neither refuses nor answers with nothing is used. */
+  /** The commands that show the configuration. The first one that succeeds and prints something is used. */
   commands: readonly string[]
-  /** The mode for them, if it is not `start`. */
+  /** The mode in which the commands run; `start` by default. */
   mode?: string
   /** The last line of a complete configuration, apart from volatile lines. */
   end?: RegExp
-  /** If this is set, only a configuration that has such a line needs `end`. */
+  /** If set, `end` is required only of a configuration that has a line matching this pattern. */
   begin?: RegExp
-  /** Lines by which the device says that it has left out a part of the configuration. */
+  /** Lines that indicate that the device has omitted part of the configuration. */
   omissions?: readonly RegExp[]
-  /** Signs that the device has left its secrets out. They are matched against the command, a line break, and the whole output. */
+  /**
+   * Patterns that indicate withheld secrets. They are matched against the command, a line break, and the
+   * whole output.
+   */
   withheld?: readonly RegExp[]
-  /** Lines that change by themselves, and are left out. */
+  /** Lines that change on their own, such as timestamps. They are removed from the backup. */
   volatile?: readonly RegExp[]
   /**
-   * Secrets besides those that are found on any platform. A pattern's first group stays, and the rest of its match is masked. With
-   * `within`, only what that pattern matches is searched.
+   * Patterns for secrets, in addition to the built-in ones. A pattern's first group is kept, and the rest of
+   * its match is masked. `within` limits the search to the text that it matches.
    */
   secrets?: readonly (RegExp | { within: RegExp; secret: RegExp })[]
 }
 
-/** How `detect()` recognises a device. */
+/** Describes how `detect()` recognises a device. */
 export interface Detection {
-  /** A command that only reads. That of a driver with a shell is only sent to shells. */
+  /** A read-only command. If the driver has a shell mode, the command is sent only to shells. */
   command: string
-  /** It is matched against the whole output. */
+  /** The pattern that the whole output is matched against. */
   output: RegExp
-  /** The command is only sent at such a prompt. */
+  /** If set, the command is sent only if the prompt matches. */
   prompt?: RegExp
 }
 
-/** What is particular about a kind of device. A driver is data: what it leaves out is as in the driver that it extends. */
+/**
+ * The description of a kind of device. A driver is plain data, and inherits omitted fields from the driver
+ * that it extends.
+ */
 export interface DriverData {
-  /** Letters, digits and "-": it is part of URLs. */
+  /** The driver's name. It appears in URLs, so use letters, digits and "-". */
   name: string
-  /** Other names, by which the same platform is known elsewhere. */
+  /** The names that other tools use for the same platform. */
   aliases?: readonly string[]
-  /** The driver that has everything else; `common` by default. */
+  /** The driver to inherit from; `common` by default. */
   extends?: string
   /** The modes of the device, by name: `exec`, `privileged`, `config`. */
   modes?: Readonly<Record<string, Mode>>
-  /** The mode in which commands run. Without the secrets for it, it is the one that the login leads to. */
+  /**
+   * The mode in which commands run. If its secrets are missing, commands run in the mode where the login
+   * ends.
+   */
   start?: string
-  /** Commands that are sent after each login, in that mode: pager off, for example. */
+  /** Commands that are sent in the `start` mode after each login, for example to turn the pager off. */
   setUp?: readonly string[]
   /** Commands that are sent before a session is closed. */
   tearDown?: readonly string[]
-  /** What to do when the device asks something. A rule replaces that of the same name in the driver that this one extends. */
+  /** Rules for answering the device's questions. A rule replaces an inherited rule of the same name. */
   rules?: Readonly<Record<string, Rule>>
-  /** Lines by which the device refuses a command. */
+  /** Patterns for the lines with which the device refuses a command. */
   refusals?: readonly RegExp[]
   /**
-   * What the device says about configuration lines, commits and saves that it has accepted. The lines that a pattern matches are
-   * accepted; it may span several. The remarks of the driver that this one extends apply, too.
+   * Patterns for the messages that the device prints after accepted configuration lines, commits and saves.
+   * All matched lines are accepted, and a pattern may span several lines. Inherited remarks also apply.
    */
   remarks?: readonly RegExp[]
-  /** How replies to commits, saves and the like are judged. */
+  /** Success and failure patterns for particular commands, such as commits and saves. */
   checks?: readonly Check[]
-  /** Commands that change the prompt, or start a program with another one. */
+  /** Commands that change the prompt, or start a program with its own prompt. */
   relearn?: readonly RegExp[]
-  /** Lines that the device prints by itself, also behind a prompt. */
+  /** Unsolicited log lines, which the device may print even after a prompt. */
   logs?: readonly RegExp[]
-  /** How the device is configured. Lines are sent in the mode `config`, if a step leads there. */
+  /** The commands for configuring the device. Lines are sent in the mode `config`, if a step leads there. */
   configuration?: Readonly<Configuration>
-  /** How the whole configuration is read. */
+  /** The commands for reading the whole configuration. */
   backup?: Readonly<Backup>
-  /** How `upload` and `download` verify a file, and write its name in a command. */
+  /** The settings with which `upload` and `download` verify a file and quote its name. */
   transfer?: Readonly<Transfer>
-  /** How the device is recognised. It is not inherited. */
+  /** The command and output that identify the device. Not inherited. */
   detect?: Readonly<Detection>
-  /** Drivers that take over if the prompt after the login, with the line above it, matches their pattern. It is not inherited. */
+  /**
+   * Drivers that take over if the first prompt, including the line above it, matches their pattern. Not
+   * inherited.
+   */
   variants?: Readonly<Record<string, RegExp>>
 }
 
-/** A driver that has been checked. */
+/** A validated driver. */
 export interface Driver extends Readonly<DriverData> {
   readonly checked: true
 }

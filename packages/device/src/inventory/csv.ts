@@ -1,12 +1,12 @@
 import { fieldOf, isAddressName, isSecretName } from './fields.ts'
 import { MOST_DEVICES, mistake, type Row, type Source } from './source.ts'
 
-/** Tables as spreadsheets save them: a line with the names of the columns, also below a title, then a line for each device. */
+/** The column separators that spreadsheets use. */
 
 const SEPARATORS = [',', ';', '\t', '|']
-/** The names of the columns are looked for in so many lines. */
+/** The number of leading lines that are searched for the header, which may follow a title. */
 const TOP = 20
-/** Without empty lines, but with comments and rows that are not devices. */
+/** The limit on non-empty lines, including comments and rows that are not devices. */
 const MOST_LINES = 2 * MOST_DEVICES
 
 interface Line {
@@ -14,7 +14,11 @@ interface Line {
   readonly line: number
 }
 
-/** @throws InvalidInventory */
+/**
+ * Reads a table with a header line, followed by one line per device.
+ *
+ * @throws InvalidInventory
+ */
 export function readCsv(source: Source): Row[] {
   const { lines, header } = tableOf(source)
   const columns = header.cells.map((name) => name.trim().toLowerCase())
@@ -39,7 +43,10 @@ export function readCsv(source: Source): Row[] {
     })
 }
 
-/** The separator is the one that Excel names in the first line, or the one by which the line of the names has the most columns. */
+/**
+ * Parses the table. The separator is the one in Excel's `sep=` line, or else the one that gives the header
+ * the most columns.
+ */
 function tableOf(source: Source): { lines: Line[]; header: Line } {
   const [declaration = '', named] = /^"?sep=(.)"?[^\S\t]*\n/i.exec(source.text) ?? []
   const text = source.text.slice(declaration.length)
@@ -67,7 +74,7 @@ function tableOf(source: Source): { lines: Line[]; header: Line } {
   return { lines, header: header ?? best.header }
 }
 
-/** Whether a column has the name or address of a device. */
+/** Returns whether a column holds the name or address of a device. */
 export function isPlace(column: string): boolean {
   return ['name', 'url', 'host'].includes(fieldOf(column) ?? '') || isAddressName(column)
 }
@@ -81,14 +88,14 @@ function* take<T>(items: Iterable<T>, count: number): Generator<T> {
 }
 
 /**
- * The lines of a table (RFC 4180). Spaces around values are left out, except inside quotes.
+ * Parses the lines of a table (RFC 4180). Values are trimmed, except inside quotes.
  *
- * `open` is what is wrong with the quotes of a line.
+ * If a line has invalid quotes, `open` describes the problem.
  */
 export function* linesOf(text: string, separator: string, first = 1): Generator<Line & { open?: string }> {
   const between = separator === '\t' ? '[^\\S\\t\\n]*' : '[^\\S\\n]*'
   const stop = `\\${separator}\\n`
-  // Quoted, or up to the next separator; then what ends it
+  // A quoted value or the text up to the next separator, followed by its terminator
   const cell = new RegExp(
     `${between}(?:"([^"]*(?:""[^"]*)*)"${between}(?=[${stop}]|$)|([^${stop}]*))(\\${separator}|\\n|$)`,
     'y',

@@ -4,8 +4,8 @@ import { isRecord, type Values } from './values.ts'
 import type { Yaml } from './yaml.ts'
 
 /**
- * The devices of a list, or of an object by their names, also below one key such as `devices`. As in netmiko's `.netmiko.yml`, a list of
- * names in such an object is a group.
+ * Reads devices from a list or from an object keyed by name, either of which may be under a single key such
+ * as `devices`. As in netmiko's `.netmiko.yml`, a list of names in the object is a group.
  */
 export function listedRows(yaml: Yaml, content: unknown, warn: Warn): Row[] {
   if (Array.isArray(content))
@@ -46,7 +46,7 @@ function isGroup(value: unknown): value is string[] {
   return Array.isArray(value) && value.every((each) => typeof each === 'string' || typeof each === 'number')
 }
 
-/** Whether a value is several devices rather than the fields of one. */
+/** Returns whether a value holds several devices rather than the fields of one. */
 function hasDevices(name: string, value: unknown): boolean {
   if (Array.isArray(value)) return name === 'devices' || value.some(isRecord)
   if (!isRecord(value) || Object.keys(value).some(isKeyOfDevice)) return false
@@ -61,7 +61,7 @@ function isKeyOfDevice(key: string): boolean {
   return fieldOf(key) !== null || key === 'data' || key === 'connection_options'
 }
 
-/** The groups of each device. */
+/** Returns the groups of each device. */
 function groupsOf(yaml: Yaml, content: Values, warn: Warn): Map<string, string[]> {
   const groups = new Map<string, string[]>()
   for (const [group, members] of Object.entries(content))

@@ -9,26 +9,29 @@ import { messageOf, type Row } from './source.ts'
 /** A device of an inventory. */
 export interface Entry {
   readonly name: string
-  /** What `device()` takes. Its passwords are secrets. */
+  /** The target to pass to `device()`. Its passwords are wrapped as secrets. */
   readonly target: Readonly<Place>
   readonly groups: readonly string[]
-  /** All other fields. Those that are named like a password are secrets. */
+  /** All other fields. Values whose names suggest a password are wrapped as secrets. */
   readonly data: Readonly<Record<string, unknown>>
-  /** Why this device cannot be used, if that is so. It is then the device's outcome of every run, and `target` leads nowhere. */
+  /**
+   * Set if the device cannot be used. Every run then reports this error for the device, and `target` is a
+   * placeholder.
+   */
   readonly error?: InvalidInventory
 }
 
-/** An entry whose name may have to change. */
+/** An entry whose name may still be changed to make it unique. */
 export interface Draft extends Entry {
   readonly line: number
-  /** `false` if its name is only that of its host, where other devices may be. */
+  /** `false` if the name was derived from the host, which other devices may share. */
   readonly isNamed: boolean
 }
 
-/** The fields as they are written, by the `data` of their entry. */
+/** The original fields of each entry, keyed by the entry's `data`. */
 const written = new WeakMap<Entry['data'], Fields>()
 
-/** A row with a mistake becomes an entry with `error`. */
+/** Converts a row to a draft entry. An invalid row becomes an entry with `error`. */
 export function draftOf(row: Row, defaults: PlaceDefaults): Draft {
   const fields = new Fields(row.fields)
   written.set(fields.data, fields)
@@ -49,7 +52,7 @@ export function draftOf(row: Row, defaults: PlaceDefaults): Draft {
       isNamed: own !== undefined,
     }
   } catch (cause) {
-    // An address that cannot be read may have a password in it
+    // Do not show an unparsable address, because it may contain a password
     const shown = own ?? (/^[\w.-]+$/.test(address ?? '') ? address : undefined) ?? `line ${row.line}`
     const about = { device: shown, ...(cause instanceof DriverNotFound && { cause }) }
     const error = new InvalidInventory(`${row.file}:${row.line}: ${messageOf(cause)}`, about)
@@ -64,17 +67,20 @@ function stringOf(value: unknown): string | undefined {
     : String(value).trim().replace(/\s+/g, ' ')
 }
 
-/** So that a filter for its platform does not hide a device that cannot be used. */
+/** Keeps the driver of an unusable device, so that filtering by platform does not hide it. */
 function driverOf(platform = 'common'): Pick<Place, 'driver'> {
   return isDriverName(platform) ? { driver: findDriver(platform).name } : {}
 }
 
-/** The platform of a device as its inventory names it. */
+/** Returns a device's platform as its inventory spells it. */
 export function writtenPlatform({ data }: Entry): string | undefined {
   return stringOf(written.get(data)?.get('driver'))
 }
 
-/** The value of a column or key that is not in `data`, as it is written. Secrets, and URLs that may have one, are left out. */
+/**
+ * Returns the original value of a field that is not in `data`. Secrets, and URLs that may contain one, yield
+ * undefined.
+ */
 export function writtenValue({ data }: Entry, name: string): unknown {
   const isPublic = ['name', 'host', 'protocol', 'port', 'driver', 'username'].includes(fieldOf(name) ?? '')
   const value = isPublic ? written.get(data)?.written(plain(name)) : undefined
@@ -101,9 +107,9 @@ function groupsOf(value: unknown): string[] {
 }
 
 /**
- * The entries by their names. Several devices at one host have its port in their names.
+ * Indexes the entries by name. Unnamed devices that share a host get their port appended.
  *
- * @param complain makes the error for two devices of one name.
+ * @param complain creates the error for a duplicate name.
  */
 export function byName(
   drafts: readonly Draft[],

@@ -2,9 +2,12 @@ import { isIP } from 'node:net'
 import { secret } from '../target/secret.ts'
 import { isEmpty, isRecord, Literal, mapValues, Unevaluated, usable, type Values } from './values.ts'
 
-/** The fields of a device, by the names that netmiko, nornir and Ansible have for them. If several are given, the first one counts. */
+/**
+ * The names that netmiko, nornir and Ansible use for each device field. If several are given, the first
+ * listed wins.
+ */
 const NAMES = {
-  // With a field for the address, too, that of the host has the name
+  // If another field holds the address, these hold the device's name
   label: ['hostname', 'host'],
   name: ['name', 'inventory_hostname'],
   url: ['url'],
@@ -37,7 +40,10 @@ const NAMES = {
   groups: ['groups', 'group'],
 } satisfies Record<string, readonly string[]>
 
-/** Columns of NetBox and of spreadsheets that are the address if they look like one. They are data, too. */
+/**
+ * NetBox and spreadsheet columns that supply the address if their value looks like one. They also stay in
+ * `data`.
+ */
 const ADDRESS =
   /^((primary|management|mgmt)_?(ip(v?[46])?(_addr(ess)?)?|address)|ipv?[46](_address)?|ip_?addr(ess)?|address)$/
 
@@ -46,34 +52,34 @@ export type Field = keyof typeof NAMES
 const FIELDS: ReadonlyMap<string, string> = new Map(
   Object.entries(NAMES).flatMap(([field, names]) => names.map((name) => [name, field] as const)),
 )
-/** Also if `password` is misspelt. */
+/** Matches the names of secrets, including misspellings of `password`. */
 const SECRET =
   /(^|_)(pas+(w\w*|code|phrase|ord)?|pwd?|pin|psk|secret|token|community|enable|private_key|api_?key|auth_secondary)s?$/
-/** A login in a URL, or the arguments of `sshpass`, as Ansible's inventories have them. */
+/** Matches credentials in a URL, or an `sshpass` command, both of which occur in Ansible inventories. */
 const LOGIN = /[^\s:/@]:[^\s/@]{1,256}@|\bsshpass\b/
 
-/** The field that a column or key means, in any letter case; null if it is data. */
+/** Returns the device field for a column or key, ignoring case. Returns null if the column is plain data. */
 export function fieldOf(name: string): string | null {
   return FIELDS.get(plain(name)) ?? null
 }
 
-/** Whether values of this name are secret. */
+/** Returns whether values with this name are secret. */
 export function isSecretName(name: string): boolean {
   return SECRET.test(plain(name))
 }
 
-/** Whether a column may have the address of a device. */
+/** Returns whether a column may hold the address of a device. */
 export function isAddressName(name: string): boolean {
   return ADDRESS.test(plain(name))
 }
 
-/** NetBox and spreadsheets write addresses with the length of their network. */
+/** Strips the prefix length that NetBox and spreadsheets append to an address. */
 export function withoutMask(host: string): string {
   const address = host.replace(/\/\d+$/, '')
   return isIP(address) ? address : host
 }
 
-/** A name without the differences of letter case, spaces and hyphens. */
+/** Converts a name to lower case, with underscores for spaces and hyphens. */
 export function plain(name: string): string {
   return name
     .trim()
@@ -81,24 +87,27 @@ export function plain(name: string): string {
     .replace(/[\s-]+/g, '_')
 }
 
-/** What an inventory says about one device. */
+/** The fields of one device in an inventory. */
 export class Fields {
   readonly #given: ReadonlyMap<string, unknown>
-  /** All fields that are not for the login. Values with the name of a secret are secrets. */
+  /** All fields that the login does not use. Values with a secret's name are wrapped as secrets. */
   readonly data: Values
 
   constructor(fields: Values) {
     const given = Object.entries(fields).filter(([, value]) => !isEmpty(value))
     this.#given = new Map(given.map(([name, value]) => [plain(name), value]))
     const others = given.filter(([name]) => fieldOf(name) === null)
-    // nornir has them in an object of their own
+    // nornir nests these fields under `data`
     const flat = others.flatMap(([name, value]) =>
       plain(name) === 'data' && isRecord(value) ? Object.entries(value) : [[name, value] as const],
     )
     this.data = Object.fromEntries(flat.map(([name, value]) => [name, dataOf(value, isSecretName(name))]))
   }
 
-  /** Undefined if it is empty or missing, and `Unevaluated` if it is a template or encrypted. */
+  /**
+   * Returns a field's value: undefined if it is empty or missing, and `Unevaluated` if it is a template or
+   * encrypted.
+   */
   get(field: Field): unknown {
     const name = NAMES[field].find((each) => this.#given.has(each))
     const value = name === undefined ? undefined : usable(this.#given.get(name))
@@ -106,18 +115,24 @@ export class Fields {
     return this.#address() ?? value
   }
 
-  /** The value of a column or key with this plain name. */
+  /** Returns the value of the column or key with this normalised name. */
   written(name: string): unknown {
     return usable(this.#given.get(name))
   }
 
-  /** Without a field `name`, `host` and `hostname` may only be what the device is called. */
+  /**
+   * Returns whether `host` or `hostname` may be just the device's name, which is possible only without a
+   * `name` field.
+   */
   #isLabel(name: string, value: unknown): boolean {
     const isAddress = typeof value === 'string' && isIP(withoutMask(value)) !== 0
     return NAMES.label.includes(name) && !this.#given.has('name') && !isAddress
   }
 
-  /** The first such column, but IPv4 before IPv6. `address` may also be that of a building. */
+  /**
+   * Returns the first address column's value, preferring IPv4. `address` must look like a host, because it
+   * may be a street address.
+   */
   #address(): unknown {
     const found = [...this.#given].filter(
       ([name, value]) =>
@@ -127,7 +142,7 @@ export class Fields {
   }
 }
 
-/** Many devices share the objects of their groups, so each object is converted once. */
+/** Caches converted objects, because many devices share the objects of their groups. */
 const converted = { open: new WeakMap<object, unknown>(), hidden: new WeakMap<object, unknown>() }
 
 function dataOf(value: unknown, isHidden: boolean): unknown {

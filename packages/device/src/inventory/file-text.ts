@@ -7,9 +7,9 @@ import { mistake } from './source.ts'
 const LARGEST_FILE = 8 * 1024 * 1024
 
 /**
- * The text of a file, as keyboards type it, with the line ends of Unix.
+ * Reads a text file, normalised to NFC and Unix line endings.
  *
- * @throws InvalidInventory if it cannot be read, is too large, or is not text
+ * @throws InvalidInventory if the file is unreadable, too large, or not text
  */
 export function fileText(file: string): string {
   const invalid = (cause: string) => new InvalidInventory(`${file} cannot be read: ${cause}`)
@@ -23,7 +23,7 @@ export function fileText(file: string): string {
   return text.normalize('NFC')
 }
 
-/** A path with the user's home for a leading `~`. */
+/** Expands a leading `~` to the user's home folder. */
 export function fromHome(path: string): string {
   return path.replace(/^~(?=\/)/, () => homedir())
 }

@@ -5,7 +5,9 @@ import { type Entry, writtenPlatform, writtenValue } from './entry.ts'
 import { fieldOf, plain } from './fields.ts'
 import { Unevaluated } from './values.ts'
 
-/** Whether a device has all these values. A value that is a list has to contain the wanted one. */
+/**
+ * Returns a predicate for entries that have all the given values. A list matches if it contains the value.
+ */
 export function matcherOf(which: Readonly<Record<string, string>>): (entry: Entry) => boolean {
   const tests = Object.entries(which).map(([name, value]) =>
     fieldOf(name) === 'driver' ? driverTest(value) : valueTest(name, String(value)),
@@ -13,7 +15,10 @@ export function matcherOf(which: Readonly<Record<string, string>>): (entry: Entr
   return (entry) => tests.every((test) => test(entry))
 }
 
-/** Drivers have many names. But a platform without a driver of its own does not stand for all others of its family. */
+/**
+ * Matches a driver under any of its names. A platform without a dedicated driver matches only itself, not its
+ * whole family.
+ */
 function driverTest(wanted: string): (entry: Entry) => boolean {
   const { name } = findDriver(wanted)
   if (isPlatformOnly(wanted)) return (entry) => keyOf(writtenPlatform(entry) ?? '') === keyOf(wanted)
@@ -28,7 +33,10 @@ function valueTest(name: string, wanted: string): (entry: Entry) => boolean {
       .some((each) => !(each instanceof Unevaluated) && String(each) === wanted)
 }
 
-/** The value of a field by any of its names, in any letter case; undefined if the device has none. */
+/**
+ * Returns a field's value by any of its names, ignoring case. Returns undefined if the device has no such
+ * field.
+ */
 export function fieldValue(entry: Entry, name: string): unknown {
   if (name === 'name') return entry.name
   const value = dataValue(entry, name)

@@ -13,7 +13,7 @@ import { parseYaml, type Yaml } from './yaml.ts'
 
 const SECTION = /^[ \t]*\[[^\s\]]+\][ \t]*([#;].*)?$/m
 
-/** The devices of a file or folder of any format. */
+/** Reads the devices from a file or folder in any supported format. */
 export async function rowsOf(
   path: string,
   reader: AnsibleReader,
@@ -33,7 +33,10 @@ function sourceOf(file: string, { vault }: AnsibleReader): Source {
   return { file, text }
 }
 
-/** By the ending. Ansible's inventories have any name, so otherwise by the content. */
+/**
+ * Detects the format by the extension. Falls back to the content, because Ansible inventories can have any
+ * name.
+ */
 function formatOf({ file, text }: Source): 'csv' | 'yaml' | 'ini' | 'ssh' {
   const ending = extname(file).toLowerCase()
   if (['.yaml', '.yml', '.json'].includes(ending)) return 'yaml'
@@ -50,7 +53,10 @@ function formatOf({ file, text }: Source): 'csv' | 'yaml' | 'ini' | 'ssh' {
   )
 }
 
-/** NetBox also exports patch panels and the like, which have neither a name nor an address. */
+/**
+ * Returns false and warns for a row without a name or address. NetBox exports such rows for patch panels and
+ * the like.
+ */
 function isDevice(row: Row, { warn }: AnsibleReader): boolean {
   if (Object.entries(row.fields).some(([column, value]) => value !== '' && isPlace(column))) return true
   warn(row, 'the row has no name, host or url, and is left out')

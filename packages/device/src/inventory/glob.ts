@@ -2,7 +2,8 @@ import { existsSync, readdirSync } from 'node:fs'
 import { join, parse, sep } from 'node:path'
 
 /**
- * The files that an absolute path with wildcards of glob(7) means, in lexical order. Node.js has this only since version 22.
+ * Returns the files that match an absolute glob(7) pattern, in lexical order. Node.js has `fs.glob` only
+ * since version 22.
  */
 export function filesLike(path: string): string[] {
   const { root } = parse(path)

@@ -16,7 +16,7 @@ import { type Outcome, outcomesOf, type RunOptions, type Work } from './run.ts'
 export interface InventoryDefaults extends PlaceDefaults, DeviceOptions {}
 
 /**
- * Many devices, by their names.
+ * A collection of named devices.
  *
  * @example
  * const inventory = await Inventory.read('hosts.csv')
@@ -25,10 +25,13 @@ export interface InventoryDefaults extends PlaceDefaults, DeviceOptions {}
 export class Inventory implements Iterable<Entry> {
   readonly #entries: ReadonlyMap<string, Entry>
   readonly #options: DeviceOptions
-  /** Inventories that were filtered share them, and so their sessions. */
+  /** The devices created so far. Filtered inventories share this map, and therefore the sessions. */
   readonly #devices: Map<string, Device>
 
-  /** What was left out of the files, each with its file and line: rows that are not devices, for example. */
+  /**
+   * Messages about skipped parts of the files, such as rows that are not devices. Each names its file and
+   * line.
+   */
   readonly warnings: readonly string[]
 
   private constructor(
@@ -43,13 +46,14 @@ export class Inventory implements Iterable<Entry> {
   }
 
   /**
-   * Reads a table (`.csv`), a list or an object of devices (`.yaml`, `.json`), an inventory of Ansible (a file or a folder), nornir or
-   * netmiko, or the hosts of an `ssh_config`. A file may have 8 MiB, and an inventory 100,000 devices. A device that cannot be used has an
-   * `error` in its entry, and fails alone.
+   * Reads a table (`.csv`), a list or object of devices (`.yaml`, `.json`), an Ansible inventory (file or
+   * folder), a nornir or netmiko inventory, or the hosts of an `ssh_config`. The limits are 8 MiB per file
+   * and 100,000 devices. An unusable device has an `error` in its entry, and does not affect the others.
    *
-   * `vaultPassword` decrypts what `ansible-vault` has encrypted; the default is the file that `ANSIBLE_VAULT_PASSWORD_FILE` names.
+   * `vaultPassword` decrypts `ansible-vault` data. By default, it is read from the file that
+   * `ANSIBLE_VAULT_PASSWORD_FILE` names.
    *
-   * @throws InvalidInventory, with the file, the line and the cause, if a file cannot be read or no device can be used
+   * @throws InvalidInventory naming the file, line and cause, if a file cannot be read or no device is usable
    */
   static async read(
     file: string,
@@ -62,7 +66,8 @@ export class Inventory implements Iterable<Entry> {
   }
 
   /**
-   * An inventory of these devices. They are named after their hosts, with the port if there are several at one host.
+   * Creates an inventory from targets. Devices are named after their hosts, plus the port if several share a
+   * host.
    *
    * @throws InvalidUrl, UnsupportedProtocol or DriverNotFound
    */
@@ -77,7 +82,10 @@ export class Inventory implements Iterable<Entry> {
     return new Inventory({ entries: byName(drafts, complain) }, options, new Map())
   }
 
-  /** The devices that have all these values, or for which the function returns true. `groups` is one of the device's groups. */
+  /**
+   * Returns the devices that have all the given values, or that satisfy a predicate. `groups` matches any one
+   * of a device's groups.
+   */
   filter(which: Readonly<Record<string, string>> | ((entry: Entry) => boolean)): Inventory {
     const matches = typeof which === 'function' ? which : matcherOf(which)
     const found = [...this.#entries].filter(([, entry]) => matches(entry))
@@ -85,10 +93,10 @@ export class Inventory implements Iterable<Entry> {
   }
 
   /**
-   * The device of this name, always the same.
+   * Returns the device with this name, the same object on every call.
    *
-   * @throws RangeError if there is none
-   * @throws InvalidInventory if it cannot be used
+   * @throws RangeError if there is no such device
+   * @throws InvalidInventory if the device is unusable
    */
   get(name: string): Device {
     const entry = this.#entries.get(name)
@@ -100,8 +108,9 @@ export class Inventory implements Iterable<Entry> {
   }
 
   /**
-   * Runs a command, or a function, on all devices. Each device has one outcome, which comes as soon as it is known; a failure is its
-   * `error`. Nothing runs before the loop over the outcomes begins. Sessions that were not open before are closed.
+   * Runs a command or a function on all devices, and yields one outcome per device as soon as it is known. A
+   * failure is reported in the outcome's `error`. Nothing runs until iteration starts. Sessions that this
+   * call opens are closed again.
    */
   run(command: string, options?: RunOptions): AsyncIterable<Outcome<string>>
   run<T>(work: Work<T>, options?: RunOptions): AsyncIterable<Outcome<T>>
@@ -121,13 +130,16 @@ export class Inventory implements Iterable<Entry> {
   }
 
   /**
-   * Runs a command on all devices again and again. A device has its next turn `every` ms after the last one began, or when that is over and
-   * its outcome was read, if that takes longer. A failure is an outcome with `error`, and the device is tried again at its next turn.
+   * Runs a command on all devices periodically. Each run on a device starts `every` ms after the previous one
+   * started, but not before the previous outcome has been read. A failure yields an outcome with `error`, and
+   * the device is retried at the next interval.
    *
-   * Sessions stay open until the loop ends or `signal` is aborted. `limit` is how many devices are asked at once.
+   * Sessions stay open until the loop ends or `signal` is aborted. `limit` is the number of devices polled at
+   * once.
    *
    * @example
-   * for await (const { device, value } of inventory.poll('uptime', { every: 30_000 })) console.log(device, value?.text)
+   * for await (const { device, value } of inventory.poll('uptime', { every: 30_000 })) console.log(device,
+   * value?.text)
    */
   poll(command: string, options: PollOptions): AsyncIterable<Outcome<Reply>> {
     checkNames('option of poll()', options, ['every', 'limit', 'signal'])
@@ -145,7 +157,11 @@ export class Inventory implements Iterable<Entry> {
   }
 }
 
-/** @throws TypeError or RangeError for a value that cannot be used */
+/**
+ * Validates the defaults, and splits them into device options and target fields.
+ *
+ * @throws TypeError or RangeError for an invalid value
+ */
 function partsOf(defaults: InventoryDefaults): { options: DeviceOptions; place: PlaceDefaults } {
   const { connectTimeout, timeout, settle, maxOutput, ...place } = defaults
   const given = Object.entries({ connectTimeout, timeout, settle, maxOutput })

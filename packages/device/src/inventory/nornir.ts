@@ -6,9 +6,9 @@ import { messageOf, mistake, type Row } from './source.ts'
 import { isEmpty, isRecord, recordOf, type Values } from './values.ts'
 import { parseYaml } from './yaml.ts'
 
-/** The plugins whose `connection_options` count: the first one that a device has options for. */
+/** The plugins whose `connection_options` are read. The first one for which a device has options is used. */
 const PLUGINS = ['netmiko', 'scrapli', 'napalm', 'paramiko']
-/** Fields of a device, by the names that these plugins have for them in `extras`. */
+/** The names that these plugins use in `extras` for each device field. */
 const EXTRAS = {
   secret: ['secret', 'auth_secondary', 'enable_password'],
   key_file: ['key_file', 'auth_private_key', 'key_filename'],
@@ -26,12 +26,12 @@ export interface NornirFiles {
   readonly defaults: string | undefined
 }
 
-/** The file of this name in a folder, with either ending of YAML. */
+/** Finds `name.yaml` or `name.yml` in a folder. */
 export function yamlIn(folder: string, name: string): string | undefined {
   return [`${name}.yaml`, `${name}.yml`].map((each) => join(folder, each)).find((each) => existsSync(each))
 }
 
-/** The files beside one with devices, if that looks like nornir's. */
+/** Finds the groups and defaults files next to a hosts file, if it looks like a nornir hosts file. */
 export function filesBeside(hosts: string, rows: readonly Row[]): NornirFiles {
   const isHosts =
     /host/i.test(basename(hosts)) || rows.some(({ fields }) => 'hostname' in fields && 'groups' in fields)
@@ -41,7 +41,7 @@ export function filesBeside(hosts: string, rows: readonly Row[]): NornirFiles {
   return { hosts, groups, defaults }
 }
 
-/** The files that nornir's `config.yaml` names; null if the content is something else. */
+/** Returns the files that nornir's `config.yaml` names, or null if `content` is not such a configuration. */
 export function configuredFiles(file: string, content: unknown): NornirFiles | null {
   const { plugin, options } = recordOf(recordOf(content).inventory)
   if (plugin === undefined && options === undefined) return null
@@ -56,7 +56,10 @@ export function configuredFiles(file: string, content: unknown): NornirFiles | n
   return { hosts: pathOf('host_file', 'hosts.yaml'), groups, defaults }
 }
 
-/** The devices with what they inherit: from their groups in their order, each before its own parents, and last from the defaults. */
+/**
+ * Adds inherited values to each row: first from its groups in order, each before its parents, and last from
+ * the defaults.
+ */
 export async function inherited(rows: readonly Row[], files: NornirFiles): Promise<Row[]> {
   const [groups, defaults] = [await contentOf(files.groups), await contentOf(files.defaults)]
   return rows.map((row) => {
@@ -93,13 +96,16 @@ function loginOf(layer: Values): Values {
   return Object.fromEntries(Object.entries(layer).filter(([name]) => fieldOf(name) !== null))
 }
 
-/** `data`, and other keys that nornir itself does not have. */
+/** Returns a layer's `data`, merged with any keys that nornir does not define. */
 function dataOf({ data, connection_options: _, ...others }: Values): Values {
   const loose = Object.entries(others).filter(([name, value]) => fieldOf(name) === null && !isEmpty(value))
   return { ...Object.fromEntries(loose), ...(isRecord(data) ? data : !isEmpty(data) && { data }) }
 }
 
-/** Options for a connection take precedence over the plain fields, even those of the defaults over those of the device. */
+/**
+ * Returns the layers from `connection_options`. They override plain fields, even if the options are defaults
+ * and the fields are the device's own.
+ */
 function connectionOf(layers: readonly Values[]): Values[] {
   const all = layers.map(({ connection_options: options }) => recordOf(options))
   const plugin = PLUGINS.find((name) => all.some((each) => isRecord(each[name]))) ?? ''
@@ -117,12 +123,12 @@ function isText(value: unknown): boolean {
   return !isEmpty(value) && typeof value !== 'boolean'
 }
 
-/** Of each key, the first value. */
+/** Merges layers. For each key, the first value wins. */
 function merged(layers: readonly Values[]): Values {
   return Object.fromEntries(layers.toReversed().flatMap((layer) => Object.entries(layer)))
 }
 
-/** Of each field, the value of the first layer that has it under any of its names. */
+/** Merges layers. For each field, the first layer that has it under any name wins. */
 function byField(layers: readonly Values[]): Values {
   const taken = new Set<string>()
   return Object.fromEntries(

@@ -19,9 +19,9 @@ export interface PlaceDefaults extends Omit<Place, 'url' | 'name'> {
 }
 
 /**
- * Where a device is, and what is needed to log in there. What a URL says counts more than other fields.
+ * Builds a device's target from its fields. Values in a URL take precedence over separate fields.
  *
- * @throws DeviceError without secrets in its message
+ * @throws DeviceError whose message contains no secrets
  */
 export function placeOf(fields: Fields, row: Row, defaults: PlaceDefaults): Place {
   const { username, protocol, port, jump: usual, ...others } = defaults
@@ -33,7 +33,7 @@ export function placeOf(fields: Fields, row: Row, defaults: PlaceDefaults): Plac
   const named = text('driver') ?? address.driver ?? others.driver ?? 'common'
   const driver = driverName(named)
   const user = address.user ?? text('username', username)
-  // Tables with empty cells make 22.0 of 22
+  // Tools may export 22 as 22.0 if the column has empty cells
   const ownPort = address.port ?? text('port')?.replace(/\.0+$/, '')
   const password = address.password ?? text('password', others.password)
   const given = written.includes('://')
@@ -50,7 +50,7 @@ export function placeOf(fields: Fields, row: Row, defaults: PlaceDefaults): Plac
   const own = { ...secretsOf(fields.get('secrets')), ...(enable !== undefined && { enable: secret(enable) }) }
   const sshConfig = textOf(fields.written('ssh_config_file'), 'ssh_config_file', others.sshConfig)
   const settings = { ...others, ...(sshConfig !== undefined && { sshConfig: fromHome(sshConfig) }) }
-  // Groups may have a jump host for all others
+  // Ignore the jump host for a local device, which may have inherited it from a group
   const jump = given === 'local' ? undefined : (row.jump ?? text('jump')?.split(/[\s,]+/) ?? usual)
   if (jump instanceof InvalidInventory) throw jump
   const place: Place = {
@@ -72,7 +72,7 @@ export function placeOf(fields: Fields, row: Row, defaults: PlaceDefaults): Plac
   return place
 }
 
-/** The same place, with the password of its URL as a secret, and with defaults for what it leaves out. */
+/** Applies the defaults to a target, and moves a password from its URL into a secret. */
 export function normalised(target: Target, defaults: PlaceDefaults): Place {
   const { username, protocol, port, ...others } = defaults
   const place = typeof target === 'string' ? { url: target } : target
@@ -98,24 +98,29 @@ export function normalised(target: Target, defaults: PlaceDefaults): Place {
   }
 }
 
-/** Older inventories may mean something else by this field, so it is data, too, and only data if it names no encoding. */
+/**
+ * Reads the field `encoding`. Existing inventories may use that name for something else, so it stays in
+ * `data`, and applies only if it names an encoding.
+ */
 function encodingIn(data: Fields['data']): Pick<Place, 'encoding'> {
   const encoding = Object.entries(data).find(([name]) => plain(name) === 'encoding')?.[1]
   return isEncoding(encoding) ? { encoding } : {}
 }
 
-/** The name that the inventory has stays with the device, unless it is the driver's own. */
+/** Resolves the driver, and keeps the inventory's name as `platform` if the two differ. */
 function driverFields(name: string): Pick<Place, 'driver' | 'platform'> {
   const driver = driverName(name)
   return keyOf(name) === driver ? { driver } : { driver, platform: name }
 }
 
-/** `autodetect` is an alias of `common`, but makes the device look for its driver. */
+/**
+ * Resolves a driver name, but keeps `autodetect`: it is an alias of `common` that also turns on detection.
+ */
 function driverName(name: string): string {
   return /^autodetect$/i.test(name) ? 'autodetect' : findDriver(name).name
 }
 
-/** Hosts on the way, without passwords in their URLs. As with ssh itself, the same files say how to reach them. */
+/** Normalises jump hosts. As in ssh, they use the same configuration and known_hosts files as the device. */
 function jumpsOf(jump: Target | readonly Target[], { sshConfig, knownHosts }: PlaceDefaults): Place[] {
   const files = {
     ...(sshConfig !== undefined && { sshConfig }),
@@ -132,7 +137,7 @@ const OPTIONS: Readonly<Record<string, string>> = {
 const LOGIN = ['username', 'protocol', 'port', 'driver', 'password', 'secrets', 'encoding']
 const SSH_OPTIONS = ['hostKey', 'legacy', 'identity', 'knownHosts', 'sshConfig', 'jump', 'onward']
 
-/** @throws TypeError for a name that does not exist, or a password that everybody could see. */
+/** @throws TypeError for an unknown field, or a password given as a plain string. */
 export function checkDefaults(defaults: PlaceDefaults): void {
   const known = [...LOGIN, ...SSH_OPTIONS]
   const unknown = Object.keys(defaults).find((name) => !known.includes(name))
@@ -148,13 +153,13 @@ export function checkDefaults(defaults: PlaceDefaults): void {
 type Parts = Pick<Address, 'user' | 'host'> & { protocol: string; port: string | number | null }
 
 function urlOf({ protocol, user, host, port }: Parts): string {
-  // A program and a transcript have no user or port
+  // Local programs and transcripts have no user or port
   if (protocol === 'local' || protocol === 'replay') return `${protocol}://${host}`
   const login = user === null ? '' : `${encodeURIComponent(user)}@`
   return `${protocol}://${login}${host.includes(':') && isIPv6(host) ? `[${host}]` : host}${port === null ? '' : `:${port}`}`
 }
 
-/** Those that have no field of their own, by their names. */
+/** Reads the field `secrets`, which holds named secrets that have no dedicated field. */
 function secretsOf(value: unknown = {}): Record<string, Secret> {
   if (!isRecord(value))
     throw new InvalidInventory('secrets is not an object with the names of secrets, such as enable')
@@ -163,7 +168,10 @@ function secretsOf(value: unknown = {}): Record<string, Secret> {
   )
 }
 
-/** Undefined for a value that cannot be evaluated if the caller has a default for it. */
+/**
+ * Converts a value to a string. An unevaluated value yields undefined if there is a fallback, and throws
+ * otherwise.
+ */
 function textOf(value: unknown, field: string, fallback?: unknown): string | undefined {
   if (value === undefined || (value instanceof Unevaluated && fallback !== undefined)) return undefined
   if (value instanceof Unevaluated) {

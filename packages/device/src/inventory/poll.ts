@@ -6,7 +6,7 @@ import { eitherOf, failureOf, type Outcome, type RunOptions } from './run.ts'
 
 /** Options of {@link Inventory.poll}. */
 export interface PollOptions extends RunOptions {
-  /** The time from one turn of a device to its next one, in ms. */
+  /** The interval between runs on a device, in ms. */
   every: number
 }
 
@@ -19,16 +19,20 @@ interface Job extends PollOptions {
 
 interface Turn {
   readonly entry: Entry
-  /** When it is, by `performance.now()`. */
+  /** The scheduled time, on the `performance.now()` clock. */
   readonly at: number
 }
 
-/** First turns are so many ms apart, and later ones with them: otherwise all devices would reply in one instant. */
+/**
+ * The delay between the first polls of consecutive devices. Without it, all devices would reply at the same
+ * instant in every round.
+ */
 const GAP = 10
 
 /**
- * Asks devices again and again. A device has its next turn `every` ms after the last one began, but not before the last outcome was
- * taken. So a device is never asked twice at once, and a slow reader makes polls rarer instead of losing outcomes or filling the memory.
+ * Polls devices periodically. Each poll starts `every` ms after the previous one started, but not before its
+ * outcome has been read. So polls of a device never overlap, and a slow reader slows polling down instead of
+ * losing outcomes or exhausting memory.
  */
 export async function* pollsOf(job: Job): AsyncGenerator<Outcome<Reply>, void> {
   const polls = new Polls(job)
@@ -51,7 +55,7 @@ class Polls {
   readonly #due = new Set<Turn>()
   readonly #running = new Set<Promise<void>>()
   readonly #finished: { turn: Turn; outcome: Outcome<Reply> }[] = []
-  /** Devices whose session was opened here. */
+  /** The devices whose sessions this poller opened. */
   readonly #opened = new Set<Device>()
   #wake = () => {}
 
@@ -65,7 +69,7 @@ class Polls {
     for (const [index, entry] of entries.entries()) this.#plan({ entry, at: now + index * gap })
   }
 
-  /** The next outcome; null after the signal was aborted, or if there are no devices. */
+  /** Resolves to the next outcome, or to null if the signal was aborted or there are no devices. */
   async next(): Promise<Outcome<Reply> | null> {
     for (;;) {
       const done = this.#finished.shift()
@@ -82,7 +86,7 @@ class Polls {
     }
   }
 
-  /** Ends what runs, and the sessions. */
+  /** Cancels the running polls, and closes the sessions. */
   async end(): Promise<void> {
     this.#left.abort()
     for (const timer of this.#timers) clearTimeout(timer)
@@ -107,7 +111,7 @@ class Polls {
       this.#due.delete(turn)
       const done = this.#ask(turn.entry).then((outcome) => {
         this.#running.delete(done)
-        // What was stopped has no outcome
+        // A cancelled poll yields no outcome
         if (!(this.#signal.aborted && outcome.error instanceof Cancelled))
           this.#finished.push({ turn, outcome })
         this.#wake()

@@ -1,25 +1,25 @@
 import { hostname } from 'node:os'
 import { InvalidInventory } from '../target/errors.ts'
 
-/** Ansible's connections that are ssh. */
+/** The Ansible connection types that use ssh. */
 const SSH = ['network_cli', 'smart', 'paramiko', 'paramiko_ssh', 'libssh']
 const LOOPBACK = /^(localhost(\.localdomain)?|127\.0\.0\.1|::1)$/i
 
-/** What an inventory says about a device besides its protocol. */
+/** The facts about a device that decide whether a `local` connection means this machine. */
 interface Host {
   readonly name: string
   readonly host: string
   readonly hasPort: boolean
   readonly hasLogin: boolean
   readonly isNetworkDevice: boolean
-  /** The protocol is that of a group. */
+  /** Whether the protocol was inherited from a group. */
   readonly isInherited: boolean
 }
 
 /**
- * The protocol that the field `protocol` or `ansible_connection` means.
+ * Resolves the field `protocol` or `ansible_connection` to a protocol.
  *
- * @throws InvalidInventory if it is not supported, or if it is not clear which machine is meant
+ * @throws InvalidInventory if the protocol is unsupported, or it is unclear which machine is meant
  */
 export function protocolOf(written: string | undefined, host: Host): string | undefined {
   const name = written?.toLowerCase().replace(/^ansible\.\w+\./, '')
@@ -32,12 +32,13 @@ export function protocolOf(written: string | undefined, host: Host): string | un
 }
 
 /**
- * Older inventories have `ansible_connection=local` for routers, too: Ansible's network modules then ran locally, and logged in by
- * themselves. Commands for a router must never run in the local shell.
+ * Decides what `ansible_connection=local` means. Legacy inventories set it for routers too, because Ansible's
+ * network modules once ran locally and logged in themselves. A router's commands must never run in the local
+ * shell.
  */
 function localOrSsh({ name, host, hasPort, hasLogin, isNetworkDevice, isInherited }: Host): string {
   const isHere = (each: string) => LOOPBACK.test(each) || each === hostname()
-  // A forwarded port of this machine may lead to a router
+  // A port on this machine may be forwarded to a router
   const isForwarded = hasPort && (isNetworkDevice || !isInherited)
   if (isHere(name) && isHere(host) && !isForwarded) return 'local'
   if (isNetworkDevice || hasPort || (host !== name && !isHere(host))) return 'ssh'

@@ -8,13 +8,13 @@ import { MOST_DEVICES, mistake, type Warn } from './source.ts'
 
 const MOST_SHOWN = 20
 
-/** What the files of an inventory have. */
+/** The result of reading an inventory. */
 export interface Contents {
   readonly entries: Map<string, Entry>
   readonly warnings: readonly string[]
 }
 
-/** @throws InvalidInventory, with the file and the line */
+/** @throws InvalidInventory naming the file and the line */
 export async function readEntries(
   file: string,
   defaults: PlaceDefaults,
@@ -40,7 +40,10 @@ export async function readEntries(
   }
 }
 
-/** @throws InvalidInventory with a line for each mistake: nobody wants to find them one by one */
+/**
+ * @throws InvalidInventory if no device is usable. It lists the problems together, so that they can be fixed
+ *   in one pass
+ */
 function checkAnyUsable(drafts: readonly Draft[], warnings: readonly string[]): void {
   if (drafts.some(({ error }) => error === undefined)) return
   const mistakes = [...new Set(drafts.map(({ error }) => error?.message ?? '')), ...warnings]

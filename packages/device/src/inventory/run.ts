@@ -9,9 +9,9 @@ import type { Entry } from './entry.ts'
 
 /** Options for work on all devices of an {@link Inventory}. */
 export interface RunOptions {
-  /** How many devices may have a session at once; 100 by default. Of these, 20 at a time log in by ssh. */
+  /** The maximum number of concurrent sessions; 100 by default. At most 20 ssh logins run at once. */
   limit?: number
-  /** Ends the commands that run. They and all devices that are left have the error `Cancelled`. */
+  /** Cancels the running commands. Their devices and all remaining ones get the error `Cancelled`. */
   signal?: AbortSignal
 }
 
@@ -20,7 +20,10 @@ export type Outcome<T> =
   | { readonly device: string; readonly value: T; readonly error?: undefined }
   | { readonly device: string; readonly error: DeviceError; readonly value?: undefined }
 
-/** What to do with a device. `signal` is aborted when the caller's is, and when the loop over the outcomes ends early: give it to commands. */
+/**
+ * A function to run on each device. Pass `signal` to its commands: it is aborted with the caller's signal, or
+ * when the loop over the outcomes ends early.
+ */
 export type Work<T> = (device: Device, entry: Entry, signal: AbortSignal) => Promise<T>
 
 interface Job<T> {
@@ -31,7 +34,7 @@ interface Job<T> {
   readonly signal: AbortSignal | undefined
 }
 
-/** The outcome of each device, as soon as it is known. Work begins when the first one is asked for. */
+/** Yields each device's outcome as soon as it is known. Work starts when the first outcome is requested. */
 export async function* outcomesOf<T>({
   entries,
   deviceOf,
@@ -53,11 +56,11 @@ export async function* outcomesOf<T>({
     running.add(done)
   }
   const waiting = entries[Symbol.iterator]()
-  // Devices that come one after the other share a login there, too
+  // Keep jump hosts connected, so that consecutive devices also share one login
   const release = holdJumpHosts()
   try {
     for (;;) {
-      // A slow reader has at most `limit` outcomes in memory
+      // Limit unread outcomes too, so that a slow reader cannot exhaust memory
       while (running.size + finished.length < limit) {
         const entry = waiting.next()
         if (entry.done) break
@@ -79,10 +82,10 @@ export async function* outcomesOf<T>({
   }
 }
 
-/** A signal for all devices that is aborted with the caller's, or when the loop ends. */
+/** Returns the signal for all devices, which is aborted with the caller's signal or when the loop ends. */
 export function eitherOf(signal: AbortSignal | undefined, left: AbortSignal): AbortSignal {
   const either = signal ? anySignal(signal, left) : left
-  // Each device that works listens to it, and Node.js would warn of the eleventh
+  // Every running device adds a listener, and Node.js would warn at more than 10
   setMaxListeners(0, either)
   return either
 }
@@ -112,7 +115,7 @@ async function outcomeOf<T>(
   }
 }
 
-/** Every failure as a `DeviceError`. */
+/** Wraps any failure in a `DeviceError`. */
 export function failureOf(cause: unknown, device: string): DeviceError {
   if (cause instanceof DeviceError) return cause
   return new DeviceError(cause instanceof Error ? cause.message : String(cause), { device, cause })

@@ -4,33 +4,39 @@ import type { Values } from './values.ts'
 
 export const MOST_DEVICES = 100_000
 
-/** Where something is written. */
+/** A position in an inventory file. */
 export interface Position {
   readonly file: string
   readonly line: number
 }
 
-/** What an inventory says about one device: its fields as they are written, and where. */
+/** The unprocessed fields of one device, with their position. */
 export interface Row extends Position {
   readonly fields: Values
-  /** Jump hosts with settings that no URL can have. They take precedence over the field `jump`. An error, if they cannot be read. */
+  /**
+   * Jump hosts with settings that a URL cannot express, or the error from parsing them. They take precedence
+   * over the field `jump`.
+   */
   readonly jump?: readonly Place[] | InvalidInventory
-  /** The protocol is that of a group, which does not show that this device is the local machine. */
+  /**
+   * Whether the protocol was inherited from a group. An inherited `local` does not prove that the device is
+   * this machine.
+   */
   readonly inheritsProtocol?: boolean
-  /** Why the device cannot be used, if the reader already knows. */
+  /** The reason why the device is unusable, if the reader has already found one. */
   readonly failure?: string
 }
 
-/** The text of a file of an inventory. */
+/** An inventory file and its text. */
 export interface Source {
   readonly file: string
   readonly text: string
 }
 
-/** Reports something that was left out. */
+/** Reports something that was skipped. */
 export type Warn = (position: Position, cause: string) => void
 
-/** The error for a line of an inventory. `cause` may not have values in it that could be secret. */
+/** Creates the error for a line of an inventory. `cause` must not contain values that could be secret. */
 export function mistake({ file }: Pick<Source, 'file'>, line: number, cause: string): InvalidInventory {
   return new InvalidInventory(`${file}:${line}: ${cause}`)
 }

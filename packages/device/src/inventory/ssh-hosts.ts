@@ -6,8 +6,8 @@ import { filesLike } from './glob.ts'
 import { mistake, type Row, type Source } from './source.ts'
 
 /**
- * The hosts that a configuration of ssh names, with those of the files that it includes. Their addresses, users, keys and jump hosts are left
- * to ssh, which reads the same files.
+ * Reads the host names from an ssh_config and the files that it includes. Addresses, users, keys and jump
+ * hosts are left to ssh, which reads the same files.
  */
 export function readSshHosts({ text, file }: Source): { rows: Row[]; sshConfig: string } {
   const sshConfig = resolve(file)
@@ -23,7 +23,7 @@ export function readSshHosts({ text, file }: Source): { rows: Row[]; sshConfig: 
             rows.set(name, { fields: { name }, line, file: source.file })
       if (keyword !== 'include') continue
       for (const included of values.flatMap(includedFiles)) {
-        // ssh refuses them, too
+        // ssh also rejects recursive includes
         if (path.includes(included)) throw mistake(source, line, `${included} includes itself`)
         if (known.has(included)) continue
         known.add(included)
@@ -35,7 +35,7 @@ export function readSshHosts({ text, file }: Source): { rows: Row[]; sshConfig: 
   return { rows: [...rows.values()], sshConfig }
 }
 
-/** A keyword in lower case, and its values, which may be in quotes. */
+/** Splits a line into its lower-case keyword and its values, which may be quoted. */
 function wordsOf(line: string): { keyword: string; values: string[] } {
   const [, keyword = '', rest = ''] = /^\s*(\w+)(?:\s*=\s*|\s+)(.*)$/.exec(line) ?? []
   const [content = ''] = /^(?:"[^"]*"|[^"#]|(?<=\S)#)*/.exec(rest) ?? []
@@ -46,8 +46,8 @@ function wordsOf(line: string): { keyword: string; values: string[] } {
 }
 
 /**
- * As ssh_config(5) says: relative paths begin in `~/.ssh`, wherever the file is that has them, and files that do not exist are left out. ssh takes the home from
- * the user database, not from `HOME`.
+ * Resolves an `Include` pattern as ssh_config(5) specifies: relative paths start at `~/.ssh`, and missing
+ * files are skipped. Like ssh, this takes the home folder from the user database, not from `HOME`.
  */
 function includedFiles(pattern: string): string[] {
   const { homedir } = userInfo()

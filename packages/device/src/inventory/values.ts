@@ -2,9 +2,12 @@ import { InvalidInventory } from '../target/errors.ts'
 
 export type Values = Readonly<Record<string, unknown>>
 
-/** A value of an inventory that only its own tool can evaluate or decrypt. Using it as a string throws, so that it is never sent. */
+/**
+ * An inventory value that only the tool that wrote it can evaluate or decrypt. Converting it to a string
+ * throws, so it is never sent to a device.
+ */
 export class Unevaluated {
-  /** Completes a sentence that begins with the name of the value. */
+  /** Why the value is unusable, as the rest of a sentence that starts with the value's name. */
   readonly reason: string
 
   constructor(reason: string) {
@@ -17,7 +20,10 @@ export class Unevaluated {
   }
 }
 
-/** A string that is not a template, whatever it looks like: it has the tag `!unsafe`, or was evaluated or decrypted. */
+/**
+ * A string that is never treated as a template, because it has the tag `!unsafe` or was already evaluated or
+ * decrypted.
+ */
 export class Literal {
   readonly text: string
   readonly isSecret: boolean
@@ -39,7 +45,7 @@ const JINJA = [
   ['{#', '#}'],
 ] as const
 
-/** The value itself, or `Unevaluated` if it is a template or encrypted. */
+/** Returns the plain value, or an `Unevaluated` if it is a template or encrypted. */
 export function usable(value: unknown): unknown {
   if (value instanceof Literal) return value.text
   if (typeof value !== 'string') return value
@@ -51,7 +57,7 @@ export function usable(value: unknown): unknown {
   return isTemplate ? TEMPLATE : value
 }
 
-/** Whether a value is a plain object. */
+/** Returns whether a value is a plain object. */
 export function isRecord(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null && Object.getPrototypeOf(value) === Object.prototype
 }

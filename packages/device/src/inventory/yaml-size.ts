@@ -1,22 +1,24 @@
 import { InvalidInventory } from '../target/errors.ts'
 import { MOST_DEVICES, type Source } from './source.ts'
 
-/** Devices, groups and the names of fields together. */
+/** The limit on device, group and field names together. */
 const MOST_NAMES = 2 * MOST_DEVICES
-/** A key, a string or word, a comment, the indentation of a line with content, or a sign of the flow style. */
+/**
+ * Matches a key, a string or word, a comment, the indentation of a non-empty line, or flow-style punctuation.
+ */
 const TOKEN =
   /("[^"\n]{0,1024}"|'[^'\n]{0,1024}'|[^\s"',:#[\]{}]+)(:(?=[\s"[{]))?|#.*|\n( *)(?=[^\s#])(-\s)?|[,[\]{}]/g
 
 /**
- * Refuses a file of YAML or JSON with far too many entries before it is parsed, which would take a kilobyte of memory for each.
- * It only estimates, so its limits are higher than the one for devices.
+ * Rejects an oversized YAML or JSON file before parsing, which would need a kilobyte of memory per entry. The
+ * count is an estimate, so this limit is higher than the limit on devices.
  *
  * @throws InvalidInventory
  */
 export function checkSize({ file, text }: Source): void {
   if (text.length < MOST_NAMES) return
   const names = new Set<string>()
-  // The numbers of entries in the open blocks, by their indentation, and in the open brackets
+  // Entry counts for the open blocks, by indentation, and for the open brackets
   const blocks: { depth: number; count: number }[] = []
   const brackets: number[] = []
   for (const [token, word = '', colon, indent, dash] of text.matchAll(TOKEN)) {

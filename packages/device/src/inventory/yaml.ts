@@ -4,7 +4,10 @@ import { mistake, type Source } from './source.ts'
 import { isRecord, Literal } from './values.ts'
 import { checkSize } from './yaml-size.ts'
 
-/** What the codes of the parser mean. Its own messages may quote the file, and so its passwords. */
+/**
+ * Messages for the parser's error codes. The parser's own messages may quote the file, including its
+ * passwords.
+ */
 const CAUSES: Readonly<Record<string, string>> = {
   TAB_AS_INDENT: 'the line is indented by a tab. Use spaces',
   BAD_INDENT: 'the line is not indented like those that it belongs to, or a bracket is not closed',
@@ -14,25 +17,25 @@ const CAUSES: Readonly<Record<string, string>> = {
   MULTIPLE_DOCS: 'the file has several documents. Only one is allowed',
   TAG_RESOLVE_FAILED: 'a value that begins with ! must be in quotes',
 }
-/** Ansible's own, which mark text. */
+/** Ansible's custom tags for strings. */
 const TAGS = /^!(vault|unsafe)\b/
-/** With each alias counted as what it repeats. */
+/** The limit on values, with all aliases expanded. */
 const MOST_VALUES = 5_000_000
 const DEEPEST = 200
 
-/** How a tool reads YAML. */
+/** The differences in how a tool interprets YAML. */
 export interface Dialect {
-  /** The value of a scalar without quotes or a tag. `standard` is its value in YAML 1.2. */
+  /** Converts an unquoted, untagged scalar. `standard` is its value in YAML 1.2. */
   plain(text: string, standard: unknown, key: string): unknown
-  /** Called for a key that an object already has. If it returns, the last value counts. */
+  /** Called for a duplicate key. Unless it throws, the last value wins. */
   twice(key: string, line: number): void
 }
 
-/** A file of YAML or JSON. */
+/** A parsed YAML or JSON file. */
 export interface Yaml extends Source {
   /** @throws InvalidInventory */
   content(dialect?: Partial<Dialect>): unknown
-  /** The line of a key or an item, in an object or a list of the content. */
+  /** Returns the line of a key or item in an object or list that `content` returned. */
   lineOf(parent: unknown, key: string | number): number
 }
 
@@ -42,10 +45,10 @@ type Lines = WeakMap<object, ReadonlyMap<string | number, number>>
 /** @throws InvalidInventory */
 export async function parseYaml(source: Source): Promise<Yaml> {
   checkSize(source)
-  // Programs without such a file do not load it
+  // Loaded on demand, so that programs without YAML files do not pay for it
   const library = await import('yaml')
   const lineCounter = new library.LineCounter()
-  // The parser's own search for keys that are there twice takes quadratic time
+  // The parser's own check for duplicate keys takes quadratic time
   const document = library.parseDocument(source.text, { lineCounter, prettyErrors: false, uniqueKeys: false })
   const lineAt = (offset = 0) => lineCounter.linePos(offset).line
   const tagged = document.warnings.filter(({ pos }) => !TAGS.test(source.text.slice(pos[0], pos[0] + 8)))
@@ -69,7 +72,7 @@ export async function parseYaml(source: Source): Promise<Yaml> {
   }
 }
 
-/** A password 0123 is not the number 123. */
+/** Keeps device fields and secrets as strings, so that the password 0123 does not become the number 123. */
 function plain(text: string, standard: unknown, key: string): unknown {
   return fieldOf(key) !== null || isSecretName(key) ? text : standard
 }
@@ -87,7 +90,10 @@ interface Context extends Dialect {
   lineAt(offset?: number): number
 }
 
-/** Makes values of nodes in linear time. The library's own conversion limits how often an anchor is used, not the size of the result. */
+/**
+ * Converts YAML nodes to values in linear time. The library's own conversion limits how often an anchor is
+ * used, but not the size of the result.
+ */
 class Converter {
   readonly #context: Context
   readonly #anchors = new Map<string, { node: Node; value: unknown; size: number }>()
@@ -140,7 +146,7 @@ class Converter {
 
   #scalar(node: Scalar, key: string): unknown {
     const { value, source = '', type, tag } = node
-    // It was meant as a key and its value
+    // A no-break space after the colon turned a key and its value into one scalar
     if (type === 'PLAIN' && /^[\w-]+:\u00a0/.test(source)) throw this.#mistake(node, causeOf('', source))
     if (this.#isUnsafe || tag === '!unsafe') return typeof value === 'string' ? new Literal(value) : value
     if (value === null || type !== 'PLAIN' || tag !== undefined)

@@ -2,27 +2,27 @@ import type { Rule } from './machine.ts'
 import type { Modes } from './modes.ts'
 import type { Check } from './refusal.ts'
 
-/** How a device behaves in a session: the part of a driver that talking to it needs. */
+/** The part of a driver that a session needs. */
 export interface Behaviour {
   readonly modes: Modes
-  /** The mode in which commands run, or null for the one that a login leads to. */
+  /** The mode in which commands run, or null for the mode in which the login ends. */
   readonly start: string | null
-  /** Commands that are sent after the login: pager off, for example. */
+  /** Commands that are sent after the login, for example to turn the pager off. */
   readonly setUp: readonly string[]
   /** Commands that are sent before the session is closed. */
   readonly tearDown: readonly string[]
-  /** What to do when the device asks something: the driver's rules, then those of the driver that it extends, and so on. */
+  /** Rules for answering questions: the driver's own, followed by each ancestor's. */
   readonly rules: readonly (readonly Rule[])[]
-  /** Lines by which the device refuses a command. */
+  /** Patterns for the lines with which the device refuses a command. */
   readonly refusals: readonly RegExp[]
-  /** What the device says about configuration lines, commits and saves that it has accepted. */
+  /** Patterns for the messages that follow accepted configuration lines, commits and saves. */
   readonly remarks: readonly RegExp[]
-  /** The line that stands above each prompt while a trial commit waits to be confirmed. */
+  /** Matches the line above each prompt while a trial commit awaits confirmation. */
   readonly countdown: RegExp | undefined
-  /** How replies to commits, saves and the like are judged. */
+  /** Success and failure patterns for particular commands, such as commits and saves. */
   readonly checks: readonly Check[]
-  /** Commands that change the prompt, or start a program with another one. */
+  /** Commands that change the prompt, or start a program with its own prompt. */
   readonly relearn: readonly RegExp[]
-  /** Lines that the device prints by itself, also behind a prompt. */
+  /** Unsolicited log lines, which the device may print even after a prompt. */
   readonly logs: readonly RegExp[]
 }

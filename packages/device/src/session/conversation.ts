@@ -12,22 +12,22 @@ import { type Dialect, dialectOfPrompt, dialectOfReply, shellPrompt } from './sh
 import { Ended, type Limits, type Terminal } from './terminal.ts'
 
 const [INTERRUPT, ERASE_LINE] = ['\x03', '\x15']
-/** A prompt has at most this many lines. */
+/** The maximum number of lines in a prompt. */
 const PROMPT_LINES = 5
-/** An exit status that no part of a probe has. */
+/** An exit status that no fragment of a probe can produce. */
 const LAST_STATUS = 77
 
 export interface Answer {
   readonly text: string
-  /** The exit status if a shell has run the line, or "+" if it waits for more. */
+  /** The exit status if a shell ran the line, or "+" if the shell is waiting for more input. */
   readonly status: number | '+' | null
-  /** A rule says that the command has failed, or the device shows it again to be corrected. */
+  /** Whether a rule marked the command as failed, or the device redisplayed it for correction. */
   readonly hasFailed?: boolean
-  /** The echo shows that the device has dropped the characters outside ASCII. */
+  /** Whether the echo shows that the device dropped the non-ASCII characters. */
   readonly lacksCharacters?: boolean
   /** The questions that were answered. They are part of `text`. */
   readonly questions?: readonly string[]
-  /** It has failed with a question that has no answer, so nothing else can be sent. */
+  /** Whether the command stopped at a question without an answer, so that nothing else can be sent. */
   readonly isStuck?: boolean
 }
 
@@ -36,16 +36,16 @@ export interface ConversationOptions {
   dialogue: Dialogue
   behaviour: Behaviour
   settle: number
-  /** Is the far end known to be a shell, whatever its prompt looks like? */
+  /** Returns whether the peer is known to be a shell, regardless of its prompt. */
   isShell?: (() => boolean) | undefined
 }
 
-/** Exchanges lines for what the device prints, and knows by its prompts which mode it is in. */
+/** Sends lines, collects their output, and tracks the device's mode from its prompts. */
 export class Conversation {
   readonly prompts: Prompts
-  /** Does the line of a waiting trial commit stand above the last prompt? */
+  /** Whether a trial commit's countdown line was shown above the last prompt. */
   hasCountdown = false
-  /** How the present shell gets long lines, and the length for which that has been tried. */
+  /** How long lines are delivered to the current shell, and the length up to which that has been tested. */
   longLines: { readonly delivery: Delivery; readonly bytes: number } | null = null
   readonly #options: ConversationOptions
   readonly #shell = shellPrompt()
@@ -59,12 +59,14 @@ export class Conversation {
     this.prompts = new Prompts(options.behaviour.modes, options.settle)
   }
 
-  /** The driver's mode with this prompt, `exec` if it has no modes, or `other`. */
+  /**
+   * The driver's mode for the current prompt: `exec` if the driver has no modes, and `other` if none matches.
+   */
   get mode(): string {
     return this.prompts.mode
   }
 
-  /** Goes on with another driver. */
+  /** Switches to another driver's behaviour. */
   use(behaviour: Behaviour): void {
     this.#behaviour = behaviour
     this.prompts.use(behaviour.modes)
@@ -83,7 +85,7 @@ export class Conversation {
     const isLong = this.prompts.isShell && longestLineOf(line) > SHORT_LINE_BYTES
     if (isLong && this.longLines?.delivery === 'read') {
       const answer = await this.exchange(this.#shell.reader(this.#dialect), rules, limits)
-      // The line editor would get the line, and cut it
+      // The reader did not start, so the line editor would receive the line and truncate it
       if (answer.status !== '+') return { ...answer, status: answer.status || 1, hasFailed: true }
     }
     const exchange = this.#exchangeOf(line, isNew ? 'soon' : null, isLong)
@@ -92,10 +94,10 @@ export class Conversation {
       const text = this.#outputOf(line, exchange, end)
       const hasFailed = dialogue.hasFailed || end === 'retyped'
       const { questions } = dialogue
-      // An outer shell may be of another kind
+      // The outer shell may be of a different kind
       if (LEAVING.test(line)) this.longLines = null
       if (end === 'new') await this.learn(rules, limits, this.prompts.isShell ? 'shell' : 'other')
-      // A rule may have led to another state
+      // A rule may have changed the state
       dialogue.enter(this.mode)
       const { lacksCharacters } = exchange.echo
       return {
@@ -110,7 +112,7 @@ export class Conversation {
     }
   }
 
-  /** Tries how a line of this length reaches the shell whole, and sets `longLines`. */
+  /** Probes for a way to deliver a line of this length to the shell intact, and sets `longLines`. */
   async tryLongLines(bytes: number, rules: Rules, limits: Limits): Promise<void> {
     const { terminal } = this.#options
     const deliveries = this.longLines?.delivery === 'read' ? (['read'] as const) : DELIVERIES[this.#dialect]
@@ -118,7 +120,7 @@ export class Conversation {
       this.longLines = { delivery, bytes }
       if ((await this.exchange(probeOf(bytes), rules, limits)).status === 0) return
       if (delivery === 'read') continue
-      // The rest of a line that was cut may get prompts of its own, so only the status tells which one is the last
+      // The rest of a truncated line may produce extra prompts, so a distinctive status marks the last one
       await this.exchange(` (exit ${LAST_STATUS})`, rules, limits)
       const isLast = () => this.#shell.read(terminal.screen.waiting)?.status === LAST_STATUS
       await terminal.until(() => (isLast() ? { value: null, quiet: 0 } : null), limits)
@@ -126,7 +128,7 @@ export class Conversation {
     this.longLines = null
   }
 
-  /** The answer to a command after which there is no prompt. */
+  /** Builds the result of a command that was not followed by a prompt, or rethrows the error. */
   #lastOf(line: string, exchange: Exchange, error: unknown): Answer {
     const text = () => this.#outputOf(line, exchange, null)
     if (error instanceof Unanswered) return { text: text(), status: null, hasFailed: true, isStuck: true }
@@ -136,14 +138,14 @@ export class Conversation {
     throw error.failure ?? new ConnectionLost('The device ended the session while a command was running')
   }
 
-  /** Learns the prompt. A shell then gets one of ours. */
+  /** Learns the prompt. If it belongs to a shell, replaces it with our own. */
   async learn(rules: Rules, limits: Limits, before: 'login' | 'shell' | 'other' = 'login'): Promise<void> {
     const { terminal, dialogue, settle, isShell } = this.#options
     const { modes, logs } = this.#behaviour
     const prompt = await learnPrompt({ terminal, dialogue, modes, logs, settle }, rules, limits)
     const lead = this.#withoutCountdown(prompt.lead)
     this.prompts.show({ ...prompt, lead }, lead.at(-1))
-    // It may be another program
+    // The new prompt may belong to another program
     this.longLines = null
     this.#echoing = 'unknown'
     const dialect = dialectOfPrompt(terminal.screen.head)
@@ -153,7 +155,10 @@ export class Conversation {
     dialogue.enter(this.mode)
   }
 
-  /** Tries one dialect, and then the one that the reply points to. What accepts neither keeps its prompt. */
+  /**
+   * Sets our prompt, trying one dialect and then the one that the reply suggests. A program that accepts
+   * neither keeps its prompt.
+   */
   async #setPrompt(first: Dialect, rules: Rules, limits: Limits): Promise<void> {
     const tried = new Set<Dialect>()
     let end: End = 'new'
@@ -169,7 +174,7 @@ export class Conversation {
     this.prompts.show(await learnPrompt({ ...this.#behaviour, terminal, dialogue, settle }, rules, limits))
   }
 
-  /** A shell would wait for the rest of a line that is not complete. */
+  /** Interrupts a shell that is waiting for the rest of an incomplete command. */
   async interrupt(rules: Rules, limits: Limits): Promise<void> {
     const { terminal, dialogue } = this.#options
     terminal.screen.clear()
@@ -211,14 +216,17 @@ export class Conversation {
     return end
   }
 
-  /** With another prompt, other lines can stand before it. */
+  /** Records a prompt. If it has changed, the lines that precede it are determined again. */
   #showPrompt(prompt: NonNullable<Prompts['last']>, above: readonly string[]): void {
     const { last } = this.prompts
     const isSame = prompt === last && !this.prompts.isShell
     this.prompts.show(isSame ? prompt : { ...prompt, lead: leadOf(above, last?.lead ?? []) }, above.at(-1))
   }
 
-  /** The line of a waiting trial commit belongs to the prompt, but appears and disappears while the prompt stays the same. */
+  /**
+   * Removes a trial commit's countdown line. It belongs to the prompt, but appears and disappears while the
+   * prompt stays the same.
+   */
   #withoutCountdown<Lines extends readonly string[]>(lines: Lines): Lines | string[] {
     const { countdown } = this.#behaviour
     if (countdown === undefined) return lines
@@ -227,16 +235,16 @@ export class Conversation {
     return at < 0 ? lines : lines.toSpliced(Math.max(0, lines.length - PROMPT_LINES) + at, 1)
   }
 
-  /** @param end how it ended, or null if no prompt has followed */
+  /** @param end how the reply ended, or null if no prompt followed */
   #outputOf(command: string, exchange: Exchange, end: End | null): string {
     const lines = this.#withoutCountdown(exchange.lines(end))
     const logs = this.prompts.isShell ? [] : this.#behaviour.logs
     if (end === null) return outputOf(lines, { command, logs })
     const { isAnswered } = this.#options.dialogue
-    // The return behind an answer of one key gets a prompt of its own
+    // If the question read a single key, the return after that key produced an extra prompt
     const first = isAnswered ? lines.findIndex((line) => this.#shell.isIn(line)) : -1
     const [last = ''] = lines.splice(first)
-    // Output without a line break at its end stands before the prompt
+    // Output without a trailing newline shares its last line with the prompt
     if (isShellEnd(end))
       return outputOf(this.#dialect === 'fish' ? lines : [...lines, this.#shell.cut(last)], { command, logs })
     if (typeof end === 'object' && end.before !== undefined)

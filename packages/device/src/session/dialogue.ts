@@ -6,40 +6,40 @@ import type { Modes } from './modes.ts'
 import { Ended, type Finding, type Limits, type Terminal } from './terminal.ts'
 
 const FAILURES = { AuthenticationFailed, ConnectionLost, ConnectionRefused }
-/** A question on the last line is complete when nothing follows it for so many ms. */
+/** The silence after which a question on the last line counts as complete. */
 const SETTLE = 5
 
-/** A rule says that the command has failed with this question, which has no answer. */
+/** Thrown when a rule marks a question as a failure and has no answer for it. */
 export class Unanswered extends Error {}
 
 export interface DialogueOptions {
   terminal: Terminal
   keyring: Keyring
   modes: Modes
-  /** Is told each new state. */
+  /** Called with each new state. */
   onState?: ((state: string) => void) | undefined
 }
 
-/** What a dialogue waits for. */
+/** The condition that a dialogue waits for. */
 export interface Looker<T> {
-  /** The last line, or null while nothing can be a reply. */
+  /** Returns the last line, or null while nothing on the screen can be a reply. */
   line(): string | null
   find(line: string): Finding<T> | null
-  /** The least silence in ms before anything on the last line counts. */
+  /** Returns the minimum silence in ms before the last line is acted on. */
   least?(): number
 }
 
-/** Answers what the device asks by rules, until something else is found. */
+/** Answers the device's questions according to rules, until an awaited condition is met. */
 export class Dialogue {
-  /** Has a rule said that the command has failed? */
+  /** Whether a rule has marked the command as failed. */
   hasFailed = false
   /** The questions that were answered with a line. */
   questions: string[] = []
-  /** Numbers of the lines on the screen whose questions are not output. */
+  /** The screen line numbers of the questions that are excluded from the output. */
   hidden: number[] = []
   modes: Modes
   #state = 'connecting'
-  /** Rules with `wait` that have been followed. */
+  /** The rules with `wait` that have already fired, and so need not wait again. */
   readonly #confirmed = new Set<Rule>()
   readonly #options: DialogueOptions
 
@@ -48,19 +48,19 @@ export class Dialogue {
     this.modes = options.modes
   }
 
-  /** A new command. */
+  /** Resets the state for a new command. */
   begin(): void {
     this.hasFailed = false
     this.questions = []
     this.hidden = []
   }
 
-  /** Has a question been answered with a line? */
+  /** Whether a question has been answered with a line. */
   get isAnswered(): boolean {
     return this.questions.length > 0
   }
 
-  /** `connecting`, `login`, `learning`, a state to which a rule has led, or a mode. */
+  /** The current state: `connecting`, `login`, `learning`, a state set by a rule, or a mode. */
   get state(): string {
     return this.#state
   }
@@ -71,12 +71,12 @@ export class Dialogue {
     this.#options.onState?.(state)
   }
 
-  /** The prompt of a mode is next: after a login, it has to be learned. */
+  /** Prepares for a mode's prompt. During a login, this enters the state `learning`. */
   expect(): void {
     if (!this.modes.has(this.#state)) this.enter('learning')
   }
 
-  /** Resolves to what `looker` finds. */
+  /** Answers questions until `looker` finds a value, and resolves to that value. */
   async until<T>(looker: Looker<T>, rules: Rules, limits: Limits): Promise<T> {
     let silences = 0
     for (;;)
@@ -98,7 +98,7 @@ export class Dialogue {
     if (line === null) return null
     const least = looker.least?.() ?? 0
     const rule = line.trim() === '' ? null : ruleForLine(this.state, line, rules)
-    // The rest of a pager that has already got its key may arrive late
+    // Do not answer a pager twice: the rest of its line may arrive after its key was sent
     if (rule !== null && !(isKey(rule.send) && this.#options.terminal.screen.hasPager)) {
       const wait = this.#confirmed.has(rule) ? 0 : (rule.wait ?? 0)
       return { value: { rule, line }, quiet: Math.max(SETTLE, wait, least) }
@@ -137,7 +137,7 @@ export class Dialogue {
     const { screen } = terminal
     const sending = typeof rule.send === 'function' ? rule.send(line) : rule.send
     if (rule.hide) this.hidden.push(screen.count)
-    // The line of a pager is no output, the question of a program is
+    // A pager's line is removed from the output, but a program's question stays
     if (isKey(rule.send) && line === screen.waiting) screen.removePager(pagerLength(rule, line))
     else screen.pass()
     if (!isKey(rule.send)) this.questions.push(line)

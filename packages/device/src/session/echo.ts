@@ -1,47 +1,54 @@
 import { beforeLog, isLog } from './logs.ts'
 import type { Watcher } from './screen.ts'
 
-/** What is not compared: terminals add blanks where they break a line, and show other characters in their own ways. */
+/**
+ * Characters that are ignored in comparisons. Terminals add spaces where they wrap a line, and render
+ * non-ASCII characters in different ways.
+ */
 const UNSURE = /[^!-~]/g
 const NOT_ASCII = /\P{ASCII}/gu
-/** How a prompt ends that is shown again before the echo. */
+/** Matches the end of a prompt that is redisplayed before the echo. */
 const PROMPT_END = /[>#$%\]:)]$/
-/** What is left of a line that has scrolled: a mark stands for the part that is not shown. */
+/** Matches the visible part of a horizontally scrolled line, where a marker replaces the hidden part. */
 const SCROLLED = /[$<]([^$<]{8,})$|[>#\]]([^$>#]{8,})[$>]$/
-/** A line that is longer is not an echo, even if it was written anew for each letter. */
+/** A longer line cannot be an echo, even if it was redrawn after every character. */
 const LONGEST = 262_144
-/** A line that begins with this many letters of a long command is its echo. */
+/** A line that begins with this many characters of a long command is its echo. */
 const TELLING_LETTERS = 100
-/** A line editor that wraps an echo puts at most this many letters in a row. */
+/** The maximum row width of a line editor that wraps an echo. */
 const WIDEST_ROW = 1000
 
 /**
- * What is known about the echo of the far end. Once it has echoed, it is `always` waited for. A shell's echo is `optional`, because its
- * prompt is proof enough, and that of fish is the `first line`, whatever it has.
+ * What is known about the peer's echo. After a device has echoed once, its echo is `always` awaited. A
+ * shell's echo is `optional`, because our prompt already marks the reply. In fish, the `first line` is the
+ * echo, whatever it contains.
  */
 export type Echoing = 'unknown' | 'always' | 'optional' | 'first line'
 
 /**
- * Finds the echo of what was typed among the lines that follow. A device may break it, scroll it, write it anew for each letter, complete
- * its words, mask a password in it, and print messages and prompts before it or inside it.
+ * Finds the echo of typed text among the lines that follow. A device may wrap or scroll the echo, redraw it
+ * after every character, complete its words, mask a password, and print messages or prompts before or inside
+ * it.
  */
 export class Echo {
-  /** The number of the first line behind the echo of the first typed line; null until that echo is complete. */
+  /** The index of the line after the first typed line's echo; null until that echo is complete. */
   start: number | null = null
-  /** Numbers of lines that are the echo of further typed lines. */
+  /** The indexes of the lines that echo the remaining typed lines. */
   readonly further: Set<number> = new Set()
-  /** The echo is the typed line without its characters outside ASCII. */
+  /** Whether the echo lacks the typed line's non-ASCII characters. */
   lacksCharacters = false
   readonly #typed: readonly string[]
   readonly #lines: readonly string[]
   readonly #logs: readonly RegExp[]
   readonly #echoing: Echoing
   readonly #isLong: boolean
-  /** The typed line whose echo is next, and how many of its letters have been seen. */
+  /**
+   * The index of the typed line whose echo is expected next, and how many of its characters have been seen.
+   */
   #next = 0
   #found = 0
 
-  /** @param typed one line, or several with returns between them */
+  /** @param typed one line, or several joined by carriage returns */
   constructor(
     typed: string,
     options: { logs?: readonly RegExp[]; echoing?: Echoing; isLong?: boolean } = {},
@@ -53,12 +60,12 @@ export class Echo {
     this.#isLong = options.isLong ?? false
   }
 
-  /** Have all typed lines been echoed? */
+  /** Whether all typed lines have been echoed. */
   get isComplete(): boolean {
     return this.#next >= this.#typed.length
   }
 
-  /** Is there anything that a device could echo? */
+  /** Whether the first typed line has any visible characters to echo. */
   get hasLetters(): boolean {
     return this.#typed[0] !== ''
   }
@@ -78,14 +85,14 @@ export class Echo {
     this.#next++
   }
 
-  /** Does the echo end with this line? If it has only a part, that is counted. */
+  /** Returns whether this line completes the echo. A partial echo is added to the count. */
   #ends(letters: string, shown: string, written: string | null): boolean {
     const line = lettersOf(shown)
     const rest = letters.slice(this.#found)
     const before = line.endsWith(letters) ? line.slice(0, line.length - letters.length) : null
     if (before === '' || (before !== null && PROMPT_END.test(before))) return true
     if (letters === '' || line === '') return false
-    // A message without a line break at its end
+    // A log message without a trailing newline may precede the echo
     if (beforeLog(shown, this.#logs) !== null)
       return line.endsWith(rest) && (this.#found > 0 || rest.length > 3)
     const common = commonLength(line, rest)
@@ -121,14 +128,14 @@ function commonLength(one: string, other: string): number {
   return length
 }
 
-/** What follows the first `count` letters of a line. */
+/** Returns the rest of a line after its first `count` visible characters. */
 function behind(line: string, count: number): string {
   let at = 0
   for (let seen = 0; seen < count; at++) seen += lettersOf(line[at] ?? '!').length
   return line.slice(at).trimStart()
 }
 
-/** How many of the letters a line has in their order. */
+/** Returns how many of the leading `letters` occur in the line in order. */
 function foundIn(line: string, letters: string): number {
   let found = 0
   for (let at = 0; at < line.length && found < letters.length; at++) if (line[at] === letters[found]) found++
@@ -136,8 +143,8 @@ function foundIn(line: string, letters: string): number {
 }
 
 /**
- * Other letters were written between those of the command, the line does not show the command, and no mark says that it is scrolled or masked.
- * It shows that the device has got the command, but it may have output in it, so it is not dropped.
+ * Returns whether other text was interleaved with the echo, without any marker for scrolling or masking. Such
+ * a line proves that the device received the command, but it may contain output, so it is kept.
  */
 function isGarbled(shown: string, written: string, letters: string): boolean {
   const all = lettersOf(written)
@@ -149,7 +156,7 @@ function isScrolled(line: string, letters: string): boolean {
   return (end !== undefined && letters.endsWith(end)) || (start !== undefined && letters.startsWith(start))
 }
 
-/** The line begins like the command, and has its words completed, or a password masked. */
+/** Returns whether the line is the command with its words completed or a password masked. */
 function isAltered(line: string, letters: string, common: number): boolean {
   if (common < Math.min(2, letters.length)) return false
   return line[common] === '*' || foundIn(line, letters) === letters.length

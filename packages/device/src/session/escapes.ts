@@ -1,23 +1,26 @@
 const ESCAPE = '\x1b'
-/** An escape sequence. Of those that begin with `ESC [`, the groups are the parameters and the final character. */
+/**
+ * Matches an escape sequence. For `ESC [` sequences, the groups capture the parameters and the final
+ * character.
+ */
 export const SEQUENCE: string = [
   String.raw`${ESCAPE}\[([0-?]*)[ -/]*([@-~])`,
   String.raw`${ESCAPE}\][^\x07${ESCAPE}]*(?:\x07|${ESCAPE}\\)`,
   `${ESCAPE}[()*+#%][0-~]`,
-  // Not "_", with which the prompt of a shell begins behind an output that ends with an escape character
+  // Excludes "_", because our shell prompt starts with it and may follow output that ends with ESC
   String.raw`${ESCAPE}[0-Z\\^\x60a-~]`,
 ].join('|')
 const INVISIBLE = new RegExp(String.raw`${SEQUENCE}|[\x00\x07]`, 'g')
-/** The beginning of a sequence whose end has not been received yet. */
+/** Matches an incomplete sequence at the end of the text. */
 const UNFINISHED = new RegExp(
   String.raw`${ESCAPE}(?:\][^\x07${ESCAPE}]*${ESCAPE}?|\[[0-?]*[ -/]*|[()*+#%])?$`,
 )
 /** Next line, index, and insert line: ProCurve switches send them instead of a line feed. */
 const LINE_BREAK = new RegExp(String.raw`^${ESCAPE}(?:[DE]|\[\d*[EL])$`)
-/** A sequence that is longer is taken for text. */
+/** A longer incomplete sequence is treated as text. */
 const LONGEST = 4096
 
-/** Does this escape sequence begin a new line? */
+/** Returns whether an escape sequence starts a new line. */
 export function isLineBreak(sequence: string): boolean {
   return LINE_BREAK.test(sequence)
 }
@@ -27,7 +30,7 @@ export function clean(text: string): string {
   return text.replace(INVISIBLE, (sequence) => (isLineBreak(sequence) ? '\r\n' : ''))
 }
 
-/** Where an escape sequence begins whose end has not been received, or the length of the text. */
+/** Returns the index of a trailing incomplete escape sequence, or the length of the text if there is none. */
 export function unfinishedAt(text: string): number {
   const end = text.slice(-LONGEST)
   const at = end.includes(ESCAPE) ? end.search(UNFINISHED) : -1

@@ -8,12 +8,12 @@ import { type Found, type Prompts, RENEWED, UNSURE } from './prompts.ts'
 import type { ShellPrompt, ShellState } from './shell-prompt.ts'
 import type { Finding, Limits, Terminal } from './terminal.ts'
 
-/** Commands after which the far end is expected to end the session. */
+/** Matches commands after which the peer is expected to end the session. */
 export const LEAVING: RegExp = /^\s*(exit|logout|quit|logoff|bye)(?![\w-])/
 
 /**
- * How a reply ends: with our prompt in a shell, with another one, with one that has to be learned, or with the refused line shown again
- * behind the prompt.
+ * How a reply ends: with our shell prompt, with a device's prompt, with a `new` prompt that must be learned,
+ * or with the refused line `retyped` after the prompt.
  */
 export type End = { shell: ShellState } | Found | 'new' | 'retyped'
 
@@ -24,13 +24,19 @@ export interface ExchangeParts {
   readonly shell: ShellPrompt
   readonly logs: readonly RegExp[]
   readonly echoing: Echoing
-  /** Any line may be the prompt that ends the reply: `soon` if another prompt is expected, `late` if it is only possible. */
+  /**
+   * Lets any line end the reply as a new prompt: `soon` if a new prompt is expected, `late` if it is only
+   * possible.
+   */
   readonly newPrompt: 'soon' | 'late' | null
-  /** The line is typed in pieces. */
+  /** Whether the line is typed in pieces. */
   readonly isLong: boolean
 }
 
-/** One typed line, or a text of several, and its reply. What arrives before the echo belongs to something else. */
+/**
+ * One typed line or multi-line text, and its reply. Anything that arrives before the echo is not part of the
+ * reply.
+ */
 export class Exchange {
   readonly echo: Echo
   readonly #typed: string
@@ -56,7 +62,7 @@ export class Exchange {
     return dialogue.until(looker, rules, limits)
   }
 
-  /** The lines between the echo and the prompt, and with them the line of the prompt as the last one. */
+  /** Returns the lines after the echo, up to and including the line of the prompt. */
   lines(end: End | null): string[] {
     const { terminal, dialogue } = this.#parts
     const start = this.echo.start ?? 0
@@ -74,7 +80,7 @@ export class Exchange {
     return above.slice(first, Math.max(0, above.length - (screen.count - this.#last.index)))
   }
 
-  /** The last line, or null while nothing can be a reply. */
+  /** Returns the last line, or null while nothing on the screen can be a reply. */
   #line(): string | null {
     const { terminal, shell, logs, echoing, prompts } = this.#parts
     const { screen } = terminal
@@ -86,7 +92,10 @@ export class Exchange {
     return isAwaited || screen.count === 0 ? null : this.#last.text
   }
 
-  /** While an echo may still arrive, a prompt or a question may be that of something else. */
+  /**
+   * Returns the minimum silence to wait for. Until the echo has arrived, a prompt or question may belong to
+   * an earlier command.
+   */
   #least(): number {
     const { echoing } = this.#parts
     if (this.echo.isComplete || echoing === 'optional' || !this.echo.hasLetters) return 0
@@ -105,7 +114,10 @@ export class Exchange {
     return newPrompt === 'late' && endsLikePrompt(line) ? { value: 'new', quiet: UNSURE } : null
   }
 
-  /** After a syntax error, fish shows its prompt with the previous exit status, and only then the refused line. */
+  /**
+   * Returns the silence to wait for after our prompt. After a syntax error, fish first shows its prompt with
+   * the previous exit status, and then the refused line.
+   */
   #quietAfterShellPrompt(): number {
     const { terminal, dialogue, echoing } = this.#parts
     const isFish = echoing === 'first line'

@@ -2,21 +2,27 @@ import { AuthenticationFailed, SecretMissing } from '../target/errors.ts'
 import { knownText, readSecret, type Secret, secret as secretOf } from '../target/secret.ts'
 import type { Redactor } from './redact.ts'
 
-/** Hands out each secret once in a login or command: asked for again, it was wrong, and more attempts could lock an account. */
+/**
+ * Hands out each secret at most once per login or command. A second request means that the secret was wrong,
+ * and retrying could lock the account.
+ */
 export class Keyring {
   readonly #secrets: Readonly<Record<string, Secret>>
   readonly #owner: string
   readonly #redactor: Redactor
   #used = new Set<string>()
-  /** Secrets of which a transcript has only the names. They are used if the real ones are missing. */
+  /**
+   * The names of secrets that a transcript contains as placeholders. A placeholder is sent if the real secret
+   * is missing.
+   */
   standIns: readonly string[] = []
 
-  /** @param owner the user and host they belong to, for messages */
+  /** @param owner the user and host that the secrets belong to, for error messages */
   constructor(secrets: Readonly<Record<string, Secret>>, owner: string, redactor: Redactor) {
     this.#secrets = secrets
     this.#owner = owner
     this.#redactor = redactor
-    // A device may show them before it asks for them
+    // Redact them from the start, because a device may print a secret before asking for it
     for (const [name, each] of Object.entries(secrets)) this.#remember(knownText(each), name)
   }
 
@@ -24,12 +30,12 @@ export class Keyring {
     if (text !== undefined && name !== 'user') this.#redactor.add(text, name)
   }
 
-  /** A new login or command, which may ask for each secret again. */
+  /** Starts a new login or command, which may request each secret again. */
   begin(): void {
     this.#used = new Set()
   }
 
-  /** A text without the secrets that are known by now. */
+  /** Masks all secrets that are known so far. */
   hide(text: string): string {
     return this.#redactor.hide(text)
   }
@@ -51,7 +57,10 @@ export class Keyring {
     return this.lend(name)
   }
 
-  /** As often as it is asked for: for what stays on this machine, such as the passphrase of a key. */
+  /**
+   * Like `take`, but without the limit. Use it for secrets that stay on this machine, such as a key's
+   * passphrase.
+   */
   async lend(name: string): Promise<string> {
     const what = `${name} of ${this.#owner}`
     const secret = this.#own(name) ?? (this.has(name) ? secretOf(`<${name}>`) : undefined)
@@ -62,7 +71,7 @@ export class Keyring {
     return this.reveal(secret, what, name)
   }
 
-  /** The text of a secret, which is hidden from now on. */
+  /** Reads a secret, and registers its text for redaction. */
   async reveal(secret: Secret, what: string, name = 'secret'): Promise<string> {
     const text = await readSecret(secret, what)
     this.#remember(text, name)

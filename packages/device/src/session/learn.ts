@@ -1,4 +1,4 @@
-// Learns the prompt of a device by sending a return: what the device shows twice is the prompt.
+// Learns a device's prompt by sending a return. The line that the device shows twice is the prompt.
 
 import { PromptNotFound } from '../target/errors.ts'
 import type { Dialogue } from './dialogue.ts'
@@ -8,13 +8,13 @@ import type { Modes } from './modes.ts'
 import { endsLikePrompt, isQuestion, type Prompt, promptOf, type Sample } from './prompt.ts'
 import type { Finding, Limits, Terminal } from './terminal.ts'
 
-/** So many ms without anything new make a prompt of a line that does not end like one. */
+/** The silence after which a line counts as a prompt even though it does not end like one. */
 export const UNLIKELY = 100
 const ATTEMPTS = 4
-/** A console that nobody uses says this, and nothing else before the key is pressed. */
+/** Matches the message of an idle console, which prints nothing more until return is pressed. */
 const ASLEEP =
   /\bpress (the )?<?(return|enter)>?( key)? to (get started|activate|begin|continue|start)\b[^\n]*\s*$/i
-/** So many ms without anything new make sure that it is not a line of a welcome. */
+/** The silence that distinguishes an idle console from a line of a login banner. */
 const SLEEP = 500
 
 export interface Learner {
@@ -25,7 +25,7 @@ export interface Learner {
   settle: number
 }
 
-/** The prompt is what a device shows again after a return. */
+/** Sends returns until the device shows the same prompt twice in a row. */
 export async function learnPrompt(
   { terminal, dialogue, modes, logs, settle }: Learner,
   rules: Rules,
@@ -39,13 +39,13 @@ export async function learnPrompt(
     if (line.trim() === '' || (isLogin && isQuestion(line) && modes.of(line, null) === null)) return null
     const quiet = endsLikePrompt(line) ? settle : UNLIKELY
     const { above } = screen
-    // What a message has interrupted says nothing about the lines that belong to a prompt
+    // If a log message intervened, the preceding lines may not belong to the prompt
     const before = above.some((each) => beforeLog(each, logs) !== null) ? [] : above
     return { value: { line, before }, quiet }
   }
   const line = (): string => {
     const { text, index } = lastLineOf(screen, logs)
-    // Behind a line of a welcome, a message does not make a prompt of it
+    // A banner line followed by a log message is not a prompt, unless it ends like one
     return index === screen.count || /[>#$\]] ?$/.test(text) ? text : ''
   }
   const sample = async (): Promise<Sample> => {

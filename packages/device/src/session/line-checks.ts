@@ -12,9 +12,9 @@ import type { Rules } from './machine.ts'
 import type { Limits } from './terminal.ts'
 
 /**
- * May send a probe to a shell.
+ * Checks the line lengths of a command, which may send a probe to a shell.
  *
- * @throws LineTooLong unless each line of a command would arrive whole
+ * @throws LineTooLong if a line would be truncated
  */
 export async function checkLines(
   conversation: Conversation,
@@ -25,7 +25,7 @@ export async function checkLines(
   if (bytes <= SHORT_LINE_BYTES) return
   if (bytes > MAX_LINE_BYTES) throw new LineTooLong(bytes, `and the limit is ${MAX_LINE_BYTES}`)
   if (!conversation.prompts.isShell) {
-    // The command line that a driver describes has an editor. Any other program may read from a plain terminal
+    // A CLI that the driver knows has a line editor. Any other program may read from a plain terminal
     if (bytes <= TERMINAL_LINE_BYTES || (hasModes && conversation.mode !== 'other')) return
     throw new LineTooLong(bytes, `but a terminal may cut it after ${TERMINAL_LINE_BYTES}`)
   }
@@ -39,7 +39,7 @@ export async function checkLines(
     throw new LineTooLong(bytes, 'and this shell takes such a line only as a command of its own')
 }
 
-/** @throws LineTooLong for an answer that the terminal of a shell may cut */
+/** @throws LineTooLong for an answer that a shell's terminal may truncate */
 export function checkAnswers(answers: readonly (readonly [RegExp, string | Secret])[] = []): void {
   for (const [, answer] of answers) {
     const bytes = typeof answer === 'string' ? Buffer.byteLength(answer) : 0

@@ -1,23 +1,26 @@
 import { StoredText } from './stored-text.ts'
 
-/** No terminal is wider, so the cursor cannot move further to the right. */
+/** The width of the widest terminal, which limits cursor movement to the right. */
 const WIDEST = 1000
-/** The cursor cannot go back further than this. It keeps the time for a line linear, whatever its length. */
+/** How far the cursor can move back. The limit keeps the processing time linear in the line's length. */
 const REACH = 16_384
 
-/** The line that the cursor is in. It has no right margin: what a device sends as one line stays one line. */
+/** The line that contains the cursor. It has no right margin, so a long line is never wrapped. */
 export class Line {
-  /** Everything that was written, in the order of arrival, if the cursor has gone back. Otherwise null. */
+  /** All text written to the line in order of arrival, if any was overwritten. Otherwise null. */
   written: string | null = null
-  /** What the cursor cannot reach any more. */
+  /** The start of the line, which the cursor can no longer reach. */
   #fixed: StoredText | null = null
   #text = ''
   #column = 0
-  /** Where a carriage return leads. A terminal shows a pager behind a wrapped line in a row of its own. */
+  /**
+   * The column that a carriage return moves to. It is not 0 if a pager follows a wrapped line, because a
+   * terminal shows that pager on its own row.
+   */
   #margin = 0
-  /** What stands before this column has been answered. */
+  /** The text before this column has been answered. */
   #passed = 0
-  /** Where a pager is that has got its key, until the device erases it. */
+  /** The columns of an answered pager, until the device erases it. */
   #pager: { start: number; end: number } | null = null
 
   get hasPager(): boolean {
@@ -28,21 +31,24 @@ export class Line {
     return this.#text === ''
   }
 
-  /** What a device that waits has asked or prompted. It ends at the cursor: some prompts have a part at the right margin. */
+  /**
+   * The unanswered text, which may be a prompt or question. It ends at the cursor, because some prompts have
+   * a part at the right margin.
+   */
   get waiting(): string {
     return this.#text.slice(this.#passed, this.#column > this.#passed ? this.#column : undefined)
   }
 
-  /** The line up to the cursor, or null if nothing stands behind the cursor. */
+  /** The text before the cursor, or null if the cursor is at either end of the line. */
   get beforeCursor(): string | null {
     return this.#column > 0 && this.#column < this.#text.length ? this.#text.slice(0, this.#column) : null
   }
 
-  /** What a terminal shows, without the text of a pager. */
+  /** The text that a terminal would show, without any pager. */
   get shown(): string {
     const pager = this.#pager
     const text = pager === null ? this.#text : this.#text.slice(0, pager.start) + this.#text.slice(pager.end)
-    // Blanks at the end have been written over something else
+    // In an edited line, trailing spaces only erase earlier text
     return (this.#fixed?.pieces.join('') ?? '') + (this.written === null ? text : text.trimEnd())
   }
 
@@ -83,12 +89,12 @@ export class Line {
     this.#passed = Math.min(this.#passed, start)
   }
 
-  /** What the line has so far has been answered: it stays, but is not `waiting` any more. */
+  /** Marks the text so far as answered. It stays in the line, but is no longer `waiting`. */
   pass(): void {
     this.#passed = this.#text.length
   }
 
-  /** The last `length` characters of `waiting` are a pager. */
+  /** Marks the last `length` characters of `waiting` as a pager. */
   removePager(length: number): void {
     const start = this.#passed + this.waiting.length - length
     this.#margin = this.#text.slice(0, start).trim() === '' ? 0 : start
@@ -99,7 +105,7 @@ export class Line {
   #beginEdit(): void {
     this.written ??= this.#text
     if (this.#pager !== null) {
-      // Devices do not always erase all of it
+      // Remove the whole pager, because devices do not always erase all of it
       this.#text = this.#text.slice(0, this.#pager.start)
       this.#column = Math.min(this.#column, this.#pager.start)
       this.#pager = null

@@ -1,31 +1,35 @@
-// Messages that a device prints by itself, at any moment: before an echo, inside it, in an output, or behind a prompt.
+// Handles unsolicited log messages, which a device may print at any time: before or inside an echo, in
+// output, or after a prompt.
 
 import type { Screen } from './screen.ts'
 
-/** So much of the beginning of a line is matched. */
+/** The number of characters at the start of a line that are matched. */
 const SIGHT = 512
-/** The end of a prompt that a message follows in the same line. */
+/** Matches a prompt that is followed by a log message on the same line. */
 const PROMPT = /^[^#>\]]{0,100}[#>\]] ?/
-/** More messages than this in an output are what the command was asked for. */
+/** If the output has more log messages than this, the command is assumed to have requested them. */
 const FEW = 10
-/** Commands that show or search stored text, in which messages are the output. */
+/** Matches commands that show or search stored text, for which log messages are the output. */
 const STORED =
   /log|\b(more|type|cat|zcat|less|head|tail|e?grep|file|show-tech|tech\S*|diag\S*|debug\S*|trace\S*|hist\S*|event\S*|alarm\S*|crash\S*|\S*dump|context|archive|\S*buffer|messages|report)\b|\w:\S|\.txt\b|\| *(i|b|s|match)/i
 
-/** The line at which a device waits, if it does. */
+/** The line at which a device may be waiting for input. */
 export interface LastLine {
   readonly text: string
-  /** Its number on the screen. */
+  /** The line's index on the screen. */
   readonly index: number
 }
 
-/** Is this a line that the device has printed by itself? */
+/** Returns whether a line is an unsolicited log message. */
 export function isLog(line: string, logs: readonly RegExp[]): boolean {
   const start = line.slice(0, SIGHT)
   return logs.some((each) => start.search(each) >= 0)
 }
 
-/** What stands before a message in its line, which is nothing or a prompt; null if the line has no message. */
+/**
+ * Returns the text before a log message on its line, which is empty or a prompt. Returns null if the line has
+ * no message.
+ */
 export function beforeLog(line: string, logs: readonly RegExp[]): string | null {
   if (logs.length === 0) return null
   if (isLog(line, logs)) return ''
@@ -33,7 +37,7 @@ export function beforeLog(line: string, logs: readonly RegExp[]): string | null 
   return prompt !== undefined && isLog(line.slice(prompt.length), logs) ? prompt : null
 }
 
-/** The last line of a screen. Messages behind it do not count, with or without their line break. */
+/** Returns the last line of the screen, skipping any complete or partial log messages after it. */
 export function lastLineOf(screen: Screen, logs: readonly RegExp[]): LastLine {
   const { waiting, count } = screen
   const last = { text: waiting, index: count }
@@ -51,7 +55,7 @@ export function lastLineOf(screen: Screen, logs: readonly RegExp[]): LastLine {
   return { text: '', index: count }
 }
 
-/** An output without the messages that have interrupted it, and without the line break that the device sends before each. */
+/** Removes interleaved log messages from output, including the empty line that precedes each. */
 export function withoutLogs(
   output: readonly string[],
   command: string,

@@ -1,60 +1,77 @@
 import type { Secret } from '../target/secret.ts'
 
 /**
- * What is typed: a line, to which a return is added; a single key; or a secret, by its name. A line that is answered with a key is a pager,
- * and is removed from the output. If the rule's pattern has a group `(?<pager>…)`, what stands before the group stays.
+ * The input that a rule types: a line, to which a return is added; a single key; or a secret, given by name.
+ * A line that is answered with a key counts as a pager, and is removed from the output. If the rule's pattern
+ * has a group `(?<pager>…)`, the text before that group is kept.
  */
 export type Sending = string | { key: string } | { secret: string } | ((line: string) => string | Secret)
 
 /**
- * What can happen besides a line that waits: nothing is received for `timeout` ms, the device ends the session, or a state is entered.
- * Silence is dealt with once, or as often as the rule's `times` says: if it goes on, it is a `Timeout`.
+ * An event that can trigger a rule: nothing is received for `timeout` ms, the device ends the session, or a
+ * state is entered. Silence is handled once, or as often as the rule's `times` allows, and then causes a
+ * `Timeout`.
  */
 export type Event = 'silence' | 'end' | `entered ${string}`
 
 /** An action for certain states, triggered by the last line on the screen or by an event. */
 export interface Rule {
-  /** Modes, `login`, `learning`, or states to which rules lead; all by default. */
+  /**
+   * The states in which the rule applies: modes, `login`, `learning`, or states set by other rules. All by
+   * default.
+   */
   in?: string | readonly string[]
   when: RegExp | Event
   send?: Sending
-  /** For a pattern that could also match part of an output: the silence in ms before the rule is first followed in a session. */
+  /**
+   * The silence in ms to wait for before the rule first fires in a session. Set it if the pattern could also
+   * match ordinary output.
+   */
   wait?: number
-  /** For `'silence'`: how often in a row the rule is followed; once by default. */
+  /** How many times in a row a `'silence'` rule may fire; 1 by default. */
   times?: number
-  /** The question is not part of the command's output. */
+  /** Whether to remove the question from the command's output; `false` by default. */
   hide?: boolean
-  /** The next state. Modes are entered by their prompts, so one here is only where the way leads in the end. */
+  /**
+   * The next state. A mode is entered only by its prompt, so naming a mode here only announces that its
+   * prompt is next.
+   */
   to?: string
-  /** With `CommandFailed` and `send`, the device gets its answer, and the command fails when it has ended. */
+  /**
+   * The error to fail with. With `CommandFailed` and `send`, the answer is sent first, and the command fails
+   * when it ends.
+   */
   fail?: 'AuthenticationFailed' | 'ConnectionRefused' | 'CommandFailed' | 'ConnectionLost'
 }
 
-/** Rules in the order in which they count: answers of a call, those of a device, those of its driver, and so on. */
+/**
+ * Lists of rules in order of precedence: the call's answers, the device's rules, the driver's rules, then
+ * inherited ones.
+ */
 export type Rules = readonly (readonly Rule[])[]
 
-/** How much of a line is matched: its end, because devices can send lines of any length. */
+/** The number of characters at the end of a line that are matched. Devices can send lines of any length. */
 const SIGHT = 512
 
-/** The rule for the last line in a state, or null. */
+/** Returns the rule that matches the last line in a state, or null. */
 export function ruleForLine(state: string, line: string, rules: Rules): Rule | null {
   const end = line.slice(-SIGHT)
   return ruleFor(state, rules, ({ when }) => when instanceof RegExp && end.search(when) >= 0)
 }
 
-/** How many characters at the end of a line are the pager that a rule has matched. */
+/** Returns the length of the pager that a rule has matched at the end of a line. */
 export function pagerLength({ when }: Rule, line: string): number {
   const end = line.slice(-SIGHT)
   const pager = when instanceof RegExp ? end.match(when)?.groups?.pager : undefined
   return pager === undefined ? line.length : end.length - end.lastIndexOf(pager)
 }
 
-/** The rule for something that happens in a state, or null. */
+/** Returns the rule for an event in a state, or null. */
 export function ruleForEvent(state: string, event: Event, rules: Rules): Rule | null {
   return ruleFor(state, rules, ({ when }) => when === event)
 }
 
-/** Of rules in one place, those that name the state come first. */
+/** Finds the first matching rule. Within each list, rules that name the state take precedence. */
 function ruleFor(state: string, rules: Rules, isMeant: (rule: Rule) => boolean): Rule | null {
   for (const place of rules) {
     const found =

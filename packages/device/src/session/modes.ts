@@ -1,14 +1,22 @@
 import { quote } from '../common/text.ts'
 
-/** What a device is in. Its prompt shows it, also if another command than those in `to` has led there. */
+/**
+ * A mode of a device's command line. It is recognised by its prompt, even if it was entered by a command that
+ * is not in `to`.
+ */
 export interface Mode {
-  /** The end of the prompt, where `%h` is the name of the device: `%h#`. A pattern may match anywhere in it. */
+  /**
+   * The end of the prompt, such as `%h#`, where `%h` is the device's name. A regular expression may match
+   * anywhere in the prompt.
+   */
   prompt: string | RegExp
-  /** The line above the prompt, if only that tells this mode from another one: `(ex)[/configure]`. */
+  /**
+   * Matches the line above the prompt, such as `(ex)[/configure]`, if only that line distinguishes this mode.
+   */
   above?: RegExp
-  /** The modes that one command leads to. */
+  /** The commands that lead directly to other modes, by target mode. */
   to?: Readonly<Record<string, string | Step>>
-  /** Commands run in a shell like that of POSIX, which has exit statuses. */
+  /** Whether commands run in a POSIX-like shell, which reports exit statuses. */
   shell?: boolean
 }
 
@@ -17,7 +25,7 @@ export interface Step {
   send: string
   /** The name of the secret for the password that the device may ask for. */
   secret?: string
-  /** A command that is sent before, if the step only works at the top level: `exit all`. */
+  /** A command to send first, such as `exit all`, if the step works only at the top level. */
   first?: string
 }
 
@@ -26,13 +34,13 @@ export interface Way extends Step {
   readonly to: string
 }
 
-/** What names of devices are made of, unless a device has shown another one. */
+/** The default pattern for a device's name, used unless the device has shown a name with other characters. */
 const NAME = '[\\w.@-]+'
-/** Devices cut long names in the prompts of some modes, but leave so many letters. */
+/** Devices truncate long names in some prompts, but keep at least this many characters. */
 const CUT = 12
-/** So many letters of a name are compared. */
+/** The number of characters of a name that are compared. */
 const LONGEST = 64
-/** All devices of a driver share the patterns, which are kept for at most this many names. */
+/** The number of names for which compiled patterns are cached. All devices of a driver share the cache. */
 const MAX_KEPT = 1000
 
 /** The modes of a driver, as a graph. */
@@ -52,17 +60,17 @@ export class Modes {
     return [...this.#modes.keys()]
   }
 
-  /** Is this state a mode? Without modes, there is one: `exec`. */
+  /** Returns whether a state is a mode. A driver without modes has the single mode `exec`. */
   has(state: string): boolean {
     return state === 'other' || (this.#modes.size === 0 ? state === 'exec' : this.#modes.has(state))
   }
 
-  /** Do commands run in a shell in one of the modes? */
+  /** Whether any mode is a shell. */
   get hasShell(): boolean {
     return this.names.some((mode) => this.isShell(mode))
   }
 
-  /** Does a step lead to this mode? */
+  /** Returns whether any step leads to this mode. */
   leadsTo(mode: string): boolean {
     return [...this.#modes.values()].some(({ to = {} }) => Object.hasOwn(to, mode))
   }
@@ -72,7 +80,8 @@ export class Modes {
   }
 
   /**
-   * The mode that has this prompt, and the device's name in it. If a name is known already, it comes first.
+   * Returns the mode that a prompt belongs to, and the device name in the prompt. The `known` name is tried
+   * first.
    *
    * @param above the line above the prompt
    */
@@ -86,12 +95,12 @@ export class Modes {
     return null
   }
 
-  /** Is this the prompt of a mode, with the name that the device has? */
+  /** Returns whether a line is a mode's prompt with the given device name. */
   knows(line: string, name: string | null): boolean {
     return name !== null && this.#matches(line, beginning(name)).length > 0
   }
 
-  /** Is this the prompt of a mode, whatever name it has? No other word may stand before it. */
+  /** Returns whether a line is a mode's prompt with any name, and has no other word before it. */
   isPrompt(line: string): boolean {
     return this.#matches(line, NAME).some(
       ({ match }) => !/[\s<]/.test(line.slice(0, match.index)) && line[0] !== ' ',
@@ -105,7 +114,7 @@ export class Modes {
     })
   }
 
-  /** The prompts, with a pattern for the name in them. */
+  /** Returns the prompt patterns of all modes, with `name` substituted for `%h`. */
   #patterns(name: string): readonly (readonly [mode: string, pattern: RegExp])[] {
     const kept = this.#kept.get(name)
     if (kept !== undefined) return kept
@@ -115,7 +124,10 @@ export class Modes {
     return made
   }
 
-  /** The secret for a step that was typed as a command, also if it is abbreviated: `en`. */
+  /**
+   * Returns the name of the secret for a step that the user typed as a command, even if abbreviated, as in
+   * `en`.
+   */
   secretOf(command: string): string | null {
     const typed = command.trim()
     const isStep = ({ send, from }: { send: string; from: string }) =>
@@ -123,10 +135,10 @@ export class Modes {
     return this.#stepsWithSecret.find(isStep)?.secret ?? null
   }
 
-  /** The shortest way, or null if there is none. */
+  /** Returns the shortest path between two modes, or null if there is none. */
   path(from: string, to: string): readonly Way[] | null {
     const paths = new Map<string, readonly Way[]>([[from, []]])
-    // The loop also visits what is added in it
+    // Iterating over a Map also visits the entries added during the loop
     for (const [mode, path] of paths) {
       if (mode === to) return path
       for (const way of this.#waysFrom(mode)) if (!paths.has(way.to)) paths.set(way.to, [...path, way])
@@ -134,7 +146,7 @@ export class Modes {
     return null
   }
 
-  /** Why there is no way to a mode, and what to do. */
+  /** Explains why a mode cannot be reached, and what to do. */
   adviceFor(from: string, to: string): string {
     const mode = JSON.stringify(to)
     if (this.names.length === 0)
@@ -158,7 +170,7 @@ function patternOf(prompt: string | RegExp, name: string): RegExp {
   return new RegExp(source.replace('%h', `(?<![\\w.@-])(?<name>${name})`), flags)
 }
 
-/** A pattern for a name or at least its first letters. */
+/** Returns a pattern that matches a name, even if it is truncated. */
 function beginning(name: string): string {
   const rest = [...name.slice(CUT, LONGEST)].reduceRight(
     (inner, letter) => `(?:${quote(letter)}${inner})?`,

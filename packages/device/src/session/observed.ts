@@ -3,8 +3,8 @@ import type { Observer } from './observer.ts'
 import type { Listener, Transport } from './transport.ts'
 
 /**
- * A transport of which an observer sees everything that is typed and received. A line is recorded before it is typed: if that fails, the line is not
- * sent. What cannot be recorded is not taken for a reply either.
+ * Wraps a transport so that an observer sees everything that is typed and received. Data is recorded first:
+ * if recording fails, a line is not sent, and received data is not delivered.
  */
 export function observed(transport: Transport, observer: Observer, notes: readonly string[] = []): Transport {
   let isOurs = false

@@ -4,23 +4,26 @@ import { Recorder } from './recorder.ts'
 import { Redaction, Redactor } from './redact.ts'
 import { markIn } from './shell-prompt.ts'
 
-/** What a device tells: the states of its session, and the text that it sends. */
+/** The events of a device: session state changes, and received text. */
 export type Topic = 'state' | 'output'
 export type Listener = (text: string) => void
 
-/** The prompt that shells get has an exit status in it. Listeners are told a usual one. */
+/** Matches our shell prompt, which contains the exit status. Listeners see a plain `$ ` instead. */
 const PROMPT = /_<mark>:[\d:+]+> /g
 const PROMPT_BEGUN = /_(?:<mark>(?::[\d:+]*>?)?)?$/
 
 interface Entry {
   readonly tell: Listener
-  /** A warning tells it once: the mistake of a listener harms no session. */
+  /**
+   * Whether the listener has thrown. Only its first error is emitted as a warning, and the session is not
+   * affected.
+   */
   hasFailed: boolean
 }
 
-/** Tells listeners what happens in the sessions of a device, and records it, both without secrets. */
+/** Reports a device's sessions to listeners and to the transcript, with secrets hidden. */
 export class Observer {
-  /** What transcripts call the device. */
+  /** The device's title in transcripts. */
   title: string
   readonly #user: string | null
   readonly #redactor: Redactor
@@ -31,15 +34,18 @@ export class Observer {
   #recorder: Recorder | null = null
   #decoder = new StringDecoder('utf8')
   #redaction: Redaction
-  /** The prompt of a shell is another one in each session, which would make a transcript useless. */
+  /**
+   * Replaces the random mark in our shell prompt. It differs in each session, which would prevent a replay.
+   */
   #marks = new Redactor()
   #markRedaction = new Redaction(this.#marks)
-  /** An escape sequence or a prompt whose end has not been received. */
+  /** An incomplete escape sequence or prompt, held back until the rest arrives. */
   #rest = ''
   #isAsked = true
 
   /**
-   * @param user a transcript can be played with another one
+   * @param user the user name, which is recorded as a placeholder so that another user can replay the
+   *   transcript
    */
   constructor(title: string, user: string | null, redactor: Redactor) {
     this.title = title
@@ -60,9 +66,9 @@ export class Observer {
     }
   }
 
-  /** @param line the last line on the screen, if a session is open: its prompt */
+  /** @param line the current prompt, or null if no session is open */
   record(file: string, line: string | null): void {
-    // It may be the same file
+    // Release the old file first, because the new one may be the same
     this.#recorder?.release()
     const recorder = new Recorder(file)
     this.#recorder = recorder
@@ -82,7 +88,7 @@ export class Observer {
     this.#recorder?.begin(this.title)
   }
 
-  /** @param isAsked something is expected from the device */
+  /** @param isAsked whether output from the device is currently expected */
   received(bytes: Uint8Array, isAsked: boolean): void {
     if (this.#recorder === null && this.#listeners.output.size === 0) return
     const text = this.#decoder.write(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength))
@@ -99,7 +105,7 @@ export class Observer {
     this.#recorder?.typed(isUser ? '<user>\r' : this.#marks.hide(this.#redactor.hide(text)))
   }
 
-  /** @param isByDevice it was not closed by us */
+  /** @param isByDevice whether the device ended the session */
   ended(isByDevice: boolean): void {
     try {
       this.#flush()
@@ -125,7 +131,7 @@ export class Observer {
   }
 
   #tell(topic: Topic, text: string): void {
-    // An async function is a listener, too
+    // The promise also catches rejections from async listeners
     for (const each of [...this.#listeners[topic]])
       new Promise((resolve) => resolve(each.tell(text))).catch((error: unknown) => {
         if (!each.hasFailed) process.emitWarning(error instanceof Error ? error : String(error))

@@ -1,26 +1,35 @@
 import { beforeLog, withoutLogs } from './logs.ts'
 
-/** `[edit]`, `{master:0}[edit]` or `*(ex)[/configure]`: devices print them before prompts to tell where one is. */
+/**
+ * Matches the context line that some devices print above a prompt: `[edit]`, `{master:0}[edit]` or
+ * `*(ex)[/configure]`.
+ */
 const PLACE = /^[*!]*(\{[^{}]*\}|\([^()]*\)|\[[^[\]]*\]){1,4}$/
 
 export interface OutputOptions {
   command: string
-  /** Lines that the device prints by itself. */
+  /** Patterns for unsolicited log lines. */
   logs: readonly RegExp[]
-  /** The prompt behind the output, and the lines that are printed before it. */
+  /** The prompt after the output, and the lines that precede it. */
   prompt?: { readonly text: string; readonly lead: readonly string[] } | undefined
-  /** A question was answered. If it took one key, the return behind the key has got a prompt of its own. */
+  /**
+   * Whether a question was answered. If it read a single key, the return after that key produced an extra
+   * prompt.
+   */
   isAnswered?: boolean
 }
 
-/** The text of an output, from the lines between the echo and the prompt. */
+/** Builds a command's output from the lines between the echo and the prompt. */
 export function outputOf(lines: readonly string[], options: OutputOptions): string {
   const { command, logs, prompt } = options
   const output = prompt === undefined ? lines : withoutLead(beforeFirstPrompt(lines, options), prompt.lead)
   return withoutLogs(output, command, logs).join('\n').replace(/\n$/, '')
 }
 
-/** A device shows its prompt again behind a message, and for a return that was not needed. */
+/**
+ * Removes repeated prompts from the end. A device repeats its prompt after a log message, and after a surplus
+ * return.
+ */
 function beforeFirstPrompt(lines: readonly string[], options: OutputOptions): readonly string[] {
   const { logs, prompt, isAnswered = false } = options
   let end = lines.length
@@ -36,24 +45,30 @@ function beforeFirstPrompt(lines: readonly string[], options: OutputOptions): re
   return end === lines.length ? lines : lines.slice(0, end)
 }
 
-/** Does this line say where in the configuration the device is? */
+/** Returns whether a line shows the current position in the configuration hierarchy. */
 export function isPlace(line: string): boolean {
   return PLACE.test(line)
 }
 
-/** Of the lines before another prompt than the last one, those that belong to it: the same as before, or places. */
+/**
+ * Returns the lines that belong to a changed prompt: the `known` ones if they recur, or else any context
+ * lines.
+ */
 export function leadOf(before: readonly string[], known: readonly string[]): readonly string[] {
   if (known.length > 0 && withoutLead(before, known).length < before.length)
     return before.slice(-known.length)
   return before.slice(before.findLastIndex((line) => !isPlace(line)) + 1)
 }
 
-/** One of the lines can be a clock. */
+/** Masks digits, because a prompt line may contain a clock. */
 function withoutDigits(line: string): string {
   return line.replace(/\d+/g, '0')
 }
 
-/** Output without the lines that belong to the prompt. In another mode, or at another place in it, they are other ones. */
+/**
+ * Removes the lines that belong to the prompt. Context lines match each other, because they change with the
+ * mode and position.
+ */
 function withoutLead(output: readonly string[], lead: readonly string[]): readonly string[] {
   const start = output.length - lead.length
   const isSame = (line: string, index: number) => {

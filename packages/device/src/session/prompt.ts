@@ -1,31 +1,34 @@
 import { quote } from '../common/text.ts'
 
-/** How prompts end. A question that ends like this is told apart by its words. */
+/** Matches the end of a prompt. Questions with the same ending are distinguished by their words. */
 const END = /[>#$%\]:)] ?$/
-/** Modes of a device end like this; ":" and ")" are ends of questions, too. */
+/** Matches the end of a mode's prompt. It excludes ":" and ")", which also end questions. */
 const NEW_END = /[>#$%\]] ?$/
 
 /** A prompt that a device has shown at least twice. */
 export interface Prompt {
   readonly text: string
   readonly pattern: RegExp
-  /** The longest word in it, by which prompts of other modes are recognised; null if it has no word. */
+  /** The prompt's longest word, which identifies the prompts of other modes; null if it has no word. */
   readonly name: string | null
-  /** Lines that are printed before it each time. */
+  /** The lines that always precede the prompt. */
   readonly lead: readonly string[]
 }
 
-/** What is on the screen when a device waits: the last line, and lines before it. */
+/** A snapshot of the screen while a device is waiting: the last line, and the lines before it. */
 export interface Sample {
   readonly line: string
   readonly before: readonly string[]
 }
 
-/** Some prompts end like questions: they are "Command:", or one word with a part that names have and words do not, such as `sw1:`. */
+/**
+ * Matches prompts that end like questions: "Command:", or a single word that looks like a host name, such as
+ * `sw1:`.
+ */
 const NAMED =
   /^(?!.*(pass|code|otp|pin|token|user|login|factor|challenge))(\S*[\d@~]\S*|command|cmd|cli)[:?] *$/i
 
-/** Does a line ask for something? At a login, a return would answer it. */
+/** Returns whether a line is a question. During a login, sending a return would answer it. */
 export function isQuestion(line: string): boolean {
   if (NAMED.test(line)) return false
   return /[:?] *$|[([](y|yes|n|no)\/(y|yes|n|no)\b[^)\]]*[)\]] *$/i.test(line)
@@ -35,7 +38,10 @@ export function endsLikePrompt(line: string): boolean {
   return END.test(line)
 }
 
-/** The prompt of two samples, or null if they are too different. Digits may differ: a clock, a counter. */
+/**
+ * Derives a prompt from two samples, or returns null if they differ too much. Digits may differ, as in a
+ * clock or counter.
+ */
 export function promptOf(first: Sample, second: Sample): Prompt | null {
   const pattern = common(first.line, second.line)
   if (pattern === null) return null
@@ -48,8 +54,8 @@ export function promptOf(first: Sample, second: Sample): Prompt | null {
 }
 
 /**
- * What stands before the prompt in its line, because an output has no line break at its end; or null. Signs are a part of another
- * prompt: `*A:ny-r1# `.
+ * Returns the output that shares a line with the prompt because it lacks a trailing newline, or null.
+ * Punctuation alone is not output but part of a changed prompt, as in `*A:ny-r1# `.
  */
 export function outputBefore({ name, pattern }: Prompt, line: string): string | null {
   if (name === null) return null
@@ -58,7 +64,7 @@ export function outputBefore({ name, pattern }: Prompt, line: string): string | 
   return /[^\W_]/.test(before) && !/^[([][^)\]]*[)\]] ?$/.test(before) ? before : null
 }
 
-/** The prompt of another mode, of which only one sample is known. */
+/** Derives the prompt of another mode from a single sample. */
 export function renewed(prompt: Prompt, line: string, kind?: 'renamed'): Prompt {
   const pattern = quote(line).replace(/\d+/g, '\\d+')
   const name = kind === 'renamed' ? nameOf(line) : prompt.name
@@ -66,8 +72,9 @@ export function renewed(prompt: Prompt, line: string, kind?: 'renamed'): Prompt 
 }
 
 /**
- * Is this line the prompt with another name or directory in it? It begins and ends as before. Either its first word is the same, as in
- * `PS C:\>`, or the command has its new name.
+ * Returns whether a line is the same prompt with a different name or directory. It must begin and end as
+ * before. In addition, its first word must be unchanged, as in `PS C:\>`, or the new name must occur in the
+ * command.
  */
 export function isRenamed({ text }: Prompt, line: string, command: string): boolean {
   const frame = (prompt: string) => `${/^\W*/.exec(prompt)?.[0]}${NEW_END.exec(prompt)?.[0]}`
@@ -80,8 +87,9 @@ export function isRenamed({ text }: Prompt, line: string, command: string): bool
 }
 
 /**
- * Is this line the prompt of another mode? It has the same name, no word before it that was not there, and at most one behind it: so
- * `r1(config)#` is one, and `r1 will be reloaded [confirm]` is a question.
+ * Returns whether a line is the prompt of another mode. It must have the same name, no new word before the
+ * name, and at most one word after it. So `r1(config)#` is a prompt, but `r1 will be reloaded [confirm]` is a
+ * question.
  */
 export function isRenewed(prompt: Prompt, line: string): boolean {
   if (!NEW_END.test(line) || line.includes('?')) return false

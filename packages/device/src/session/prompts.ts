@@ -3,28 +3,29 @@ import { isPlace } from './output.ts'
 import { endsLikePrompt, isRenamed, isRenewed, outputBefore, type Prompt, renewed } from './prompt.ts'
 import { isLikeShell, type ShellState } from './shell-prompt.ts'
 
-/** So many ms without anything new make a prompt of a line that is another one than before. */
+/** The silence after which a changed prompt is accepted. */
 export const RENEWED = 50
-/** So many ms make a prompt of the end of a line. */
+/** The silence after which a prompt at the end of an output line is accepted. */
 const BEHIND = 100
-/** So many ms decide about a line that could also be part of an output, or the reply to something else. */
+/** The silence required for a line that could also be output, or the reply to an earlier command. */
 export const UNSURE = 300
-/** No prompt is longer. */
 const LONGEST = 4096
 
-/** A prompt that is true if nothing follows it for `quiet` ms. */
+/** A possible prompt, which is accepted if nothing follows it for `quiet` ms. */
 export interface Found {
   readonly prompt: Prompt
   readonly quiet: number
-  /** Output in the same line. */
+  /** The output that precedes the prompt on the same line. */
   readonly before?: string
 }
 
-/** The prompts that a device has shown, and the mode that it is in by the last one. */
+/** Tracks the prompts that a device has shown, and derives its mode from the last one. */
 export class Prompts {
-  /** The driver's mode with this prompt, `exec` if it has no modes, or `other`. */
+  /**
+   * The driver's mode for the last prompt: `exec` if the driver has no modes, and `other` if none matches.
+   */
   mode = 'other'
-  /** Is it a shell that shows our prompt? */
+  /** Whether the peer is a shell that shows our prompt. */
   isShell = false
   last: Prompt | null = null
   /** The line above the prompt, such as `[edit system]`, or an empty string if the device prints none. */
@@ -32,28 +33,28 @@ export class Prompts {
   #modes: Modes
   #sign = '$'
   readonly #settle: number
-  /** Prompts outside of shells, to which `exit` may lead back. */
+  /** The non-shell prompts seen so far, to which `exit` may return. */
   readonly #outside = new Map<string, Prompt>()
 
-  /** @param settle so many ms without anything new end a reply */
+  /** @param settle the silence in ms that ends a reply */
   constructor(modes: Modes, settle: number) {
     this.#modes = modes
     this.#settle = settle
   }
 
-  /** The prompt with the line above it. For a shell, it is the sign of its user. */
+  /** The prompt with the line above it. For a shell, it is `#` for root and `$` for other users. */
   get text(): string {
     return this.isShell ? this.#sign : `${this.place}\n${this.last?.text ?? ''}`.trim()
   }
 
-  /** Goes on with the modes of another driver. */
+  /** Switches to another driver's modes. */
   use(modes: Modes): void {
     this.#modes = modes
     if (this.isShell) this.#enter(modes.of(this.#sign, null)?.mode ?? null)
     else if (this.last !== null) this.show({ ...this.last }, this.place)
   }
 
-  /** A prompt that was learned, or that has followed a command, with the line above it. */
+  /** Records a prompt that was learned or that followed a command, with the line above it. */
   show(prompt: Prompt, above = ''): void {
     const place = isPlace(above) ? above : ''
     if (prompt === this.last && place === this.place && !this.isShell) return
@@ -65,28 +66,29 @@ export class Prompts {
     this.#enter(found?.mode ?? null)
   }
 
-  /** Our prompt, which tells the user. */
+  /** Records our shell prompt, which shows whether the user is root. */
   showShell({ sign }: ShellState): void {
     this.isShell = true
     this.#sign = sign
     this.#enter(this.#modes.of(sign, null)?.mode ?? null)
   }
 
-  /** `false` if the driver knows the last prompt as that of a mode without a shell. */
+  /** `false` if the driver knows that the last prompt belongs to a mode without a shell. */
   get mayBeShell(): boolean {
     return this.mode === 'other' || this.#modes.isShell(this.mode) || this.#modes.names.length === 0
   }
 
-  /** Is the last prompt that of a shell, which could have one of ours? */
+  /** Returns whether the last prompt appears to belong to a shell, in which we could set our own. */
   isLikeShell(before: 'login' | 'shell' | 'other'): boolean {
     const text = this.last?.text ?? ''
     if (isLikeShell(text)) return true
     if (before === 'login') return this.#modes.hasShell
-    // "PS1=done" was typed in a shell; what ends like a prompt may be that of another program
+    // After a command like "PS1=done" in a shell, any text is its prompt. A typical prompt may belong to
+    // another program
     return before === 'shell' && !endsLikePrompt(text)
   }
 
-  /** The prompt that a line is or ends with, or null. */
+  /** Returns the prompt that a line equals or ends with, or null. */
   find(line: string, command: string, isLeaving: boolean): Found | null {
     if (this.isShell) {
       const outside = isLeaving

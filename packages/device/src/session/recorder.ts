@@ -3,13 +3,13 @@ import { resolve } from 'node:path'
 import { TranscriptFailed } from '../target/errors.ts'
 import { TranscriptWriter } from './transcript.ts'
 
-/** Files that are written now: two sessions in one would be mixed line by line. */
+/** The files being written. Two sessions must not share one, because their lines would interleave. */
 const open = new Set<string>()
 
-/** Appends what happens in sessions to a file, at once: what cannot be written is an error before the next command. */
+/** Appends sessions to a file synchronously, so that a write failure is reported before the next command. */
 export class Recorder {
   readonly #file: string
-  /** Of what is written now: it is asked for each line. */
+  /** The timestamp of the current write, which the writer reads for each line. */
   #time = ''
   readonly #writer = new TranscriptWriter(() => this.#time)
   #fd: number | null = null
@@ -43,7 +43,7 @@ export class Recorder {
     this.#time = `${new Date().toISOString().slice(11, 23)} `
   }
 
-  /** The file is not needed before the next session. */
+  /** Closes the file until the next session needs it. */
   release(): void {
     if (this.#fd === null) return
     closeSync(this.#fd)
@@ -62,7 +62,7 @@ export class Recorder {
     this.#fd = openSync(this.#file, 'a', 0o600)
     open.add(this.#file)
     const about = fstatSync(this.#fd)
-    // A file that was there before may be open to others
+    // An existing file may be accessible to other users
     if (about.isFile() && (about.mode & 0o077) !== 0) fchmodSync(this.#fd, 0o600)
     return this.#fd
   }

@@ -1,15 +1,15 @@
-/** More letters of a secret are not looked at: a pattern of them would be too long. */
+/** The number of characters of a secret that are matched. More would make the pattern too large. */
 const LENGTH = 256
-/** A terminal breaks long lines, also inside of a secret. */
+/** Matches a line wrap, which a terminal may insert even inside a secret. */
 const BREAK = String.raw`(?:(?:[ \t]*[\r\n]|\x08|\x1b\[[0-?]*[@-~])+[ \t]*)?`
 const BREAK_BEGUN = String.raw`[ \t]*(?:\x1b(?:\[[0-?]*)?)?`
-/** So many letters at the end of what a device has sent are hidden, even if the rest of the secret does not follow. */
+/** A partial secret at the end of the text is hidden if it has at least this many characters. */
 const TELLING = 4
 
 interface Patterns {
-  /** The whole secret: as it is, as in a URL, with a backslash before a letter, or in several lines. */
+  /** Matches the whole secret: literal, percent-encoded, backslash-escaped, or wrapped over several lines. */
   readonly whole: string
-  /** Its beginning, at the end of a text. */
+  /** Matches the start of the secret at the end of a text. */
   readonly begun: string
 }
 
@@ -18,7 +18,7 @@ export class Redactor {
   readonly #secrets = new Map<string, string>()
   #patterns: { names: readonly string[]; whole: RegExp; begun: RegExp } | null = null
 
-  /** From now on `text` is shown as `<name>`. */
+  /** Registers a secret, which is shown as `<name>` from now on. */
   add(text: string, name: string): void {
     if (text === '' || this.#secrets.get(text) === `<${name}>`) return
     this.#secrets.set(text, `<${name}>`)
@@ -29,7 +29,10 @@ export class Redactor {
     return this.#secrets.size === 0 ? text : this.#replace(text, 'whole')
   }
 
-  /** Where the end of a text begins which may become a secret with what follows; the length of the text if there is none. */
+  /**
+   * Returns the index of a possible partial secret at the end of a text, or the text's length if there is
+   * none.
+   */
   openEnd(text: string): number {
     if (this.#secrets.size === 0) return text.length
     const { whole, begun } = this.#all()
@@ -42,7 +45,7 @@ export class Redactor {
     return around?.index ?? start + at
   }
 
-  /** Hides also the beginning of a secret at the end of a text, because nothing follows. */
+  /** Like `hide`, but also hides a partial secret at the end. Use it when no more text follows. */
   hideAll(text: string): string {
     return this.#secrets.size === 0 ? text : this.#replace(this.hide(text), 'begun')
   }
@@ -57,7 +60,7 @@ export class Redactor {
 
   #all(): { names: readonly string[]; whole: RegExp; begun: RegExp } {
     if (this.#patterns !== null) return this.#patterns
-    // The first one that fits counts
+    // Longest first, because the first matching alternative wins
     const longestFirst = [...this.#secrets].sort(([one], [other]) => other.length - one.length)
     const all = longestFirst.map(([text]) => patternsOf(text))
     this.#patterns = {
@@ -81,13 +84,16 @@ function patternsOf(secret: string): Patterns {
   }
 }
 
-/** A letter as it is, or percent-encoded. */
+/** Returns a pattern for a character in literal, escaped or percent-encoded form. */
 function formsOf(letter: string): string {
   const more = letter === ' ' ? '|\\+' : ''
   return `(?:\\\\?${quote(letter)}|${anyCase(percentEncoded(letter))}${more})`
 }
 
-/** The beginnings of such a form that have at least `length` characters, or of a break before it. */
+/**
+ * Returns a pattern for an incomplete form of a character, or an incomplete line wrap before it. `length` is
+ * the minimum length to match.
+ */
 function beginningsOf(letter: string, length: 0 | 1): string {
   const encoded = percentEncoded(letter)
   const parts = Array.from({ length: encoded.length - 1 }, (_, end) => anyCase(encoded.slice(0, end + 1)))
@@ -106,7 +112,7 @@ function quote(text: string): string {
   return text.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&')
 }
 
-/** Hides secrets in text that comes in pieces, also where a piece ends inside of one. */
+/** Hides secrets in streamed text, even if a secret spans two chunks. */
 export class Redaction {
   readonly #redactor: Redactor
   #rest = ''
@@ -115,7 +121,7 @@ export class Redaction {
     this.#redactor = redactor
   }
 
-  /** What can be shown now: the end is kept back if it may become a secret. */
+  /** Returns the text that is safe to show. A possible partial secret at the end is held back. */
   push(text: string): string {
     const all = this.#rest + text
     const end = this.#redactor.openEnd(all)
@@ -123,7 +129,7 @@ export class Redaction {
     return this.#redactor.hide(all.slice(0, end))
   }
 
-  /** The rest, because nothing follows for now. */
+  /** Returns the text that was held back, with any partial secret hidden. */
   flush(): string {
     if (this.#rest === '') return ''
     const rest = this.#redactor.hideAll(this.#rest)

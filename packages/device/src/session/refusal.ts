@@ -1,6 +1,8 @@
-/** A reply that is nothing but a refusal has at most so many lines: the mark below the mistake, and what is wrong. */
+/**
+ * The maximum number of lines in a reply that is only a refusal, such as a caret line and the error message.
+ */
 const SHORT = 3
-/** How devices refuse a line, in the words that most of them use. Lines of a log begin otherwise. */
+/** Matches the usual wordings of a refusal. Log lines begin differently. */
 const REFUSED = new RegExp(
   `^\\W*(error\\W+)?(${[
     '(invalid|unknown|unrecogni[sz]ed|incomplete|ambiguous|bad|illegal|unsupported) (\\S+ ){0,2}?(command|input|syntax|parameter|argument|option|keyword|token|address)\\b(?!.*[:=] *\\d+$)',
@@ -13,26 +15,32 @@ const REFUSED = new RegExp(
   ].join('|')})`,
   'i',
 )
-/** "Error: …", also as "%Error: …" */
+/** Matches "Error: …" and "%Error: …". */
 const ERROR = /^\W*error: /i
-/** It stands below the mistake. */
+/** Matches the caret that points at the invalid part of a command. */
 const MARK = /^ *\^ *$/
 
-/** How the reply to certain commands, such as a commit or a save, is judged. All of its lines count. */
+/**
+ * Success and failure patterns for particular commands, such as a commit or a save. Every line of the reply
+ * is checked.
+ */
 export interface Check {
   command: RegExp
-  /** A reply without such a line is a failure, unless it is empty. */
+  /** If set, a non-empty reply is a failure unless one of its lines matches. */
   success?: RegExp
-  /** A reply with such a line is a failure. */
+  /** If set, a reply is a failure if one of its lines matches. */
   failure?: RegExp
 }
 
-/** Does one of the lines match one of the patterns? */
+/** Returns whether any line matches any pattern. */
 export function hasLine(lines: readonly string[], patterns: readonly (RegExp | undefined)[]): boolean {
   return lines.some((line) => patterns.some((each) => each !== undefined && line.search(each) >= 0))
 }
 
-/** A refusal is the last thing that a device says about a command; further up it may be part of a log. */
+/**
+ * Returns whether a reply ends with a refusal. A match further up is ignored, because it may be part of a
+ * log.
+ */
 export function isRefusal(text: string, refusals: readonly RegExp[]): boolean {
   if (text === '') return false
   const all = text
@@ -43,17 +51,17 @@ export function isRefusal(text: string, refusals: readonly RegExp[]): boolean {
   return all.length <= SHORT && hasLine(all, [REFUSED, ERROR, MARK])
 }
 
-/** Does one of these lines refuse a command, in the driver's words or in the usual ones? */
+/** Returns whether any line is a refusal, in the driver's wording or a usual one. */
 export function hasRefusal(lines: readonly string[], refusals: readonly RegExp[]): boolean {
   return hasLine(lines, [...refusals, REFUSED, ERROR, MARK])
 }
 
-/** The checks that apply to a command. */
+/** Returns the checks that apply to a command. */
 export function checksFor(command: string, checks: readonly Check[]): Check[] {
   return checks.filter((each) => command.trim().search(each.command) >= 0)
 }
 
-/** Does a reply fail a check for its command? */
+/** Returns whether a reply fails a check for its command. */
 export function failsCheck(command: string, text: string, checks: readonly Check[]): boolean {
   const own = checksFor(command, checks)
   if (own.length === 0 || text.trim() === '') return false

@@ -2,20 +2,20 @@ import { clean, isLineBreak, SEQUENCE, unfinishedAt } from './escapes.ts'
 import { Line } from './line.ts'
 import { StoredText } from './stored-text.ts'
 
-/** What is not written to the screen as it is. */
+/** Matches the control characters and escape sequences that are interpreted instead of displayed. */
 const CONTROL = new RegExp(String.raw`\r?\n|[\r\x00\x07\x08]|${SEQUENCE}`, 'g')
-/** What devices send to keep a session open. */
+/** Matches the invisible characters that devices send as keepalives. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: these are what is looked for
 const UNSEEN = /^[\x00\x07]*$/
-/** So many characters of the beginning are kept as they were received. */
+/** The number of leading characters that are also kept unprocessed. */
 const HEAD = 4096
-/** So many lines at the end are kept apart. The others are joined, which takes less memory. */
+/** The number of recent lines that are kept as separate strings. Older lines are joined to save memory. */
 const RECENT = 256
 
-/** Is told each line when it ends, with its number. `written` is that of {@link Line}. */
+/** Called with each completed line and its index. For `written`, see {@link Line}. */
 export type Watcher = (shown: string, written: string | null, index: number) => void
 
-/** Lines as a terminal shows them. */
+/** Renders text into the lines that a terminal would show. */
 export function lines(text: string): string[] {
   const screen = new Screen()
   screen.add(text)
@@ -23,35 +23,38 @@ export function lines(text: string): string[] {
 }
 
 /**
- * What a device has sent since the last `clear`, as a terminal of unlimited width would show it. The result does not depend on how the
- * text is divided into pieces. A line that has ended changes only if the cursor goes up to it and down again, as in a progress display. No request of the device is answered.
+ * The text received since the last `clear`, as a terminal of unlimited width would show it. The result does
+ * not depend on chunk boundaries. A completed line changes only if the cursor moves up to it and down again,
+ * as in a progress display. Terminal queries from the device are not answered.
  */
 export class Screen {
-  /** How many characters were received. */
+  /** The number of characters received. */
   length = 0
-  /** How many lines have ended. */
+  /** The number of completed lines. */
   count = 0
   #older = new StoredText()
   #recent: string[] = []
-  /** Of recent lines that ended with the cursor inside them, the part before it, by their numbers. */
+  /** The text before the cursor of each recent line that ended with the cursor inside it, by line index. */
   #cut = new Map<number, string>()
   #line = new Line()
-  /** The first line that has not been answered. */
+  /** The index of the first line that has not been answered. */
   #passed = 0
   #head = ''
-  /** An escape sequence whose end has not been received. */
+  /** An incomplete escape sequence, held back until the rest arrives. */
   #rest = ''
-  /** The row to which the cursor was last set, and that in which the line began; null if unknown. */
+  /**
+   * The row to which the cursor was last moved, and the row in which the current line began; null if unknown.
+   */
   #row: number | null = null
   #rowOfLine: number | null = null
   #column = 0
-  /** How many rows the cursor has gone up. */
+  /** The number of rows that the cursor has moved up. */
   #up = 0
-  /** Has the line been erased since then? */
+  /** Whether the line has been erased since the cursor moved up. */
   #isErased = false
   #watcher: Watcher | null = null
 
-  /** @returns whether there is something to see: bells and zeros keep a session open */
+  /** Adds received text. Returns false if it has only bells and NULs, which are keepalives. */
   add(received: string): boolean {
     const all = this.#rest + received
     const text = all.slice(0, unfinishedAt(all))
@@ -59,7 +62,7 @@ export class Screen {
     this.length += received.length
     if (this.#head.length < HEAD) this.#head += received.slice(0, HEAD)
     let at = 0
-    // matchAll would copy the pattern for each piece
+    // Use exec, because matchAll would copy the pattern for every chunk
     CONTROL.lastIndex = 0
     for (let found = CONTROL.exec(text); found !== null; found = CONTROL.exec(text)) {
       if (found.index > at) this.#write(text.slice(at, found.index))
@@ -106,7 +109,7 @@ export class Screen {
     }
   }
 
-  /** In the last row, the cursor cannot go further down. */
+  /** Moves the cursor up, or down if `rows` is negative, but never below the last row. */
   #moveUp(rows: number): void {
     const up = this.#up
     if (up > 0 && !this.#line.isEmpty) this.#replaceLine(this.#recent.length - up)
@@ -114,7 +117,10 @@ export class Screen {
     this.#isErased = false
   }
 
-  /** What has been written replaces a recent line. The first line may be an echo, which is not part of the output. */
+  /**
+   * Replaces a recent line with the current one. The first line is never replaced, because it may be an echo,
+   * which is dropped from the output.
+   */
   #replaceLine(at: number): void {
     const old = this.#recent[at]
     if (old === undefined || at === 0) {
@@ -140,7 +146,7 @@ export class Screen {
     this.count++
   }
 
-  /** Begins anew. */
+  /** Empties the screen. */
   clear(watcher: Watcher | null = null): void {
     this.#older = new StoredText()
     this.#recent = []
@@ -154,46 +160,49 @@ export class Screen {
     this.count = 0
   }
 
-  /** The last line has been answered: it stays, but neither it nor a line before it is `waiting` or in `above` any more. */
+  /**
+   * Marks the last line as answered. All text so far stays on the screen, but is excluded from `waiting` and
+   * `above`.
+   */
   pass(): void {
     this.#line.pass()
     this.#passed = this.count
   }
 
-  /** Removes the last `length` characters of the line that waits, which are a pager. */
+  /** Removes a pager, which is the last `length` characters of `waiting`. */
   removePager(length: number): void {
     this.#line.removePager(length)
     this.#passed = this.count
   }
 
-  /** Is the cursor still behind a pager that has got its key? */
+  /** Whether an answered pager is still on the current line. */
   get hasPager(): boolean {
     return this.#line.hasPager
   }
 
-  /** The last line, which has no end yet: a prompt or a question, if the device waits. */
+  /** The unfinished last line. If the device is waiting for input, this is its prompt or question. */
   get waiting(): string {
     return this.#line.waiting
   }
 
-  /** The lines before the last one that have not been answered, each up to its cursor, or the last few hundred of them. */
+  /** The unanswered lines above the last one, each up to its cursor; at most a few hundred. */
   get above(): string[] {
     const above = this.#recent.slice(Math.max(0, this.#recent.length - (this.count - this.#passed)))
     if (this.#cut.size === 0) return above
     return above.map((line, at) => this.#cut.get(this.count - above.length + at) ?? line)
   }
 
-  /** All lines. The last one has no end, and may be empty. */
+  /** All lines. The last one is unfinished, and may be empty. */
   get lines(): string[] {
     return [...this.#older.pieces.flatMap((each) => each.split('\n')), ...this.#recent, this.#line.shown]
   }
 
-  /** The last lines, at most a few hundred. */
+  /** Returns the last `count` lines, at most a few hundred. */
   last(count: number): string[] {
     return [...this.#recent.slice(1 - count), this.#line.shown]
   }
 
-  /** The beginning of what was received, without escape sequences, but with what has been overwritten. */
+  /** The start of the received text, without escape sequences but including overwritten text. */
   get head(): string {
     return clean(this.#head)
   }

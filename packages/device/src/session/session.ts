@@ -15,12 +15,15 @@ import { failsCheck, isRefusal } from './refusal.ts'
 import { type Limits, Terminal } from './terminal.ts'
 import type { Transport } from './transport.ts'
 
-/** So much of the output the last lines are looked for in, and so much before it that a secret may end in. */
+/**
+ * The number of trailing characters that `screen` covers, and the extra margin that is redacted to catch a
+ * secret cut in two.
+ */
 const SCREEN = 8192
 const MARGIN = 1024
-/** So many ms a device has for each command before the session is closed. */
+/** The timeout for each `tearDown` command. */
 const FAREWELL = 1000
-/** A step that leaves one level of a mode is sent at most so many times. */
+/** The maximum number of times that a step is repeated to leave nested levels of a mode. */
 const LEVELS = 16
 
 export interface SessionOptions {
@@ -28,21 +31,21 @@ export interface SessionOptions {
   behaviour: Behaviour
   keyring: Keyring
   redactor: Redactor
-  /** The longest silence in a login, in ms. */
+  /** The inactivity timeout during the login, in ms. */
   connectTimeout: number
-  /** So many ms without anything new after a prompt end a reply. */
+  /** The silence in ms after a prompt that ends a reply. */
   settle: number
-  /** Is the far end known to be a shell, whatever its prompt looks like? */
+  /** Returns whether the peer is known to be a shell, regardless of its prompt. */
   isShell?: (() => boolean) | undefined
-  /** The transport plays a transcript, which has every line whole. */
+  /** Whether the transport replays a transcript, in which lines are never truncated. */
   isReplay?: boolean | undefined
-  /** Is told each new state. */
+  /** Called with each new state. */
   onState?: ((state: string) => void) | undefined
 }
 
 export interface Request extends Limits {
   answers?: readonly (readonly [question: RegExp, answer: string | Secret])[] | undefined
-  /** The command changes the prompt in a way that no driver knows. */
+  /** Whether the command changes the prompt in a way that the driver does not expect. */
   newPrompt?: boolean | undefined
 }
 
@@ -50,18 +53,20 @@ export interface Output {
   readonly text: string
   /** The exit status, if a shell has run the command. */
   readonly status: number | null
-  /** `false` if a shell did not run the command, because a quote, a bracket or a block in it has no end. */
+  /** `false` if a shell did not run the command because of an unclosed quote, bracket or block. */
   readonly isComplete: boolean
   readonly isRefused: boolean
-  /** It is refused whatever its text is: by a rule, or because the device shows the line again. */
+  /**
+   * Whether the command failed regardless of its output: a rule said so, or the device redisplayed the line.
+   */
   readonly hasFailed?: boolean
-  /** The echo shows that the device has dropped the characters outside ASCII. */
+  /** Whether the echo shows that the device dropped the non-ASCII characters. */
   readonly lacksCharacters?: boolean
   /** The questions that were answered. They are part of `text`. */
   readonly questions?: readonly string[]
 }
 
-/** Where in its command line a device is. */
+/** A device's current position in its command line. */
 export interface Position {
   readonly mode: string
   readonly prompt: string
@@ -69,23 +74,23 @@ export interface Position {
 }
 
 export interface StepLimits extends Limits {
-  /** Is called with each line that is sent on the way, its output, and the mode in which it was sent. */
+  /** Called with each line that is sent to change the mode, its output, and the mode in which it was sent. */
   onStep?: ((line: string, output: Output, from: string) => void) | undefined
 }
 
-/** A step to another mode that the device has refused, and what it said. */
+/** A mode change that the device refused, and its output. */
 export interface RefusedStep {
   readonly step: Way
   readonly output: Output
 }
 
-/** A login at a device: its prompt is learned, and then commands are exchanged for their output. */
+/** One login to a device. It learns the prompt, then runs commands and collects their output. */
 export class Session {
   #options: SessionOptions
   readonly #terminal: Terminal
   readonly #dialogue: Dialogue
   readonly #conversation: Conversation
-  /** Closing a transport ends only what it has started so far, so one that is still opening needs a signal. */
+  /** Aborts a transport that is still opening, because closing it stops only what it has already started. */
   #opening: AbortController | null = null
   #isReady = false
 
@@ -101,18 +106,21 @@ export class Session {
     return this.#terminal.isOpen ? this.#dialogue.state : 'closed'
   }
 
-  /** The mode that the device is in, or null before the login is complete and after the end. */
+  /** The current mode, or null before the login is complete and after the session has ended. */
   get mode(): string | null {
     return this.#isReady && this.#terminal.isOpen ? this.#conversation.mode : null
   }
 
-  /** The last prompt, with the line above it if that says where the device is. It is kept after the end of the session. */
+  /**
+   * The last mode and prompt, including any context line above it. They remain available after the session
+   * has ended.
+   */
   get position(): Position {
     const { mode, text, isShell } = this.#conversation.prompts
     return { mode, prompt: text, isShell }
   }
 
-  /** Does the last prompt say that a trial commit waits to be confirmed? */
+  /** Whether the last prompt shows that a trial commit awaits confirmation. */
   get hasCountdown(): boolean {
     return this.#conversation.hasCountdown
   }
@@ -121,7 +129,7 @@ export class Session {
   get screen(): string {
     const last = this.#terminal.screen.last(64).join('\n')
     const all = this.#options.redactor.hideAll(last.slice(-SCREEN - MARGIN))
-    // A secret may have begun before it
+    // Drop the margin, which may start with the unrecognised end of a secret
     const isCut = last.length > SCREEN + MARGIN
     return (isCut ? all.slice(MARGIN) : all).split('\n').slice(-20).join('\n')
   }
@@ -129,7 +137,7 @@ export class Session {
   /**
    * Logs in, and learns the prompt.
    *
-   * @param own the device's own rules, which come before those of its driver
+   * @param own the device's own rules, which take precedence over its driver's
    */
   async logIn(signal: AbortSignal | undefined, own: readonly Rule[]): Promise<void> {
     const { transport, keyring, connectTimeout, behaviour } = this.#options
@@ -142,13 +150,16 @@ export class Session {
     await this.#conversation.learn([own, ...behaviour.rules], { timeout: connectTimeout, signal })
   }
 
-  /** Goes on with another driver. */
+  /** Switches to another driver's behaviour. */
   use(behaviour: Behaviour): void {
     this.#options = { ...this.#options, behaviour }
     this.#conversation.use(behaviour)
   }
 
-  /** Prepares the session after the login. Resolves to the step to the driver's first mode if the device has refused it. */
+  /**
+   * Enters the driver's start mode and sends its `setUp` commands. Resolves to the step that the device
+   * refused, or null.
+   */
   async setUp(signal: AbortSignal | undefined, own: readonly Rule[]): Promise<RefusedStep | null> {
     const limits = { timeout: this.#options.connectTimeout, signal }
     await this.#entered(own, limits)
@@ -159,14 +170,14 @@ export class Session {
     return null
   }
 
-  /** Ends the session. A device that is in a mode of its driver gets the commands for that first. */
+  /** Closes the session, after sending the driver's `tearDown` commands if the device is ready for them. */
   async close(): Promise<void> {
     const { tearDown } = this.#options.behaviour
     if (this.mode !== null && tearDown.length > 0) await this.#tearDown(tearDown).catch(() => {})
     await this.abandon()
   }
 
-  /** Ends a session in which nobody knows what the device would still send. */
+  /** Closes the session without sending anything, for when the device's state is unknown. */
   abandon(): Promise<void> {
     this.#isReady = false
     this.#opening?.abort()
@@ -181,7 +192,8 @@ export class Session {
     if (this.#conversation.prompts.isShell) checkAnswers(request.answers)
     const lastLong = lines.findLastIndex((line) => Buffer.byteLength(line) > SHORT_LINE_BYTES)
     for (const [index, line] of lines.entries()) {
-      // A line may have started another program. A probe must not become part of a quote or a block
+      // Check again if an earlier line may have started another program, but never probe inside an open quote
+      // or block
       if (output.isComplete && index <= lastLong && (index === 0 || this.#conversation.longLines === null))
         await this.checkLength(lines.slice(index).join('\n'), own, request).catch((error: unknown) => {
           throw error instanceof LineTooLong ? Object.assign(error, { linesSent: index }) : error
@@ -195,7 +207,7 @@ export class Session {
     return { ...output, text: texts.join('\n') }
   }
 
-  /** @throws LineTooLong unless each line of a command would arrive whole */
+  /** @throws LineTooLong if a line of the command would be truncated */
   async checkLength(command: string, own: readonly Rule[], limits: Limits): Promise<void> {
     const { behaviour, isReplay } = this.#options
     if (isReplay) return
@@ -204,7 +216,7 @@ export class Session {
   }
 
   /**
-   * Leads to a mode by the shortest path. Resolves to the step that the device has refused, or to null.
+   * Enters a mode by the shortest path. Resolves to the step that the device refused, or null.
    *
    * @throws ModeUnreachable if the driver has no path
    */
@@ -219,7 +231,7 @@ export class Session {
     return null
   }
 
-  /** A step is repeated as long as it only leads to another level of the same mode. */
+  /** Sends a step, repeating it as long as it only leads to another level of the same mode. */
   async #step({ first, send }: Way, own: readonly Rule[], limits: StepLimits): Promise<Output> {
     const type = async (line: string) => {
       const from = this.#conversation.mode
@@ -237,7 +249,10 @@ export class Session {
     }
   }
 
-  /** Without the secrets for it, commands run in the mode that the login leads to. */
+  /**
+   * Enters the start mode, unless a secret for it is missing. Commands then run in the mode where the login
+   * ended.
+   */
   async #start(own: readonly Rule[], limits: Limits): Promise<RefusedStep | null> {
     const { behaviour, keyring } = this.#options
     if (behaviour.start === null) return null
@@ -260,7 +275,7 @@ export class Session {
     return output
   }
 
-  /** A rule may have a command for each time that a mode is entered. */
+  /** Sends the command of a rule that fires on entering the current mode, if there is one. */
   async #entered(own: readonly Rule[], limits: Limits): Promise<void> {
     const { mode } = this.#conversation
     const rule = ruleForEvent(mode, `entered ${mode}`, [own, ...this.#options.behaviour.rules])

@@ -1,6 +1,6 @@
 /**
- * Text that only grows, and is read once at its end. It is kept outside the heap: strings that survive make V8 enlarge its young
- * generation, by 128 MiB in Node.js 24.
+ * Append-only text that is read once, at the end. It is stored outside the heap, because surviving strings
+ * make V8 grow its young generation, by 128 MiB in Node.js 24.
  */
 export class StoredText {
   readonly #pieces: Buffer[] = []
@@ -10,7 +10,7 @@ export class StoredText {
     this.#pieces.push(Buffer.from(text))
   }
 
-  /** What was appended, piece by piece. */
+  /** The appended strings, in order. */
   get pieces(): string[] {
     return this.#pieces.map((each) => each.toString())
   }

@@ -3,24 +3,24 @@ import { Cancelled, type DeviceError, OutputTooLarge, Timeout } from '../target/
 import { Screen } from './screen.ts'
 import type { Listener, Transport, WriteOptions } from './transport.ts'
 
-/** What was found on the screen. It is true if nothing else is received for `quiet` ms. */
+/** A match on the screen, which is accepted if nothing else is received for `quiet` ms. */
 export interface Finding<T> {
   readonly value: T
   readonly quiet: number
 }
 
 export interface Limits {
-  /** The longest silence in ms. */
+  /** The inactivity timeout in ms. */
   readonly timeout: number
   readonly signal?: AbortSignal | undefined
-  /** The largest output in characters. */
+  /** The maximum output in characters. */
   readonly maxOutput?: number | undefined
 }
 
-/** The session has ended: why, or null if the far end has ended it as usual. */
+/** Thrown when the session has ended. `failure` is null if the peer ended it normally. */
 export class Ended extends Error {
   readonly failure: DeviceError | null
-  /** A rule says that this is how a command ends. */
+  /** Whether a rule declared this a normal way for the command to end. */
   readonly isExpected: boolean
 
   constructor(failure: DeviceError | null, isExpected = false) {
@@ -35,14 +35,17 @@ interface Waiting {
   fail(error: Error): void
 }
 
-/** A screen on which something is waited for. */
+/** Connects a transport to a screen, and waits for text to appear on it. */
 export class Terminal implements Listener {
   readonly screen: Screen = new Screen()
   readonly #transport: Transport
   readonly #decoder = new StringDecoder('utf8')
   #received = 0
   #waiting: Waiting | null = null
-  /** The error is made only if something waits, because its stack trace takes time. */
+  /**
+   * Set when the session has ended. The `Ended` error is created only on demand, because its stack trace is
+   * expensive.
+   */
   #ended: { failure: DeviceError | null } | null = null
 
   constructor(transport: Transport) {
@@ -69,7 +72,10 @@ export class Terminal implements Listener {
     this.#waiting?.fail(new Ended(failure))
   }
 
-  /** Resolves when `find` finds something, and rejects with `Ended`, `Timeout`, `Cancelled` or `OutputTooLarge`. */
+  /**
+   * Resolves when `find` finds something, and rejects with `Ended`, `Timeout`, `Cancelled` or
+   * `OutputTooLarge`.
+   */
   until<T>(find: () => Finding<T> | null, limits: Limits): Promise<T> {
     return new Promise<T>((resolve, reject) => {
       let quiet: NodeJS.Timeout | undefined
@@ -113,7 +119,10 @@ export class Terminal implements Listener {
     })
   }
 
-  /** In a busy process, a timer can end before data that is there already has been read: this takes two more iterations. */
+  /**
+   * Calls `then` unless more data arrives within two event loop iterations. In a busy process, a timer can
+   * fire before pending data has been read.
+   */
   #unlessMore(waiting: Waiting, then: () => void): void {
     const received = this.#received
     const isQuiet = () => this.#received === received && this.#waiting === waiting

@@ -4,7 +4,7 @@ import { InvalidTemplate } from '../target/errors.ts'
 import { inPieces } from './long-lines.ts'
 import type { Transport } from './transport.ts'
 
-/** A transport that delivers valid UTF-8 and takes text, whatever the device's encoding is. */
+/** Wraps a transport so that it delivers valid UTF-8 and accepts strings, whatever the device's encoding. */
 export function transcoded(transport: Transport, encoding: Encoding): Transport {
   let rest: Buffer = Buffer.alloc(0)
   return {
@@ -23,7 +23,7 @@ export function transcoded(transport: Transport, encoding: Encoding): Transport 
       ),
     write(data, options) {
       const text = String(data)
-      // It may be a password, so the character is not named
+      // Do not name the character, because the text may be a password
       if (encoding.missingIn(text) !== null)
         throw new InvalidTemplate(
           `An answer has a character that the encoding ${encoding.name} does not have`,

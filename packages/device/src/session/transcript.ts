@@ -5,37 +5,37 @@
  *     13:05:12.345 < Username:
  *     13:05:12.346 > ops
  *
- * `<` begins a line that the device has sent, `>` what was typed, which ends with a return, and `*` what the device has printed by
- * itself later on. Times may be missing. The last line before another kind has no line break: it is a prompt or a question. Empty
- * lines, and lines with `#`, are comments.
+ * `<` marks a received line, `>` typed text, which ends with a return, and `*` unsolicited text that the
+ * device printed later. Timestamps are optional. The last line before a different mark has no line break,
+ * because it is a prompt or a question. Empty lines and lines that start with `#` are comments.
  */
 
-/** What was typed, and what the device sent then. */
+/** One typed input, and the device's response. */
 export interface Step {
-  /** With its return; null at the beginning of a session. */
+  /** The typed text including its return; null for the first step of a session. */
   readonly typed: string | null
   readonly received: string
-  /** What it printed by itself afterwards. */
+  /** The unsolicited text that the device printed afterwards. */
   readonly later: string
-  /** The device ended the session after it. */
+  /** Whether the device ended the session after this step. */
   readonly isLast: boolean
 }
 
 const TITLE = '=== '
 const END = '=== ended by the device'
-/** Behind a key that was typed without a return. */
+/** The suffix of a key that was typed without a return. */
 const NO_RETURN = '\\c'
 const ESCAPES: Readonly<Record<string, string>> = { '\\': '\\', r: '\r', n: '\n', b: '\b', e: '\x1b' }
 
-/** Makes the text of a transcript, piece by piece. */
+/** Formats a transcript incrementally. */
 export class TranscriptWriter {
   readonly #time: () => string
-  /** Where the text ends: in a line of the device, behind one, or behind something else. */
+  /** Where the text so far ends: inside a received line, after one, or (null) after something else. */
   #place: 'line' | 'next line' | null = null
   #rest = ''
   #mark: '<' | '*' = '<'
 
-  /** @param time what is written before `<` and `>` */
+  /** @param time returns the timestamp to write before `<` and `>` */
   constructor(time: () => string) {
     this.#time = time
   }
@@ -44,7 +44,7 @@ export class TranscriptWriter {
     return `${this.#finish()}${TITLE}${escaped(text)}\n`
   }
 
-  /** @param isAsked the device was expected to send something */
+  /** @param isAsked whether output from the device was expected */
   received(text: string, isAsked: boolean): string {
     const mark = isAsked ? '<' : '*'
     const end = mark === this.#mark ? '' : this.#finish()
@@ -54,7 +54,7 @@ export class TranscriptWriter {
 
   #received(text: string): string {
     const all = this.#rest + text
-    // What follows may make a line break of it
+    // Hold back a trailing CR, which may be the start of a CRLF
     this.#rest = all.endsWith('\r') ? '\r' : ''
     const lines = all.slice(0, all.length - this.#rest.length).match(/[^\n]*\n|[^\n]+$/g) ?? []
     return lines.map((line) => this.#line(line)).join('')
@@ -71,7 +71,7 @@ export class TranscriptWriter {
 
   #line(line: string): string {
     if (!line.endsWith('\n')) return this.#text(line)
-    // A line break without a return is written out
+    // A bare LF is written as an escape
     return this.#text(line.replace(/\r\n$/, '')) + this.#break()
   }
 
@@ -98,9 +98,9 @@ export class TranscriptWriter {
 }
 
 /**
- * The sessions of a transcript.
+ * Parses a transcript into its sessions.
  *
- * @throws SyntaxError that names the line
+ * @throws SyntaxError naming the line
  */
 export function parseTranscript(text: string): Step[][] {
   const sessions: Draft[][] = []
@@ -122,7 +122,7 @@ export function parseTranscript(text: string): Step[][] {
   return sessions.map((steps) => steps.map(stepOf)).filter((steps) => steps.some(({ received }) => received))
 }
 
-/** The driver that the first title of a transcript names, or null. */
+/** Returns the driver that the first title of a transcript names, or null. */
 export function driverIn(text: string): string | null {
   return /^=== \w+:\/\/.*\/([\w.-]+), \d{4}-.*$/m.exec(text)?.[1] ?? null
 }
@@ -152,7 +152,7 @@ function joined(lines: readonly string[]): string {
 }
 
 function typedIn(content: string, line: number): string {
-  // A backslash before it makes a letter of it
+  // \c counts only if its backslash is not itself escaped
   return /(?<!\\)(?:\\\\)*\\c$/.test(content)
     ? unescaped(content.slice(0, -NO_RETURN.length), line)
     : `${unescaped(content, line)}\r`

@@ -1,24 +1,27 @@
 import type { DeviceError } from '../target/errors.ts'
 
-/** What a transport reports while it is open. */
+/** Receives the events of an open transport. */
 export interface Listener {
   data(bytes: Uint8Array): void
-  /** Called once. Without a failure, the far end has ended the session as programs end: `exit`, for example. */
+  /** Called once. `failure` is null if the peer ended the session normally, for example after `exit`. */
   end(failure: DeviceError | null): void
 }
 
-/** A stream of bytes, both ways, to a terminal at the device. */
+/** A bidirectional byte stream to a terminal on the device. */
 export interface Transport {
-  /** Resolves when the device has let us in or has begun to speak. */
+  /** Resolves when the device has accepted the login or has started to send output. */
   open(listener: Listener, signal: AbortSignal): Promise<void>
   write(data: string | Uint8Array, options?: WriteOptions): void
-  /** Resolves when everything that was started for it has ended. */
+  /** Resolves when all of the transport's processes and connections have ended. */
   close(): Promise<void>
-  /** While something is waited for, the transport keeps the process running; an idle one does not. */
+  /** Sets whether the transport keeps the process alive. It should do so only while a reply is awaited. */
   keepAlive(isNeeded: boolean): void
 }
 
 export interface WriteOptions {
-  /** The text is for a terminal with a limit for lines; see `long-lines.ts`. Transcripts have it in one piece. */
+  /**
+   * Whether to type the text in pieces, for a terminal with a line limit; see `long-lines.ts`. Transcripts
+   * record it whole.
+   */
   readonly isLong?: boolean
 }

@@ -1,16 +1,16 @@
 import { isAscii, isUtf8 } from 'node:buffer'
 import { TextDecoder } from 'node:util'
 
-/** No character has more bytes. */
+/** The maximum size of a character in any supported encoding. */
 const LONGEST = 4
 const made = new Map<string, Encoding>()
 
-/** Is this the name of an encoding in which ASCII stands for itself, as a terminal needs it? */
+/** Returns whether `name` is an ASCII-compatible encoding, as a terminal requires. */
 export function isEncoding(name: unknown): name is string {
   return typeof name === 'string' && standardName(name) !== null
 }
 
-/** The encoding of a name that {@link isEncoding} accepts. */
+/** Returns the encoding for a name that {@link isEncoding} accepts. */
 export function encodingOf(name = 'utf-8'): Encoding {
   const standard = made.has(name) ? name : (standardName(name) ?? name)
   const encoding = made.get(standard) ?? new Encoding(standard)
@@ -18,19 +18,22 @@ export function encodingOf(name = 'utf-8'): Encoding {
   return encoding
 }
 
-/** Python's spellings are accepted, too: `latin-1`, `utf_8`. */
+/**
+ * Returns the canonical name of an encoding, or null. Also accepts Python's spellings, such as `latin-1` and
+ * `utf_8`.
+ */
 function standardName(name: string): string | null {
   for (const label of [name, name.replaceAll('_', '-'), name.replace(/[-_]/g, '')])
     try {
       const { encoding } = new TextDecoder(label)
       return /^(utf-16|iso-2022)/.test(encoding) ? null : encoding
     } catch {
-      // Not in this spelling
+      // Try the next spelling
     }
   return null
 }
 
-/** Converts between text and the bytes of a device, and loses nothing in silence. */
+/** Converts between text and a device's bytes, without silently losing data. */
 export class Encoding {
   readonly name: string
   readonly #decoder: TextDecoder
@@ -41,7 +44,10 @@ export class Encoding {
     this.#decoder = new TextDecoder(name, { ignoreBOM: true })
   }
 
-  /** A byte that is not part of a character becomes an escape such as `\xfc`. `rest` begins a character whose end has not arrived. */
+  /**
+   * Decodes bytes. An invalid byte becomes an escape such as `\xfc`. `rest` holds an incomplete character at
+   * the end.
+   */
   decode(bytes: Buffer): { text: string; rest: Buffer } {
     const whole = this.#valid(bytes)
     if (whole !== null) return { text: whole, rest: Buffer.alloc(0) }
@@ -56,13 +62,13 @@ export class Encoding {
     return { text, rest: Buffer.from(bytes.subarray(at)) }
   }
 
-  /** The first character of a text that the encoding does not have, or null. */
+  /** Returns the first character that the encoding cannot represent, or null. */
   missingIn(text: string): string | null {
     if (this.name === 'utf-8') return null
     return [...text].find((letter) => this.#bytesOf(letter) === undefined) ?? null
   }
 
-  /** For a text in which nothing is missing. */
+  /** Encodes a text that has passed `missingIn`. */
   encode(text: string): Buffer {
     if (this.name === 'utf-8') return Buffer.from(text)
     return Buffer.concat([...text].flatMap((letter) => this.#bytesOf(letter) ?? []))
@@ -95,7 +101,10 @@ export class Encoding {
     return this.#table.get(letter)
   }
 
-  /** Node.js only decodes, so the bytes of each character are found by decoding all sequences of one or two bytes. */
+  /**
+   * Builds the encoding table by decoding all sequences of one or two bytes, because Node.js has only
+   * decoders.
+   */
   #invert(): Map<string, Buffer> {
     const table = new Map<string, Buffer>()
     const add = (bytes: Buffer): boolean => {

@@ -1,10 +1,11 @@
 /** The unknown names for which a warning has been emitted. */
 const reported = new Set<string>()
-/** A program that makes up names must not fill the memory. */
+/** Limits the memory used if a program generates names dynamically. */
 const MAX_REPORTED = 1000
 
 /**
- * Checks the names in an object of fields or options. A name that is not like any known one causes a warning, once.
+ * Checks the keys of an object of fields or options. An unknown key causes one warning, unless it is a
+ * misspelling, which throws.
  *
  * @param what the kind of name, such as `option of configure()`
  * @throws TypeError for a name that differs from a known one only in letter case, `_` or `-`
@@ -20,7 +21,7 @@ export function checkNames(what: string, given: object, known: readonly string[]
   }
 }
 
-/** The same check, which returns the other unknown names. */
+/** Throws for a misspelt name like `checkNames`, and returns the other unknown names. */
 export function unknownNames(what: string, given: object, known: readonly string[]): string[] {
   const unknown = Object.keys(given).filter((name) => !known.includes(name))
   for (const name of unknown) {

@@ -8,45 +8,57 @@ import { type Address, parseUrl } from './url.ts'
 /** A URL, or an object with a URL and further settings. */
 export type Target = string | Place
 
-/** A device and what is needed to log in there. */
+/** The address of a device, and the settings for logging in. */
 export interface Place {
-  /** `ssh://[user[:password]@]host[:port][/driver]`, of which only the host is needed. The host may be a name of ssh's configuration. */
+  /**
+   * `ssh://[user[:password]@]host[:port][/driver]`. Only the host is required, and it may be an alias from
+   * ssh's configuration.
+   */
   url: string
   /** The name of the device in errors; its host by default. */
   name?: string
   /** The name of a driver; `common` if neither this nor the URL names one. */
   driver?: string
-  /** The name by which `rows()` looks for templates first; by default, the name that was given for the driver. */
+  /** The first name under which `rows()` looks for templates; by default, the name given for the driver. */
   platform?: string
-  /** The encoding of the device's text, in both directions: `'gbk'` or `'latin1'`, for example. The default is UTF-8. */
+  /**
+   * The encoding of the device's text, in both directions: `'gbk'` or `'latin1'`, for example. The default is
+   * UTF-8.
+   */
   encoding?: string
   password?: Secret
-  /** Other secrets, by the names that drivers use: `code` for a second factor, `passphrase` for a key file, `su`. */
+  /**
+   * Other secrets, by the names that drivers use, such as `code` for a second factor, `passphrase` for a key
+   * file, and `su`.
+   */
   secrets?: Readonly<Record<string, Secret>>
   /**
-   * What happens with a host key that is not known yet: it is kept (`'new'`, the default except on Windows), it is refused (`'known'`), or it is accepted
-   * only if it has this fingerprint. A key that has changed is always refused.
+   * The policy for an unknown host key: accept and store it (`'new'`, the default except on Windows), refuse
+   * it (`'known'`), or accept it only if it has the given fingerprint. A changed key is always refused.
    */
   hostKey?: 'new' | 'known' | `SHA256:${string}`
-  /** Also accept key exchanges and ciphers that ssh no longer offers by itself. */
+  /**
+   * Whether to also accept key exchanges and ciphers that ssh no longer offers by default; `false` by
+   * default.
+   */
   legacy?: boolean
   /**
-   * The client for ssh: that of the system (`'openssh'`, the default), or the npm package ssh2, which you have to install. That one needs
-   * no `ssh`, and accepts keys of very old devices.
+   * The ssh client: the system's OpenSSH client (`'openssh'`, the default), or the npm package ssh2, which
+   * you must install. ssh2 needs no `ssh` program, and accepts the keys of very old devices.
    */
   transport?: 'openssh' | 'ssh2'
-  /** A file with a private key. Without it, ssh's configuration and agent are used. */
+  /** The path of a private key. By default, ssh's configuration and agent are used. */
   identity?: string
-  /** A file with keys of hosts, instead of the user's `known_hosts`. */
+  /** A file of host keys to use instead of the user's `known_hosts`. */
   knownHosts?: string
   /** A file to use instead of `~/.ssh/config`. With `none`, the system's file is not read either. */
   sshConfig?: string
   /** The jump hosts, the nearest first. A list of targets means the same: `device([hop, target])`. */
   jump?: Target | readonly Target[]
   /**
-   * How this host connects to the next one: by forwarding its connection (`'tunnel'`, the default of ssh), or by `ssh` or
-   * `telnet` typed in its shell (`'shell'`, always so behind telnet). In its shell the host can read everything, also the
-   * passwords of the next ones.
+   * How this host connects to the next one: by forwarding the connection (`'tunnel'`, the default for ssh),
+   * or by running `ssh` or `telnet` in its shell (`'shell'`, always used after a telnet hop). With `'shell'`,
+   * the host can read everything, including the passwords of later hosts.
    */
   onward?: 'tunnel' | 'shell'
 }
@@ -56,7 +68,7 @@ const FIELDS = Object.keys({
   ...{ transport: 0, identity: 0, knownHosts: 0, sshConfig: 0, jump: 0, onward: 0 },
 } satisfies Record<keyof Place, 0>)
 
-/** A target whose URL has been read. */
+/** A target with its URL parsed. */
 export interface Destination extends Omit<Place, 'url' | 'driver' | 'password' | 'secrets' | 'jump'> {
   readonly address: Address
   readonly driver: string
@@ -65,7 +77,7 @@ export interface Destination extends Omit<Place, 'url' | 'driver' | 'password' |
   readonly hop: string
 }
 
-/** A device and the hosts on the way to it, the nearest first. */
+/** A device and its jump hosts, nearest first. */
 export interface Route {
   readonly hops: readonly Destination[]
   readonly target: Destination
@@ -99,7 +111,7 @@ function isHere({ protocol }: Pick<Address, 'protocol'>): boolean {
   return protocol === 'local' || protocol === 'replay'
 }
 
-/** All hosts of a way, each behind those that lead to it. */
+/** Flattens targets into a list in which each host follows its jump hosts. */
 function placesOf(targets: Target | readonly Target[]): Place[] {
   return [targets].flat().flatMap((each) => {
     const place = typeof each === 'string' ? { url: each } : each
@@ -140,7 +152,10 @@ export function destinationOf(target: Target): Destination {
   }
 }
 
-/** The error shows the form to use, with the values of netmiko's fields if the target has these. It never shows a password. */
+/**
+ * Creates the error for a target without a URL. It shows the correct form, filled in from any netmiko fields,
+ * and never shows a password.
+ */
 function missingUrl(place: object): InvalidUrl {
   unknownNames('field of a target', place, ['url'])
   const find = (...names: string[]) =>

@@ -1,2 +1,2 @@
-/** Windows has no modes of files, and no `sh` and `mkfifo`, through which OpenSSH's questions are answered. */
+/** Windows has no file modes, and lacks `sh` and `mkfifo`, which are needed to answer OpenSSH's prompts. */
 export const isWindows: boolean = process.platform === 'win32'

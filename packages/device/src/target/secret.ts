@@ -3,22 +3,22 @@ import { readFile } from 'node:fs/promises'
 import { promisify } from 'node:util'
 import { SecretMissing } from './errors.ts'
 
-/** Text that no log, error, inspection or JSON shows. */
+/** An opaque secret string that never appears in logs, errors, inspection output or JSON. */
 export interface Secret {
   readonly kind: 'secret'
 }
 
 interface Source {
   read(): string | Promise<string>
-  /** Where it comes from: two secrets with the same origin are the same. */
+  /** Identifies the source. Two secrets with the same origin are equal. */
   origin: readonly [kind: string, value: string]
-  /** Its text, if that is known without reading anything. */
+  /** The text, if it was given directly. */
   text?: string
 }
 
-/** The texts are kept apart from the values that programs hand around. */
+/** Keeps the sources separate from the opaque objects that programs pass around. */
 const sources = new WeakMap<Secret, Source>()
-/** Environment variables that have secrets. */
+/** The names of the environment variables that hold secrets. */
 const variables = new Set<string>()
 
 function secretOf(source: Source): Secret {
@@ -29,15 +29,18 @@ function secretOf(source: Source): Secret {
 
 interface SecretFactory {
   (text: string): Secret
-  /** The value of an environment variable. Programs that this package starts do not inherit the variable. */
+  /** A secret in an environment variable. Programs that this package starts do not inherit the variable. */
   env(name: string): Secret
-  /** The content of a file, without the line break at its end. */
+  /** A secret in a file. A trailing newline is removed. */
   file(path: string): Secret
-  /** What a command prints, without the line break at its end. */
+  /** A secret that a command prints. A trailing newline is removed. */
   command(line: string): Secret
 }
 
-/** Makes a secret of a text. Those of `secret.env`, `secret.file` and `secret.command` are read when they are needed, once for each login. */
+/**
+ * Wraps a string as a secret. Secrets from `secret.env`, `secret.file` and `secret.command` are read on
+ * demand, once per login.
+ */
 export const secret: SecretFactory = Object.assign(
   (text: string) => secretOf({ read: () => text, origin: ['text', text], text }),
   {
@@ -51,15 +54,15 @@ export const secret: SecretFactory = Object.assign(
   },
 )
 
-/** Equal for equal secrets. It may have the text of the secret in it, so it must never be shown. */
+/** Returns a value for comparing secrets. It may contain the secret's text, so it must never be shown. */
 export function originOf(secret: Secret): unknown {
   return sources.get(secret)?.origin
 }
 
 /**
- * The text of a secret.
+ * Resolves to the text of a secret.
  *
- * @throws SecretMissing if it cannot be read, or has a line break
+ * @throws SecretMissing if the secret cannot be read, or contains a line break
  */
 export async function readSecret(wanted: Secret, what: string): Promise<string> {
   const source = sources.get(wanted)
@@ -68,7 +71,7 @@ export async function readSecret(wanted: Secret, what: string): Promise<string> 
       `The ${what} is not a secret. Write secret('…'), secret.env, secret.file or secret.command.`,
     )
   const text = await read(source, what)
-  // Whatever follows a line break would be typed as a command
+  // Text after a line break would be typed as a command
   if (/[\r\n]/.test(text)) throw new SecretMissing(`The ${what} has a line break inside.`)
   return text
 }
@@ -82,12 +85,15 @@ async function read(source: Source, what: string): Promise<string> {
   }
 }
 
-/** The text of a secret, if it is known without reading anything. */
+/** Returns the text of a secret that was given directly, and undefined for any other. */
 export function knownText(wanted: Secret): string | undefined {
   return sources.get(wanted)?.text
 }
 
-/** Is an environment variable a secret, or a URL with one of these? Short passwords are part of many other values, such as PATH. */
+/**
+ * Returns whether an environment variable holds a secret, or a URL with one. Substrings do not count, because
+ * a short password occurs in many values, such as PATH.
+ */
 export function isSecretVariable(name: string, value: string, secrets: readonly Secret[]): boolean {
   if (variables.has(name)) return true
   return secrets.some((each) => {
@@ -109,7 +115,7 @@ async function outputOf(line: string): Promise<string> {
     const { stdout } = await promisify(exec)(line, { encoding: 'utf8', env })
     return withoutBreak(stdout)
   } catch (error) {
-    // The message of the error has the whole command, which may have a secret itself
+    // Do not reuse the error's message: it includes the command, which may contain a secret
     const { code } = error as { code?: unknown }
     throw new Error(`its command failed with status ${code}`)
   }

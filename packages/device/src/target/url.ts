@@ -1,15 +1,18 @@
 import { isIPv6 } from 'node:net'
 import { InvalidUrl, UnsupportedProtocol } from './errors.ts'
 
-/** The ways to a device. */
+/** The supported URL schemes. */
 export type Protocol = 'ssh' | 'telnet' | 'local' | 'replay'
 
-/** What a URL says; what it leaves out is null. */
+/** The parts of a device URL. Omitted parts are null. */
 export interface Address {
   protocol: Protocol
   user: string | null
   password: string | null
-  /** A name or an address; for `local`, the path of a program with its arguments, or nothing; for `replay`, that of a transcript. */
+  /**
+   * The host name or address. For `local`, a program and its arguments, or empty; for `replay`, the path of a
+   * transcript.
+   */
   host: string
   port: number | null
   driver: string | null
@@ -17,14 +20,17 @@ export interface Address {
 
 const PROTOCOLS: readonly string[] = ['ssh', 'telnet', 'local', 'replay']
 const FORM = '[ssh|telnet]://[user[:password]@]host[:port][/driver]'
-/** What ssh refuses in a user, too: it would be an option, or a command in a `ProxyCommand` with `%r`. */
+/**
+ * Matches user names that ssh also rejects, because they could inject an option, or a command into a
+ * `ProxyCommand` with `%r`.
+ */
 const NOT_IN_USER = /(^|\s)-|[\p{Cc}'`";&<>|(){}]|\\$/u
 const HOST = /^[A-Za-z0-9_][\w.-]*$/
 
 /**
- * Reads `[ssh|telnet|local]://[user[:password]@]host[:port][/driver]`, of which only the host is needed.
+ * Parses `[ssh|telnet|local]://[user[:password]@]host[:port][/driver]`. Only the host is required.
  *
- * @throws InvalidUrl, without the password that is in it
+ * @throws InvalidUrl whose message omits the password
  * @throws UnsupportedProtocol
  */
 export function parseUrl(text: string): Address {
@@ -39,7 +45,7 @@ export function parseUrl(text: string): Address {
   if (protocol === 'replay') return { ...NOBODY, protocol, host: rest, port: null, driver: null }
   if (protocol === 'local')
     return { ...NOBODY, protocol, host: programOf(rest, text), port: null, driver: null }
-  // Passwords may have an "@" or "/" in them, hosts and drivers may not
+  // Split at the last "@": a password may contain "@" or "/", but a host or driver cannot
   const at = rest.lastIndexOf('@')
   const invalid = (reason: string) =>
     new InvalidUrl(`${reason} in ${withoutPassword(text)}. The form is ${FORM}`)
@@ -50,13 +56,13 @@ export function parseUrl(text: string): Address {
   }
 }
 
-/** What a device is called if it has no other name. */
+/** Returns the default name of a device. */
 export function nameOf({ protocol, host }: Pick<Address, 'protocol' | 'host'>): string {
   if (protocol !== 'local') return host
   return /([^/\s]+)(\s|$)/.exec(host)?.[1] ?? 'localhost'
 }
 
-/** Empty for the user's shell. */
+/** Returns the program of a local:// URL, or an empty string for the user's shell. */
 function programOf(rest: string, text: string): string {
   const program = rest.replace(/^localhost(?=\/|$)/, '')
   if (program === '' || /^\/[^\s/]/.test(program)) return program
@@ -106,8 +112,8 @@ function portOf(text: string, invalid: Complaint): number {
 }
 
 /**
- * Where there is no "@", what follows the colon may be a password whose host was forgotten; and what follows a space, one that was written
- * behind the host.
+ * Removes anything that may be a password from a URL. That includes the text after a colon if the host was
+ * forgotten, and the text after a space following the host.
  */
 function withoutPassword(text: string): string {
   const [, scheme = '', rest = ''] = /^([^:/]*:\/\/)?(.*)$/s.exec(text) ?? []

@@ -1,10 +1,10 @@
 import { InvalidPattern, type Source } from './source.ts'
 
 /**
- * Characters, escapes and classes of Python's regular expressions in JavaScript's words (flag `u`). Letters, digits and
- * spaces are those of Unicode, as in Python, or with `(?a)` those of ASCII.
+ * Translates the characters, escapes and classes of Python regular expressions to JavaScript with the flag
+ * `u`. As in Python, letters, digits and spaces are Unicode by default, and ASCII with `(?a)`.
  *
- * With the flag `v`, classes could contain others, but V8 11.3 reads `(?:[^ ]+ ){2}` wrong with it.
+ * The flag `v` would allow nested classes, but V8 11.3 mismatches `(?:[^ ]+ ){2}` with it.
  */
 
 /** The inline flags that change which characters match: `(?i)` ignore case, `(?a)` ASCII. */
@@ -13,7 +13,7 @@ export interface CharacterFlags {
   readonly ascii: boolean
 }
 
-/** What the letters of escapes mean, to be put between `[` and `]`. */
+/** The expansion of each class escape, for use between `[` and `]`. */
 const UNICODE: Readonly<Record<string, string>> = {
   d: String.raw`\p{Nd}`,
   D: String.raw`\P{Nd}`,
@@ -41,22 +41,27 @@ const CONTROLS: Readonly<Record<string, string>> = {
 }
 const HEXADECIMAL = /x([\da-fA-F]{2})|u([\da-fA-F]{4})|U([\da-fA-F]{8})/y
 const OCTAL = /0[0-7]{0,2}|[1-3][0-7]{2}/y
-/** All letters that have two cases are below, except some that no device prints. */
+/**
+ * The highest code point that is checked for case variants. Devices do not print the cased letters above it.
+ */
 const LAST_WITH_CASE = 0x24ff
 
-/** The characters that an escape such as `\d` means, to be put between `[` and `]`; null if it is no such escape. */
+/**
+ * Returns the expansion of an escape such as `\d`, for use between `[` and `]`, or null if it is not a class
+ * escape.
+ */
 export function classOf(letter: string, { ascii }: CharacterFlags): string | null {
   return (ascii ? ASCII : UNICODE)[letter] ?? null
 }
 
-/** The border of a word for `\b`, or its opposite for `\B`. */
+/** Translates the word boundary `\b`, or its negation `\B`. */
 export function wordBorder(letter: 'b' | 'B', flags: CharacterFlags): string {
   const word = `[${classOf('w', flags)}]`
   const [first, second] = letter === 'b' ? ['!', '='] : ['=', '!']
   return `(?:(?<=${word})(?${first}${word})|(?<!${word})(?${second}${word}))`
 }
 
-/** A character that means itself. */
+/** Translates a literal character. */
 export function literal(character: string, flags: CharacterFlags): string {
   const variants = inClass(character, flags)
   return variants === escaped(character) ? variants : `[${variants}]`
@@ -67,9 +72,9 @@ function inClass(character: string, { ignoreCase }: CharacterFlags): string {
 }
 
 /**
- * Reads the character that is written after a backslash, if it is one.
+ * Reads the escape after a backslash, and returns the character that it stands for.
  *
- * @throws {@link InvalidPattern} for letters that mean nothing.
+ * @throws {@link InvalidPattern} for an unknown escape.
  */
 export function escapedCharacter(source: Source): string {
   const hexadecimal = source.match(HEXADECIMAL)
@@ -83,9 +88,9 @@ export function escapedCharacter(source: Source): string {
 }
 
 /**
- * Reads a class; its `[` has been read.
+ * Translates a character class whose `[` has already been read.
  *
- * @throws {@link InvalidPattern} if it has no end, or a range is invalid.
+ * @throws {@link InvalidPattern} if the class is not closed, or a range is invalid.
  */
 export function characterClass(source: Source, flags: CharacterFlags): string {
   let members = source.takes('^') ? '^' : ''
@@ -115,7 +120,7 @@ function classCharacter(source: Source, flags: CharacterFlags): { text: string; 
   return text ? { text, isClass: true } : { text: escapedCharacter(source), isClass: false }
 }
 
-/** The letters that differ from those of a range in their case alone, and are not in it. */
+/** Returns the case variants of a range's letters that lie outside the range. */
 function otherCases(first: number, last: number): string[] {
   const others = new Set<string>()
   for (let code = first; code <= Math.min(last, LAST_WITH_CASE); code++)

@@ -1,20 +1,22 @@
 import type { Value } from './template.ts'
 
-/** What a row has for a value: a `List` has an array, with objects if its pattern has named groups. */
+/**
+ * One value in a row. A `List` value is an array, whose items are objects if its pattern has named groups.
+ */
 export type Cell = string | (string | Record<string, string>)[]
-/** What TextFSM found, by the names of the template's values in lower case. */
+/** A parsed row, keyed by the template's value names in lower case. */
 export type Row = Record<string, Cell>
 
-/** A value while output is parsed. */
+/** The state of one template value during parsing. */
 export class Column {
-  /** Its name in the rows. */
+  /** The property name in rows. */
   readonly key: string
   readonly #value: Value
   readonly #isList: boolean
   readonly #isKept: boolean
   readonly #fillsUp: boolean
   readonly #isRequired: boolean
-  /** With `Required,List` the last match must not be empty, with `List,Required` the list. */
+  /** With `Required,List`, the last match must be non-empty. With `List,Required`, the list must be. */
   readonly #needsList: boolean
   /** The last match; null if there is none. */
   #text: string | null = null
@@ -43,7 +45,7 @@ export class Column {
     return this.#isList ? [...this.#list] : (this.#text ?? '')
   }
 
-  /** Takes what a rule has matched, and puts it into the `rows` above that have nothing here. */
+  /** Stores a rule's match. With `Fillup`, also fills this column in the preceding empty `rows`. */
   assign(groups: Record<string, string | undefined> = {}, rows: readonly Row[]): void {
     this.#text = groups[this.#value.name] ?? null
     if (this.#isList) this.#list.push(this.#item(this.#text))

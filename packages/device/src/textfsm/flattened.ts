@@ -1,4 +1,4 @@
-/** A character or class in the words of `characters.ts`. */
+/** Matches one character or class as `characters.ts` emits it. */
 const ONE = String.raw`(?:\[(?!\^)[^\]]*\]|\\u\{[\da-f]+\}|[\p{L}\p{N}_ ])`
 const ALL_ABSENT = new RegExp(String.raw`^\((?:\?:)?((?:${ONE}\*)+)\)$`, 'u')
 const LINE = new RegExp(
@@ -7,8 +7,9 @@ const LINE = new RegExp(
 )
 
 /**
- * What repeats a group such as those of `^(-+\s*)+$`, which match the lines of tables: the same text can be divided into repetitions in so
- * many ways that a line with something else takes practically forever. The same in one way; null for other groups.
+ * Rewrites the repetition of a group like the one in `^(-+\s*)+$`, which matches table rules, into an
+ * unambiguous form. The original backtracks exponentially on a line that does not match. Returns null for
+ * other groups.
  */
 export function flattened(group: string): string | null {
   const parts = ALL_ABSENT.exec(group)?.[1]

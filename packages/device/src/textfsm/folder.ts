@@ -7,21 +7,21 @@ import { type Origin, TemplateIndex } from './index-file.ts'
 import { parseJoined } from './join.ts'
 import { readTemplate } from './template.ts'
 
-/** The folder of templates, as ntc-templates has it. */
+/** Finds templates in a folder with the layout of ntc-templates. */
 
-/** Where a folder of templates may be below the one that was named, as in a clone of ntc-templates. */
+/** The subfolders that may hold the templates, as in a clone of ntc-templates. */
 const BELOW = ['', 'templates', 'ntc_templates/templates']
 
 const templates = new FileCache(InvalidTemplate, readTemplate)
 const indexes = new FileCache(InvalidTemplate, (text, file) => new TemplateIndex(text, file))
 
 /**
- * The rows that TextFSM finds in the output of a command.
+ * Parses the output of a command into rows with TextFSM.
  *
- * The template is the one that the file `index` names for the command, in the folder `NTC_TEMPLATES_DIR`, `NET_TEXTFSM` or
- * `templates`, or `template`: a file, or a name in that folder.
+ * By default, the template is looked up in the file `index` of the folder `NTC_TEMPLATES_DIR`, `NET_TEXTFSM`
+ * or `templates`. `template` overrides this with a file, or a name in that folder.
  *
- * @throws {@link InvalidTemplate} if there is none, if it is wrong, or if it does not fit the output.
+ * @throws {@link InvalidTemplate} if the template is missing or invalid, or does not fit the output.
  */
 export function rowsOf(output: string, origin: Origin, template?: string): Row[] {
   const files = template === undefined ? filesFor(origin) : [fileNamed(template)]
@@ -44,7 +44,7 @@ function filesFor(origin: Origin): string[] {
   )
 }
 
-/** The first folder with an `index`; null if there is none. */
+/** Returns the first folder that has an `index`, or null. */
 function templateFolder(): string | null {
   const { NTC_TEMPLATES_DIR, NET_TEXTFSM } = process.env
   const named = [NTC_TEMPLATES_DIR, NET_TEXTFSM, 'templates'].flatMap((folder) => (folder ? [folder] : []))

@@ -2,13 +2,13 @@ import { InvalidTemplate } from '../target/errors.ts'
 import { toRegExp } from './regex.ts'
 import { InvalidPattern } from './source.ts'
 
-/** The file `index` of ntc-templates: which templates parse which command of which platform. */
+/** Reads the `index` file of ntc-templates, which maps platforms and commands to templates. */
 
-/** What the output comes from. */
+/** The device and command that produced some output. */
 export interface Origin {
-  /** The names of the platform, also with `-` for `_`; the first one that `index` knows counts. */
+  /** The names of the platform, in which `-` may stand for `_`. The first one found in `index` is used. */
   readonly platforms: readonly string[]
-  /** As people type it: abbreviated, with spaces anywhere. */
+  /** The command as typed, possibly abbreviated and with extra spaces. */
   readonly command: string
   readonly hostname?: string
 }
@@ -16,11 +16,11 @@ export interface Origin {
 interface Entry {
   readonly line: number
   readonly templates: readonly string[]
-  /** Patterns by the names of their columns in lower case. */
+  /** The patterns, by lower-case column name. */
   readonly patterns: Readonly<Record<string, string>>
 }
 
-/** A table that was read once, and is asked often. */
+/** A parsed `index` file, for repeated lookups. */
 export class TemplateIndex {
   readonly #file: string
   readonly #entries: readonly Entry[]
@@ -37,16 +37,17 @@ export class TemplateIndex {
   }
 
   /**
-   * The names of the templates for some output; several are to be joined. The first line of the file that matches counts.
+   * Returns the names of the templates for some output; if there are several, their rows must be joined. The
+   * first matching line wins.
    *
-   * @returns an empty array if there is none.
+   * @returns an empty array if no line matches.
    * @throws {@link InvalidTemplate} for a line with an invalid pattern.
    */
   find({ platforms, command, hostname }: Origin): readonly string[] {
     const typed = command.trim().replace(/\s+/g, ' ')
     const others = hostname === undefined ? {} : { hostname }
     const names = new Set(platforms.flatMap((name) => [name, name.replaceAll('-', '_')]))
-    // As netmiko does for cisco_wlc
+    // Also try the suffix _ssh, as netmiko does for cisco_wlc
     for (const platform of [...names, ...[...names].map((name) => `${name}_ssh`)])
       for (const ignoreCase of [false, true]) {
         const found = this.#entries.find((entry) =>
@@ -64,7 +65,7 @@ export class TemplateIndex {
       .filter((_, index) => !/^\s*(#|$)/.test(lines[index] ?? ''))
     const [header, ...entries] = rows
     const names = header?.cells.map((cell) => cell.toLowerCase()) ?? []
-    // TextFSM's own examples call the platform Vendor
+    // TextFSM's own examples name the platform column Vendor
     const columns = names.includes('platform')
       ? names
       : names.map((name) => (name === 'vendor' ? 'platform' : name))
@@ -72,7 +73,7 @@ export class TemplateIndex {
     if (missing)
       this.#fail(header?.line ?? 1, `there is no column "${missing}"; the first line must name the columns`)
     return entries.map(({ line, cells }) => {
-      // Commas belong to the last column, as in \d{1,2}
+      // Extra commas belong to the last column, as in \d{1,2}
       const last = cells.splice(columns.length - 1).join(',')
       const { template = '', ...patterns } = Object.fromEntries(
         [...cells, last].map((cell, at) => [columns[at], cell]),
@@ -108,7 +109,7 @@ export class TemplateIndex {
   }
 }
 
-/** `sh[[ow]]` is `sh(?:o(?:w)?)?`: as much of the word as was typed. */
+/** Expands `sh[[ow]]` to `sh(?:o(?:w)?)?`, which matches any abbreviation. */
 function completion(_: string, rest: string): string {
   return `${[...rest].map((letter) => `(?:${letter}`).join('')}${')?'.repeat([...rest].length)}`
 }

@@ -3,8 +3,8 @@ import { parse } from './parse.ts'
 import type { Template } from './template.ts'
 
 /**
- * The rows that several templates find in the same output, as one table: the first template's rows, with the columns that
- * the others add. Rows belong together if their `Key` values are equal, or if no value is a `Key`, by their order.
+ * Parses output with several templates, and adds the other templates' columns to the first one's rows. Rows
+ * are joined on their `Key` values, or by position if there is no `Key`.
  *
  * @throws InvalidTemplate as {@link parse} does.
  */

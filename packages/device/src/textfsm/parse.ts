@@ -3,17 +3,21 @@ import { Column, type Row } from './column.ts'
 import type { Rule, Template } from './template.ts'
 import { within } from './time-limit.ts'
 
-/** Where Python's `splitlines` ends a line. */
+/** The line boundaries of Python's `splitlines`. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: some of them end lines
 const LINE_END = /\r\n|[\n-\r\x1c-\x1e\x85\u2028\u2029]/
-/** Milliseconds for any output, and for each million characters of it: many times what templates need, because the machine may be busy. */
+/**
+ * The time limit is a base plus an amount per million characters. Both are generous, because the machine may
+ * be busy.
+ */
 const LEAST_TIME = 2000
 const TIME_PER_MILLION = 5000
 
 /**
- * Parses the output of a command: the rows that `template` finds in it.
+ * Parses the output of a command into rows.
  *
- * Time and memory grow linearly with the output. Patterns that would take forever, such as `(a|aa)+x`, are stopped.
+ * Time and memory grow linearly with the output. Patterns that would take forever, such as `(a|aa)+x`, are
+ * stopped.
  *
  * @throws {@link InvalidTemplate} if a rule of the template reports an error, or the time limit is exceeded.
  */
@@ -35,7 +39,7 @@ class Parser {
   readonly #columns: readonly Column[]
   readonly #rows: Row[] = []
   #state = 'Start'
-  /** What is tried now, for messages. */
+  /** The current rule and output line, for error messages. */
   #now: { rule: number; line: string; number: number } = { rule: 0, line: '', number: 0 }
 
   constructor(template: Template) {
@@ -56,7 +60,7 @@ class Parser {
     return this.#rows
   }
 
-  /** @throws {@link InvalidTemplate} with the rule and the line that are tried now. */
+  /** @throws {@link InvalidTemplate} naming the current rule and output line. */
   fail(cause: string): never {
     const { rule, line, number } = this.#now
     const shown = line.length > 200 ? `${line.slice(0, 200)}…` : line

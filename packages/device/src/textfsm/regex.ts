@@ -11,13 +11,15 @@ import { RepeatingRegExp, type Repetition } from './repetition.ts'
 import { InvalidPattern, Source } from './source.ts'
 
 /**
- * Python's regular expressions in JavaScript's words, for text without line breaks: `(?m)` and `(?s)` change nothing there.
+ * Translates Python regular expressions to JavaScript. The input is a single line, so `(?m)` and `(?s)` have
+ * no effect.
  *
- * One difference remains: a reference to a group that has not matched matches nothing, where Python gives up.
+ * One difference remains: a backreference to an unmatched group matches the empty string, whereas in Python
+ * it fails.
  */
 
 interface Flags extends CharacterFlags {
-  /** `(?x)`: spaces and comments mean nothing. */
+  /** `(?x)`: whitespace and comments are ignored. */
   readonly verbose: boolean
 }
 
@@ -25,9 +27,9 @@ const NONE: Flags = { ignoreCase: false, ascii: false, verbose: false }
 const KEYS = ['ignoreCase', 'ascii', 'verbose'] as const
 const BY_LETTER: Readonly<Record<string, keyof Flags>> = { i: 'ignoreCase', a: 'ascii', x: 'verbose' }
 const QUANTIFIER = /[*+?]|\{(?!\})(\d*)(,?)(\d*)\}/y
-/** How often something is there that may be absent. */
+/** Maps an optional quantifier to its equivalent for at least one occurrence. */
 const PRESENT: Readonly<Record<string, string>> = { '?': '', '*': '+' }
-/** A group that captures; a parenthesis that means itself is `\u{28}`. */
+/** Matches the start of a capturing group. Literal parentheses are already translated to `\u{28}`. */
 const CAPTURES = /\((?!\?(?:[:=!]|<[=!]))/
 const UNSUPPORTED: Readonly<Record<string, string>> = {
   '>': 'atomic groups (?>…) are not supported',
@@ -36,10 +38,11 @@ const UNSUPPORTED: Readonly<Record<string, string>> = {
 }
 
 /**
- * A pattern of Python that matches at the beginning of a text, as `re.match` does. `lastIndex` must be 0 for each match.
+ * Compiles a Python pattern that matches at the start of a text, like `re.match`. Set `lastIndex` to 0 before
+ * each match.
  *
- * @throws {@link InvalidPattern} for what is no pattern, or uses syntax that JavaScript has nothing for: possessive
- * quantifiers, atomic groups, conditions.
+ * @throws {@link InvalidPattern} if the pattern is invalid, or uses syntax that JavaScript lacks: possessive
+ *   quantifiers, atomic groups or conditionals.
  */
 export function toRegExp(pattern: string, flags: Partial<Flags> = {}): RegExp {
   const { source, repetitions } = translate(pattern, { ...NONE, ...flags })
@@ -50,7 +53,10 @@ export function toRegExp(pattern: string, flags: Partial<Flags> = {}): RegExp {
   }
 }
 
-/** Flags such as `(?i)` hold for the whole pattern, wherever they are, so it is read again with them. */
+/**
+ * Translates a pattern. An inline flag such as `(?i)` applies to the whole pattern wherever it occurs, so it
+ * causes a second pass.
+ */
 function translate(pattern: string, flags: Flags): { source: string; repetitions: readonly Repetition[] } {
   const translation = new Translation(pattern, flags)
   const source = translation.whole()
@@ -109,12 +115,15 @@ class Translation {
     return times !== '?' && this.#canRemember(atom) ? this.#remembered(atom, whole) : whole
   }
 
-  /** Groups are counted, and a part with references cannot stand alone, so patterns with references are left as they are. */
+  /**
+   * Returns whether an atom has named groups and can be matched on its own. That is impossible in a pattern
+   * with backreferences, where an added group would also change the numbering.
+   */
   #canRemember(atom: string): boolean {
     return /\(\?<[^=!$]/.test(atom) && !this.#isNumbered
   }
 
-  /** Whether the pattern refers to its groups. */
+  /** Whether the pattern has backreferences. */
   get #isNumbered(): boolean {
     return /\\[1-9]|\(\?P=/.test(this.#source.text)
   }
@@ -178,7 +187,7 @@ class Translation {
     return name
   }
 
-  /** `(?i)`, `(?i:…)` or `(?-i:…)`. */
+  /** Reads the flags in `(?i)`, `(?i:…)` or `(?-i:…)`. */
   #flagged(flags: Flags): string {
     const [, on = '', off = '', end] = this.#source.match(/([aimsux]*)(?:-([imsx]+))?([:)])/y) ?? []
     const isWrong = !end || (off && end === ')')
@@ -197,8 +206,8 @@ function valuesOf(letters: string, value: boolean): Partial<Flags> {
 }
 
 /**
- * What may be absent is an alternative if there are groups in it: those that match nothing have the value '' in Python, but
- * JavaScript repeats nothing that is empty.
+ * Applies a quantifier. An optional atom with groups becomes an alternation, because Python sets a group that
+ * matches nothing to '', whereas JavaScript skips empty repetitions.
  */
 function repeated(atom: string, times: string, lazy: string): string {
   const present = PRESENT[times] ?? times.replace(/^\{0,(?!0*\})/, '{1,')

@@ -1,9 +1,12 @@
-/** A part of a pattern that is repeated, with groups in it. The whole repetition is a group named `$` and its index. */
+/**
+ * A repeated part of a pattern that contains groups. The whole repetition is captured in a group named `$`
+ * plus its index.
+ */
 export type Repetition = RegExp
 
 /**
- * A regular expression that keeps what its groups have matched in earlier repetitions, as Python does: `(?:(a)|b)+` finds `a`
- * in `ab`, where JavaScript alone forgets it.
+ * A regular expression whose groups keep their matches from earlier repetitions, as in Python. `(?:(a)|b)+`
+ * captures `a` in `ab`, which plain JavaScript would discard.
  */
 export class RepeatingRegExp extends RegExp {
   readonly #repetitions: readonly Repetition[]
@@ -25,7 +28,7 @@ export class RepeatingRegExp extends RegExp {
   }
 }
 
-/** What each named group has matched last, when `repeated` is repeated from the start of `text` to its end. */
+/** Matches `repeated` repeatedly across `text`, and returns the last match of each named group. */
 function lastMatches(repeated: Repetition, text: string): Map<string, string> {
   const last = new Map<string, string>()
   for (let end = 0; end < text.length; end = repeated.lastIndex) {

@@ -1,9 +1,9 @@
-/** What is wrong with a regular expression. The caller adds the file and the line. */
+/** The error for an invalid regular expression. The caller adds the file and line. */
 export class InvalidPattern extends Error {
   override readonly name = 'InvalidPattern'
 }
 
-/** A regular expression that is read from left to right. */
+/** Reads a regular expression from left to right. */
 export class Source {
   readonly text: string
   #at = 0
@@ -16,19 +16,19 @@ export class Source {
     return this.#at >= this.text.length
   }
 
-  /** Whether `expected` comes next. */
+  /** Returns whether `expected` is next, without consuming it. */
   sees(expected: string): boolean {
     return this.text.startsWith(expected, this.#at)
   }
 
-  /** Reads `expected` if it comes next. */
+  /** Consumes `expected` if it is next, and returns whether it was. */
   takes(expected: string): boolean {
     const isNext = this.sees(expected)
     if (isNext) this.#at += expected.length
     return isNext
   }
 
-  /** Reads what a sticky `pattern` matches here; null if it does not match. */
+  /** Consumes the match of a sticky `pattern` at the current position. Returns null if there is none. */
   match(pattern: RegExp): RegExpExecArray | null {
     pattern.lastIndex = this.#at
     const found = pattern.exec(this.text)
@@ -36,7 +36,7 @@ export class Source {
     return found
   }
 
-  /** Reads one character; '' at the end. */
+  /** Consumes one character. Returns '' at the end. */
   next(): string {
     const code = this.text.codePointAt(this.#at)
     const character = code === undefined ? '' : String.fromCodePoint(code)

@@ -2,35 +2,37 @@ import { InvalidTemplate } from '../target/errors.ts'
 import { toRegExp } from './regex.ts'
 import { InvalidPattern } from './source.ts'
 
-/** TextFSM's templates: values, then states with rules. */
+/** Parses TextFSM templates, which consist of values followed by states with rules. */
 
-/** What is special about a value. */
+/** An option of a value, such as `Filldown`. */
 export type ValueOption = (typeof VALUE_OPTIONS)[number]
-/** A column of the rows. */
+/** A template value, which becomes a column of the rows. */
 export interface Value {
   readonly name: string
-  /** In the order of the template: it matters for `Required` with `List`. */
+  /** The options in template order, which matters when `Required` is combined with `List`. */
   readonly options: readonly ValueOption[]
-  /** Python's regular expression, in parentheses. */
+  /** The Python regular expression, in parentheses. */
   readonly pattern: string
-  /** For a `List` with named groups in its pattern, which become the fields of an object. */
+  /**
+   * The compiled pattern of a `List` with named groups, which become the fields of each item. Otherwise null.
+   */
   readonly fields: RegExp | null
 }
-/** What happens to a line that matches. */
+/** A pattern, and the actions for a line that matches it. */
 export interface Rule {
-  /** The number of the rule's line in the template. */
+  /** The rule's line number in the template. */
   readonly line: number
   readonly match: RegExp
-  /** The indexes of the values in `match`. */
+  /** The indexes of the values that `match` captures. */
   readonly values: readonly number[]
   readonly then: (typeof LINE_ACTIONS)[number]
   readonly record: (typeof RECORD_ACTIONS)[number]
   /** The next state, or the message of an error; null if there is none. */
   readonly to: string | null
 }
-/** A template that was checked. */
+/** A validated template. */
 export interface Template {
-  /** As messages name it. */
+  /** The file name for error messages. */
   readonly file: string
   readonly values: readonly Value[]
   readonly states: ReadonlyMap<string, readonly Rule[]>
@@ -46,10 +48,10 @@ const ACTION =
 const VARIABLE = /\$(?:(\$)|([a-z_]\w*)|\{([a-z_]\w*)\}|)/gi
 
 /**
- * Reads a template.
+ * Parses a template.
  *
- * @param file its name, for messages.
- * @throws {@link InvalidTemplate} that names file, line and cause.
+ * @param file the file name for error messages.
+ * @throws {@link InvalidTemplate} naming the file, line and cause.
  */
 export function readTemplate(text: string, file: string): Template {
   return new Reader(text, file).template()
@@ -60,7 +62,7 @@ class Reader {
   readonly #lines: readonly string[]
   readonly #values: Value[] = []
   readonly #states = new Map<string, Rule[]>()
-  /** The number of the line that is read. */
+  /** The current line number. */
   #line = 0
 
   constructor(text: string, file: string) {
@@ -75,7 +77,7 @@ class Reader {
     return { file: this.#file, values: this.#values, states: this.#states }
   }
 
-  /** The next line that is not a comment, without spaces at its end; null after the last one. */
+  /** Returns the next non-comment line without trailing spaces, or null at the end. */
   #next(): string | null {
     while (this.#line < this.#lines.length) {
       const line = (this.#lines[this.#line++] ?? '').trimEnd()
@@ -154,13 +156,13 @@ class Reader {
     if (then === 'Continue' && to) this.#fail('Continue cannot have a next state: that could go on forever')
     if (then !== 'Error' && to?.startsWith('"')) this.#fail('only Error can have a message')
     const match = this.#compiled(this.#substituted(pattern))
-    // Each group with the name of a value sets it, also one that the rule spells out
+    // Any group named after a value sets that value, even if the rule writes the group itself
     const groups = new RegExp(`|${match.source}`, match.flags).exec('')?.groups ?? {}
     const values = this.#values.flatMap(({ name }, index) => (name in groups ? [index] : []))
     return { line: this.#line, match, values, then, record, to }
   }
 
-  /** Puts the patterns of values in the place of their names, and `$` in that of `$$`. */
+  /** Replaces value names with their patterns, and `$$` with `$`. */
   #substituted(pattern: string): string {
     return pattern.replace(VARIABLE, (_, dollar?: string, plain?: string, braced?: string) => {
       if (dollar) return '$'

@@ -2,18 +2,19 @@ import { isNativeError } from 'node:util/types'
 import { type Context, createContext, Script } from 'node:vm'
 
 /**
- * Regular expressions of JavaScript can take practically forever, and block the process meanwhile. Only V8 itself can stop
- * one: when a script of `node:vm` has a time limit, everything that it calls is stopped, wherever it comes from.
+ * The script through which `work` is called. A JavaScript regular expression can block the process
+ * indefinitely, and only V8 can stop it. The timeout of a `node:vm` script also stops any function that the
+ * script calls.
  */
 
 const script = /* @__PURE__ */ new Script('work()')
 let context: Context | null = null
 
 /**
- * Calls `work`, and stops it after `limit` milliseconds. It is called once more then: the process itself may have been
- * stopped meanwhile, as by a debugger.
+ * Calls `work`, and stops it after `limit` milliseconds. Retries once, because the whole process may have
+ * been suspended, for example by a debugger.
  *
- * @returns what `work` returns; null if both calls were stopped.
+ * @returns the result of `work`, or null if both calls timed out.
  */
 export function within<Result>(limit: number, work: () => Result): Result | null {
   let result: Result | null = null

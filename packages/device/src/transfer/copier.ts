@@ -7,14 +7,14 @@ import { SFTP, SftpClient } from './sftp-client.ts'
 import type { Copied, Report, Sink, Source, Transfer, TransferProtocol } from './types.ts'
 import { Wire, type WireOptions } from './wire.ts'
 
-/** A file to copy, in one direction or the other. */
+/** A file to upload or download. */
 export type Job = { readonly remote: string; readonly report: Report } & (
   | { readonly source: Source }
   | { readonly sink: Sink }
 )
 
 export interface CopyOptions extends WireOptions {
-  /** A new connection to the device, which is not open yet. */
+  /** Creates a new, unopened connection to the device. */
   channel(request: Request): Channel
   readonly protocol: TransferProtocol | undefined
   readonly transfer: Transfer | null
@@ -27,7 +27,7 @@ export async function copy(job: Job, options: CopyOptions): Promise<Copied & { p
   return { ...(await byScp(job, options, first)), protocol: 'scp' }
 }
 
-/** Resolves to an error if SCP is to be tried instead. */
+/** Copies by SFTP. Resolves to an error, instead of rejecting, if SCP should be tried next. */
 async function bySftp(job: Job, options: CopyOptions): Promise<Copied | DeviceError> {
   const wire = new Wire(options.channel(SFTP), options)
   const client = new SftpClient(wire)

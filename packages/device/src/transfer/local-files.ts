@@ -7,13 +7,13 @@ import { baseNameOf } from './names.ts'
 import type { Sink, Source } from './types.ts'
 
 /**
- * Lets `work` read a file of this machine.
+ * Opens a local file for `work` to read.
  *
- * @throws TransferFailed if it cannot be read, or changes meanwhile
+ * @throws TransferFailed if the file cannot be read, or changes during the transfer
  */
 export async function fromFile<T>(path: string, work: (source: Source) => Promise<T>): Promise<T> {
   const fail = failing(`${path} cannot be read`)
-  // A named pipe would wait for a writer
+  // Without O_NONBLOCK, opening a named pipe would wait for a writer
   const file = await open(path, constants.O_RDONLY | (constants.O_NONBLOCK ?? 0)).catch(fail)
   try {
     const before = await file.stat().catch(fail)
@@ -39,10 +39,11 @@ export async function fromFile<T>(path: string, work: (source: Source) => Promis
 }
 
 /**
- * Lets `work` write a file beside the wanted one, whose place it takes only if `work` succeeds. A new file is its owner's alone.
+ * Opens a temporary file for `work` to write, which replaces the destination only on success. A new file is
+ * accessible only to its owner.
  *
- * @param given a file, or a folder for a file with the name of `remote`
- * @throws TransferFailed if it cannot be written
+ * @param given a file, or a folder in which the file gets the base name of `remote`
+ * @throws TransferFailed if the file cannot be written
  */
 export async function toFile<T>(
   given: string,
@@ -71,7 +72,7 @@ export async function toFile<T>(
   }
 }
 
-/** On a full disk, the first attempt writes a part, and only the next one fails. */
+/** Writes all pieces. On a full disk, the first write is only partial, and the second reports the error. */
 async function writeAll(file: FileHandle, pieces: readonly Uint8Array[]): Promise<void> {
   const { bytesWritten } = await file.writev(pieces)
   if (bytesWritten < pieces.reduce((sum, { length }) => sum + length, 0))

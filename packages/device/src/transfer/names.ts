@@ -1,10 +1,10 @@
 import { TransferFailed } from '../target/errors.ts'
 import type { Transfer } from './types.ts'
 
-/** A name that means itself on every command line. */
+/** Matches a name that needs no quoting on any command line. */
 const PLAIN = /^[\w./][\w@+=:,./-]*$/
 
-/** @throws TypeError if it is not the name of a file */
+/** @throws TypeError if `name` is not a valid file name */
 export function checkName(what: string, name: unknown): asserts name is string {
   if (typeof name !== 'string' || name === '')
     throw new TypeError(`The ${what} file is ${name === '' ? 'empty' : typeof name}, not a path`)
@@ -14,20 +14,20 @@ export function checkName(what: string, name: unknown): asserts name is string {
     )
 }
 
-/** Whether a path on a device is written as a folder: `images/`, `flash:`. */
+/** Returns whether a path on a device is written as a folder, such as `images/` or `flash:`. */
 export function isFolderName(path: string): boolean {
   return /[/:]$/.test(path)
 }
 
-/** The path of a file in a folder of a device. */
+/** Joins a folder on a device and a file name. */
 export function inFolder(folder: string, name: string): string {
   return isFolderName(folder) ? folder + name : `${folder}/${name}`
 }
 
 /**
- * The name of a device's file without its folder or file system.
+ * Returns the name of a device's file without its folder or file system.
  *
- * @throws TransferFailed if there is none
+ * @throws TransferFailed if the path names a folder
  */
 export function baseNameOf(path: string): string {
   const name =
@@ -40,10 +40,11 @@ export function baseNameOf(path: string): string {
 }
 
 /**
- * A name as one word of a command, which is neither an option nor a pattern. The quotes mean the same to sh, zsh, fish and tcsh.
+ * Quotes a name as one command argument that cannot be read as an option or a pattern. The quoting works in
+ * sh, zsh, fish and tcsh.
  *
- * @param transfer that of the driver; without one, a name that needs quotes is taken to be for a shell
- * @throws TransferFailed if it needs quotes, and the device has no shell
+ * @param transfer the driver's settings; if null, the device is assumed to have a shell
+ * @throws TransferFailed if the name needs quotes, and the device has no shell
  */
 export function argumentOf(name: string, transfer: Transfer | null): string {
   const path = name.startsWith('-') ? `./${name}` : name

@@ -1,4 +1,7 @@
-/** The protocol of `scp -t` and `scp -f`: a line with mode, size and name, then the bytes; each step is confirmed by a byte 0. */
+/**
+ * The protocol of `scp -t` and `scp -f` is a line with mode, size and name, followed by the data. A zero byte
+ * acknowledges each step.
+ */
 
 import { TransferFailed } from '../target/errors.ts'
 import type { Request } from '../transport/channel.ts'
@@ -9,17 +12,17 @@ import { quoted, type Wire } from './wire.ts'
 const YES = Buffer.of(0)
 const [BLOCK, PIECE] = [1 << 20, 1 << 16]
 const [LONGEST_LINE, LONGEST_REPORT] = [8192, 1 << 20]
-/** What ssh may still hold when the last byte was written to it, and the slowest link that is waited for, in bytes per ms. */
+/** The bytes that ssh may still buffer after the last write, and the slowest link speed to allow for. */
 const [BUFFERED, SLOWEST] = [4 << 20, 8]
 
-/** @param argument the name of the file, as the device's command line takes it */
+/** @param argument the file name, quoted for the device's command line */
 export function scpRequest(direction: 'upload' | 'download', argument: string): Request {
   if (direction === 'upload')
     return { kind: 'command', text: `scp -t ${argument}`, greeting: Buffer.alloc(0) }
   return { kind: 'command', text: `scp -f ${argument}`, greeting: YES }
 }
 
-/** Copies a file to the device, which confirms that it has written this many bytes. */
+/** Copies a file to the device, which acknowledges that it has written all bytes. */
 export async function scpUpload(wire: Wire, source: Source, name: string, report: Report): Promise<Copied> {
   const what = `${JSON.stringify(name)} cannot be written`
   const { size, mode } = source
@@ -30,7 +33,7 @@ export async function scpUpload(wire: Wire, source: Source, name: string, report
   for (let start = 0; start < size; start += BLOCK) {
     const block = await source.read(start, Math.min(BLOCK, size - start))
     for (let at = 0; at < block.length; at += PIECE) {
-      // It speaks now only to complain
+      // During the data phase, the device sends only errors
       if (wire.hasUnread) throw await complaint(wire, await wire.read(1), what)
       wire.write(block.subarray(at, at + PIECE))
       await wire.flushed()
@@ -39,14 +42,14 @@ export async function scpUpload(wire: Wire, source: Source, name: string, report
   }
   wire.write(YES)
   await lastConfirmation(wire, what, Math.min(size, BUFFERED) / SLOWEST)
-  // SCP does not tell whether the name is that of a folder
+  // SCP does not report whether the name is a folder, so return both possibilities
   return {
     bytes: size,
     places: [name, inFolder(name, source.name)].map((each) => ({ name: each, path: each })),
   }
 }
 
-/** Copies a file from the device. The name that the device gives it is not used. */
+/** Copies a file from the device. The file name that the device sends is ignored. */
 export async function scpDownload(wire: Wire, name: string, sink: Sink, report: Report): Promise<Copied> {
   const what = `${JSON.stringify(name)} cannot be read`
   const size = await sizeOf(wire, what)
@@ -65,7 +68,7 @@ export async function scpDownload(wire: Wire, name: string, sink: Sink, report: 
 
 async function sizeOf(wire: Wire, what: string): Promise<number> {
   let line = await lineOf(wire)
-  // Some devices send the times of the file unasked
+  // Some devices send the file's timestamps without being asked
   if (/^T\d+ \d+ \d+ \d+$/.test(line)) {
     wire.write(YES)
     line = await lineOf(wire)
@@ -80,7 +83,10 @@ async function confirmation(wire: Wire, what: string): Promise<void> {
   if (first[0] !== 0) throw await complaint(wire, first, what)
 }
 
-/** Text may come first: an ASA reports how it checks the signature of an image. */
+/**
+ * Waits for the final acknowledgement, skipping any text before it. An ASA, for example, reports on checking
+ * an image's signature.
+ */
 async function lastConfirmation(wire: Wire, what: string, allowance: number): Promise<void> {
   let said = ''
   while (said.length < LONGEST_REPORT) {
@@ -108,7 +114,7 @@ function failure(line: string, what: string): TransferFailed {
   )
 }
 
-/** The next line that is not empty; or what there is of it, if the device ends. */
+/** Reads the next non-empty line, or the partial line if the connection ends. */
 async function lineOf(wire: Wire): Promise<string> {
   const bytes: number[] = []
   for (let count = 0; count < LONGEST_LINE; count++) {

@@ -3,37 +3,37 @@ import type { Request } from '../transport/channel.ts'
 import { type Field, Fields, HAS, malformed, packetOf, TYPE } from './sftp-packets.ts'
 import { quoted, type Wire } from './wire.ts'
 
-/** What starts SFTP. */
+/** The request that starts SFTP. */
 export const SFTP: Request = {
   kind: 'subsystem',
   text: 'sftp',
   greeting: Buffer.concat(packetOf(TYPE.init, [3])),
 }
 
-/** The data of one request that every server accepts, and the most that is asked for. */
+/** The data size per request that every server accepts, and the largest size that is ever used. */
 export const [SMALL, LARGE]: readonly [number, number] = [32_768, 261_120]
 const [OK, END] = [0, 1]
 const REASONS = ['', 'End of file', 'No such file', 'Permission denied']
 
 interface Packet {
   readonly type: number
-  /** What follows the number of the request; of data, without its length. */
+  /** The bytes after the request id. For a data packet, the length prefix is removed too. */
   readonly body: Uint8Array[]
 }
 
-/** What is known about a file. */
+/** The attributes of a remote file. */
 export interface Status {
   readonly size: number | null
-  /** `file` also if the server does not say. */
+  /** The type of the file; `file` if the server does not report one. */
   readonly kind: 'file' | 'folder' | 'other'
 }
 
-/** Sends requests of SFTP, and finds their replies, which may arrive in any order. */
+/** Sends SFTP requests and matches them with their replies, which may arrive in any order. */
 export class SftpClient {
-  /** The most data in one request. */
+  /** The maximum data size per request, in bytes. */
   largest: number = SMALL
   readonly #wire: Wire
-  /** Null until the reply has arrived. */
+  /** The replies by request id. An entry is null until its reply has arrived. */
   readonly #replies = new Map<number, Packet | null>()
   #next = 0
 
@@ -52,7 +52,7 @@ export class SftpClient {
     this.largest = Math.min(read || LARGE, write || LARGE, LARGE)
   }
 
-  /** @returns the number of the request */
+  /** Sends a request, and returns its id. */
   send(type: number, ...fields: readonly Field[]): number {
     const id = this.#next++ % 2 ** 32
     this.#replies.set(id, null)
@@ -88,16 +88,16 @@ export class SftpClient {
   }
 
   /**
-   * Waits until a request has succeeded.
+   * Waits for a request to succeed.
    *
-   * @param what what fails otherwise, for the message
+   * @param what the start of the error message
    */
   async done(id: number, what: string): Promise<void> {
     const reply = await this.#reply(id)
     if (codeOf(reply) !== OK) throw refusal(reply, what)
   }
 
-  /** The reply to a request to read; null at the end of the file. */
+  /** Resolves to the data of a read request, or to null at the end of the file. */
   async data(id: number, what: string): Promise<Uint8Array[] | null> {
     const reply = await this.#reply(id)
     if (reply.type === TYPE.data) return reply.body
@@ -105,14 +105,14 @@ export class SftpClient {
     throw refusal(reply, what)
   }
 
-  /** @returns the handle of the file */
+  /** Opens a file, and resolves to its handle. */
   async open(what: string, ...fields: readonly Field[]): Promise<Buffer> {
     const reply = await this.#reply(this.send(TYPE.open, ...fields))
     if (reply.type !== TYPE.handle) throw refusal(reply, what)
     return new Fields(reply.body).bytes()
   }
 
-  /** Null if there is no such file. */
+  /** Resolves to a file's attributes, or to null if it does not exist. */
   async status(path: string): Promise<Status | null> {
     const fields = await this.#optional(this.send(TYPE.stat, path), TYPE.attributes)
     if (fields === null) return null
@@ -124,7 +124,7 @@ export class SftpClient {
     return { size, kind: format === 0 || format === 0o100000 ? 'file' : 'other' }
   }
 
-  /** The absolute path, or the given one if the server does not say it. */
+  /** Resolves to the absolute path, or to the given path if the server does not report one. */
   async absolute(path: string): Promise<string> {
     const fields = await this.#optional(this.send(TYPE.realpath, path), TYPE.name)
     return fields?.uint32() ? fields.bytes().toString() : path
@@ -141,7 +141,7 @@ function refusal(reply: Packet, what: string): TransferFailed {
   const fields = new Fields(reply.body)
   fields.uint32()
   const said = (fields.isEmpty ? '' : fields.bytes().toString()) || REASONS[code] || `status ${code}`
-  // Version 3 has no status for it
+  // SFTP version 3 has no status code for a full disk
   const hint = said === 'Failure' && what.includes('written') ? '. Its storage may be full' : ''
   return new TransferFailed(`${what} on the device: ${quoted(said)}${hint}`)
 }

@@ -1,8 +1,7 @@
-/** The encoding of version 3 of SFTP (draft-ietf-secsh-filexfer-02), which all servers speak. */
+/** The packet encoding of SFTP version 3 (draft-ietf-secsh-filexfer-02), which all servers support. */
 
 import { TransferFailed } from '../target/errors.ts'
 
-/** The types of packets. */
 export const TYPE = {
   init: 1,
   version: 2,
@@ -21,13 +20,13 @@ export const TYPE = {
   extendedReply: 201,
 } as const
 
-/** Which attributes follow. */
+/** The flags that say which attributes are present. */
 export const HAS = { size: 1, owner: 2, permissions: 4 } as const
 
-/** A number has 32 bits, a bigint 64; strings and bytes have their length before them. */
+/** A packet field. A number is 32 bits and a bigint 64; strings and bytes are length-prefixed. */
 export type Field = number | bigint | string | Uint8Array
 
-/** The parts of a packet. The data of a last field is not copied. */
+/** Encodes a packet as a list of buffers. The data of a write request is not copied. */
 export function packetOf(type: number, fields: readonly Field[]): Uint8Array[] {
   const parts = fields.flatMap((field) => {
     if (typeof field === 'number') return [uint32(field)]
@@ -46,12 +45,12 @@ function uint32(value: number): Buffer {
   return bytes
 }
 
-/** The error for bytes that are not what SFTP prescribes. */
+/** Creates the error for a reply that violates the SFTP protocol. */
 export function malformed(): TransferFailed {
   return new TransferFailed('The device has sent something that is not a valid reply of SFTP')
 }
 
-/** Reads the fields of a packet, one after the other. */
+/** Reads the fields of a packet in order. */
 export class Fields {
   #rest: Buffer
 

@@ -4,9 +4,8 @@ import { type SftpClient, SMALL } from './sftp-client.ts'
 import { HAS, malformed, TYPE } from './sftp-packets.ts'
 import type { Copied, Report, Sink, Source } from './types.ts'
 
-/** The most bytes that are on their way, which bounds memory; and the most that are read from a file, or written to one, at once. */
+/** The maximum bytes in flight, which bounds memory use, and the size of each local read or write. */
 const [WINDOW, BLOCK] = [4 << 20, 1 << 20]
-/** The most requests that wait for their replies. */
 const REQUESTS = 64
 const FLAGS = { read: 1, write: 2 | 8 | 16 }
 
@@ -16,7 +15,7 @@ interface Pending {
   readonly length: number
 }
 
-/** Copies a file to the device, and compares its size there. */
+/** Copies a file to the device, and verifies its size there. */
 export async function sftpUpload(
   client: SftpClient,
   source: Source,
@@ -59,7 +58,10 @@ export async function sftpUpload(
   return { bytes: source.size, places: [{ name, path: await client.absolute(name) }] }
 }
 
-/** Copies a file from the device, with at least as many bytes as it had before. A log may grow meanwhile. */
+/**
+ * Copies a file from the device. The copy may be longer than the initial size, because a log can grow
+ * meanwhile.
+ */
 export async function sftpDownload(
   client: SftpClient,
   name: string,
@@ -80,7 +82,8 @@ export async function sftpDownload(
   for await (const piece of piecesOf(client, handle, { what, size })) {
     block.push(...piece)
     bytes += lengthOf(piece)
-    // It has grown, and may never end. Files that a system makes when they are read have the size 0
+    // Stop if the file has grown, because it may never end. Virtual files report the size 0, so they are read
+    // to the end
     if (size && bytes > size) break
     if (bytes - written >= BLOCK) {
       await sink(block.splice(0))
@@ -95,7 +98,7 @@ export async function sftpDownload(
   return { bytes, places: [{ name, path }] }
 }
 
-/** The content of a file, in its order. */
+/** Yields the content of a file in order. */
 async function* piecesOf(
   client: SftpClient,
   handle: Buffer,
@@ -109,7 +112,7 @@ async function* piecesOf(
   })
   const pending: Pending[] = []
   for (let next = 0; ; ) {
-    // One request beyond the known size finds the end
+    // Send a single request past the known size, to detect the end of the file
     for (; pending.length < (size && next >= size ? 1 : pace.requests); next += pace.size)
       pending.push(ask(next, pace.size))
     const { id, position, length } = pending.shift() ?? ask(next, 0)
@@ -117,14 +120,17 @@ async function* piecesOf(
     if (pieces === null) return
     const received = lengthOf(pieces)
     if (received === 0 || received > length) throw malformed()
-    // A server may send less than was asked for
+    // A server may send fewer bytes than requested
     if (received < length) pending.unshift(ask(position + received, length - received))
     pace.add(received)
     yield pieces
   }
 }
 
-/** Large requests are faster, but on a slow link one of them could take longer than the timeout. */
+/**
+ * Adapts the request size to the link. Large requests are faster, but on a slow link one could exceed the
+ * timeout.
+ */
 class Pace {
   readonly #largest: number
   readonly #start = performance.now()
@@ -147,7 +153,7 @@ class Pace {
   }
 }
 
-/** Takes the oldest entries, until no more than `most` are left. */
+/** Removes and yields the oldest entries until at most `most()` remain. */
 function* shifted<T>(queue: T[], most: () => number): Iterable<T> {
   while (queue.length > most()) yield* queue.splice(0, 1)
 }
@@ -156,7 +162,10 @@ function lengthOf(pieces: readonly Uint8Array[]): number {
   return pieces.reduce((sum, { length }) => sum + length, 0)
 }
 
-/** Some servers tell no sizes. Then each block has been confirmed, or the end of the file was reported. */
+/**
+ * Compares the sizes. If the server reports none, the acknowledged writes or the end-of-file status are the
+ * only proof.
+ */
 function checkSize(name: string, size: number | null, copied: number): void {
   if (size !== null && size !== copied)
     throw new TransferFailed(

@@ -1,73 +1,93 @@
-/** The ways to copy a file over ssh. */
+/** The protocols for copying a file over ssh. */
 export type TransferProtocol = 'sftp' | 'scp'
 
-/** How far a transfer is. */
+/** The progress of a transfer. */
 export interface TransferProgress {
-  /** Copied so far. */
+  /** The number of bytes copied so far. */
   readonly bytes: number
-  /** The size of the file. */
+  /** The size of the file in bytes. */
   readonly total: number
 }
 
 /** Options of `upload` and `download`. */
 export interface TransferOptions {
-  /** Called at the start, at the end, and at most ten times a second between them. If it throws, the transfer fails with that error. */
+  /**
+   * Called at the start, at the end, and at most ten times per second in between. If it throws, the transfer
+   * fails with that error.
+   */
   progress?: (progress: TransferProgress) => void
-  /** Use only this protocol. By default it is SFTP, or SCP if the device has no SFTP. */
+  /** The only protocol to use. By default, SFTP is tried first, then SCP. */
   protocol?: TransferProtocol
-  /** `false`: do not ask the device for a checksum, even if its driver has a command for it. */
+  /**
+   * Set to `false` to skip the checksum comparison, which is done by default if the driver has a checksum
+   * command.
+   */
   checksum?: boolean
-  /** The longest silence in ms. `AbortSignal.timeout()` limits the whole. */
+  /**
+   * How long in ms the transfer may make no progress; the device's `timeout` by default. Use
+   * `AbortSignal.timeout()` to limit the total time.
+   */
   timeout?: number
   signal?: AbortSignal
 }
 
-/** A file that was copied. */
+/** The result of a transfer. */
 export interface Transferred {
-  /** Its path on this machine. */
+  /** The file's path on this machine. */
   readonly local: string
-  /** Its path on the device. */
+  /** The file's path on the device. */
   readonly remote: string
-  /** Its size, which was verified. */
+  /** The verified size in bytes. */
   readonly bytes: number
   readonly protocol: TransferProtocol
   /** The checksum that both sides have computed, such as `md5:…`, or null if none was compared. */
   readonly checksum: string | null
 }
 
-/** How the files of a kind of device are named and verified. */
+/** Describes how to quote and verify files on a kind of device. */
 export interface Transfer {
-  /** A command that prints a checksum in hexadecimal. `%f` is the file as it was named; `%p` is its absolute path, if SFTP has told that. */
+  /**
+   * The command that prints a file's checksum in hexadecimal. `%f` is the file name as given, and `%p` its
+   * absolute path if SFTP has reported one.
+   */
   checksum?: {
     readonly command: string
-    /** The same for the first `%n` bytes, for a file that has grown since it was copied. */
+    /**
+     * The command for the checksum of the first `%n` bytes, used if the file has grown since it was copied.
+     */
     readonly prefix?: string
     readonly algorithm: 'md5' | 'sha1' | 'sha256' | 'sha512'
   }
-  /** Commands are read by a shell, so any name can be quoted. Otherwise a name in a command may have only letters, digits and `_@+=:,./-`. */
+  /**
+   * Whether commands are read by a shell, so that any name can be quoted. Otherwise a name may contain only
+   * letters, digits and `_@+=:,./-`.
+   */
   shell?: boolean
 }
 
 /** A file to upload, which may be on another machine. */
 export interface Source {
-  /** Without its folder. */
+  /** The file's base name. */
   readonly name: string
   readonly size: number
-  /** Its permissions. */
+  /** The file's permission bits. */
   readonly mode: number
-  /** Resolves to exactly these bytes. */
+  /** Resolves to exactly `length` bytes, starting at `position`. */
   read(position: number, length: number): Promise<Uint8Array>
 }
 
-/** Takes the next pieces of a download. */
+/** Receives the next chunks of a download. */
 export type Sink = (pieces: readonly Uint8Array[]) => Promise<void>
 
-/** What a protocol reports while it copies. */
+/** The progress callback of a protocol implementation. */
 export type Report = (bytes: number, total: number) => void
 
-/** What a protocol has copied. */
+/** The result of a protocol implementation. */
 export interface Copied {
   readonly bytes: number
-  /** Where the file is: by the name that was given, and by its absolute path if that is known. With SCP, there are two possibilities. */
+  /**
+   * The possible locations of the file, each by its given name and, if known, its absolute path. An SCP
+   * upload has two.
+   */
   readonly places: readonly { readonly name: string; readonly path: string }[]
 }

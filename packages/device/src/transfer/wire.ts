@@ -1,22 +1,24 @@
 import { Cancelled, Timeout, TransferFailed } from '../target/errors.ts'
 import type { Channel } from '../transport/channel.ts'
 
-/** Above this many unread bytes, the channel is paused. */
+/** The channel is paused while more bytes than this are unread. */
 const MOST_UNREAD = 4 << 20
 
 export interface WireOptions {
-  /** The longest silence in ms. */
+  /** The inactivity timeout in ms. */
   readonly timeout: number
   readonly signal: AbortSignal
   /** Throws if nothing may be sent now. */
   guard(): void
 }
 
-/** The bytes of a channel, for one reader that asks for them. Each wait ends with the timeout, the signal or the connection. */
+/**
+ * Buffers a channel for a single reader. Every wait ends on a timeout, an abort or the end of the connection.
+ */
 export class Wire {
-  /** The host has accepted the login. */
+  /** Whether the host has accepted the login. */
   isLoggedIn = false
-  /** The program at the host has sent something. */
+  /** Whether the remote program has sent anything. */
   hasReceived = false
   readonly #channel: Channel
   readonly #options: WireOptions
@@ -24,7 +26,7 @@ export class Wire {
   #unread = 0
   #isPaused = false
   #failure: Error | null = null
-  /** Called when something has happened; it ends the present wait if that is over. */
+  /** Called on every event. It ends the current wait if its condition is met. */
   #wake = () => {}
   readonly #cancel = () => this.#wake()
 
@@ -69,7 +71,7 @@ export class Wire {
     this.#isPaused = isPaused
   }
 
-  /** @param allowance ms beyond the timeout */
+  /** @param allowance extra time in ms, added to the timeout */
   async #until(isDone: () => boolean, allowance = 0): Promise<void> {
     const { signal, timeout } = this.#options
     const isOver = () => isDone() || signal.aborted || this.#failure !== null
@@ -92,12 +94,12 @@ export class Wire {
     if (!isDone()) throw this.#failure
   }
 
-  /** Whether bytes have arrived that are not read yet. */
+  /** Whether there are received bytes that have not been read. */
   get hasUnread(): boolean {
     return this.#unread > 0
   }
 
-  /** The next bytes, in the pieces in which they arrived: at least `least`, and at most `most`. */
+  /** Reads between `least` and `most` bytes, in the chunks in which they arrived. */
   async pieces(least: number, most: number = least, allowance = 0): Promise<Uint8Array[]> {
     await this.#until(() => this.#unread >= least, allowance)
     let count = 0
@@ -127,7 +129,7 @@ export class Wire {
     for (const part of parts) this.#channel.write(part)
   }
 
-  /** Resolves when what was written has been passed on. */
+  /** Resolves when the written data has been flushed. */
   async flushed(): Promise<void> {
     let isFlushed = false
     void this.#channel.flushed().then(() => {
@@ -145,7 +147,7 @@ export class Wire {
   }
 }
 
-/** What a device has said, for a message: short, and without control characters. */
+/** Quotes a device's text for an error message, truncated and with control characters escaped. */
 export function quoted(text: string): string {
   return JSON.stringify(text.trim().slice(0, 300))
 }

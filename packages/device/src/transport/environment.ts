@@ -1,6 +1,6 @@
 import { isSecretVariable, type Secret } from '../target/secret.ts'
 
-/** The environment of this process without its secrets. */
+/** Returns this process's environment without the variables that hold secrets. */
 export function environmentWithout(secrets: readonly Secret[]): NodeJS.ProcessEnv {
   const own = Object.entries(process.env).filter(
     ([name, value = '']) => !isSecretVariable(name, value, secrets),

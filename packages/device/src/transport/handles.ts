@@ -1,4 +1,7 @@
-/** Whether a process or one of its pipes keeps this process running. Pipes are sockets, which their types do not say. */
+/**
+ * Calls `ref` or `unref` on a child process or one of its pipes. Pipes are sockets, although their types do
+ * not declare these methods.
+ */
 export function change(handle: object, isNeeded: boolean): void {
   const method: unknown = Reflect.get(handle, isNeeded ? 'ref' : 'unref')
   if (typeof method === 'function') method.call(handle)

@@ -15,15 +15,15 @@ import { theReaper } from './reaper.ts'
 import { sharedConfig } from './ssh-config.ts'
 import { failureOf } from './ssh-failures.ts'
 
-/** Connections to jump hosts, by all that makes them different. */
+/** The shared connections to jump hosts, keyed by all of their settings. */
 const connections = new Map<string, Connection>()
-/** While this is not 0, connections that nobody uses stay open. */
+/** The number of active holds. While there are any, unused connections stay open. */
 let holds = 0
 let next = 0
-/** How long the end of a jump host may be noticed after that of a session behind it, in ms. */
+/** How long to wait for a jump host's connection to end after a session through it was lost. */
 const END = 300
 
-/** Keeps jump hosts open between one device and the next, until the function that it returns is called. */
+/** Keeps jump host connections open between devices, until the returned function is called. */
 export function holdJumpHosts(): () => Promise<void> {
   holds++
   return async () => {
@@ -32,15 +32,18 @@ export function holdJumpHosts(): () => Promise<void> {
   }
 }
 
-/** A host that leads on to others. All devices behind it share one connection, which the first one opens. */
+/**
+ * A host that forwards connections. All devices reached through it share one connection, which the first of
+ * them opens.
+ */
 export class JumpHost implements Jump {
   readonly #target: OpenSshTarget
   readonly #reached: () => void
   readonly key: string
 
   /**
-   * @param own its own secrets: who has others logs in separately
-   * @param reached is called when the host has let us in
+   * @param own the jump host's secrets; devices with different secrets do not share a connection
+   * @param reached called when the host has accepted the login
    */
   constructor(target: OpenSshTarget, own: readonly Secret[], reached: () => void) {
     const { address, answer, secrets, about, jump, connectTimeout, ...options } = target
@@ -57,7 +60,7 @@ export class JumpHost implements Jump {
   }
 }
 
-/** One login at a jump host, and how many use it. */
+/** A reference-counted connection to a jump host. */
 class Connection {
   readonly #key: string
   readonly #hop: string
@@ -76,7 +79,8 @@ class Connection {
     connections.set(key, this)
     this.#config = this.#open(target)
     this.#config.catch((error) => {
-      // A wrong password is not tried again for each device of an inventory
+      // Keep an authentication failure cached, so that a wrong password is not retried for every device of an
+      // inventory
       if (holds === 0 || !(error instanceof AuthenticationFailed)) this.#forget()
     })
   }
@@ -128,7 +132,7 @@ class Connection {
     await this.#ssh?.close()
   }
 
-  /** The next one opens another connection. */
+  /** Removes the connection from the pool, so that the next device opens a new one. */
   #forget(): void {
     if (connections.get(this.#key) === this) connections.delete(this.#key)
   }
@@ -146,7 +150,7 @@ class Connection {
       return Object.assign(failureOf(reason, about), { hop })
     }
     if (!(failure instanceof ConnectionLost)) return failure
-    // Both end at the same time, if the jump host is the cause
+    // If the jump host is the cause, its connection ends at about the same time
     const hasEnded = await Promise.race([this.#ended.then(() => true), delay(END, false, { ref: false })])
     if (!hasEnded) return failure
     return new ConnectionLost(`The connection to the jump host ${this.#hop} was lost`, {
@@ -156,7 +160,7 @@ class Connection {
   }
 }
 
-/** Why the jump host refused the last connection through it. */
+/** Finds the log line that says why the jump host refused the last forwarded connection. */
 function refusalFor(log: string, own: string): string {
   const [, host = '', port = ''] = /-W '?\[([^\]]*)\]:(\d+)/.exec(log) ?? []
   const attempt = own.slice(own.lastIndexOf(` ${host}:${port}`))
@@ -173,7 +177,7 @@ function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> 
   })
 }
 
-/** Each device that waited has an error of its own. */
+/** Copies an error, so that each waiting device gets its own instance. */
 function copyOf(error: DeviceError): DeviceError {
   const copy: unknown = Reflect.construct(error.constructor, [
     error.message,

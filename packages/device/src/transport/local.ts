@@ -9,14 +9,14 @@ import { change } from './handles.ts'
 import { theReaper } from './reaper.ts'
 
 export interface LocalTarget {
-  /** A program with its arguments, or nothing for the user's shell. */
+  /** A program and its arguments, or an empty list for the user's shell. */
   command: readonly string[]
-  /** They are kept from its environment. */
+  /** The secrets to remove from the program's environment. */
   secrets: readonly Secret[]
   about: Circumstances
 }
 
-/** A program on this machine, on a terminal that `script` makes. */
+/** Runs a local program on a pseudo-terminal created by `script`. */
 export class Local implements Transport {
   readonly #target: LocalTarget
   #child: ChildProcessWithoutNullStreams | null = null
@@ -35,7 +35,7 @@ export class Local implements Transport {
     if (signal.aborted) throw new Cancelled('The signal was aborted before the start', about)
     const shell = process.env.SHELL || userInfo().shell || '/bin/sh'
     const words = (command.length === 0 ? [shell] : command).map(quoted)
-    // The terminal has no size and no echo, and this line is for any shell
+    // The new terminal has no size and no echo. This line must work in any shell
     const line = `stty echo cols 511 rows 200; SHELL=${quoted(shell)} exec ${words.join(' ')}`
     const child = spawn('script', ['-qefc', line, '/dev/null'], {
       detached: true,
@@ -57,7 +57,10 @@ export class Local implements Transport {
     })
   }
 
-  /** A shell says with these numbers that it could not run the program. */
+  /**
+   * Returns an error for the exit codes 126 and 127, with which a shell reports that it could not run the
+   * program.
+   */
   #failureFor(code: number | null): DeviceError | null {
     if (this.#hasTyped || (code !== 126 && code !== 127)) return null
     const { command, about } = this.#target
@@ -71,7 +74,8 @@ export class Local implements Transport {
 
   close(): Promise<void> {
     this.keepAlive(true)
-    // Without its terminal, a shell gets the signal to hang up; script itself would send one that shells ignore, and wait
+    // Killing script closes the terminal, so the shell gets SIGHUP. On SIGTERM, script would forward a signal
+    // that shells ignore, and wait
     this.#child?.kill('SIGKILL')
     return this.#ended
   }
@@ -83,7 +87,10 @@ export class Local implements Transport {
   }
 }
 
-/** Other systems have other programs of this name. */
+/**
+ * Checks that `script` is the util-linux version, because other systems have an incompatible program of that
+ * name.
+ */
 async function checkScript(about: Circumstances): Promise<void> {
   const version = await promisify(execFile)('script', ['--version']).catch(() => null)
   if (version?.stdout.includes('util-linux')) return

@@ -1,6 +1,6 @@
 import type { DeviceError } from '../target/errors.ts'
 
-/** A jump host, as the transports of the hosts behind it use it. */
+/** The interface of a jump host for the transports that connect through it. */
 export interface Jump {
   /** Equal for jump hosts that can share a connection. */
   readonly key: string
@@ -9,10 +9,10 @@ export interface Jump {
 
 /** An open connection through a jump host. */
 export interface Passage {
-  /** The configuration with which `ssh -W` uses it. */
+  /** The configuration file with which `ssh -W` uses the connection. */
   readonly config: string
-  /** The cause of a failure behind the jump host, as far as the jump host knows it. */
+  /** Refines the error of a forwarded connection with any cause that the jump host knows. */
   explain(failure: DeviceError, log: string): Promise<DeviceError>
-  /** Resolves when the connection has ended, if this was the last one to use it. */
+  /** Releases the connection. For the last user, resolves when it has closed. */
   leave(): Promise<void>
 }

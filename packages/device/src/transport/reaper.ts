@@ -7,8 +7,8 @@ import { promisify } from 'node:util'
 import { ASKPASS } from './openssh/askpass-program.ts'
 
 /**
- * Runs beside this process. When this process has ended, even by a signal, it ends the sessions, because many routers allow only five; it leaves
- * questions without an answer, and removes the private folder.
+ * A shell script that cleans up when this process exits, even by a signal. It kills the remaining sessions,
+ * because many routers allow only five, unblocks pending questions, and removes the private folder.
  */
 const REAPER = `
 while read -r change pid; do
@@ -22,7 +22,7 @@ for each in "$0"/*.answer; do [ ! -p "$each" ] || echo 1<>"$each"; done
 rm -rf "$0"
 `
 
-/** A private folder for programs that this process starts, and what ends them with it. */
+/** A private folder for child processes. Children passed to `keep` are killed when this process exits. */
 export interface Reaper {
   readonly folder: string
   readonly askpass: string
@@ -31,7 +31,7 @@ export interface Reaper {
 
 let reaper: Promise<Reaper> | undefined
 
-/** The reaper of this process, which is started when it is needed first. */
+/** Returns this process's reaper, starting it on first use. */
 export function theReaper(): Promise<Reaper> {
   reaper ??= start().catch((error) => {
     reaper = undefined
@@ -61,7 +61,9 @@ async function start(): Promise<Reaper> {
   return { folder, askpass, keep }
 }
 
-/** The first folder in which programs may run: some systems forbid that in the usual ones. */
+/**
+ * Creates the private folder in the first location that allows executing programs, which some systems forbid.
+ */
 async function privateFolder(): Promise<{ folder: string; askpass: string }> {
   const places = [process.env.XDG_RUNTIME_DIR, tmpdir()].filter((each) => each !== undefined && each !== '')
   let problem: unknown

@@ -17,17 +17,20 @@ interface Scene extends Step {
   readonly prompt: string
 }
 
-/** In what was typed, this stands for a user or a secret. Any text will do in its place, and is then what the device echoes. */
+/**
+ * Matches the placeholder for a user or secret in typed text. Any text matches it, and replaces it in the
+ * device's output.
+ */
 const PLACEHOLDER = /<[\w.-]+>/
 
 /**
- * Plays a transcript as a device. What is typed gets the reply that it had at the same prompt: the next one in the transcript, or
- * else one from further up, so commands can be repeated and change their order.
+ * Replays a transcript as a device. Typed text gets the reply that was recorded at the same prompt. The
+ * search starts at the current position and wraps around, so commands can be repeated and reordered.
  */
 export class Replay implements Transport {
   readonly #target: ReplayTarget
   readonly #placeholders = new Map<string, string>()
-  /** The driver with which the transcript was recorded, once it is open. */
+  /** The driver that the transcript was recorded with; valid after `open`. */
   driver = 'common'
   #scenes: Scene[] = []
   #at = 0
@@ -62,7 +65,7 @@ export class Replay implements Transport {
     }
   }
 
-  /** Did the recorded session set the prompt of a shell at this point? */
+  /** Whether the recorded session set a shell prompt at this point. */
   get isShell(): boolean {
     return this.#scenes[this.#at + 1]?.typed?.includes("'_''<mark>:") === true
   }
@@ -75,9 +78,10 @@ export class Replay implements Transport {
     const next =
       order.find((scene) => scene.prompt === prompt && scene.typed === text) ??
       order.find((scene) => scene.prompt === prompt && this.#isTyped(scene, text)) ??
-      // Behind a line that the device printed by itself, the prompt is not known
+      // After an unsolicited line, the prompt is unknown
       order.find((scene) => (prompt === '' || scene.prompt === '') && scene.typed === text) ??
-      // Some shells get a long line at the prompt for more, after a command that a replay does not send
+      // Some shells received a long line at the continuation prompt, after a command that a replay does not
+      // send
       order.find(
         (scene) =>
           scene.typed === text && scene.prompt.endsWith(':+:> ') && longestLineOf(text) > SHORT_LINE_BYTES,
@@ -87,7 +91,10 @@ export class Replay implements Transport {
     else this.#ignore(text)
   }
 
-  /** The package tries some commands by itself, and does without them if they have no effect. A transcript need not have these. */
+  /**
+   * Echoes a generated command and repeats the prompt. Such commands are optional, so a transcript need not
+   * contain them.
+   */
   #ignore(text: string): void {
     const prompt = lastLine(this.#scenes[this.#at])
     setImmediate(() => this.#send(`${text}\n${prompt}`))
@@ -121,7 +128,7 @@ export class Replay implements Transport {
     if (filled !== '') this.#listener?.data(Buffer.from(filled))
   }
 
-  /** What a device prints by itself comes when nothing is expected of it. */
+  /** Sends the recorded unsolicited output. It is delivered when no reply is awaited. */
   #tellLater(): void {
     const text = this.#later
     this.#later = ''
@@ -167,7 +174,10 @@ function scenesOf(steps: readonly Step[]): Scene[] {
   return steps.map((step, index) => ({ ...step, prompt: promptOf(steps[index - 1]) }))
 }
 
-/** What is typed after a step is typed at this. Numbers in it may be clocks, counters or exit statuses. */
+/**
+ * Returns the prompt that follows a step. Numbers are masked, because they may be clocks, counters or exit
+ * statuses.
+ */
 function promptOf(step: Step | undefined): string {
   return lastLine(step).replace(/\d+/g, '0')
 }

@@ -1,4 +1,4 @@
-/** Lets so many pieces of work run at once; the others wait in their order. */
+/** Limits the number of concurrent tasks. Waiting tasks start in order. */
 export class Semaphore {
   readonly #limit: number
   readonly #waiting = new Set<() => void>()
@@ -8,7 +8,7 @@ export class Semaphore {
     this.#limit = limit
   }
 
-  /** @throws what `cancelled` returns, if the signal is aborted before the work has begun. */
+  /** @throws the result of `cancelled` if the signal is aborted before `work` has started. */
   async run<T>(work: () => Promise<T>, signal: AbortSignal, cancelled: () => Error): Promise<T> {
     if (signal.aborted) throw cancelled()
     if (this.#running < this.#limit) this.#running++
@@ -35,7 +35,7 @@ export class Semaphore {
     })
   }
 
-  /** The next one takes over the place. */
+  /** Hands the slot to the next waiting task, or frees it. */
   #leave(): void {
     const [next] = this.#waiting
     if (next === undefined) {

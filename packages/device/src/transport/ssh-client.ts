@@ -1,13 +1,13 @@
 import { execFile } from 'node:child_process'
 
-/** What `ssh` printed, and whether it ended with 0. */
+/** The output of `ssh`, and whether it exited with status 0. */
 export interface Printed {
   readonly ok: boolean
   readonly stdout: string
   readonly stderr: string
 }
 
-/** Runs `ssh` for something other than a connection. Resolves to null if it is not installed. */
+/** Runs `ssh` for a query that opens no connection. Resolves to null if ssh is not installed. */
 export function runSsh(args: readonly string[], env: NodeJS.ProcessEnv): Promise<Printed | null> {
   return new Promise((resolve, reject) => {
     execFile('ssh', args, { env, windowsHide: true, maxBuffer: 64 << 20 }, (error, stdout, stderr) => {
@@ -20,7 +20,7 @@ export function runSsh(args: readonly string[], env: NodeJS.ProcessEnv): Promise
 
 const facts = new Map<string, Promise<Printed | null>>()
 
-/** Asks the client about itself, once for each PATH. */
+/** Queries the client about itself, caching the result for each PATH. */
 function factOf(...args: string[]): Promise<Printed | null> {
   const { PATH, SystemRoot, ProgramData } = process.env
   const key = JSON.stringify([PATH, args])
@@ -30,26 +30,29 @@ function factOf(...args: string[]): Promise<Printed | null> {
   return fact
 }
 
-/** The version as a number, 902 for OpenSSH 9.2. A client that does not say it counts as the newest. */
+/**
+ * Resolves to the client's version as a number, such as 902 for OpenSSH 9.2. An unknown version counts as the
+ * newest.
+ */
 export async function sshVersion(): Promise<number> {
   const [, major, minor] = /OpenSSH\D*(\d+)\.(\d+)/.exec((await factOf('-V'))?.stderr ?? '') ?? []
   return major === undefined ? Number.POSITIVE_INFINITY : Number(major) * 100 + Number(minor)
 }
 
-/** The algorithms of a kind that the client has, whether it offers them or not. */
+/** Resolves to all algorithms of a kind that the client supports, including those disabled by default. */
 export async function sshAlgorithms(kind: 'kex' | 'key' | 'cipher' | 'mac'): Promise<string[]> {
   return (await factOf('-Q', kind))?.stdout.split(/\s+/) ?? []
 }
 
-/** The client's settings without any configuration. */
+/** Resolves to the client's settings without any configuration file. */
 export async function sshDefaults(): Promise<SshValues> {
   return valuesOf((await factOf('-G', '-F', 'none', 'host'))?.stdout ?? '')
 }
 
-/** The values of each option, by its name in lower case. */
+/** The values of each option, by lower-case name. */
 export type SshValues = ReadonlyMap<string, readonly string[]>
 
-/** Reads what `ssh -G` prints. */
+/** Parses the output of `ssh -G`. */
 export function valuesOf(text: string): SshValues {
   const values = new Map<string, string[]>()
   for (const line of text.split(/\r?\n/)) {

@@ -5,32 +5,32 @@ import { resolveConfig, type SshHost } from './ssh-resolve.ts'
 import { userConfig } from './ssh-user-config.ts'
 
 export interface SshOptions {
-  /** What happens with a key of a host that is not known yet. */
+  /** The policy for an unknown host key. */
   hostKey?: 'new' | 'known' | `SHA256:${string}` | undefined
-  /** Accept key exchanges, ciphers and keys that ssh no longer offers by itself. */
+  /** Whether to accept key exchanges, ciphers and keys that ssh no longer offers by default. */
   legacy?: boolean | undefined
-  /** A file with a private key. */
+  /** The path of a private key. */
   identity?: string | undefined
-  /** A file with keys of hosts, instead of the user's. */
+  /** A file of host keys to use instead of the user's. */
   knownHosts?: string | undefined
-  /** A file instead of `~/.ssh/config`. */
+  /** A file to use instead of `~/.ssh/config`. */
   sshConfig?: string | undefined
   connectTimeout: number
 }
 
-/** How a connection begins, and what it is for. */
+/** The route and purpose of a connection. */
 export interface Way {
-  /** The configuration that leads through a jump host. */
+  /** The configuration file for connecting through a jump host. */
   through?: string | undefined
-  /** The socket by which others use the connection, too. */
+  /** The control socket through which other clients share the connection. */
   socket?: string | undefined
-  /** It carries a file. */
+  /** Whether the connection transfers a file. */
   isBulk?: boolean
 }
 
 /**
- * This session is a terminal and nothing else, and ends with its program. Each option is given from the version on that knows it:
- * `IgnoreUnknown` would take the place of the user's.
+ * Options that restrict ssh to a plain session, each with the first version that supports it. `IgnoreUnknown`
+ * is not used, because it would override the user's setting.
  */
 const PLAIN_SESSION = [
   ['ClearAllForwardings yes', 0],
@@ -41,9 +41,9 @@ const PLAIN_SESSION = [
 ] as const
 
 /**
- * A configuration for ssh. The first value of an option wins: so what comes before the user's and the system's files cannot be
- * changed by them, and what comes behind are defaults. Jump hosts that those files name are reached with the same configuration,
- * so what is about the host alone stands below its name.
+ * Builds a configuration for ssh. The first value of an option wins, so options before the user's and
+ * system's files are forced, and later ones are defaults. Jump hosts named in those files use this
+ * configuration too, so host-specific options are in a `Host` block.
  */
 export async function sshConfig(target: SshOptions & SshHost, way: Way = {}): Promise<string> {
   const own = await userConfig(target.sshConfig, target.about)
@@ -56,7 +56,7 @@ export async function sshConfig(target: SshOptions & SshHost, way: Way = {}): Pr
       ...own,
       'Host *',
       'ServerAliveInterval 30',
-      // These processors compute AES much faster than ssh's first choice
+      // x64 processors compute AES much faster than ssh's default cipher
       ...(way.isBulk && version >= 802 && process.arch === 'x64' ? ['Ciphers ^aes128-gcm@openssh.com'] : []),
       '',
     ].join('\n')
@@ -72,15 +72,15 @@ function hostOptions(options: SshOptions & SshHost, way: Way, version: number): 
     `ConnectTimeout ${Math.ceil(options.connectTimeout / 1000) + 1}`,
     'NumberOfPasswordPrompts 1',
     `Host ${host}`,
-    // The log says how far a connection got
+    // The debug log shows how far a connection got
     'LogLevel DEBUG1',
-    // From version 10 on, a user may have tokens, too
+    // Since version 10, User expands tokens too
     ...(user === null ? [] : [`User ${version < 1000 ? argument(user) : quoted(user)}`]),
     ...(port === null ? [] : [`Port ${port}`]),
     ...(identity === undefined ? [] : [`IdentityFile ${quoted(identity)}`, 'IdentitiesOnly yes']),
     ...(knownHosts === undefined || isPinned ? [] : [`UserKnownHostsFile ${quoted(knownHosts)}`]),
     ...(hostKey === 'known' ? ['StrictHostKeyChecking yes'] : []),
-    // ssh asks only about keys that it does not know
+    // ssh asks only about unknown keys, so hide all known ones to check the fingerprint
     ...(isPinned
       ? [
           'StrictHostKeyChecking ask',
@@ -101,11 +101,11 @@ function hostOptions(options: SshOptions & SshHost, way: Way, version: number): 
 
 function behind(config: string): string[] {
   const command = `ssh -F ${inShell(config)} -W '[%h]:%p' -- jump`
-  // Behind another jump host, the same address may be another host: the user's own connections are not used
+  // Do not reuse the user's shared connections: through a jump host, the same address may be a different host
   return [`ProxyCommand ${command}`, 'ProxyUseFdpass no', 'ControlPath none']
 }
 
-/** It prints a line when others can use it. */
+/** Returns the options for a master connection, which prints a line once it is ready. */
 function shared(socket: string): string[] {
   return [
     'ControlMaster yes',
@@ -116,17 +116,20 @@ function shared(socket: string): string[] {
   ]
 }
 
-/** The configuration of a client that uses the connection behind a socket, and never opens one itself. */
+/**
+ * Returns the configuration for a client that uses a master connection's socket, and never connects by
+ * itself.
+ */
 export function sharedConfig(socket: string): string {
   return `LogLevel DEBUG1\nControlPath ${quoted(socket)}\nProxyCommand false\n`
 }
 
-/** An argument of an option that has tokens. */
+/** Quotes an argument for an option that expands `%` tokens. */
 function quoted(text: string): string {
   return argument(text.replaceAll('%', '%%'))
 }
 
-/** A backslash is an escape only before a quote or a backslash. */
+/** Quotes an argument. In ssh_config, a backslash is an escape only before a quote or another backslash. */
 function argument(text: string): string {
   if (/[\r\n\0]/.test(text))
     throw new DeviceError(`ssh cannot use ${JSON.stringify(text)}, which has a line break`)

@@ -12,13 +12,13 @@ import {
 } from '../target/errors.ts'
 import { negotiationAdvice } from './ssh-legacy.ts'
 
-/** What is added to the message if a server closes a connection before its first word. */
+/** The advice that is appended if a server closes the connection before sending anything. */
 export const CLOSED_AT_ONCE: string =
   'The server closed it before the login. It may have too many connections, or refuse this address for a while after failed logins, as sshd does with PerSourcePenalties.'
 
 type Kind = (line: string, about: Circumstances, context: { log: string; legacy: boolean }) => DeviceError
 
-/** What ssh's own log says when it ends, the more exact before the more general. */
+/** Patterns for the failures in ssh's log, most specific first. */
 const FAILURES: readonly [RegExp, Kind][] = [
   [/^Host key verification failed/m, hostKeyRefused],
   [
@@ -60,7 +60,7 @@ const FAILURES: readonly [RegExp, Kind][] = [
   ],
 ]
 
-/** The error for a session that ssh has ended by itself, from its log. */
+/** Creates the error for a failed ssh process from its log. */
 export function failureOf(
   log: string,
   about: Circumstances,
@@ -70,7 +70,7 @@ export function failureOf(
     .split(/\r?\n/)
     .filter((line) => !/^(debug|Transferred: sent |Bytes per second: |Authenticated to )/.test(line))
     .join('\n')
-  // After the login, what is in the log is about the connection alone
+  // After a successful login, any failure is a lost connection
   const failures = isLoggedIn(log) ? [] : FAILURES
   for (const [pattern, make] of failures) {
     const line = pattern.exec(said)?.[0]
@@ -86,7 +86,7 @@ export function failureOf(
   )
 }
 
-/** The jump host of ssh's configuration that a line is about. */
+/** Returns the jump host from ssh's own configuration that a log line refers to, or null. */
 function hopOf(line: string, log: string): string | null {
   if (hasSpoken(log) || !/^debug1: Executing proxy command/m.test(log)) return null
   const [, login, host, port] =
@@ -94,12 +94,12 @@ function hopOf(line: string, log: string): string | null {
   return login ?? (port === undefined ? (host ?? null) : `${host}:${port}`)
 }
 
-/** Has the host said anything? */
+/** Returns whether the host has sent its protocol version. */
 export function hasSpoken(log: string): boolean {
   return /^debug1: Remote protocol version/m.test(log)
 }
 
-/** The error for a host that has said nothing for too long. */
+/** Creates the error for a host that has been silent for too long. */
 export function silenceOf(log: string, timeout: number, about: Circumstances): DeviceError {
   if (/^debug1: Connection established/m.test(log))
     return new Timeout(

@@ -1,6 +1,6 @@
 import { type SshValues, sshAlgorithms } from './ssh-client.ts'
 
-/** What old devices need, and clients no longer offer by themselves. */
+/** Algorithms that old devices need, and that clients no longer offer by default. */
 export const LEGACY = {
   kex: ['diffie-hellman-group14-sha1', 'diffie-hellman-group-exchange-sha1', 'diffie-hellman-group1-sha1'],
   key: ['ssh-rsa', 'ssh-dss'],
@@ -8,17 +8,20 @@ export const LEGACY = {
   mac: ['hmac-sha1', 'hmac-sha1-96', 'hmac-md5'],
 } as const
 
-/** Each option, its kind of algorithms, and what `ssh -G` may call it. */
+/** Each option, with its kind of algorithm and any other name that `ssh -G` prints for it. */
 const OPTIONS = [
   ['KexAlgorithms', 'kex'],
   ['HostKeyAlgorithms', 'key'],
-  // All versions know the old name
+  // All versions accept this old name
   ['PubkeyAcceptedKeyTypes', 'key', 'pubkeyacceptedalgorithms'],
   ['Ciphers', 'cipher'],
   ['MACs', 'mac'],
 ] as const
 
-/** Options that add the old algorithms to those of the user's configuration, as far as the client still has them: it refuses other names. */
+/**
+ * Returns options that add the legacy algorithms to the configured ones. Algorithms that the client lacks are
+ * skipped, because it rejects unknown names.
+ */
 export function legacyOptions(configured: SshValues): Promise<string[]> {
   return Promise.all(
     OPTIONS.map(async ([option, kind, alias = '']) => {
@@ -28,13 +31,13 @@ export function legacyOptions(configured: SshValues): Promise<string[]> {
         ...(own?.split(',') ?? []),
         ...LEGACY[kind].filter((each) => known.includes(each)),
       ])
-      // Only with "+" does ssh prefer the kind of key that it knows of a host
+      // ssh prefers the key type in known_hosts only if the list starts with "+"
       return `${option} ${own === undefined || option === 'HostKeyAlgorithms' ? '+' : ''}${[...names].join(',')}`
     }),
   )
 }
 
-/** What to do if client and server have no algorithm in common. */
+/** Returns the advice for a client and server that have no algorithm in common. */
 export function negotiationAdvice(isLegacy: boolean, otherwise: string): string {
   return isLegacy
     ? `Even the algorithms of legacy do not suffice. ${otherwise}`

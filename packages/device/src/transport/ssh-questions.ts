@@ -1,10 +1,12 @@
 import type { Keyring } from '../session/keyring.ts'
 import { DeviceError, HostKeyRefused, SecretMissing } from '../target/errors.ts'
 
-/** Answers a question of ssh. `isOwn` is `false` for those of a jump host that only ssh's configuration names. */
+/**
+ * Answers a question from ssh. `isOwn` is `false` if it comes from a jump host in ssh's own configuration.
+ */
 export type SshAnswer = (question: string, isOwn: boolean) => Promise<string>
 
-/** Answers what ssh asks: about the host's key, and for secrets. */
+/** Creates the function that answers ssh's questions about host keys and secrets. */
 export function sshAnswers(keyring: Keyring, hostKey: string, hop: string): SshAnswer {
   return async (question, isOwn) => {
     if (!isOwn) return forJumpHost(question, keyring, hostKey)
@@ -14,7 +16,10 @@ export function sshAnswers(keyring: Keyring, hostKey: string, hop: string): SshA
   }
 }
 
-/** ssh compares fingerprints itself only since version 8.0. */
+/**
+ * Answers the question about an unknown host key. The fingerprint is compared here, because ssh can do so
+ * only since 8.0.
+ */
 function aboutKey(question: string, hostKey: string, hop: string): string {
   if (hostKey === 'new') return 'yes'
   const presented = /fingerprint is:? (SHA256:[\w+/]+)/.exec(question)?.[1] ?? 'another one'
@@ -23,7 +28,7 @@ function aboutKey(question: string, hostKey: string, hop: string): string {
   throw new HostKeyRefused(`The host key of ${hop} ${problem}`, { changed: false })
 }
 
-/** A jump host gets only what was given for it: a secret that is called `user@host`. */
+/** Answers a jump host's question. It receives only its own secret, which is named `user@host`. */
 async function forJumpHost(question: string, keyring: Keyring, hostKey: string): Promise<string> {
   if (/\(yes\/no/.test(question)) {
     if (hostKey === 'new') return 'yes'
@@ -34,7 +39,7 @@ async function forJumpHost(question: string, keyring: Keyring, hostKey: string):
     )
   }
   if (/passphrase for/.test(question)) return passphrase(keyring)
-  // Clients before 8.4 do not always say who asks
+  // Clients before 8.4 do not always name the host that asks
   const owner = /([^\s('"]+@[^\s)'"]+)/.exec(question)?.[1]
   if (owner === undefined || !keyring.has(owner)) {
     const advice = owner === undefined ? '' : `Set secrets[${JSON.stringify(owner)}], or `
@@ -50,7 +55,7 @@ async function forJumpHost(question: string, keyring: Keyring, hostKey: string):
   }
 }
 
-/** Without its passphrase a key is skipped, and the next way to log in is tried. */
+/** Returns a key's passphrase, or an empty string, which makes ssh skip the key and try the next method. */
 async function passphrase(keyring: Keyring): Promise<string> {
   return keyring.has('passphrase') ? keyring.lend('passphrase') : ''
 }

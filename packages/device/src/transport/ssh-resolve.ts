@@ -10,20 +10,20 @@ import { runSsh, type SshValues, valuesOf } from './ssh-client.ts'
 /** The host that a configuration is resolved for. */
 export interface SshHost {
   address: Address
-  /** They are kept from the environment of ssh. */
+  /** The secrets to remove from ssh's environment. */
   secrets: readonly Secret[]
   about: Circumstances
 }
 
-/** What a configuration says about one host. */
+/** The effective configuration for one host. */
 export interface Resolved {
   readonly values: SshValues
-  /** Which files ssh has read, and how it has expanded paths. */
+  /** The debug log, which shows the files that ssh read and how it expanded paths. */
   readonly log: string
 }
 
 /**
- * Asks `ssh -G`, which reads a configuration as for a connection. Resolves to null if there is no ssh.
+ * Evaluates a configuration with `ssh -G`. Resolves to null if ssh is not installed.
  *
  * @throws DeviceError if ssh refuses the configuration
  */

@@ -1,6 +1,6 @@
 import type { Transport } from '../session/transport.ts'
 
-/** A connection that carries bytes which are no text of a terminal yet. */
+/** A connection that carries raw bytes rather than terminal text. */
 export interface Stream extends Transport {
   write(data: string | Uint8Array): void
 }

@@ -19,7 +19,7 @@ export interface TcpTarget {
   about: Circumstances
 }
 
-/** A connection from this machine. */
+/** A TCP connection from this machine. */
 export class Tcp implements Stream {
   readonly #target: TcpTarget
   #socket: Socket | null = null
@@ -65,7 +65,7 @@ export class Tcp implements Stream {
   async close(): Promise<void> {
     const socket = this.#socket
     if (socket === null || socket.closed) return
-    // A connection that is cancelled emits its error first
+    // Not events.once, which would reject: a cancelled connection emits its error before 'close'
     await new Promise((resolve) => socket.destroy().once('close', resolve))
   }
 

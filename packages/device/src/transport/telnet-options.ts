@@ -2,19 +2,22 @@
 const [SE, SB, WILL, WONT, DO, DONT, IAC] = [240, 250, 251, 252, 253, 254, 255] as const
 const [ECHO, SUPPRESS_GO_AHEAD, TERMINAL_TYPE, WINDOW_SIZE] = [1, 3, 24, 31] as const
 const [IS, SEND] = [0, 1] as const
-/** The widest terminal whose size has no byte that would have to be escaped: long lines are not broken. */
+/**
+ * The window size, 510 by 200. It is wide enough to avoid wrapping, and has no byte 255 that would need
+ * escaping.
+ */
 const SIZE = [1, 254, 0, 200] as const
-/** A subnegotiation that has no end after so many bytes is given up. */
+/** An unterminated subnegotiation is discarded after this many bytes. */
 const LONGEST = 65_536
 const NOTHING = Buffer.alloc(0)
 
-/** Tells the text of a telnet connection from its negotiation, however they are cut into pieces. */
+/** Separates the text of a telnet connection from its negotiation, regardless of chunk boundaries. */
 export class TelnetDecoder {
   #rest: Buffer = NOTHING
-  /** What has been agreed, so that nothing is confirmed twice. */
+  /** The options that are already enabled, so that none is acknowledged twice. */
   readonly #agreed = new Set<string>()
 
-  /** The text in these bytes, and what has to be replied. */
+  /** Returns the text in a chunk, and the negotiation reply to send. */
   decode(received: Uint8Array): { text: Buffer; reply: Buffer } {
     const bytes = Buffer.from(received.buffer, received.byteOffset, received.byteLength)
     if (this.#rest.length === 0 && !bytes.includes(IAC)) return { text: bytes, reply: NOTHING }
@@ -61,18 +64,20 @@ export class TelnetDecoder {
     return [IAC, yes, option]
   }
 
-  /** Only a change is confirmed, or both sides would confirm each other forever. */
+  /**
+   * Disables an option. Only a change is acknowledged, or both sides would acknowledge each other forever.
+   */
   #withdraw(yes: number, no: number, option: number): number[] {
     return this.#agreed.delete(`${yes} ${option}`) ? [IAC, no, option] : []
   }
 }
 
-/** Of a command with its IAC, or null if its end has not been received. */
+/** Returns the length of a command including its IAC, or null if it is incomplete. */
 function lengthOf(input: Buffer, start: number): number | null {
   const verb = input[start + 1]
   if (verb === undefined) return null
   if (verb === SB) {
-    // IAC IAC is a byte of data (RFC 855)
+    // IAC IAC is an escaped data byte (RFC 855)
     for (let at = input.indexOf(IAC, start + 2); at >= 0; at = input.indexOf(IAC, at + 2))
       if (input[at + 1] === SE) return at + 2 - start
     return input.length - start > LONGEST ? input.length - start : null

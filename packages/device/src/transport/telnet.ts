@@ -2,7 +2,7 @@ import type { Listener, Transport } from '../session/transport.ts'
 import type { Stream } from './stream.ts'
 import { TelnetDecoder } from './telnet-options.ts'
 
-/** Telnet on a connection, which may be a tunnel. It sends everything in clear text. */
+/** Telnet over a connection, which may be a tunnel. Telnet sends everything in clear text. */
 export class Telnet implements Transport {
   readonly #stream: Stream
 
@@ -21,7 +21,7 @@ export class Telnet implements Transport {
   }
 
   write(data: string | Uint8Array): void {
-    // A return alone is followed by NUL, and the byte 255 is doubled (RFC 854)
+    // A bare CR is followed by NUL, and the byte 255 is doubled (RFC 854)
     const bytes = Buffer.from(data).toString('latin1').replaceAll('\r', '\r\0').replaceAll('\xff', '\xff\xff')
     this.#stream.write(Buffer.from(bytes, 'latin1'))
   }

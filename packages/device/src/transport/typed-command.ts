@@ -2,20 +2,23 @@ import { InvalidUrl } from '../target/errors.ts'
 import type { Address } from '../target/url.ts'
 
 export interface Caller {
-  /** A shell ends with the client, so that nothing can be typed there by mistake. */
+  /**
+   * Whether the host has a shell. The client then replaces the shell, so that nothing can be typed there by
+   * mistake.
+   */
   isShell: boolean
-  /** Only keys of hosts that it knows are accepted. */
+  /** Whether to accept only known host keys. */
   isStrict: boolean
 }
 
-/** What is typed at a host to reach the next one. */
+/** Builds the command that is typed on a host to reach the next one. */
 export function commandFor({ protocol, user, host, port }: Address, { isShell, isStrict }: Caller): string {
   const words = protocol === 'ssh' ? ['ssh', ...sshOptions(user, port, { isShell, isStrict })] : ['telnet']
   const end = protocol === 'ssh' || port === null ? [host] : [host, String(port)]
   return [...(isShell ? ['exec'] : []), ...words, ...end].join(' ')
 }
 
-/** Network devices know only these: -l and -p. */
+/** Returns the ssh options. Network devices support only -l and -p. */
 function sshOptions(user: string | null, port: number | null, { isShell, isStrict }: Caller): string[] {
   return [
     ...(isShell ? ['-e', 'none'] : []),
@@ -25,7 +28,10 @@ function sshOptions(user: string | null, port: number | null, { isShell, isStric
   ]
 }
 
-/** A user has no quotes. A device's command line knows only double ones, and needs them only for spaces. */
+/**
+ * Quotes a user name, which never contains quotes itself. Device CLIs support only double quotes, and need
+ * them only for spaces.
+ */
 function typedUser(user: string, isShell: boolean): string {
   if (/^[\w.+@:-]+$/.test(user)) return user
   if (isShell || user.includes('\\')) return `'${user}'`

@@ -11,7 +11,7 @@ import {
 
 type Kind = (message: string, about: Circumstances) => DeviceError
 
-/** What `ssh` and `telnet` of many systems say when they do not get through. */
+/** The connection errors that `ssh` and `telnet` print on many systems. */
 const FAILURES: readonly [RegExp, Kind][] = [
   [/permission denied|authentication fail/i, (text, about) => new AuthenticationFailed(text, about)],
   [
@@ -28,7 +28,7 @@ const FAILURES: readonly [RegExp, Kind][] = [
   [/timed out|no route|unreachable|not responding/i, (text, about) => new Unreachable(text, about)],
 ]
 
-/** The error for a client that has ended at a host on the way, from what it said. */
+/** Creates the error for a client that exited on a jump host, based on its output. */
 export function typedFailureOf(said: string, hop: string, about: Circumstances): DeviceError {
   const lines = said
     .split('\n')

@@ -13,31 +13,33 @@ import { commandFor } from './typed-command.ts'
 import { typedFailureOf } from './typed-failures.ts'
 
 export interface TypedHopOptions {
-  /** The session at the hop, in whose shell the next host is called. */
+  /** The options for the session on the jump host, in which the client is started. */
   session: SessionOptions
-  /** `user@host:port` of the hop. */
+  /** The jump host, as `user@host:port`. */
   hop: string
   /** The next host. */
   address: Address
-  /** Only known keys of the next host are accepted. */
+  /** Whether the next host's key must already be known. */
   isStrict: boolean
-  /** Answers what the hop's ssh asks. */
+  /** Answers the questions of the jump host's ssh client. */
   answer: SshAnswer
   about: Circumstances
-  /** Called when the hop has let us in. */
+  /** Called when the jump host has accepted the login. */
   reached(): void
 }
 
-/** A question of ssh, before the next host has a terminal. */
+/** Matches a question from the ssh client, before the next host has a terminal. */
 const SSH_QUESTION = /\(yes\/no|^\S+@\S+'s password: ?$|^\(\S+@\S+\) |^Enter (passphrase|PIN) for/
-/** What clients show while they connect. */
+/** Matches the progress messages that clients print while connecting. */
 const PROGRESS = /\.\.\.? ?$/
-/** How long nothing may follow a question or prompt, another line, and the prompt of the hop, in ms. */
+/**
+ * The silence to wait for after a question or prompt, after any other line, and after the jump host's prompt.
+ */
 const [SETTLE, UNLIKELY, RETURNED] = [5, 100, 50] as const
-/** How much of the end is looked at. */
+/** The number of trailing characters that are kept to find the last line. */
 const SIGHT = 4096
 
-/** A host that is reached by `ssh` or `telnet`, typed in the shell of another one. That host can read everything. */
+/** Connects to a host by typing `ssh` or `telnet` on a jump host. The jump host can read all traffic. */
 export class TypedHop implements Transport {
   readonly #options: TypedHopOptions
   readonly #relay: Relay
@@ -62,12 +64,15 @@ export class TypedHop implements Transport {
     const back = new RegExp(`^${quote(prompt).replace(/\d+/g, '\\d+')}$`)
     const command = commandFor(address, { isShell, isStrict })
     const rest = await this.#call(command, back, { timeout: session.connectTimeout, signal })
-    // A shell has ended with its client; other devices show their prompt again
+    // A shell exits with its client, but other devices show their prompt again
     this.#relay.listener = isShell ? listener : new Returning(listener, back, this.#relay)
     this.#relay.listener.data(Buffer.from(rest))
   }
 
-  /** Resolves to what the next host has shown, when it waits for something. */
+  /**
+   * Types the command and answers ssh's questions. Resolves to the next host's output once it waits for
+   * input.
+   */
   async #call(command: string, back: RegExp, limits: Limits): Promise<string> {
     const { address, about, hop } = this.#options
     const terminal = new Terminal(this.#relay)
@@ -93,7 +98,7 @@ export class TypedHop implements Transport {
     }
   }
 
-  /** @param text what has been received since the last answer: the key of the host is in lines before the question */
+  /** @param text the output since the last answer, which includes the host key printed before the question */
   async #answerTo(line: string, text: string): Promise<string> {
     const { address, answer } = this.#options
     const [, user, host] = /([^\s('"]+)@([^\s)'"]+)/.exec(line) ?? []
@@ -115,7 +120,7 @@ export class TypedHop implements Transport {
   }
 }
 
-/** The last line, if somebody waits there for something to be typed. */
+/** Returns the last line if it appears to be waiting for input. */
 function waitingLine({ screen }: Terminal, echo: Echo): Finding<string> | null {
   if (echo.start === null && screen.count === 0) return null
   const line = screen.waiting
@@ -127,7 +132,7 @@ function textBehind({ screen }: Terminal, echo: Echo): string {
   return screen.lines.slice(echo.start ?? 0).join('\r\n')
 }
 
-/** The error for something that has failed at a host on the way. */
+/** Converts a failure on a jump host to an error that names the hop. */
 function onTheWay(error: unknown, about: Circumstances): unknown {
   const { hop = null } = about
   const failure =
@@ -137,7 +142,7 @@ function onTheWay(error: unknown, about: Circumstances): unknown {
   return failure instanceof DeviceError ? Object.assign(failure, { hop: failure.hop ?? hop }) : failure
 }
 
-/** A transport whose listener changes. */
+/** A transport whose listener can be replaced. */
 class Relay implements Transport {
   readonly #transport: Transport
   #tail = ''
@@ -147,7 +152,7 @@ class Relay implements Transport {
     this.#transport = transport
   }
 
-  /** The last line. */
+  /** The last line received. */
   get line(): string {
     return lines(this.#tail).at(-1) ?? ''
   }
@@ -175,8 +180,8 @@ class Relay implements Transport {
 }
 
 /**
- * Ends a session when the hop shows its prompt again. That is kept back until it is known, or it would be taken for the prompt of the next
- * host, and commands would be typed at the hop.
+ * Ends the session when the jump host shows its prompt again. The prompt is held back until that is certain.
+ * Otherwise it would be mistaken for the next host's prompt, and commands would run on the jump host.
  */
 class Returning implements Listener {
   readonly #listener: Listener

@@ -1,6 +1,6 @@
 import type { DriverData } from '../types.ts'
 
-/** OmniSwitch of Alcatel-Lucent Enterprise. It has one mode. */
+/** Alcatel-Lucent Enterprise OmniSwitch, which has a single mode. */
 export const alcatelAos: DriverData = {
   name: 'alcatel-aos',
   refusals: [/^ERROR: /],

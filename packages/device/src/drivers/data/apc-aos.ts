@@ -1,6 +1,6 @@
 import type { DriverData } from '../types.ts'
 
-/** Network management cards of APC. Their configuration is the file `config.ini`, which no command shows. */
+/** APC network management cards. Their configuration is the file `config.ini`, which no command shows. */
 export const apcAos: DriverData = {
   name: 'apc-aos',
   checks: [{ command: /^/, failure: /^E1\d\d: / }],

@@ -10,7 +10,7 @@ import {
   together,
 } from './ios-family-grammar.ts'
 
-/** Arista EOS, as its manual describes it. */
+/** The grammar of Arista EOS, based on its manual. */
 export const aristaEosGrammar: Grammar = {
   misplaced,
   implied: [/^no shutdown$/, /^no (ip address|aaa root|enable password)$/],

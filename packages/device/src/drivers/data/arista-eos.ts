@@ -4,7 +4,7 @@ import { ciscoLikeRefusals, fileCommands, SAVE } from './failures.ts'
 import { ladder } from './ladder.ts'
 import { ciscoLikeRemarks } from './replies.ts'
 
-/** Switches of Arista. */
+/** Arista switches. */
 export const aristaEos: DriverData = {
   name: 'arista-eos',
   aliases: ['arista_eos', 'eos', 'arista.eos.eos'],

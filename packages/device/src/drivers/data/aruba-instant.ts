@@ -1,7 +1,7 @@
 import type { DriverData } from '../types.ts'
 import { ciscoLikeRefusals } from './failures.ts'
 
-/** Access points of Aruba without a controller. A commit also saves. */
+/** Aruba access points without a controller. A commit also saves the configuration. */
 export const arubaInstant: DriverData = {
   name: 'aruba-instant',
   modes: {

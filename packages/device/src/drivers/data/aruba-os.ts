@@ -2,7 +2,7 @@ import type { DriverData } from '../types.ts'
 import { ciscoLikeRefusals, fileCommands, SAVE } from './failures.ts'
 import { ciscoLikeRemarks } from './replies.ts'
 
-/** Wireless controllers of Aruba. */
+/** Aruba wireless controllers. */
 export const arubaOs: DriverData = {
   name: 'aruba-os',
   modes: {

@@ -1,7 +1,7 @@
 import type { DriverData } from '../types.ts'
 import { ciscoLikeRefusals } from './failures.ts'
 
-/** Switches with Broadcom's EFOS, or with ICOS. */
+/** Switches with Broadcom EFOS or ICOS. */
 export const broadcomEfos: DriverData = {
   name: 'broadcom-efos',
   aliases: ['efos', 'broadcom_icos'],

@@ -1,6 +1,6 @@
 import type { DriverData } from '../types.ts'
 
-/** Routers and switches of Ciena with SAOS 10. */
+/** Ciena routers and switches with SAOS 10. */
 export const cienaSaos10: DriverData = {
   name: 'ciena-saos10',
   aliases: ['saos10'],

@@ -13,7 +13,7 @@ export const ciscoAsa: DriverData = {
   refusals: [...ciscoLikeRefusals, /^ERROR: /],
   checks: [fileCommands, { command: SAVE, success: /\[OK\]|bytes copied/ }],
   rules: {
-    // It is asked when the mode for configurations is first entered; "ask later" decides nothing
+    // The device asks this on first entering configuration mode. "Ask later" leaves the setting undecided
     reporting: { when: /\[Y\]es, \[N\]o, \[A\]sk later: ?$/, send: 'A' },
   },
   remarks: [...ciscoLikeRemarks, /^(INFO: |Cryptochecksum: )/],
@@ -24,7 +24,7 @@ export const ciscoAsa: DriverData = {
     diff: false,
   },
   backup: {
-    // Only the first one shows the keys of tunnels, and only the second one works in a context
+    // Only the first command shows tunnel keys, and only the second works in a security context
     commands: ['more system:running-config', 'show running-config'],
     end: /^: ?end$/,
     volatile: [/^: Written by /],

@@ -1,6 +1,8 @@
 import type { DriverData } from '../types.ts'
 
-/** Firewalls with Cisco Threat Defense. They are configured by their manager, and not on the command line. */
+/**
+ * Firewalls with Cisco Threat Defense. They are configured through their manager, not on the command line.
+ */
 export const ciscoFtd: DriverData = {
   name: 'cisco-ftd',
   refusals: [/^(ERROR: |Syntax error: )/],

@@ -2,7 +2,7 @@ import type { Configuration } from '../../config/configuration.ts'
 import { ciscoIosGrammar } from './cisco-ios-grammar.ts'
 import { ciscoLikeRemarks, percentLine, percentRefusal, plainRefusal } from './replies.ts'
 
-/** Cisco IOS and IOS XE. */
+/** The configuration commands of Cisco IOS and IOS XE. */
 export const ciscoIosConfiguration: Configuration = {
   show: 'show running-config',
   save: 'write memory',
@@ -20,7 +20,7 @@ export const ciscoIosConfiguration: Configuration = {
   grammar: ciscoIosGrammar,
 }
 
-/** What Cisco IOS and IOS XE say about lines and saves that they accept. */
+/** Messages that Cisco IOS and IOS XE print for accepted lines and saves. */
 export const ciscoIosRemarks: readonly RegExp[] = [
   ...ciscoLikeRemarks,
   /^% ?(Informational|Generating|Only classful|Applying VLAN changes|The key modulus size|You already have RSA keys|They will be replaced)/i,

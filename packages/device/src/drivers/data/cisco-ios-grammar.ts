@@ -10,7 +10,10 @@ import {
   together,
 } from './ios-family-grammar.ts'
 
-/** Cisco IOS and IOS XE, as their command references describe them: `no` and the whole line is accepted for most lines. */
+/**
+ * The grammar of Cisco IOS and IOS XE, based on their command references. Most lines are removed by `no` and
+ * the whole line.
+ */
 export const ciscoIosGrammar: Grammar = {
   ignored: [
     /^(Building|Current) configuration/,
@@ -22,7 +25,7 @@ export const ciscoIosGrammar: Grammar = {
   generated: [/^crypto (pki|ca) certificate (chain|pool)/],
   misplaced,
   implied: [/^no shutdown$/, /^no ip address$/],
-  // Only what is not hardware can be removed
+  // Physical interfaces and other built-in objects cannot be removed
   lasting: [
     /^interface (?!(Vlan(?!1$)|Loopback|Tunnel|Port-channel|BDI|BVI|Dialer|Virtual-|Multilink|nve)|\S+\.\d+( |$))/i,
     /^(line|controller) /,
@@ -47,16 +50,16 @@ export const ciscoIosGrammar: Grammar = {
   ],
   owners: [
     /^(neighbor \S+) (?:.*peer-group (\S+)|peer-group|remote-as)/,
-    // The first address cannot be removed before the others
+    // The primary address cannot be removed before the secondary ones
     /^(ip address) (?!.* secondary$)/,
     /^(username \S+) /,
-    // Its remarks have the same number
+    // The remarks of an access list entry have the same sequence number
     /^(\d+) (?:permit|deny) /,
   ],
   definitions,
   ordered: [/^(ip|ipv6|mac) access-list /],
   appended,
-  // Without the first two words and the number, the whole list is removed in any case
+  // Removing any entry of a numbered access list removes the whole list
   together: [/^access-list \d+/, ...together],
   numbered: [/^(ip|ipv6) prefix-list \S+(?= (seq \d+ )?(permit|deny) )/],
   lists,

@@ -11,7 +11,7 @@ export const ciscoIos: DriverData = {
   start: 'privileged',
   setUp: ['terminal length 0', 'terminal width 511'],
   rules: {
-    // What "no username" asks
+    // The confirmation that "no username" asks for
     removeUser: {
       in: 'config',
       when: /remove all username related configurations.*\[confirm\] ?$/,

@@ -10,7 +10,10 @@ import {
   together,
 } from './ios-family-grammar.ts'
 
-/** Cisco NX-OS, as its command reference describes it. Whether a port is shut down by default depends on the switch, so that is not implied. */
+/**
+ * The grammar of Cisco NX-OS, based on its command reference. `no shutdown` is not implied, because the
+ * default depends on the switch.
+ */
 export const ciscoNxosGrammar: Grammar = {
   ignored: [/^version \d/],
   generated: [/^crypto ca certificate/],
@@ -22,7 +25,7 @@ export const ciscoNxosGrammar: Grammar = {
     /^username admin password /,
   ],
   resets: [
-    // "Deleted all L3 config on interface"
+    // Changing the VRF prints "Deleted all L3 config on interface"
     {
       line: /^vrf member /,
       lost: /^((no )?(ip|ipv6) (?!port |dhcp snooping|arp inspection)|(hsrp|vrrp|vrrpv3|fabric forwarding) )/,

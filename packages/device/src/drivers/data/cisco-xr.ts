@@ -2,7 +2,7 @@ import type { DriverData } from '../types.ts'
 import { ciscoLikeRefusals, fileCommands } from './failures.ts'
 import { ciscoLikeRemarks, percentLine, percentRefusal } from './replies.ts'
 
-/** The time, which IOS XR prints before the reply to many commands. */
+/** The timestamp that IOS XR prints before the reply to many commands. */
 const TIME = /^[A-Z][a-z]{2} [A-Z][a-z]{2} +\d+ [\d:.]+ \S+$/
 
 /** Routers with Cisco IOS XR. */
@@ -11,7 +11,7 @@ export const ciscoXr: DriverData = {
   aliases: ['cisco_xr', 'cisco_iosxr', 'iosxr', 'cisco.iosxr.iosxr'],
   modes: {
     exec: { prompt: '%h#', to: { config: 'configure terminal' } },
-    // A long prompt leaves the name out
+    // A long prompt omits the host name
     config: { prompt: /(%h\([^)]+|\(config[^)]*)\)#$/, to: { exec: 'end' } },
   },
   start: 'exec',

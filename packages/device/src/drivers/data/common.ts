@@ -2,29 +2,43 @@ import { PASSWORD_QUESTION } from '../../session/password-question.ts'
 import type { DriverData } from '../types.ts'
 import { refusals } from './failures.ts'
 
-/** "Press any key to continue", but not "to reboot", or with a way to prevent something. */
+/**
+ * With `TO_CONTINUE`, matches "Press any key to continue", but not a prompt that mentions aborting, rebooting
+ * or erasing.
+ */
 const PRESS = '\\b(press|hit|strike|type)( the)?'
 const GO_ON =
   '( key| bar)? (to (continue|see|view|show|get)|for)\\b(?!.*\\b(abort|cancel|re(boot|load|start)|eras)).*$'
-/** Pagers name their keys: the space is one if it is written as such, and not in "disk space". */
+/**
+ * Matches a pager that lists its keys. "Space" counts only if it is written as a key, unlike in "disk space".
+ */
 const KEYS =
   /^(?!.*([Rr]e(boot|load|start)|[Ee]ras))(.*\b[Nn](ext|EXT) [Pp](age|AGE)\b.*\b([Qq]|[Qq]uit|QUIT)\b|.*(<[Ss]pace>|\bSPACE\b|\b[Ss]pace ?bar\b).*\b([Nn]ext|[Mm]ore|[Cc]ontinue|[Qq]uit)\b|.*\bany key continues\b)/
-/** "More" between dashes, and perhaps a percentage or the keys. Only such a line cannot be a part of an output. */
+/**
+ * Matches "More" between dashes, optionally with a percentage or keys. This is the only pager line that
+ * cannot be ordinary output.
+ */
 const MORE =
   /(?<pager>(<|(?<!-))-{2,4} ?\(?more( \(?\d+%\)?)?\)? ?-{2,4}>?( ?[,([].{0,80}| (or|press|next) .{0,80})? *)$/i
-/** Pagers that could be a part of an output: a line that begins with "more" and a sign, and those of `less`. */
+/**
+ * Matches pager lines that could also be ordinary output: "more" next to punctuation, and the prompts of
+ * `less`.
+ */
 const LESS =
   /^ *[-<([]+ ?more\b(?!.*\? *$)|^ *more *:|^-- \[Q quit|^:$|(?<pager>lines \d+-\d+(\/\d+)?( \d+%)? ?)$/i
-/** So many ms of silence tell a pager from an output that stalls. */
+/** The silence that distinguishes a pager from output that has merely paused. */
 const STALL = 250
 
-/** A message of Cisco's systems and those like them. A number, a host or a card, and a time may stand before it. */
+/**
+ * Matches a Cisco-style syslog message, optionally preceded by a sequence number, a host or card, and a
+ * timestamp.
+ */
 const SYSLOG =
   /^(\d+: )?([\w.-]+: |(RP|LC|\d+)\/[\w/]+:)?([*.]?(\d{4} )?([A-Z][a-z]{2} +\d+ |\d+:\d\d|\d+[ywd]\d|\d{4}-\d\d)[^%]{0,100})?%[A-Z][\w-]*-\d-\w+ ?: /
-/** A message of Huawei's VRP or of Comware. */
+/** Matches a log message of Huawei VRP or Comware. */
 const INFO_CENTER = /^[%#*]?[A-Z][a-z]{2} +\d+ [\d :.+-]{8,40}\S+ (%%\d\d)?[A-Z\d_]+\/\d\/\w+/
 
-/** Any device: what logins, pagers and shells have in common. */
+/** The base driver for any device, with rules for common logins, pagers and shells. */
 export const common: DriverData = {
   name: 'common',
   aliases: ['generic', 'generic_telnet', 'autodetect'],

@@ -1,6 +1,6 @@
 import type { DriverData } from '../types.ts'
 
-/** Switches with NVIDIA's Cumulus Linux. Lines of a configuration are commands of NVUE: `nv set …`. */
+/** Switches with NVIDIA Cumulus Linux. Configuration lines are NVUE commands: `nv set …`. */
 export const cumulusLinux: DriverData = {
   name: 'cumulus-linux',
   aliases: ['cumulus'],

@@ -1,26 +1,29 @@
 import type { Check } from '../../session/refusal.ts'
 
-/** How most devices refuse a command. */
+/** The messages with which most devices refuse a command. */
 export const refusals: readonly RegExp[] = [
   /^% ?(\[\w+\] ?)?(Invalid|Incomplete|Ambiguous|Unknown|Unrecognized)/,
   /^Error: (Unrecognized|Incomplete|Wrong) /,
 ]
 
-/** The same, and how devices with a command line like Cisco's report that a command has failed. */
+/** The common refusals, plus the failure messages of Cisco-like command lines. */
 export const ciscoLikeRefusals: readonly RegExp[] = [
   ...refusals,
   /^%+ ?(Error|Failed|Failure|Bad|Cannot|Can't|Could not|Couldn't|Unable|Not (allowed|enough|permitted|authorized)|Insufficient|No such|Unavailable command|This command is not authorized)\b/i,
-  // Not a message of the log, which has its severity between dashes
+  // Excludes log messages, which have a severity between dashes
   /^%(?! ?([A-Z][\w-]*-\d-|Warning)).*\b(failed|denied|rejected|aborted|timed out)\b/i,
   /^(Command (rejected|authorization failed)|Syntax error while parsing)/,
 ]
 
-/** Commands that copy, save or remove files, also abbreviated. Their failure can be followed by any number of lines. */
+/**
+ * Checks commands that copy, save or remove files, including abbreviations. Any number of lines may follow
+ * their error message.
+ */
 export const fileCommands: Check = {
   command: /^(do )?(copy?|wr(i|it|ite)?(?! t)|del(ete)?|erase|rename|mkdir|rmdir|format|verify|archive)\b/,
   failure:
     /^\W*(?![A-Z][\w-]*-\d-)(error\b|cannot |can't |could not |unable to |.{0,60}?\b(failed|aborted|denied|refused|timed out|no such file|no space left|not enough space)\b)/i,
 }
 
-/** `write memory` and `copy running-config startup-config`, also abbreviated. */
+/** Matches `write memory` and `copy running-config startup-config`, including abbreviations. */
 export const SAVE: RegExp = /^(do )?(wr(i|it|ite)?( me?m?\S*)?|copy? ru\S* st[\w-]*)$/

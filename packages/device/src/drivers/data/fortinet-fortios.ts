@@ -1,6 +1,6 @@
 import type { DriverData } from '../types.ts'
 
-/** Firewalls of Fortinet. `config` and a table lead to the mode of that name. */
+/** Fortinet firewalls. The command `config TABLE` enters the mode `config`. */
 export const fortinetFortios: DriverData = {
   name: 'fortinet-fortios',
   aliases: ['fortinet', 'fortinet_fortios', 'fortios', 'fortinet.fortios.fortios'],
@@ -24,11 +24,11 @@ export const fortinetFortios: DriverData = {
   },
   backup: {
     mode: 'exec',
-    // An output that is filtered has no pager
+    // Filtered output is not paged
     commands: ['show | grep .', 'show', 'show full-configuration'],
     end: /^end$/,
     volatile: [/^#conf_file_ver=/],
-    // The name of a community is the community
+    // An SNMP community's name is itself the secret
     secrets: [{ within: /^config system snmp community$[\s\S]*?^end$/m, secret: /(^ *set name )".*"/m }],
   },
   detect: { command: 'get system status', output: /^Version: Forti(Gate|WiFi)/m },

@@ -3,9 +3,9 @@ import type { Grammar } from '../../config/grammar.ts'
 import { misplaced } from './ios-family-grammar.ts'
 import { percentLine } from './replies.ts'
 
-/** Lines with one value, whose `no` forms do not accept it. */
+/** Single-valued settings whose `no` form does not accept the value. */
 const values: readonly RegExp[] = [
-  // With the rest, only that is removed: `detail`, `no-summary`
+  // Negating the whole line would remove only the option, such as `detail` or `no-summary`
   /^log-adjacency-changes/,
   /^area \S+ (stub|nssa)/,
   /^description(?= )/,
@@ -20,8 +20,8 @@ const values: readonly RegExp[] = [
 ]
 
 /**
- * Exceptions among the lines of FRRouting, as its own `list` of commands in each mode has them: `no` followed by the whole line is accepted for
- * all others.
+ * The special cases of FRRouting, based on its `list` command in each mode. All other lines are removed by
+ * `no` and the whole line.
  */
 const grammar: Grammar = {
   ignored: [/^(Building|Current) configuration/, /^frr (version|defaults) /, /^#/],
@@ -33,13 +33,13 @@ const grammar: Grammar = {
     /^address-family /,
     /^line vty$/,
     /^segment-routing$/,
-    // Without them, nobody could log in
+    // Removing these would make logins impossible
     /^(enable )?password /,
     /^username /,
     /^(agentx|service integrated-vtysh-config)$/,
     /^(exec-timeout|detect-multiplier|(echo |echo-)?((receive|transmit)-)?interval) /,
   ],
-  // They decide whether a neighbour is shown as active or as inactive
+  // These determine whether a neighbour is shown as active or inactive
   basic: [/^(no )?bgp default (ipv4|ipv6|l2vpn)-/],
   single: [
     ...values,
@@ -70,7 +70,8 @@ export const frrConfiguration: Configuration = {
   show: 'show running-config',
   save: 'write memory',
   refusals: [
-    // FRRouting also complains about lines for which it reports success, so only these words are sure
+    // FRRouting also prints complaints about lines that it accepts, so only these messages are certain
+    // refusals
     /^% ?(Configuration failed|Failed|Command (incomplete|is too long)|Malformed|Inconsistent|Can't find|There is no)/,
     /^% (Specify .* first|(Create|Configure) the .* first|Cannot have local-as|.* cannot be (deleted|configured together))/,
     /^% (Community name conflict|\w+ router-id doesn't match|Listen range overlaps|hold time value|Prefix\/distribute list)/,
@@ -82,7 +83,7 @@ export const frrConfiguration: Configuration = {
   grammar,
 }
 
-/** What FRRouting says about lines and saves that it accepts. */
+/** Messages that FRRouting prints for accepted lines and saves. */
 export const frrRemarks: readonly RegExp[] = [
   /^% (Warning: ownership|Echo mode works|Changes will be|New range will|Refusing to remove a non-existent|.* deprecated)/,
   /^% OSPF: Reference bandwidth is changed|^ *Please ensure reference bandwidth is consistent/,

@@ -1,7 +1,7 @@
 import type { DriverData } from '../types.ts'
 import { refusals } from './failures.ts'
 
-/** Routers of Garderos. */
+/** Garderos routers. */
 export const garderosGrs: DriverData = {
   name: 'garderos-grs',
   aliases: ['garderos'],

@@ -1,7 +1,7 @@
 import type { DriverData } from '../types.ts'
 import { plainRefusal } from './replies.ts'
 
-/** Routers and switches of H3C and HPE with Comware. */
+/** H3C and HPE routers and switches with Comware. */
 export const hpComware: DriverData = {
   name: 'hp-comware',
   aliases: ['hp_comware', 'comware', 'h3c_comware'],

@@ -2,7 +2,7 @@ import type { DriverData } from '../types.ts'
 import { fileCommands, SAVE } from './failures.ts'
 import { ladder } from './ladder.ts'
 
-/** Switches of HP and Aruba with ProVision or ArubaOS-Switch. */
+/** HP and Aruba switches with ProVision or ArubaOS-Switch. */
 export const hpProcurve: DriverData = {
   name: 'hp-procurve',
   aliases: ['hp_procurve', 'procurve', 'aruba_procurve', 'aruba_osswitch'],
@@ -22,13 +22,13 @@ export const hpProcurve: DriverData = {
   backup: {
     commands: ['show running-config'],
     volatile: [/^Running configuration:/],
-    // Without include-credentials
+    // Passwords are omitted unless include-credentials is set
     withheld: [/^password (manager|operator) *$/m],
   },
   detect: { command: 'show version', output: /^ *Image stamp:/m },
 }
 
-/** Switches of Aruba with AOS-CX. */
+/** Aruba switches with AOS-CX. */
 export const arubaAoscx: DriverData = {
   ...hpProcurve,
   name: 'aruba-aoscx',

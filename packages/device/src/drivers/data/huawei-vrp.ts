@@ -2,7 +2,7 @@ import type { DriverData } from '../types.ts'
 import { refusals } from './failures.ts'
 import { warning } from './replies.ts'
 
-/** Routers and switches of Huawei. */
+/** Huawei routers and switches. */
 export const huaweiVrp: DriverData = {
   name: 'huawei-vrp',
   aliases: ['huawei_vrp', 'huawei', 'huawei_vrpv8', 'ce', 'community.network.ce'],
@@ -33,7 +33,7 @@ export const huaweiVrp: DriverData = {
   configuration: {
     show: 'display current-configuration',
     save: 'save',
-    // Only VRP 8 has a candidate
+    // Only VRP 8 has a candidate configuration
     candidate: /\[[~*]/,
     commit: 'commit',
     confirm: 'commit trial %s',

@@ -32,7 +32,7 @@ import { vsolOlt } from './vsol-olt.ts'
 import { vyos } from './vyos.ts'
 import { watchguardFireware } from './watchguard-fireware.ts'
 
-/** The drivers that come with the package, besides `common`. */
+/** The built-in drivers, other than `common`. */
 export const known: readonly DriverData[] = [
   linux,
   frr,

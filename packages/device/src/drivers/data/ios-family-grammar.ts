@@ -1,8 +1,8 @@
-/** What the configurations of Cisco IOS, NX-OS and Arista EOS have in common. */
+/** The grammar rules that Cisco IOS, NX-OS and Arista EOS share. */
 
 import type { Grammar } from '../../config/grammar.ts'
 
-/** Prompts, errors and configurations of other makers; and lines that have lost their indentation. */
+/** Prompts, error messages, other vendors' syntax, and lines that have lost their indentation. */
 export const misplaced: readonly RegExp[] = [
   /^[^a-z\d]/i,
   / \{$/,
@@ -12,7 +12,7 @@ export const misplaced: readonly RegExp[] = [
   /^(no )?(shutdown|switchport|switchport (mode|access|trunk) .*)$/,
 ]
 
-/** The lines that all three have once per block. */
+/** The settings that occur once per block on all three platforms. */
 export const single: readonly RegExp[] = [
   /^(hostname|description) /,
   /^banner [\w-]+/,
@@ -29,14 +29,14 @@ export const single: readonly RegExp[] = [
   /^(bgp )?router-id /,
   /^snmp-server (contact|location) /,
   /^spanning-tree (mode|vlan \d+ (priority|hello-time|forward-time|max-age)) /,
-  // A line with the same words replaces the password. Any other change removes the user, who is then written again
+  // A line with the same keywords replaces the password. Any other change removes the user and adds it again
   /^username \S+ (?=privilege \d+ (role \S+ )?secret )/,
   /^username \S+ (?=privilege \d+ password )/,
   /^username \S+ (role \S+ )?(secret|password) (?!.* role )/,
   /^enable (secret|password) (level \d+ |(?!level ))/,
 ]
 
-/** What all three remove without the rest of the line. */
+/** The lines that all three platforms remove by their keywords alone. */
 export const short: readonly RegExp[] = [
   /^(description|exec-timeout|snmp-server (contact|location))(?= )/,
   /^name(?= \S+$)/,
@@ -45,10 +45,10 @@ export const short: readonly RegExp[] = [
   /^\d+(?= (permit|deny) )/,
 ]
 
-/** What other lines use by its name; each may use those before it. */
+/** Named objects that other lines refer to. Each kind may refer to the kinds listed before it. */
 export const definitions: readonly RegExp[] = [
   /^feature (\S+)/,
-  // Removed first, because a new one may take over the name or the route distinguisher
+  // No name is captured, so these are removed first: a new one may reuse the name or route distinguisher
   /^(?:vlan \d+|(?:vrf definition|vrf context|vrf instance|ip vrf) \S+)$/,
   /^(?:object-group (?:ipv6 address|ip address|ip port|\S+)|time-range) (\S+)/,
   /^(?:ip access-list(?: standard| extended)?|access-list) (?!logging|log-update|persistent|resequence)(\S+)/,
@@ -62,14 +62,14 @@ export const definitions: readonly RegExp[] = [
   /^route-map (\S+)/,
 ]
 
-/** Lists in which the first entry that fits decides, and whose entries have no numbers. */
+/** Unnumbered lists in which the first matching entry wins. */
 export const together: readonly RegExp[] = [
   /^switchport trunk allowed vlan/,
   /^ip as-path access-list \S+(?= (permit|deny) )/,
   /^ip (ext|large-)?community-list (standard |expanded |regexp )?\S+(?= (permit|deny) )/,
 ]
 
-/** Classes of a policy, and servers that are asked in their order. */
+/** The classes of a policy, and servers that are tried in order. */
 export const appended: readonly RegExp[] = [
   /^class(?= )/,
   /^server(?=(-private)? )/,
@@ -83,7 +83,7 @@ export const lists: readonly RegExp[] = [
   /^(no )?(spanning-tree vlan(-id)?|ip dhcp snooping vlan|ip arp inspection vlan) (?=\d)/,
 ]
 
-/** An interface that becomes a switch port, or a routed one, loses the settings of the other kind. */
+/** Switching an interface between switched and routed mode drops the settings of the previous mode. */
 export const switchport: NonNullable<Grammar['resets']>[number] = {
   line: /^(no )?switchport$/,
   lost: /^(switchport |vrf |ip vrf forwarding |ip(v6)? address )/,

@@ -1,6 +1,6 @@
 import type { DriverData } from '../types.ts'
 
-/** Routers, switches and firewalls of Juniper. The user root gets a shell at login. */
+/** Juniper routers, switches and firewalls. The user root logs in to a shell. */
 export const junos: DriverData = {
   name: 'junos',
   aliases: ['juniper', 'juniper_junos', 'junipernetworks.junos.junos'],
@@ -10,7 +10,7 @@ export const junos: DriverData = {
     shell: { prompt: /(%|:\S* ?#)$/, to: { exec: 'cli' } },
   },
   start: 'exec',
-  // With completion, the echo would have words that were not typed
+  // Completion would add words to the echo that were not typed
   setUp: ['set cli complete-on-space off', 'set cli screen-length 0', 'set cli screen-width 0'],
   rules: {
     uncommitted: { when: /^Exit with uncommitted changes\? /, send: 'no', fail: 'CommandFailed' },
@@ -18,9 +18,9 @@ export const junos: DriverData = {
   remarks: [
     /^(\{[\w:-]+\})?\[edit.*\]$|^\{[\w:-]+\}$/,
     /^(Exiting configuration mode|load complete$|commit confirmed will be automatically rolled back|The configuration has been changed but not committed)/,
-    // What is deleted is absent already
+    // The statement to delete is already absent
     /^warning: statement not found/,
-    // Each member of a chassis or cluster reports for itself
+    // Each member of a chassis or cluster reports separately
     /^(re|fpc|node|member)\d+(-re\d)?: *$/,
   ],
   configuration: {
@@ -46,7 +46,7 @@ export const junos: DriverData = {
     { command: /^(load|rollback|save|file|request)\b/, failure: /^error: |^load complete \(\d+ errors?\)/i },
   ],
   backup: {
-    // Without "omit", what has "apply-flags omit" is left out
+    // Without "display omit", statements marked "apply-flags omit" are hidden
     commands: ['show configuration | display omit', 'show configuration', 'show configuration | display set'],
     end: /^(\}|(set|deactivate|protect) .*)$/,
     omissions: [/\/\* (ACCESS-DENIED|OMITTED) \*\//],

@@ -1,6 +1,6 @@
 import type { Mode } from '../../session/modes.ts'
 
-/** The modes that Cisco IOS has, and many others after it. */
+/** The modes of Cisco IOS, which many other platforms have copied. */
 export const ladder: Readonly<Record<string, Mode>> = {
   exec: { prompt: '%h>', to: { privileged: { send: 'enable', secret: 'enable' } } },
   privileged: { prompt: '%h#', to: { exec: 'disable', config: 'configure terminal' } },

@@ -1,6 +1,9 @@
 import type { DriverData } from '../types.ts'
 
-/** Linux and other systems with a shell like that of POSIX. A shell tells its user, so these prompts stand for root and for others. */
+/**
+ * Linux and other systems with a POSIX-like shell. The shell reports its user, so `#` stands for root and `$`
+ * for all others, whatever the real prompt is.
+ */
 export const linux: DriverData = {
   name: 'linux',
   aliases: ['unix', 'ovs_linux'],
@@ -11,7 +14,7 @@ export const linux: DriverData = {
   detect: { command: 'uname', output: /^Linux$/m },
   transfer: {
     shell: true,
-    // A relative name is in the home folder, wherever the session is. BSD and macOS have other programs
+    // Relative names refer to the home folder, not the session's directory. BSD and macOS lack sha256sum
     checksum: {
       command: `sh -c 'cd; test -f "$0" && (sha256sum || shasum -a 256 || sha256) <"$0"' %p`,
       prefix: `sh -c 'cd; test -f "$0" && head -c %n <"$0" | (sha256sum || shasum -a 256 || sha256)' %p`,

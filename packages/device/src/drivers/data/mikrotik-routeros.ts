@@ -1,6 +1,6 @@
 import type { DriverData } from '../types.ts'
 
-/** Routers of MikroTik. Any menu takes any command, so there is one mode. */
+/** MikroTik routers. Every menu accepts every command, so there is a single mode. */
 export const mikrotikRouteros: DriverData = {
   name: 'mikrotik-routeros',
   aliases: ['mikrotik_routeros', 'routeros', 'community.routeros.routeros'],
@@ -17,7 +17,7 @@ export const mikrotikRouteros: DriverData = {
   },
   configuration: { show: '/export', autosave: true, comment: '#', diff: false },
   backup: {
-    // Version 7 leaves secrets out unless it is asked, and version 6 refuses the option
+    // Version 7 omits secrets without show-sensitive, and version 6 refuses that option
     commands: ['/export show-sensitive', '/export'],
     omissions: [/^# ?(error exporting|interrupted)\b/],
     volatile: [

@@ -4,17 +4,17 @@ const refusals = [/^(Error|MINOR|MAJOR|CRITICAL): /]
 const saving = /^Writing (configuration|file) to /
 const volatile = [/^# (Generated|Finished|Last modified|Commit ID| {2}Committed) /]
 
-/** Routers of Nokia with the classic command line. If the login leads to the MD-CLI, its driver takes over. */
+/** Nokia routers with the classic CLI. If the login ends in the MD-CLI, that driver takes over. */
 export const nokiaSros: DriverData = {
   name: 'nokia-sros',
   aliases: ['nokia_sros', 'alcatel_sros', 'sros', 'community.network.sros'],
   variants: { 'nokia-sros-md': /\]\n[A-D]:\S+@\S+#$/ },
   modes: {
     exec: { prompt: '%h#', to: { config: 'configure' } },
-    // What was just created has a "$"
+    // The prompt ends with "$" in a newly created context
     config: { prompt: /%h>config\S*[#$]$/, to: { exec: 'exit all' } },
   },
-  // Each command line refuses the command of the other one
+  // Each of the two CLIs accepts one of these commands and refuses the other
   setUp: ['environment no more', 'environment more false'],
   refusals,
   remarks: [saving],
@@ -33,7 +33,7 @@ export const nokiaSros: DriverData = {
   detect: { command: 'show version', output: /^TiMOS-/m },
 }
 
-/** Routers of Nokia with the MD-CLI. Only the line above the prompt shows the mode. */
+/** Nokia routers with the MD-CLI. Only the line above the prompt shows the mode. */
 export const nokiaSrosMd: DriverData = {
   name: 'nokia-sros-md',
   aliases: ['nokia_sros_md_cli', 'nokia.sros.md'],

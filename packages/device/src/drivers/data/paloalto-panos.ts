@@ -1,6 +1,6 @@
 import type { DriverData } from '../types.ts'
 
-/** Firewalls of Palo Alto Networks. */
+/** Palo Alto Networks firewalls. */
 export const paloaltoPanos: DriverData = {
   name: 'paloalto-panos',
   aliases: ['paloalto_panos', 'panos'],
@@ -20,7 +20,7 @@ export const paloaltoPanos: DriverData = {
   ],
   remarks: [
     /^(\[edit.*\]$|Exiting configuration mode|Commit job \d+ is in progress|[.\d%]+$)/,
-    // Warnings in any words follow the result of a commit
+    // Arbitrary warnings may follow a successful commit
     /^Configuration committed successfully[\s\S]*/,
   ],
   configuration: {

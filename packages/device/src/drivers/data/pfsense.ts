@@ -1,9 +1,9 @@
 import type { DriverData } from '../types.ts'
 
-/** Subscription codes, and the accounts that pfSense also leaves out of its own reports. */
+/** Subscription codes, and the account names that pfSense also redacts in its own reports. */
 const secrets = [/(<(?:\w*(?:oink|etpro|subscription)\w*code|auth_user|proxy_?user)>)[^<]+/]
 
-/** Firewalls with pfSense. Commands run in a shell; the configuration is changed on the web page. */
+/** Firewalls with pfSense. Commands run in a shell; the configuration is changed in the web interface. */
 export const pfsense: DriverData = {
   name: 'pfsense',
   extends: 'linux',

@@ -3,7 +3,7 @@ import { fileCommands } from './failures.ts'
 import { ladder } from './ladder.ts'
 import { plainRefusal, warning } from './replies.ts'
 
-/** ICX switches of Ruckus and Brocade. */
+/** Ruckus and Brocade ICX switches. */
 export const ruckusFastiron: DriverData = {
   name: 'ruckus-fastiron',
   aliases: ['fastiron', 'brocade_fastiron', 'icx', 'community.network.icx'],

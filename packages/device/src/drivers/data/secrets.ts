@@ -1,28 +1,31 @@
 /*
- * Where configurations have secrets, on any platform. Each pattern is matched against the whole text. Its first group stays, and the
- * rest of the match is masked. Masking a harmless word is better than showing a secret, so an unquoted value reaches to the end of its
- * line: it may contain blanks.
+ * Patterns for secrets in the configuration of any platform. Each is matched against the whole text. Its
+ * first group is kept, and the rest of the match is masked. An unquoted value may contain spaces, so it is
+ * masked to the end of its line: hiding a harmless word is better than showing a secret.
  */
 
 const WORDS = 'passw(?:or)?d|passphrase|passcode|pwd|secret|psk|phash|key|token|credentials?'
-/** A name that says that its value is secret: `httpdPassword`, `pre-shared-key`, `rocommunity`. */
+/** A name that marks its value as secret, such as `httpdPassword`, `pre-shared-key` or `rocommunity`. */
 const NAME = String.raw`[\w.-]{0,40}(?:${WORDS}|community|pass|hash|prv|pin|pw(?![a-z]))[\w.-]{0,20}`
 const QUOTED = String.raw`"(?:\\[^]|[^"\\]){0,65536}"|'[^'\n]*'`
-/** How a secret is stored, between the keyword and the secret. */
+/** The words between a keyword and its secret that say how the secret is stored. */
 const KIND = String.raw`(?: (?:\d{1,2}|ENC|ascii|ascii-text|hex|hexadecimal|cipher|ciphertext|plaintext|simple|plain|encrypted|clear|hash|md5|sha\d*|irreversible-cipher|secret|set-key|value)(?= \S)){0,4}`
-/** The word "key", except in lines that have no secret behind it. */
+/** The word "key", except where no secret follows it. */
 const KEY = String.raw`key(?<!(?:\b(?:crypto|ssh) |\bpublic[ -]|\bauthorized-|\btrusted-|\bhost-|^ {0,64}(?:description|remark) .{0,200})key)(?! chain | \d{1,2} *\{?$)`
 const KEYWORD = String.raw`(?:passw(?:or)?d|passphrase|passcode|pwd|secret|(?<![a-z\d])psk|phash|${KEY}|token|credentials?|[-_]pass|-pw|-passwords|\b(?:cak|pmk)|(?:key|secret|password)[-_](?:(?:octet-)?string|hash|value|text|data|hex)|(?:key|passwd|password|secret)\d|wep\w*|cipher|ciphertext|securityname|pre-share(?! *$)(?<!^ *authentication pre-share))`
-/** Behind these words, `password` is the topic of a setting. */
+/** Excludes settings about passwords, such as `password encryption`. */
 const SETTING = String.raw`(?! {1,64}(?:\{|(?:encryption|strength-check|min(?:imum)?-length|policy|recovery|expir\w+|complexity(?:-check)?)(?![^\s;])))`
-/** Communities of BGP are no secrets. */
+/** The word "community", except for BGP communities, which are not secret. */
 const BGP = String.raw`(?<!\b(?:set|match|then|from|add|delete|apply|policy-options|send|ip|bgp) )community(?! +(?:\[|\{|\d+:\d|add |set |delete |\S+ members ))`
-/** A community behind words that say how it is stored. These are masked with it: a community can be named `write` or `clear`. */
+/**
+ * A community with any preceding keywords. The keywords are masked too, because a community can be named
+ * `write` or `clear`.
+ */
 const COMMUNITY = String.raw`(?:(?:read|write|create|name|string|simple|cipher|encrypted|clear|\d) ){0,3}(?:${QUOTED}|[^\s;]+)`
 
 /** The name of an algorithm that takes a key. */
 const ALGORITHM = String.raw`(?:(?:auth|priv|hmac|keyed)[-_])?(?:md5|sha-?\d{0,3}(?:-\d{3})?|3?des|aes-?\d{0,3})`
-/** What follows such a name if there is no key: another algorithm, or a further setting. */
+/** Words that follow an algorithm when there is no key: another algorithm, or another setting. */
 const NOT_A_KEY = String.raw`(?:<hidden>|[{\[:]|[a-z_-]{0,20}key[a-z_-]{0,20} \S|\d{1,4}\b|(?:hmac|sha|md5|aes|3?des|esp|ah)(?![a-z])|key-?(?:chain|id)|(?:group|mode|level|address|priv|privacy|auth|authentication|encryption|hash|access|lifetime|transport|tunnel)(?![^\s;]))`
 
 export const secrets: readonly RegExp[] = [
@@ -30,7 +33,7 @@ export const secrets: readonly RegExp[] = [
   String.raw`(<(?:${NAME}|tls|otp_seed|trapstring)>)(?![01]<)(?:<!\[CDATA\[.{0,65536}?\]\]>|[^<]*[^<\s])`,
   `("${NAME}" *: *)(?:${QUOTED})`,
   String.raw`(^${NAME} ?= ?)\S.*`,
-  // RouterOS continues a line behind a backslash, also inside a value
+  // RouterOS continues a line after a backslash, even inside a value
   String.raw`((?<![\w.-])${NAME}=(?:\\\n *)?)(?!(?:yes|no)\s)(?:${QUOTED}|(?:\\\n *|[^\s\\]|\\.){1,4096})`,
   String.raw`(:\/\/[^\s:@/]{0,100}:)\S{1,200}(?=@)`,
   String.raw`(${KEYWORD}(?<![<=]\S{0,80})${SETTING}${KIND}:? {1,64})(?!<hidden>;?$)(?:(?:${QUOTED})(?=[\s;]|$)|\S(?:.*[^\s;])?)`,
@@ -41,14 +44,15 @@ export const secrets: readonly RegExp[] = [
   String.raw`(\b(?:authentication|encryption) ipsec spi \d+ |^ *(?:localip|masterip|conductorip|peer-ip-address) \S+ ipsec |^mgmt-user (?!ssh-pubkey )\S+ )\S.*`,
   String.raw`(^ *snmpv3 community .{0,80}? name +)(?:${QUOTED}|\S+)`,
   String.raw`((?<!^ *(?:description|remark|!|#).{0,200}) ${ALGORITHM}(?: \d{1,3}){0,2} +)(?!${NOT_A_KEY})(?:${QUOTED}|[^\s;](?:.*[^\s;])?)`,
-  // Communities outside the lines for the agent
+  // Communities outside the SNMP agent's settings
   String.raw`(^ *rmon event \d+ (?:.{0,200} )?trap +|\bset community +(?="))${COMMUNITY}`,
   String.raw`(^ *snmp (?:trap[ -]?)?(?:host|receiver|destination) (?!.* community )\S+(?: (?:traps?|informs?|(?:version )?v?(?:1|2c?)(?= )|(?:udp-)?port \d+)){0,4} +)${COMMUNITY}`,
-  // An option of a program
+  // A key in a program's options
   String.raw`(=key,)\S+`,
   String.raw`(^user \S+ )\S+(?= (?:portal|radius)$)`,
   String.raw`(^[^"\n]*)".{0,65536}"(?=; ## SECRET-DATA)`,
-  // Hashes and ciphers that say what they are. Huawei's may have any sign between their two marks
+  // Hashes and ciphertexts with a recognisable prefix. Huawei's may contain any character between their
+  // delimiters
   String.raw`(?<=[\s"'>=])(?:%\^%#\S{1,4096}%\^%#|%@%@\S{1,4096}%@%@|%\$%\$\S{1,4096}%\$%\$)`,
   String.raw`( ENC )\S+|(?<=[\s"'>=])(?:\$(?:\d[a-z]?|c|h|y|sha\d+)\$|%\^%#|%@%@|%\$%\$|-AQ==)[^\s"'<]+`,
 ].map((source) => new RegExp(source, 'gim'))

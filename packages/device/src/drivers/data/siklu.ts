@@ -1,6 +1,6 @@
 import type { DriverData } from '../types.ts'
 
-/** EtherHaul radios of Siklu. They have one mode. */
+/** Siklu EtherHaul radios, which have a single mode. */
 export const siklu: DriverData = {
   name: 'siklu',
   configuration: {

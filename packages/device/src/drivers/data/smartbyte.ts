@@ -3,7 +3,7 @@ import { ciscoLikeRefusals, fileCommands } from './failures.ts'
 import { ladder } from './ladder.ts'
 import { ciscoLikeRemarks } from './replies.ts'
 
-/** Switches of SmartByte. They show their configuration in any mode. */
+/** SmartByte switches. They show their configuration in any mode. */
 export const smartbyte: DriverData = {
   name: 'smartbyte',
   modes: ladder,

@@ -2,7 +2,7 @@ import type { DriverData } from '../types.ts'
 import { fileCommands } from './failures.ts'
 import { ladder } from './ladder.ts'
 
-/** Switches and OLTs of TP-Link. */
+/** TP-Link switches and OLTs. */
 export const tplinkJetstream: DriverData = {
   name: 'tplink-jetstream',
   aliases: ['tplink'],

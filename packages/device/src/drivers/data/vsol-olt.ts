@@ -3,7 +3,7 @@ import { ciscoLikeRefusals, fileCommands } from './failures.ts'
 import { ladder } from './ladder.ts'
 import { ciscoLikeRemarks } from './replies.ts'
 
-/** OLTs of V-SOL. Most of their commands work only in the mode `config`. */
+/** V-SOL OLTs. Most of their commands work only in the mode `config`. */
 export const vsolOlt: DriverData = {
   name: 'vsol-olt',
   aliases: ['vsololt'],

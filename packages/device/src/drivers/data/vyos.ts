@@ -1,6 +1,6 @@
 import type { DriverData } from '../types.ts'
 
-/** VyOS, and its relatives EdgeOS and Vyatta. Each session has a candidate of its own. */
+/** VyOS and the related EdgeOS and Vyatta. Each session has its own candidate configuration. */
 export const vyos: DriverData = {
   name: 'vyos',
   modes: {
@@ -26,7 +26,7 @@ export const vyos: DriverData = {
     /^(Saving configuration to |Done$|No configuration changes to commit|Warning: configuration changes have not been saved)/,
     /^ *(Configuration path: .* already exists|The specified configuration node already exists|Nothing to delete)/,
     /^(commit-confirm will automatically re|Initialized commit-confirm|(Reboot|Reload) timer stopped)/,
-    // The name of the part that is being committed
+    // The name of the section that is being committed
     /^\[ .* \]$/,
   ],
   configuration: {

@@ -1,12 +1,12 @@
 import type { DriverData } from '../types.ts'
 import { ciscoLikeRefusals } from './failures.ts'
 
-/** Firewalls of WatchGuard. */
+/** WatchGuard firewalls. */
 export const watchguardFireware: DriverData = {
   name: 'watchguard-fireware',
   aliases: ['fireware'],
   modes: {
-    // The account decides whether the prompt ends with ">" or "#"
+    // The prompt ends with ">" or "#", depending on the account
     exec: { prompt: /%h(<[\w<>-]+>)?[>#]$/, to: { config: 'configure' } },
     config: { prompt: /%h(<[\w<>-]+>)?\([^)]+\)(<[\w<>-]+>)?#$/, to: { exec: 'exit' } },
   },

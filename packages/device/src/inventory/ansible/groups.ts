@@ -2,7 +2,7 @@ import { MOST_DEVICES, messageOf, mistake, type Position } from '../source.ts'
 import type { Values } from '../values.ts'
 import { hostsOf } from './host-pattern.ts'
 
-/** How often hosts may be named, with each name of a range and each of its variables counted. */
+/** The limit on host entries, counting each name in a range and each of its variables. */
 const MOST_MENTIONS = 20 * MOST_DEVICES
 
 export interface Group {
@@ -23,18 +23,21 @@ export interface Host {
 export class Groups {
   readonly groups: Map<string, Group> = new Map()
   readonly hosts: Map<string, Host> = new Map()
-  /** The files are the output of `ansible-inventory --list`, where hosts also have the variables of their groups. */
+  /**
+   * Whether the files are output of `ansible-inventory --list`, in which hosts also carry their groups'
+   * variables.
+   */
   isFlattened = false
   #mentions = 0
 
-  /** The group of this name, which is created if necessary. */
+  /** Returns the group with this name, creating it if necessary. */
   group(name: string, at: Position): Group {
     const group = this.groups.get(name) ?? { name, at, parents: new Set(), vars: new Map() }
     this.groups.set(name, group)
     return group
   }
 
-  /** Adds the hosts that a pattern stands for. */
+  /** Adds the hosts that a pattern expands to. */
   add(group: Group, pattern: string, { values, at }: { values: Values; at: Position }): void {
     try {
       const { names, port } = hostsOf(pattern)
@@ -54,7 +57,7 @@ export class Groups {
     }
   }
 
-  /** As in Ansible, a port behind the name counts only where the host is first named. */
+  /** Creates a host. As in Ansible, a port after the name applies only at the host's first mention. */
   #create(name: string, port: string | undefined, at: Position): Host {
     if (this.hosts.size === MOST_DEVICES) throw new RangeError(`at most ${MOST_DEVICES} devices are allowed`)
     const vars = new Map<string, unknown>(port === undefined ? [] : [['ansible_port', port]])
@@ -64,7 +67,8 @@ export class Groups {
   }
 
   /**
-   * Returns a function that lists all groups of a host, the weakest first: by depth, then `ansible_group_priority`, then name.
+   * Returns a function that lists a host's groups in ascending precedence: by depth, then
+   * `ansible_group_priority`, then name.
    *
    * @throws InvalidInventory if a group contains itself
    */
@@ -88,7 +92,9 @@ export class Groups {
 
 const DEEPEST = 100
 
-/** The longest way from `all`. A depth is null while it is being computed. */
+/**
+ * Returns the length of the longest path from `all`. In `depths`, null marks a group that is being visited.
+ */
 function depthOf(group: Group, depths: Map<Group, number | null>, below: number): number {
   const known = depths.get(group)
   if (known === null) throw mistake(group.at, group.at.line, `the group ${group.name} contains itself`)

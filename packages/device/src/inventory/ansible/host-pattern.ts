@@ -1,13 +1,13 @@
 import { isIPv6 } from 'node:net'
 import { MOST_DEVICES } from '../source.ts'
 
-/** `[01:20]` or `[a:f]` in a name, with a step if there is a third number. */
+/** Matches a range such as `[01:20]` or `[a:f]`, with an optional step as a third part. */
 const RANGE = /\[(\d*|[a-z]):(\d+|[a-z])(?::(\d+))?\]/i
 const LETTERS = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ'
 const LONGEST = 255
 
 /**
- * The names and the port that `sw[01:20].example.org:2222` stands for.
+ * Expands a pattern such as `sw[01:20].example.org:2222` into names and a port.
  *
  * @throws RangeError
  */

@@ -4,7 +4,7 @@ import { wordsOf } from './words.ts'
 
 const STRING = String.raw`"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'`
 const SCALAR = String.raw`${STRING}|-?(?:0|[1-9]\d*)(?:\.\d+)?|True|False`
-/** A value of Python, which a comment may follow: a scalar, or a list of scalars. */
+/** Matches a Python scalar or list of scalars, optionally followed by a comment. */
 const LITERAL = new RegExp(
   String.raw`^(?:(${SCALAR})|\[((?:\s*(?:${SCALAR})\s*(?:,|(?=\])))*)\s*\])\s*(?:#.*)?$`,
 )
@@ -17,7 +17,10 @@ const ESCAPES: Readonly<Record<string, string>> = {
   "'": "'",
 }
 
-/** Reads an inventory of Ansible in its own form: hosts below `[group]`, `[group:vars]` and `[group:children]`. */
+/**
+ * Reads an Ansible inventory in INI format, with the sections `[group]`, `[group:vars]` and
+ * `[group:children]`.
+ */
 export function readIni({ file, text }: Source, groups: Groups, warn: Warn): void {
   let [group, kind] = [groups.group('ungrouped', { file, line: 1 }), 'hosts']
   for (const [index, line] of text.split('\n').entries()) {
@@ -64,7 +67,10 @@ function variableOf(text: string, at: Position, advice: string): [name: string, 
   return [text.slice(0, sign).trim(), literalOf(text.slice(sign + 1).trim())]
 }
 
-/** Ansible reads a value as Python does if it can, and otherwise takes the whole text. Numbers and truth values stay strings here. */
+/**
+ * Parses a value as Ansible does: as a Python literal if possible, otherwise as plain text. Numbers and
+ * booleans stay strings here.
+ */
 function literalOf(text: string): unknown {
   const [, scalar, list] = LITERAL.exec(text) ?? []
   if (list !== undefined) return (list.match(new RegExp(SCALAR, 'g')) ?? []).map(unquoted)

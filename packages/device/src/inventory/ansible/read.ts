@@ -10,10 +10,10 @@ import { filesAt, isFolder, type Vars, varsIn } from './vars-files.ts'
 import type { Vault } from './vault.ts'
 import { DYNAMIC, readYaml } from './yaml.ts'
 
-/** What Ansible leaves out of a folder. Older versions also leave out `.ini`. */
+/** The files that Ansible ignores in a folder. Older versions of Ansible also ignore `.ini`. */
 const IGNORED =
   /^\.|^(host_vars|group_vars|vars_plugins)$|(~|\.(py[co]|swp|bak|rpm|md|txt|rst|orig|cfg|retry))$/
-/** Of all hosts together, with those of their groups. */
+/** The limit on the variables of all hosts together, including those inherited from groups. */
 const MOST_VARIABLES = 5_000_000
 
 export interface AnsibleReader {
@@ -21,19 +21,19 @@ export interface AnsibleReader {
   readonly warn: Warn
 }
 
-/** The files of a folder that Ansible reads as inventories. */
+/** Lists the files in a folder that Ansible reads as inventories. */
 export function inventoryFiles(folder: string): string[] {
   return filesAt(folder, (name) => !IGNORED.test(name))
 }
 
-/** Whether the first line with content begins a document, an object or a key. */
+/** Returns whether the first non-comment line starts a YAML document, an object or a key. */
 export function looksLikeYaml(text: string): boolean {
   const [line = ''] = /^[ \t]*[^\s#;].*$/m.exec(text) ?? []
   return /^\s*(---|%YAML|\{|[^\s=[]+:(\s|$))/.test(line)
 }
 
 /**
- * The hosts of inventory files, with the variables of `group_vars` and `host_vars` beside them.
+ * Reads the hosts of inventory files, with the variables in the adjacent `group_vars` and `host_vars`.
  *
  * @param path the file or folder that the user has named
  */
@@ -57,7 +57,7 @@ export async function ansibleRows(
   return [...groups.hosts.values()].map((host) => {
     const { name, at, vars } = host
     const all = groupsOf(host)
-    // Ansible's precedence, the weakest first
+    // In Ansible's order of precedence, lowest first
     const layers = [
       ...all.map((each) => each.vars),
       ...all.map((each) => ofGroups.get(each.name)),

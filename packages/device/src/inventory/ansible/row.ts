@@ -4,10 +4,13 @@ import type { Row } from '../source.ts'
 import { isEmpty, Unevaluated, usable, type Values } from '../values.ts'
 import { jumpOf, optionsOf, wordsIn } from './ssh-arguments.ts'
 
-/** The options of ssh that are fields of a device. */
+/** Maps ssh options to device fields. */
 const OPTIONS = { user: 'username', port: 'port', identityfile: 'identity' } as const
 
-/** The fields of a host with these variables. Only those with Ansible's prefix say how to log in: `port` may be that of a web server. */
+/**
+ * Converts a host's variables to fields. Only variables with the prefix `ansible_` affect the login, because
+ * a plain `port` may belong to a web server.
+ */
 export function rowOf(name: string, variables: Values): Pick<Row, 'fields' | 'jump'> {
   const entries = Object.entries(variables).filter(([key]) => key !== 'ansible_group_priority')
   const [own = {}, data] = [true, false].map((isOwn) =>
@@ -22,7 +25,10 @@ export function rowOf(name: string, variables: Values): Pick<Row, 'fields' | 'ju
   }
 }
 
-/** Ansible passes `ansible_ssh_args` to ssh first, then the user, port and key of the variables, then the other arguments. */
+/**
+ * Extracts fields and jump hosts from the ssh arguments. Ansible passes `ansible_ssh_args` first, then the
+ * user, port and key variables, then the other arguments.
+ */
 function sshOf(own: Values): Pick<Row, 'fields' | 'jump'> {
   const words = (...names: string[]) => names.flatMap((name) => wordsIn(textOf(own, name)))
   const proxy = textOf(own, 'ansible_libssh_proxy_command') || textOf(own, 'ansible_paramiko_proxy_command')
@@ -48,7 +54,10 @@ function sshOf(own: Values): Pick<Row, 'fields' | 'jump'> {
   }
 }
 
-/** Ansible's own pages write such a command with and without `-o ProxyCommand=`. */
+/**
+ * Converts a proxy command to ssh arguments. Ansible's documentation writes it both with and without `-o
+ * ProxyCommand=`.
+ */
 function proxyArguments(command: string): string[] {
   if (command === '') return []
   return command.startsWith('-') ? wordsIn(command) : ['-o', `ProxyCommand=${command}`]

@@ -4,9 +4,12 @@ import type { Place } from '../../target/place.ts'
 import { fromHome } from '../file-text.ts'
 import { wordsOf } from './words.ts'
 
-/** The options of ssh that have a value. */
+/** The letters of the ssh options that take a value. */
 const WITH_VALUE = 'BDEFIJLOPQRSWbceilmopw'
-/** The keywords of ssh_config that they stand for; `config` and `forward` have none. */
+/**
+ * Maps option letters to ssh_config keywords. `config` and `forward` are our own names, because ssh_config
+ * has none for them.
+ */
 const KEYWORDS: Readonly<Record<string, string>> = {
   F: 'config',
   J: 'proxyjump',
@@ -18,11 +21,12 @@ const KEYWORDS: Readonly<Record<string, string>> = {
 const WAY_OUT =
   'Name the jump host in ansible_ssh_common_args as "-J user@host", or set this in ~/.ssh/config'
 
-/** What arguments of ssh say, by keyword in lower case. As for ssh itself, the first value counts. */
+/** Parsed ssh arguments, by lower-case keyword. As in ssh, the first value wins. */
 export type SshOptions = ReadonlyMap<string, string>
 
 /**
- * Reads arguments of ssh, with options before and behind the host. The host is `destination`, and a command behind it `command`.
+ * Parses ssh arguments, with options before and after the host. The host is stored as `destination`, and a
+ * command after it as `command`.
  *
  * @throws InvalidInventory
  */
@@ -61,11 +65,12 @@ function destinationOf(word: string): [key: string, value: string | undefined][]
 }
 
 /**
- * The jump hosts that options name, the nearest first: by `ProxyJump`, or by the older `ProxyCommand ssh -W %h:%p ada@gate`. `port` is that of
- * the device, if the command has a fixed one.
+ * Returns the jump hosts, nearest first, from `ProxyJump` or from a `ProxyCommand` such as `ssh -W %h:%p
+ * ada@gate`. `port` is the device's port, if the command hard-codes one.
  *
  * @param user replaces `%r`
- * @throws InvalidInventory if they connect through another program: without it, the device could not be reached, or another one would be
+ * @throws InvalidInventory if the proxy is another program. Ignoring it would make the device unreachable, or
+ *   reach the wrong one
  */
 export function jumpOf(options: SshOptions, user: string | undefined): { jump: Place[]; port?: string } {
   const [hosts = 'none', command = 'none'] = [options.get('proxyjump'), options.get('proxycommand')]
@@ -104,7 +109,11 @@ function configOf(options: SshOptions): Pick<Place, 'sshConfig'> {
   return file === undefined ? {} : { sshConfig: fromHome(file) }
 }
 
-/** @throws InvalidInventory */
+/**
+ * Splits ssh arguments into words.
+ *
+ * @throws InvalidInventory if a quote is not closed
+ */
 export function wordsIn(text: string): string[] {
   const words = wordsOf(text)
   if (words === null) throw new InvalidInventory('a quote in the arguments of ssh is not closed')

@@ -5,16 +5,16 @@ import { Vault } from './vault.ts'
 const VARIABLE = /^[A-Za-z_]\w*(\.\w+)*$/
 const ENVIRONMENT = /^lookup\(\s*(["'])(?:ansible\.builtin\.)?env\1\s*,\s*(["'])(\w+)\2\s*\)$/
 const OPENING = /\{[{%#]/
-/** The variable is not named: what looks like a template may be a password. */
+/** The message omits the variable's name, because an apparent template may be a password. */
 const UNSET = new Unevaluated('is a template with a variable that is not set')
 const [LONGEST, DEEPEST] = [65_536, 50]
 
-/** Objects without templates, which hosts can share. */
+/** Objects that contain no templates, so hosts can share them. */
 const constant = new WeakSet<object>()
 
 /**
- * The variables of one host, with the templates that need no Jinja: `{{ name }}`, `{{ name.key }}` and `{{ lookup('env', 'NAME') }}`. All
- * other templates are `Unevaluated`.
+ * The variables of one host. Evaluates the templates that need no Jinja engine: `{{ name }}`, `{{ name.key
+ * }}` and `{{ lookup('env', 'NAME') }}`. All other templates become `Unevaluated`.
  */
 export class Variables {
   readonly #written: ReadonlyMap<string, unknown>
@@ -22,7 +22,7 @@ export class Variables {
   readonly #vault: Vault
   readonly #known = new Map<string, unknown>()
   #depth = 0
-  /** How many values were visited. */
+  /** The number of values visited so far. */
   work = 0
 
   constructor(host: string, written: ReadonlyMap<string, unknown>, vault: Vault) {
@@ -39,7 +39,7 @@ export class Variables {
     if (!this.#written.has(name)) return this.#builtIn.get(name)
     if (this.#known.has(name)) return this.#known.get(name)
     if (this.#depth === DEEPEST) return TEMPLATE
-    // For a variable that refers to itself
+    // This placeholder stops the recursion if the variable refers to itself
     this.#known.set(name, TEMPLATE)
     this.#depth++
     this.#known.set(name, this.#evaluated(this.#written.get(name)))
@@ -51,7 +51,7 @@ export class Variables {
     this.work++
     if (typeof value === 'string') return this.#text(value)
     if (!(Array.isArray(value) || isRecord(value)) || constant.has(value)) return value
-    // As ansible-inventory prints these two tags
+    // ansible-inventory prints the tags !vault and !unsafe in this form
     if ('__ansible_vault' in value) return this.#evaluated(value.__ansible_vault)
     if ('__ansible_unsafe' in value) return new Literal(String(value.__ansible_unsafe))
     const made = Array.isArray(value)
@@ -94,7 +94,7 @@ export class Variables {
   }
 }
 
-/** A secret stays one under another name. */
+/** Marks a value as secret, so that it stays hidden when another variable refers to it. */
 function hidden(value: unknown): unknown {
   if (value instanceof Literal) return new Literal(value.text, { isSecret: true })
   if (typeof value === 'string' || typeof value === 'number')
@@ -106,7 +106,7 @@ function joined(values: readonly unknown[]): Literal | Unevaluated {
   let [text, isSecret] = ['', false]
   for (const value of values) {
     if (value instanceof Unevaluated) return value
-    // Python writes lists, truth values and fractions in its own way
+    // Python would format lists, booleans and floats differently
     if (!(value instanceof Literal || typeof value === 'string' || Number.isInteger(value))) return TEMPLATE
     text += value instanceof Literal ? value.text : value
     isSecret ||= value instanceof Literal && value.isSecret

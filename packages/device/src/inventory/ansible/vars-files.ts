@@ -7,14 +7,17 @@ import { parseYaml } from '../yaml.ts'
 import type { Vault } from './vault.ts'
 import { ansibleContent } from './yaml.ts'
 
-/** In the order in which Ansible tries them. It reads only the first that exists. */
+/** File extensions, in the order in which Ansible tries them. It reads only the first that exists. */
 const ENDINGS = ['', '.yml', '.yaml', '.json']
 const DEEPEST = 16
 
-/** Variables, or the error for a file with them: it concerns only the hosts that need the file. */
+/**
+ * The variables of a group or host, or the error from reading them. The error affects only the hosts that
+ * need the file.
+ */
 export type Vars = ReadonlyMap<string, unknown> | InvalidInventory
 
-/** The variables in a folder `group_vars` or `host_vars`, by the names that have some. */
+/** Reads a `group_vars` or `host_vars` folder. Returns the variables by group or host name. */
 export async function varsIn(
   folder: string,
   names: Iterable<string>,
@@ -46,7 +49,10 @@ function isVarsFile(name: string, path: string): boolean {
   return !/^\.|~$/.test(name) && (isFolder(path) ? extname(name) === '' : ENDINGS.includes(extname(name)))
 }
 
-/** A file itself, or the wanted files in a folder and below it, in the order of their names. */
+/**
+ * Lists the wanted files under a folder recursively, sorted by name. If `path` is not a folder, returns only
+ * `path`.
+ */
 export function filesAt(
   path: string,
   isWanted: (name: string, path: string) => boolean,

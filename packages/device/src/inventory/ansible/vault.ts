@@ -9,7 +9,7 @@ const WRONG = new Unevaluated('is encrypted by ansible-vault with another passwo
 
 /** Decrypts the formats 1.1 and 1.2 of ansible-vault: PBKDF2, AES-256 in counter mode, and an HMAC. */
 export class Vault {
-  /** The password, or why there is none. */
+  /** The password, or the reason why it is unavailable. */
   readonly #password: string | Unevaluated
   readonly #known = new Map<string, string | Unevaluated>()
 
@@ -17,7 +17,7 @@ export class Vault {
     this.#password = password
   }
 
-  /** A password that cannot be read matters only if something is encrypted. */
+  /** Creates a vault. An unreadable password is reported only when something has to be decrypted. */
   static async with(given: Secret | undefined): Promise<Vault> {
     const file = process.env.ANSIBLE_VAULT_PASSWORD_FILE
     const password = given ?? (file ? secret.file(fromHome(file)) : undefined)
@@ -43,7 +43,7 @@ export class Vault {
   }
 
   /**
-   * The text of a file, decrypted if necessary.
+   * Returns a file's text, decrypted if necessary.
    *
    * @throws InvalidInventory
    */

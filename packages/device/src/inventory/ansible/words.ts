@@ -1,7 +1,7 @@
-/** Spaces, a string in quotes, an escaped character, or other characters. */
+/** Matches whitespace, a quoted string, an escaped character, or a run of other characters. */
 const PART = /(\s+)|"((?:[^"\\]|\\.)*)"|'([^']*)'|\\(.)|(#|[^\s"'\\#]+)/sy
 
-/** The words of a line as Python's shlex reads them, without their quotes; null if a quote has no end. */
+/** Splits a line into unquoted words, like Python's shlex. Returns null if a quote is not closed. */
 export function wordsOf(line: string, { comments = false } = {}): string[] | null {
   const words: string[] = []
   let word: string | null = null

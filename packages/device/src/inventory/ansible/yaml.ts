@@ -7,7 +7,7 @@ import type { Group, Groups } from './groups.ts'
 export const DYNAMIC =
   'this is a dynamic inventory. Save its hosts first: ansible-inventory -i FILE --list > hosts.json'
 
-/** Whether a file has groups of Ansible, or configures one of its plugins. */
+/** Returns whether a file defines Ansible groups or configures an Ansible plugin. */
 export function isAnsible(yaml: Yaml): boolean {
   const content = recordOf(yaml.content({ twice: () => {} }))
   const isGroup = (value: unknown) =>
@@ -16,7 +16,7 @@ export function isAnsible(yaml: Yaml): boolean {
   return typeof content.plugin === 'string' || Object.values(content).some(isGroup)
 }
 
-/** The content of a file as Ansible reads it, which is YAML 1.1. */
+/** Returns a file's content as Ansible reads it, which is as YAML 1.1. */
 export function ansibleContent(yaml: Yaml, warn: Warn): Values {
   const twice = (key: string, line: number) =>
     warn({ file: yaml.file, line }, `${JSON.stringify(key)} appears twice; the last one counts`)
@@ -25,23 +25,27 @@ export function ansibleContent(yaml: Yaml, warn: Warn): Values {
   return content
 }
 
-/** Dates and numbers in base 60 stay strings: nobody means 3900010 by the community 65000:10. */
+/**
+ * Converts an unquoted scalar. Dates and base-60 numbers stay strings, so that the community 65000:10 does
+ * not become 3900010.
+ */
 function plain(text: string, standard: unknown, key: string): unknown {
   if (/^ansible_/.test(key) && fieldOf(key) !== null) return text
   if (/^(yes|Yes|YES|true|True|TRUE|on|On|ON)$/.test(text)) return true
   if (/^(no|No|NO|false|False|FALSE|off|Off|OFF)$/.test(text)) return false
-  // A password 0123 is not the number 83
+  // The password 0123 must not become the octal number 83
   if (isSecretName(key)) return text
   const [, sign, digits = ''] = /^([-+]?)(\d.*)$/.exec(text) ?? []
   const bare = digits.replaceAll('_', '').replace(/^0(?=[0-7]+$)/, '0o')
   const isInteger = /^(0|[1-9]\d*|0x[\da-fA-F]+|0b[01]+)$/.test(bare) || /^0[0-7_]+$/.test(digits)
   if (isInteger) return Number.isSafeInteger(Number(bare)) ? Number(bare) * (sign === '-' ? -1 : 1) : text
   if (/^\d+\.\d*([eE][-+]\d+)?$/.test(bare)) return Number(`${sign}${bare}`)
-  // JSON has exponents without a point, but they are rarer than serial numbers such as 12e3
+  // 12e3 stays a string: serial numbers of this form are more common than JSON exponents without a decimal
+  // point
   return typeof standard === 'number' && digits === '' ? standard : text
 }
 
-/** Reads an inventory of Ansible in YAML, or as `ansible-inventory --list` prints it. */
+/** Reads an Ansible inventory in YAML, or the output of `ansible-inventory --list`. */
 export function readYaml(yaml: Yaml, groups: Groups, warn: Warn): void {
   const content = ansibleContent(yaml, warn)
   if (typeof content.plugin === 'string') throw mistake(yaml, yaml.lineOf(content, 'plugin'), DYNAMIC)
@@ -64,7 +68,7 @@ export function readYaml(yaml: Yaml, groups: Groups, warn: Warn): void {
       if (name === '_meta') continue
       const group = groups.group(name, at(all, key))
       if (parent) group.parents.add(parent)
-      // Scripts may print a group as a list of its hosts
+      // Inventory scripts may print a group as a list of its hosts
       if (Array.isArray(value)) addHosts(group, value)
       else if (value !== null && !isRecord(value))
         warn(at(all, key), `${JSON.stringify(name)} is not a group, and is left out`)
@@ -83,7 +87,7 @@ export function readYaml(yaml: Yaml, groups: Groups, warn: Warn): void {
   read(content, null)
 }
 
-/** One name, a list of names, or names with values. */
+/** Converts a single name, a list of names, or an object into a list of entries. */
 function entriesOf(all: unknown): { name: string; value: unknown; key: string | number }[] {
   if (isRecord(all)) return Object.entries(all).map(([name, value]) => ({ name, value, key: name }))
   return [all ?? []].flat().map((name, key) => ({ name: String(name), value: null, key }))

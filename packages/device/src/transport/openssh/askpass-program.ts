@@ -1,6 +1,6 @@
 /**
- * The program that ssh runs to ask for a secret. The question is put in the private folder, and the answer comes through a named
- * pipe: it is never in a file, in arguments or in the environment.
+ * The SSH_ASKPASS script. It writes the question to the private folder, and reads the answer from a named
+ * pipe, so a secret never appears in a file, arguments or the environment.
  */
 export const ASKPASS = `#!/bin/sh
 umask 077

@@ -4,21 +4,23 @@ import { Socket } from 'node:net'
 import { join } from 'node:path'
 import { type Reaper, theReaper } from '../reaper.ts'
 
-/** Answers a question of ssh. If it rejects, there is no answer, and that ssh has to be ended. */
+/**
+ * Answers a question from ssh. If it rejects, no answer is sent, and the caller must kill that ssh process.
+ */
 export type Answer = (question: string) => Promise<string>
 
-/** Programs whose questions are answered, by the names that they have in the folder. */
+/** The answer function of each ssh process, by its file name prefix in the private folder. */
 const askers = new Map<string, Answer>()
 let next = 0
 let listening: Socket | undefined
 
-/** What a program needs in its environment to ask, until `stop` is called. */
+/** The environment through which an ssh process can ask questions, until `stop` is called. */
 export interface Asking {
   readonly environment: Readonly<Record<string, string>>
   stop(): void
 }
 
-/** Answers the questions of one ssh. */
+/** Starts answering the questions of one ssh process. */
 export async function answerQuestions(answer: Answer): Promise<Asking> {
   const reaper = await theReaper()
   const name = `${next++}`
@@ -28,7 +30,7 @@ export async function answerQuestions(answer: Answer): Promise<Asking> {
     environment: {
       SSH_ASKPASS: reaper.askpass,
       SSH_ASKPASS_REQUIRE: 'force',
-      // Clients before 8.4 ask only where there is a display
+      // Clients before 8.4 use SSH_ASKPASS only if DISPLAY is set
       DISPLAY: process.env.DISPLAY || ':none',
       CZMQ_DEVICE_ASKPASS: join(reaper.folder, name),
     },
@@ -38,7 +40,7 @@ export async function answerQuestions(answer: Answer): Promise<Asking> {
 
 function listen({ folder }: Reaper): void {
   if (listening !== undefined) return
-  // Open for writing, too, it has no end when a program has asked
+  // Opening the pipe for writing too prevents an EOF after each question
   const fd = openSync(join(folder, 'questions'), constants.O_RDWR | constants.O_NONBLOCK)
   listening = new Socket({ fd, readable: true, writable: false })
   listening.unref()
@@ -55,12 +57,15 @@ async function reply(file: string, answer: Answer | undefined): Promise<void> {
     const question = await readFile(`${file}.question`, 'utf8')
     send(`${file}.answer`, (await answer?.(question)) ?? '')
   } catch {
-    // ssh has ended, and its question with it
+    // ssh has exited or will get no answer, so remove the question's files
     for (const kind of ['question', 'answer']) rm(`${file}.${kind}`, { force: true }).catch(() => {})
   }
 }
 
-/** With the pipe open for both, this waits for nobody, and nothing is lost until the program has opened it, too. */
+/**
+ * Writes an answer. Opening the pipe for both reading and writing never blocks, and keeps the data until the
+ * script reads it.
+ */
 function send(pipe: string, text: string): void {
   const fd = openSync(pipe, constants.O_RDWR | constants.O_NONBLOCK)
   writeSync(fd, `${text}\n`)

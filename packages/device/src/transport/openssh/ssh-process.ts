@@ -16,40 +16,43 @@ import { failureOf, hasSpoken, isLoggedIn, silenceOf } from '../ssh-failures.ts'
 
 type Child = ChildProcess & { stdin: Writable; stdout: Readable }
 
-/** What one ssh is started with. */
+/** The settings for starting one ssh process. */
 export interface Start {
   args: readonly string[]
   environment?: Readonly<Record<string, string>>
-  /** What it reads first. */
+  /** The first bytes to write to its stdin. */
   input?: Uint8Array
-  /** Called when it has ended, or could not be started. */
+  /** Called when the process has exited, or could not be started. */
   stop?(): void
 }
 
 export interface SshProcessOptions {
-  /** The last host on the way, if there are any. */
+  /** The last jump host on the route, or null. */
   jump: Jump | null
-  /** They are kept from the environment. */
+  /** The secrets to remove from the environment. */
   secrets: readonly Secret[]
-  /** The longest silence until the host lets us in, in ms. */
+  /** The inactivity timeout in ms until the host accepts the login. */
   connectTimeout: number
   about: Circumstances
-  /** Old algorithms are offered already. */
+  /** Whether legacy algorithms are already enabled. */
   legacy?: boolean | undefined
   /**
-   * Called before the start.
+   * Called before ssh is started.
    *
-   * @param config where a configuration may be written; it is removed at the end
-   * @param through the configuration that leads through the jump host
+   * @param config a path for a configuration file, which is removed when ssh exits
+   * @param through the configuration file for connecting through the jump host
    */
   prepare(config: string, through: string | undefined): Promise<Start>
 }
 
-/** Each login is a process that computes keys; more at once only take longer, and servers refuse some of them. */
+/**
+ * Limits concurrent logins. Key exchange is CPU-bound, so more would only be slower, and servers would refuse
+ * some.
+ */
 const starts = new Semaphore(20)
 let next = 0
 
-/** An ssh that runs on plain pipes. What it has to say is in a log. */
+/** An ssh process that runs on plain pipes and writes its diagnostics to a log file. */
 export class SshProcess implements Channel {
   readonly #options: SshProcessOptions
   #files = ''
@@ -66,7 +69,10 @@ export class SshProcess implements Channel {
     this.#options = options
   }
 
-  /** What ssh has reported so far. Until the host has said something, messages of a program on the way to it are part of it. */
+  /**
+   * The log so far. Until the host has responded, it also includes stderr, where proxy commands report
+   * errors.
+   */
   get log(): string {
     const log = textOf(`${this.#files}.log`)
     return hasSpoken(log) ? log : `${log}\n${textOf(`${this.#files}.errors`)}`
@@ -80,11 +86,11 @@ export class SshProcess implements Channel {
     return textOf(`${this.#files}.errors`)
   }
 
-  /** Resolves with the first output, and rejects if ssh ends before. */
+  /** Resolves on the first output, and rejects if ssh exits before that. */
   async open(listener: Listener, signal: AbortSignal): Promise<void> {
     const { jump, about } = this.#options
     const cancelled = () => new Cancelled('The signal was aborted before the login', about)
-    // The jump host has a turn of its own: it must not wait for those that wait for it
+    // Connect the jump host before taking a login slot, because it needs a slot itself and could deadlock
     this.#passage = (await jump?.enter(signal)) ?? null
     try {
       await starts.run(() => this.#start(listener, signal), signal, cancelled)
@@ -103,7 +109,7 @@ export class SshProcess implements Channel {
     if (signal.aborted) throw new Cancelled('The signal was aborted', about)
     const errors = openSync(`${this.#files}.errors`, 'wx', 0o600)
     const child = spawn('ssh', ['-E', `${this.#files}.log`, ...args], {
-      // Without a terminal of this process, old clients ask the program, too
+      // Old clients use SSH_ASKPASS only if they have no controlling terminal
       detached: true,
       env: { ...withoutLanguage(environmentWithout(secrets)), ...environment },
       stdio: ['pipe', 'pipe', errors],
@@ -152,7 +158,7 @@ export class SshProcess implements Channel {
     })
   }
 
-  /** The jump host may know more about a failure. */
+  /** Lets the jump host refine an error, since it may know the cause. */
   async #explained(failure: DeviceError): Promise<DeviceError> {
     return (await this.#passage?.explain(failure, `${this.#command}\n${this.log}`)) ?? failure
   }
@@ -167,12 +173,12 @@ export class SshProcess implements Channel {
     return this.#cleaned
   }
 
-  /** The login goes on: a question has been asked. */
+  /** Restarts the login timeout, because ssh has asked a question. */
   progress(): void {
     this.#progress()
   }
 
-  /** Ends it, with this as the reason. */
+  /** Kills the process, and reports `failure` as the cause. */
   fail(failure: DeviceError): void {
     this.#failure ??= failure
     this.#kill()
@@ -197,13 +203,16 @@ export class SshProcess implements Channel {
     return this.#ended
   }
 
-  /** Also what it has started: a jump host's ssh would take a question without an answer for an empty password. */
+  /**
+   * Kills the whole process group. Otherwise a jump host's ssh would treat an unanswered question as an empty
+   * password.
+   */
   #kill(): void {
     const pid = this.#child?.pid
     try {
       if (pid !== undefined) process.kill(-pid)
     } catch {
-      // It has ended by itself
+      // The process has already exited
     }
   }
 
@@ -214,13 +223,13 @@ export class SshProcess implements Channel {
   }
 }
 
-/** ssh would hand the language on to the host. */
+/** Removes the locale variables, which ssh would forward to the host. */
 function withoutLanguage(environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   const others = Object.entries(environment).filter(([name]) => !/^(LC_|LANG)/.test(name))
   return { ...Object.fromEntries(others), TERM: 'dumb' }
 }
 
-/** Its types cannot say it where only some of them are pipes. */
+/** Narrows the type, which `spawn` cannot infer if only some streams are pipes. */
 function hasPipes(child: ChildProcess): child is Child {
   return Boolean(child.stdin && child.stdout)
 }

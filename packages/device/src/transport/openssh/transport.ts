@@ -12,28 +12,29 @@ import { SshProcess } from './ssh-process.ts'
 
 export interface OpenSshTarget extends SshOptions {
   address: Address
-  /** Answers what ssh asks. If it throws a `DeviceError`, that ends the session. */
+  /** Answers ssh's questions. Throwing a `DeviceError` ends the session. */
   answer: SshAnswer
-  /** They are kept from the environment of ssh. */
+  /** The secrets to remove from ssh's environment. */
   secrets: readonly Secret[]
   about: Circumstances
-  /** The last host on the way to this one. */
+  /** The last jump host on the route, or null. */
   jump: Jump | null
-  /** What runs instead of a terminal. */
+  /** The subsystem or command to run instead of a terminal. */
   request?: Request
 }
 
 /**
- * OpenSSH's client. The terminal is at the far end.
+ * Creates a connection with the OpenSSH client. The terminal is allocated on the remote host.
  *
- * @param socket makes it a connection without a terminal, which other clients use through this socket
+ * @param socket if set, opens a master connection without a terminal, which other clients share through this
+ *   socket
  */
 export function openSsh(target: OpenSshTarget, socket?: string): SshProcess {
   const { address, about, answer, jump, secrets, connectTimeout, request } = target
   const ask = async (question: string): Promise<string> => {
     ssh.progress()
     try {
-      // A jump host that only ssh's configuration names asks before this host has said anything
+      // A jump host from ssh's own configuration asks its questions before this host has responded
       return await answer(question, hasSpoken(ssh.log))
     } catch (error) {
       const failure = error instanceof DeviceError ? error : new DeviceError(String(error))
@@ -71,7 +72,7 @@ interface TunnelTarget extends Pick<OpenSshTarget, 'secrets' | 'about' | 'connec
   jump: Jump
 }
 
-/** A connection that begins at a jump host. */
+/** Creates a TCP connection that is forwarded by a jump host. */
 export function tunnel({ host, port, ...options }: TunnelTarget): SshProcess {
   const prepare = async (_: string, through = '') => ({
     args: ['-F', through, '-W', `[${host}]:${port}`, '--', 'jump'],

@@ -5,21 +5,24 @@ type Kind = keyof typeof LEGACY
 
 const OPTIONS = { kex: 'kexalgorithms', key: 'hostkeyalgorithms', cipher: 'ciphers', mac: 'macs' } as const
 
-/** The names by which an RSA key is asked for. */
+/** The host key algorithms for an RSA key. */
 export const RSA: readonly string[] = ['rsa-sha2-512', 'rsa-sha2-256', 'ssh-rsa']
 const KEYS = ['ssh-ed25519', 'ecdsa-sha2-nistp256', 'ecdsa-sha2-nistp384', 'ecdsa-sha2-nistp521', ...RSA]
 
-/** How ssh's configuration changes a list: it adds to the usual algorithms, or allows only some. */
+/** How ssh's configuration changes a list of algorithms: it either extends the defaults or replaces them. */
 export interface Choice {
   readonly added: readonly string[]
-  /** Null if the usual ones stay. */
+  /** The replacement list, or null if the defaults are kept. */
   readonly only: readonly string[] | null
 }
 
-/** What is offered to a host. */
+/** The algorithms to offer to a host, by kind. */
 export type Choices = Readonly<Record<Kind, Choice>>
 
-/** Compares what `ssh -G` prints with ssh's defaults, because those of the package ssh2 are others. */
+/**
+ * Derives the changes by comparing `ssh -G` with ssh's defaults, because the ssh2 package has different
+ * defaults.
+ */
 export function choicesOf(values: SshValues, defaults: SshValues, isLegacy: boolean): Choices {
   const choice = (kind: Kind): Choice => {
     const [own = [], usual = []] = [values, defaults].map((each) => each.get(OPTIONS[kind])?.[0]?.split(','))
@@ -30,12 +33,12 @@ export function choicesOf(values: SshValues, defaults: SshValues, isLegacy: bool
   return { kex: choice('kex'), key: choice('key'), cipher: choice('cipher'), mac: choice('mac') }
 }
 
-/** The kinds of host keys to ask for. */
+/** Returns the host key algorithms to request. */
 export function keyKinds({ added, only }: Choice): string[] {
   return [...new Set(only ?? [...KEYS, ...added])].filter((each) => KEYS.includes(each) || each === 'ssh-dss')
 }
 
-/** A choice as the package ssh2 takes it. Unlike a name, a pattern may match nothing that the package has. */
+/** Converts a choice to ssh2's format. It uses patterns, because ssh2 rejects unsupported names. */
 export function listOf({ added, only }: Choice): Record<string, RegExp[]> {
   const patterns = (only ?? added).map((name) => new RegExp(`^${name.replaceAll('.', '\\.')}$`))
   return only === null ? { append: patterns } : { remove: [/./], append: patterns }

@@ -8,7 +8,7 @@ import {
 import { CLOSED_AT_ONCE } from '../ssh-failures.ts'
 import { negotiationAdvice } from '../ssh-legacy.ts'
 
-/** The error for one of the package ssh2: the same as OpenSSH's client leads to. */
+/** Converts an error from the ssh2 package to the class that the OpenSSH transport would use. */
 export function failureOf(
   error: unknown,
   { about, legacy = false }: { about: Circumstances; legacy?: boolean | undefined },

@@ -13,7 +13,7 @@ import {
 } from './known-hosts.ts'
 import type { Settings } from './settings.ts'
 
-/** Checks the key of a host by its fingerprint or by the files of known hosts. */
+/** Verifies a host key against a fingerprint or the known_hosts files. */
 export class HostKeyCheck {
   readonly #settings: Settings
   readonly #name: readonly [host: string, port: number]
@@ -30,7 +30,10 @@ export class HostKeyCheck {
     this.#about = about
   }
 
-  /** The kinds of keys to ask for: those that are known first, because another one would look changed. */
+  /**
+   * Returns the key algorithms to request. Known types are listed first, because another type would look like
+   * a changed key.
+   */
   async kinds(): Promise<string[]> {
     const { algorithms, knownHosts, globalKnownHosts } = this.#settings
     const kinds = keyKinds(algorithms.key)
@@ -51,7 +54,7 @@ export class HostKeyCheck {
 
   /** @throws HostKeyRefused */
   async check(key: Buffer): Promise<void> {
-    // It is presented again when the keys of a long session are renewed
+    // The key is presented again whenever a long session rekeys
     if (this.#accepted?.equals(key)) return
     await this.#check(key)
     this.#accepted = key
@@ -98,7 +101,7 @@ export class HostKeyCheck {
   }
 }
 
-/** A file that is missing has no hosts. One that cannot be read must not be taken for it. */
+/** Reads a known_hosts file. A missing file counts as empty, but an unreadable one is an error. */
 async function textOf(file: string): Promise<string> {
   try {
     return await readFile(file, 'utf8')

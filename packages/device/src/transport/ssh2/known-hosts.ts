@@ -8,12 +8,15 @@ export interface KnownHost {
   readonly key: Buffer
 }
 
-/** What such files say about a key of a host. `certified`: the host is known only by an authority that signs its certificates. */
+/**
+ * The result of checking a host key. `certified` means that only a certificate authority is known for the
+ * host.
+ */
 export type Verdict = 'known' | 'new' | 'changed' | 'revoked' | 'certified'
 
 const LINE = /^\s*(?:(@\S+)\s+)?([^\s#]\S*)\s+([\w.@-]+)\s+([\w+/]+={0,2})(?:\s|$)/
 
-/** Lines that are not of this form are passed over, as ssh does. */
+/** Parses a known_hosts file. Like ssh, it skips malformed lines. */
 export function parseKnownHosts(text: string): KnownHost[] {
   return text.split('\n').flatMap((line) => {
     const [, marker = null, names = '', type, encoded = ''] = LINE.exec(line) ?? []
@@ -24,18 +27,18 @@ export function parseKnownHosts(text: string): KnownHost[] {
   })
 }
 
-/** The kind of a key, which is the first string in it. */
+/** Returns the type of a key, which is its first string field. */
 export function typeOf(key: Buffer): string {
   return key.length < 4 ? '' : key.toString('latin1', 4, 4 + key.readUInt32BE(0))
 }
 
-/** What files call a host: its port is part of the name unless it is 22. */
+/** Returns a host's name in known_hosts, which includes the port unless that is 22. */
 export function knownName(host: string, port: number): string {
   const name = host.toLowerCase()
   return port === 22 ? name : `[${name}]:${port}`
 }
 
-/** The same decision as that of OpenSSH, tried with it. A host that is known without its port is known with it, too. */
+/** Checks a key in the same way as OpenSSH. A key that is known without a port is also accepted with one. */
 export function verdictOn(known: readonly KnownHost[], host: string, port: number, key: Buffer): Verdict {
   const verdict = verdictFor(known, knownName(host, port), key)
   if (verdict !== 'new' || port === 22) return verdict
@@ -49,12 +52,12 @@ function verdictFor(known: readonly KnownHost[], name: string, key: Buffer): Ver
     own.some((each) => each.marker === marker && each.key.equals(key))
   if (isThere('@revoked')) return 'revoked'
   if (isThere(null)) return 'known'
-  // Also one of another kind: clients ask for the kinds that they know
+  // A key of another type also counts as changed, because clients request the types that they know
   if (own.some(({ marker }) => marker === null)) return 'changed'
   return own.some(({ marker }) => marker === '@cert-authority') ? 'certified' : 'new'
 }
 
-/** The kinds of keys that are known of a host. */
+/** Returns the key types that are known for a host. */
 export function knownTypes(known: readonly KnownHost[], host: string, port: number): string[] {
   const names = [knownName(host, port), knownName(host, 22)]
   const own = known.filter((each) => each.marker === null && names.some((name) => isNamed(each.names, name)))
@@ -65,12 +68,12 @@ function isNamed(names: string, name: string): boolean {
   const [, version, salt = '', hash = ''] = names.split('|')
   if (names.startsWith('|')) return version === '1' && hashOf(name, Buffer.from(salt, 'base64')) === hash
   const patterns = names.toLowerCase().split(',')
-  // One that is negated excludes the host, wherever it stands
+  // A negated pattern excludes the host, regardless of its position
   if (patterns.some((each) => each.startsWith('!') && isLike(each.slice(1), name))) return false
   return patterns.some((each) => isLike(each, name))
 }
 
-/** `*` stands for any text and `?` for one character. Both are found without going back more than once for each `*`. */
+/** Matches a pattern in which `*` is any text and `?` is one character, without exponential backtracking. */
 function isLike(pattern: string, name: string): boolean {
   const [first = '', ...parts] = pattern.split('*')
   if (parts.length === 0) return pattern.length === name.length && isAt(pattern, name, 0)
@@ -90,7 +93,7 @@ function isAt(part: string, name: string, at: number): boolean {
   )
 }
 
-/** A line for a file, whose name is hashed if `isHashed`. */
+/** Formats a known_hosts line, hashing the name if `isHashed`. */
 export function knownLine(name: string, key: Buffer, isHashed: boolean): string {
   const salt = randomBytes(20)
   const shown = isHashed ? `|1|${salt.toString('base64')}|${hashOf(name, salt)}` : name

@@ -3,14 +3,17 @@ import type { SshAnswer } from '../ssh-questions.ts'
 import type { Agent, Attempt, Key, Ssh2Package } from './package.ts'
 import type { Settings } from './settings.ts'
 
-/** One way to log in, and the method of which it is one. */
+/** One credential to try, and its authentication method. */
 interface Way {
   readonly method: string
-  /** Null if it cannot be tried. */
+  /** Resolves to the attempt, or to null if the credential is unavailable. */
   prepare(): Promise<Attempt | null>
 }
 
-/** The ways to log in, in the order of ssh's configuration. By default: agent and keys, questions, a password. */
+/**
+ * Tries credentials in the order of ssh's configuration. The default is agent, key files,
+ * keyboard-interactive, then password.
+ */
 export class Login {
   readonly #ways: Way[]
   readonly #username: string
@@ -30,7 +33,7 @@ export class Login {
     const known = agent === null ? [] : [publickey(() => attemptBy(agent, ssh2, settings))]
     const prompt = async (questions: readonly { prompt: string }[]) => {
       const answers: string[] = []
-      // One after the other: each secret is given once
+      // Answer sequentially, because each secret is handed out only once
       for (const question of questions) answers.push(await answer(question.prompt, true))
       return answers
     }
@@ -60,9 +63,9 @@ export class Login {
   }
 
   /**
-   * The next way, or `false` if there is none.
+   * Resolves to the next attempt, or to `false` if none is left.
    *
-   * @param offered the methods that may lead on, or null if the host has not named them yet
+   * @param offered the methods that the host accepts, or null if it has not listed them yet
    */
   async next(offered: readonly string[] | null): Promise<Attempt | false> {
     if (!this.#isBegun || offered === null) {
@@ -79,7 +82,7 @@ export class Login {
   }
 }
 
-/** The key in a file; null if there is none, or if it is encrypted and its passphrase is not known. */
+/** Reads a private key. Resolves to null if the file has none, or if its passphrase is unknown. */
 async function keyIn(file: string, { utils }: Ssh2Package, answer: SshAnswer): Promise<Key | null> {
   const data = await readFile(file).catch(() => null)
   if (data === null) return null
@@ -96,7 +99,7 @@ function privateKeyOf(parsed: Key | Key[]): Key | null {
   return key?.isPrivateKey() ? key : null
 }
 
-/** An agent with its keys, or with those of the configured files if the configuration says so. */
+/** Builds an attempt with the ssh agent's keys. With `IdentitiesOnly`, only the configured keys are used. */
 async function attemptBy(
   path: string,
   ssh2: Ssh2Package,
@@ -123,7 +126,7 @@ async function publicKeys(files: readonly string[]): Promise<string[]> {
   return texts.map((text) => text.split(' ')[1] ?? '')
 }
 
-/** Some agents give keys as bytes. */
+/** Returns a public key in base64. Some agents return keys as raw bytes. */
 function blobOf(given: Key | Buffer, { utils }: Ssh2Package): string {
   const key = Buffer.isBuffer(given) ? utils.parseKey(given) : given
   return key instanceof Error ? '' : ([key].flat()[0]?.getPublicSSH().toString('base64') ?? '')

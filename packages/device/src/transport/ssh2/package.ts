@@ -2,7 +2,7 @@ import type { EventEmitter } from 'node:events'
 import type { Duplex } from 'node:stream'
 import { type Circumstances, DeviceError } from '../../target/errors.ts'
 
-/** What is used of the npm package ssh2, which has no types of its own. */
+/** The parts of the npm package ssh2 that are used here. The package ships no types. */
 export interface Ssh2Package {
   Client: new () => Client
   createAgent(path: string): Agent
@@ -45,7 +45,7 @@ export interface Agent {
   sign(key: Key, data: Buffer, options: object, then: Then<Buffer>): void
 }
 
-/** A way to log in. */
+/** An authentication attempt. */
 export type Attempt = { username: string } & (
   | { type: 'none' }
   | { type: 'password'; password: string }
@@ -57,9 +57,9 @@ export type Attempt = { username: string } & (
     }
 )
 
-/** Loads it when it is needed first: it is the user's to install. */
+/** Loads the package on first use. It is optional, so the user must install it. */
 export async function loadSsh2(about: Circumstances): Promise<Ssh2Package> {
-  // Compilers would look for it if it were written below
+  // A literal name in import() would make compilers try to resolve it
   const name: string = 'ssh2'
   try {
     const loaded: { default: Ssh2Package } = await import(name)

@@ -6,8 +6,9 @@ import type { Resolved } from '../ssh-resolve.ts'
 const ABSOLUTE = / (?=[/~\\]|[A-Za-z]:[/\\]|__PROGRAMDATA__)/
 
 /**
- * The files of an option that takes several. `ssh -G` joins them with spaces, which paths may have, too. So they are taken from the line of
- * the configuration that gives this text. Without such a line they are ssh's defaults, which are absolute.
+ * Returns the files of an option that takes several. `ssh -G` joins them with spaces, which paths may also
+ * contain, so they are split according to the configuration line that produced them. Without such a line they
+ * are ssh's defaults, which are absolute paths.
  *
  * @param own the configuration that ssh was given
  */
@@ -30,7 +31,7 @@ export async function filesOf(option: string, { values, log }: Resolved, own: st
   return (found ?? printed.split(ABSOLUTE)).map(withHome)
 }
 
-/** The words of a line of ssh's configuration, without quotes, escapes and a comment. */
+/** Splits an ssh_config line into words, removing quotes, escapes and any comment. */
 function argumentsOf(text: string): string[] {
   const words: string[] = text.match(/(?:"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|\\.|[^\s"'\\])+/g) ?? []
   const comment = words.findIndex((word) => word.startsWith('#'))
@@ -45,7 +46,7 @@ function argumentsOf(text: string): string[] {
     )
 }
 
-/** A path with `~` or Windows' folder for the system's files at its start. */
+/** Expands a leading `~` or `__PROGRAMDATA__`, the system folder on Windows. */
 export function withHome(path: string): string {
   return path
     .replace(/^~(?=[/\\])/, () => homedir())
@@ -53,7 +54,8 @@ export function withHome(path: string): string {
 }
 
 /**
- * A path with ssh's tokens, such as `%h`, and variables of the environment in it. `ssh -G` leaves those of `IdentityFile` as they are.
+ * Expands ssh's tokens, such as `%h`, and environment variables in a path. `ssh -G` does not expand them in
+ * `IdentityFile`.
  *
  * @param name the host as the user wrote it
  */

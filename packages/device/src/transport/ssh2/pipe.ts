@@ -2,11 +2,11 @@ import { Duplex } from 'node:stream'
 import type { DeviceError } from '../../target/errors.ts'
 import type { Stream } from '../stream.ts'
 
-/** A connection in the form that the package ssh2 wants. */
+/** Adapts a connection to the Duplex stream that the ssh2 package expects. */
 export class Pipe extends Duplex {
-  /** Called when something has been received. */
+  /** Called whenever data is received. */
   progress: () => void = () => {}
-  /** Why it has ended, if not as usual. */
+  /** The cause of an abnormal end, or null. */
   failure: DeviceError | null = null
   readonly #stream: Stream
   readonly #unsent: Buffer[] = []
@@ -30,7 +30,10 @@ export class Pipe extends Duplex {
 
   override _read(): void {}
 
-  /** The package writes each packet in three parts, and each write to a socket is a system call and a segment. */
+  /**
+   * Coalesces writes. ssh2 writes each packet in three parts, and each would cost a system call and a TCP
+   * segment.
+   */
   override _write(bytes: Buffer, _encoding: string, done: () => void): void {
     if (this.#unsent.push(bytes) === 1) process.nextTick(() => this.#send())
     done()

@@ -9,40 +9,40 @@ import { filesOf, withHome, withTokens } from './paths.ts'
 
 export interface SettingsTarget extends SshOptions, SshHost {}
 
-/** What ssh's configuration says about a host, as far as this transport follows it. */
+/** The settings from ssh's configuration that this transport supports. */
 export interface Settings {
   host: string
   port: number
   user: string
-  /** What `known_hosts` calls the host, if that is not its name. */
+  /** The host's name in `known_hosts` (`HostKeyAlias`), or null. */
   alias: string | null
   identities: readonly string[]
-  /** Of an agent, only keys of these files are used. */
+  /** Whether to use only those agent keys that match `identities`. */
   isLimited: boolean
   agent: string | null
-  /** New keys are added to the first one. */
+  /** The user's known_hosts files. New keys are added to the first. */
   knownHosts: readonly string[]
   globalKnownHosts: readonly string[]
   isStrict: boolean
   isHashed: boolean
-  /** The methods of authentication that may be used, in their order. */
+  /** The allowed authentication methods, in order. */
   methods: readonly string[]
   algorithms: Choices
 }
 
-/** Options that change where a connection leads to or whom it trusts, and that this transport does not have. */
+/** Unsupported options that cannot be ignored, because they affect the route or which hosts are trusted. */
 const MISSING = ['proxyjump', 'proxycommand', 'revokedhostkeys', 'knownhostscommand']
 
-/** Each method of authentication, and the option that can forbid it. */
+/** Maps each authentication method to the option that can disable it. */
 const METHODS: ReadonlyMap<string, string> = new Map([
   ['publickey', 'pubkeyauthentication'],
   ['keyboard-interactive', 'kbdinteractiveauthentication'],
   ['password', 'passwordauthentication'],
 ])
 
-/** Asks `ssh -G`, which reads the configuration as for a connection. Without ssh there is no configuration, either. */
+/** Resolves a host's settings with `ssh -G`. If ssh is not installed, the defaults apply. */
 export async function settingsOf(target: SettingsTarget): Promise<Settings> {
-  // The package has old algorithms that ssh may have lost
+  // Legacy algorithms are added later, because ssh2 supports some that ssh may have dropped
   const config = await sshConfig({ ...target, legacy: false })
   const resolved = await resolveConfig(config, target)
   if (resolved === null) return defaultsFor(target)

@@ -14,16 +14,19 @@ import { type Settings, type SettingsTarget, settingsOf } from './settings.ts'
 
 export interface Ssh2Target extends SettingsTarget {
   answer: SshAnswer
-  /** What runs instead of a terminal. */
+  /** The subsystem or command to run instead of a terminal. */
   request?: Request
-  /** The connection to a host and port, which the configuration may have changed. */
+  /** Creates the underlying connection. The configuration may have changed the host and port. */
   connect(host: string, port: number): Stream
 }
 
-/** No size, as without a terminal of one's own: nothing is broken into lines or pages. */
+/**
+ * A terminal of size zero, as ssh requests when it has no local terminal. Output is then neither wrapped nor
+ * paged.
+ */
 const WINDOW = { term: 'dumb', cols: 0, rows: 0, width: 0, height: 0 }
 
-/** The client of the npm package ssh2, in this process. */
+/** An in-process ssh connection that uses the npm package ssh2. */
 export class Ssh2 implements Channel {
   isLoggedIn = false
   errors = ''
@@ -78,7 +81,7 @@ export class Ssh2 implements Channel {
     })
   }
 
-  /** Resolves when there is a terminal. */
+  /** Resolves when the session's channel is open. */
   #watch(client: Client, pipe: Pipe, listener: Listener, signal: AbortSignal): Promise<void> {
     const { about, connectTimeout, request } = this.#target
     return new Promise((resolve, reject) => {

@@ -5,7 +5,7 @@ import { isWindows } from '../target/platform.ts'
  * Endpoints that only the current user can reach: inproc, and IPC socket files. Abstract names (@…) have no
  * file permissions, and on Windows no mode protects the file.
  */
-const PRIVATE = isWindows ? /^inproc:/ : /^(?:ipc:\/\/(?!@)|inproc:)/
+const PRIVATE_ENDPOINT = isWindows ? /^inproc:/ : /^(?:ipc:\/\/(?!@)|inproc:)/
 
 /**
  * Checks that only known programs can use the devices, because an agent logs in on behalf of its callers.
@@ -21,7 +21,7 @@ export function checkAccess({
   authentication,
   insecure,
 }: DaemonOptions): void {
-  const open = [address].flat().find((each) => !PRIVATE.test(each))
+  const open = [address].flat().find((each) => !PRIVATE_ENDPOINT.test(each))
   if (open === undefined || insecure === true) return
   const advice = 'With insecure: true, anyone who can connect may use the devices'
   if (certificate === undefined)

@@ -7,10 +7,17 @@ import { emitWarning, type Warning } from '../device/warnings.ts'
 import type { Inventory } from '../inventory/inventory.ts'
 import { checkAccess } from './access.ts'
 import { ClaimedDevices } from './claimed-devices.ts'
-import { failureToSend, noticed } from './failures.ts'
-import { type AgentApi, type Answer, changeOptionsFrom, DEVICES, optionsFrom, VERSION } from './messages.ts'
-import { tablesOf } from './tables.ts'
-import { copyFor } from './transfers.ts'
+import { serializeError, throwUnreadWarning } from './failures.ts'
+import {
+  type AgentApi,
+  type AgentResult,
+  API_VERSION,
+  DEVICE_INTERFACE,
+  restoreChangeOptions,
+  restoreOptions,
+} from './messages.ts'
+import { buildTables } from './tables.ts'
+import { serveTransfer } from './transfers.ts'
 
 /** The options of an agent: the daemon options of `@czmq/remote`, plus the devices. Times are in ms. */
 export interface AgentOptions extends DaemonOptions {
@@ -32,9 +39,9 @@ export interface AgentOptions extends DaemonOptions {
   lease?: number
 }
 
-const LEASE = 15_000
-const GRACE = 5000
-const EVERY = 300_000
+const DEFAULT_LEASE_MS = 15_000
+const DEFAULT_GRACE_MS = 5000
+const DEFAULT_FACTS_INTERVAL_MS = 300_000
 
 /**
  * Drives devices on behalf of remote programs, which find them with `devices()`. Agents with the same
@@ -61,14 +68,24 @@ export class Agent implements AsyncDisposable {
    * @throws ConfigurationError (rejects with) if access to the devices is unrestricted, or an option is
    *   invalid
    */
-  static async start({ devices, facts, every = EVERY, ...given }: AgentOptions): Promise<Agent> {
+  static async start({
+    devices,
+    facts,
+    every = DEFAULT_FACTS_INTERVAL_MS,
+    ...given
+  }: AgentOptions): Promise<Agent> {
     checkAccess(given)
-    const options = { lease: LEASE, grace: GRACE, service: `/agent/${hostname()}/${process.pid}`, ...given }
+    const options = {
+      lease: DEFAULT_LEASE_MS,
+      grace: DEFAULT_GRACE_MS,
+      service: `/agent/${hostname()}/${process.pid}`,
+      ...given,
+    }
     const { nameserver, certificate, discovery, context: sockets, lease, grace } = options
     const daemon = await Daemon.start({
       metrics: true,
       ...options,
-      data: { ...given.data, ...ClaimedDevices.dataFor(devices), [TABLES]: DEVICES },
+      data: { ...given.data, ...ClaimedDevices.registrationData(devices), [TABLES]: DEVICE_INTERFACE },
     })
     const context = new Context({
       nameserver,
@@ -81,7 +98,7 @@ export class Agent implements AsyncDisposable {
     const { service, boot } = daemon
     const claimed = new ClaimedDevices({ context, service, boot, devices, lease, grace, facts, every })
     const agent = new Agent(daemon, context, claimed)
-    daemon.provide(DEVICES, agent.#api(devices))
+    daemon.provide(DEVICE_INTERFACE, agent.#createApi(devices))
     claimed.start()
     return agent
   }
@@ -106,12 +123,12 @@ export class Agent implements AsyncDisposable {
     return this.#claimed.driving
   }
 
-  #api(devices: Inventory): AgentApi & TablesApi {
+  #createApi(devices: Inventory): AgentApi & TablesApi {
     const names = new Set([...devices].map(({ name }) => name))
     const drive = async <T>(
       name: string,
       work: (device: Device, signal: AbortSignal) => Promise<T>,
-    ): Promise<Answer<T>> => {
+    ): Promise<AgentResult<T>> => {
       const warnings: Warning[] = []
       try {
         // Throws if the device's inventory entry is invalid
@@ -126,48 +143,48 @@ export class Agent implements AsyncDisposable {
         return { value, mode, reached, warnings }
       } catch (error) {
         for (const each of warnings) emitWarning(name, each)
-        throw failureToSend(error)
+        throw serializeError(error)
       }
     }
-    const done = async (work: Promise<void>): Promise<null> => {
+    const toNull = async (work: Promise<void>): Promise<null> => {
       await work
       return null
     }
     return {
-      version: () => VERSION,
+      version: () => API_VERSION,
       has: (name) => names.has(name),
-      tables: () => tablesOf(this.#claimed.held, names.size),
+      tables: () => buildTables(this.#claimed.held, names.size),
       call: (name, command, options) =>
-        drive(name, (device, signal) => device(command, optionsFrom(options, signal))),
+        drive(name, (device, signal) => device(command, restoreOptions(options, signal))),
       run: (name, command, options) =>
         drive(name, async (device, signal) =>
-          Reply.partsOf(await device.run(command, optionsFrom(options, signal))),
+          Reply.partsOf(await device.run(command, restoreOptions(options, signal))),
         ),
       configure: (name, lines, sent) =>
         drive(name, async (device, signal) =>
-          (await device.configure(lines, changeOptionsFrom(sent, signal))).map(Reply.partsOf),
+          (await device.configure(lines, restoreChangeOptions(sent, signal))).map(Reply.partsOf),
         ),
       confirm: (name, sent) =>
         drive(name, async (device, signal) =>
-          (await device.confirm(changeOptionsFrom(sent, signal))).map(Reply.partsOf),
+          (await device.confirm(restoreChangeOptions(sent, signal))).map(Reply.partsOf),
         ),
       diff: (name, wanted) => drive(name, (device) => device.diff(wanted)),
       save: async (name, options, readsWarnings) =>
-        noticed(
+        throwUnreadWarning(
           name,
-          await drive(name, (device, signal) => done(device.save(changeOptionsFrom(options, signal)))),
+          await drive(name, (device, signal) => toNull(device.save(restoreChangeOptions(options, signal)))),
           readsWarnings,
         ),
       backup: (name, sent) =>
         drive(name, (device, signal) =>
-          device.backup({ ...optionsFrom(sent, signal), secrets: sent?.secrets ?? 'keep' }),
+          device.backup({ ...restoreOptions(sent, signal), secrets: sent?.secrets ?? 'keep' }),
         ),
       detect: (name) => drive(name, (device) => device.detect()),
-      transfer: (name, sent) => drive(name, (device, signal) => copyFor(device, sent, signal)),
-      enter: (name, mode) => drive(name, (device) => done(device.enter(mode))),
-      open: (name) => drive(name, (device) => done(device.open())),
+      transfer: (name, sent) => drive(name, (device, signal) => serveTransfer(device, sent, signal)),
+      enter: (name, mode) => drive(name, (device) => toNull(device.enter(mode))),
+      open: (name) => drive(name, (device) => toNull(device.open())),
       close: async (name, readsWarnings) =>
-        noticed(name, await drive(name, (device) => done(device.close())), readsWarnings),
+        throwUnreadWarning(name, await drive(name, (device) => toNull(device.close())), readsWarnings),
     }
   }
 

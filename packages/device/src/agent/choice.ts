@@ -5,20 +5,20 @@ import type { Inventory } from '../inventory/inventory.ts'
  * Chooses the agent for a device by rendezvous hashing: the highest hash of both names wins. All agents make
  * the same choice, and an agent that joins or leaves does not move devices between the others.
  */
-export function chosenFor(device: string, agents: Iterable<string>): string | undefined {
+export function chooseAgent(device: string, agents: Iterable<string>): string | undefined {
   let best: string | undefined
-  let most = ''
+  let bestWeight = ''
   for (const agent of agents) {
     const weight = createHash('sha256').update(`${agent}\n${device}`).digest('hex')
-    if (weight <= most) continue
+    if (weight <= bestWeight) continue
     best = agent
-    most = weight
+    bestWeight = weight
   }
   return best
 }
 
 /** Returns a hash of the device names, which identifies agents with the same inventory. */
-export function groupOf(devices: Inventory): string {
+export function hashInventory(devices: Inventory): string {
   const names = [...devices].map(({ name }) => name).sort()
   return createHash('sha256').update(JSON.stringify(names)).digest('base64url').slice(0, 22)
 }

@@ -1,13 +1,13 @@
 import { type Context, Moved, type NameRecord } from '@czmq/remote'
 import type { Inventory } from '../inventory/inventory.ts'
-import { chosenFor, groupOf } from './choice.ts'
-import { Claims, PREFIX } from './claims.ts'
-import { Facts, type FactsOptions } from './facts.ts'
+import { chooseAgent, hashInventory } from './choice.ts'
+import { Claims, DEVICE_PREFIX } from './claims.ts'
+import { type FactsOptions, FactsReader } from './facts.ts'
 import { Holders } from './holders.ts'
 import { ManagedDevice } from './managed-device.ts'
-import { DEVICES } from './messages.ts'
-import { Records } from './records.ts'
-import { Repeated } from './repeated.ts'
+import { DEVICE_INTERFACE } from './messages.ts'
+import { RecordMirror } from './records.ts'
+import { CoalescedTask } from './repeated.ts'
 
 export interface ClaimedDevicesOptions extends FactsOptions {
   readonly context: Context
@@ -30,30 +30,30 @@ export class ClaimedDevices {
   readonly #claims: Claims
   readonly #holders: Holders
   readonly #managed = new Map<string, ManagedDevice>()
-  readonly #facts: Facts
-  readonly #agents = new Records(() => this.#ask())
-  readonly #names = new Records((record, isThere) => this.#seen(record, isThere))
-  readonly #turns = new Repeated(() => this.#settle())
+  readonly #facts: FactsReader
+  readonly #agents = new RecordMirror(() => this.#requestReconcile())
+  readonly #deviceRecords = new RecordMirror((record, isPresent) => this.#onDeviceRecord(record, isPresent))
+  readonly #reconciler = new CoalescedTask(() => this.#reconcile())
   /** Devices whose last command has finished and that can now be released. */
   readonly #finished = new Set<string>()
-  readonly #leaving = new Set<Promise<void>>()
+  readonly #handovers = new Set<Promise<void>>()
   readonly #warned = new Set<string>()
   #timers: readonly NodeJS.Timeout[] = []
-  #self: NameRecord | undefined
-  #chosen: { readonly by: string; readonly names: ReadonlySet<string> } = { by: '', names: new Set() }
+  #ownRecord: NameRecord | undefined
+  #assignment: { readonly by: string; readonly names: ReadonlySet<string> } = { by: '', names: new Set() }
   #isEnding = false
 
   constructor(options: ClaimedDevicesOptions) {
     this.#options = options
-    this.#group = groupOf(options.devices)
+    this.#group = hashInventory(options.devices)
     this.#claims = new Claims(options.context, options.lease)
     this.#holders = new Holders(options.context, options.lease)
-    this.#facts = new Facts(options, this.#managed, (name) => this.#tellSoon(name))
+    this.#facts = new FactsReader(options, this.#managed, (name) => this.#renewSoon(name))
   }
 
   /** Returns the registration data by which other agents recognise one with the same inventory. */
-  static dataFor(devices: Inventory): { inventory: string } {
-    return { inventory: groupOf(devices) }
+  static registrationData(devices: Inventory): { inventory: string } {
+    return { inventory: hashInventory(devices) }
   }
 
   get driving(): string[] {
@@ -67,13 +67,13 @@ export class ClaimedDevices {
 
   start(): void {
     const { context, lease } = this.#options
-    const follow = (records: Records, filter: object): void =>
+    const follow = (records: RecordMirror, filter: object): void =>
       void records.follow(context, filter).catch((error) => this.#warn(error))
-    follow(this.#agents, { interface: DEVICES })
-    follow(this.#names, { prefix: PREFIX })
+    follow(this.#agents, { interface: DEVICE_INTERFACE })
+    follow(this.#deviceRecords, { prefix: DEVICE_PREFIX })
     this.#timers = [
-      setInterval(() => this.#ask(), lease / 3),
-      setInterval(() => this.#dropLapsed(), lease / 12),
+      setInterval(() => this.#requestReconcile(), lease / 3),
+      setInterval(() => this.#dropExpired(), lease / 12),
     ]
   }
 
@@ -84,39 +84,39 @@ export class ClaimedDevices {
     return managed
   }
 
-  #ask(): void {
-    void this.#turns.ask()
+  #requestReconcile(): void {
+    void this.#reconciler.request()
   }
 
   /**
    * Handles a change to a device's record. A record disappears if it was released, or if a nameserver lost
    * it.
    */
-  #seen({ service, boot }: NameRecord, isThere: boolean): void {
-    const name = service.slice(PREFIX.length)
-    if (isThere && boot !== this.#options.boot) this.#holders.see(name)
-    if (isThere || !this.#chosen.names.has(name)) return
-    this.#tellSoon(name)
+  #onDeviceRecord({ service, boot }: NameRecord, isPresent: boolean): void {
+    const name = service.slice(DEVICE_PREFIX.length)
+    if (isPresent && boot !== this.#options.boot) this.#holders.recordHolder(name)
+    if (isPresent || !this.#assignment.names.has(name)) return
+    this.#renewSoon(name)
   }
 
-  #tellSoon(name: string): void {
+  #renewSoon(name: string): void {
     this.#claims.renewSoon(name)
-    this.#ask()
+    this.#requestReconcile()
   }
 
-  async #settle(): Promise<void> {
+  async #reconcile(): Promise<void> {
     const { service, boot } = this.#options
-    await Promise.all([...this.#finished].map((name) => this.#giveBack(name)))
+    await Promise.all([...this.#finished].map((name) => this.#release(name)))
     const record = this.#agents.get(service)
-    if (record?.boot === boot) this.#self = record
-    const self = this.#self
+    if (record?.boot === boot) this.#ownRecord = record
+    const self = this.#ownRecord
     // This agent is not registered yet, so the others cannot see it
     if (self === undefined) return
-    const wanted = this.#wanted()
+    const wanted = this.#assignedDevices()
     for (const [name, managed] of this.#managed)
       if (!wanted.has(name) && !managed.isEnding) this.#handOver(name, managed)
     const others = [...wanted].filter((name) => !this.#managed.has(name))
-    const forgotten = await this.#holders.forgotten(others)
+    const forgotten = await this.#holders.findForgotten(others)
     const all = [...this.#managed.keys(), ...others.filter((name) => !forgotten.has(name))]
     await Promise.all(all.map((name) => this.#renew(name, self)))
     this.#facts.read()
@@ -126,17 +126,19 @@ export class ClaimedDevices {
    * Returns the devices assigned to this agent. All agents with the same inventory compute the same
    * assignment.
    */
-  #wanted(): ReadonlySet<string> {
+  #assignedDevices(): ReadonlySet<string> {
     const { service, devices } = this.#options
     if (this.#isEnding) return new Set()
     const others = [...this.#agents].filter(({ data }) => data?.inventory === this.#group)
     const agents = [...new Set([service, ...others.map((each) => each.service)])].sort()
     const by = JSON.stringify(agents)
-    if (by !== this.#chosen.by) {
-      const names = [...devices].map(({ name }) => name).filter((name) => chosenFor(name, agents) === service)
-      this.#chosen = { by, names: new Set(names) }
+    if (by !== this.#assignment.by) {
+      const names = [...devices]
+        .map(({ name }) => name)
+        .filter((name) => chooseAgent(name, agents) === service)
+      this.#assignment = { by, names: new Set(names) }
     }
-    return this.#chosen.names
+    return this.#assignment.names
   }
 
   async #renew(name: string, { address, key }: NameRecord): Promise<void> {
@@ -157,20 +159,20 @@ export class ClaimedDevices {
 
   #handOver(name: string, managed: ManagedDevice): void {
     const leaving = managed.end(this.#options.grace).then(() => {
-      this.#leaving.delete(leaving)
+      this.#handovers.delete(leaving)
       if (this.#managed.get(name) === managed) this.#finished.add(name)
-      this.#ask()
+      this.#requestReconcile()
     })
-    this.#leaving.add(leaving)
+    this.#handovers.add(leaving)
   }
 
-  async #giveBack(name: string): Promise<void> {
+  async #release(name: string): Promise<void> {
     this.#finished.delete(name)
     this.#managed.delete(name)
     await this.#claims.release(name, this.#options.boot)
   }
 
-  #dropLapsed(): void {
+  #dropExpired(): void {
     for (const name of this.#managed.keys()) if (!this.#claims.isHeld(name)) this.#drop(name)
   }
 
@@ -193,9 +195,9 @@ export class ClaimedDevices {
   /** Releases all devices, each as soon as its command has finished. */
   async end(): Promise<void> {
     this.#isEnding = true
-    await this.#turns.ask()
-    await Promise.all(this.#leaving)
-    await this.#turns.ask()
+    await this.#reconciler.request()
+    await Promise.all(this.#handovers)
+    await this.#reconciler.request()
     for (const each of this.#timers) clearInterval(each)
     await this.#facts.end()
   }

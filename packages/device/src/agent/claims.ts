@@ -8,21 +8,21 @@ import {
   type NameserverApi,
   NameTaken,
 } from '@czmq/remote'
-import { type Moment, now, since } from './clock.ts'
+import { elapsedSince, type Moment, now } from './clock.ts'
 
 /** The prefix of device names at the nameservers. */
-export const PREFIX = '/device/'
+export const DEVICE_PREFIX = '/device/'
 
 /**
  * An agent stops sending after this fraction of its lease without a renewal. Another agent gets the device
  * only after the whole lease.
  */
-const SURE = 2 / 3
+const SAFE_LEASE_FRACTION = 2 / 3
 /**
  * A claim is renewed after this fraction of the lease. It is below 1/3, the interval at which claims are
  * checked.
  */
-const FRESH = 1 / 4
+const RENEW_FRACTION = 1 / 4
 
 /** The address of the agent that holds a device, and its data about the device. */
 export type Claimant = Pick<NameRecord, 'address' | 'key' | 'boot' | 'data'>
@@ -34,7 +34,7 @@ export type Claimant = Pick<NameRecord, 'address' | 'key' | 'boot' | 'data'>
 export class Claims {
   readonly #context: Context
   readonly #lease: number
-  readonly #renewed = new Map<string, Moment>()
+  readonly #renewedAt = new Map<string, Moment>()
   readonly #due = new Set<string>()
 
   constructor(context: Context, lease: number) {
@@ -43,14 +43,16 @@ export class Claims {
   }
 
   isHeld(device: string): boolean {
-    const renewed = this.#renewed.get(device)
-    return renewed !== undefined && since(renewed) < this.#lease * SURE
+    const renewed = this.#renewedAt.get(device)
+    return renewed !== undefined && elapsedSince(renewed) < this.#lease * SAFE_LEASE_FRACTION
   }
 
   /** Returns whether the claim is too recent to need renewal. */
   isFresh(device: string): boolean {
-    const renewed = this.#renewed.get(device)
-    return renewed !== undefined && !this.#due.has(device) && since(renewed) < this.#lease * FRESH
+    const renewed = this.#renewedAt.get(device)
+    return (
+      renewed !== undefined && !this.#due.has(device) && elapsedSince(renewed) < this.#lease * RENEW_FRACTION
+    )
   }
 
   /** Marks a claim for renewal, because its data changed or a nameserver lost it. */
@@ -66,36 +68,38 @@ export class Claims {
    * @throws AccessDenied or BadRequest if a nameserver refuses the registration for another reason
    */
   async renew(device: string, { data, ...about }: Claimant): Promise<boolean> {
-    const begun = now()
+    const startedAt = now()
     this.#due.delete(device)
     const { address, ...options } = { ...about, ...(data && { data }) }
     const claim = { ...options, lease: this.#lease, safe: true, exclusive: true }
-    const answers = await this.#ask((each) => each.register(address, [], PREFIX + device, claim))
+    const answers = await this.#callNameservers((each) =>
+      each.register(address, [], DEVICE_PREFIX + device, claim),
+    )
     const refusals = answers.flatMap((each) => (each.status === 'rejected' ? [each.reason as unknown] : []))
     const refusal = refusals.find((each) => REFUSALS.some((kind) => each instanceof kind))
     if (refusal === undefined) {
-      if (refusals.length < answers.length) this.#renewed.set(device, begun)
+      if (refusals.length < answers.length) this.#renewedAt.set(device, startedAt)
       return true
     }
     // Different nameservers may have granted the name to different agents
     if (refusals.length < answers.length) await this.release(device, about.boot)
-    this.#renewed.delete(device)
+    this.#renewedAt.delete(device)
     if (refusal instanceof NameTaken) return false
     throw refusal
   }
 
   /** Releases a device, so that another agent can claim it at once. */
   async release(device: string, boot: string): Promise<void> {
-    this.#renewed.delete(device)
-    await this.#ask((each) => each.unregister(PREFIX + device, boot))
+    this.#renewedAt.delete(device)
+    await this.#callNameservers((each) => each.unregister(DEVICE_PREFIX + device, boot))
   }
 
-  #ask<Result>(
-    question: (nameserver: ReturnType<Claims['nameserverAt']>) => PromiseLike<Result>,
+  #callNameservers<Result>(
+    request: (nameserver: ReturnType<Claims['nameserverAt']>) => PromiseLike<Result>,
   ): Promise<PromiseSettledResult<Awaited<Result>>[]> {
     // Skip nameservers that discovery has not found yet: they have no address
     const known = this.#context.nameservers.filter((each) => each.includes('://'))
-    return Promise.allSettled(known.map(async (each) => question(this.nameserverAt(each))))
+    return Promise.allSettled(known.map(async (each) => request(this.nameserverAt(each))))
   }
 
   private nameserverAt(address: string) {

@@ -12,6 +12,6 @@ export function now(): Moment {
  * Returns the ms elapsed since `moment`, by whichever clock has advanced more. The monotonic clock stops
  * while a virtual machine or laptop is suspended, and the wall clock can be set back.
  */
-export function since({ monotonic, wall }: Moment): number {
+export function elapsedSince({ monotonic, wall }: Moment): number {
   return Math.max(performance.now() - monotonic, Date.now() - wall)
 }

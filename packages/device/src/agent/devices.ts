@@ -1,7 +1,7 @@
 import type { Context, NameRecord } from '@czmq/remote'
 import type { Device } from '../device/device.ts'
-import { PREFIX } from './claims.ts'
-import { remoteDevice } from './remote-device.ts'
+import { DEVICE_PREFIX } from './claims.ts'
+import { createRemoteDevice } from './remote-device.ts'
 
 /** A device that an agent drives. */
 export interface Known {
@@ -42,28 +42,28 @@ export interface Devices {
  * console.log(await all.get('sw7')('show clock'))
  */
 export function devices(context: Context): Devices {
-  const made = new Map<string, Device>()
+  const proxies = new Map<string, Device>()
   return {
     get: (name) => {
       if (typeof name !== 'string' || name === '')
         throw new TypeError('The name of a device must be a string')
-      const device = made.get(name) ?? remoteDevice(context, name)
-      made.set(name, device)
+      const device = proxies.get(name) ?? createRemoteDevice(context, name)
+      proxies.set(name, device)
       return device
     },
-    list: async () => (await context.list({ prefix: PREFIX })).map(knownOf),
+    list: async () => (await context.list({ prefix: DEVICE_PREFIX })).map(parseDeviceRecord),
     watch: async function* (options) {
-      for await (const { type, record } of context.watch({ prefix: PREFIX }, options))
-        yield { type, device: knownOf(record) }
+      for await (const { type, record } of context.watch({ prefix: DEVICE_PREFIX }, options))
+        yield { type, device: parseDeviceRecord(record) }
     },
   }
 }
 
 /** Converts a nameserver record, checking each field because any program may have registered it. */
-function knownOf({ service, data = {} }: NameRecord): Known {
+function parseDeviceRecord({ service, data = {} }: NameRecord): Known {
   const { agent, facts, problem } = data
   return {
-    name: service.slice(PREFIX.length),
+    name: service.slice(DEVICE_PREFIX.length),
     agent: typeof agent === 'string' ? agent : '',
     facts: typeof facts === 'object' && facts !== null ? (facts as Known['facts']) : {},
     ...(typeof problem === 'string' && { problem }),

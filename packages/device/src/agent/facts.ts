@@ -1,7 +1,7 @@
 import type { Device } from '../device/device.ts'
 import type { Inventory } from '../inventory/inventory.ts'
-import type { About, ManagedDevice } from './managed-device.ts'
-import { Repeated } from './repeated.ts'
+import type { ManagedDevice, PublishedFacts } from './managed-device.ts'
+import { CoalescedTask } from './repeated.ts'
 
 export interface FactsOptions {
   readonly devices: Inventory
@@ -11,15 +11,15 @@ export interface FactsOptions {
 }
 
 /** A nameserver stores 16,384 characters per name, and the agent needs some of them itself. */
-const LONGEST = 16_000
+const MAX_FACTS_LENGTH = 16_000
 
 /** Reads the facts of each device when the agent claims it, and periodically after that. */
-export class Facts {
+export class FactsReader {
   readonly #options: FactsOptions
   readonly #managed: ReadonlyMap<string, ManagedDevice>
-  readonly #changed: (device: string) => void
-  readonly #turns = new Repeated(() => this.#readDue())
-  readonly #read = new WeakMap<ManagedDevice, number>()
+  readonly #onChange: (device: string) => void
+  readonly #reader = new CoalescedTask(() => this.#readDue())
+  readonly #readAt = new WeakMap<ManagedDevice, number>()
   readonly #ended = new AbortController()
   #timer: NodeJS.Timeout | undefined
 
@@ -31,27 +31,27 @@ export class Facts {
   ) {
     this.#options = options
     this.#managed = managed
-    this.#changed = changed
+    this.#onChange = changed
   }
 
   /** Reads the facts that are due, and starts the timer for later reads. */
   read(): void {
     if (this.#options.facts === undefined || this.#ended.signal.aborted) return
-    void this.#turns.ask()
+    void this.#reader.request()
     this.#timer ??= setInterval(() => this.read(), this.#options.every)
   }
 
   async #readDue(): Promise<void> {
     const { facts, devices, every } = this.#options
     const due = [...this.#managed].filter(
-      ([, each]) => performance.now() - (this.#read.get(each) ?? -every) >= every * 0.9,
+      ([, each]) => performance.now() - (this.#readAt.get(each) ?? -every) >= every * 0.9,
     )
     if (facts === undefined || due.length === 0 || this.#ended.signal.aborted) return
     const names = new Map(due)
-    for (const each of names.values()) this.#read.set(each, performance.now())
+    for (const each of names.values()) this.#readAt.set(each, performance.now())
     const { signal } = this.#ended
     const some = devices.filter(({ name }) => names.has(name))
-    for await (const { device, value, error } of some.run(async (each) => aboutOf(await facts(each)), {
+    for await (const { device, value, error } of some.run(async (each) => validateFacts(await facts(each)), {
       signal,
     })) {
       const managed = names.get(device)
@@ -59,22 +59,22 @@ export class Facts {
       const about = value ?? { facts: managed.about.facts, problem: error?.message ?? '' }
       if (JSON.stringify(about) === JSON.stringify(managed.about)) continue
       managed.about = about
-      this.#changed(device)
+      this.#onChange(device)
     }
   }
 
   async end(): Promise<void> {
     clearInterval(this.#timer)
     this.#ended.abort()
-    await this.#turns.ask()
+    await this.#reader.request()
   }
 }
 
-function aboutOf(facts: unknown): About {
+function validateFacts(facts: unknown): PublishedFacts {
   const text = JSON.stringify(facts)
   if (typeof facts !== 'object' || facts === null || Array.isArray(facts))
     throw new TypeError('The facts are not an object')
-  if (text.length > LONGEST)
-    throw new RangeError(`The facts have ${text.length} characters of JSON; ${LONGEST} are allowed`)
-  return { facts: JSON.parse(text) as About['facts'] }
+  if (text.length > MAX_FACTS_LENGTH)
+    throw new RangeError(`The facts have ${text.length} characters of JSON; ${MAX_FACTS_LENGTH} are allowed`)
+  return { facts: JSON.parse(text) as PublishedFacts['facts'] }
 }

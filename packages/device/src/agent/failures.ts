@@ -34,10 +34,10 @@ import {
   Unreachable,
   UnsupportedProtocol,
 } from '../target/errors.ts'
-import type { Answer } from './messages.ts'
+import type { AgentResult } from './messages.ts'
 
 /** The error classes that have no fields beyond those of `DeviceError`. */
-const CLASSES: readonly (new (message: string, about: Circumstances) => DeviceError)[] = [
+const PLAIN_ERROR_CLASSES: readonly (new (message: string, about: Circumstances) => DeviceError)[] = [
   AuthenticationFailed,
   Cancelled,
   ConnectionLost,
@@ -60,17 +60,17 @@ const CLASSES: readonly (new (message: string, about: Circumstances) => DeviceEr
 ]
 
 /** The fields of an error other than its message and class name. */
-interface Details extends Omit<Circumstances, 'cause'> {
+interface ErrorDetails extends Omit<Circumstances, 'cause'> {
   readonly changed?: boolean
   readonly reply?: ReplyParts
   readonly replies?: readonly ReplyParts[]
 }
 
 /** Converts an error to the form that an agent throws to its caller. */
-export function failureToSend(error: unknown): unknown {
+export function serializeError(error: unknown): unknown {
   if (!(error instanceof DeviceError)) return error
   const { device, hop, state, screen, delivered } = error
-  const data: Details = {
+  const data: ErrorDetails = {
     ...{ device, hop, state, screen, delivered },
     ...(error instanceof HostKeyRefused && { changed: error.changed }),
     ...(error instanceof CommandFailed && {
@@ -85,22 +85,26 @@ export function failureToSend(error: unknown): unknown {
  * Throws the first warning as an error if the client ignores warnings, as early builds of 0.1.0 do. Such a
  * client would otherwise treat a call without a result as a success.
  */
-export function noticed(device: string, answer: Answer<null>, readsWarnings = false): Answer<null> {
+export function throwUnreadWarning(
+  device: string,
+  answer: AgentResult<null>,
+  readsWarnings = false,
+): AgentResult<null> {
   const [warning] = answer.warnings ?? []
   if (readsWarnings || warning === undefined) return answer
-  throw failureToSend(new DeviceError(warning.message, { device, delivered: 'unknown' }))
+  throw serializeError(new DeviceError(warning.message, { device, delivered: 'unknown' }))
 }
 
 /** Converts the error of a failed call, whether it arose in the agent or in transit. */
-export function failureFrom(cause: unknown, device: string): unknown {
+export function deserializeError(cause: unknown, device: string): unknown {
   if (!(cause instanceof RemoteError)) return cause
   const { message, type, data } = cause
-  if (isDetails(data)) return fromAgent(message, type, { ...data, cause })
+  if (isErrorDetails(data)) return rebuildError(message, type, { ...data, cause })
   const about = { device, cause }
   if (cause instanceof RemotelyCancelled)
     return new Cancelled('The signal was aborted', { ...about, delivered: 'unknown' })
   if (cause instanceof ServiceNotAvailable) return new Unreachable(message, about)
-  if (LOST.some((each) => cause instanceof each))
+  if (CONNECTION_ERRORS.some((each) => cause instanceof each))
     return new ConnectionLost(`The agent that drives ${device} was lost: ${message}`, {
       ...about,
       delivered: 'unknown',
@@ -111,25 +115,29 @@ export function failureFrom(cause: unknown, device: string): unknown {
 }
 
 /** Errors after which it is unknown whether the agent ran the command. */
-const LOST = [RemotelyLost, Gone, SessionExpired, TimedOut]
+const CONNECTION_ERRORS = [RemotelyLost, Gone, SessionExpired, TimedOut]
 
-function fromAgent(
+function rebuildError(
   message: string,
   type: string,
-  { changed, reply, replies = [], ...about }: Details & { cause: RemoteError },
+  { changed, reply, replies = [], ...about }: ErrorDetails & { cause: RemoteError },
 ): DeviceError {
   if (reply !== undefined)
-    return new CommandFailed(message, { ...about, reply: replyFrom(reply), replies: replies.map(replyFrom) })
+    return new CommandFailed(message, {
+      ...about,
+      reply: rebuildReply(reply),
+      replies: replies.map(rebuildReply),
+    })
   if (changed !== undefined) return new HostKeyRefused(message, { ...about, changed })
-  const Class = CLASSES.find(({ name }) => name === type) ?? DeviceError
+  const Class = PLAIN_ERROR_CLASSES.find(({ name }) => name === type) ?? DeviceError
   return new Class(message, about)
 }
 
 /** Rebuilds a reply from the fields that the agent sent. */
-export function replyFrom({ platform, ...parts }: ReplyParts): Reply {
+export function rebuildReply({ platform, ...parts }: ReplyParts): Reply {
   return new Reply(parts, platform)
 }
 
-function isDetails(data: unknown): data is Details {
+function isErrorDetails(data: unknown): data is ErrorDetails {
   return typeof data === 'object' && data !== null && 'device' in data && 'delivered' in data
 }

@@ -1,5 +1,5 @@
 import { type Context, call } from '@czmq/remote'
-import { type Moment, now, since } from './clock.ts'
+import { elapsedSince, type Moment, now } from './clock.ts'
 
 /**
  * Tracks when other agents were last seen holding each device. After a restart, an in-memory nameserver
@@ -8,7 +8,7 @@ import { type Moment, now, since } from './clock.ts'
 export class Holders {
   readonly #context: Context
   readonly #lease: number
-  readonly #told = new Map<string, Moment>()
+  readonly #seenAt = new Map<string, Moment>()
 
   constructor(context: Context, lease: number) {
     this.#context = context
@@ -16,26 +16,26 @@ export class Holders {
   }
 
   /** Records that another agent holds the device. */
-  see(device: string): void {
-    this.#told.set(device, now())
+  recordHolder(device: string): void {
+    this.#seenAt.set(device, now())
   }
 
   /** Returns the devices that another agent may still hold without the nameserver's knowledge. */
-  async forgotten(devices: readonly string[]): Promise<ReadonlySet<string>> {
-    const told = new Map(devices.flatMap((each) => this.#agedOf(each)))
-    if (told.size === 0) return new Set()
-    const uptime = await this.#uptime()
+  async findForgotten(devices: readonly string[]): Promise<ReadonlySet<string>> {
+    const ages = new Map(devices.flatMap((each) => this.#ageEntry(each)))
+    if (ages.size === 0) return new Set()
+    const uptime = await this.#fetchUptime()
     if (uptime >= this.#lease) return new Set()
-    return new Set([...told].flatMap(([device, age]) => (age > uptime ? [device] : [])))
+    return new Set([...ages].flatMap(([device, age]) => (age > uptime ? [device] : [])))
   }
 
-  #agedOf(device: string): [string, number][] {
-    const moment = this.#told.get(device)
-    return moment === undefined ? [] : [[device, since(moment)]]
+  #ageEntry(device: string): [string, number][] {
+    const moment = this.#seenAt.get(device)
+    return moment === undefined ? [] : [[device, elapsedSince(moment)]]
   }
 
   /** Returns the nameserver's uptime in ms, or 0 if it does not reply. It grants no names in that case. */
-  async #uptime(): Promise<number> {
+  async #fetchUptime(): Promise<number> {
     try {
       return (await call(this.#context.nameserver(), { timeout: this.#lease / 3 }).stat()).uptime
     } catch {

@@ -5,7 +5,7 @@ import { Queue } from '../device/queue.ts'
 import { ConnectionLost, DeviceError } from '../target/errors.ts'
 
 /** What an agent knows about a device. */
-export interface About {
+export interface PublishedFacts {
   readonly facts: Readonly<Record<string, unknown>>
   /** The error message, if the last attempt to read the facts failed. */
   readonly problem?: string
@@ -14,7 +14,7 @@ export interface About {
 /** A device that this agent drives until it is reassigned. */
 export class ManagedDevice {
   /** The data that is published at the nameservers. */
-  about: About = { facts: {} }
+  about: PublishedFacts = { facts: {} }
   readonly device: Device
   readonly #isHeld: () => boolean
   readonly #queue = new Queue()
@@ -45,30 +45,30 @@ export class ManagedDevice {
    */
   run<T>(work: (device: Device, signal: AbortSignal) => Promise<T>, signal: AbortSignal): Promise<T> {
     return this.#queue.run(async () => {
-      if (this.#isEnding || !this.#maySend()) throw this.#moved()
+      if (this.#isEnding || !this.#maySend()) throw this.#movedError()
       // With AbortSignal.any, Node 20 would leak a little memory per command for as long as the device is
       // driven
-      const either = new AbortController()
-      const abort = () => either.abort()
+      const combined = new AbortController()
+      const abort = () => combined.abort()
       const sources = [signal, this.#ended.signal]
       for (const each of sources) each.addEventListener('abort', abort)
       if (signal.aborted) abort()
       try {
-        return await work(this.device, either.signal)
+        return await work(this.device, combined.signal)
       } catch (error) {
-        throw this.#maySend() || !(error instanceof DeviceError) ? error : this.#lost(error)
+        throw this.#maySend() || !(error instanceof DeviceError) ? error : this.#lostError(error)
       } finally {
         for (const each of sources) each.removeEventListener('abort', abort)
       }
     })
   }
 
-  #moved(): Moved {
+  #movedError(): Moved {
     return new Moved(`${this.device.name} is driven by another agent`)
   }
 
-  #lost(error: DeviceError): Error {
-    if (error.delivered === false) return this.#moved()
+  #lostError(error: DeviceError): Error {
+    if (error.delivered === false) return this.#movedError()
     const { device, hop, state, screen, delivered } = error
     const about = { device, hop, state, screen, delivered, cause: error }
     return new ConnectionLost('The agent stopped driving the device while a command was running', about)

@@ -2,21 +2,21 @@ import type { BackupOptions } from '../device/backup.ts'
 import type { CommandOptions, ConfigureOptions } from '../device/options.ts'
 import type { ReplyParts } from '../device/reply.ts'
 import type { Warning } from '../device/warnings.ts'
-import { slowPart } from '../drivers/repetition.ts'
+import { findSlowPart } from '../drivers/repetition.ts'
 import { readSecret, secret } from '../target/secret.ts'
-import type { Sent, SentTransfer } from './transfers.ts'
+import type { SentTransfer, TransferResult } from './transfers.ts'
 
 /** The interface that agents provide. */
-export const DEVICES = 'org.czmq.device'
+export const DEVICE_INTERFACE = 'org.czmq.device'
 
 /**
  * The version of {@link AgentApi}. Agents of version 1 have neither `version` nor `confirm`, and ignore
  * `onUnclear`.
  */
-export const VERSION = 2
+export const API_VERSION = 2
 
 /** The result of a call to an agent, with the device's current state. */
-export interface Answer<T> {
+export interface AgentResult<T> {
   readonly value: T
   readonly mode: string | null
   readonly reached: string | null
@@ -29,22 +29,22 @@ export interface AgentApi {
   version(): number
   /** Whether the device is in the agent's inventory. */
   has(device: string): boolean
-  call(device: string, command: string, options?: SentOptions): Promise<Answer<string>>
-  run(device: string, command: string, options?: SentOptions): Promise<Answer<ReplyParts>>
+  call(device: string, command: string, options?: SentOptions): Promise<AgentResult<string>>
+  run(device: string, command: string, options?: SentOptions): Promise<AgentResult<ReplyParts>>
   configure(
     device: string,
     lines: string | readonly string[],
     options?: SentConfigureOptions,
-  ): Promise<Answer<ReplyParts[]>>
-  confirm(device: string, options?: SentConfigureOptions): Promise<Answer<ReplyParts[]>>
-  diff(device: string, wanted: string | readonly string[]): Promise<Answer<string[]>>
-  save(device: string, options?: SentConfigureOptions, readsWarnings?: boolean): Promise<Answer<null>>
-  backup(device: string, options?: SentOptions & Pick<BackupOptions, 'secrets'>): Promise<Answer<string>>
-  detect(device: string): Promise<Answer<string>>
-  transfer(device: string, sent: SentTransfer): Promise<Answer<Sent>>
-  enter(device: string, mode: string): Promise<Answer<null>>
-  open(device: string): Promise<Answer<null>>
-  close(device: string, readsWarnings?: boolean): Promise<Answer<null>>
+  ): Promise<AgentResult<ReplyParts[]>>
+  confirm(device: string, options?: SentConfigureOptions): Promise<AgentResult<ReplyParts[]>>
+  diff(device: string, wanted: string | readonly string[]): Promise<AgentResult<string[]>>
+  save(device: string, options?: SentConfigureOptions, readsWarnings?: boolean): Promise<AgentResult<null>>
+  backup(device: string, options?: SentOptions & Pick<BackupOptions, 'secrets'>): Promise<AgentResult<string>>
+  detect(device: string): Promise<AgentResult<string>>
+  transfer(device: string, sent: SentTransfer): Promise<AgentResult<TransferResult>>
+  enter(device: string, mode: string): Promise<AgentResult<null>>
+  open(device: string): Promise<AgentResult<null>>
+  close(device: string, readsWarnings?: boolean): Promise<AgentResult<null>>
 }
 
 /** Command options as they are sent. The signal is left out, because it cancels the remote call instead. */
@@ -62,7 +62,11 @@ interface SentAnswer {
 }
 
 /** @throws SecretMissing if a secret among the answers cannot be read here */
-export async function optionsToSend({ signal: _, answers, ...others }: CommandOptions): Promise<SentOptions> {
+export async function serializeOptions({
+  signal: _,
+  answers,
+  ...others
+}: CommandOptions): Promise<SentOptions> {
   if (answers === undefined) return others
   const sent = answers.map(
     async ([question, answer]): Promise<SentAnswer> =>
@@ -78,7 +82,7 @@ export async function optionsToSend({ signal: _, answers, ...others }: CommandOp
  *
  * @throws TypeError for a pattern so slow that it could block all of the agent's devices
  */
-export function optionsFrom(sent: SentOptions | undefined, signal: AbortSignal): CommandOptions {
+export function restoreOptions(sent: SentOptions | undefined, signal: AbortSignal): CommandOptions {
   const { answers, timeout, newPrompt } = sent ?? {}
   checkPatterns(answers?.map(({ question }) => question))
   return {
@@ -95,7 +99,7 @@ export function optionsFrom(sent: SentOptions | undefined, signal: AbortSignal):
 }
 
 /** Like {@link restoreOptions}, for a call that changes the configuration. */
-export function changeOptionsFrom(
+export function restoreChangeOptions(
   sent: SentConfigureOptions | undefined,
   signal: AbortSignal,
 ): ConfigureOptions {
@@ -103,13 +107,13 @@ export function changeOptionsFrom(
   checkPatterns(remarks)
   const own = Object.entries({ onError, onUnclear, remarks, confirm, save })
   return {
-    ...optionsFrom(sent, signal),
+    ...restoreOptions(sent, signal),
     ...Object.fromEntries(own.filter(([, value]) => value !== undefined)),
   }
 }
 
 function checkPatterns(patterns: readonly RegExp[] = []): void {
-  const slow = patterns.find((each) => slowPart(each) !== null)
+  const slow = patterns.find((each) => findSlowPart(each) !== null)
   if (slow !== undefined)
     throw new TypeError(
       `${slow} has nested quantifiers, which can take forever. Do not repeat a group that contains a repetition`,

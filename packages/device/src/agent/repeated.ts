@@ -1,8 +1,8 @@
 /** A task that never runs concurrently with itself. A request during a run causes one more run. */
-export class Repeated {
+export class CoalescedTask {
   readonly #work: () => Promise<void>
   #running: Promise<void> | null = null
-  #isWanted = false
+  #isRequested = false
 
   /** @param work must not reject */
   constructor(work: () => Promise<void>) {
@@ -10,16 +10,16 @@ export class Repeated {
   }
 
   /** Requests a run. Resolves when a run that started after this call has finished. */
-  async ask(): Promise<void> {
-    this.#isWanted = true
-    while (this.#isWanted || this.#running !== null) {
-      this.#running ??= this.#once()
+  async request(): Promise<void> {
+    this.#isRequested = true
+    while (this.#isRequested || this.#running !== null) {
+      this.#running ??= this.#runOnce()
       await this.#running
     }
   }
 
-  async #once(): Promise<void> {
-    this.#isWanted = false
+  async #runOnce(): Promise<void> {
+    this.#isRequested = false
     try {
       await this.#work()
     } finally {

@@ -1,13 +1,13 @@
 import { setTimeout } from 'node:timers/promises'
 import { type Context, call, Moved, type Remote, ServiceNotAvailable, ServiceNotFound } from '@czmq/remote'
 import { Cancelled, Unreachable } from '../target/errors.ts'
-import { PREFIX } from './claims.ts'
-import { failureFrom } from './failures.ts'
-import { type AgentApi, DEVICES } from './messages.ts'
+import { DEVICE_PREFIX } from './claims.ts'
+import { deserializeError } from './failures.ts'
+import { type AgentApi, DEVICE_INTERFACE } from './messages.ts'
 
 /** How long to look for an agent. If one dies, the next takes over after its lease, 15 s by default. */
-const PATIENCE = 30_000
-const PAUSE = 100
+const LOOKUP_TIMEOUT_MS = 30_000
+const RETRY_DELAY_MS = 100
 
 /** Routes calls to the agent that currently drives a device. */
 export class Route {
@@ -25,8 +25,8 @@ export class Route {
    *
    * @throws DeviceError, or RangeError if no agent has such a device
    */
-  async call<T>(question: (agent: Remote<AgentApi>) => PromiseLike<T>, signal?: AbortSignal): Promise<T> {
-    const end = performance.now() + PATIENCE
+  async call<T>(request: (agent: Remote<AgentApi>) => PromiseLike<T>, signal?: AbortSignal): Promise<T> {
+    const end = performance.now() + LOOKUP_TIMEOUT_MS
     let isKnown = false
     for (;;) {
       try {
@@ -34,19 +34,19 @@ export class Route {
         this.#agent ??= await this.#locate()
         // No call timeout is needed: the device has its own, and heartbeats detect a lost agent
         const agent = call(this.#agent, { timeout: Number.POSITIVE_INFINITY, ...(signal && { signal }) })
-        return await question(agent)
+        return await request(agent)
       } catch (error) {
-        if (!isUndelivered(error)) throw failureFrom(error, this.#name)
+        if (!isUndelivered(error)) throw deserializeError(error, this.#name)
         this.#agent = null
         if (error instanceof ServiceNotFound && !isKnown) isKnown = await this.#checkKnown()
-        if (performance.now() > end) throw this.#nobody(error)
-        await setTimeout(PAUSE, undefined, { signal }).catch(() => {})
+        if (performance.now() > end) throw this.#noAgentError(error)
+        await setTimeout(RETRY_DELAY_MS, undefined, { signal }).catch(() => {})
       }
     }
   }
 
   #locate(): Promise<Remote<AgentApi>> {
-    return this.#context.locate<AgentApi>(DEVICES, { service: PREFIX + this.#name })
+    return this.#context.locate<AgentApi>(DEVICE_INTERFACE, { service: DEVICE_PREFIX + this.#name })
   }
 
   /**
@@ -55,11 +55,11 @@ export class Route {
    * @throws RangeError if agents exist, and none of them has the device
    */
   async #checkKnown(): Promise<boolean> {
-    const agents = await this.#context.lookup(DEVICES).catch(() => [])
+    const agents = await this.#context.lookup(DEVICE_INTERFACE).catch(() => [])
     // Agents with the same inventory have the same hash, so ask one of each group
     const groups = new Map(agents.map((each) => [String(each.data?.inventory), each]))
     const answers = [...groups.values()].map(async ({ service }) =>
-      (await this.#context.locate<AgentApi>(DEVICES, { service })).has(this.#name),
+      (await this.#context.locate<AgentApi>(DEVICE_INTERFACE, { service })).has(this.#name),
     )
     const found = await Promise.allSettled(answers)
     if (found.length > 0 && found.every((each) => each.status === 'fulfilled' && !each.value))
@@ -67,7 +67,7 @@ export class Route {
     return found.some((each) => each.status === 'fulfilled' && each.value)
   }
 
-  #nobody(cause: unknown): Unreachable {
+  #noAgentError(cause: unknown): Unreachable {
     return new Unreachable(
       `No agent drives ${this.#name}. Check that agents are running, and that they can reach the nameserver.`,
       {

@@ -5,7 +5,7 @@ import type { Table } from '@czmq/remote'
 import type { ManagedDevice } from './managed-device.ts'
 
 /** @param inventory the number of devices in the shared inventory */
-export function tablesOf(managed: readonly ManagedDevice[], inventory: number): Table[] {
+export function buildTables(managed: readonly ManagedDevice[], inventory: number): Table[] {
   const agent = {
     'devices in inventory': inventory,
     'devices it drives': managed.length,

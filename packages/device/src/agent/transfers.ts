@@ -6,7 +6,7 @@
 import { call } from '@czmq/remote'
 import type { Device } from '../device/device.ts'
 import { checkTransfer, copierOf } from '../device/files.ts'
-import type { End } from '../device/transfer.ts'
+import type { LocalEnd } from '../device/transfer.ts'
 import { checkName } from '../transfer/names.ts'
 import type { Sink, Source, TransferOptions, TransferProgress, Transferred } from '../transfer/types.ts'
 
@@ -19,21 +19,21 @@ export interface SentTransfer extends Pick<TransferOptions, 'protocol' | 'checks
 }
 
 /** The result of a transfer, as an agent returns it. */
-export type Sent = Omit<Transferred, 'local'>
+export type TransferResult = Omit<Transferred, 'local'>
 
 /**
  * Asks an agent to copy a file from or to this machine. A local error, such as a full disk or an exception in
  * `progress`, aborts the transfer and is rethrown unchanged.
  */
-export async function askToCopy(
-  ask: (sent: SentTransfer, signal: AbortSignal) => Promise<Sent>,
-  end: End,
+export async function requestTransfer(
+  ask: (sent: SentTransfer, signal: AbortSignal) => Promise<TransferResult>,
+  end: LocalEnd,
   { remote, signal, progress, ...options }: TransferOptions & { remote: string },
-): Promise<Sent> {
+): Promise<TransferResult> {
   const controller = new AbortController()
   const failures: unknown[] = []
   const abort = () => controller.abort()
-  const watched =
+  const abortOnError =
     <Args extends unknown[], T>(work: (...args: Args) => T | Promise<T>) =>
     async (...args: Args): Promise<T> => {
       try {
@@ -46,9 +46,9 @@ export async function askToCopy(
     }
   const own =
     'sink' in end
-      ? { sink: watched(end.sink) }
-      : { source: { ...end.source, read: watched(end.source.read) } }
-  const report = progress && watched(progress)
+      ? { sink: abortOnError(end.sink) }
+      : { source: { ...end.source, read: abortOnError(end.source.read) } }
+  const report = progress && abortOnError(progress)
   if (signal?.aborted) abort()
   signal?.addEventListener('abort', abort)
   try {
@@ -69,7 +69,11 @@ export async function askToCopy(
 }
 
 /** Runs the transfer that a client has requested. */
-export function copyFor(device: Device, sent: SentTransfer, signal: AbortSignal): Promise<Sent> {
+export function serveTransfer(
+  device: Device,
+  sent: SentTransfer,
+  signal: AbortSignal,
+): Promise<TransferResult> {
   const { remote, protocol, checksum, timeout, progress } = sent
   const given = Object.entries({ protocol, checksum, timeout }).filter(([, value]) => value !== undefined)
   const options: TransferOptions = {
@@ -78,20 +82,20 @@ export function copyFor(device: Device, sent: SentTransfer, signal: AbortSignal)
     signal,
   }
   checkTransfer(remote, options)
-  return copierOf(device)(endOf(sent, signal), remote, options)
+  return copierOf(device)(wrapClientEnd(sent, signal), remote, options)
 }
 
-function endOf({ source, sink }: SentTransfer, signal: AbortSignal): End {
+function wrapClientEnd({ source, sink }: SentTransfer, signal: AbortSignal): LocalEnd {
   // No timeout is needed, because heartbeats detect a lost client
-  const patient = { timeout: Number.POSITIVE_INFINITY, signal }
+  const callOptions = { timeout: Number.POSITIVE_INFINITY, signal }
   if (typeof sink === 'function')
-    return { sink: async (pieces) => void (await call(sink, patient)([Buffer.concat(pieces)])) }
+    return { sink: async (pieces) => void (await call(sink, callOptions)([Buffer.concat(pieces)])) }
   const { name, size = -1, mode = 0, read } = source ?? {}
   checkName('local', name)
   if (!Number.isSafeInteger(size) || size < 0 || typeof read !== 'function')
     throw new TypeError('The transfer has no valid source')
   const checked: Source['read'] = async (position, length) => {
-    const bytes: unknown = await call(read, patient)(position, length)
+    const bytes: unknown = await call(read, callOptions)(position, length)
     if (bytes instanceof Uint8Array && bytes.length === length) return bytes
     throw new TypeError(`The source did not return ${length} bytes`)
   }

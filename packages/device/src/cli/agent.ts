@@ -2,8 +2,8 @@ import { ConfigurationError } from '@czmq/remote'
 import { Certificate } from 'czmq'
 import { Agent, type AgentOptions } from '../agent/agent.ts'
 import type { Device } from '../device/device.ts'
-import { type DeviceFlags, devicesOf } from './devices.ts'
-import { endInOrder, interruption, UsageError } from './ending.ts'
+import { type DeviceFlags, loadInventory } from './devices.ts'
+import { clearSignalExitCode, interruption, UsageError } from './ending.ts'
 import { print } from './output.ts'
 
 /** The command-line options of `agent`. */
@@ -24,7 +24,7 @@ export interface AgentFlags extends DeviceFlags {
 
 /** `agent`: drives devices for remote programs until the process receives a signal. */
 export async function agent(flags: AgentFlags): Promise<void> {
-  const nameserver = nameserversOf(flags)
+  const nameserver = resolveNameservers(flags)
   const { address, advertise, clients, insecure, service, lease, grace, every } = flags
   const { certificate: path, allowExposed } = flags
   const certificate = allowExposed && path ? await Certificate.load(path, { allowExposed }) : path
@@ -37,28 +37,28 @@ export async function agent(flags: AgentFlags): Promise<void> {
     lease,
     grace,
     every,
-    facts: factsOf(flags),
+    facts: createFactsReader(flags),
   }
   const options = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined))
-  const devices = await devicesOf(flags)
-  const made = await Agent.start({ ...options, nameserver, address, devices }).catch((error: unknown) => {
+  const devices = await loadInventory(flags)
+  const started = await Agent.start({ ...options, nameserver, address, devices }).catch((error: unknown) => {
     throw error instanceof ConfigurationError ? new UsageError(error.message) : error
   })
   try {
-    await Promise.race([made.registered, interrupted()])
-    if (!interruption.aborted) await print(`${made.service} is at ${made.addresses.join(', ')}\n`)
-    await interrupted()
+    await Promise.race([started.registered, waitForInterrupt()])
+    if (!interruption.aborted) await print(`${started.service} is at ${started.addresses.join(', ')}\n`)
+    await waitForInterrupt()
   } finally {
-    await made.close()
+    await started.close()
   }
-  endInOrder()
+  clearSignalExitCode()
 }
 
 /**
  * Returns the nameserver addresses. At least one is required, because programs find devices only through
  * nameservers.
  */
-function nameserversOf({ nameserver }: AgentFlags): string[] {
+function resolveNameservers({ nameserver }: AgentFlags): string[] {
   const all =
     nameserver ?? (process.env.CZMQ_REMOTE_NAMESERVER ?? '').split(',').filter((each) => each !== '')
   if (all.length > 0) return all
@@ -66,7 +66,7 @@ function nameserversOf({ nameserver }: AgentFlags): string[] {
 }
 
 /** Builds the `facts` function, which runs one command for each `--fact`. */
-function factsOf({ fact }: AgentFlags): AgentOptions['facts'] {
+function createFactsReader({ fact }: AgentFlags): AgentOptions['facts'] {
   if (fact === undefined) return undefined
   return async (device: Device) => {
     const facts: Record<string, string> = {}
@@ -75,7 +75,7 @@ function factsOf({ fact }: AgentFlags): AgentOptions['facts'] {
   }
 }
 
-function interrupted(): Promise<void> {
+function waitForInterrupt(): Promise<void> {
   return new Promise((resolve) => {
     if (interruption.aborted) resolve()
     else interruption.addEventListener('abort', () => resolve(), { once: true })

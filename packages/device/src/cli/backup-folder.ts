@@ -6,10 +6,10 @@ import { join } from 'node:path'
  * Characters that are unsafe in a file name on some system: most punctuation, a leading dot, space or hyphen,
  * and a trailing dot or space.
  */
-const UNSAFE = /[^\p{L}\p{M}\p{N}_.@+=,() -]|^[. -]|[. ]$/gu
+const UNSAFE_CHARACTERS = /[^\p{L}\p{M}\p{N}_.@+=,() -]|^[. -]|[. ]$/gu
 const RESERVED_BY_WINDOWS = /^(con|prn|aux|nul|com\d|lpt\d)(\.|$)/i
-const LONGEST_NAME = 200
-const OWNER_ONLY = 0o600
+const MAX_NAME_BYTES = 200
+const OWNER_ONLY_MODE = 0o600
 
 /** The effect of a backup on a device's file. */
 export interface Change {
@@ -34,7 +34,7 @@ export class BackupFolder {
   /** Creates the folder if necessary. */
   static async open(path: string, devices: readonly string[]): Promise<BackupFolder> {
     await mkdir(path, { recursive: true, mode: 0o700 })
-    return new BackupFolder(path, fileNames(devices, await readdir(path)))
+    return new BackupFolder(path, assignFileNames(devices, await readdir(path)))
   }
 
   /** Replaces a device's file atomically, unless it already holds this configuration. */
@@ -42,7 +42,7 @@ export class BackupFolder {
     const file = this.files.get(device)
     if (file === undefined) throw new RangeError(`The folder has no file for ${JSON.stringify(device)}`)
     const [path, text] = [join(this.path, file), `${configuration}\n`]
-    const before = await privateText(path)
+    const before = await readAndRestrict(path)
     if (before === text) return { file, change: 'unchanged', added: 0, removed: 0 }
     await this.#replace(path, text)
     return { file, change: before === null ? 'new' : 'changed', ...countChanges(before ?? '', text) }
@@ -51,7 +51,7 @@ export class BackupFolder {
   async #replace(path: string, text: string): Promise<void> {
     // A device's file never begins with a dot, so this name cannot collide
     const temporary = join(this.path, `.${randomUUID()}.tmp`)
-    const handle = await open(temporary, 'wx', OWNER_ONLY)
+    const handle = await open(temporary, 'wx', OWNER_ONLY_MODE)
     try {
       await handle
         .writeFile(text)
@@ -69,13 +69,13 @@ export class BackupFolder {
  * Reads a file and restricts its permissions to the owner. Returns null if it is missing or not a regular
  * file, so a symbolic link is replaced instead of followed.
  */
-async function privateText(path: string): Promise<string | null> {
+async function readAndRestrict(path: string): Promise<string | null> {
   const found = await lstat(path).catch((error: NodeJS.ErrnoException) => {
     if (error.code !== 'ENOENT') throw error
   })
   if (!found?.isFile()) return null
   // A git checkout, for example, makes the file readable by others
-  if (found.mode & 0o077) await chmod(path, OWNER_ONLY)
+  if (found.mode & 0o077) await chmod(path, OWNER_ONLY_MODE)
   return readFile(path, 'utf8')
 }
 
@@ -84,16 +84,19 @@ async function privateText(path: string): Promise<string | null> {
  * the same file, so the second such name gets a hash suffix. It keeps the suffix as long as its file is in
  * `existing`.
  */
-export function fileNames(devices: readonly string[], existing: readonly string[]): Map<string, string> {
+export function assignFileNames(
+  devices: readonly string[],
+  existing: readonly string[],
+): Map<string, string> {
   const folded = (name: string) => name.normalize('NFD').toUpperCase().toLowerCase()
   const [present, taken] = [new Set(existing), new Set(existing.map(folded))]
   return new Map(
     devices.map((device) => {
-      const plain = escaped(device)
+      const plain = escapeFileName(device)
       const hash = createHash('sha256').update(device, 'utf16le').digest('hex').slice(0, 12)
-      const hashed = `${[...plain].slice(0, LONGEST_NAME / 4).join('')}~${hash}`
+      const hashed = `${[...plain].slice(0, MAX_NAME_BYTES / 4).join('')}~${hash}`
       const isFree = present.has(plain) || !taken.has(folded(plain))
-      const fits = plain !== '' && Buffer.byteLength(plain) <= LONGEST_NAME
+      const fits = plain !== '' && Buffer.byteLength(plain) <= MAX_NAME_BYTES
       const name = fits && isFree && !present.has(hashed) ? plain : hashed
       taken.add(folded(name))
       return [device, name]
@@ -101,9 +104,9 @@ export function fileNames(devices: readonly string[], existing: readonly string[
   )
 }
 
-function escaped(name: string): string {
+function escapeFileName(name: string): string {
   const percent = (text: string) => Buffer.from(text).toString('hex').toUpperCase().replace(/../g, '%$&')
-  const safe = name.replace(UNSAFE, percent)
+  const safe = name.replace(UNSAFE_CHARACTERS, percent)
   return RESERVED_BY_WINDOWS.test(safe) ? safe.replace(/^./, percent) : safe
 }
 

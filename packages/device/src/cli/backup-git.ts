@@ -7,13 +7,13 @@ import { environmentWithout } from '../transport/environment.ts'
 import { UsageError } from './ending.ts'
 
 /** Environment variables that would point git at another repository. They are set inside git hooks. */
-const ELSEWHERE = /^GIT_(DIR|WORK_TREE|INDEX_FILE|COMMON_DIR|OBJECT_DIRECTORY)$/
+const REPOSITORY_VARIABLES = /^GIT_(DIR|WORK_TREE|INDEX_FILE|COMMON_DIR|OBJECT_DIRECTORY)$/
 /** The fallback author, for machines where git has no user configured. */
-const IDENTITY = ['-c', 'user.name=czmq-device', '-c', 'user.email=czmq-device@localhost']
-const MOST_NAMED = 100
+const FALLBACK_IDENTITY = ['-c', 'user.name=czmq-device', '-c', 'user.email=czmq-device@localhost']
+const MAX_LISTED_FILES = 100
 /** Git errors that mean another backup holds a lock or has just committed the same files. */
-const CONCURRENT = /\.lock\b|cannot lock ref|nothing (added )?to commit|no changes added to commit/
-const [ATTEMPTS, RETRY_MS] = [6, 100]
+const CONCURRENCY_ERROR = /\.lock\b|cannot lock ref|nothing (added )?to commit|no changes added to commit/
+const [MAX_ATTEMPTS, RETRY_MS] = [6, 100]
 
 /** The history of a backup folder, kept by the system's git. */
 export class History {
@@ -31,18 +31,18 @@ export class History {
    */
   static async open(folder: string): Promise<History> {
     const history = new History(folder)
-    const ask = (...args: string[]) =>
-      history.#git(args).catch((error: unknown) => {
+    const tryGit = (...args: string[]) =>
+      history.#runGit(args).catch((error: unknown) => {
         if (error instanceof UsageError) throw error
         return null
       })
     // git ignores a .git that an interrupted run left incomplete, and would use the enclosing repository
     const isUsable = existsSync(join(folder, '.git'))
-      ? (await ask('rev-parse', '--show-prefix'))?.trim() === ''
-      : Boolean(await ask('ls-files'))
+      ? (await tryGit('rev-parse', '--show-prefix'))?.trim() === ''
+      : Boolean(await tryGit('ls-files'))
     if (isUsable) return history
-    await history.#git(['init', '--quiet'])
-    if ((await history.#git(['rev-parse', '--show-prefix'])).trim() !== '')
+    await history.#runGit(['init', '--quiet'])
+    if ((await history.#runGit(['rev-parse', '--show-prefix'])).trim() !== '')
       throw new DeviceError(`${join(folder, '.git')} is damaged. Repair or remove it`)
     return history
   }
@@ -59,7 +59,11 @@ export class History {
       try {
         return await this.#commit(present)
       } catch (error) {
-        if (attempt === ATTEMPTS || !(error instanceof DeviceError) || !CONCURRENT.test(error.message))
+        if (
+          attempt === MAX_ATTEMPTS ||
+          !(error instanceof DeviceError) ||
+          !CONCURRENCY_ERROR.test(error.message)
+        )
           throw error
         await sleep(attempt * RETRY_MS)
       }
@@ -67,24 +71,27 @@ export class History {
   }
 
   async #commit(present: ReadonlySet<string>): Promise<string | null> {
-    await this.#git(['update-index', '--add', '-z', '--stdin'], present)
-    const staged = await this.#git(['diff', '--cached', '--name-only', '--no-renames', '--relative', '-z'])
+    await this.#runGit(['update-index', '--add', '-z', '--stdin'], present)
+    const staged = await this.#runGit(['diff', '--cached', '--name-only', '--no-renames', '--relative', '-z'])
     const changed = staged.split('\0').filter((file) => present.has(file))
     if (changed.length === 0) return null
-    const idents = ['GIT_AUTHOR_IDENT', 'GIT_COMMITTER_IDENT'].map((name) => this.#git(['var', name]))
+    const idents = ['GIT_AUTHOR_IDENT', 'GIT_COMMITTER_IDENT'].map((name) => this.#runGit(['var', name]))
     const identity = await Promise.all(idents).then(
       () => [],
-      () => IDENTITY,
+      () => FALLBACK_IDENTITY,
     )
     const paths = ['--pathspec-from-file=-', '--pathspec-file-nul']
-    await this.#git([...identity, 'commit', '--quiet', '--message', messageFor(changed), ...paths], changed)
-    return (await this.#git(['rev-parse', '--short', 'HEAD'])).trim()
+    await this.#runGit(
+      [...identity, 'commit', '--quiet', '--message', formatCommitMessage(changed), ...paths],
+      changed,
+    )
+    return (await this.#runGit(['rev-parse', '--short', 'HEAD'])).trim()
   }
 
   /** Runs git and resolves to its output. `files` are written to its stdin. */
-  #git(args: readonly string[], files: Iterable<string> = []): Promise<string> {
+  #runGit(args: readonly string[], files: Iterable<string> = []): Promise<string> {
     const env = Object.fromEntries(
-      Object.entries(environmentWithout([])).filter(([name]) => !ELSEWHERE.test(name)),
+      Object.entries(environmentWithout([])).filter(([name]) => !REPOSITORY_VARIABLES.test(name)),
     )
     const options = {
       cwd: this.#folder,
@@ -109,8 +116,8 @@ export class History {
   }
 }
 
-function messageFor(files: readonly string[]): string {
+function formatCommitMessage(files: readonly string[]): string {
   if (files.length <= 3) return `Back up ${files.join(', ')}`
-  const more = files.length > MOST_NAMED ? [`and ${files.length - MOST_NAMED} more`] : []
-  return [`Back up ${files.length} devices`, '', ...files.slice(0, MOST_NAMED), ...more].join('\n')
+  const more = files.length > MAX_LISTED_FILES ? [`and ${files.length - MAX_LISTED_FILES} more`] : []
+  return [`Back up ${files.length} devices`, '', ...files.slice(0, MAX_LISTED_FILES), ...more].join('\n')
 }

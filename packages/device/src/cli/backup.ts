@@ -3,13 +3,13 @@ import type { Inventory } from '../inventory/inventory.ts'
 import type { Outcome, Work } from '../inventory/run.ts'
 import { BackupFolder, type Change } from './backup-folder.ts'
 import { History } from './backup-git.ts'
-import { devicesOf } from './devices.ts'
-import { interruption, markFailure, note, UsageError } from './ending.ts'
+import { loadInventory } from './devices.ts'
+import { interruption, markFailure, printDiagnostic, UsageError } from './ending.ts'
 import { print } from './output.ts'
-import { printable } from './printable.ts'
-import { failed, type Result } from './result.ts'
-import { type OutputFlags, workOn } from './run.ts'
-import { list } from './table.ts'
+import { escapeUnprintable } from './printable.ts'
+import { type Result, toFailedResult } from './result.ts'
+import { type OutputFlags, runOnAll } from './run.ts'
+import { formatList } from './table.ts'
 
 export interface BackupFlags extends OutputFlags {
   secrets?: 'keep' | 'hide'
@@ -19,21 +19,21 @@ export interface BackupFlags extends OutputFlags {
 
 /** `backup`: saves each device's configuration to its own file, once or periodically. */
 export async function backup(path: string, flags: BackupFlags): Promise<void> {
-  const inventory = await devicesOf(flags)
+  const inventory = await loadInventory(flags)
   // The files that git creates contain the configurations too
   process.umask(0o077)
   let start = performance.now()
-  await round(inventory, path, flags)
+  await backUpOnce(inventory, path, flags)
   while (flags.every !== undefined) {
     const wait = Math.max(start + flags.every - performance.now(), 0)
     await sleep(wait, null, { signal: interruption })
     start = performance.now()
     // A full disk or a locked repository may have recovered by the next round
-    await round(inventory, path, flags).catch(reportFailure)
+    await backUpOnce(inventory, path, flags).catch(reportFailure)
   }
 }
 
-async function round(inventory: Inventory, path: string, flags: BackupFlags): Promise<void> {
+async function backUpOnce(inventory: Inventory, path: string, flags: BackupFlags): Promise<void> {
   const names = [...inventory].map(({ name }) => name)
   const folder = await BackupFolder.open(path, names).catch((error: NodeJS.ErrnoException) => {
     throw new UsageError(`${path} cannot be used as a folder for backups: ${error.code}`)
@@ -47,8 +47,11 @@ async function round(inventory: Inventory, path: string, flags: BackupFlags): Pr
     return change
   }
   const time = flags.every === undefined ? '' : `${new Date().toISOString().replace(/\.\d+/, '')} `
-  const toResult = (outcome: Outcome<Change>) => resultOf(outcome, time.trim())
-  await workOn(inventory, work, toResult, { ...flags, summary: (results) => summaryOf(results, time) })
+  const toResult = (outcome: Outcome<Change>) => toBackupResult(outcome, time.trim())
+  await runOnAll(inventory, work, toResult, {
+    ...flags,
+    summary: (results) => formatBackupSummary(results, time),
+  })
   // When hiding secrets, skip devices that failed: their files may date from a run that kept secrets
   const commit = await history
     ?.commit(secrets === 'hide' ? saved : folder.files.values())
@@ -57,32 +60,32 @@ async function round(inventory: Inventory, path: string, flags: BackupFlags): Pr
 }
 
 function reportFailure(error: unknown): void {
-  note(`czmq-device: ${error instanceof Error ? error.message : String(error)}`)
+  printDiagnostic(`czmq-device: ${error instanceof Error ? error.message : String(error)}`)
   markFailure()
 }
 
-function resultOf({ device, value, error }: Outcome<Change>, time: string): Result {
+function toBackupResult({ device, value, error }: Outcome<Change>, time: string): Result {
   const result = error
-    ? failed(device, error)
-    : { device, text: described(value), rows: null, failure: null, json: { device, ok: true, ...value } }
+    ? toFailedResult(device, error)
+    : { device, text: describeChange(value), rows: null, failure: null, json: { device, ok: true, ...value } }
   return time === '' ? result : { ...result, json: { time, ...result.json } }
 }
 
-function described({ change, added, removed }: Change): string {
+function describeChange({ change, added, removed }: Change): string {
   const lines = `${added} ${added === 1 ? 'line' : 'lines'}`
   if (change !== 'changed') return change === 'new' ? `new, ${lines}` : ''
   return added + removed === 0 ? 'changed, lines have moved' : `changed, ${lines} added, ${removed} removed`
 }
 
 /** Formats one line for each changed device, followed by the totals. */
-function summaryOf(results: readonly Result[], time: string): string {
+function formatBackupSummary(results: readonly Result[], time: string): string {
   const changed = results
     .filter(({ text }) => text !== '')
-    .map(({ device, text }) => [printable(device), text])
+    .map(({ device, text }) => [escapeUnprintable(device), text])
   const sums = ['new', 'changed', 'unchanged', 'failed'].flatMap((kind) => {
     const { length } = results.filter(({ json }) => (json.change ?? 'failed') === kind)
     return length > 0 ? [`${length} ${kind}`] : []
   })
   const all = `${results.length} ${results.length === 1 ? 'device' : 'devices'}`
-  return `${list(['DEVICE', 'CHANGE'], changed)}${time}${all}${sums.length > 0 ? ': ' : ''}${sums.join(', ')}\n`
+  return `${formatList(['DEVICE', 'CHANGE'], changed)}${time}${all}${sums.length > 0 ? ': ' : ''}${sums.join(', ')}\n`
 }

@@ -1,48 +1,48 @@
 import { isGeneric } from '../drivers/registry.ts'
-import { writtenPlatform } from '../inventory/entry.ts'
+import { originalPlatform } from '../inventory/entry.ts'
 import { readEntries } from '../inventory/read.ts'
 import { DeviceError } from '../target/errors.ts'
 import { secret } from '../target/secret.ts'
 import type { DeviceFlags } from './devices.ts'
-import { driverOf, isProgram, loadDrivers } from './driver-file.ts'
-import { markFailure, note } from './ending.ts'
+import { isModule, loadDrivers, readJsonDriver } from './driver-file.ts'
+import { markFailure, printDiagnostic } from './ending.ts'
 import { print } from './output.ts'
 
 /** `check`: validates driver files and inventories. */
 export async function check(files: readonly string[], flags: DeviceFlags): Promise<void> {
   for (const file of files)
     try {
-      const isDriver = isProgram(file) || (/\.json$/i.test(file) && driverOf(file) !== null)
+      const isDriver = isModule(file) || (/\.json$/i.test(file) && readJsonDriver(file) !== null)
       await print(
-        `${file}: ${isDriver ? await driversIn(file) : await devicesIn(file, flags.vaultPasswordFile)}\n`,
+        `${file}: ${isDriver ? await checkDriverFile(file) : await checkInventory(file, flags.vaultPasswordFile)}\n`,
       )
     } catch (error) {
       if (!(error instanceof DeviceError)) throw error
-      note(error.message)
+      printDiagnostic(error.message)
       markFailure()
     }
 }
 
-async function driversIn(file: string): Promise<string> {
+async function checkDriverFile(file: string): Promise<string> {
   const names = (await loadDrivers(file)).map(({ name }) => name)
   return `${names.length === 1 ? 'the driver' : 'the drivers'} ${names.join(', ')}`
 }
 
 /** Returns a summary of an inventory, and reports each unusable device as a failure. */
-async function devicesIn(file: string, vaultPasswordFile: string | undefined): Promise<string> {
+async function checkInventory(file: string, vaultPasswordFile: string | undefined): Promise<string> {
   const vaultPassword = vaultPasswordFile === undefined ? undefined : secret.file(vaultPasswordFile)
   const { entries, warnings } = await readEntries(file, {}, vaultPassword)
-  for (const warning of warnings) note(warning)
+  for (const warning of warnings) printDiagnostic(warning)
   const drivers = new Map<string, number>()
   for (const { name, target, error } of entries.values()) {
     const kind = error ? 'that cannot be used' : (target.driver ?? '')
     drivers.set(kind, (drivers.get(kind) ?? 0) + 1)
     if (error === undefined) continue
-    note(`${name}: ${error.message}`)
+    printDiagnostic(`${name}: ${error.message}`)
     markFailure()
   }
   const counts = [...drivers].map(([name, count]) => `${count} ${name}`).join(', ')
-  const platforms = new Set([...entries.values()].flatMap((entry) => writtenPlatform(entry) ?? []))
+  const platforms = new Set([...entries.values()].flatMap((entry) => originalPlatform(entry) ?? []))
   const others = [...platforms]
     .filter(isGeneric)
     .map(

@@ -1,17 +1,17 @@
-import { templateWith } from '../config/template.ts'
+import { loadTemplate } from '../config/template.ts'
 import { trialNeedsSession } from '../device/guard.ts'
 import { hideSecrets } from '../device/hide-secrets.ts'
 import type { ConfigureOptions, ConfirmOptions } from '../device/options.ts'
 import { Reply } from '../device/reply.ts'
 import type { Entry } from '../inventory/entry.ts'
-import { fieldValue } from '../inventory/filter.ts'
+import { getField } from '../inventory/filter.ts'
 import type { Outcome, Work } from '../inventory/run.ts'
 import { Unevaluated } from '../inventory/values.ts'
 import { InvalidDriver } from '../target/errors.ts'
-import { devicesOf } from './devices.ts'
-import { failed, type Result } from './result.ts'
-import { type OutputFlags, workOn } from './run.ts'
-import { summaryOf } from './summary.ts'
+import { loadInventory } from './devices.ts'
+import { type Result, toFailedResult } from './result.ts'
+import { type OutputFlags, runOnAll } from './run.ts'
+import { formatSummary } from './summary.ts'
 
 export interface ConfigureFlags extends OutputFlags, Pick<ConfigureOptions, 'onError' | 'confirm' | 'save'> {
   diff?: true
@@ -24,15 +24,20 @@ export interface ConfigureFlags extends OutputFlags, Pick<ConfigureOptions, 'onE
  * the template stands for the inventory field `site`.
  */
 export async function configure(file: string, flags: ConfigureFlags): Promise<void> {
-  const fill = templateWith(file)
-  const inventory = await devicesOf(flags)
+  const fill = loadTemplate(file)
+  const inventory = await loadInventory(flags)
   // Fill in all templates first, so that a missing value is found before any device is changed
   const usable = [...inventory].filter(({ error }) => error === undefined)
-  const lines = new Map(usable.map((entry) => [entry.name, fill((name) => valueFor(entry, name))]))
+  const lines = new Map(usable.map((entry) => [entry.name, fill((name) => requireField(entry, name))]))
   const linesFor = ({ name }: Entry) => lines.get(name) ?? []
-  if (flags.diff) return workOn(inventory, (device, entry) => device.diff(linesFor(entry)), difference, flags)
+  if (flags.diff)
+    return runOnAll(inventory, (device, entry) => device.diff(linesFor(entry)), toDiffResult, flags)
   const { onError, confirm: minutes } = flags
-  const options = { ...optionsOf(flags), ...(onError && { onError }), ...(minutes && { confirm: minutes }) }
+  const options = {
+    ...toConfirmOptions(flags),
+    ...(onError && { onError }),
+    ...(minutes && { confirm: minutes }),
+  }
   const work: Work<Reply[]> = async (device, entry, signal) => {
     if (minutes !== undefined && (await trialNeedsSession(device, signal)))
       throw new InvalidDriver(
@@ -42,37 +47,40 @@ export async function configure(file: string, flags: ConfigureFlags): Promise<vo
     const own = linesFor(entry)
     return device.configure(own.length === 0 ? '' : own, { ...options, signal })
   }
-  const trial = ` on trial: the device rolls back in ${counted(minutes ?? 0, 'minute')} unless czmq-device confirm follows`
+  const trial = ` on trial: the device rolls back in ${pluralize(minutes ?? 0, 'minute')} unless czmq-device confirm follows`
   const describe = ({ length }: readonly Reply[]) =>
-    `${counted(length, 'line')} sent${minutes && length > 0 ? trial : ''}`
-  await workOn(inventory, work, (outcome) => change(outcome, describe, flags), { ...flags, summary })
+    `${pluralize(length, 'line')} sent${minutes && length > 0 ? trial : ''}`
+  await runOnAll(inventory, work, (outcome) => toChangeResult(outcome, describe, flags), {
+    ...flags,
+    summary: formatChangeSummary,
+  })
 }
 
 /** `confirm`: confirms the trial commit of each device. */
 export async function confirm(flags: ConfigureFlags): Promise<void> {
-  const work: Work<Reply[]> = (device, _, signal) => device.confirm({ ...optionsOf(flags), signal })
+  const work: Work<Reply[]> = (device, _, signal) => device.confirm({ ...toConfirmOptions(flags), signal })
   const describe = (replies: readonly Reply[]) =>
     replies.every(({ ok }) => ok) ? 'confirmed' : 'confirmation sent'
-  await workOn(await devicesOf(flags), work, (outcome) => change(outcome, describe, flags), {
+  await runOnAll(await loadInventory(flags), work, (outcome) => toChangeResult(outcome, describe, flags), {
     ...flags,
-    summary,
+    summary: formatChangeSummary,
   })
 }
 
-function optionsOf({ save, strict, remark }: ConfigureFlags): ConfirmOptions {
+function toConfirmOptions({ save, strict, remark }: ConfigureFlags): ConfirmOptions {
   return { ...(save && { save }), ...(strict && { onUnclear: 'stop' }), ...(remark && { remarks: remark }) }
 }
 
-function valueFor(entry: Entry, name: string): unknown {
-  const value = fieldValue(entry, name)
+function requireField(entry: Entry, name: string): unknown {
+  const value = getField(entry, name)
   const unevaluated = [value].flat().find((each) => each instanceof Unevaluated)
   if (unevaluated) throw new Error(`${name} of ${entry.name} ${unevaluated.reason}`)
   if (value === undefined) throw new Error(`there is no value for ${name} of ${entry.name}`)
   return value
 }
 
-function difference({ device, value, error }: Outcome<string[]>): Result {
-  if (error) return failed(device, error)
+function toDiffResult({ device, value, error }: Outcome<string[]>): Result {
+  if (error) return toFailedResult(device, error)
   return {
     device,
     text: value.join('\n'),
@@ -82,12 +90,12 @@ function difference({ device, value, error }: Outcome<string[]>): Result {
   }
 }
 
-function change(
+function toChangeResult(
   { device, value, error }: Outcome<Reply[]>,
   describe: (replies: readonly Reply[]) => string,
   { strict, confirm: minutes }: ConfigureFlags,
 ): Result {
-  if (error) return failed(device, error)
+  if (error) return toFailedResult(device, error)
   const refused = value
     .filter(({ ok, unclear }) => !ok && (strict || !unclear))
     .map(Reply.hidden)
@@ -100,10 +108,10 @@ function change(
     ...(reply.unclear && { unclear: true }),
     text: reply.text,
   }))
-  const doubt = unclear > 0 ? `, ${counted(unclear, 'unclear reply', 'unclear replies')}` : ''
+  const unclearNote = unclear > 0 ? `, ${pluralize(unclear, 'unclear reply', 'unclear replies')}` : ''
   return {
     device,
-    text: ok ? `${describe(value)}${doubt}` : refused.join('\n'),
+    text: ok ? `${describe(value)}${unclearNote}` : refused.join('\n'),
     rows: null,
     failure: ok
       ? null
@@ -119,17 +127,17 @@ function change(
 }
 
 /** Formats one line for each device, followed by the total of unclear replies. */
-function summary(results: readonly Result[], isSingle: boolean): string {
+function formatChangeSummary(results: readonly Result[], isSingle: boolean): string {
   const counts = results.flatMap(({ json }) => (typeof json.unclear === 'number' ? [json.unclear] : []))
-  const sum = counted(
+  const sum = pluralize(
     counts.reduce((all, each) => all + each, 0),
     'unclear reply',
     'unclear replies',
   )
-  const total = isSingle || counts.length === 0 ? '' : `${sum} from ${counted(counts.length, 'device')}\n`
-  return summaryOf(results, isSingle) + total
+  const total = isSingle || counts.length === 0 ? '' : `${sum} from ${pluralize(counts.length, 'device')}\n`
+  return formatSummary(results, isSingle) + total
 }
 
-function counted(count: number, one: string, many = `${one}s`): string {
+function pluralize(count: number, one: string, many = `${one}s`): string {
   return `${count} ${count === 1 ? one : many}`
 }

@@ -2,7 +2,7 @@ import { Inventory, type InventoryDefaults } from '../inventory/inventory.ts'
 import { secret } from '../target/secret.ts'
 import { askSecret } from './ask.ts'
 import { loadDrivers } from './driver-file.ts'
-import { note, UsageError } from './ending.ts'
+import { printDiagnostic, UsageError } from './ending.ts'
 
 /** The command-line options that select devices and log in to them. */
 export interface DeviceFlags {
@@ -30,7 +30,7 @@ export interface DeviceFlags {
  *
  * @throws UsageError if no device is selected
  */
-export async function devicesOf(flags: DeviceFlags): Promise<Inventory> {
+export async function loadInventory(flags: DeviceFlags): Promise<Inventory> {
   const { inventory: file, host, filter = [], driverFile = [] } = flags
   if ((file === undefined) === (host === undefined))
     throw new UsageError('Name the devices, either by --host or by --inventory')
@@ -38,7 +38,7 @@ export async function devicesOf(flags: DeviceFlags): Promise<Inventory> {
   const vault =
     flags.vaultPasswordFile === undefined ? {} : { vaultPassword: secret.file(flags.vaultPasswordFile) }
   const find = async (secrets: Secrets) => {
-    const defaults = { ...withoutSecrets(flags), ...secrets }
+    const defaults = { ...toDefaults(flags), ...secrets }
     const all =
       file === undefined
         ? Inventory.of(host ?? [], { defaults })
@@ -46,15 +46,15 @@ export async function devicesOf(flags: DeviceFlags): Promise<Inventory> {
     return filter.reduce((some, [name, value]) => some.filter({ [name]: value }), all)
   }
   // Check the selection with empty passwords first, to avoid prompting when no device matches
-  const found = await find(await secretsOf(flags, async () => ''))
-  for (const warning of found.warnings) note(warning)
+  const found = await find(await collectSecrets(flags, async () => ''))
+  for (const warning of found.warnings) printDiagnostic(warning)
   const wanted = filter.map((pair) => pair.join('=')).join(' and ')
   if ([...found].length === 0)
     throw new UsageError(filter.length > 0 ? `No device has ${wanted}` : `${file} has no devices`)
-  return flags.askPassword || flags.askEnable ? find(await secretsOf(flags, askSecret)) : found
+  return flags.askPassword || flags.askEnable ? find(await collectSecrets(flags, askSecret)) : found
 }
 
-function withoutSecrets(flags: DeviceFlags): InventoryDefaults {
+function toDefaults(flags: DeviceFlags): InventoryDefaults {
   const { user: username, driver, jump, sshConfig, legacy, encoding, timeout, connectTimeout } = flags
   const given = Object.entries({
     username,
@@ -71,7 +71,7 @@ function withoutSecrets(flags: DeviceFlags): InventoryDefaults {
 
 type Secrets = Pick<InventoryDefaults, 'password' | 'secrets'>
 
-async function secretsOf(flags: DeviceFlags, ask: typeof askSecret): Promise<Secrets> {
+async function collectSecrets(flags: DeviceFlags, ask: typeof askSecret): Promise<Secrets> {
   const fromEnvironment = (name: string | undefined) => (name === undefined ? undefined : secret.env(name))
   const password = flags.askPassword
     ? secret(await ask('Password', '--password-env'))

@@ -6,10 +6,10 @@ import type { Driver, DriverData } from '../drivers/types.ts'
 import { InvalidDriver } from '../target/errors.ts'
 
 /** Fields in which a string of the form `/…/` is a regular expression, since JSON has no such type. */
-const PATTERNS = ['when', 'prompt', 'refusals', 'remarks', 'relearn', 'logs']
+const PATTERN_FIELDS = ['when', 'prompt', 'refusals', 'remarks', 'relearn', 'logs']
 
 /** Returns whether a file is JavaScript or TypeScript. Such a file holds drivers, never an inventory. */
-export function isProgram(file: string): boolean {
+export function isModule(file: string): boolean {
   return /^\.[cm]?[jt]s$/i.test(extname(file))
 }
 
@@ -19,31 +19,31 @@ export function isProgram(file: string): boolean {
  * @throws InvalidDriver naming the file and the field
  */
 export async function loadDrivers(file: string): Promise<Driver[]> {
-  const found = isProgram(file) ? await exportsOf(file) : [driverOf(file)]
+  const found = isModule(file) ? await importExports(file) : [readJsonDriver(file)]
   const data = found.filter(isDriver)
   if (data.length === 0)
     throw new InvalidDriver(
-      `${file} has no driver: ${isProgram(file) ? 'export' : 'it must be'} an object with a name`,
+      `${file} has no driver: ${isModule(file) ? 'export' : 'it must be'} an object with a name`,
     )
-  return data.map(({ checked: _, ...each }) => within(file, () => driver(each)))
+  return data.map(({ checked: _, ...each }) => withFileInErrors(file, () => driver(each)))
 }
 
 /** Reads the driver in a JSON file. Returns null if the file holds something else, such as an inventory. */
-export function driverOf(file: string): unknown {
+export function readJsonDriver(file: string): unknown {
   try {
-    const content: unknown = JSON.parse(readFileSync(file, 'utf8'), revived)
+    const content: unknown = JSON.parse(readFileSync(file, 'utf8'), revivePatterns)
     return isDriver(content) ? content : null
   } catch {
     return null
   }
 }
 
-function revived(name: string, value: unknown): unknown {
-  if (!PATTERNS.includes(name)) return value
-  return Array.isArray(value) ? value.map(patternOf) : patternOf(value)
+function revivePatterns(name: string, value: unknown): unknown {
+  if (!PATTERN_FIELDS.includes(name)) return value
+  return Array.isArray(value) ? value.map(parsePattern) : parsePattern(value)
 }
 
-function patternOf(value: unknown): unknown {
+function parsePattern(value: unknown): unknown {
   const [, source, flags] = /^\/(.+)\/([a-z]*)$/s.exec(typeof value === 'string' ? value : '') ?? []
   if (source === undefined) return value
   try {
@@ -54,7 +54,7 @@ function patternOf(value: unknown): unknown {
   }
 }
 
-async function exportsOf(file: string): Promise<unknown[]> {
+async function importExports(file: string): Promise<unknown[]> {
   try {
     const all: object = await import(pathToFileURL(resolve(file)).href)
     return [...new Set(Object.values(all))]
@@ -70,7 +70,7 @@ function isDriver(value: unknown): value is DriverData & { checked?: true } {
   return typeof value === 'object' && value !== null && 'name' in value && typeof value.name === 'string'
 }
 
-function within<T>(file: string, work: () => T): T {
+function withFileInErrors<T>(file: string, work: () => T): T {
   try {
     return work()
   } catch (error) {

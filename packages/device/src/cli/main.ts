@@ -1,12 +1,12 @@
 #!/usr/bin/env node
-import { finish, report, watchEnding } from './ending.ts'
-import { program } from './program.ts'
+import { flushAndExit, installSignalHandlers, reportError } from './ending.ts'
+import { createProgram } from './program.ts'
 
 /** The entry point of the `czmq-device` command. Nothing imports this file. */
-watchEnding()
+installSignalHandlers()
 try {
-  await program().parseAsync()
+  await createProgram().parseAsync()
 } catch (error) {
-  report(error)
+  reportError(error)
 }
-await finish()
+await flushAndExit()

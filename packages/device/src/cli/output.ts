@@ -1,10 +1,10 @@
-import { printable } from './printable.ts'
+import { escapeUnprintable } from './printable.ts'
 
 /** Prints text with control characters escaped, and waits until it is flushed. */
 export async function print(text: string): Promise<void> {
   const { stdout } = process
   if (text === '' || stdout.destroyed) return
-  await new Promise<void>((resolve) => void stdout.write(printable(text), () => resolve()))
+  await new Promise<void>((resolve) => void stdout.write(escapeUnprintable(text), () => resolve()))
 }
 
 /** Prints an object as one line of JSON. */

@@ -4,28 +4,28 @@ import { isEncoding } from '../target/encoding.ts'
 
 /** Milliseconds per unit of time. */
 
-const UNITS: Readonly<Record<string, number>> = { '': 1, ms: 1, s: 1000, m: 60_000, h: 3_600_000 }
+const MS_PER_UNIT: Readonly<Record<string, number>> = { '': 1, ms: 1, s: 1000, m: 60_000, h: 3_600_000 }
 /** The longest delay that `setTimeout` accepts. */
-const LONGEST = 2 ** 31 - 1
+const MAX_TIMER_MS = 2 ** 31 - 1
 
 /** Parses `'500'`, `'500ms'`, `'2s'` or `'1.5m'` into ms. */
-export function duration(text: string): number {
+export function parseDuration(text: string): number {
   const [, number = '', unit = ''] = /^(\d+(?:\.\d+)?)(ms|s|m|h|)$/.exec(text) ?? []
-  const milliseconds = Math.round(Number(number) * (UNITS[unit] ?? 0))
-  if (milliseconds < 1 || milliseconds > LONGEST)
+  const milliseconds = Math.round(Number(number) * (MS_PER_UNIT[unit] ?? 0))
+  if (milliseconds < 1 || milliseconds > MAX_TIMER_MS)
     throw new InvalidArgumentError('Use a time such as 500ms, 30s or 5m. A number alone is in ms.')
   return milliseconds
 }
 
 /** Parses `'5'`, `'5m'`, `'300s'` or `'1h'` into whole minutes. */
-export function minutes(text: string): number {
-  const value = /^\d+$/.test(text) ? positive(text) : duration(text) / 60_000
+export function parseMinutes(text: string): number {
+  const value = /^\d+$/.test(text) ? parsePositiveInteger(text) : parseDuration(text) / 60_000
   if (!Number.isInteger(value)) throw new InvalidArgumentError('Use whole minutes, such as 5 or 5m.')
   return value
 }
 
 /** Collects the regular expressions of a repeatable option. */
-export function patterns(text: string, before: readonly RegExp[] | undefined): RegExp[] {
+export function collectPatterns(text: string, before: readonly RegExp[] | undefined): RegExp[] {
   try {
     return [...(before ?? []), new RegExp(text)]
   } catch {
@@ -34,7 +34,7 @@ export function patterns(text: string, before: readonly RegExp[] | undefined): R
 }
 
 /** Parses an integer of at least 1. */
-export function positive(text: string): number {
+export function parsePositiveInteger(text: string): number {
   const value = Number(text)
   if (!/^\d+$/.test(text) || value < 1 || !Number.isSafeInteger(value))
     throw new InvalidArgumentError('Use a whole number, 1 or more.')
@@ -42,12 +42,12 @@ export function positive(text: string): number {
 }
 
 /** Collects the values of a repeatable option. */
-export function several(text: string, before: readonly string[] | undefined): string[] {
+export function collectValues(text: string, before: readonly string[] | undefined): string[] {
   return [...(before ?? []), text]
 }
 
 /** Collects the `name=value` pairs of a repeatable option. */
-export function pairs(
+export function collectPairs(
   text: string,
   before: readonly (readonly [string, string])[] | undefined,
 ): (readonly [string, string])[] {
@@ -57,7 +57,10 @@ export function pairs(
 }
 
 /** Collects `pattern=text` pairs, which answer a device's questions. */
-export function answers(text: string, before: readonly [RegExp, string][] | undefined): [RegExp, string][] {
+export function collectAnswers(
+  text: string,
+  before: readonly [RegExp, string][] | undefined,
+): [RegExp, string][] {
   const [, pattern = '', answer = ''] = /^([^=]+)=(.*)$/s.exec(text) ?? []
   try {
     if (pattern !== '') return [...(before ?? []), [new RegExp(pattern), answer]]
@@ -66,19 +69,19 @@ export function answers(text: string, before: readonly [RegExp, string][] | unde
 }
 
 /** Checks that an encoding is supported. */
-export function encoding(name: string): string {
+export function parseEncoding(name: string): string {
   if (!isEncoding(name)) throw new InvalidArgumentError('Use an encoding such as utf-8, gbk or latin1.')
   return name
 }
 
 /** Checks that a file exists, because ssh would silently ignore a missing one. */
-export function existingFile(path: string): string {
+export function parseExistingFile(path: string): string {
   if (!existsSync(path)) throw new InvalidArgumentError('There is no such file.')
   return path
 }
 
 /** Checks that an environment variable is set, and returns its name. The value is read when it is needed. */
-export function variable(name: string): string {
+export function parseVariableName(name: string): string {
   if (process.env[name] === undefined)
     throw new InvalidArgumentError('There is no environment variable of this name.')
   return name

@@ -2,16 +2,22 @@ import { readFileSync } from 'node:fs'
 import { Command, Option } from 'commander'
 import type { AgentFlags } from './agent.ts'
 import type { BackupFlags } from './backup.ts'
-import { withAnswers, withChange, withDevices, withEach, withOutput } from './command-options.ts'
+import {
+  addAnswerOption,
+  addBatchOptions,
+  addChangeOptions,
+  addDeviceOptions,
+  addOutputOptions,
+} from './command-options.ts'
 import type { ConfigureFlags } from './configure.ts'
 import type { DeviceFlags } from './devices.ts'
 import { explainMissing } from './missing.ts'
-import { duration, existingFile, minutes, pairs, several } from './parsing.ts'
+import { collectPairs, collectValues, parseDuration, parseExistingFile, parseMinutes } from './parsing.ts'
 import type { AnswerFlags } from './record.ts'
 import type { OutputFlags } from './run.ts'
 import { transferCommands } from './transfer-commands.ts'
 
-const AFTERWORD = `
+const HELP_FOOTER = `
 Examples:
   czmq-device run 'uname -a' --host ada@web1 --host ada@web2
   czmq-device run show version --inventory hosts.csv --filter site=rome --user ada --ask-password
@@ -24,14 +30,14 @@ Put a command with options of its own in quotes. Results go to stdout, failures 
 Exit codes: 0, 1 if a device failed, 2 for wrong usage, 130 after Ctrl-C (0 for agent).`
 
 /** Builds the command-line parser. Each command's implementation is loaded on demand. */
-export function program(): Command {
+export function createProgram(): Command {
   const all = new Command('czmq-device')
     .description('Commands on hosts and network devices over ssh and telnet')
-    .version(version(), '-V, --version', 'print the version')
+    .version(readVersion(), '-V, --version', 'print the version')
     .showHelpAfterError('(--help lists all options)')
     // Hide the value of an unknown option, because it may be a password
     .configureOutput({ outputError: (text, write) => write(text.replace(/(option '[^=']*=).*'/s, "$1…'")) })
-    .addHelpText('after', AFTERWORD)
+    .addHelpText('after', HELP_FOOTER)
   const commands = [
     runCommand(),
     pollCommand(),
@@ -50,13 +56,13 @@ export function program(): Command {
   return all
 }
 
-function version(): string {
+function readVersion(): string {
   const file = new URL('../../package.json', import.meta.url)
   return (JSON.parse(readFileSync(file, 'utf8')) as { version: string }).version
 }
 
 function runCommand(): Command {
-  return withAnswers(withOutput(withDevices(new Command('run'))))
+  return addAnswerOption(addOutputOptions(addDeviceOptions(new Command('run'))))
     .description('Run a command on all devices, and print what they return.')
     .argument('<command...>', 'the command; its words are joined by spaces')
     .action(async (words: string[], flags: OutputFlags & AnswerFlags) => {
@@ -66,10 +72,14 @@ function runCommand(): Command {
 }
 
 function pollCommand(): Command {
-  return withOutput(withDevices(new Command('poll')))
+  return addOutputOptions(addDeviceOptions(new Command('poll')))
     .description('Run a command again and again, in sessions that stay open, until Ctrl-C.')
     .argument('<command...>', 'the command; its words are joined by spaces')
-    .requiredOption('-e, --every <time>', 'the interval between runs on a device: 500ms, 30s, 5m', duration)
+    .requiredOption(
+      '-e, --every <time>',
+      'the interval between runs on a device: 500ms, 30s, 5m',
+      parseDuration,
+    )
     .action(async (words: string[], flags: OutputFlags & { every: number }) => {
       const { poll } = await import('./poll.ts')
       await poll(words, flags)
@@ -77,7 +87,7 @@ function pollCommand(): Command {
 }
 
 function configureCommand(): Command {
-  return withChange(new Command('configure'))
+  return addChangeOptions(new Command('configure'))
     .description('Send the lines of a template in configuration mode, with values of the inventory in it.')
     .argument('<file>')
     .addOption(
@@ -96,7 +106,7 @@ function configureCommand(): Command {
     .option(
       '--confirm <minutes>',
       'let the device roll the lines back after this time, unless czmq-device confirm follows',
-      minutes,
+      parseMinutes,
     )
     .action(async (file: string, flags: ConfigureFlags) => {
       const { configure } = await import('./configure.ts')
@@ -105,7 +115,7 @@ function configureCommand(): Command {
 }
 
 function confirmCommand(): Command {
-  return withChange(new Command('confirm'))
+  return addChangeOptions(new Command('confirm'))
     .description('Confirm the trial commits of configure --confirm, so that the devices keep them.')
     .action(async (flags: ConfigureFlags) => {
       const { confirm } = await import('./configure.ts')
@@ -114,7 +124,7 @@ function confirmCommand(): Command {
 }
 
 function backupCommand(): Command {
-  return withEach(withDevices(new Command('backup')))
+  return addBatchOptions(addDeviceOptions(new Command('backup')))
     .description('Save the configuration of each device in a file, and print what has changed.')
     .argument('<folder>', 'where the files are; it is created if necessary')
     .addOption(
@@ -124,7 +134,7 @@ function backupCommand(): Command {
       ]),
     )
     .option('--git', 'commit the changes; the folder becomes a repository if necessary')
-    .option('-e, --every <time>', 'repeat at this interval until Ctrl-C: 30m, 1h', duration)
+    .option('-e, --every <time>', 'repeat at this interval until Ctrl-C: 30m, 1h', parseDuration)
     .action(async (folder: string, flags: BackupFlags) => {
       const { backup } = await import('./backup.ts')
       await backup(folder, flags)
@@ -132,7 +142,7 @@ function backupCommand(): Command {
 }
 
 function recordCommand(): Command {
-  return withAnswers(withDevices(new Command('record')))
+  return addAnswerOption(addDeviceOptions(new Command('record')))
     .description('Run the commands that are typed, or read from stdin, and add a transcript to a file.')
     .argument('<file>', 'the transcript; --host replay:///PATH plays it')
     .action(async (file: string, flags: DeviceFlags & AnswerFlags) => {
@@ -147,7 +157,7 @@ function checkCommand(): Command {
       'Check inventories, and drivers: what programs (.ts, .mjs, .js) export, or an object in .json.',
     )
     .argument('<file...>')
-    .option('--vault-password-file <file>', 'a file with the password of ansible-vault', existingFile)
+    .option('--vault-password-file <file>', 'a file with the password of ansible-vault', parseExistingFile)
     .action(async (files: string[], flags: DeviceFlags) => {
       const { check } = await import('./check.ts')
       await check(files, flags)
@@ -155,24 +165,24 @@ function checkCommand(): Command {
 }
 
 function agentCommand(): Command {
-  return withDevices(new Command('agent'))
+  return addDeviceOptions(new Command('agent'))
     .description(
       'Drive devices for programs elsewhere, until Ctrl-C. Agents with the same devices share them. Needs the packages czmq and @czmq/remote.',
     )
     .option(
       '-n, --nameserver <address>',
       'where agents and programs find each other; with #<key> if it has a certificate (can be repeated); CZMQ_REMOTE_NAMESERVER by default',
-      several,
+      collectValues,
     )
     .requiredOption(
       '-a, --address <address>',
       'where to listen: tcp://HOST:* or ipc://PATH (can be repeated)',
-      several,
+      collectValues,
     )
     .option(
       '--advertise <address>',
       'the address that programs connect to; * for the same port (can be repeated)',
-      several,
+      collectValues,
     )
     .option('-c, --certificate <file>', 'the certificate of this agent')
     .option(
@@ -185,15 +195,15 @@ function agentCommand(): Command {
     .option(
       '--lease <time>',
       'after this time without a heartbeat from this agent, others take over its devices; 15s by default',
-      duration,
+      parseDuration,
     )
-    .option('--grace <time>', 'how long commands may continue after Ctrl-C; 5s by default', duration)
+    .option('--grace <time>', 'how long commands may continue after Ctrl-C; 5s by default', parseDuration)
     .option(
       '--fact <name=command>',
       'publish the output of this command to programs (can be repeated)',
-      pairs,
+      collectPairs,
     )
-    .option('--every <time>', 'how often; 5m by default', duration)
+    .option('--every <time>', 'how often; 5m by default', parseDuration)
     .action(async (flags: AgentFlags) => {
       const { agent } = await import('./agent.ts').catch(explainMissing)
       await agent(flags)

@@ -1,6 +1,6 @@
 import type { TransferProgress } from '../transfer/types.ts'
 
-const WIDTH = 20
+const BAR_WIDTH = 20
 
 /** A one-line progress bar for the transfers of all devices. */
 export class ProgressBar {
@@ -37,15 +37,15 @@ export class ProgressBar {
       running.reduce((sum, { bytes, total }) => sum + (total === 0 ? 1 : bytes / total), this.#ended) /
       this.#count
     const bytes = running.reduce((sum, each) => sum + each.bytes, this.#endedBytes)
-    const bar = `[${'#'.repeat(Math.floor(share * WIDTH)).padEnd(WIDTH, '-')}] ${Math.floor(share * 100)}%`
+    const bar = `[${'#'.repeat(Math.floor(share * BAR_WIDTH)).padEnd(BAR_WIDTH, '-')}] ${Math.floor(share * 100)}%`
     if (this.#start === null) return `${bar} connecting`
     const seconds = Math.max(performance.now() - this.#start, 1) / 1000
     const isVerifying = running.length > 0 && running.every((each) => each.bytes === each.total)
-    return `${bar} ${sizeOf(bytes)}, ${isVerifying ? 'verifying' : `${sizeOf(bytes / seconds)}/s`}`
+    return `${bar} ${formatSize(bytes)}, ${isVerifying ? 'verifying' : `${formatSize(bytes / seconds)}/s`}`
   }
 }
 
-function sizeOf(bytes: number): string {
+function formatSize(bytes: number): string {
   if (bytes < 1e6) return `${Math.round(bytes / 1e3)} kB`
   return bytes < 1e9 ? `${(bytes / 1e6).toFixed(1)} MB` : `${(bytes / 1e9).toFixed(2)} GB`
 }

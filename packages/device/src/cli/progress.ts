@@ -16,20 +16,20 @@ export class Progress {
   }
 
   /** Records that work on a device has started. */
-  begin(): void {
+  markStarted(): void {
     this.#running++
-    this.#plan()
+    this.#scheduleRedraw()
   }
 
   /** Records the outcome of a device. */
-  end(isFailure: boolean): void {
+  recordOutcome(isFailure: boolean): void {
     this.#done++
     if (isFailure) this.#failed++
-    this.#plan()
+    this.#scheduleRedraw()
   }
 
   /** Records that work on a device is no longer running. */
-  leave(): void {
+  markStopped(): void {
     this.#running--
   }
 
@@ -42,11 +42,11 @@ export class Progress {
 
   /** Shows the line again after `clear`. */
   resume(): void {
-    this.#plan()
+    this.#scheduleRedraw()
   }
 
   /** Schedules a redraw. Redraws are throttled, because terminals are slow. */
-  #plan(): void {
+  #scheduleRedraw(): void {
     if (!this.#isShown) return
     this.#timer ??= setTimeout(() => {
       this.#timer = null
@@ -58,7 +58,7 @@ export class Progress {
       const line = [...(this.#detail ? [this.#detail()] : []), ...(this.#count > 1 ? parts : [])].join(', ')
       // Truncate the line, because a wrapped line cannot be overwritten
       process.stderr.write(`\r\x1b[K${line.slice(0, (process.stderr.columns || 200) - 1)}`)
-      if (this.#detail) this.#plan()
+      if (this.#detail) this.#scheduleRedraw()
     }, 100)
   }
 }

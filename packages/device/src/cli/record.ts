@@ -1,12 +1,12 @@
 import { createInterface } from 'node:readline'
 import type { Device } from '../device/device.ts'
 import type { CommandOptions } from '../device/options.ts'
-import { failureOf } from '../inventory/run.ts'
-import { type DeviceFlags, devicesOf } from './devices.ts'
-import { endBy, interruption, markFailure, note, UsageError } from './ending.ts'
+import { toDeviceError } from '../inventory/run.ts'
+import { type DeviceFlags, loadInventory } from './devices.ts'
+import { interruptBy, interruption, markFailure, printDiagnostic, UsageError } from './ending.ts'
 import { print } from './output.ts'
-import { resultOf } from './result.ts'
-import { failuresOf } from './summary.ts'
+import { toReplyResult } from './result.ts'
+import { formatFailures } from './summary.ts'
 
 type Answers = CommandOptions['answers']
 
@@ -16,7 +16,7 @@ export interface AnswerFlags {
 
 /** `record`: runs the commands from stdin, and writes a transcript of the session. */
 export async function record(file: string, flags: DeviceFlags & AnswerFlags): Promise<void> {
-  const inventory = await devicesOf(flags)
+  const inventory = await loadInventory(flags)
   const [entry, ...others] = inventory
   if (entry === undefined || others.length > 0)
     throw new UsageError(
@@ -37,7 +37,7 @@ async function runLines(device: Device, answers: Answers): Promise<void> {
   const isTyped = input.isTTY === true
   const lines = createInterface({ input, output, terminal: isTyped, prompt: `${device.name}> ` })
   // In raw mode, Ctrl-C arrives as a key instead of a signal
-  lines.on('SIGINT', () => endBy('SIGINT'))
+  lines.on('SIGINT', () => interruptBy('SIGINT'))
   interruption.addEventListener('abort', () => lines.close())
   if (isTyped) lines.prompt()
   for await (const line of lines) {
@@ -53,13 +53,13 @@ async function runLine(device: Device, command: string, answers: Answers): Promi
   const { name } = device
   const outcome = await device.run(command, { signal: interruption, ...(answers && { answers }) }).then(
     (value) => ({ device: name, value }),
-    (cause) => ({ device: name, error: failureOf(cause, name) }),
+    (cause) => ({ device: name, error: toDeviceError(cause, name) }),
   )
   if (interruption.aborted) return
-  const result = resultOf(outcome, {})
+  const result = toReplyResult(outcome, {})
   if (result.failure === null) await print(result.text === '' ? '' : `${result.text}\n`)
   else {
-    note(failuresOf([result]))
+    printDiagnostic(formatFailures([result]))
     markFailure()
   }
 }

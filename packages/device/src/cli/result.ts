@@ -17,13 +17,13 @@ export interface Result {
 }
 
 /** The options for parsing replies. `rows` picks a template by device and command; `template` names one. */
-export interface Parsing {
+export interface ParsingFlags {
   rows?: true
   template?: string
 }
 
-export function resultOf({ device, value, error }: Outcome<Reply>, parsing: Parsing): Result {
-  if (error) return failed(device, error)
+export function toReplyResult({ device, value, error }: Outcome<Reply>, parsing: ParsingFlags): Result {
+  if (error) return toFailedResult(device, error)
   const { text, ok, status, duration } = value
   const about = { device, ok, status, duration: Math.round(duration) }
   const reason = status === null ? 'The device refused the command' : `The exit status is ${status}`
@@ -38,12 +38,12 @@ export function resultOf({ device, value, error }: Outcome<Reply>, parsing: Pars
     return { device, text, rows, failure: null, json: { ...about, rows } }
   } catch (cause) {
     if (!(cause instanceof DeviceError)) throw cause
-    return { ...failed(device, cause), text, json: { ...failed(device, cause).json, text } }
+    return { ...toFailedResult(device, cause), text, json: { ...toFailedResult(device, cause).json, text } }
   }
 }
 
 /** Replaces advice about API options in error messages with the equivalent command-line options. */
-const OPTIONS: readonly (readonly [field: string, options: string])[] = [
+const CLI_ADVICE: readonly (readonly [field: string, options: string])[] = [
   [
     'Set password.',
     'Use --ask-password or --password-env; for a jump host, write its password in the field jump of an inventory.',
@@ -52,9 +52,9 @@ const OPTIONS: readonly (readonly [field: string, options: string])[] = [
 ]
 
 /** Builds the result for a device that failed. */
-export function failed(device: string, error: DeviceError): Result {
+export function toFailedResult(device: string, error: DeviceError): Result {
   const { name, delivered, screen } = error
-  const message = OPTIONS.reduce((text, [field, options]) => text.replace(field, options), error.message)
+  const message = CLI_ADVICE.reduce((text, [field, options]) => text.replace(field, options), error.message)
   // The last line on the screen shows what the device is waiting for
   const last = name === 'Timeout' ? screen.trimEnd().split('\n').at(-1) : ''
   const json = { device, ok: false, error: name, message, delivered, screen }

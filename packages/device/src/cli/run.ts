@@ -4,15 +4,15 @@ import type { Warning } from '../device/warnings.ts'
 import type { Inventory } from '../inventory/inventory.ts'
 import type { Outcome, Work } from '../inventory/run.ts'
 import { Cancelled } from '../target/errors.ts'
-import { type DeviceFlags, devicesOf } from './devices.ts'
-import { interruption, isInterrupted, markFailure, note } from './ending.ts'
+import { type DeviceFlags, loadInventory } from './devices.ts'
+import { interruption, isInterrupted, markFailure, printDiagnostic } from './ending.ts'
 import { print, printJson } from './output.ts'
 import { Progress } from './progress.ts'
 import type { AnswerFlags } from './record.ts'
-import { type Parsing, type Result, resultOf } from './result.ts'
-import { failuresOf, summaryOf } from './summary.ts'
+import { type ParsingFlags, type Result, toReplyResult } from './result.ts'
+import { formatFailures, formatSummary } from './summary.ts'
 
-export interface OutputFlags extends DeviceFlags, Parsing {
+export interface OutputFlags extends DeviceFlags, ParsingFlags {
   limit?: number
   json?: true
 }
@@ -22,7 +22,7 @@ export async function run(words: readonly string[], flags: OutputFlags & AnswerF
   const command = words.join(' ')
   const answers = flags.answer && { answers: flags.answer }
   const work: Work<Reply> = (device, _, signal) => device.run(command, { signal, ...answers })
-  await workOn(await devicesOf(flags), work, (outcome) => resultOf(outcome, flags), flags)
+  await runOnAll(await loadInventory(flags), work, (outcome) => toReplyResult(outcome, flags), flags)
 }
 
 interface WorkOptions extends Pick<OutputFlags, 'limit' | 'json'> {
@@ -33,11 +33,11 @@ interface WorkOptions extends Pick<OutputFlags, 'limit' | 'json'> {
 }
 
 /** Runs `work` on all devices, shows the progress, and prints the results. */
-export async function workOn<T>(
+export async function runOnAll<T>(
   inventory: Inventory,
   work: Work<T>,
   toResult: (outcome: Outcome<T>) => Result,
-  { limit, json, detail, summary = summaryOf }: WorkOptions,
+  { limit, json, detail, summary = formatSummary }: WorkOptions,
 ): Promise<void> {
   const names = [...inventory].map(({ name }) => name)
   const progress = new Progress(names.length, detail)
@@ -45,9 +45,9 @@ export async function workOn<T>(
   const stopped: Cancelled[] = []
   const warnings = new Map(names.map((name): [string, Warning[]] => [name, []]))
   const watched: Work<T> = (device, entry, signal) => {
-    progress.begin()
+    progress.markStarted()
     return collectWarnings(device, warnings.get(entry.name) ?? [], () => work(device, entry, signal)).finally(
-      () => progress.leave(),
+      () => progress.markStopped(),
     )
   }
   const options = { signal: interruption, ...(limit !== undefined && { limit }) }
@@ -55,7 +55,7 @@ export async function workOn<T>(
     const result = toResult(outcome)
     if (outcome.error instanceof Cancelled) stopped.push(outcome.error)
     else results.set(outcome.device, result)
-    progress.end(result.failure !== null)
+    progress.recordOutcome(result.failure !== null)
     if (!json) continue
     progress.clear()
     const messages = warnings.get(outcome.device)?.map(({ message }) => message) ?? []
@@ -65,7 +65,7 @@ export async function workOn<T>(
   progress.clear()
   // Print in inventory order, not in order of completion
   const sorted = names.flatMap((name) => results.get(name) ?? [])
-  for (const [name, all] of warnings) for (const { message } of all) note(`${name}: ${message}`)
+  for (const [name, all] of warnings) for (const { message } of all) printDiagnostic(`${name}: ${message}`)
   if (!json) await print(summary(sorted, names.length === 1))
   if (!json) reportFailures(sorted, names.length)
   if (sorted.some(({ failure }) => failure !== null)) markFailure()
@@ -75,8 +75,8 @@ export async function workOn<T>(
 function reportFailures(results: readonly Result[], count: number): void {
   const failed = results.filter(({ failure }) => failure !== null)
   if (failed.length === 0) return
-  if (count > 1) note(`${failed.length} of ${count} devices failed:`)
-  note(failuresOf(failed))
+  if (count > 1) printDiagnostic(`${failed.length} of ${count} devices failed:`)
+  printDiagnostic(formatFailures(failed))
 }
 
 /** Lists the devices that were interrupted. It is unknown how far a running command got. */
@@ -84,6 +84,6 @@ function reportStopped(stopped: readonly Cancelled[]): void {
   const [running, waiting] = ['unknown', false].map((state) =>
     stopped.filter(({ delivered }) => delivered === state).map(({ device }) => device),
   )
-  if (running?.length) note(`Interrupted while the command was running: ${running.join(', ')}`)
-  if (waiting?.length) note(`Not sent to: ${waiting.join(', ')}`)
+  if (running?.length) printDiagnostic(`Interrupted while the command was running: ${running.join(', ')}`)
+  if (waiting?.length) printDiagnostic(`Not sent to: ${waiting.join(', ')}`)
 }

@@ -1,48 +1,50 @@
-import { printable } from './printable.ts'
+import { escapeUnprintable } from './printable.ts'
 import type { Result } from './result.ts'
-import { list, table } from './table.ts'
+import { formatList, formatTable } from './table.ts'
 
 /** Longer output is printed as a block instead of a table row. */
-const SHORT = 120
+const MAX_INLINE_LENGTH = 120
 
 /**
  * Formats results for reading. A single device's output is printed unchanged. For several devices, short
  * outputs form a table, and longer ones follow under their devices' names.
  */
-export function summaryOf(results: readonly Result[], isSingle: boolean): string {
-  const worked = results.filter(({ failure }) => failure === null)
-  const rows = worked.flatMap(({ device, rows: all }) =>
+export function formatSummary(results: readonly Result[], isSingle: boolean): string {
+  const succeeded = results.filter(({ failure }) => failure === null)
+  const rows = succeeded.flatMap(({ device, rows: all }) =>
     (all ?? []).map((row) => (isSingle ? row : { device, ...row })),
   )
-  const texts = worked.filter(({ rows: all }) => all === null)
-  const parsed = rows.length > 0 ? [table(rows)] : []
-  if (isSingle) return [...parsed, ...texts.map(({ text }) => lineEnded(text))].join('')
-  const isShort = ({ text }: Result) => !text.includes('\n') && text.length <= SHORT
-  const short = texts.filter(isShort).map(({ device, text }) => [device, text].map(printable))
+  const texts = succeeded.filter(({ rows: all }) => all === null)
+  const parsed = rows.length > 0 ? [formatTable(rows)] : []
+  if (isSingle) return [...parsed, ...texts.map(({ text }) => withNewline(text))].join('')
+  const isShort = ({ text }: Result) => !text.includes('\n') && text.length <= MAX_INLINE_LENGTH
+  const short = texts.filter(isShort).map(({ device, text }) => [device, text].map(escapeUnprintable))
   const long = texts.filter((each) => !isShort(each))
-  return [...parsed, ...(short.length > 0 ? [list(['DEVICE', 'RESULT'], short)] : []), ...blocks(long)].join(
-    '\n',
-  )
+  return [
+    ...parsed,
+    ...(short.length > 0 ? [formatList(['DEVICE', 'RESULT'], short)] : []),
+    ...formatBlocks(long),
+  ].join('\n')
 }
 
 /** Formats long outputs as blocks. Identical outputs are printed once. */
-function blocks(results: readonly Result[]): string[] {
+function formatBlocks(results: readonly Result[]): string[] {
   const names = new Map<string, string[]>()
   for (const { device, text } of results) names.set(text, [...(names.get(text) ?? []), device])
-  return [...names].map(([text, devices]) => block(devices.join(', '), text))
+  return [...names].map(([text, devices]) => formatBlock(devices.join(', '), text))
 }
 
 /** Formats text under a heading. */
-export function block(heading: string, text: string): string {
-  return `==> ${printable(heading)} <==\n${lineEnded(text)}`
+export function formatBlock(heading: string, text: string): string {
+  return `==> ${escapeUnprintable(heading)} <==\n${withNewline(text)}`
 }
 
-function lineEnded(text: string): string {
-  return text === '' ? '' : `${printable(text)}\n`
+function withNewline(text: string): string {
+  return text === '' ? '' : `${escapeUnprintable(text)}\n`
 }
 
 /** Formats the failures, including the output of refused commands. */
-export function failuresOf(results: readonly Result[]): string {
+export function formatFailures(results: readonly Result[]): string {
   return results
     .filter(({ failure }) => failure !== null)
     .map(({ device, failure, text }) =>

@@ -1,11 +1,11 @@
 import { Command, Option } from 'commander'
-import { withDevices, withEach } from './command-options.ts'
+import { addBatchOptions, addDeviceOptions } from './command-options.ts'
 import type { TransferFlags } from './transfer.ts'
 
 /** Builds the commands `upload` and `download`. */
 export function transferCommands(): Command[] {
   return [
-    withTransfer(new Command('upload'))
+    addTransferOptions(new Command('upload'))
       .description('Copy a file to all devices, and verify it.')
       .argument('<local>', 'the file')
       .argument('<remote>', 'its name on the devices, or a folder')
@@ -13,7 +13,7 @@ export function transferCommands(): Command[] {
         const { upload } = await import('./transfer.ts')
         await upload(local, remote, flags)
       }),
-    withTransfer(new Command('download'))
+    addTransferOptions(new Command('download'))
       .description('Copy a file from all devices, and verify it.')
       .argument('<remote>', 'the file on the devices')
       .argument('<local>', 'a file or a folder; with several devices, a folder that gets one for each device')
@@ -24,8 +24,8 @@ export function transferCommands(): Command[] {
   ]
 }
 
-function withTransfer(command: Command): Command {
-  return withEach(withDevices(command))
+function addTransferOptions(command: Command): Command {
+  return addBatchOptions(addDeviceOptions(command))
     .addOption(
       new Option('--protocol <name>', 'only this one; by default SFTP, or else SCP').choices(['sftp', 'scp']),
     )

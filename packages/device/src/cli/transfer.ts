@@ -6,11 +6,11 @@ import type { Outcome } from '../inventory/run.ts'
 import { TransferFailed } from '../target/errors.ts'
 import { checkName } from '../transfer/names.ts'
 import type { TransferOptions, TransferProtocol, Transferred } from '../transfer/types.ts'
-import { devicesOf } from './devices.ts'
+import { loadInventory } from './devices.ts'
 import { UsageError } from './ending.ts'
 import { ProgressBar } from './progress-bar.ts'
-import { failed, type Result } from './result.ts'
-import { type OutputFlags, workOn } from './run.ts'
+import { type Result, toFailedResult } from './result.ts'
+import { type OutputFlags, runOnAll } from './run.ts'
 
 export interface TransferFlags extends OutputFlags {
   protocol?: TransferProtocol
@@ -21,17 +21,17 @@ export interface TransferFlags extends OutputFlags {
 export async function upload(local: string, remote: string, flags: TransferFlags): Promise<void> {
   checkNames(local, remote)
   if (!(await stat(local).catch(() => null))?.isFile()) throw new UsageError(`${local} is not a file`)
-  await copyAll(await devicesOf(flags), (device, options) => device.upload(local, remote, options), flags)
+  await copyAll(await loadInventory(flags), (device, options) => device.upload(local, remote, options), flags)
 }
 
 /** `download`: copies one file from each device. With several devices, each gets a subfolder of `local`. */
 export async function download(remote: string, local: string, flags: TransferFlags): Promise<void> {
   checkNames(local, remote)
-  const inventory = await devicesOf(flags)
-  const isAlone = [...inventory].length === 1
-  const placeFor = async ({ name }: Device): Promise<string> => {
-    if (isAlone) return local
-    const folder = join(local, folderNameOf(name))
+  const inventory = await loadInventory(flags)
+  const isSingle = [...inventory].length === 1
+  const prepareDestination = async ({ name }: Device): Promise<string> => {
+    if (isSingle) return local
+    const folder = join(local, escapeFolderName(name))
     await mkdir(folder, { recursive: true, mode: 0o700 }).catch((cause: Error) => {
       throw new TransferFailed(`${folder} cannot be created: ${cause.message}`, { cause })
     })
@@ -39,13 +39,13 @@ export async function download(remote: string, local: string, flags: TransferFla
   }
   await copyAll(
     inventory,
-    async (device, options) => device.download(remote, await placeFor(device), options),
+    async (device, options) => device.download(remote, await prepareDestination(device), options),
     flags,
   )
 }
 
 /** Escapes a device's name into a distinct folder name that cannot leave its parent folder on any system. */
-function folderNameOf(device: string): string {
+function escapeFolderName(device: string): string {
   return device.replace(/^\.|\.$|[^\p{L}\p{N}_.@+-]/gu, (letter) =>
     Buffer.from(letter).toString('hex').toUpperCase().replace(/../g, '%$&'),
   )
@@ -67,7 +67,7 @@ async function copyAll(
 ): Promise<void> {
   const { protocol, checksum } = flags
   const bar = new ProgressBar([...inventory].length)
-  await workOn(
+  await runOnAll(
     inventory,
     async (device, { name }, signal) => {
       const options: TransferOptions = {
@@ -78,13 +78,13 @@ async function copyAll(
       }
       return copy(device, options).finally(() => bar.end(name))
     },
-    resultOf,
+    toTransferResult,
     { ...flags, detail: () => bar.text },
   )
 }
 
-function resultOf({ device, value, error }: Outcome<Transferred>): Result {
-  if (error) return failed(device, error)
+function toTransferResult({ device, value, error }: Outcome<Transferred>): Result {
+  if (error) return toFailedResult(device, error)
   const { bytes, protocol, checksum } = value
   const text = `${bytes} bytes copied by ${protocol.toUpperCase()}, ${checksum === null ? 'size verified' : `verified by ${checksum}`}`
   return { device, text, rows: null, failure: null, json: { device, ok: true, ...value } }

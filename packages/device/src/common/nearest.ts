@@ -1,12 +1,19 @@
 /**
  * Returns the known name closest to `name`, or undefined if none is close enough to suggest a misspelling.
  */
-export function nearest(name: string, known: readonly string[]): string | undefined {
-  const most = Math.min(2, Math.floor(name.length / 2))
+export function findClosest(name: string, known: readonly string[]): string | undefined {
+  const maxDistance = Math.min(2, Math.floor(name.length / 2))
   const similar = known
-    .filter((each) => Math.abs(each.length - name.length) <= most && missingLetters(each, name) <= most)
-    .map((each) => ({ each, cost: distance(each, name), isAnagram: sorted(each) === sorted(name) }))
-    .filter(({ cost }) => cost <= most)
+    .filter(
+      (each) =>
+        Math.abs(each.length - name.length) <= maxDistance && countMissingLetters(each, name) <= maxDistance,
+    )
+    .map((each) => ({
+      each,
+      cost: editDistance(each, name),
+      isAnagram: sortLetters(each) === sortLetters(name),
+    }))
+    .filter(({ cost }) => cost <= maxDistance)
   // A transposition counts as one edit
   const costOf = ({ cost, isAnagram }: (typeof similar)[number]) => (isAnagram ? cost / 2 : cost)
   return similar.sort((one, other) => costOf(one) - costOf(other))[0]?.each
@@ -16,18 +23,18 @@ export function nearest(name: string, known: readonly string[]): string | undefi
  * Returns a cheap lower bound on the edit distance. Speed matters, because every row of an inventory may have
  * an unknown name.
  */
-function missingLetters(one: string, other: string): number {
+function countMissingLetters(one: string, other: string): number {
   let count = 0
   for (const letter of other) if (!one.includes(letter)) count++
   return count
 }
 
-function sorted(name: string): string {
+function sortLetters(name: string): string {
   return [...name].sort().join('')
 }
 
 /** Returns the Levenshtein distance between two strings. */
-function distance(one: string, other: string): number {
+function editDistance(one: string, other: string): number {
   let row = Array.from({ length: other.length + 1 }, (_, index) => index)
   for (const [index, letter] of [...one].entries()) {
     const next = [index + 1]

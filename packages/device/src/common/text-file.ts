@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { TextDecoder } from 'node:util'
 
-const MARKS: Readonly<Record<string, string>> = { fffe: 'utf-16le', feff: 'utf-16be' }
+const ENCODING_BY_BOM: Readonly<Record<string, string>> = { fffe: 'utf-16le', feff: 'utf-16be' }
 
 /**
  * Reads a text file in UTF-8, or in UTF-16 with a byte order mark, as Windows tools write it.
@@ -10,7 +10,7 @@ const MARKS: Readonly<Record<string, string>> = { fffe: 'utf-16le', feff: 'utf-1
  */
 export function readText(file: string): string {
   const bytes = readFileSync(file)
-  const encoding = MARKS[bytes.toString('hex', 0, 2)] ?? 'utf-8'
+  const encoding = ENCODING_BY_BOM[bytes.toString('hex', 0, 2)] ?? 'utf-8'
   try {
     return new TextDecoder(encoding, { fatal: true }).decode(bytes)
   } catch {

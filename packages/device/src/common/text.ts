@@ -1,4 +1,4 @@
 /** Escapes text for literal use in a regular expression. */
-export function quote(text: string): string {
+export function escapeRegExp(text: string): string {
   return text.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&')
 }

@@ -1,14 +1,14 @@
 import { type Change, Comparison } from './comparison.ts'
-import { type Edit, linesOf } from './edits.ts'
-import { enablingLast } from './enabling.ts'
-import { type Dialect, type Grammar, matched } from './grammar.ts'
-import { excerptOf, nothingWanted, unreadable } from './source.ts'
-import { grouped, type Statement, without } from './statement.ts'
-import { statementsOf } from './tree.ts'
+import { type Edit, renderEdits } from './edits.ts'
+import { moveEnablingLast } from './enabling.ts'
+import { type Dialect, firstMatch, type Grammar } from './grammar.ts'
+import { emptyConfigurationError, formatExcerpt, invalidLineError } from './source.ts'
+import { groupStatements, type Statement, subtract } from './statement.ts'
+import { parseStatements } from './tree.ts'
 
 type Statements = readonly Statement[]
 
-const INTERFACE = /^(int[a-z]*) ([a-z-]+) ?(\d.*)$/i
+const INTERFACE_LINE = /^(int[a-z]*) ([a-z-]+) ?(\d.*)$/i
 
 /**
  * Returns the lines that turn one configuration of indented blocks into another.
@@ -18,40 +18,40 @@ const INTERFACE = /^(int[a-z]*) ([a-z-]+) ?(\d.*)$/i
 export function diffBlocks(running: string, wanted: string, dialect: Dialect): string[] {
   const { grammar } = dialect
   const [allFrom, allTo] = [
-    statementsOf(running, 'running', dialect),
-    statementsOf(wanted, 'desired', dialect),
+    parseStatements(running, 'running', dialect),
+    parseStatements(wanted, 'desired', dialect),
   ]
-  const isWritable = ({ line }: Statement) => matched(line, grammar.generated) === null
+  const isWritable = ({ line }: Statement) => firstMatch(line, grammar.generated) === null
   const [from, to] = [allFrom.filter(isWritable), allTo.filter(isWritable)]
-  if (to.length === 0) throw nothingWanted()
-  checkDifferent(without(from, to), without(to, from), grammar)
-  const edits = enablingLast(inSequence(new Comparison(dialect).of(from, to), to, grammar), from)
-  const notes = omissions(without(allFrom, from), without(allTo, to))
-  return [...linesOf(edits), ...notes.map((note) => `${dialect.comment} ${note}`)]
+  if (to.length === 0) throw emptyConfigurationError()
+  checkChangedLines(subtract(from, to), subtract(to, from), grammar)
+  const edits = moveEnablingLast(orderEdits(new Comparison(dialect).compare(from, to), to, grammar), from)
+  const notes = describeOmissions(subtract(allFrom, from), subtract(allTo, to))
+  return [...renderEdits(edits), ...notes.map((note) => `${dialect.comment} ${note}`)]
 }
 
 /**
  * Rejects misplaced lines and abbreviated interface names. Lines that both configurations share need no
  * check.
  */
-function checkDifferent(removed: Statements, added: Statements, { misplaced }: Grammar): void {
-  const stray = [...added, ...removed].find(({ line }) => matched(line, misplaced) !== null)
+function checkChangedLines(removed: Statements, added: Statements, { misplaced }: Grammar): void {
+  const stray = [...added, ...removed].find(({ line }) => firstMatch(line, misplaced) !== null)
   if (stray)
-    throw unreadable(
+    throw invalidLineError(
       stray.source,
       'cannot stand outside a block. Write the configuration as the device shows it, with its indentation',
     )
-  const numberOf = ({ line }: Statement) => INTERFACE.exec(line)?.[3] ?? null
-  const nameOf = ({ line }: Statement) => INTERFACE.exec(line)?.[2]?.toLowerCase() ?? ''
-  const interfaces = grouped(removed, numberOf)
+  const numberOf = ({ line }: Statement) => INTERFACE_LINE.exec(line)?.[3] ?? null
+  const nameOf = ({ line }: Statement) => INTERFACE_LINE.exec(line)?.[2]?.toLowerCase() ?? ''
+  const interfaces = groupStatements(removed, numberOf)
   for (const each of added) {
     const full = interfaces.get(numberOf(each) ?? '')?.find((other) => nameOf(other).startsWith(nameOf(each)))
-    if (full) throw unreadable(each.source, `is not written as the device shows it: ${full.line}`)
+    if (full) throw invalidLineError(each.source, `is not written as the device shows it: ${full.line}`)
   }
 }
 
 /** Orders the edits so that a definition is added before its uses, and removed after they have changed. */
-function inSequence({ remove, add }: Change, wanted: Statements, { definitions = [] }: Grammar): Edit[] {
+function orderEdits({ remove, add }: Change, wanted: Statements, { definitions = [] }: Grammar): Edit[] {
   const rankOf = ({ line }: Statement) => definitions.findIndex((each) => each.test(line))
   const nameOf = (each: Statement) => {
     const name = definitions[rankOf(each)]?.exec(each.line)?.[1]
@@ -72,13 +72,13 @@ function inSequence({ remove, add }: Change, wanted: Statements, { definitions =
 }
 
 /** Returns a note for each new or changed statement that only the device itself can generate. */
-function omissions(running: Statements, wanted: Statements): string[] {
+function describeOmissions(running: Statements, wanted: Statements): string[] {
   const whole = ({ key, children }: Statement): string => [key, ...children.map(whole), ''].join('\n')
   const known = new Set(running.map(whole))
   return wanted
     .filter((each) => !known.has(whole(each)))
     .map(
       ({ source }) =>
-        `Left out, because it has to be created at the device: line ${source.number}, ${excerptOf(source)}`,
+        `Left out, because it has to be created at the device: line ${source.number}, ${formatExcerpt(source)}`,
     )
 }

@@ -12,7 +12,7 @@ export interface Edit {
 }
 
 /** Wraps edits in the command that enters their block. Returns an empty list if there are no edits. */
-export function inBlock(statement: Statement, inside: readonly Edit[]): Edit[] {
+export function wrapInBlock(statement: Statement, inside: readonly Edit[]): Edit[] {
   return inside.length === 0 ? [] : [{ line: statement.written, statement, inside }]
 }
 
@@ -20,13 +20,13 @@ export function inBlock(statement: Statement, inside: readonly Edit[]): Edit[] {
  * Renders edits as lines to send. Every block is exited explicitly, so that the next line is not read as part
  * of it.
  */
-export function linesOf(edits: readonly Edit[], indent = ''): string[] {
-  const runs: Run[] = []
+export function renderEdits(edits: readonly Edit[], indent = ''): string[] {
+  const runs: EditRun[] = []
   for (const edit of edits) {
-    const rest = restOf(edit, indent)
-    const member = memberOf(edit, rest)
+    const rest = renderBody(edit, indent)
+    const member = parseRangeMember(edit, rest)
     const run = runs.at(-1)
-    if (member && run?.range?.form === member.form && isNext(run.range, member.first)) {
+    if (member && run?.range?.form === member.form && isAdjacent(run.range, member.first)) {
       run.range.first = Math.min(run.range.first, member.first)
       run.range.last = Math.max(run.range.last, member.first)
     } else runs.push({ line: edit.line, rest, range: member })
@@ -41,7 +41,7 @@ export function linesOf(edits: readonly Edit[], indent = ''): string[] {
 }
 
 /** Edits that differ only in consecutive numbers, and are sent as one. */
-interface Run {
+interface EditRun {
   readonly line: string
   readonly rest: readonly string[]
   readonly range: Range | null
@@ -61,16 +61,16 @@ interface Range {
  * Renders the lines that follow an edit's first line. A certificate ends with `quit`, which already exits its
  * block.
  */
-function restOf({ text = [], inside }: Edit, indent: string): readonly string[] {
+function renderBody({ text = [], inside }: Edit, indent: string): readonly string[] {
   if (inside === undefined) return text
   return [
     ...text,
-    ...linesOf(inside, `${indent} `),
+    ...renderEdits(inside, `${indent} `),
     ...(inside.at(-1)?.line === 'quit' ? [] : [`${indent}exit`]),
   ]
 }
 
-function memberOf({ line, statement: { range } }: Edit, rest: readonly string[]): Range | null {
+function parseRangeMember({ line, statement: { range } }: Edit, rest: readonly string[]): Range | null {
   if (range === undefined) return null
   // Parse the line again, because its negation prefix may have been added or removed
   const [, before, number, after = ''] = /^(\D* )(\d+)(.*)$/.exec(line) ?? []
@@ -79,6 +79,6 @@ function memberOf({ line, statement: { range } }: Edit, rest: readonly string[])
   return { form, before, separator: range.separator, after, first: Number(number), last: Number(number) }
 }
 
-function isNext({ first, last }: Range, number: number): boolean {
+function isAdjacent({ first, last }: Range, number: number): boolean {
   return number === first - 1 || number === last + 1
 }

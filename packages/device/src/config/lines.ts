@@ -1,5 +1,5 @@
 /** A named placeholder for a value. */
-export interface Slot {
+export interface Placeholder {
   readonly name: string
 }
 
@@ -8,29 +8,29 @@ export interface Line {
   /** The line number in the file, starting at 1. */
   readonly number: number
   readonly indent: number
-  readonly parts: readonly (string | Slot)[]
+  readonly parts: readonly (string | Placeholder)[]
 }
 
 /**
  * Splits a template into lines, and strips the common indentation and any leading and trailing empty lines.
  */
-export function linesOf(parts: readonly (string | Slot)[]): Line[] {
-  const lines = split(parts).map(
-    (each, index): Line => ({ number: index + 1, indent: indentOf(each), parts: each }),
+export function toTemplateLines(parts: readonly (string | Placeholder)[]): Line[] {
+  const lines = splitLines(parts).map(
+    (each, index): Line => ({ number: index + 1, indent: measureIndent(each), parts: each }),
   )
   const filled = lines.filter((line) => !isEmpty(line))
   const [first, last] = [filled[0], filled.at(-1)]
   if (first === undefined || last === undefined) return []
   const common = filled.reduce((least, { indent }) => Math.min(least, indent), first.indent)
-  return lines.slice(first.number - 1, last.number).map((line) => outdented(line, common))
+  return lines.slice(first.number - 1, last.number).map((line) => outdent(line, common))
 }
 
 export function isEmpty({ parts }: Line): boolean {
   return parts.every((part) => typeof part === 'string' && part.trim() === '')
 }
 
-function split(parts: readonly (string | Slot)[]): (string | Slot)[][] {
-  const lines: (string | Slot)[][] = [[]]
+function splitLines(parts: readonly (string | Placeholder)[]): (string | Placeholder)[][] {
+  const lines: (string | Placeholder)[][] = [[]]
   for (const part of parts) {
     const [first, ...more] = typeof part === 'string' ? part.split(/\r\n?|\n/) : [part]
     if (first !== undefined) lines.at(-1)?.push(first)
@@ -42,11 +42,11 @@ function split(parts: readonly (string | Slot)[]): (string | Slot)[][] {
   )
 }
 
-function indentOf([first]: readonly (string | Slot)[]): number {
+function measureIndent([first]: readonly (string | Placeholder)[]): number {
   return typeof first === 'string' ? first.search(/\S|$/) : 0
 }
 
-function outdented(line: Line, common: number): Line {
+function outdent(line: Line, common: number): Line {
   const [first, ...rest] = line.parts
   const start = typeof first === 'string' ? [first.slice(common)] : line.parts.slice(0, 1)
   return { ...line, indent: Math.max(0, line.indent - common), parts: [...start, ...rest] }

@@ -1,59 +1,68 @@
-import { type Grammar, matched } from './grammar.ts'
-import { unreadable } from './source.ts'
-import { reworded, type Statement } from './statement.ts'
+import { firstMatch, type Grammar } from './grammar.ts'
+import { invalidLineError } from './source.ts'
+import { type Statement, withLine } from './statement.ts'
 
 /** The maximum number of lines that the ranges of one configuration may expand to. */
-const MOST = 500_000
-const LIST = /^\d+(?:-\d+)?(?:, ?\d+(?:-\d+)?)*(?= |$)/
-const SPAN = /^\d+(?: \d+)?$/
+const MAX_EXPANDED_LINES = 500_000
+const NUMBER_LIST = /^\d+(?:-\d+)?(?:, ?\d+(?:-\d+)?)*(?= |$)/
+const NUMBER_SPAN = /^\d+(?: \d+)?$/
 
 /**
  * Converts statements to a canonical form: expands ranges, merges the parts of a block, and numbers list
  * entries.
  */
-export function normalized(root: readonly Statement[], grammar: Grammar): Statement[] {
+export function normalize(root: readonly Statement[], grammar: Grammar): Statement[] {
   let count = 0
-  const level = (statements: readonly Statement[], isOrdered: boolean, isInRange: boolean): Statement[] => {
+  const normalizeLevel = (
+    statements: readonly Statement[],
+    isOrdered: boolean,
+    isInRange: boolean,
+  ): Statement[] => {
     const all = statements.flatMap((each) => {
-      const members = membersOf(each, grammar)
+      const members = expandRange(each, grammar)
       if (isInRange || members[0]?.range) count += members.length * (1 + each.children.length)
-      if (count > MOST) throw unreadable(each.source, `makes the ranges stand for more than ${MOST} lines`)
+      if (count > MAX_EXPANDED_LINES)
+        throw invalidLineError(
+          each.source,
+          `makes the ranges stand for more than ${MAX_EXPANDED_LINES} lines`,
+        )
       return members
     })
-    const unique = merged(
-      numbered(all, grammar),
-      (each) => isOrdered || matched(each.line, grammar.together) !== null,
+    const unique = mergeDuplicates(
+      addSequenceNumbers(all, grammar),
+      (each) => isOrdered || firstMatch(each.line, grammar.together) !== null,
     )
     for (const each of unique)
       if (each.children.length > 0)
-        each.children = level(
+        each.children = normalizeLevel(
           each.children,
-          matched(each.line, grammar.ordered) !== null || matched(each.line, grammar.generated) !== null,
+          firstMatch(each.line, grammar.ordered) !== null ||
+            firstMatch(each.line, grammar.generated) !== null,
           isInRange || each.range !== undefined,
         )
     return unique
   }
-  return level(root, false, false)
+  return normalizeLevel(root, false, false)
 }
 
 /** Expands a range into one statement per number. Any other statement is returned unchanged. */
-function membersOf(statement: Statement, { lists, spans }: Grammar): Statement[] {
-  const list = matched(statement.line, lists)
-  const prefix = list ?? matched(statement.line, spans)
+function expandRange(statement: Statement, { lists, spans }: Grammar): Statement[] {
+  const list = firstMatch(statement.line, lists)
+  const prefix = list ?? firstMatch(statement.line, spans)
   if (prefix === null) return [statement]
   const rest = statement.line.slice(prefix.length)
-  const numbers = (list === null ? SPAN : LIST).exec(rest)?.[0]
-  if (numbers === undefined) throw unreadable(statement.source, 'has no valid list of numbers')
+  const numbers = (list === null ? NUMBER_SPAN : NUMBER_LIST).exec(rest)?.[0]
+  if (numbers === undefined) throw invalidLineError(statement.source, 'has no valid list of numbers')
   const range = { prefix, separator: list === null ? ' ' : '-' }
   const members = new Set<number>()
   for (const part of new Set(numbers.split(/, ?/))) {
     const [first = 0, last = first] = part.split(range.separator).map(Number)
     if (last < first || last > 4096)
-      throw unreadable(statement.source, `has the invalid range ${part.slice(0, 20)}`)
+      throw invalidLineError(statement.source, `has the invalid range ${part.slice(0, 20)}`)
     for (let number = first; number <= last; number++) members.add(number)
   }
   return [...members].map((number) => ({
-    ...reworded(statement, `${prefix}${number}${rest.slice(numbers.length)}`),
+    ...withLine(statement, `${prefix}${number}${rest.slice(numbers.length)}`),
     range,
   }))
 }
@@ -62,7 +71,10 @@ function membersOf(statement: Statement, { lists, spans }: Grammar): Statement[]
  * Merges repeated blocks and drops duplicate lines. Duplicates are kept in ordered lists, where each line is
  * an entry.
  */
-function merged(statements: readonly Statement[], isEntry: (each: Statement) => boolean): Statement[] {
+function mergeDuplicates(
+  statements: readonly Statement[],
+  isEntry: (each: Statement) => boolean,
+): Statement[] {
   const firsts = new Map<string, Statement>()
   return statements.flatMap((each) => {
     const first = firsts.get(each.key)
@@ -80,15 +92,18 @@ function merged(statements: readonly Statement[], isEntry: (each: Statement) => 
 /**
  * Adds sequence numbers as the device does: an unnumbered line gets the highest number in its list plus 5.
  */
-function numbered(statements: readonly Statement[], { numbered: lists = [] }: Grammar): Statement[] {
+function addSequenceNumbers(
+  statements: readonly Statement[],
+  { numbered: lists = [] }: Grammar,
+): Statement[] {
   const highest = new Map<string, number>()
   return statements.map((statement) => {
-    const list = matched(statement.line, lists)
+    const list = firstMatch(statement.line, lists)
     if (list === null) return statement
     const rest = statement.line.slice(list.length)
     const number = /^ seq (\d+) /.exec(rest)?.[1]
     const next = number === undefined ? (highest.get(list) ?? 0) + 5 : Number(number)
     highest.set(list, Math.max(next, highest.get(list) ?? 0))
-    return number === undefined ? reworded(statement, `${list} seq ${next}${rest}`) : statement
+    return number === undefined ? withLine(statement, `${list} seq ${next}${rest}`) : statement
   })
 }

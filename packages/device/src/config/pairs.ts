@@ -1,5 +1,5 @@
-import { type Grammar, matched } from './grammar.ts'
-import { grouped, type Statement, without } from './statement.ts'
+import { firstMatch, type Grammar } from './grammar.ts'
+import { groupStatements, type Statement, subtract } from './statement.ts'
 
 /** Maps each running statement that is kept to the equal wanted statement. */
 export type Pairs = Map<Statement, Statement>
@@ -7,52 +7,54 @@ export type Pairs = Map<Statement, Statement>
 type Statements = readonly Statement[]
 
 /** Pairs the statements of an ordered block. The device appends new entries, unless they are numbered. */
-export function pairsOfOrdered(running: Statements, wanted: Statements, grammar: Grammar): Pairs {
+export function pairOrderedBlock(running: Statements, wanted: Statements, grammar: Grammar): Pairs {
   const isEntry = ({ line }: Statement) => /^(\d+|sequence|permit|deny|remark) /.test(line)
   const isNumbered = [...running, ...wanted]
     .filter(isEntry)
     .every(({ line }) => /^(sequence )?\d+ /.test(line))
   const hasEntries = running.some(isEntry) || wanted.some(isEntry)
-  return isNumbered && hasEntries ? pairsOf(running, wanted, grammar) : inOrder(running, wanted)
+  return isNumbered && hasEntries ? pairStatements(running, wanted, grammar) : pairInOrder(running, wanted)
 }
 
 /**
  * Pairs the statements that both configurations have, except those that move within a list or that another
  * change removes.
  */
-export function pairsOf(running: Statements, wanted: Statements, grammar: Grammar): Pairs {
+export function pairStatements(running: Statements, wanted: Statements, grammar: Grammar): Pairs {
   const byKey = new Map(wanted.map((each) => [each.key, each]))
   const isListed = ({ line }: Statement) =>
-    (matched(line, grammar.together) ?? matched(line, grammar.appended)) !== null
+    (firstMatch(line, grammar.together) ?? firstMatch(line, grammar.appended)) !== null
   const pairs: Pairs = new Map()
   for (const from of running) {
     const to = byKey.get(from.key)
     if (to !== undefined && !isListed(from)) pairs.set(from, to)
   }
-  for (const [now, then] of listsOf(running, wanted, grammar.appended))
-    for (const [from, to] of inOrder(now, then)) pairs.set(from, to)
+  for (const [runningLists, wantedLists] of groupLists(running, wanted, grammar.appended))
+    for (const [from, to] of pairInOrder(runningLists, wantedLists)) pairs.set(from, to)
   // Lines that are removed together must all be sent again, unless new lines are only appended
-  for (const [now, then] of listsOf(running, wanted, grammar.together))
-    if (now.every(({ key }, index) => key === then[index]?.key))
-      for (const [from, to] of inOrder(now, then)) pairs.set(from, to)
-  for (const each of resetOf(running, wanted, grammar)) pairs.delete(each)
+  for (const [runningLists, wantedLists] of groupLists(running, wanted, grammar.together))
+    if (runningLists.every(({ key }, index) => key === wantedLists[index]?.key))
+      for (const [from, to] of pairInOrder(runningLists, wantedLists)) pairs.set(from, to)
+  for (const each of findResetStatements(running, wanted, grammar)) pairs.delete(each)
   return pairs
 }
 
-function listsOf(
+function groupLists(
   running: Statements,
   wanted: Statements,
   patterns: readonly RegExp[] = [],
 ): [Statements, Statements][] {
-  const [now, then] = [running, wanted].map((all) => grouped(all, ({ line }) => matched(line, patterns)))
-  return [...(now ?? [])].map(([name, list]) => [list, then?.get(name) ?? []])
+  const [runningLists, wantedLists] = [running, wanted].map((all) =>
+    groupStatements(all, ({ line }) => firstMatch(line, patterns)),
+  )
+  return [...(runningLists ?? [])].map(([name, list]) => [list, wantedLists?.get(name) ?? []])
 }
 
 /**
  * Pairs the longest prefix of `wanted` that occurs in order in `running`, because new lines can only be
  * appended.
  */
-function inOrder(running: Statements, wanted: Statements): Pairs {
+function pairInOrder(running: Statements, wanted: Statements): Pairs {
   const pairs: Pairs = new Map()
   const rest = running.values()
   for (const to of wanted) {
@@ -65,15 +67,15 @@ function inOrder(running: Statements, wanted: Statements): Pairs {
 }
 
 /** Returns the running statements that the device drops as a side effect of other changes. */
-function resetOf(running: Statements, wanted: Statements, { resets = [] }: Grammar): Statements {
+function findResetStatements(running: Statements, wanted: Statements, { resets = [] }: Grammar): Statements {
   if (resets.length === 0) return []
-  const changed = [...without(running, wanted), ...without(wanted, running)]
+  const changed = [...subtract(running, wanted), ...subtract(wanted, running)]
   const active = resets.filter(({ line }) => changed.some((each) => line.test(each.line)))
   return running.filter((each) => active.some(({ lost }) => lost.test(each.line)))
 }
 
 /** Moves lines after the line that would reset them. */
-export function afterResets(statements: Statements, { resets = [] }: Grammar): Statements {
+export function moveAfterResets(statements: Statements, { resets = [] }: Grammar): Statements {
   return resets.reduce((all, { line, lost }) => {
     const end = all.findLastIndex((each) => line.test(each.line)) + 1
     const [before, isLost] = [all.slice(0, end), (each: Statement) => lost.test(each.line)]

@@ -1,11 +1,11 @@
 import type { Dialect } from './grammar.ts'
-import { Beginnings, type Statement } from './statement.ts'
+import { PrefixSet, type Statement } from './statement.ts'
 
 /**
  * Returns the statements that need no removal, because an added statement overrides them: a new value for the
  * same setting, or `ip address 10.0.0.1/24` after `no ip address`.
  */
-export function replacedOf(
+export function findReplaced(
   removed: readonly Statement[],
   added: readonly Statement[],
   { negate, grammar }: Dialect,
@@ -22,8 +22,8 @@ export function replacedOf(
     line.startsWith(`${negate} `) && !grammar.resets?.some((each) => each.line.test(line))
       ? [line.slice(negate.length + 1)]
       : []
-  const off = new Beginnings(removed.flatMap(settingOf))
-  const on = new Set(added.flatMap(({ line }) => off.of(line)))
+  const off = new PrefixSet(removed.flatMap(settingOf))
+  const on = new Set(added.flatMap(({ line }) => off.prefixesOf(line)))
   return new Set(
     removed.filter(
       (each) => settingOf(each).some((name) => on.has(name)) || slotsOf(each).some((slot) => slots.has(slot)),
@@ -35,7 +35,7 @@ export function replacedOf(
  * Finds the objects that are removed together with all their lines, such as `neighbor 10.0.0.2`. Maps each to
  * a statement that creates it.
  */
-export function ownersOf(
+export function findRemovedOwners(
   running: readonly Statement[],
   isRemoved: (each: Statement) => boolean,
   { grammar }: Dialect,

@@ -1,17 +1,17 @@
-import { type SetLine, setLinesOf } from './set-reader.ts'
+import { parseSetLines, type SetLine } from './set-reader.ts'
 import { SetNode } from './set-tree.ts'
-import { checkText, nothingWanted } from './source.ts'
+import { checkText, emptyConfigurationError } from './source.ts'
 
 /** Matches the end of the path of an ordered list whose entries can be moved with `insert`. */
-const MOVED =
+const MOVABLE_LIST =
   /(?<!\b(filter|policy-statement|term|rule|rule-set|group|description)) (term|rule)$|(to-zone \S+|policies global) policy$/
 /** Matches the end of the path of an ordered list of values, which must be rewritten to change the order. */
-const REWRITTEN =
+const REWRITTEN_LIST =
   /(^| )((vrf-|instance-)?(import|export)|import-(policy|rib)|(input|output)-(list|chain)|apply-groups|authentication-order|proposals|domain-search|(name|radius|tacplus)-server|next-hop-groups)$/
-const OPPOSITES: Readonly<Record<string, string>> = { deactivate: 'activate', protect: 'unprotect' }
+const OPPOSITE_VERBS: Readonly<Record<string, string>> = { deactivate: 'activate', protect: 'unprotect' }
 
 /** A list that both configurations have. */
-interface List {
+interface SharedList {
   readonly path: readonly string[]
   readonly from: SetNode
   readonly to: SetNode
@@ -23,19 +23,19 @@ interface List {
  * @throws InvalidTemplate if a line cannot be parsed
  */
 export function diffSetLines(running: string, wanted: string): string[] {
-  const [from, to] = [setLinesOf(running, 'running'), setLinesOf(wanted, 'desired')]
-  if (!to.some(({ verb }) => verb === 'set')) throw nothingWanted()
-  const [before, after] = [treeOf(from), treeOf(to)]
+  const [from, to] = [parseSetLines(running, 'running'), parseSetLines(wanted, 'desired')]
+  if (!to.some(({ verb }) => verb === 'set')) throw emptyConfigurationError()
+  const [before, after] = [buildTree(from), buildTree(to)]
   const removed = from.filter(({ verb, path }) => !after.has(verb, path))
   const deleted = new Map<SetNode, readonly string[]>()
-  for (const { path, from: node } of listsOf(to, before, after, REWRITTEN).filter(
-    (each) => movesIn(each, deleted).length > 0,
+  for (const { path, from: node } of findLists(to, before, after, REWRITTEN_LIST).filter(
+    (each) => findMoves(each, deleted).length > 0,
   ))
     deleted.set(node, path)
-  const isDeleted = (path: readonly string[]) => before.along(path).some((node) => deleted.has(node))
+  const isDeleted = (path: readonly string[]) => before.nodesAlong(path).some((node) => deleted.has(node))
   for (const { verb, path } of removed) {
-    const deletion = verb === 'set' ? deletionOf(path, before, after) : []
-    const node = before.along(deletion).at(-1)
+    const deletion = verb === 'set' ? findDeletionPath(path, before, after) : []
+    const node = before.nodesAlong(deletion).at(-1)
     if (node !== undefined) deleted.set(node, deletion)
   }
   const restored = removed.filter(
@@ -45,17 +45,17 @@ export function diffSetLines(running: string, wanted: string): string[] {
   for (const { source } of added) checkText(source)
   const commandsOf = (wantedVerb: string) =>
     added.flatMap(({ verb, path }) => (verb === wantedVerb ? [`${verb} ${path.join(' ')}`] : []))
-  const moved = listsOf(to, before, after, MOVED).filter(({ path }) => !isDeleted(path))
+  const moved = findLists(to, before, after, MOVABLE_LIST).filter(({ path }) => !isDeleted(path))
   const lines = [
     ...restored
-      .map(({ verb, path }) => `${OPPOSITES[verb]} ${path.join(' ')}`)
+      .map(({ verb, path }) => `${OPPOSITE_VERBS[verb]} ${path.join(' ')}`)
       .sort((a, b) => Number(b.startsWith('un')) - Number(a.startsWith('un'))),
     ...[...deleted.values()]
       .filter((path) => !isDeleted(path.slice(0, -1)))
       .map((path) => `delete ${path.join(' ')}`),
     ...commandsOf('set'),
     ...moved.flatMap((list) =>
-      movesIn(list, deleted).map(
+      findMoves(list, deleted).map(
         ([name, next]) => `insert ${list.path.join(' ')} ${name} before ${list.path.at(-1)} ${next}`,
       ),
     ),
@@ -65,7 +65,7 @@ export function diffSetLines(running: string, wanted: string): string[] {
   return [...new Set(lines)]
 }
 
-function treeOf(lines: readonly SetLine[]): SetNode {
+function buildTree(lines: readonly SetLine[]): SetNode {
   const root = new SetNode()
   // Add the `set` lines first, because they determine the order of entries
   for (const { verb, path } of lines) if (verb === 'set') root.add(verb, path)
@@ -78,20 +78,25 @@ function treeOf(lines: readonly SetLine[]): SetNode {
  * Junos refuses to delete a single-valued option with its value (`host-name r1`), so a last word without
  * siblings is omitted.
  */
-function deletionOf(path: readonly string[], before: SetNode, after: SetNode): readonly string[] {
-  const kept = after.along(path).filter(({ isSet }) => isSet).length
+function findDeletionPath(path: readonly string[], before: SetNode, after: SetNode): readonly string[] {
+  const kept = after.nodesAlong(path).filter(({ isSet }) => isSet).length
   if (kept === path.length) return []
-  const parent = before.along(path)[kept - 1]
+  const parent = before.nodesAlong(path)[kept - 1]
   const isValue = kept === path.length - 1 && parent?.children.size === 1 && !parent.verbs.has('set')
   return path.slice(0, isValue ? kept : kept + 1)
 }
 
 /** Returns the lists that both configurations have and whose paths match `pattern`. */
-function listsOf(wanted: readonly SetLine[], before: SetNode, after: SetNode, pattern: RegExp): List[] {
+function findLists(
+  wanted: readonly SetLine[],
+  before: SetNode,
+  after: SetNode,
+  pattern: RegExp,
+): SharedList[] {
   const seen = new Set<SetNode>()
   return wanted.flatMap(({ path }) => {
-    const running = before.along(path)
-    return after.along(path).flatMap((to, index) => {
+    const running = before.nodesAlong(path)
+    return after.nodesAlong(path).flatMap((to, index) => {
       const from = running[index]
       if (from === undefined || to.children.size < 2 || seen.has(to)) return []
       seen.add(to)
@@ -102,7 +107,10 @@ function listsOf(wanted: readonly SetLine[], before: SetNode, after: SetNode, pa
 }
 
 /** Returns each entry that must move, with the entry that it must precede. The device appends new entries. */
-function movesIn({ from, to }: List, deleted: ReadonlyMap<SetNode, unknown>): [name: string, next: string][] {
+function findMoves(
+  { from, to }: SharedList,
+  deleted: ReadonlyMap<SetNode, unknown>,
+): [name: string, next: string][] {
   const wanted = to.names
   const kept = [...from.children].filter(
     ([name, node]) => node.isSet && !deleted.has(node) && to.children.get(name)?.isSet,

@@ -19,7 +19,7 @@ export class SetNode {
   }
 
   /** Returns the nodes along a path, up to the first missing word. */
-  along(path: readonly string[]): SetNode[] {
+  nodesAlong(path: readonly string[]): SetNode[] {
     const nodes: SetNode[] = []
     for (const word of path) {
       const next = (nodes.at(-1) ?? this).children.get(word)
@@ -31,7 +31,7 @@ export class SetNode {
 
   /** Returns whether the tree contains this line. */
   has(verb: string, path: readonly string[]): boolean {
-    return this.along(path)[path.length - 1]?.verbs.has(verb) ?? false
+    return this.nodesAlong(path)[path.length - 1]?.verbs.has(verb) ?? false
   }
 
   /** The words that follow in `set` lines. */

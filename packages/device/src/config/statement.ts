@@ -1,4 +1,4 @@
-import type { Source } from './source.ts'
+import type { SourceLine } from './source.ts'
 
 /** A line of a configuration, with the lines that are indented below it. */
 export interface Statement {
@@ -10,7 +10,7 @@ export interface Statement {
   readonly key: string
   /** The remaining lines of a multi-line text that starts in `line`. */
   readonly text: readonly string[]
-  readonly source: Source
+  readonly source: SourceLine
   /**
    * Set if the statement was expanded from a range: the text before the range, and the separator between its
    * bounds.
@@ -22,14 +22,14 @@ export interface Statement {
 }
 
 /** Returns a copy of the statement with a different line. */
-export function reworded(statement: Statement, line: string): Statement {
+export function withLine(statement: Statement, line: string): Statement {
   return { ...statement, line, written: line, key: line }
 }
 
 /**
  * Groups statements by the result of `groupOf`, keeping their order. Statements that yield null are skipped.
  */
-export function grouped(
+export function groupStatements(
   statements: readonly Statement[],
   groupOf: (each: Statement) => string | null,
 ): Map<string, Statement[]> {
@@ -45,29 +45,29 @@ export function grouped(
 }
 
 /** Returns the statements of `some` that are not in `others`. */
-export function without(some: readonly Statement[], others: readonly Statement[]): Statement[] {
+export function subtract(some: readonly Statement[], others: readonly Statement[]): Statement[] {
   const known = new Set(others.map(({ key }) => key))
   return some.filter(({ key }) => !known.has(key))
 }
 
 /** A set of line prefixes, each consisting of whole words. */
-export class Beginnings {
-  readonly #all: ReadonlySet<string>
-  readonly #longest: number
-  readonly #outer: Beginnings | undefined
+export class PrefixSet {
+  readonly #prefixes: ReadonlySet<string>
+  readonly #maxLength: number
+  readonly #outer: PrefixSet | undefined
 
   /** @param outer the prefixes of the enclosing block, which also apply */
-  constructor(all: Iterable<string>, outer?: Beginnings) {
-    this.#all = new Set(all)
-    this.#longest = [...this.#all].reduce((most, { length }) => Math.max(most, length), 0)
+  constructor(all: Iterable<string>, outer?: PrefixSet) {
+    this.#prefixes = new Set(all)
+    this.#maxLength = [...this.#prefixes].reduce((most, { length }) => Math.max(most, length), 0)
     this.#outer = outer
   }
 
   /** Returns the members that are proper prefixes of `line`. */
-  of(line: string): string[] {
-    const found = this.#outer?.of(line) ?? []
-    for (let end = line.indexOf(' '); end > 0 && end <= this.#longest; end = line.indexOf(' ', end + 1))
-      if (this.#all.has(line.slice(0, end))) found.push(line.slice(0, end))
+  prefixesOf(line: string): string[] {
+    const found = this.#outer?.prefixesOf(line) ?? []
+    for (let end = line.indexOf(' '); end > 0 && end <= this.#maxLength; end = line.indexOf(' ', end + 1))
+      if (this.#prefixes.has(line.slice(0, end))) found.push(line.slice(0, end))
     return found
   }
 }

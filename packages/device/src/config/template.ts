@@ -2,15 +2,15 @@ import { basename, resolve } from 'node:path'
 import { FileCache } from '../common/file-cache.ts'
 import { InvalidTemplate } from '../target/errors.ts'
 import { fill, type Value } from './fill.ts'
-import { type Line, linesOf, type Slot } from './lines.ts'
+import { type Line, type Placeholder, toTemplateLines } from './lines.ts'
 
 /**
  * Matches `${name}`, or `$${`, which escapes a literal `${`. Any other "$" is literal, as in password hashes.
  */
-const PLACE = /(\$\$\{)|\$\{([^}\n]*)(\}?)/g
-const NAME = /^[\p{L}_][\p{L}\p{N}_.-]*$/u
+const PLACEHOLDER = /(\$\$\{)|\$\{([^}\n]*)(\}?)/g
+const PLACEHOLDER_NAME = /^[\p{L}_][\p{L}\p{N}_.-]*$/u
 
-const files = new FileCache(InvalidTemplate, read)
+const templateCache = new FileCache(InvalidTemplate, parseTemplate)
 
 /**
  * A template tag that returns configuration lines, with their common indentation removed.
@@ -27,8 +27,8 @@ export function config(text: TemplateStringsArray, ...values: Value[]): string[]
       throw new InvalidTemplate('The template has an invalid escape sequence. Write \\\\ for a backslash.')
     return index === 0 ? [each] : [{ name: `value ${index}` }, each]
   })
-  const find = ({ name }: Slot) => values[Number(name.slice('value '.length)) - 1]
-  return fill(linesOf(parts), find, 'The template')
+  const find = ({ name }: Placeholder) => values[Number(name.slice('value '.length)) - 1]
+  return fill(toTemplateLines(parts), find, 'The template')
 }
 
 /**
@@ -44,7 +44,7 @@ export function config(text: TemplateStringsArray, ...values: Value[]): string[]
 export function template<Values extends { readonly [Name in keyof Values]: Value }>(
   file: string,
 ): (values: Values) => string[] {
-  const filled = templateWith(file)
+  const filled = loadTemplate(file)
   return (values) => {
     const given = new Map<string, unknown>(Object.entries(values))
     return filled((name) => given.get(name))
@@ -52,20 +52,20 @@ export function template<Values extends { readonly [Name in keyof Values]: Value
 }
 
 /** Like `template`, but the returned function takes a callback that looks up each value by name. */
-export function templateWith(file: string): (find: (name: string) => unknown) => string[] {
+export function loadTemplate(file: string): (find: (name: string) => unknown) => string[] {
   const path = resolve(file)
-  files.get(path)
-  return (find) => fill(files.get(path), ({ name }) => find(name), basename(path))
+  templateCache.get(path)
+  return (find) => fill(templateCache.get(path), ({ name }) => find(name), basename(path))
 }
 
-function read(text: string, file: string): readonly Line[] {
-  const parts: (string | Slot)[] = []
+function parseTemplate(text: string, file: string): readonly Line[] {
+  const parts: (string | Placeholder)[] = []
   let end = 0
-  for (const { 0: found, 1: escaped, 2: inner = '', 3: bracket, index } of text.matchAll(PLACE)) {
+  for (const { 0: found, 1: escaped, 2: inner = '', 3: bracket, index } of text.matchAll(PLACEHOLDER)) {
     parts.push(text.slice(end, index))
     end = index + found.length
     const name = inner.trim()
-    if (escaped === undefined && (bracket === '' || !NAME.test(name))) {
+    if (escaped === undefined && (bracket === '' || !PLACEHOLDER_NAME.test(name))) {
       const line = text.slice(0, index).split(/\r\n?|\n/).length
       throw new InvalidTemplate(
         `${file}, line ${line}: ${found} is not a name in \${…}. For the text itself, write $\${`,
@@ -73,5 +73,5 @@ function read(text: string, file: string): readonly Line[] {
     }
     parts.push(escaped === undefined ? { name } : '${')
   }
-  return linesOf([...parts, text.slice(end)])
+  return toTemplateLines([...parts, text.slice(end)])
 }

@@ -1,7 +1,7 @@
 import type { Grammar } from './grammar.ts'
 
 /** One command: a single line, or all lines of a multi-line text such as a banner. */
-export interface Passage {
+export interface CommandLines {
   /** The index of its first line in the configuration. */
   readonly index: number
   readonly lines: string[]
@@ -12,17 +12,17 @@ export interface Passage {
 }
 
 /** Groups lines into commands. A banner with all its lines is one command. */
-export function passagesOf(lines: readonly string[], grammar: Grammar): Passage[] {
-  const passages: Passage[] = []
+export function splitCommands(lines: readonly string[], grammar: Grammar): CommandLines[] {
+  const commands: CommandLines[] = []
   for (let index = 0; index < lines.length; ) {
-    const passage = passageAt(lines, index, grammar)
-    passages.push(passage)
-    index += passage.lines.length
+    const command = readCommand(lines, index, grammar)
+    commands.push(command)
+    index += command.lines.length
   }
-  return passages
+  return commands
 }
 
-function passageAt(lines: readonly string[], index: number, { text: forms = [] }: Grammar): Passage {
+function readCommand(lines: readonly string[], index: number, { text: forms = [] }: Grammar): CommandLines {
   const first = (lines[index] ?? '').trim()
   for (const form of forms) {
     const found = (form instanceof RegExp ? form : form.start).exec(first)

@@ -3,7 +3,7 @@ import { hasLine } from '../session/refusal.ts'
 import { InvalidDriver } from '../target/errors.ts'
 import type { Connection } from './connection.ts'
 import { hideSecrets } from './hide-secrets.ts'
-import { inMode } from './in-mode.ts'
+import { runInMode } from './in-mode.ts'
 import type { CommandOptions } from './options.ts'
 import { Reply } from './reply.ts'
 
@@ -17,28 +17,31 @@ export interface BackupOptions extends Pick<CommandOptions, 'timeout' | 'signal'
 }
 
 /** Matches output that is only a message of up to three lines, such as "The system is not ready". */
-const MESSAGE = /^(?:[% ]*[A-Z][A-Za-z]*[:,]? .*(?:\n+|$)){1,3}$/
+const MESSAGE_ONLY = /^(?:[% ]*[A-Z][A-Za-z]*[:,]? .*(?:\n+|$)){1,3}$/
 
 /** Matches the placeholders that devices show for withheld secrets. */
-const MASK = /\/\* SECRET-DATA \*\/|(?<=[\s"'=])(\*{3,}|<removed>|FortinetPasswordMask|ENC XXXX)(?=[\s"';]|$)/
+const SECRET_MASK =
+  /\/\* SECRET-DATA \*\/|(?<=[\s"'=])(\*{3,}|<removed>|FortinetPasswordMask|ENC XXXX)(?=[\s"';]|$)/
 
 /** Reads the whole configuration, without volatile lines. */
 export async function backup(connection: Connection, options: BackupOptions): Promise<string> {
   const { secrets = 'keep', ...limits } = options
   if (secrets !== 'keep' && secrets !== 'hide')
     throw new TypeError(`secrets is ${String(secrets)}, not 'keep' or 'hide'`)
-  const { backup: data, behaviour, name } = await connection.knownProfile(options.signal)
+  const { backup: data, behaviour, name } = await connection.resolveProfile(options.signal)
   if (data === null)
     throw new InvalidDriver(
       `The driver ${name} has no command that shows the configuration of ${connection.name}. Name the device's driver, such as cisco-ios, or add the field backup to a driver`,
     )
   await connection.open(options.signal)
-  const reply = await inMode(connection, data.mode ?? behaviour.start, () => shown(connection, data, limits))
-  const text = withoutVolatile(reply.text, data)
-  const defect = defectOf(text, data)
+  const reply = await runInMode(connection, data.mode ?? behaviour.start, () =>
+    runBackupCommands(connection, data, limits),
+  )
+  const text = stripVolatile(reply.text, data)
+  const defect = findDefect(text, data)
   if (reply.ok && defect === null) {
     if (secrets === 'hide') return hideSecrets(text, data)
-    const evidence = evidenceOfWithheld(reply, data)
+    const evidence = findWithheldSecrets(reply, data)
     if (evidence !== null)
       connection.warn(
         'CZMQ_DEVICE_SECRETS_WITHHELD',
@@ -48,7 +51,7 @@ export async function backup(connection: Connection, options: BackupOptions): Pr
   }
   // Hide secrets in the error, because it may be printed or logged
   const parts = { ...Reply.partsOf(reply), text: hideSecrets(reply.text, data), ok: false }
-  const error = connection.replies.refusal(new Reply(parts, parts.platform))
+  const error = connection.replies.refusalError(new Reply(parts, parts.platform))
   if (reply.ok)
     error.message = `The configuration of ${connection.name} is incomplete: the output of ${JSON.stringify(reply.command)} ${defect}`
   throw Object.assign(error, { screen: hideSecrets(error.screen, data) })
@@ -58,7 +61,11 @@ export async function backup(connection: Connection, options: BackupOptions): Pr
  * Tries the backup commands in order. Returns the first successful reply with output, or else the first
  * refusal.
  */
-async function shown(connection: Connection, { commands }: Backup, limits: CommandOptions): Promise<Reply> {
+async function runBackupCommands(
+  connection: Connection,
+  { commands }: Backup,
+  limits: CommandOptions,
+): Promise<Reply> {
   const [first = '', ...others] = commands
   let reply = await connection.run(first, limits)
   for (const command of others) {
@@ -69,28 +76,32 @@ async function shown(connection: Connection, { commands }: Backup, limits: Comma
   return reply
 }
 
-function withoutVolatile(text: string, { volatile = [] }: Backup): string {
+function stripVolatile(text: string, { volatile = [] }: Backup): string {
   const lines = text.split('\n').filter((line) => !hasLine([line], volatile))
   const isText = (line: string) => line.trim() !== ''
   return lines.slice(Math.max(0, lines.findIndex(isText)), lines.findLastIndex(isText) + 1).join('\n')
 }
 
 /** Returns why the text is not a complete configuration, or null if it is complete. */
-function defectOf(text: string, data: Backup): string | null {
+function findDefect(text: string, data: Backup): string | null {
   const { begin, end, omissions = [] } = data
   if (text === '') return 'is empty'
   const lines = text.split('\n')
-  const said = MESSAGE.test(text) ? text : lines.find((line) => hasLine([line], omissions))
-  if (said !== undefined) return `says ${JSON.stringify(hideSecrets(said, data).trim().slice(0, 200))}`
+  const message = MESSAGE_ONLY.test(text) ? text : lines.find((line) => hasLine([line], omissions))
+  if (message !== undefined) return `says ${JSON.stringify(hideSecrets(message, data).trim().slice(0, 200))}`
   if (end === undefined || (begin !== undefined && !hasLine(lines, [begin]))) return null
   return hasLine([lines.at(-1)?.trimEnd() ?? ''], [end]) ? null : 'does not have its last line'
 }
 
 /** Describes the evidence that the device has withheld secrets, or returns null. */
-function evidenceOfWithheld({ command, text }: Reply, data: Backup): string | null {
+function findWithheldSecrets({ command, text }: Reply, data: Backup): string | null {
   const masked = text
     .split('\n')
-    .find((line) => MASK.test(line) && (line.includes('SECRET-DATA') || !MASK.test(hideSecrets(line, data))))
-  if (masked !== undefined) return `has ${MASK.exec(masked)?.[0].slice(0, 20)} in place of a secret`
+    .find(
+      (line) =>
+        SECRET_MASK.test(line) &&
+        (line.includes('SECRET-DATA') || !SECRET_MASK.test(hideSecrets(line, data))),
+    )
+  if (masked !== undefined) return `has ${SECRET_MASK.exec(masked)?.[0].slice(0, 20)} in place of a secret`
   return hasLine([`${command}\n${text}`], data.withheld ?? []) ? 'leaves secrets out' : null
 }

@@ -1,6 +1,6 @@
 import type { Connection } from './connection.ts'
 import type { ConfigureOptions } from './options.ts'
-import type { Said } from './replies.ts'
+import type { RawReply } from './replies.ts'
 import type { Reply } from './reply.ts'
 
 /** Sends the commands of one change, acts on the verdict for each reply, and collects the replies. */
@@ -15,10 +15,10 @@ export class ChangeLog {
   }
 
   /** Sends one of the caller's lines. */
-  async line(line: string): Promise<void> {
+  async sendLine(line: string): Promise<void> {
     const reply = this.#judgeLine(await this.#connection.exchange(line, this.#options))
     if (this.#options.onError === 'continue' && this.#isRefusal(reply)) this.replies.push(reply)
-    else this.#keep(reply)
+    else this.#record(reply)
   }
 
   /**
@@ -26,19 +26,19 @@ export class ChangeLog {
    *
    * @param remarks additional patterns that mean success for this command
    */
-  async command(command: string, remarks: readonly RegExp[] = []): Promise<void> {
+  async sendCommand(command: string, remarks: readonly RegExp[] = []): Promise<void> {
     const connection = this.#connection
     const answers = [...(this.#options.answers ?? []), ...(connection.profile.configuration?.answers ?? [])]
-    const said = await connection.exchange(command, { ...this.#options, answers })
-    const reply = this.#judge(said, remarks)
+    const raw = await connection.exchange(command, { ...this.#options, answers })
+    const reply = this.#judge(raw, remarks)
     const { onUnclear, remarks: own = [] } = this.#options
     if (
       reply.unclear &&
       onUnclear === undefined &&
-      connection.replies.isLikelyRefused(said, [...own, ...remarks])
+      connection.replies.isLikelyRefused(raw, [...own, ...remarks])
     )
-      throw connection.replies.refusal(reply, this.replies)
-    this.#keep(reply)
+      throw connection.replies.refusalError(reply, this.replies)
+    this.#record(reply)
   }
 
   /**
@@ -47,14 +47,14 @@ export class ChangeLog {
    */
   readonly enter = async (mode: string): Promise<void> => {
     const { replies } = this.#connection
-    const steps: (readonly [said: Said, from: string])[] = []
+    const steps: (readonly [said: RawReply, from: string])[] = []
     await this.#connection.enter(mode, (command, output, from) =>
       steps.push([{ command, output, duration: 0 }, from]),
     )
-    for (const [said, from] of steps) {
+    for (const [raw, from] of steps) {
       const reply =
-        from === 'config' ? this.#judgeLine(said) : replies.ofStep(said, this.#options.remarks ?? [])
-      if (!reply.ok) this.#keep(reply)
+        from === 'config' ? this.#judgeLine(raw) : replies.forStep(raw, this.#options.remarks ?? [])
+      if (!reply.ok) this.#record(reply)
     }
   }
 
@@ -70,33 +70,33 @@ export class ChangeLog {
     connection.likelyRefusal = null
     if (reply === null || this.#options.onUnclear === 'warn') return
     const at = this.replies.indexOf(reply)
-    const error = connection.replies.refusal(reply, at < 0 ? [] : this.replies.slice(0, at))
-    error.message = `${connection.replies.warning(reply)}. Nothing was ${action}, because such a reply is usually a refusal`
+    const error = connection.replies.refusalError(reply, at < 0 ? [] : this.replies.slice(0, at))
+    error.message = `${connection.replies.describeUnclear(reply)}. Nothing was ${action}, because such a reply is usually a refusal`
     throw error
   }
 
-  #judgeLine(said: Said): Reply {
+  #judgeLine(raw: RawReply): Reply {
     const connection = this.#connection
     const { onError, onUnclear, remarks = [] } = this.#options
-    const reply = this.#judge(said)
+    const reply = this.#judge(raw)
     const isDefault = onUnclear === undefined && onError !== 'continue'
-    if (reply.unclear && isDefault && connection.replies.isLikelyRefused(said, remarks))
+    if (reply.unclear && isDefault && connection.replies.isLikelyRefused(raw, remarks))
       connection.likelyRefusal ??= reply
     return reply
   }
 
-  #judge(said: Said, remarks: readonly RegExp[] = []): Reply {
-    return this.#connection.replies.ofChange(said, [...(this.#options.remarks ?? []), ...remarks])
+  #judge(raw: RawReply, remarks: readonly RegExp[] = []): Reply {
+    return this.#connection.replies.forChange(raw, [...(this.#options.remarks ?? []), ...remarks])
   }
 
   #isRefusal({ ok, unclear }: Reply): boolean {
     return !ok && (!unclear || this.#options.onUnclear === 'stop')
   }
 
-  #keep(reply: Reply): void {
+  #record(reply: Reply): void {
     const connection = this.#connection
-    if (this.#isRefusal(reply)) throw connection.replies.refusal(reply, this.replies)
-    if (reply.unclear) connection.warn('CZMQ_DEVICE_UNCLEAR', connection.replies.warning(reply))
+    if (this.#isRefusal(reply)) throw connection.replies.refusalError(reply, this.replies)
+    if (reply.unclear) connection.warn('CZMQ_DEVICE_UNCLEAR', connection.replies.describeUnclear(reply))
     this.replies.push(reply)
   }
 }

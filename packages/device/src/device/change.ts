@@ -3,7 +3,7 @@ import { newMark } from '../session/shell-prompt.ts'
 import { InvalidDriver, NothingToConfirm } from '../target/errors.ts'
 import { ChangeLog } from './change-log.ts'
 import type { Connection } from './connection.ts'
-import { inMode, returnTo } from './in-mode.ts'
+import { returnTo, runInMode } from './in-mode.ts'
 import type { ConfigureOptions } from './options.ts'
 import type { Reply } from './reply.ts'
 
@@ -11,11 +11,11 @@ import type { Reply } from './reply.ts'
  * Matches the last line of a configuration as devices show it. Sending it would leave the candidate before
  * the commit.
  */
-export const END: RegExp = /^\s*(end|return)\s*$/
+export const END_LINE: RegExp = /^\s*(end|return)\s*$/
 /** Matches the line above the prompt at the top level of a configuration. */
-const TOP = /\[(edit|\/|\w+:\/)?\]\n/
+const TOP_LEVEL_LINE = /\[(edit|\/|\w+:\/)?\]\n/
 /** The prefix of the candidate names that this package creates. */
-const OWN_PREFIX = 'czmq-'
+const CANDIDATE_PREFIX = 'czmq-'
 /** Replies that are not failures if no line was sent. */
 const NOTHING_TO_DO = [/^No (configuration to commit|confirm pending)/]
 /** Matches the refusal of `session` by a device that has no named candidates. */
@@ -28,7 +28,7 @@ export class Change {
   readonly #options: ConfigureOptions
   readonly #log: ChangeLog
   /** The name of the candidate, on devices that name them. */
-  #name = `${OWN_PREFIX}${newMark()}`
+  #name = `${CANDIDATE_PREFIX}${newMark()}`
   #hasCandidate = false
 
   constructor(connection: Connection, configuration: Configuration, options: ConfigureOptions) {
@@ -43,7 +43,7 @@ export class Change {
   }
 
   apply(lines: readonly string[]): Promise<void> {
-    return this.#returning(null, (before) => this.#edit(lines, before))
+    return this.#withModeRestored(null, (before) => this.#edit(lines, before))
   }
 
   /**
@@ -54,18 +54,18 @@ export class Change {
    */
   confirm(ifNone: 'fail' | 'commit'): Promise<void> {
     const { trial } = this.#connection
-    return this.#returning(trial.waiting?.before ?? null, async (before) => {
+    return this.#withModeRestored(trial.pending?.before ?? null, async (before) => {
       const { accept, session } = this.#configuration
       const now = this.#connection.mode
       const loss = trial.takeLoss()
-      if (loss !== null) throw this.#nothingToConfirm(loss)
-      const name = await this.#findWaiting(ifNone)
-      if (name === null && ifNone === 'fail') throw this.#nothingToConfirm()
+      if (loss !== null) throw this.#nothingToConfirmError(loss)
+      const name = await this.#findUnconfirmed(ifNone)
+      if (name === null && ifNone === 'fail') throw this.#nothingToConfirmError()
       if (name === null && session !== undefined && now !== 'config') return this.#leave(before)
       if (name === null || accept === undefined) return this.#edit([], before, now)
       this.#name = name
-      await (session === undefined ? this.#enter() : this.#toStart())
-      await this.#log.command(this.#filled(accept), ifNone === 'commit' ? NOTHING_TO_DO : [])
+      await (session === undefined ? this.#enter() : this.#enterStartMode())
+      await this.#log.sendCommand(this.#fillPlaceholders(accept), ifNone === 'commit' ? NOTHING_TO_DO : [])
       trial.set(null)
       await this.#leave(before)
     })
@@ -78,9 +78,9 @@ export class Change {
     const mode = saveIn ?? connection.profile.behaviour.start
     const work = () => {
       this.#log.checkBefore('saved')
-      return this.#log.command(this.#filled(save))
+      return this.#log.sendCommand(this.#fillPlaceholders(save))
     }
-    await inMode(connection, mode, work, this.#log.enter)
+    await runInMode(connection, mode, work, this.#log.enter)
     if (connection.trial.isRunning)
       connection.warn(
         'CZMQ_DEVICE_UNCONFIRMED',
@@ -92,11 +92,14 @@ export class Change {
    * Calls `work` with the mode to return to, by default the current one. Returns to that mode if `work`
    * fails.
    */
-  async #returning(mode: string | null, work: (before: string | null) => Promise<void>): Promise<void> {
+  async #withModeRestored(
+    mode: string | null,
+    work: (before: string | null) => Promise<void>,
+  ): Promise<void> {
     const connection = this.#connection
     await connection.open(this.#options.signal)
     const before = mode ?? connection.mode
-    await connection.keepingState(async () => {
+    await connection.preserveState(async () => {
       try {
         await work(before)
       } catch (error) {
@@ -113,7 +116,7 @@ export class Change {
     await this.#checkCandidate(now)
     try {
       await this.#connection.checkLengths(lines, this.#options.signal)
-      for (const line of lines) await this.#line(line)
+      for (const line of lines) await this.#sendLine(line)
       if (this.#hasCandidate) await this.#commit(before, lines.length > 0)
     } catch (error) {
       await this.#discard().catch(() => {})
@@ -126,26 +129,26 @@ export class Change {
    * Returns the name of the candidate that awaits confirmation, or null if there can be none. Another session
    * may have made the commit.
    */
-  async #findWaiting(ifNone: 'fail' | 'commit'): Promise<string | null> {
+  async #findUnconfirmed(ifNone: 'fail' | 'commit'): Promise<string | null> {
     const connection = this.#connection
     const { unconfirmed, confirmsInMode, countdown } = this.#configuration
-    const { waiting } = connection.trial
-    if (countdown !== undefined && (waiting?.hasCountdown ?? ifNone === 'fail')) {
+    const { pending } = connection.trial
+    if (countdown !== undefined && (pending?.hasCountdown ?? ifNone === 'fail')) {
       // Request a new prompt, because the last one may be stale
       await connection.run('', {})
       if (connection.hasCountdown) return this.#name
       connection.trial.set(null)
-      throw this.#nothingToConfirm()
+      throw this.#nothingToConfirmError()
     }
-    if (waiting !== null) return waiting.name
+    if (pending !== null) return pending.name
     if (unconfirmed === undefined) return confirmsInMode ? null : this.#name
-    await this.#toStart()
+    await this.#enterStartMode()
     const { text } = await connection.run(unconfirmed.command, {})
     const names = text.split('\n').map((line) => line.match(unconfirmed.name)?.[1])
-    return names.find((name) => name?.startsWith(OWN_PREFIX)) ?? null
+    return names.find((name) => name?.startsWith(CANDIDATE_PREFIX)) ?? null
   }
 
-  #nothingToConfirm(loss: string | null = null): NothingToConfirm {
+  #nothingToConfirmError(loss: string | null = null): NothingToConfirm {
     const { name: device } = this.#connection
     const { unconfirmed, confirmsInMode } = this.#configuration
     const which = confirmsInMode ? ' of this session' : unconfirmed === undefined ? '' : ' of this package'
@@ -153,7 +156,7 @@ export class Change {
     return new NothingToConfirm(`${reason}. Nothing was confirmed`, { device })
   }
 
-  async #toStart(): Promise<void> {
+  async #enterStartMode(): Promise<void> {
     const { start } = this.#connection.profile.behaviour
     if (start !== null) await this.#log.enter(start)
   }
@@ -167,11 +170,13 @@ export class Change {
     const { session } = this.#configuration
     if (connection.mode === 'config' || !connection.profile.behaviour.modes.leadsTo('config')) return
     if (session !== undefined) {
-      await this.#toStart()
-      const reply = connection.replies.ofChange(await connection.exchange(this.#filled(session), {}))
+      await this.#enterStartMode()
+      const reply = connection.replies.forChange(
+        await connection.exchange(this.#fillPlaceholders(session), {}),
+      )
       // Without the candidate, each line would take effect at once
       if (connection.mode !== 'config' && !reply.ok && !UNKNOWN_COMMAND.test(reply.text))
-        throw connection.replies.refusal(reply, this.replies)
+        throw connection.replies.refusalError(reply, this.replies)
     }
     await this.#log.enter('config')
   }
@@ -193,19 +198,19 @@ export class Change {
       )
     // If the caller was already in this mode, any uncommitted changes are the caller's own
     if (pending === undefined || before === 'config') return
-    const reply = connection.replies.of(await connection.exchange(pending, {}))
+    const reply = connection.replies.forCommand(await connection.exchange(pending, {}))
     if (reply.text.search(changes) < 0) return
     // Another user's changes would be committed or discarded together with ours
-    const error = connection.replies.refusal(reply)
+    const error = connection.replies.refusalError(reply)
     error.message = `${connection.name} has uncommitted changes, so no line was sent. Commit or discard them first`
     throw error
   }
 
-  async #line(line: string): Promise<void> {
-    if (this.#hasCandidate && END.test(line)) return
+  async #sendLine(line: string): Promise<void> {
+    if (this.#hasCandidate && END_LINE.test(line)) return
     // Enter the mode again, in case the lines contained an extra "end" or "exit"
     if (this.#connection.mode !== 'other') await this.#enter()
-    await this.#log.line(line)
+    await this.#log.sendLine(line)
   }
 
   async #commit(before: string | null, hasLines: boolean): Promise<void> {
@@ -215,14 +220,14 @@ export class Change {
     const minutes = this.#options.confirm
     await (commitIn === undefined ? this.#enter() : this.#log.enter(commitIn))
     this.#log.checkBefore('committed')
-    await this.#log.command(
-      this.#filled(minutes === undefined ? commit : confirm),
+    await this.#log.sendCommand(
+      this.#fillPlaceholders(minutes === undefined ? commit : confirm),
       hasLines ? [] : NOTHING_TO_DO,
     )
     if (minutes !== undefined)
       return trial.set({
         name: this.#name,
-        before: trial.waiting?.before ?? before,
+        before: trial.pending?.before ?? before,
         deadline: Date.now() + minutes * 60_000,
         needsSession: confirmsInMode,
         hasCountdown: connection.hasCountdown,
@@ -248,12 +253,12 @@ export class Change {
     if (discard === undefined || !this.#hasCandidate || connection.mode === null) return
     if (commitIn !== undefined) await connection.enter(commitIn)
     else if (connection.mode !== 'config' && connection.profile.behaviour.modes.leadsTo('config')) return
-    if (top !== undefined && !TOP.test(connection.prompt)) await connection.run(top, {})
+    if (top !== undefined && !TOP_LEVEL_LINE.test(connection.prompt)) await connection.run(top, {})
     await connection.run(discard, { answers })
     connection.likelyRefusal = null
   }
 
-  #filled(command: string): string {
+  #fillPlaceholders(command: string): string {
     const minutes = this.#options.confirm ?? 0
     const time = [Math.floor(minutes / 60), minutes % 60, 0].map((each) => String(each).padStart(2, '0'))
     const values: Record<string, unknown> = { m: minutes, s: minutes * 60, t: time.join(':'), n: this.#name }

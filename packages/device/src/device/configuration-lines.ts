@@ -1,18 +1,21 @@
 import type { Configuration } from '../config/configuration.ts'
-import { HIDDEN } from '../config/source.ts'
-import { joined } from '../config/tree.ts'
+import { HIDDEN_SECRET } from '../config/source.ts'
+import { groupByCommand } from '../config/tree.ts'
 import { InvalidDriver, InvalidTemplate } from '../target/errors.ts'
 import type { Connection } from './connection.ts'
 
-const CONTROL = /\p{Cc}/u
+const CONTROL_CHARACTER = /\p{Cc}/u
 
 /**
  * Resolves to the driver's `configuration`.
  *
  * @throws InvalidDriver if the driver has none
  */
-export async function configurationOf(connection: Connection, signal?: AbortSignal): Promise<Configuration> {
-  const { configuration } = await connection.knownProfile(signal)
+export async function requireConfiguration(
+  connection: Connection,
+  signal?: AbortSignal,
+): Promise<Configuration> {
+  const { configuration } = await connection.resolveProfile(signal)
   if (configuration !== null) return configuration
   throw new InvalidDriver(
     `The driver of ${connection.name} does not say how the device is configured. Name another one in the URL, such as /frr, or add the field configuration`,
@@ -25,26 +28,26 @@ export async function configurationOf(connection: Connection, signal?: AbortSign
  *
  * @throws InvalidTemplate for a line that the device would not take literally
  */
-export function linesToSend(text: string | readonly string[], configuration: Configuration): string[] {
+export function prepareLines(text: string | readonly string[], configuration: Configuration): string[] {
   const lines = typeof text === 'string' ? text.split(/\r\n?|\n/) : text
   const { comment = '!', grammar = {} } = configuration
-  return joined(lines.map(checkedLine), grammar === 'set' ? {} : grammar)
+  return groupByCommand(lines.map(checkLine), grammar === 'set' ? {} : grammar)
     .filter(([first = '']) => first.trim() !== '' && !first.trim().startsWith(comment))
     .map((each) => each.join('\r'))
 }
 
-function checkedLine(line: unknown, index: number): string {
+function checkLine(line: unknown, index: number): string {
   if (typeof line !== 'string') throw new TypeError(`Line ${index + 1} is ${typeof line}, not a string`)
   // Devices treat a tab as a request for completion, and "?" as a request for help
   const text = line.replaceAll('\t', ' ')
-  const found = CONTROL.test(text)
+  const found = CONTROL_CHARACTER.test(text)
     ? 'a line break or another control character'
     : text.includes('?') && 'a "?"'
   if (found)
     throw new InvalidTemplate(
       `Line ${index + 1} has ${found}, which the device would not take as text. Nothing was sent`,
     )
-  if (text.includes(HIDDEN))
-    throw new InvalidTemplate(`Line ${index + 1} has ${HIDDEN} in place of a secret. Nothing was sent`)
+  if (text.includes(HIDDEN_SECRET))
+    throw new InvalidTemplate(`Line ${index + 1} has ${HIDDEN_SECRET} in place of a secret. Nothing was sent`)
   return text
 }

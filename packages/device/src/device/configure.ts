@@ -1,15 +1,15 @@
 import type { Configuration } from '../config/configuration.ts'
-import { longestLineOf } from '../session/long-lines.ts'
+import { measureLongestLine } from '../session/long-lines.ts'
 import { InvalidDriver, InvalidTemplate } from '../target/errors.ts'
-import { Change, END } from './change.ts'
-import { configurationOf, linesToSend } from './configuration-lines.ts'
+import { Change, END_LINE } from './change.ts'
+import { prepareLines, requireConfiguration } from './configuration-lines.ts'
 import type { Connection } from './connection.ts'
 import { type ChangeOptions, type ConfigureOptions, type ConfirmOptions, checkNumber } from './options.ts'
 import type { Reply } from './reply.ts'
 
 /** Matches a line that commits permanently. */
-const COMMIT = /^\s*commit(\s*$|\s+(and-quit|comment|label|synchronize|force|full|replace)\b)/
-const ON_ERROR: readonly unknown[] = ['stop', 'continue', 'discard', undefined]
+const COMMIT_LINE = /^\s*commit(\s*$|\s+(and-quit|comment|label|synchronize|force|full|replace)\b)/
+const ON_ERROR_VALUES: readonly unknown[] = ['stop', 'continue', 'discard', undefined]
 
 /**
  * Sends lines in the mode `config`, commits them if the device has a candidate, and returns to the previous
@@ -22,15 +22,15 @@ export async function configure(
   text: string | readonly string[],
   options: ConfigureOptions,
 ): Promise<Reply[]> {
-  const configuration = await configurationOf(connection, options.signal)
+  const configuration = await requireConfiguration(connection, options.signal)
   checkOptions(connection.name, configuration, options)
-  const lines = linesToSend(text, configuration)
+  const lines = prepareLines(text, configuration)
   for (const line of lines) connection.endpoint.checkEncoding(line)
   checkLines(lines, configuration, options)
   const change = new Change(connection, configuration, options)
   const isEmptyList = typeof text !== 'string' && text.length === 0
   if (isEmptyList && options.confirm === undefined) await change.confirm('commit')
-  else if (isEmptyList || !isNothing(lines, configuration)) await change.apply(lines)
+  else if (isEmptyList || !hasNoSettings(lines, configuration)) await change.apply(lines)
   else await connection.open(options.signal)
   if (options.save) await change.save()
   return change.replies
@@ -41,12 +41,12 @@ function checkLines(
   { maxLineBytes = Infinity }: Configuration,
   { confirm }: ConfigureOptions,
 ): void {
-  const bytes = lines.reduce((most, line) => Math.max(most, longestLineOf(line)), 0)
+  const bytes = lines.reduce((most, line) => Math.max(most, measureLongestLine(line)), 0)
   if (bytes > maxLineBytes)
     throw new InvalidTemplate(
       `A line has ${bytes} bytes, but the device cuts it after ${maxLineBytes}. Nothing was sent`,
     )
-  if (confirm !== undefined && lines.some((line) => COMMIT.test(line)))
+  if (confirm !== undefined && lines.some((line) => COMMIT_LINE.test(line)))
     throw new InvalidTemplate(
       'A commit among the lines would be permanent in spite of confirm. Remove it. Nothing was sent',
     )
@@ -56,13 +56,13 @@ function checkLines(
  * Returns whether the lines contain no settings. Such lines are not committed, because that could confirm a
  * trial commit.
  */
-function isNothing(lines: readonly string[], { commit }: Configuration): boolean {
-  return lines.every((line) => commit !== undefined && END.test(line))
+function hasNoSettings(lines: readonly string[], { commit }: Configuration): boolean {
+  return lines.every((line) => commit !== undefined && END_LINE.test(line))
 }
 
 /** Confirms the pending trial commit. */
 export async function confirm(connection: Connection, options: ConfirmOptions): Promise<Reply[]> {
-  const configuration = await configurationOf(connection, options.signal)
+  const configuration = await requireConfiguration(connection, options.signal)
   if (configuration.confirm === undefined)
     throw new InvalidDriver(`The driver of ${connection.name} has no trial commits, so nothing was confirmed`)
   const change = new Change(connection, configuration, options)
@@ -73,14 +73,14 @@ export async function confirm(connection: Connection, options: ConfirmOptions): 
 
 /** Saves the running configuration, so that it survives a restart. */
 export async function save(connection: Connection, options: ChangeOptions): Promise<void> {
-  const configuration = await configurationOf(connection, options.signal)
+  const configuration = await requireConfiguration(connection, options.signal)
   checkOptions(connection.name, configuration, { save: true })
   await new Change(connection, configuration, options).save()
 }
 
 function checkOptions(name: string, configuration: Configuration, options: ConfigureOptions): void {
   const { onError, confirm } = options
-  if (!ON_ERROR.includes(onError))
+  if (!ON_ERROR_VALUES.includes(onError))
     throw new TypeError(`onError is ${String(onError)}, not 'stop', 'continue' or 'discard'`)
   if (confirm !== undefined) checkNumber('confirm', confirm)
   if (confirm !== undefined && !Number.isInteger(confirm))

@@ -2,31 +2,31 @@ import { LineTooLong } from '../session/long-lines.ts'
 import type { Rule } from '../session/machine.ts'
 import { Observer } from '../session/observer.ts'
 import type { RefusedStep, Session, StepLimits } from '../session/session.ts'
-import { Ended } from '../session/terminal.ts'
+import { SessionEnded } from '../session/terminal.ts'
 import { ConnectionLost, DeviceError, InvalidTemplate, ModeUnreachable, Timeout } from '../target/errors.ts'
 import type { Destination, Route } from '../target/place.ts'
-import { Continuity } from './continuity.ts'
+import { SessionStateTracker } from './continuity.ts'
 import { detect } from './detect.ts'
 import { DriverChoice, type Profile } from './driver-choice.ts'
 import { Endpoint } from './endpoint.ts'
 import type { Guard } from './guard.ts'
-import { endOfLogin, silentProgram } from './login-failures.ts'
+import { loginEndedError, silentProgramError } from './login-failures.ts'
 import type { CommandOptions, DeviceOptions } from './options.ts'
-import { OwnRules } from './own-rules.ts'
-import { Replies, type Said } from './replies.ts'
+import { DeviceRules } from './own-rules.ts'
+import { type RawReply, ReplyFactory } from './replies.ts'
 import type { Reply } from './reply.ts'
-import { sessionOf } from './session-of.ts'
-import { Trial } from './trial.ts'
+import { createSession } from './session-of.ts'
+import { TrialTracker } from './trial.ts'
 import { emitWarning, type Warning } from './warnings.ts'
 
 /** Matches the prefixes that run an operational command from within the mode `config`. */
-const RUNNING = /^\s*(do|run)\s/
+const OPERATIONAL_PREFIX = /^\s*(do|run)\s/
 
 /** The connection to a device. Its session is opened on demand. */
 export class Connection {
   readonly name: string
-  readonly rules: Map<string, Rule> = new OwnRules()
-  readonly trial: Trial
+  readonly rules: Map<string, Rule> = new DeviceRules()
+  readonly trial: TrialTracker
   /**
    * The first unclear reply that was probably a refusal. It is cleared once it has prevented a commit or a
    * save.
@@ -38,30 +38,33 @@ export class Connection {
   guard: Guard = () => {}
   /** The last host that accepted the login. */
   reached: string | null = null
-  readonly #to: Destination
+  readonly #target: Destination
   readonly #options: Required<DeviceOptions>
-  readonly #choice: DriverChoice
-  readonly #continuity = new Continuity()
+  readonly #driverChoice: DriverChoice
+  readonly #continuity = new SessionStateTracker()
   readonly endpoint: Endpoint
   readonly observer: Observer
-  readonly replies: Replies
+  readonly replies: ReplyFactory
   #session: Session | null = null
 
   constructor(route: Route, options: Required<DeviceOptions>) {
     const to = route.target
-    this.#to = to
+    this.#target = to
     this.#options = options
-    this.#choice = new DriverChoice(to.driver, typeof to.platform === 'string' ? to.platform : to.driver)
+    this.#driverChoice = new DriverChoice(
+      to.driver,
+      typeof to.platform === 'string' ? to.platform : to.driver,
+    )
     this.endpoint = new Endpoint(route, options)
     const { name, redactor } = this.endpoint
     this.name = name
-    this.trial = new Trial(name, (message) => this.warn('CZMQ_DEVICE_ROLLED_BACK', message))
+    this.trial = new TrialTracker(name, (message) => this.warn('CZMQ_DEVICE_ROLLED_BACK', message))
     this.observer = new Observer(this.#title(), to.address.user, redactor)
-    this.replies = new Replies({
+    this.replies = new ReplyFactory({
       name,
       hide: (text) => redactor.hideAll(text),
       profile: () => this.profile,
-      circumstances: () => this.endpoint.about(this.#session, true),
+      circumstances: () => this.endpoint.describeState(this.#session, true),
     })
   }
 
@@ -87,17 +90,17 @@ export class Connection {
 
   /** The resolved driver. With `autodetect`, it is the profile of `common` until the first login. */
   get profile(): Profile {
-    return this.#choice.profile
+    return this.#driverChoice.profile
   }
 
   /** Resolves to the final profile. Logs in only if the driver has to be detected. */
-  async knownProfile(signal?: AbortSignal): Promise<Profile> {
-    if (!this.#choice.isFinal) await this.open(signal)
+  async resolveProfile(signal?: AbortSignal): Promise<Profile> {
+    if (!this.#driverChoice.isFinal) await this.open(signal)
     return this.profile
   }
 
   /** Opens a session without restoring the state of an earlier one. */
-  begin(): Promise<Session> {
+  openFresh(): Promise<Session> {
     if (this.mode === null) this.#continuity.forget()
     return this.open()
   }
@@ -111,49 +114,54 @@ export class Connection {
   async open(signal?: AbortSignal, command = ''): Promise<Session> {
     if (this.#session !== null && this.mode !== null) return this.#session
     this.trial.release()
-    const lost = this.#continuity.take(command)
-    if (lost !== null && 'what' in lost) throw this.#lost(lost.what)
+    const lost = this.#continuity.takeLostState(command)
+    if (lost !== null && 'what' in lost) throw this.#stateLostError(lost.what)
     const session = await this.#logIn(signal).catch((error: unknown) => {
-      this.#continuity.keep(lost)
+      this.#continuity.putBack(lost)
       throw error
     })
     this.#continuity.begin(session.position)
     if (lost !== null && lost.mode !== this.mode) await this.enter(lost.mode)
     for (const each of lost?.commands ?? [])
-      if (!(await this.run(each, signal ? { signal } : {})).ok) throw this.#lost("the shell's directory")
+      if (!(await this.run(each, signal ? { signal } : {})).ok)
+        throw this.#stateLostError("the shell's directory")
     return session
   }
 
-  #lost(what: string): ConnectionLost {
+  #stateLostError(what: string): ConnectionLost {
     const message = `The session with ${this.name} has ended, and with it ${what}. The command was not sent; the next one runs in a new session`
-    return new ConnectionLost(message, this.endpoint.about(null, false))
+    return new ConnectionLost(message, this.endpoint.describeState(null, false))
   }
 
   async #logIn(signal: AbortSignal | undefined): Promise<Session> {
     const parts = { behaviour: this.profile.behaviour, observer: this.observer, guard: () => this.guard() }
-    const context = this.endpoint.context((hop) => {
+    const context = this.endpoint.createContext((hop) => {
       this.reached = hop
     })
-    const { session, replay } = sessionOf(this.endpoint.route, context, parts)
+    const { session, replay } = createSession(this.endpoint.route, context, parts)
     this.#session = session
     this.reached = null
     let isUsable = true
     try {
       await session.logIn(signal, this.#rules())
-      if (!this.#choice.isFinal) {
-        await this.#choice.settle(session, () => this.#detect(session, signal), replay?.driver)
+      if (!this.#driverChoice.isFinal) {
+        await this.#driverChoice.finalize(session, () => this.#detect(session, signal), replay?.driver)
         this.observer.title = this.#title()
         session.use(this.profile.behaviour)
         // The prompt that was set in the shell would hide the driver's modes, so log in again
         isUsable = !(session.position.isShell && this.profile.hidesShell)
       }
       const refused = isUsable ? await session.setUp(signal, this.#rules()) : null
-      this.reached = this.#to.hop
-      if (refused !== null) throw this.replies.refusedStep(refused)
+      this.reached = this.#target.hop
+      if (refused !== null) throw this.replies.refusedStepError(refused)
     } catch (error) {
       const isSilent =
-        error instanceof Timeout && session.screen === '' && this.#to.address.protocol === 'local'
-      throw await this.#failed(session, isSilent ? silentProgram(this.#to.address.host) : error, false)
+        error instanceof Timeout && session.screen === '' && this.#target.address.protocol === 'local'
+      throw await this.#closeAfterFailure(
+        session,
+        isSilent ? silentProgramError(this.#target.address.host) : error,
+        false,
+      )
     }
     if (isUsable) return session
     await session.abandon()
@@ -166,14 +174,14 @@ export class Connection {
   }
 
   #title(): string {
-    return `${this.#to.address.protocol}://${this.#to.hop}/${this.#choice.name}`
+    return `${this.#target.address.protocol}://${this.#target.hop}/${this.#driverChoice.name}`
   }
 
   /** Resolves to the name of the matching driver. */
   async detect(): Promise<string> {
     const session = await this.open()
     return this.#detect(session).catch(async (error: unknown) => {
-      throw await this.#failed(session, error, 'unknown')
+      throw await this.#closeAfterFailure(session, error, 'unknown')
     })
   }
 
@@ -200,26 +208,30 @@ export class Connection {
   async run(command: string, options: CommandOptions): Promise<Reply> {
     this.endpoint.checkEncoding(command)
     await this.open(options.signal, command)
-    const isLine = this.mode === 'config' && !RUNNING.test(command)
-    const said = await this.exchange(command, options)
-    const reply = isLine ? this.replies.ofLine(said) : this.replies.of(said)
+    const isLine = this.mode === 'config' && !OPERATIONAL_PREFIX.test(command)
+    const raw = await this.exchange(command, options)
+    const reply = isLine ? this.replies.forConfigCommand(raw) : this.replies.forCommand(raw)
     const { accept, commit } = this.profile.configuration ?? {}
     if (reply.ok && this.trial.isHeld && [accept, commit].includes(command.trim())) this.trial.set(null)
     return reply
   }
 
   /** Runs a command and returns its raw output, for the caller to judge. */
-  async exchange(command: string, options: CommandOptions): Promise<Said> {
+  async exchange(command: string, options: CommandOptions): Promise<RawReply> {
     const session = await this.open(options.signal, command)
     const start = performance.now()
     const { maxOutput = this.#options.maxOutput, timeout = this.#options.timeout } = options
     try {
       const output = await session.run(command, this.#rules(), { ...options, maxOutput, timeout })
-      this.#continuity.note(session.mode === null ? null : session.position, command, output.status === 0)
+      this.#continuity.recordCommand(
+        session.mode === null ? null : session.position,
+        command,
+        output.status === 0,
+      )
       if (this.mode !== 'config') this.trial.release()
       return { command, output, duration: performance.now() - start }
     } catch (error) {
-      throw await this.#failedCommand(session, error)
+      throw await this.#handleCommandFailure(session, error)
     }
   }
 
@@ -230,15 +242,15 @@ export class Connection {
       for (const each of commands)
         await session.checkLength(each, this.#rules(), { timeout: this.timeout, signal })
     } catch (error) {
-      throw await this.#failedCommand(session, error)
+      throw await this.#handleCommandFailure(session, error)
     }
   }
 
-  async #failedCommand(session: Session, error: unknown): Promise<unknown> {
-    if (!(error instanceof LineTooLong)) return this.#failed(session, error, 'unknown')
-    const isBegun = error.linesSent > 0
-    const message = `${error.message}. ${isBegun ? 'Only the lines before it were' : 'Nothing was'} sent. Copy long text with upload()`
-    return new InvalidTemplate(message, this.endpoint.about(session, isBegun && 'unknown'))
+  async #handleCommandFailure(session: Session, error: unknown): Promise<unknown> {
+    if (!(error instanceof LineTooLong)) return this.#closeAfterFailure(session, error, 'unknown')
+    const isPartlySent = error.linesSent > 0
+    const message = `${error.message}. ${isPartlySent ? 'Only the lines before it were' : 'Nothing was'} sent. Copy long text with upload()`
+    return new InvalidTemplate(message, this.endpoint.describeState(session, isPartlySent && 'unknown'))
   }
 
   /** Enters a mode by the driver's shortest path. */
@@ -249,17 +261,18 @@ export class Connection {
       refused = await session.enter(mode, this.#rules(), { timeout: this.#options.timeout, onStep })
     } catch (error) {
       // Nothing was sent
-      if (error instanceof ModeUnreachable) throw Object.assign(error, this.endpoint.about(session, false))
-      throw await this.#failed(session, error, 'unknown')
+      if (error instanceof ModeUnreachable)
+        throw Object.assign(error, this.endpoint.describeState(session, false))
+      throw await this.#closeAfterFailure(session, error, 'unknown')
     }
-    this.#continuity.note(session.position)
+    this.#continuity.recordCommand(session.position)
     if (this.mode !== 'config') this.trial.release()
-    if (refused !== null) throw this.replies.refusedStep(refused)
+    if (refused !== null) throw this.replies.refusedStepError(refused)
   }
 
   /** Runs `work`. If the session is lost meanwhile, only the state from before `work` counts as lost. */
-  keepingState<T>(work: () => Promise<T>): Promise<T> {
-    return this.#continuity.during(work, () => this.mode === null)
+  preserveState<T>(work: () => Promise<T>): Promise<T> {
+    return this.#continuity.preserveDuring(work, () => this.mode === null)
   }
 
   #rules(): readonly Rule[] {
@@ -270,12 +283,12 @@ export class Connection {
    * Closes the session after a failure, because the device may still send anything. Returns the error to
    * throw.
    */
-  async #failed(session: Session, cause: unknown, delivered: false | 'unknown'): Promise<unknown> {
-    const about = this.endpoint.about(session, delivered)
+  async #closeAfterFailure(session: Session, cause: unknown, delivered: false | 'unknown'): Promise<unknown> {
+    const about = this.endpoint.describeState(session, delivered)
     if (this.#session === session) this.#session = null
     this.trial.release()
     await session.abandon()
-    const error = cause instanceof Ended ? (cause.failure ?? endOfLogin(session.screen)) : cause
+    const error = cause instanceof SessionEnded ? (cause.failure ?? loginEndedError(session.screen)) : cause
     if (!(error instanceof DeviceError)) return error
     if (this.#continuity.takeVariables())
       error.message += ". The session is closed, and the shell's variables are lost"

@@ -1,39 +1,41 @@
-import { LEAVING } from '../session/exchange.ts'
+import { EXIT_COMMAND } from '../session/exchange.ts'
 import type { Position } from '../session/session.ts'
 
 /** Matches a command that only changes the directory, and is safe to repeat. */
 const PLAIN_CD = /^\s*cd( +([\w~/.@+,:=][\w~/.@+,:=-]*|'[^'\n]*'|"[^"$`\n]*"))?\s*$/
 /** Matches commands that change a shell's directory or user. */
-const MOVING = /(^|[;&\n])\s*(cd|pushd|popd|su|newgrp|sudo +(su|-[is]))(\s|;|$)/
+const MOVING_COMMAND = /(^|[;&\n])\s*(cd|pushd|popd|su|newgrp|sudo +(su|-[is]))(\s|;|$)/
 /** Matches commands that set variables or options of a shell. */
-const SETTING = /(^|[;&\n])\s*((export|setenv|source|\.|set|unset|umask|alias)\s|\w+=\S*\s*(;|$))/
+const SETTING_COMMAND = /(^|[;&\n])\s*((export|setenv|source|\.|set|unset|umask|alias)\s|\w+=\S*\s*(;|$))/
 /** The maximum number of `cd` commands that are repeated in a new session. */
-const MOST = 64
+const MAX_CD_STEPS = 64
 
 /**
  * The state of an ended session: either the mode and commands that restore it, or a description of what
  * cannot be restored.
  */
-export type Lost = { readonly mode: string; readonly commands: readonly string[] } | { readonly what: string }
+export type LostState =
+  | { readonly mode: string; readonly commands: readonly string[] }
+  | { readonly what: string }
 
 /**
  * Tracks the state that commands have produced, so that the next session does not silently run commands in a
  * different state.
  */
-export class Continuity {
+export class SessionStateTracker {
   /** The positions after the login and after the last command. */
-  #home: Position | null = null
+  #afterLogin: Position | null = null
   #last: Position | null = null
   /** The `cd` commands that lead to the shell's current directory. */
-  #path: string[] = []
+  #cdCommands: string[] = []
   /** The first two distinct commands that changed the directory or user in a way that cannot be replayed. */
   #moves = new Set<string>()
   #hasVariables = false
-  #kept: Lost | null = null
+  #unrestored: LostState | null = null
 
   begin(home: Position): void {
     this.forget()
-    this.#home = home
+    this.#afterLogin = home
   }
 
   /**
@@ -41,30 +43,32 @@ export class Continuity {
    *
    * @param position null if the command ended the session, as `exit` does
    */
-  note(position: Position | null, command = '', isOk = true): void {
-    if (position === null && LEAVING.test(command)) this.forget()
+  recordCommand(position: Position | null, command = '', isOk = true): void {
+    if (position === null && EXIT_COMMAND.test(command)) this.forget()
     if (position === null) return
     // A different prompt may mean another user's shell, which has its own directory
-    if (this.#path.length > 0 && position.prompt !== this.#last?.prompt) this.#move('cd')
+    if (this.#cdCommands.length > 0 && position.prompt !== this.#last?.prompt) this.#recordMove('cd')
     this.#last = position
     if (!position.isShell) return
-    this.#hasVariables ||= SETTING.test(command)
-    if (!PLAIN_CD.test(command) || this.#path.length === MOST) {
-      if (MOVING.test(command)) this.#move(command)
+    this.#hasVariables ||= SETTING_COMMAND.test(command)
+    if (!PLAIN_CD.test(command) || this.#cdCommands.length === MAX_CD_STEPS) {
+      if (MOVING_COMMAND.test(command)) this.#recordMove(command)
     } else if (isOk)
-      this.#path = /^\s*cd(\s*$| +['"]?\/| +~)/.test(command) ? [command] : [...this.#path, command]
+      this.#cdCommands = /^\s*cd(\s*$| +['"]?\/| +~)/.test(command)
+        ? [command]
+        : [...this.#cdCommands, command]
   }
 
-  #move(command: string): void {
+  #recordMove(command: string): void {
     if (this.#moves.size < 2) this.#moves.add(command)
   }
 
   forget(): void {
     this.#last = null
-    this.#path = []
+    this.#cdCommands = []
     this.#moves = new Set()
     this.#hasVariables = false
-    this.#kept = null
+    this.#unrestored = null
   }
 
   /**
@@ -81,22 +85,22 @@ export class Continuity {
    * Returns the lost state and forgets it. If `next` is the only command that moved the shell, running it
    * restores that move.
    */
-  take(next: string): Lost | null {
-    const lost = this.#kept ?? this.#lost(next)
+  takeLostState(next: string): LostState | null {
+    const lost = this.#unrestored ?? this.#computeLostState(next)
     this.forget()
     return lost
   }
 
   /** Puts the lost state back, after the login that should have restored it failed. */
-  keep(lost: Lost | null): void {
-    this.#kept = lost
+  putBack(lost: LostState | null): void {
+    this.#unrestored = lost
   }
 
   /**
    * Runs `work`. If it loses the session, the modes that it passed through do not count as the caller's
    * state.
    */
-  async during<T>(work: () => Promise<T>, isLost: () => boolean): Promise<T> {
+  async preserveDuring<T>(work: () => Promise<T>, isLost: () => boolean): Promise<T> {
     const before = this.#last
     try {
       return await work()
@@ -105,15 +109,16 @@ export class Continuity {
     }
   }
 
-  #lost(next: string): Lost | null {
-    const [home, last] = [this.#home, this.#last]
+  #computeLostState(next: string): LostState | null {
+    const [home, last] = [this.#afterLogin, this.#last]
     if (home === null || last === null) return null
     if ([...this.#moves].some((each) => each !== next)) return { what: "the shell's directory or user" }
     if (this.#hasVariables) return { what: "the shell's variables" }
     const isRestorable =
-      shapeOf(home) === shapeOf(last) || (last.mode !== home.mode && !['config', 'other'].includes(last.mode))
+      positionKey(home) === positionKey(last) ||
+      (last.mode !== home.mode && !['config', 'other'].includes(last.mode))
     return isRestorable
-      ? { mode: last.mode, commands: this.#path }
+      ? { mode: last.mode, commands: this.#cdCommands }
       : { what: `the mode with the prompt ${JSON.stringify(last.prompt)}` }
   }
 }
@@ -122,6 +127,6 @@ export class Continuity {
  * Returns a key for comparing positions. It ignores digits, which may be a clock, and the asterisk that marks
  * unsaved changes.
  */
-function shapeOf({ mode, prompt }: Position): string {
+function positionKey({ mode, prompt }: Position): string {
   return `${mode} ${prompt.replace(/[\d*]/g, '')}`
 }

@@ -3,15 +3,15 @@ import type { Driver } from '../drivers/types.ts'
 import type { Output, Position } from '../session/session.ts'
 
 /** The number of characters to search. A system identifies itself near the start of its output. */
-const SIGHT = 8192
+const MAX_SEARCH_LENGTH = 8192
 
 /**
  * Resolves to the name of the one driver that recognises the device, or to `common` if none or several do.
  */
 export async function detect(run: (command: string) => Promise<Output>, position: Position): Promise<string> {
-  const drivers = allDrivers().filter((driver) => isPossible(driver, position))
-  for (const command of commandsOf(drivers)) {
-    const text = (await run(command)).text.slice(0, SIGHT)
+  const drivers = allDrivers().filter((driver) => isCandidate(driver, position))
+  for (const command of orderCommands(drivers)) {
+    const text = (await run(command)).text.slice(0, MAX_SEARCH_LENGTH)
     const found = drivers.filter(
       ({ detect }) => detect?.command === command && text.search(detect.output) >= 0,
     )
@@ -24,7 +24,7 @@ export async function detect(run: (command: string) => Promise<Output>, position
   return 'common'
 }
 
-function isPossible(driver: Driver, { prompt, isShell }: Position): boolean {
+function isCandidate(driver: Driver, { prompt, isShell }: Position): boolean {
   if (driver.detect === undefined) return false
   if (driver.detect.prompt !== undefined) return prompt.search(driver.detect.prompt) >= 0
   return isShell || !behaviourOf(driver).modes.hasShell
@@ -34,7 +34,7 @@ function isPossible(driver: Driver, { prompt, isShell }: Position): boolean {
  * Orders the detection commands. Those that recognise the most drivers run first, and those of base drivers
  * last.
  */
-function commandsOf(drivers: readonly Driver[]): string[] {
+function orderCommands(drivers: readonly Driver[]): string[] {
   const weights = new Map<string, number>()
   for (const driver of drivers) {
     const { command = '', prompt } = driver.detect ?? {}

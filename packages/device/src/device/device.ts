@@ -1,12 +1,12 @@
 import type { Rule } from '../session/machine.ts'
 import type { Topic } from '../session/observer.ts'
-import { routeOf, type Target } from '../target/place.ts'
+import { parseRoute, type Target } from '../target/place.ts'
 import { type BackupOptions, backup } from './backup.ts'
 import { configure, confirm, save } from './configure.ts'
 import { Connection } from './connection.ts'
-import { asDifference, difference, linesFrom } from './difference.ts'
-import { type Copier, type Files, filesOf, withCopier } from './files.ts'
-import { guardable } from './guard.ts'
+import { copyLines, diffRunning, markAsDiff } from './difference.ts'
+import { type Copier, createFileMethods, type Files, registerCopier } from './files.ts'
+import { registerConnection } from './guard.ts'
 import {
   type ChangeOptions,
   type CommandOptions,
@@ -138,48 +138,48 @@ export interface Device extends AsyncDisposable, Files {
  * console.log(await host('uname -a'))
  */
 export function device(target: Target | readonly Target[], options: DeviceOptions = {}): Device {
-  const connection = new Connection(routeOf(target), withDefaults(options))
+  const connection = new Connection(parseRoute(target), withDefaults(options))
   const queue = new Queue()
-  const run = async (command: string, about: CommandOptions = {}): Promise<Reply> => {
-    checkCommand(command, about)
-    return queue.run(() => connection.run(command, about))
+  const run = async (command: string, callOptions: CommandOptions = {}): Promise<Reply> => {
+    checkCommand(command, callOptions)
+    return queue.run(() => connection.run(command, callOptions))
   }
   const close = () => queue.run(() => connection.close())
-  const call = async (command: string, about: CommandOptions = {}): Promise<string> => {
-    const reply = await run(command, about)
-    if (!reply.ok) throw connection.replies.refusal(reply)
+  const call = async (command: string, callOptions: CommandOptions = {}): Promise<string> => {
+    const reply = await run(command, callOptions)
+    if (!reply.ok) throw connection.replies.refusalError(reply)
     return reply.text
   }
   const open = async () => {
-    await queue.run(() => connection.begin())
+    await queue.run(() => connection.openFresh())
   }
-  const enter = (mode: string) => queue.run(() => connection.begin().then(() => connection.enter(mode)))
+  const enter = (mode: string) => queue.run(() => connection.openFresh().then(() => connection.enter(mode)))
   const on: Device['on'] = (event, listener) => connection.observer.on(event, listener)
-  const copier: Copier = (...about) => transfer(connection, ...about)
+  const copier: Copier = (...callOptions) => transfer(connection, ...callOptions)
   const parts = {
-    ...filesOf(connection.name, copier, (work) => queue.run(work)),
+    ...createFileMethods(connection.name, copier, (work) => queue.run(work)),
     run,
     enter,
-    configure: async (text: string | readonly string[], about: ConfigureOptions = {}) => {
-      checkOptions('configure()', about)
-      const lines = linesFrom(text)
-      return queue.run(() => configure(connection, lines, about))
+    configure: async (text: string | readonly string[], callOptions: ConfigureOptions = {}) => {
+      checkOptions('configure()', callOptions)
+      const lines = copyLines(text)
+      return queue.run(() => configure(connection, lines, callOptions))
     },
-    confirm: async (about: ConfirmOptions = {}) => {
-      checkOptions('confirm()', about)
-      return queue.run(() => confirm(connection, about))
+    confirm: async (callOptions: ConfirmOptions = {}) => {
+      checkOptions('confirm()', callOptions)
+      return queue.run(() => confirm(connection, callOptions))
     },
-    save: async (about: ChangeOptions = {}) => {
-      checkOptions('save()', about)
-      return queue.run(() => save(connection, about))
+    save: async (callOptions: ChangeOptions = {}) => {
+      checkOptions('save()', callOptions)
+      return queue.run(() => save(connection, callOptions))
     },
-    backup: async (about: BackupOptions = {}) => {
-      checkOptions('backup()', about)
-      return queue.run(() => backup(connection, about))
+    backup: async (callOptions: BackupOptions = {}) => {
+      checkOptions('backup()', callOptions)
+      return queue.run(() => backup(connection, callOptions))
     },
     detect: () => queue.run(() => connection.detect()),
     diff: async (wanted: string | readonly string[]) =>
-      queue.run(() => difference(connection, [wanted].flat().join('\n'))).then(asDifference),
+      queue.run(() => diffRunning(connection, [wanted].flat().join('\n'))).then(markAsDiff),
     open,
     close,
     on,
@@ -191,6 +191,8 @@ export function device(target: Target | readonly Target[], options: DeviceOption
   Object.defineProperty(call, 'name', { value: connection.name })
   Object.defineProperty(call, 'mode', { get: () => connection.mode, enumerable: true })
   Object.defineProperty(call, 'reached', { get: () => connection.reached, enumerable: true })
-  const made = Object.assign(call, parts) as typeof call & typeof parts & Pick<Device, 'mode' | 'reached'>
-  return withCopier(guardable(made, connection), (...about) => queue.run(() => copier(...about)))
+  const created = Object.assign(call, parts) as typeof call & typeof parts & Pick<Device, 'mode' | 'reached'>
+  return registerCopier(registerConnection(created, connection), (...callOptions) =>
+    queue.run(() => copier(...callOptions)),
+  )
 }

@@ -5,7 +5,7 @@ import {
   behaviourOf,
   configurationOf,
   findDriver,
-  keyOf,
+  normalizeDriverName,
   transferOf,
 } from '../drivers/registry.ts'
 import type { Backup, Driver } from '../drivers/types.ts'
@@ -46,9 +46,9 @@ export class DriverChoice {
   constructor(name: string, platform: string = name) {
     this.#platform = platform
     this.#driver = findDriver(name)
-    this.#isAutomatic = keyOf(name) === AUTODETECT
-    this.profile = profileOf(this.#driver, platform)
-    if (this.#isAutomatic) this.profile = withAllLogins(this.profile)
+    this.#isAutomatic = normalizeDriverName(name) === AUTODETECT
+    this.profile = buildProfile(this.#driver, platform)
+    if (this.#isAutomatic) this.profile = addAllLoginRules(this.profile)
   }
 
   get isFinal(): boolean {
@@ -66,12 +66,12 @@ export class DriverChoice {
    * @param recorded the driver of a replayed transcript. The transcript contains detection commands only if
    *   this is `autodetect`
    */
-  async settle(session: Session, detect: () => Promise<string>, recorded = AUTODETECT): Promise<void> {
+  async finalize(session: Session, detect: () => Promise<string>, recorded = AUTODETECT): Promise<void> {
     if (this.#isAutomatic) this.#driver = findDriver(recorded === AUTODETECT ? await detect() : recorded)
     const { prompt } = session.position
     const variant = Object.entries(this.#driver.variants ?? {}).find(([, each]) => prompt.search(each) >= 0)
     if (variant !== undefined) this.#driver = findDriver(variant[0])
-    this.profile = profileOf(this.#driver, this.#platform)
+    this.profile = buildProfile(this.#driver, this.#platform)
     this.#isAutomatic = false
     this.#isSettled = true
   }
@@ -81,17 +81,17 @@ export class DriverChoice {
  * Returns the spellings to look up. The ntc-templates index uses netmiko's: lower case, and mostly without a
  * protocol suffix.
  */
-function namesOfPlatform(platform: string): string[] {
-  const key = keyOf(platform)
+function platformSpellings(platform: string): string[] {
+  const key = normalizeDriverName(platform)
   return key === AUTODETECT ? [] : [platform, key]
 }
 
-function profileOf(driver: Driver, platform: string): Profile {
+function buildProfile(driver: Driver, platform: string): Profile {
   const behaviour = behaviourOf(driver)
   const { modes } = behaviour
   return {
     name: driver.name,
-    platforms: [...new Set([...namesOfPlatform(platform), driver.name, ...(driver.aliases ?? [])])],
+    platforms: [...new Set([...platformSpellings(platform), driver.name, ...(driver.aliases ?? [])])],
     behaviour,
     configuration: configurationOf(driver),
     backup: backupOf(driver),
@@ -103,7 +103,7 @@ function profileOf(driver: Driver, platform: string): Profile {
 /**
  * Adds the login rules of all detectable drivers, because the login has to succeed before detection can run.
  */
-function withAllLogins(profile: Profile): Profile {
+function addAllLoginRules(profile: Profile): Profile {
   const rules = allDrivers()
     .flatMap(({ detect, rules: own = {} }) => (detect === undefined ? [] : Object.values(own)))
     .filter((rule) => rule.when instanceof RegExp && [rule.in].flat().includes('login'))

@@ -4,10 +4,10 @@ import type { Session } from '../session/session.ts'
 import { type Encoding, encodingOf } from '../target/encoding.ts'
 import { type Circumstances, type DeviceError, InvalidTemplate } from '../target/errors.ts'
 import type { Route } from '../target/place.ts'
-import { nameOf } from '../target/url.ts'
+import { defaultDeviceName } from '../target/url.ts'
 import type { Channel, Request } from '../transport/channel.ts'
 import type { DeviceOptions } from './options.ts'
-import { channelsOf, type TransportContext } from './transport-of.ts'
+import { createChannelOpener, type TransportContext } from './transport-of.ts'
 
 /** The state that all sessions and transfers of a device share: its route, secrets and encoding. */
 export class Endpoint {
@@ -21,7 +21,7 @@ export class Endpoint {
   constructor(route: Route, options: Required<DeviceOptions>) {
     const { name, address, encoding, secrets } = route.target
     const { user, host } = address
-    this.name = name ?? nameOf(address)
+    this.name = name ?? defaultDeviceName(address)
     this.route = route
     this.#options = options
     this.#encoding = encodingOf(encoding)
@@ -29,7 +29,7 @@ export class Endpoint {
   }
 
   /** @param reached called with each host that accepts the login */
-  context(reached: (hop: string) => void): TransportContext {
+  createContext(reached: (hop: string) => void): TransportContext {
     const { connectTimeout, settle } = this.#options
     const { name: device, redactor } = this
     return { keyring: this.#keyring, redactor, connectTimeout, settle, device, reached }
@@ -40,13 +40,13 @@ export class Endpoint {
    *
    * @throws UnsupportedProtocol unless the device is reached by ssh, directly or through tunnels
    */
-  channels(): (request: Request) => Channel {
-    const context = this.context(() => {})
-    return channelsOf(this.route, context)
+  createChannelOpener(): (request: Request) => Channel {
+    const context = this.createContext(() => {})
+    return createChannelOpener(this.route, context)
   }
 
   /** Adds the device and hop to an error from a transfer connection, and hides secrets in its message. */
-  explained(error: DeviceError, delivered: boolean | 'unknown'): DeviceError {
+  annotateError(error: DeviceError, delivered: boolean | 'unknown'): DeviceError {
     return Object.assign(error, {
       message: this.redactor.hideAll(error.message),
       hop: error.hop ?? this.route.target.hop,
@@ -60,11 +60,14 @@ export class Endpoint {
     const missing = this.#encoding.missingIn(text)
     if (missing === null) return
     const message = `The encoding ${this.route.target.encoding} has no ${JSON.stringify(missing)}. Nothing was sent`
-    throw new InvalidTemplate(message, this.about(null, false))
+    throw new InvalidTemplate(message, this.describeState(null, false))
   }
 
   /** Returns the error fields that describe where a failure occurred. */
-  about(session: Session | null, delivered: boolean | 'unknown'): Required<Omit<Circumstances, 'cause'>> {
+  describeState(
+    session: Session | null,
+    delivered: boolean | 'unknown',
+  ): Required<Omit<Circumstances, 'cause'>> {
     const { state = 'closed', screen = '' } = session ?? {}
     return { device: this.name, hop: this.route.target.hop, state, screen, delivered }
   }

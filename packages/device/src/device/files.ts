@@ -1,9 +1,9 @@
 import { DeviceError } from '../target/errors.ts'
-import { fromFile, toFile } from '../transfer/local-files.ts'
+import { withFileSink, withFileSource } from '../transfer/local-files.ts'
 import { checkName } from '../transfer/names.ts'
 import type { TransferOptions, Transferred } from '../transfer/types.ts'
 import { checkOptions } from './options.ts'
-import type { End } from './transfer.ts'
+import type { LocalEnd } from './transfer.ts'
 
 /** The file transfer methods of a device. */
 export interface Files {
@@ -28,7 +28,7 @@ export interface Files {
 
 /** Copies between the device and an open source or sink. */
 export type Copier = (
-  end: End,
+  end: LocalEnd,
   remote: string,
   options: TransferOptions,
 ) => Promise<Omit<Transferred, 'local'>>
@@ -37,7 +37,7 @@ export type Copier = (
 const copiers = new WeakMap<object, Copier>()
 
 /** Registers a device's copier for {@link copierOf}, and returns the device. */
-export function withCopier<Device extends object>(device: Device, copier: Copier): Device {
+export function registerCopier<Device extends object>(device: Device, copier: Copier): Device {
   copiers.set(device, copier)
   return device
 }
@@ -54,10 +54,10 @@ export function copierOf(device: object): Copier {
  *
  * @param enqueue runs a transfer after all earlier calls have finished
  */
-export function filesOf(
+export function createFileMethods(
   device: string,
   copier: Copier,
-  inTurn: <T>(work: () => Promise<T>) => Promise<T>,
+  enqueue: <T>(work: () => Promise<T>) => Promise<T>,
 ): Files {
   const run = async (
     local: string,
@@ -67,7 +67,7 @@ export function filesOf(
   ) => {
     checkName('local', local)
     checkTransfer(remote, options)
-    return inTurn(work).catch((error: unknown) => {
+    return enqueue(work).catch((error: unknown) => {
       throw error instanceof DeviceError ? Object.assign(error, { device }) : error
     })
   }
@@ -75,10 +75,12 @@ export function filesOf(
     upload: (local, remote, options = {}) =>
       run(local, remote, options, async () => ({
         local,
-        ...(await fromFile(local, (source) => copier({ source }, remote, options))),
+        ...(await withFileSource(local, (source) => copier({ source }, remote, options))),
       })),
     download: (remote, local, options = {}) =>
-      run(local, remote, options, () => toFile(local, remote, (sink) => copier({ sink }, remote, options))),
+      run(local, remote, options, () =>
+        withFileSink(local, remote, (sink) => copier({ sink }, remote, options)),
+      ),
   }
 }
 

@@ -5,21 +5,24 @@ import type { Warning } from './warnings.ts'
 /** Called before a session is opened and before each write. Throws to forbid the action. */
 export type Guard = () => void
 
-interface Guarded {
+interface GuardedConnection {
   guard: Guard
   warnings: Warning[] | null
   readonly trial: { readonly isHeld: boolean }
-  knownProfile(signal?: AbortSignal): Promise<Profile>
+  resolveProfile(signal?: AbortSignal): Promise<Profile>
   close(): Promise<void>
 }
 
 /**
  * The connection of each device. It is not a public member, because only agents and the command line need it.
  */
-const connections = new WeakMap<object, Guarded>()
+const connections = new WeakMap<object, GuardedConnection>()
 
 /** Registers a device's connection for the functions in this file, and returns the device. */
-export function guardable<Device extends object>(device: Device, connection: Guarded): Device {
+export function registerConnection<Device extends object>(
+  device: Device,
+  connection: GuardedConnection,
+): Device {
   connections.set(device, connection)
   return device
 }
@@ -63,17 +66,17 @@ export function holdsTrial(device: object): boolean {
  * has to be detected.
  */
 export async function trialNeedsSession(device: object, signal: AbortSignal): Promise<boolean> {
-  return (await connectionOf(device).knownProfile(signal)).configuration?.confirmsInMode === true
+  return (await connectionOf(device).resolveProfile(signal)).configuration?.confirmsInMode === true
 }
 
-function connectionOf(device: object): Guarded {
+function connectionOf(device: object): GuardedConnection {
   const connection = connections.get(device)
   if (connection === undefined) throw new TypeError('This object was not created by device()')
   return connection
 }
 
 /** Wraps a transport so that `guard` is called before each open and write. */
-export function guarded(transport: Transport, guard: Guard): Transport {
+export function guardTransport(transport: Transport, guard: Guard): Transport {
   return {
     open: async (listener, signal) => {
       guard()

@@ -1,4 +1,4 @@
-import { HIDDEN } from '../config/source.ts'
+import { HIDDEN_SECRET } from '../config/source.ts'
 import { secrets as everywhere } from '../drivers/data/secrets.ts'
 import type { Backup } from '../drivers/types.ts'
 
@@ -8,18 +8,18 @@ export function hideSecrets(text: string, { secrets = [] }: Pick<Backup, 'secret
     (rest, each) =>
       each instanceof RegExp
         ? mask(rest, each)
-        : rest.replace(globalOf(each.within), (part) => mask(part, each.secret)),
+        : rest.replace(toGlobalPattern(each.within), (part) => mask(part, each.secret)),
     text,
   )
 }
 
 function mask(text: string, pattern: RegExp): string {
-  return text.replace(globalOf(pattern), (found: string, group: unknown) => {
+  return text.replace(toGlobalPattern(pattern), (found: string, group: unknown) => {
     const kept = typeof group === 'string' ? group : ''
-    return kept + found.slice(kept.length).replace(/\S.*/g, HIDDEN)
+    return kept + found.slice(kept.length).replace(/\S.*/g, HIDDEN_SECRET)
   })
 }
 
-function globalOf(pattern: RegExp): RegExp {
+function toGlobalPattern(pattern: RegExp): RegExp {
   return pattern.global ? pattern : new RegExp(pattern, `${pattern.flags}g`)
 }

@@ -10,7 +10,7 @@ export type Enter = (mode: string) => Promise<void>
  *
  * @throws ModeUnreachable if leaving the current mode would roll a trial commit back
  */
-export async function inMode<T>(
+export async function runInMode<T>(
   connection: Connection,
   mode: string | null,
   work: () => Promise<T>,
@@ -23,7 +23,7 @@ export async function inMode<T>(
       `${connection.name} would roll its trial commit back if the session left the mode config. Call confirm() first`,
       { device: connection.name, state: 'config' },
     )
-  return connection.keepingState(async () => {
+  return connection.preserveState(async () => {
     try {
       if (mode !== null) await enter(mode)
       const result = await work()
@@ -48,5 +48,5 @@ export async function returnTo(
 ): Promise<void> {
   const now = connection.mode
   if (mode === null || now === null || now === mode) return
-  if (now === 'other' || connection.profile.behaviour.modes.path(now, mode) !== null) await enter(mode)
+  if (now === 'other' || connection.profile.behaviour.modes.findPath(now, mode) !== null) await enter(mode)
 }

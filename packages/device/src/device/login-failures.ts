@@ -1,11 +1,11 @@
 import { AuthenticationFailed, ConnectionLost, type DeviceError, Timeout } from '../target/errors.ts'
 
-const DENIED = /denied|incorrect|invalid|fail|\bbad\b|wrong|not authori[sz]ed/i
+const LOGIN_DENIED = /denied|incorrect|invalid|fail|\bbad\b|wrong|not authori[sz]ed/i
 
 /**
  * Creates the error for a local shell that prints nothing, typically because its startup files are blocked.
  */
-export function silentProgram(command: string): Timeout {
+export function silentProgramError(command: string): Timeout {
   return new Timeout(
     `${command || 'Your shell'} has printed nothing, not even a prompt. If its startup files wait for something, start it without them (local:///bin/bash --norc), or set a longer connectTimeout.`,
   )
@@ -15,10 +15,10 @@ export function silentProgram(command: string): Timeout {
  * Creates the error for a session that ended during the login. Some devices disconnect after a wrong password
  * and say so in their last lines, after which a jump host may print its own message.
  */
-export function endOfLogin(screen: string): DeviceError {
+export function loginEndedError(screen: string): DeviceError {
   const last = screen.split('\n').filter((line) => line.trim() !== '')
-  const said = last.slice(-4).findLast((line) => DENIED.test(line))
-  return said === undefined
+  const reason = last.slice(-4).findLast((line) => LOGIN_DENIED.test(line))
+  return reason === undefined
     ? new ConnectionLost('The device ended the session during the login')
-    : new AuthenticationFailed(`The device ended the session after the login: ${said.trim()}`)
+    : new AuthenticationFailed(`The device ended the session after the login: ${reason.trim()}`)
 }

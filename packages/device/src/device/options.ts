@@ -68,15 +68,15 @@ export interface ConfigureOptions extends ConfirmOptions {
   confirm?: number
 }
 
-const COMMAND = ['answers', 'timeout', 'signal', 'newPrompt', 'maxOutput']
-const CHANGE = [...COMMAND, 'onUnclear', 'remarks']
+const COMMAND_OPTIONS = ['answers', 'timeout', 'signal', 'newPrompt', 'maxOutput']
+const CHANGE_OPTIONS = [...COMMAND_OPTIONS, 'onUnclear', 'remarks']
 /** The valid option names for each method. */
-const NAMES = {
-  'a command': COMMAND,
-  'save()': CHANGE,
-  'confirm()': [...CHANGE, 'save'],
-  'configure()': [...CHANGE, 'save', 'onError', 'confirm'],
-  'backup()': [...COMMAND, 'secrets'],
+const OPTION_NAMES = {
+  'a command': COMMAND_OPTIONS,
+  'save()': CHANGE_OPTIONS,
+  'confirm()': [...CHANGE_OPTIONS, 'save'],
+  'configure()': [...CHANGE_OPTIONS, 'save', 'onError', 'confirm'],
+  'backup()': [...COMMAND_OPTIONS, 'secrets'],
   'a transfer': ['progress', 'protocol', 'checksum', 'timeout', 'signal'],
 }
 
@@ -109,8 +109,8 @@ export function checkCommand(command: unknown, options: CommandOptions): void {
 }
 
 /** Validates the options of any method. */
-export function checkOptions(method: keyof typeof NAMES, options: ChangeOptions): void {
-  checkNames(`option of ${method}`, options, NAMES[method])
+export function checkOptions(method: keyof typeof OPTION_NAMES, options: ChangeOptions): void {
+  checkNames(`option of ${method}`, options, OPTION_NAMES[method])
   const { timeout, answers, signal, onUnclear = 'warn', remarks = [] } = options
   if (onUnclear !== 'warn' && onUnclear !== 'stop')
     throw new TypeError(`onUnclear is ${String(onUnclear)}, not 'warn' or 'stop'`)

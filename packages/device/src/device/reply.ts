@@ -1,5 +1,5 @@
 import { type Circumstances, DeviceError } from '../target/errors.ts'
-import { rowsOf } from '../textfsm/folder.ts'
+import { parseRows } from '../textfsm/folder.ts'
 
 /** The names by which a device's TextFSM templates are looked up. */
 export interface Platform {
@@ -58,7 +58,7 @@ export class Reply {
    * @throws InvalidTemplate if the template is missing or invalid, or does not fit the output
    */
   rows<Row = Record<string, string | string[]>>(template?: string): Row[] {
-    return rowsOf(this.text, { ...this.#device, command: this.command }, template) as Row[]
+    return parseRows(this.text, { ...this.#device, command: this.command }, template) as Row[]
   }
 
   /** Returns {@link text}. */

@@ -1,62 +1,65 @@
 import { createHash, type Hash } from 'node:crypto'
 import { DeviceError, TransferFailed } from '../target/errors.ts'
 import { copy, type Job } from '../transfer/copier.ts'
-import { argumentOf, inFolder, isFolderName } from '../transfer/names.ts'
+import { isFolderName, joinRemotePath, quoteFileName } from '../transfer/names.ts'
 import type { Report, Sink, Source, TransferOptions, Transferred } from '../transfer/types.ts'
 import type { Connection } from './connection.ts'
-import { inMode } from './in-mode.ts'
-import { checksumAtDevice, hasOnlyGrown } from './verification.ts'
+import { runInMode } from './in-mode.ts'
+import { hasOnlyGrown, readDeviceChecksum } from './verification.ts'
 
 /** The minimum interval between progress reports. */
-const INTERVAL = 100
+const PROGRESS_INTERVAL_MS = 100
 /** The lowest speed at which a device is assumed to compute a checksum. */
-const SLOWEST = 500
+const MIN_CHECKSUM_BYTES_PER_MS = 500
 
 /** The local end of a transfer, which may be on the machine of an agent's client. */
-export type End = { readonly source: Source } | { readonly sink: Sink }
+export type LocalEnd = { readonly source: Source } | { readonly sink: Sink }
 
 /** Copies a file over a separate connection, then verifies it through the session. */
 export async function transfer(
   connection: Connection,
-  end: End,
+  end: LocalEnd,
   given: string,
   options: TransferOptions,
 ): Promise<Omit<Transferred, 'local'>> {
   const { signal = new AbortController().signal, timeout = connection.timeout, progress } = options
-  const remote = 'source' in end && isFolderName(given) ? inFolder(given, end.source.name) : given
+  const remote = 'source' in end && isFolderName(given) ? joinRemotePath(given, end.source.name) : given
   let delivered: boolean | 'unknown' = false
   try {
-    const channel = connection.endpoint.channels()
-    const { transfer: data } = await connection.knownProfile(signal)
+    const channel = connection.endpoint.createChannelOpener()
+    const { transfer: data } = await connection.resolveProfile(signal)
     const checksum = options.checksum === false ? undefined : data?.checksum
     // Reject a name that the checksum command cannot take before copying the file
-    if (checksum) argumentOf(remote, data)
+    if (checksum) quoteFileName(remote, data)
     const hash = checksum && createHash(checksum.algorithm)
     const throttled = throttle(progress)
     const report: Report = (bytes, total) => {
       delivered = 'unknown'
       throttled(bytes, total)
     }
-    const job: Job = { ...(hash ? hashed(end, hash) : end), remote, report }
+    const job: Job = { ...(hash ? addHashing(end, hash) : end), remote, report }
     const guard = () => connection.guard()
-    const how = { channel, protocol: options.protocol, transfer: data, signal, timeout, guard }
-    const { protocol, ...copied } = await copy(job, how)
+    const copyOptions = { channel, protocol: options.protocol, transfer: data, signal, timeout, guard }
+    const { protocol, ...copied } = await copy(job, copyOptions)
     progress?.({ bytes: copied.bytes, total: copied.bytes })
     const result = { remote: copied.places[0]?.name ?? remote, bytes: copied.bytes, protocol, checksum: null }
     if (!checksum || !hash) return result
     const own = hash.digest('hex')
-    const limits = { signal, timeout: Math.min(Math.ceil(timeout + copied.bytes / SLOWEST), 2 ** 31 - 1) }
+    const limits = {
+      signal,
+      timeout: Math.min(Math.ceil(timeout + copied.bytes / MIN_CHECKSUM_BYTES_PER_MS), 2 ** 31 - 1),
+    }
     const run = (command: string) =>
-      inMode(connection, connection.profile.behaviour.start, () => connection.run(command, limits))
-    const sumBy = (command: string) => checksumAtDevice(copied, own, { ...data, command }, run)
-    let found = await sumBy(checksum.command)
+      runInMode(connection, connection.profile.behaviour.start, () => connection.run(command, limits))
+    const runChecksum = (command: string) => readDeviceChecksum(copied, own, { ...data, command }, run)
+    let found = await runChecksum(checksum.command)
     // A log file may have grown since it was copied
     if (found.sum !== own && 'sink' in end) {
-      if (checksum.prefix !== undefined) found = await sumBy(checksum.prefix)
+      if (checksum.prefix !== undefined) found = await runChecksum(checksum.prefix)
       else if (
         await hasOnlyGrown(
           { remote, bytes: copied.bytes, algorithm: checksum.algorithm, sum: own },
-          { ...how, protocol },
+          { ...copyOptions, protocol },
         )
       )
         return result
@@ -67,12 +70,12 @@ export async function transfer(
       )
     return { ...result, remote: found.name, checksum: `${checksum.algorithm}:${own}` }
   } catch (error) {
-    throw error instanceof DeviceError ? connection.endpoint.explained(error, delivered) : error
+    throw error instanceof DeviceError ? connection.endpoint.annotateError(error, delivered) : error
   }
 }
 
 /** Wraps an end so that its bytes are hashed. This relies on both protocols processing bytes in order. */
-function hashed(end: End, hash: Hash): End {
+function addHashing(end: LocalEnd, hash: Hash): LocalEnd {
   if ('sink' in end) {
     const sink: Sink = async (pieces) => {
       const written = end.sink(pieces)
@@ -95,7 +98,7 @@ function hashed(end: End, hash: Hash): End {
 function throttle(progress: TransferOptions['progress']): Report {
   let last = Number.NEGATIVE_INFINITY
   return (bytes, total) => {
-    if (progress === undefined || bytes === total || performance.now() - last < INTERVAL) return
+    if (progress === undefined || bytes === total || performance.now() - last < PROGRESS_INTERVAL_MS) return
     last = performance.now()
     progress({ bytes, total })
   }

@@ -8,10 +8,10 @@ import { isWindows } from '../target/platform.ts'
 import type { Secret } from '../target/secret.ts'
 import type { Channel, Request } from '../transport/channel.ts'
 import { JumpHost } from '../transport/jump-host.ts'
-import { Local } from '../transport/local.ts'
-import { type OpenSshTarget, openSsh, tunnel } from '../transport/openssh/transport.ts'
+import { LocalTransport } from '../transport/local.ts'
+import { createOpenSsh, createTunnel, type OpenSshTarget } from '../transport/openssh/transport.ts'
 import { Replay } from '../transport/replay.ts'
-import { sshAnswers } from '../transport/ssh-questions.ts'
+import { createSshAnswerer } from '../transport/ssh-questions.ts'
 import { Ssh2 } from '../transport/ssh2/transport.ts'
 import type { Stream } from '../transport/stream.ts'
 import { Tcp } from '../transport/tcp.ts'
@@ -31,7 +31,7 @@ export interface TransportContext {
 }
 
 /** A jump host or the device itself, with its own secrets. */
-interface Stop {
+interface RouteHost {
   to: Destination
   keyring: Keyring
 }
@@ -40,18 +40,19 @@ interface Stop {
  * Builds the unopened transport to a device. It tunnels through the hosts that forward connections. From the
  * first host that does not, it types ssh or telnet commands into a shell.
  */
-export function transportOf({ hops, target }: Route, context: TransportContext): Transport {
+export function createTransport({ hops, target }: Route, context: TransportContext): Transport {
   const secrets = [...hops, target].flatMap(secretsOf)
   const stops = [
     ...hops.map((to) => ({ to, keyring: new Keyring(to.secrets, to.hop, context.redactor) })),
     { to: target, keyring: context.keyring },
   ]
   let jump: JumpHost | null = null
-  let last: { stop: Stop; transport: Transport } | null = null
+  let last: { stop: RouteHost; transport: Transport } | null = null
   for (const stop of stops) {
-    if (last !== null) last = { stop, transport: typed(last.stop, last.transport, stop, context) }
-    else if (stop.to !== target && leadsOn(stop.to)) jump = jumpHost(stop, { jump, secrets }, context)
-    else last = { stop, transport: direct(stop, { jump, secrets }, context) }
+    if (last !== null) last = { stop, transport: createTypedHop(last.stop, last.transport, stop, context) }
+    else if (stop.to !== target && forwardsConnections(stop.to))
+      jump = createJumpHost(stop, { jump, secrets }, context)
+    else last = { stop, transport: createDirectTransport(stop, { jump, secrets }, context) }
   }
   if (last === null) throw new InvalidUrl('The list of targets does not end with a device')
   return last.transport
@@ -62,11 +63,11 @@ export function transportOf({ hops, target }: Route, context: TransportContext):
  *
  * @throws UnsupportedProtocol unless the device is reached by ssh, directly or through tunnels
  */
-export function channelsOf(
+export function createChannelOpener(
   { hops, target }: Route,
   context: TransportContext,
 ): (request: Request) => Channel {
-  const typedAt = hops.find((each) => !leadsOn(each))
+  const typedAt = hops.find((each) => !forwardsConnections(each))
   if (target.address.protocol !== 'ssh')
     throw new UnsupportedProtocol(
       `Files are copied over ssh, but ${context.device} is reached by ${target.address.protocol}`,
@@ -77,69 +78,78 @@ export function channelsOf(
     )
   const secrets = [...hops, target].flatMap(secretsOf)
   return (request) => {
-    const stopAt = (to: Destination): Stop => ({
+    const stopAt = (to: Destination): RouteHost => ({
       to,
       keyring: new Keyring(to.secrets, to.hop, context.redactor),
     })
     const jump = hops.reduce<JumpHost | null>(
-      (before, to) => jumpHost(stopAt(to), { jump: before, secrets }, context),
+      (before, to) => createJumpHost(stopAt(to), { jump: before, secrets }, context),
       null,
     )
     context.keyring.begin()
-    return ssh({ to: target, keyring: context.keyring }, { jump, secrets, request }, context)
+    return createSshChannel({ to: target, keyring: context.keyring }, { jump, secrets, request }, context)
   }
 }
 
-type Way = Pick<OpenSshTarget, 'jump' | 'secrets' | 'request'>
+type ConnectOptions = Pick<OpenSshTarget, 'jump' | 'secrets' | 'request'>
 
 /** Returns whether a host forwards connections. */
-function leadsOn({ address, onward }: Destination): boolean {
+function forwardsConnections({ address, onward }: Destination): boolean {
   return address.protocol === 'ssh' && onward !== 'shell'
 }
 
-function jumpHost(stop: Stop, way: Way, context: TransportContext): JumpHost {
+function createJumpHost(stop: RouteHost, options: ConnectOptions, context: TransportContext): JumpHost {
   const { hop, transport } = stop.to
   if (transport === 'ssh2')
     throw new InvalidUrl(
       `The transport of ${hop} is ssh2, which forwards no connections. Leave it out there.`,
     )
   const reached = () => context.reached(hop)
-  return new JumpHost({ ...sshTarget(stop, context), ...way }, secretsOf(stop.to), reached)
+  return new JumpHost({ ...toSshTarget(stop, context), ...options }, secretsOf(stop.to), reached)
 }
 
 /** Creates a transport that connects from this machine, or through a forwarding jump host. */
-function direct(stop: Stop, way: Way, context: TransportContext): Transport {
+function createDirectTransport(
+  stop: RouteHost,
+  options: ConnectOptions,
+  context: TransportContext,
+): Transport {
   const { address, hop } = stop.to
   const about = { device: context.device, hop }
-  const { secrets } = way
-  if (address.protocol === 'ssh') return ssh(stop, way, context)
+  const { secrets } = options
+  if (address.protocol === 'ssh') return createSshChannel(stop, options, context)
   if (address.protocol === 'replay') return new Replay({ file: address.host, about, keyring: stop.keyring })
   if (address.protocol === 'local') {
     const command = address.host.split(/\s+/).filter((word) => word !== '')
-    return new Local({ command, secrets, about })
+    return new LocalTransport({ command, secrets, about })
   }
-  return new Telnet(connector(stop, way, context)(address.host, address.port ?? 23))
+  return new Telnet(createConnector(stop, options, context)(address.host, address.port ?? 23))
 }
 
-function ssh(stop: Stop, way: Way, context: TransportContext): Channel {
-  const target = { ...sshTarget(stop, context), ...way }
-  if (stop.to.transport !== 'ssh2' && !isWindows) return openSsh(target)
-  return new Ssh2({ ...target, connect: connector(stop, way, context) })
+function createSshChannel(stop: RouteHost, options: ConnectOptions, context: TransportContext): Channel {
+  const target = { ...toSshTarget(stop, context), ...options }
+  if (stop.to.transport !== 'ssh2' && !isWindows) return createOpenSsh(target)
+  return new Ssh2({ ...target, connect: createConnector(stop, options, context) })
 }
 
-function connector(
-  { to: { hop } }: Stop,
-  { jump, secrets }: Way,
+function createConnector(
+  { to: { hop } }: RouteHost,
+  { jump, secrets }: ConnectOptions,
   { connectTimeout, device }: TransportContext,
 ): (host: string, port: number) => Stream {
   return (host, port) => {
     const to = { host, port, connectTimeout, about: { device, hop } }
-    return jump === null ? new Tcp(to) : tunnel({ ...to, secrets, jump })
+    return jump === null ? new Tcp(to) : createTunnel({ ...to, secrets, jump })
   }
 }
 
 /** Creates a transport that connects by typing a command into the previous host's shell. */
-function typed(from: Stop, transport: Transport, next: Stop, context: TransportContext): Transport {
+function createTypedHop(
+  from: RouteHost,
+  transport: Transport,
+  next: RouteHost,
+  context: TransportContext,
+): Transport {
   const { device, redactor, connectTimeout, settle } = context
   const behaviour = behaviourOf(findDriver(from.to.driver))
   const { address, hostKey = 'new', hop } = next.to
@@ -148,18 +158,21 @@ function typed(from: Stop, transport: Transport, next: Stop, context: TransportC
     hop: from.to.hop,
     address,
     isStrict: hostKey === 'known',
-    answer: sshAnswers(next.keyring, hostKey, hop),
+    answer: createSshAnswerer(next.keyring, hostKey, hop),
     about: { device, hop },
     reached: () => context.reached(from.to.hop),
   })
 }
 
-function sshTarget({ to, keyring }: Stop, context: TransportContext): Omit<OpenSshTarget, keyof Way> {
+function toSshTarget(
+  { to, keyring }: RouteHost,
+  context: TransportContext,
+): Omit<OpenSshTarget, keyof ConnectOptions> {
   const { address, hop, hostKey = 'new', legacy, identity, knownHosts, sshConfig } = to
   const { device, connectTimeout } = context
   return {
     ...{ address, hostKey, legacy, identity, knownHosts, sshConfig, connectTimeout },
-    answer: sshAnswers(keyring, hostKey, hop),
+    answer: createSshAnswerer(keyring, hostKey, hop),
     about: { device, hop },
   }
 }

@@ -13,13 +13,13 @@ export interface TrialCommit {
 }
 
 /** The names of the devices whose sessions hold a trial commit. */
-const holders = new Map<Trial, string>()
+const holders = new Map<TrialTracker, string>()
 
 /** Tracks the most recent trial commit of a device. */
-export class Trial {
+export class TrialTracker {
   readonly #device: string
   readonly #warn: (message: string) => void
-  #waiting: TrialCommit | null = null
+  #pending: TrialCommit | null = null
   #isLost = false
 
   constructor(device: string, warn: (message: string) => void) {
@@ -27,23 +27,23 @@ export class Trial {
     this.#warn = warn
   }
 
-  get waiting(): TrialCommit | null {
-    return this.#waiting
+  get pending(): TrialCommit | null {
+    return this.#pending
   }
 
   /** Whether a trial commit is pending and has not expired. */
   get isRunning(): boolean {
-    return this.#waiting !== null && Date.now() < this.#waiting.deadline
+    return this.#pending !== null && Date.now() < this.#pending.deadline
   }
 
   /** Whether leaving the mode `config` would roll a commit back. */
   get isHeld(): boolean {
-    return this.#waiting?.needsSession === true
+    return this.#pending?.needsSession === true
   }
 
   /** @param commit the pending commit, or null if there is no longer one */
   set(commit: TrialCommit | null): void {
-    this.#waiting = commit
+    this.#pending = commit
     this.#isLost = false
     if (this.isHeld) holders.set(this, this.#device)
     else holders.delete(this)
@@ -56,21 +56,21 @@ export class Trial {
     if (!this.isHeld) return
     this.set(null)
     this.#isLost = true
-    this.#warn(`${ROLLED_BACK}. Call confirm() in the same session`)
+    this.#warn(`${ROLLED_BACK_MESSAGE}. Call confirm() in the same session`)
   }
 
   /** Returns why it is too late to confirm the commit, or null. Each loss is returned only once. */
   takeLoss(): string | null {
-    const isLate = this.#waiting !== null && Date.now() >= this.#waiting.deadline
+    const isLate = this.#pending !== null && Date.now() >= this.#pending.deadline
     if (!isLate && !this.#isLost) return null
     this.set(null)
     return isLate
       ? 'The time for the trial commit is over, so the device has rolled it back, unless another session has confirmed it'
-      : ROLLED_BACK
+      : ROLLED_BACK_MESSAGE
   }
 }
 
-export const ROLLED_BACK =
+export const ROLLED_BACK_MESSAGE =
   'The device rolls the trial commit back, because its session has ended or has left the mode config'
 
 /**
@@ -79,7 +79,7 @@ export const ROLLED_BACK =
  */
 function warnAtExit(): void {
   for (const device of holders.values()) {
-    const warning = new Error(`${device}: ${ROLLED_BACK}. Call confirm() before the process exits`)
+    const warning = new Error(`${device}: ${ROLLED_BACK_MESSAGE}. Call confirm() before the process exits`)
     process.emit('warning', Object.assign(warning, { name: 'Warning', code: 'CZMQ_DEVICE_ROLLED_BACK' }))
   }
 }

@@ -12,7 +12,7 @@ export type Verdict = 'accepted' | 'refused' | 'likely refused' | 'unclear'
  * Matches commands that only display something, even in the mode `config`. Their output says nothing about a
  * change.
  */
-const DISPLAYING = /^\s*((do|run)\s+)?((sho?|dis(p\w*)?|more)\s|(show|get|info|compare|pwd|where)(\s|$))/
+const DISPLAY_COMMAND = /^\s*((do|run)\s+)?((sho?|dis(p\w*)?|more)\s|(show|get|info|compare|pwd|where)(\s|$))/
 /** Only the beginning of a line is matched, because a device can send lines of any length. */
 const MAX_LINE_LENGTH = 2000
 
@@ -21,24 +21,24 @@ const MAX_LINE_LENGTH = 2000
  *
  * @param remarks the caller's patterns for success, which take precedence over all of the driver's patterns
  */
-export function verdictOf(
+export function judgeReply(
   { command, output }: { command: string; output: Output },
   { behaviour, configuration }: Profile,
   remarks: readonly RegExp[] = [],
 ): Verdict {
   if (output.hasFailed || !output.isComplete || (output.status ?? 0) !== 0) return 'refused'
   if (output.text === '') return 'accepted'
-  if (DISPLAYING.test(command)) return output.isRefused ? 'refused' : 'accepted'
+  if (DISPLAY_COMMAND.test(command)) return output.isRefused ? 'refused' : 'accepted'
   const lines = output.text.split('\n').map((line) => line.slice(0, MAX_LINE_LENGTH))
-  const said = withoutRemarks(lines, remarks)
-  const isDeclared = said.length < lines.length
+  const remaining = removeRemarks(lines, remarks)
+  const hasCallerRemark = remaining.length < lines.length
   const checks = checksFor(command, behaviour.checks)
   const successes = checks.map(({ success }) => success)
   // A matching remark from the caller replaces the success message that the driver requires
-  const required = isDeclared ? checks.map(({ success: _, ...rest }) => rest) : checks
-  if (output.status === null && failsCheck(command, said.join('\n'), required)) return 'refused'
-  const isOurs = ownLinesOf(command, output)
-  const rest = withoutRemarks(said, behaviour.remarks).filter(
+  const required = hasCallerRemark ? checks.map(({ success: _, ...rest }) => rest) : checks
+  if (output.status === null && failsCheck(command, remaining.join('\n'), required)) return 'refused'
+  const isOurs = createOwnLineTest(command, output)
+  const rest = removeRemarks(remaining, behaviour.remarks).filter(
     (line) => line.trim() !== '' && !isOurs(line.trim()) && !isLog(line, behaviour.logs),
   )
   if (hasLine(rest, configuration?.refusals ?? [])) return 'refused'
@@ -51,7 +51,7 @@ export function verdictOf(
 }
 
 /** Removes the lines that a remark matches. A remark may span several lines. */
-function withoutRemarks(lines: readonly string[], remarks: readonly RegExp[]): readonly string[] {
+function removeRemarks(lines: readonly string[], remarks: readonly RegExp[]): readonly string[] {
   if (remarks.length === 0) return lines
   const text = lines.join('\n')
   const isMatched = new Uint8Array(text.length)
@@ -69,7 +69,7 @@ function withoutRemarks(lines: readonly string[], remarks: readonly RegExp[]): r
  * Returns a predicate for lines that we caused: answered questions, and echoes of typed lines such as a
  * banner's.
  */
-function ownLinesOf(command: string, { questions = [] }: Output): (line: string) => boolean {
+function createOwnLineTest(command: string, { questions = [] }: Output): (line: string) => boolean {
   const typed = new Set(command.split('\r').map((line) => line.trim()))
   const asked = questions.map((each) => each.trim()).filter((each) => each !== '')
   return (line) => typed.has(line.replace(/^> ?/, '')) || asked.some((each) => line.includes(each))

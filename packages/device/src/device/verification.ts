@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { TransferFailed } from '../target/errors.ts'
 import { type CopyOptions, copy } from '../transfer/copier.ts'
-import { argumentOf } from '../transfer/names.ts'
+import { quoteFileName } from '../transfer/names.ts'
 import type { Copied, Sink, Transfer } from '../transfer/types.ts'
 import type { Reply } from './reply.ts'
 
@@ -11,26 +11,26 @@ import type { Reply } from './reply.ts'
  * @param own the checksum of the copied bytes; its length identifies the checksum in the output
  * @throws TransferFailed if the output contains no checksum
  */
-export async function checksumAtDevice(
+export async function readDeviceChecksum(
   { places, bytes }: Copied,
   own: string,
   data: Transfer & { command: string },
   run: (command: string) => Promise<Reply>,
 ): Promise<{ name: string; sum: string }> {
-  const said: string[] = []
+  const failures: string[] = []
   for (const { name, path } of places) {
     const fill = (which: string) =>
-      which === '%n' ? String(bytes) : argumentOf(which === '%f' ? name : path, data)
+      which === '%n' ? String(bytes) : quoteFileName(which === '%f' ? name : path, data)
     const reply = await run(data.command.replace(/%[fp]|%n\b/g, fill))
     // The output may repeat the name, which may look like a checksum
     const words = reply.ok ? reply.text.toLowerCase().split(/[\s=]+/) : []
     const sums = words.filter((word) => word.length === own.length && /^[\da-f]+$/.test(word))
     const sum = sums.find((each) => each !== name.toLowerCase()) ?? sums[1]
     if (sum !== undefined) return { name, sum }
-    said.push(`${JSON.stringify(reply.command)} printed ${JSON.stringify(reply.text.trim().slice(-200))}`)
+    failures.push(`${JSON.stringify(reply.command)} printed ${JSON.stringify(reply.text.trim().slice(-200))}`)
   }
   throw new TransferFailed(
-    `The device told no checksum, so the copy is not verified: ${said[0]}. To do without it, set checksum to false`,
+    `The device told no checksum, so the copy is not verified: ${failures[0]}. To do without it, set checksum to false`,
   )
 }
 

@@ -1,8 +1,8 @@
 import type { Configuration } from '../config/configuration.ts'
 import type { Grammar } from '../config/grammar.ts'
-import { type Mistake, mistakesOfLine, mistakesOfPattern } from './check-rules.ts'
+import { type FieldError, validateLine, validatePattern } from './check-rules.ts'
 
-const COMMANDS = [
+const COMMAND_FIELDS = [
   'show',
   'save',
   'commit',
@@ -17,9 +17,9 @@ const COMMANDS = [
   'accept',
   'top',
 ] as const
-const PATTERNS = ['candidate', 'changes', 'countdown'] as const
-const OTHERS = ['autosave', 'confirmsInMode', 'unconfirmed', 'answers', 'maxLineBytes']
-const LISTS = {
+const PATTERN_FIELDS = ['candidate', 'changes', 'countdown'] as const
+const OTHER_FIELDS = ['autosave', 'confirmsInMode', 'unconfirmed', 'answers', 'maxLineBytes']
+const GRAMMAR_FIELDS = {
   ignored: true,
   generated: true,
   misplaced: true,
@@ -39,17 +39,17 @@ const LISTS = {
   spans: true,
   text: true,
 } satisfies Record<keyof Grammar, true>
-const PAIRS: Readonly<Record<string, readonly string[]>> = {
+const PAIR_FIELDS: Readonly<Record<string, readonly string[]>> = {
   resets: ['line', 'lost'],
   text: ['start', 'end'],
 }
 
 /** Validates a driver's `configuration`. */
-export function* mistakesOfConfiguration(configuration: Configuration): Iterable<Mistake> {
-  yield* mistakesOfFields('configuration', configuration, [
-    ...COMMANDS,
-    ...PATTERNS,
-    ...OTHERS,
+export function* validateConfiguration(configuration: Configuration): Iterable<FieldError> {
+  yield* validateFieldNames('configuration', configuration, [
+    ...COMMAND_FIELDS,
+    ...PATTERN_FIELDS,
+    ...OTHER_FIELDS,
     'refusals',
     'likelyRefusals',
     'grammar',
@@ -57,19 +57,19 @@ export function* mistakesOfConfiguration(configuration: Configuration): Iterable
   ])
   const { show, commit, confirm, discard, grammar = {} } = configuration
   if (show === undefined) yield ['configuration.show', 'is missing: the command that shows the configuration']
-  for (const field of COMMANDS)
+  for (const field of COMMAND_FIELDS)
     if (configuration[field] !== undefined)
-      yield* mistakesOfLine(`configuration.${field}`, configuration[field])
-  for (const field of PATTERNS)
+      yield* validateLine(`configuration.${field}`, configuration[field])
+  for (const field of PATTERN_FIELDS)
     if (configuration[field] !== undefined)
-      yield* mistakesOfPattern(`configuration.${field}`, configuration[field])
+      yield* validatePattern(`configuration.${field}`, configuration[field])
   for (const [index, [question, answer]] of (configuration.answers ?? []).entries()) {
-    yield* mistakesOfPattern(`configuration.answers[${index}]`, question)
-    yield* mistakesOfLine(`configuration.answers[${index}]`, answer)
+    yield* validatePattern(`configuration.answers[${index}]`, question)
+    yield* validateLine(`configuration.answers[${index}]`, answer)
   }
   if (configuration.unconfirmed !== undefined) {
-    yield* mistakesOfLine('configuration.unconfirmed.command', configuration.unconfirmed.command)
-    yield* mistakesOfPattern('configuration.unconfirmed.name', configuration.unconfirmed.name)
+    yield* validateLine('configuration.unconfirmed.command', configuration.unconfirmed.command)
+    yield* validatePattern('configuration.unconfirmed.name', configuration.unconfirmed.name)
   }
   if (confirm !== undefined && !/%[mst]/.test(confirm))
     yield ['configuration.confirm', 'has no %m for the minutes']
@@ -77,32 +77,32 @@ export function* mistakesOfConfiguration(configuration: Configuration): Iterable
     yield ['configuration.commit', 'is missing, without which there is nothing to confirm or to discard']
   for (const field of ['refusals', 'likelyRefusals'] as const)
     for (const [index, each] of (configuration[field] ?? []).entries())
-      yield* mistakesOfPattern(`configuration.${field}[${index}]`, each)
+      yield* validatePattern(`configuration.${field}[${index}]`, each)
   if (grammar === 'set') return
-  yield* mistakesOfFields('configuration.grammar', grammar, Object.keys(LISTS))
+  yield* validateFieldNames('configuration.grammar', grammar, Object.keys(GRAMMAR_FIELDS))
   for (const [name, patterns] of Object.entries(grammar))
     for (const [index, each] of [patterns].flat().entries())
-      yield* mistakesOfEntry(`configuration.grammar.${name}[${index}]`, each, PAIRS[name])
+      yield* validateGrammarEntry(`configuration.grammar.${name}[${index}]`, each, PAIR_FIELDS[name])
 }
 
 /** Validates a grammar entry, which is a pattern, or an object with the two patterns that `pair` names. */
-function* mistakesOfEntry(
+function* validateGrammarEntry(
   field: string,
   entry: unknown,
   pair: readonly string[] | undefined,
-): Iterable<Mistake> {
+): Iterable<FieldError> {
   const isPattern =
-    typeof entry !== 'object' || entry === null || (entry instanceof RegExp && pair !== PAIRS.resets)
-  if (pair === undefined || isPattern) return yield* mistakesOfPattern(field, entry)
-  yield* mistakesOfFields(field, entry, pair)
-  for (const name of pair) yield* mistakesOfPattern(`${field}.${name}`, Reflect.get(entry, name))
+    typeof entry !== 'object' || entry === null || (entry instanceof RegExp && pair !== PAIR_FIELDS.resets)
+  if (pair === undefined || isPattern) return yield* validatePattern(field, entry)
+  yield* validateFieldNames(field, entry, pair)
+  for (const name of pair) yield* validatePattern(`${field}.${name}`, Reflect.get(entry, name))
 }
 
-export function* mistakesOfFields(
+export function* validateFieldNames(
   name: string,
   object: unknown,
   fields: readonly string[],
-): Iterable<Mistake> {
+): Iterable<FieldError> {
   if (typeof object !== 'object' || object === null) return yield [name, 'is not an object']
   const unknown = Object.keys(object).find((field) => !fields.includes(field))
   if (unknown !== undefined)

@@ -1,21 +1,21 @@
-import { mistakesOfFields } from './check-configuration.ts'
-import { type Mistake, mistakesOfLine, mistakesOfPattern } from './check-rules.ts'
+import { validateFieldNames } from './check-configuration.ts'
+import { type FieldError, validateLine, validatePattern } from './check-rules.ts'
 import type { Backup, DriverData } from './types.ts'
 
 /** Validates a driver's `checks`, `backup`, `detect` and `variants`, and its references to modes. */
-export function* mistakesOfFunctions(data: DriverData, modes: readonly string[]): Iterable<Mistake> {
+export function* validateFeatures(data: DriverData, modes: readonly string[]): Iterable<FieldError> {
   const { checks = [], backup, detect, variants = {}, configuration } = data
   for (const [index, each] of checks.entries()) {
-    yield* mistakesOfFields(`checks[${index}]`, each, ['command', 'success', 'failure'])
-    yield* mistakesOfPatterns(`checks[${index}]`, { command: null, ...(each as object) })
+    yield* validateFieldNames(`checks[${index}]`, each, ['command', 'success', 'failure'])
+    yield* validatePatterns(`checks[${index}]`, { command: null, ...(each as object) })
   }
-  if (backup !== undefined) yield* mistakesOfBackup(backup)
+  if (backup !== undefined) yield* validateBackup(backup)
   if (detect !== undefined) {
-    yield* mistakesOfFields('detect', detect, ['command', 'output', 'prompt'])
-    yield* mistakesOfLine('detect.command', detect.command)
-    yield* mistakesOfPatterns('detect', { output: detect.output ?? null, prompt: detect.prompt })
+    yield* validateFieldNames('detect', detect, ['command', 'output', 'prompt'])
+    yield* validateLine('detect.command', detect.command)
+    yield* validatePatterns('detect', { output: detect.output ?? null, prompt: detect.prompt })
   }
-  yield* mistakesOfPatterns('variants', variants)
+  yield* validatePatterns('variants', variants)
   const named = {
     'backup.mode': backup?.mode,
     'configuration.saveIn': configuration?.saveIn,
@@ -26,8 +26,8 @@ export function* mistakesOfFunctions(data: DriverData, modes: readonly string[])
       yield [field, `is not a mode. Valid modes: ${modes.join(', ')}`]
 }
 
-function* mistakesOfBackup(backup: Backup): Iterable<Mistake> {
-  yield* mistakesOfFields('backup', backup, [
+function* validateBackup(backup: Backup): Iterable<FieldError> {
+  yield* validateFieldNames('backup', backup, [
     'commands',
     'mode',
     'begin',
@@ -40,20 +40,19 @@ function* mistakesOfBackup(backup: Backup): Iterable<Mistake> {
   const { commands, begin, end, omissions = [], withheld = [], volatile = [], secrets = [] } = backup
   if (!Array.isArray(commands) || commands.length === 0)
     return yield ['backup.commands', 'is not a list of commands']
-  for (const [index, each] of commands.entries()) yield* mistakesOfLine(`backup.commands[${index}]`, each)
-  yield* mistakesOfPatterns('backup', { begin, end })
+  for (const [index, each] of commands.entries()) yield* validateLine(`backup.commands[${index}]`, each)
+  yield* validatePatterns('backup', { begin, end })
   for (const [field, patterns] of Object.entries({ omissions, withheld, volatile }))
-    for (const [index, each] of patterns.entries())
-      yield* mistakesOfPattern(`backup.${field}[${index}]`, each)
+    for (const [index, each] of patterns.entries()) yield* validatePattern(`backup.${field}[${index}]`, each)
   for (const [index, each] of secrets.entries()) {
     const field = `backup.secrets[${index}]`
-    if (each instanceof RegExp) yield* mistakesOfPattern(field, each)
-    else yield* mistakesOfPatterns(field, { within: each?.within ?? null, secret: each?.secret ?? null })
+    if (each instanceof RegExp) yield* validatePattern(field, each)
+    else yield* validatePatterns(field, { within: each?.within ?? null, secret: each?.secret ?? null })
   }
 }
 
 /** Validates each field as a pattern, skipping those that are undefined. */
-function* mistakesOfPatterns(name: string, fields: Readonly<Record<string, unknown>>): Iterable<Mistake> {
+function* validatePatterns(name: string, fields: Readonly<Record<string, unknown>>): Iterable<FieldError> {
   for (const [field, each] of Object.entries(fields))
-    if (each !== undefined) yield* mistakesOfPattern(`${name}.${field}`, each)
+    if (each !== undefined) yield* validatePattern(`${name}.${field}`, each)
 }

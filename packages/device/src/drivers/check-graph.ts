@@ -1,51 +1,52 @@
 import type { Rule } from '../session/machine.ts'
 import type { Mode, Step } from '../session/modes.ts'
-import { type Mistake, mistakesOfLine, mistakesOfPattern } from './check-rules.ts'
+import { type FieldError, validateLine, validatePattern } from './check-rules.ts'
 
-const LOGIN = ['connecting', 'login', 'learning', 'other']
-const FIELDS = ['prompt', 'to', 'shell', 'above']
+const RESERVED_STATES = ['connecting', 'login', 'learning', 'other']
+const MODE_FIELDS = ['prompt', 'to', 'shell', 'above']
 
 /** Validates a driver's modes. A login is assumed to end in the first mode. */
-export function* mistakesOfModes(modes: Readonly<Record<string, Mode>>, start?: string): Iterable<Mistake> {
+export function* validateModes(modes: Readonly<Record<string, Mode>>, start?: string): Iterable<FieldError> {
   const names = Object.keys(modes)
   for (const [name, mode] of Object.entries(modes)) {
     const field = `modes.${name}`
-    if (LOGIN.includes(name) || !/^[\w-]+$/.test(name)) yield [field, 'cannot be the name of a mode']
+    if (RESERVED_STATES.includes(name) || !/^[\w-]+$/.test(name))
+      yield [field, 'cannot be the name of a mode']
     if (typeof mode !== 'object' || mode === null) return yield [field, 'is not a mode']
-    const unknown = Object.keys(mode).find((each) => !FIELDS.includes(each))
+    const unknown = Object.keys(mode).find((each) => !MODE_FIELDS.includes(each))
     if (unknown !== undefined)
-      yield [`${field}.${unknown}`, `is not a field of a mode. Valid fields: ${FIELDS.join(', ')}`]
-    yield* mistakesOfPrompt(`${field}.prompt`, mode.prompt)
-    if (mode.above !== undefined) yield* mistakesOfPattern(`${field}.above`, mode.above)
+      yield [`${field}.${unknown}`, `is not a field of a mode. Valid fields: ${MODE_FIELDS.join(', ')}`]
+    yield* validatePrompt(`${field}.prompt`, mode.prompt)
+    if (mode.above !== undefined) yield* validatePattern(`${field}.above`, mode.above)
     for (const [to, step] of Object.entries(mode.to ?? {})) {
       if (!names.includes(to))
         yield [`${field}.to.${to}`, `leads to a mode that does not exist. Valid modes: ${names.join(', ')}`]
-      yield* mistakesOfStep(`${field}.to.${to}`, step)
+      yield* validateStep(`${field}.to.${to}`, step)
     }
   }
-  yield* samePrompts(modes)
-  yield* deadEnds(modes)
+  yield* findDuplicatePrompts(modes)
+  yield* findDeadEnds(modes)
   if (start !== undefined && !names.includes(start))
     yield ['start', `is not a mode. Valid modes: ${names.join(', ')}`]
 }
 
-function* mistakesOfPrompt(field: string, prompt: unknown): Iterable<Mistake> {
-  if (typeof prompt !== 'string') return yield* mistakesOfPattern(field, prompt)
-  yield* mistakesOfLine(field, prompt)
+function* validatePrompt(field: string, prompt: unknown): Iterable<FieldError> {
+  if (typeof prompt !== 'string') return yield* validatePattern(field, prompt)
+  yield* validateLine(field, prompt)
   if (prompt.replace('%h', '').trim() === '')
     yield [field, 'matches only the name, so it cannot be distinguished from output']
 }
 
-function* mistakesOfStep(field: string, step: string | Step): Iterable<Mistake> {
+function* validateStep(field: string, step: string | Step): Iterable<FieldError> {
   const { send, secret, first }: Step = typeof step === 'string' ? { send: step } : { ...step }
-  if (first !== undefined) yield* mistakesOfLine(`${field}.first`, first)
-  yield* mistakesOfLine(field, send)
+  if (first !== undefined) yield* validateLine(`${field}.first`, first)
+  yield* validateLine(field, send)
   if (send === '') yield [field, 'sends nothing']
   if (secret !== undefined && (typeof secret !== 'string' || secret === ''))
     yield [`${field}.secret`, 'is not the name of a secret']
 }
 
-function* samePrompts(modes: Readonly<Record<string, Mode>>): Iterable<Mistake> {
+function* findDuplicatePrompts(modes: Readonly<Record<string, Mode>>): Iterable<FieldError> {
   const known = new Map<string, string>()
   for (const [name, { prompt, above }] of Object.entries(modes)) {
     const key = `${above}\n${String(prompt).trim()}`
@@ -56,13 +57,13 @@ function* samePrompts(modes: Readonly<Record<string, Mode>>): Iterable<Mistake> 
 }
 
 /** Finds modes that cannot be reached or cannot be left. */
-function* deadEnds(modes: Readonly<Record<string, Mode>>): Iterable<Mistake> {
+function* findDeadEnds(modes: Readonly<Record<string, Mode>>): Iterable<FieldError> {
   const [first = ''] = Object.keys(modes)
   const next = (mode: string) => Object.keys(modes[mode]?.to ?? {})
-  const reached = reachable([first], next)
+  const reached = findReachable([first], next)
   for (const [name, { to = {} }] of Object.entries(modes)) {
     // A login may also end in a mode that leads to the others
-    const isEntrance = reachable([name], next).has(first)
+    const isEntrance = findReachable([name], next).has(first)
     if (!reached.has(name) && !isEntrance)
       yield [`modes.${name}`, `cannot be reached: no mode has it in "to"`]
     if (!isEntrance)
@@ -74,13 +75,13 @@ function* deadEnds(modes: Readonly<Record<string, Mode>>): Iterable<Mistake> {
 }
 
 /** Validates the states that rules refer to. `inherited` holds the rules of the parent drivers. */
-export function* mistakesOfStates(
+export function* validateStates(
   rules: Readonly<Record<string, Rule>>,
   inherited: readonly Rule[],
   modes: readonly string[],
-): Iterable<Mistake> {
+): Iterable<FieldError> {
   const all = [...Object.values(rules), ...inherited]
-  const known = [...LOGIN, ...modes]
+  const known = [...RESERVED_STATES, ...modes]
   const states = new Set([...known, ...all.flatMap(({ to }) => to ?? [])])
   const next = (state: string) =>
     all
@@ -92,17 +93,17 @@ export function* mistakesOfStates(
     const entered = /^entered (.*)/.exec(String(when))?.[1]
     if (entered !== undefined && !states.has(entered))
       yield [`rules.${name}.when`, `names the state ${entered}, to which no rule leads`]
-    if (to !== undefined && !known.some((state) => reachable([to], next).has(state)))
+    if (to !== undefined && !known.some((state) => findReachable([to], next).has(state)))
       yield [
         `rules.${name}.to`,
         `leads to the state ${to}, which has no way out. Add a rule with in: '${to}' that leads to ${modes[0]}`,
       ]
   }
-  yield* hidden(Object.entries(rules))
+  yield* findShadowedRules(Object.entries(rules))
 }
 
 /** Finds rules that never fire, because an earlier rule has the same pattern and states. */
-function* hidden(rules: readonly (readonly [string, Rule])[]): Iterable<Mistake> {
+function* findShadowedRules(rules: readonly (readonly [string, Rule])[]): Iterable<FieldError> {
   for (const [index, [name, rule]] of rules.entries()) {
     const covers = (other: Rule) =>
       String(other.when) === String(rule.when) && String(other.in) === String(rule.in)
@@ -116,7 +117,10 @@ function* hidden(rules: readonly (readonly [string, Rule])[]): Iterable<Mistake>
   }
 }
 
-function reachable(from: readonly string[], next: (state: string) => readonly string[]): ReadonlySet<string> {
+function findReachable(
+  from: readonly string[],
+  next: (state: string) => readonly string[],
+): ReadonlySet<string> {
   const found = new Set(from)
   // Iterating over a Set also visits the entries added during the loop
   for (const state of found) for (const each of next(state)) found.add(each)

@@ -1,14 +1,14 @@
 import type { Rule } from '../session/machine.ts'
 import type { Mode } from '../session/modes.ts'
 import { InvalidDriver } from '../target/errors.ts'
-import { mistakesOfConfiguration } from './check-configuration.ts'
-import { mistakesOfFunctions } from './check-functions.ts'
-import { mistakesOfModes, mistakesOfStates } from './check-graph.ts'
-import { type Mistake, mistakesOfLine, mistakesOfPattern, mistakesOfRule } from './check-rules.ts'
-import { mistakesOfTransfer } from './check-transfer.ts'
+import { validateConfiguration } from './check-configuration.ts'
+import { validateFeatures } from './check-functions.ts'
+import { validateModes, validateStates } from './check-graph.ts'
+import { type FieldError, validateLine, validatePattern, validateRule } from './check-rules.ts'
+import { validateTransfer } from './check-transfer.ts'
 import type { DriverData } from './types.ts'
 
-const FIELDS: readonly string[] = [
+const DRIVER_FIELDS: readonly string[] = [
   'name',
   'aliases',
   'extends',
@@ -28,7 +28,7 @@ const FIELDS: readonly string[] = [
   'detect',
   'variants',
 ]
-const NAME = /^[a-z0-9][\w.-]*$/i
+const DRIVER_NAME = /^[a-z0-9][\w.-]*$/i
 
 /** The modes and rules that a driver inherits. */
 export interface Inherited {
@@ -41,30 +41,29 @@ export interface Inherited {
  *
  * @throws InvalidDriver naming the first invalid field
  */
-export function check(data: DriverData, inherited: Inherited): void {
-  for (const [field, problem] of mistakesOf(data, inherited))
+export function checkDriver(data: DriverData, inherited: Inherited): void {
+  for (const [field, problem] of validateDriver(data, inherited))
     throw new InvalidDriver(`The driver ${JSON.stringify(data.name)} is invalid: ${field} ${problem}`)
 }
 
-function* mistakesOf(data: DriverData, inherited: Inherited): Iterable<Mistake> {
-  if (typeof data.name !== 'string' || !NAME.test(data.name))
+function* validateDriver(data: DriverData, inherited: Inherited): Iterable<FieldError> {
+  if (typeof data.name !== 'string' || !DRIVER_NAME.test(data.name))
     yield ['name', 'must consist of letters, digits and "-"']
-  const unknown = Object.keys(data).find((field) => !FIELDS.includes(field))
-  if (unknown !== undefined) yield [unknown, `is not a field. Valid fields: ${FIELDS.join(', ')}`]
+  const unknown = Object.keys(data).find((field) => !DRIVER_FIELDS.includes(field))
+  if (unknown !== undefined) yield [unknown, `is not a field. Valid fields: ${DRIVER_FIELDS.join(', ')}`]
   for (const [index, alias] of (data.aliases ?? []).entries())
-    if (typeof alias !== 'string' || !NAME.test(alias)) yield [`aliases[${index}]`, 'is not a name']
+    if (typeof alias !== 'string' || !DRIVER_NAME.test(alias)) yield [`aliases[${index}]`, 'is not a name']
   for (const field of ['refusals', 'remarks', 'relearn', 'logs'] as const)
     for (const [index, each] of (data[field] ?? []).entries())
-      yield* mistakesOfPattern(`${field}[${index}]`, each)
+      yield* validatePattern(`${field}[${index}]`, each)
   for (const field of ['setUp', 'tearDown'] as const)
-    for (const [index, line] of (data[field] ?? []).entries())
-      yield* mistakesOfLine(`${field}[${index}]`, line)
-  for (const [name, rule] of Object.entries(data.rules ?? {})) yield* mistakesOfRule(`rules.${name}`, rule)
-  if (data.configuration !== undefined) yield* mistakesOfConfiguration(data.configuration)
-  if (data.transfer !== undefined) yield* mistakesOfTransfer(data.transfer)
+    for (const [index, line] of (data[field] ?? []).entries()) yield* validateLine(`${field}[${index}]`, line)
+  for (const [name, rule] of Object.entries(data.rules ?? {})) yield* validateRule(`rules.${name}`, rule)
+  if (data.configuration !== undefined) yield* validateConfiguration(data.configuration)
+  if (data.transfer !== undefined) yield* validateTransfer(data.transfer)
   const modes = data.modes ?? inherited.modes
-  yield* mistakesOfFunctions(data, Object.keys(modes))
-  yield* mistakesOfModes(modes, data.start)
+  yield* validateFeatures(data, Object.keys(modes))
+  yield* validateModes(modes, data.start)
   const names = Object.keys(modes)
-  yield* mistakesOfStates(data.rules ?? {}, inherited.rules, names.length === 0 ? ['exec'] : names)
+  yield* validateStates(data.rules ?? {}, inherited.rules, names.length === 0 ? ['exec'] : names)
 }

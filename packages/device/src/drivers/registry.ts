@@ -1,25 +1,27 @@
-import { nearest } from '../common/nearest.ts'
+import { findClosest } from '../common/nearest.ts'
 import type { Configuration } from '../config/configuration.ts'
 import type { Behaviour } from '../session/behaviour.ts'
 import type { Rules } from '../session/machine.ts'
 import { Modes } from '../session/modes.ts'
 import { DriverNotFound, InvalidDriver } from '../target/errors.ts'
 import type { Transfer } from '../transfer/types.ts'
-import { check } from './check.ts'
+import { checkDriver } from './check.ts'
 import { common } from './data/common.ts'
-import { known } from './data/index.ts'
+import { builtInDrivers } from './data/index.ts'
 import { PLATFORMS } from './platforms.ts'
 import type { Backup, Driver, DriverData } from './types.ts'
 
 const drivers = new Map<string, Driver>()
 const families = new Map(
-  Object.entries(PLATFORMS).flatMap(([family, names]) => names.map((name) => [keyOf(name), family] as const)),
+  Object.entries(PLATFORMS).flatMap(([family, names]) =>
+    names.map((name) => [normalizeDriverName(name), family] as const),
+  ),
 )
 /** Maps a name without hyphens to the key of its driver or platform. */
-const byLetters = new Map([...families.keys()].map((key) => [key.replaceAll('-', ''), key]))
+const keysWithoutHyphens = new Map([...families.keys()].map((key) => [key.replaceAll('-', ''), key]))
 const behaviours = new WeakMap<Driver, Behaviour>()
 const parents = new WeakMap<Driver, Driver>()
-for (const each of [common, ...known]) register(each)
+for (const each of [common, ...builtInDrivers]) register(each)
 
 /**
  * Validates and registers a driver, so that its name can be used in URLs.
@@ -27,29 +29,29 @@ for (const each of [common, ...known]) register(each)
  * @throws InvalidDriver naming the invalid field
  */
 export function driver(data: DriverData): Driver {
-  const parent = drivers.get(keyOf(String(data.extends ?? common.name)))
+  const parent = drivers.get(normalizeDriverName(String(data.extends ?? common.name)))
   if (parent === undefined)
     throw new InvalidDriver(
-      `The driver "${data.name}" is invalid: extends names "${data.extends}", ${adviceFor(String(data.extends))}`,
+      `The driver "${data.name}" is invalid: extends names "${data.extends}", ${suggestDrivers(String(data.extends))}`,
     )
   const { modes, rules } = inherit(ancestry(parent))
-  check(data, { modes: modes ?? {}, rules: rules.flat() })
+  checkDriver(data, { modes: modes ?? {}, rules: rules.flat() })
   return register(data)
 }
 
 function register(data: DriverData): Driver {
-  const made: Driver = Object.freeze({ ...data, checked: true })
-  const parent = drivers.get(keyOf(data.extends ?? common.name))
-  if (parent !== undefined) parents.set(made, parent)
-  for (const key of [data.name, ...(data.aliases ?? [])].map(keyOf)) {
-    drivers.set(key, made)
-    byLetters.set(key.replaceAll('-', ''), key)
+  const checked: Driver = Object.freeze({ ...data, checked: true })
+  const parent = drivers.get(normalizeDriverName(data.extends ?? common.name))
+  if (parent !== undefined) parents.set(checked, parent)
+  for (const key of [data.name, ...(data.aliases ?? [])].map(normalizeDriverName)) {
+    drivers.set(key, checked)
+    keysWithoutHyphens.set(key.replaceAll('-', ''), key)
   }
-  return made
+  return checked
 }
 
 /** Normalises a driver name. Netmiko's names contain "_", and may end with a protocol. */
-export function keyOf(name: string): string {
+export function normalizeDriverName(name: string): string {
   return name
     .toLowerCase()
     .replace(/[_.\s]/g, '-')
@@ -58,15 +60,15 @@ export function keyOf(name: string): string {
 
 /** @throws DriverNotFound suggesting the closest name */
 export function findDriver(name: string): Driver {
-  const found = driverNamed(name) ?? familyOf(name)
+  const found = lookUpDriver(name) ?? lookUpFamily(name)
   if (found === undefined)
-    throw new DriverNotFound(`The driver is ${JSON.stringify(name)}, ${adviceFor(name)}`)
+    throw new DriverNotFound(`The driver is ${JSON.stringify(name)}, ${suggestDrivers(name)}`)
   return found
 }
 
 /** Returns whether `findDriver` accepts a name. */
 export function isDriverName(name: string): boolean {
-  return (driverNamed(name) ?? familyOf(name)) !== undefined
+  return (lookUpDriver(name) ?? lookUpFamily(name)) !== undefined
 }
 
 /**
@@ -78,15 +80,15 @@ export function isGeneric(name: string): boolean {
 
 /** Returns whether a name is a known platform, but not a driver's name or alias. */
 export function isPlatformOnly(name: string): boolean {
-  return driverNamed(name) === undefined && familyOf(name) !== undefined
+  return lookUpDriver(name) === undefined && lookUpFamily(name) !== undefined
 }
 
-function driverNamed(name: string): Driver | undefined {
-  return lookUp(drivers, keyOf(name))
+function lookUpDriver(name: string): Driver | undefined {
+  return lookUp(drivers, normalizeDriverName(name))
 }
 
-function familyOf(name: string): Driver | undefined {
-  const family = lookUp(families, keyOf(name))
+function lookUpFamily(name: string): Driver | undefined {
+  const family = lookUp(families, normalizeDriverName(name))
   return family === undefined ? undefined : (drivers.get(family) ?? drivers.get(common.name))
 }
 
@@ -96,17 +98,17 @@ function familyOf(name: string): Driver | undefined {
  */
 function lookUp<T>(all: ReadonlyMap<string, T>, key: string): T | undefined {
   if (all.has(key) || !key.includes('-')) return all.get(key)
-  return all.get(byLetters.get(key.replaceAll('-', '')) ?? key)
+  return all.get(keysWithoutHyphens.get(key.replaceAll('-', '')) ?? key)
 }
 
 /** Returns a driver's session behaviour, including inherited fields. */
 export function behaviourOf(driver: Driver): Behaviour {
-  const behaviour = behaviours.get(driver) ?? combine(driver)
+  const behaviour = behaviours.get(driver) ?? buildBehaviour(driver)
   behaviours.set(driver, behaviour)
   return behaviour
 }
 
-function combine(driver: Driver): Behaviour {
+function buildBehaviour(driver: Driver): Behaviour {
   const { modes, start = null, setUp = [], tearDown = [], rules, ...lines } = inherit(ancestry(driver))
   const { refusals = [], checks = [], relearn = [], logs = [] } = lines
   const remarks = ancestry(driver).flatMap((each) => each.remarks ?? [])
@@ -126,9 +128,9 @@ function combine(driver: Driver): Behaviour {
   }
 }
 
-function inherit(line: readonly Driver[]): Omit<DriverData, 'name' | 'rules'> & { rules: Rules } {
+function inherit(chain: readonly Driver[]): Omit<DriverData, 'name' | 'rules'> & { rules: Rules } {
   // For each field, the most derived driver wins
-  return { ...Object.assign({}, ...line.toReversed()), rules: rulesOf(line) }
+  return { ...Object.assign({}, ...chain.toReversed()), rules: collectRules(chain) }
 }
 
 /** Returns the driver's own or inherited `configuration`, or null. */
@@ -152,9 +154,9 @@ export function allDrivers(): Driver[] {
 }
 
 /** Returns the rules of each driver in the chain, without those that a derived driver overrides. */
-function rulesOf(line: readonly Driver[]): Rules {
+function collectRules(chain: readonly Driver[]): Rules {
   const names = new Set<string>()
-  return line.map(({ rules = {} }) => {
+  return chain.map(({ rules = {} }) => {
     const own = Object.entries(rules).filter(([name]) => !names.has(name))
     for (const [name] of own) names.add(name)
     return own.map(([, rule]) => rule)
@@ -167,9 +169,9 @@ export function ancestry(driver: Driver): Driver[] {
   return parent === undefined ? [driver] : [driver, ...ancestry(parent)]
 }
 
-function adviceFor(name: string): string {
+function suggestDrivers(name: string): string {
   const names = new Set([...drivers.values()].map((each) => each.name))
-  const similar = nearest(keyOf(name), [...drivers.keys(), ...families.keys()])
+  const similar = findClosest(normalizeDriverName(name), [...drivers.keys(), ...families.keys()])
   const advice = similar === undefined ? 'Most devices work with "common".' : `Did you mean "${similar}"?`
   return `which does not exist. ${advice} There are: ${[...names].join(', ')}`
 }

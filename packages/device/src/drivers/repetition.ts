@@ -16,54 +16,54 @@ const GROUP = /\((?:\?(?:<?[=!]|<[^>]*>|[a-z-]*:))?/y
 const QUANTIFIER = /(?:[*+?]|\{(\d+)(,?)(\d*)\})\??/y
 
 /** Returns the part of the pattern that can backtrack catastrophically, or null. */
-export function slowPart({ source }: RegExp): string | null {
-  const reader = new Reader(source)
-  reader.alternatives()
+export function findSlowPart({ source }: RegExp): string | null {
+  const reader = new PatternReader(source)
+  reader.readAlternatives()
   return reader.slow
 }
 
-class Reader {
+class PatternReader {
   slow: string | null = null
   readonly #source: string
-  #at = 0
+  #position = 0
 
   constructor(source: string) {
     this.#source = source
   }
 
   /** Reads the alternatives up to the end of the current group. */
-  alternatives(): readonly Part[] {
+  readAlternatives(): readonly Part[] {
     const parts: Part[] = []
-    do parts.push(this.#sequence())
+    do parts.push(this.#readSequence())
     while (this.#take(/\|/y) !== null)
     return parts
   }
 
-  #sequence(): Part {
-    const start = this.#at
+  #readSequence(): Part {
+    const start = this.#position
     let repeats = false
     let first: string | null = null
-    while (this.#at < this.#source.length && !/[|)]/.test(this.#source[this.#at] ?? '')) {
-      const at = this.#at
-      const { parts, atom } = this.#atom()
-      const isRepeated = this.#isRepeated()
+    while (this.#position < this.#source.length && !/[|)]/.test(this.#source[this.#position] ?? '')) {
+      const at = this.#position
+      const { parts, atom } = this.#readAtom()
+      const isRepeated = this.#readRepetition()
       if (at === start) first = atom
       if (isRepeated && (parts.some((part) => part.repeats) || isAmbiguous(parts)))
-        this.slow ??= this.#source.slice(at, this.#at)
+        this.slow ??= this.#source.slice(at, this.#position)
       repeats ||= isRepeated || parts.some((part) => part.repeats)
     }
     return { repeats, first }
   }
 
-  #atom(): { parts: readonly Part[]; atom: string | null } {
+  #readAtom(): { parts: readonly Part[]; atom: string | null } {
     if (this.#take(GROUP) === null) return { parts: [], atom: this.#take(ATOM)?.[0] ?? null }
-    const parts = this.alternatives()
+    const parts = this.readAlternatives()
     this.#take(/\)/y)
     return { parts, atom: null }
   }
 
   /** Reads a quantifier, and returns whether it allows more than one occurrence. */
-  #isRepeated(): boolean {
+  #readRepetition(): boolean {
     const found = this.#take(QUANTIFIER)
     if (found === null || found[0].startsWith('?')) return false
     const [, least, comma, most] = found
@@ -71,9 +71,9 @@ class Reader {
   }
 
   #take(pattern: RegExp): RegExpExecArray | null {
-    pattern.lastIndex = this.#at
+    pattern.lastIndex = this.#position
     const found = pattern.exec(this.#source)
-    this.#at += found?.[0].length ?? 0
+    this.#position += found?.[0].length ?? 0
     return found
   }
 }

@@ -1,13 +1,13 @@
 import { fieldOf, isAddressName, isSecretName } from './fields.ts'
-import { MOST_DEVICES, mistake, type Row, type Source } from './source.ts'
+import { inventoryError, MAX_DEVICES, type Row, type Source } from './source.ts'
 
 /** The column separators that spreadsheets use. */
 
 const SEPARATORS = [',', ';', '\t', '|']
 /** The number of leading lines that are searched for the header, which may follow a title. */
-const TOP = 20
+const MAX_HEADER_LINE = 20
 /** The limit on non-empty lines, including comments and rows that are not devices. */
-const MOST_LINES = 2 * MOST_DEVICES
+const MAX_LINES = 2 * MAX_DEVICES
 
 interface Line {
   readonly cells: readonly string[]
@@ -20,11 +20,11 @@ interface Line {
  * @throws InvalidInventory
  */
 export function readCsv(source: Source): Row[] {
-  const { lines, header } = tableOf(source)
+  const { lines, header } = parseTable(source)
   const columns = header.cells.map((name) => name.trim().toLowerCase())
   const names = columns.filter((name) => name !== '')
   const twice = names.find((name, index) => names.indexOf(name) !== index)
-  if (twice !== undefined) throw mistake(source, header.line, `there are two columns "${twice}"`)
+  if (twice !== undefined) throw inventoryError(source, header.line, `there are two columns "${twice}"`)
   const isComment = ([first = '']: readonly string[]) =>
     first.startsWith('#') && !isSecretName(columns[0] ?? '')
   return lines
@@ -33,7 +33,7 @@ export function readCsv(source: Source): Row[] {
     .map(({ cells, line }) => {
       const extra = cells.findIndex((cell, index) => cell !== '' && !columns[index])
       if (extra >= 0)
-        throw mistake(
+        throw inventoryError(
           source,
           line,
           `value ${extra + 1} has no column. A value with a separator in it must be in double quotes`,
@@ -47,35 +47,39 @@ export function readCsv(source: Source): Row[] {
  * Parses the table. The separator is the one in Excel's `sep=` line, or else the one that gives the header
  * the most columns.
  */
-function tableOf(source: Source): { lines: Line[]; header: Line } {
+function parseTable(source: Source): { lines: Line[]; header: Line } {
   const [declaration = '', named] = /^"?sep=(.)"?[^\S\t]*\n/i.exec(source.text) ?? []
   const text = source.text.slice(declaration.length)
   const first = declaration === '' ? 1 : 2
   const tops = (named === undefined ? SEPARATORS : [named]).flatMap((separator) => {
-    const top = [...take(linesOf(text, separator, first), TOP)]
-    const header = top.find(({ cells }) => cells.some((cell) => isPlace(cell)))
+    const top = [...take(parseCsvLines(text, separator, first), MAX_HEADER_LINE)]
+    const header = top.find(({ cells }) => cells.some((cell) => isIdentityColumn(cell)))
     return header === undefined ? [] : [{ separator, header }]
   })
   const [best] = tops.toSorted((one, other) => other.header.cells.length - one.header.cells.length)
   if (best === undefined)
-    throw mistake(
+    throw inventoryError(
       source,
       first,
       'no line has the names of the columns. One of them must be name, host or url',
     )
   const lines: Line[] = []
-  for (const each of linesOf(text, best.separator, first)) {
-    if (each.open !== undefined) throw mistake(source, each.line, each.open)
+  for (const each of parseCsvLines(text, best.separator, first)) {
+    if (each.open !== undefined) throw inventoryError(source, each.line, each.open)
     if (each.cells.some((cell) => cell !== '')) lines.push(each)
-    if (lines.length > MOST_LINES)
-      throw mistake(source, each.line, `there are too many rows. At most ${MOST_DEVICES} devices are allowed`)
+    if (lines.length > MAX_LINES)
+      throw inventoryError(
+        source,
+        each.line,
+        `there are too many rows. At most ${MAX_DEVICES} devices are allowed`,
+      )
   }
   const header = lines.find(({ line }) => line === best.header.line)
   return { lines, header: header ?? best.header }
 }
 
 /** Returns whether a column holds the name or address of a device. */
-export function isPlace(column: string): boolean {
+export function isIdentityColumn(column: string): boolean {
   return ['name', 'url', 'host'].includes(fieldOf(column) ?? '') || isAddressName(column)
 }
 
@@ -92,7 +96,11 @@ function* take<T>(items: Iterable<T>, count: number): Generator<T> {
  *
  * If a line has invalid quotes, `open` describes the problem.
  */
-export function* linesOf(text: string, separator: string, first = 1): Generator<Line & { open?: string }> {
+export function* parseCsvLines(
+  text: string,
+  separator: string,
+  first = 1,
+): Generator<Line & { open?: string }> {
   const between = separator === '\t' ? '[^\\S\\t\\n]*' : '[^\\S\\n]*'
   const stop = `\\${separator}\\n`
   // A quoted value or the text up to the next separator, followed by its terminator

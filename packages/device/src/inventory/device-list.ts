@@ -1,5 +1,5 @@
 import { fieldOf } from './fields.ts'
-import { mistake, type Row, type Warn } from './source.ts'
+import { inventoryError, type Row, type Warn } from './source.ts'
 import { isRecord, type Values } from './values.ts'
 import type { Yaml } from './yaml.ts'
 
@@ -7,25 +7,30 @@ import type { Yaml } from './yaml.ts'
  * Reads devices from a list or from an object keyed by name, either of which may be under a single key such
  * as `devices`. As in netmiko's `.netmiko.yml`, a list of names in the object is a group.
  */
-export function listedRows(yaml: Yaml, content: unknown, warn: Warn): Row[] {
+export function readDeviceList(yaml: Yaml, content: unknown, warn: Warn): Row[] {
   if (Array.isArray(content))
-    return content.map((each, index) => itemOf(yaml, each, yaml.lineOf(content, index)))
-  if (!isRecord(content)) throw mistake(yaml, 1, 'the file has neither a list of devices nor an object')
+    return content.map((each, index) => itemToRow(yaml, each, yaml.lineOf(content, index)))
+  if (!isRecord(content))
+    throw inventoryError(yaml, 1, 'the file has neither a list of devices nor an object')
   const entries = Object.entries(content).filter(([name]) => name !== '__meta__')
   const [first] = entries
-  if (first && entries.length === 1 && hasDevices(...first)) return listedRows(yaml, first[1], warn)
-  const groups = groupsOf(yaml, content, warn)
+  if (first && entries.length === 1 && hasDevices(...first)) return readDeviceList(yaml, first[1], warn)
+  const groups = collectGroups(yaml, content, warn)
   return entries.flatMap(([name, fields]) => {
     const at = { file: yaml.file, line: yaml.lineOf(content, name) }
     if (isGroup(fields)) return []
     if (hasDevices(name, fields))
-      throw mistake(
+      throw inventoryError(
         at,
         at.line,
         `${JSON.stringify(name)} has devices below it, so it must be the only key at the top`,
       )
     if (fields !== null && !isRecord(fields))
-      throw mistake(at, at.line, `${JSON.stringify(name)} is not an object with the fields of a device`)
+      throw inventoryError(
+        at,
+        at.line,
+        `${JSON.stringify(name)} is not an object with the fields of a device`,
+      )
     const listed = groups.get(name)
     return [
       {
@@ -36,10 +41,10 @@ export function listedRows(yaml: Yaml, content: unknown, warn: Warn): Row[] {
   })
 }
 
-function itemOf({ file }: Yaml, item: unknown, line: number): Row {
+function itemToRow({ file }: Yaml, item: unknown, line: number): Row {
   if (isRecord(item)) return { fields: item, file, line }
   if (typeof item === 'string') return { fields: { url: item }, file, line }
-  throw mistake({ file }, line, 'the item is neither an object nor a URL')
+  throw inventoryError({ file }, line, 'the item is neither an object nor a URL')
 }
 
 function isGroup(value: unknown): value is string[] {
@@ -62,7 +67,7 @@ function isKeyOfDevice(key: string): boolean {
 }
 
 /** Returns the groups of each device. */
-function groupsOf(yaml: Yaml, content: Values, warn: Warn): Map<string, string[]> {
+function collectGroups(yaml: Yaml, content: Values, warn: Warn): Map<string, string[]> {
   const groups = new Map<string, string[]>()
   for (const [group, members] of Object.entries(content))
     for (const name of isGroup(members) ? members.map(String) : []) {

@@ -1,9 +1,9 @@
 import { findDriver, isDriverName } from '../drivers/registry.ts'
 import { DriverNotFound, InvalidInventory } from '../target/errors.ts'
 import type { Place, Target } from '../target/place.ts'
-import { nameOf, parseUrl } from '../target/url.ts'
-import { Fields, fieldOf, plain } from './fields.ts'
-import { normalised, type PlaceDefaults, placeOf } from './place-of.ts'
+import { defaultDeviceName, parseUrl } from '../target/url.ts'
+import { Fields, fieldOf, normalizeName } from './fields.ts'
+import { buildPlace, normalizeTarget, type PlaceDefaults } from './place-of.ts'
 import { messageOf, type Row } from './source.ts'
 
 /** A device of an inventory. */
@@ -29,24 +29,24 @@ export interface Draft extends Entry {
 }
 
 /** The original fields of each entry, keyed by the entry's `data`. */
-const written = new WeakMap<Entry['data'], Fields>()
+const originalFields = new WeakMap<Entry['data'], Fields>()
 
 /** Converts a row to a draft entry. An invalid row becomes an entry with `error`. */
-export function draftOf(row: Row, defaults: PlaceDefaults): Draft {
+export function draftFromRow(row: Row, defaults: PlaceDefaults): Draft {
   const fields = new Fields(row.fields)
-  written.set(fields.data, fields)
+  originalFields.set(fields.data, fields)
   const [name, label, address, platform] = (['name', 'label', 'host', 'driver'] as const).map((field) =>
-    stringOf(fields.get(field)),
+    toTrimmedString(fields.get(field)),
   )
   const own = name ?? (label === address ? undefined : label)
-  const known = { groups: groupsOf(fields.get('groups')), data: fields.data, line: row.line }
+  const known = { groups: parseGroups(fields.get('groups')), data: fields.data, line: row.line }
   try {
     if (row.failure !== undefined) throw new InvalidInventory(row.failure)
-    const target = placeOf(fields, row, defaults)
+    const target = buildPlace(fields, row, defaults)
     if (/(?!\s)\p{Cc}/u.test(own ?? '')) throw new InvalidInventory('the name has control characters')
 
     return {
-      name: own ?? nameOf(parseUrl(target.url)),
+      name: own ?? defaultDeviceName(parseUrl(target.url)),
       target,
       ...known,
       isNamed: own !== undefined,
@@ -56,43 +56,43 @@ export function draftOf(row: Row, defaults: PlaceDefaults): Draft {
     const shown = own ?? (/^[\w.-]+$/.test(address ?? '') ? address : undefined) ?? `line ${row.line}`
     const about = { device: shown, ...(cause instanceof DriverNotFound && { cause }) }
     const error = new InvalidInventory(`${row.file}:${row.line}: ${messageOf(cause)}`, about)
-    const target = { url: 'unusable://', ...driverOf(platform ?? defaults.driver) }
+    const target = { url: 'unusable://', ...pickDriver(platform ?? defaults.driver) }
     return { name: shown, target, ...known, error, isNamed: own !== undefined }
   }
 }
 
-function stringOf(value: unknown): string | undefined {
+function toTrimmedString(value: unknown): string | undefined {
   return value === undefined || typeof value === 'object'
     ? undefined
     : String(value).trim().replace(/\s+/g, ' ')
 }
 
 /** Keeps the driver of an unusable device, so that filtering by platform does not hide it. */
-function driverOf(platform = 'common'): Pick<Place, 'driver'> {
+function pickDriver(platform = 'common'): Pick<Place, 'driver'> {
   return isDriverName(platform) ? { driver: findDriver(platform).name } : {}
 }
 
 /** Returns a device's platform as its inventory spells it. */
-export function writtenPlatform({ data }: Entry): string | undefined {
-  return stringOf(written.get(data)?.get('driver'))
+export function originalPlatform({ data }: Entry): string | undefined {
+  return toTrimmedString(originalFields.get(data)?.get('driver'))
 }
 
 /**
  * Returns the original value of a field that is not in `data`. Secrets, and URLs that may contain one, yield
  * undefined.
  */
-export function writtenValue({ data }: Entry, name: string): unknown {
+export function originalValue({ data }: Entry, name: string): unknown {
   const isPublic = ['name', 'host', 'protocol', 'port', 'driver', 'username'].includes(fieldOf(name) ?? '')
-  const value = isPublic ? written.get(data)?.written(plain(name)) : undefined
+  const value = isPublic ? originalFields.get(data)?.getByName(normalizeName(name)) : undefined
   return typeof value === 'string' && /:.*@/s.test(value) ? undefined : value
 }
 
 /** @throws InvalidUrl, UnsupportedProtocol or DriverNotFound */
-export function draftFor(given: Target, line: number, defaults: PlaceDefaults): Draft {
-  const target = normalised(given, defaults)
+export function draftFromTarget(given: Target, line: number, defaults: PlaceDefaults): Draft {
+  const target = normalizeTarget(given, defaults)
   const { name } = target
   return {
-    name: name ?? nameOf(parseUrl(target.url)),
+    name: name ?? defaultDeviceName(parseUrl(target.url)),
     target,
     groups: [],
     data: {},
@@ -101,9 +101,9 @@ export function draftFor(given: Target, line: number, defaults: PlaceDefaults): 
   }
 }
 
-function groupsOf(value: unknown): string[] {
-  const all = Array.isArray(value) ? value : (stringOf(value) ?? '').split(/[,;|]/)
-  return all.map((each) => stringOf(each) ?? '').filter((each) => each !== '')
+function parseGroups(value: unknown): string[] {
+  const all = Array.isArray(value) ? value : (toTrimmedString(value) ?? '').split(/[,;|]/)
+  return all.map((each) => toTrimmedString(each) ?? '').filter((each) => each !== '')
 }
 
 /**
@@ -111,7 +111,7 @@ function groupsOf(value: unknown): string[] {
  *
  * @param complain creates the error for a duplicate name.
  */
-export function byName(
+export function indexByName(
   drafts: readonly Draft[],
   complain: (name: string, lines: readonly [number, number]) => Error,
 ): Map<string, Entry> {
@@ -121,7 +121,7 @@ export function byName(
   return new Map(
     drafts.map(({ line, isNamed, ...entry }) => {
       const isShared = !isNamed && (counts.get(entry.name) ?? 0) > 1
-      const name = isShared ? `${entry.name}${suffixOf(entry, line)}` : entry.name
+      const name = isShared ? `${entry.name}${disambiguatingSuffix(entry, line)}` : entry.name
       const other = lines.get(name)
       if (other !== undefined) throw complain(name, [other, line])
       lines.set(name, line)
@@ -130,7 +130,7 @@ export function byName(
   )
 }
 
-function suffixOf({ target, error }: Entry, line: number): string {
+function disambiguatingSuffix({ target, error }: Entry, line: number): string {
   if (error) return ` (line ${line})`
   const { port } = parseUrl(target.url)
   return port === null ? '' : `:${port}`

@@ -1,12 +1,12 @@
 import { isIP } from 'node:net'
 import { secret } from '../target/secret.ts'
-import { isEmpty, isRecord, Literal, mapValues, Unevaluated, usable, type Values } from './values.ts'
+import { isEmpty, isRecord, Literal, mapValues, resolveValue, Unevaluated, type Values } from './values.ts'
 
 /**
  * The names that netmiko, nornir and Ansible use for each device field. If several are given, the first
  * listed wins.
  */
-const NAMES = {
+const FIELD_ALIASES = {
   // If another field holds the address, these hold the device's name
   label: ['hostname', 'host'],
   name: ['name', 'inventory_hostname'],
@@ -44,43 +44,43 @@ const NAMES = {
  * NetBox and spreadsheet columns that supply the address if their value looks like one. They also stay in
  * `data`.
  */
-const ADDRESS =
+const ADDRESS_COLUMN =
   /^((primary|management|mgmt)_?(ip(v?[46])?(_addr(ess)?)?|address)|ipv?[46](_address)?|ip_?addr(ess)?|address)$/
 
-export type Field = keyof typeof NAMES
+export type Field = keyof typeof FIELD_ALIASES
 
-const FIELDS: ReadonlyMap<string, string> = new Map(
-  Object.entries(NAMES).flatMap(([field, names]) => names.map((name) => [name, field] as const)),
+const FIELD_BY_ALIAS: ReadonlyMap<string, string> = new Map(
+  Object.entries(FIELD_ALIASES).flatMap(([field, names]) => names.map((name) => [name, field] as const)),
 )
 /** Matches the names of secrets, including misspellings of `password`. */
-const SECRET =
+const SECRET_NAME =
   /(^|_)(pas+(w\w*|code|phrase|ord)?|pwd?|pin|psk|secret|token|community|enable|private_key|api_?key|auth_secondary)s?$/
 /** Matches credentials in a URL, or an `sshpass` command, both of which occur in Ansible inventories. */
-const LOGIN = /[^\s:/@]:[^\s/@]{1,256}@|\bsshpass\b/
+const EMBEDDED_CREDENTIALS = /[^\s:/@]:[^\s/@]{1,256}@|\bsshpass\b/
 
 /** Returns the device field for a column or key, ignoring case. Returns null if the column is plain data. */
 export function fieldOf(name: string): string | null {
-  return FIELDS.get(plain(name)) ?? null
+  return FIELD_BY_ALIAS.get(normalizeName(name)) ?? null
 }
 
 /** Returns whether values with this name are secret. */
 export function isSecretName(name: string): boolean {
-  return SECRET.test(plain(name))
+  return SECRET_NAME.test(normalizeName(name))
 }
 
 /** Returns whether a column may hold the address of a device. */
 export function isAddressName(name: string): boolean {
-  return ADDRESS.test(plain(name))
+  return ADDRESS_COLUMN.test(normalizeName(name))
 }
 
 /** Strips the prefix length that NetBox and spreadsheets append to an address. */
-export function withoutMask(host: string): string {
+export function stripPrefixLength(host: string): string {
   const address = host.replace(/\/\d+$/, '')
   return isIP(address) ? address : host
 }
 
 /** Converts a name to lower case, with underscores for spaces and hyphens. */
-export function plain(name: string): string {
+export function normalizeName(name: string): string {
   return name
     .trim()
     .toLowerCase()
@@ -95,13 +95,15 @@ export class Fields {
 
   constructor(fields: Values) {
     const given = Object.entries(fields).filter(([, value]) => !isEmpty(value))
-    this.#given = new Map(given.map(([name, value]) => [plain(name), value]))
+    this.#given = new Map(given.map(([name, value]) => [normalizeName(name), value]))
     const others = given.filter(([name]) => fieldOf(name) === null)
     // nornir nests these fields under `data`
     const flat = others.flatMap(([name, value]) =>
-      plain(name) === 'data' && isRecord(value) ? Object.entries(value) : [[name, value] as const],
+      normalizeName(name) === 'data' && isRecord(value) ? Object.entries(value) : [[name, value] as const],
     )
-    this.data = Object.fromEntries(flat.map(([name, value]) => [name, dataOf(value, isSecretName(name))]))
+    this.data = Object.fromEntries(
+      flat.map(([name, value]) => [name, convertData(value, isSecretName(name))]),
+    )
   }
 
   /**
@@ -109,15 +111,15 @@ export class Fields {
    * encrypted.
    */
   get(field: Field): unknown {
-    const name = NAMES[field].find((each) => this.#given.has(each))
-    const value = name === undefined ? undefined : usable(this.#given.get(name))
+    const name = FIELD_ALIASES[field].find((each) => this.#given.has(each))
+    const value = name === undefined ? undefined : resolveValue(this.#given.get(name))
     if (field !== 'host' || !(name === undefined || this.#isLabel(name, value))) return value
-    return this.#address() ?? value
+    return this.#findAddress() ?? value
   }
 
   /** Returns the value of the column or key with this normalised name. */
-  written(name: string): unknown {
-    return usable(this.#given.get(name))
+  getByName(name: string): unknown {
+    return resolveValue(this.#given.get(name))
   }
 
   /**
@@ -125,41 +127,43 @@ export class Fields {
    * `name` field.
    */
   #isLabel(name: string, value: unknown): boolean {
-    const isAddress = typeof value === 'string' && isIP(withoutMask(value)) !== 0
-    return NAMES.label.includes(name) && !this.#given.has('name') && !isAddress
+    const isAddress = typeof value === 'string' && isIP(stripPrefixLength(value)) !== 0
+    return FIELD_ALIASES.label.includes(name) && !this.#given.has('name') && !isAddress
   }
 
   /**
    * Returns the first address column's value, preferring IPv4. `address` must look like a host, because it
    * may be a street address.
    */
-  #address(): unknown {
+  #findAddress(): unknown {
     const found = [...this.#given].filter(
       ([name, value]) =>
-        ADDRESS.test(name) && (name !== 'address' || /^[\w-]*[.:][\w.:/-]+$/.test(String(usable(value)))),
+        ADDRESS_COLUMN.test(name) &&
+        (name !== 'address' || /^[\w-]*[.:][\w.:/-]+$/.test(String(resolveValue(value)))),
     )
-    return usable((found.find(([name]) => !name.includes('6')) ?? found[0])?.[1])
+    return resolveValue((found.find(([name]) => !name.includes('6')) ?? found[0])?.[1])
   }
 }
 
 /** Caches converted objects, because many devices share the objects of their groups. */
-const converted = { open: new WeakMap<object, unknown>(), hidden: new WeakMap<object, unknown>() }
+const conversionCache = { open: new WeakMap<object, unknown>(), hidden: new WeakMap<object, unknown>() }
 
-function dataOf(value: unknown, isHidden: boolean): unknown {
-  if (!Array.isArray(value) && !isRecord(value)) return scalarOf(value, isHidden)
-  const known = isHidden ? converted.hidden : converted.open
-  const made =
+function convertData(value: unknown, isHidden: boolean): unknown {
+  if (!Array.isArray(value) && !isRecord(value)) return convertScalar(value, isHidden)
+  const known = isHidden ? conversionCache.hidden : conversionCache.open
+  const result =
     known.get(value) ??
     (Array.isArray(value)
-      ? value.map((each) => dataOf(each, isHidden))
-      : mapValues(value, (each, name) => dataOf(each, isHidden || isSecretName(name))))
-  known.set(value, made)
-  return made
+      ? value.map((each) => convertData(each, isHidden))
+      : mapValues(value, (each, name) => convertData(each, isHidden || isSecretName(name))))
+  known.set(value, result)
+  return result
 }
 
-function scalarOf(written: unknown, isHidden: boolean): unknown {
-  const value = usable(written)
+function convertScalar(written: unknown, isHidden: boolean): unknown {
+  const value = resolveValue(written)
   if (value instanceof Unevaluated || typeof value === 'boolean' || value === null) return value
-  const isSecret = (written instanceof Literal && written.isSecret) || LOGIN.test(String(value))
+  const isSecret =
+    (written instanceof Literal && written.isSecret) || EMBEDDED_CREDENTIALS.test(String(value))
   return isHidden || isSecret ? secret(String(value)) : value
 }

@@ -1,16 +1,16 @@
-import { findDriver, isPlatformOnly, keyOf } from '../drivers/registry.ts'
-import { routeOf } from '../target/place.ts'
+import { findDriver, isPlatformOnly, normalizeDriverName } from '../drivers/registry.ts'
+import { parseRoute } from '../target/place.ts'
 import { parseUrl } from '../target/url.ts'
-import { type Entry, writtenPlatform, writtenValue } from './entry.ts'
-import { fieldOf, plain } from './fields.ts'
+import { type Entry, originalPlatform, originalValue } from './entry.ts'
+import { fieldOf, normalizeName } from './fields.ts'
 import { Unevaluated } from './values.ts'
 
 /**
  * Returns a predicate for entries that have all the given values. A list matches if it contains the value.
  */
-export function matcherOf(which: Readonly<Record<string, string>>): (entry: Entry) => boolean {
+export function createMatcher(which: Readonly<Record<string, string>>): (entry: Entry) => boolean {
   const tests = Object.entries(which).map(([name, value]) =>
-    fieldOf(name) === 'driver' ? driverTest(value) : valueTest(name, String(value)),
+    fieldOf(name) === 'driver' ? createDriverTest(value) : createValueTest(name, String(value)),
   )
   return (entry) => tests.every((test) => test(entry))
 }
@@ -19,16 +19,17 @@ export function matcherOf(which: Readonly<Record<string, string>>): (entry: Entr
  * Matches a driver under any of its names. A platform without a dedicated driver matches only itself, not its
  * whole family.
  */
-function driverTest(wanted: string): (entry: Entry) => boolean {
+function createDriverTest(wanted: string): (entry: Entry) => boolean {
   const { name } = findDriver(wanted)
-  if (isPlatformOnly(wanted)) return (entry) => keyOf(writtenPlatform(entry) ?? '') === keyOf(wanted)
+  if (isPlatformOnly(wanted))
+    return (entry) => normalizeDriverName(originalPlatform(entry) ?? '') === normalizeDriverName(wanted)
   return ({ target: { driver } }) => driver !== undefined && findDriver(driver).name === name
 }
 
-function valueTest(name: string, wanted: string): (entry: Entry) => boolean {
+function createValueTest(name: string, wanted: string): (entry: Entry) => boolean {
   const field = fieldOf(name)
   return (entry) =>
-    [ownValue(entry, field) ?? dataValue(entry, name) ?? writtenValue(entry, name)]
+    [getBuiltInField(entry, field) ?? getDataField(entry, name) ?? originalValue(entry, name)]
       .flat()
       .some((each) => !(each instanceof Unevaluated) && String(each) === wanted)
 }
@@ -37,25 +38,25 @@ function valueTest(name: string, wanted: string): (entry: Entry) => boolean {
  * Returns a field's value by any of its names, ignoring case. Returns undefined if the device has no such
  * field.
  */
-export function fieldValue(entry: Entry, name: string): unknown {
+export function getField(entry: Entry, name: string): unknown {
   if (name === 'name') return entry.name
-  const value = dataValue(entry, name)
+  const value = getDataField(entry, name)
   return value !== undefined
     ? value
-    : (writtenValue(entry, name) ?? ownValue(entry, fieldOf(name)) ?? undefined)
+    : (originalValue(entry, name) ?? getBuiltInField(entry, fieldOf(name)) ?? undefined)
 }
 
-function ownValue({ name, groups, target, error }: Entry, field: string | null): unknown {
+function getBuiltInField({ name, groups, target, error }: Entry, field: string | null): unknown {
   if (field === 'name') return name
   if (field === 'groups') return groups
   if (field === 'driver') return target.driver
   if (error) return undefined
-  if (field === 'jump') return routeOf(target).hops.map(({ address }) => address.host)
+  if (field === 'jump') return parseRoute(target).hops.map(({ address }) => address.host)
   const { host, port, protocol, user } = parseUrl(target.url)
   return Object.entries({ host, port, protocol, username: user }).find(([each]) => each === field)?.[1]
 }
 
-function dataValue({ data }: Entry, name: string): unknown {
+function getDataField({ data }: Entry, name: string): unknown {
   if (Object.hasOwn(data, name)) return data[name]
-  return Object.entries(data).find(([each]) => plain(each) === plain(name))?.[1]
+  return Object.entries(data).find(([each]) => normalizeName(each) === normalizeName(name))?.[1]
 }

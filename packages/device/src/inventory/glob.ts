@@ -5,28 +5,29 @@ import { join, parse, sep } from 'node:path'
  * Returns the files that match an absolute glob(7) pattern, in lexical order. Node.js has `fs.glob` only
  * since version 22.
  */
-export function filesLike(path: string): string[] {
+export function expandGlob(path: string): string[] {
   const { root } = parse(path)
   const parts = path
     .slice(root.length)
     .split(sep)
     .filter((part) => part !== '')
   const found = parts.reduce(
-    (folders, part) => folders.flatMap((folder) => namesLike(folder, part).map((name) => join(folder, name))),
+    (folders, part) =>
+      folders.flatMap((folder) => matchNames(folder, part).map((name) => join(folder, name))),
     [root],
   )
   return found.filter((file) => existsSync(file)).sort()
 }
 
-function namesLike(folder: string, pattern: string): string[] {
+function matchNames(folder: string, pattern: string): string[] {
   if (!/[*?[]/.test(pattern)) return [pattern]
-  const expression = matcherOf(pattern)
-  return namesIn(folder).filter(
+  const expression = globToRegExp(pattern)
+  return listFolder(folder).filter(
     (name) => expression.test(name) && (!name.startsWith('.') || pattern.startsWith('.')),
   )
 }
 
-function namesIn(folder: string): string[] {
+function listFolder(folder: string): string[] {
   try {
     return readdirSync(folder)
   } catch {
@@ -34,7 +35,7 @@ function namesIn(folder: string): string[] {
   }
 }
 
-function matcherOf(pattern: string): RegExp {
+function globToRegExp(pattern: string): RegExp {
   const source = pattern.replace(/\[([!^]?)(\]?[^\]]*)\]|[\s\S]/g, (all, not?: string, set?: string) => {
     if (set !== undefined) return `[${not ? '^' : ''}${set.replace(/[\\[\]^]/g, '\\$&')}]`
     if (all === '*') return '[^]*'

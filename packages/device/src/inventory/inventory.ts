@@ -5,12 +5,12 @@ import { InvalidInventory } from '../target/errors.ts'
 import { checkNames } from '../target/names.ts'
 import type { Target } from '../target/place.ts'
 import type { Secret } from '../target/secret.ts'
-import { byName, draftFor, type Entry } from './entry.ts'
-import { matcherOf } from './filter.ts'
+import { draftFromTarget, type Entry, indexByName } from './entry.ts'
+import { createMatcher } from './filter.ts'
 import { checkDefaults, type PlaceDefaults } from './place-of.ts'
-import { type PollOptions, pollsOf } from './poll.ts'
+import { type PollOptions, pollDevices } from './poll.ts'
 import { readEntries } from './read.ts'
-import { type Outcome, outcomesOf, type RunOptions, type Work } from './run.ts'
+import { type Outcome, type RunOptions, runOnDevices, type Work } from './run.ts'
 
 /** Values for fields that the inventory does not set. */
 export interface InventoryDefaults extends PlaceDefaults, DeviceOptions {}
@@ -61,7 +61,7 @@ export class Inventory implements Iterable<Entry> {
   ): Promise<Inventory> {
     checkNames('option of Inventory.read()', given, ['defaults', 'vaultPassword'])
     const { defaults = {}, vaultPassword } = given
-    const { options, place } = partsOf(defaults)
+    const { options, place } = splitDefaults(defaults)
     return new Inventory(await readEntries(file, place, vaultPassword), options, new Map())
   }
 
@@ -73,13 +73,13 @@ export class Inventory implements Iterable<Entry> {
    */
   static of(targets: Iterable<Target>, given: { defaults?: InventoryDefaults } = {}): Inventory {
     checkNames('option of Inventory.of()', given, ['defaults'])
-    const { options, place } = partsOf(given.defaults ?? {})
-    const drafts = [...targets].map((target, index) => draftFor(target, index + 1, place))
+    const { options, place } = splitDefaults(given.defaults ?? {})
+    const drafts = [...targets].map((target, index) => draftFromTarget(target, index + 1, place))
     const complain = (name: string, [first, second]: readonly [number, number]) =>
       new InvalidInventory(
         `Targets ${first} and ${second} are both called ${JSON.stringify(name)}. Give them a name`,
       )
-    return new Inventory({ entries: byName(drafts, complain) }, options, new Map())
+    return new Inventory({ entries: indexByName(drafts, complain) }, options, new Map())
   }
 
   /**
@@ -87,7 +87,7 @@ export class Inventory implements Iterable<Entry> {
    * of a device's groups.
    */
   filter(which: Readonly<Record<string, string>> | ((entry: Entry) => boolean)): Inventory {
-    const matches = typeof which === 'function' ? which : matcherOf(which)
+    const matches = typeof which === 'function' ? which : createMatcher(which)
     const found = [...this.#entries].filter(([, entry]) => matches(entry))
     return new Inventory({ entries: new Map(found), warnings: this.warnings }, this.#options, this.#devices)
   }
@@ -102,9 +102,9 @@ export class Inventory implements Iterable<Entry> {
     const entry = this.#entries.get(name)
     if (entry === undefined) throw new RangeError(`The inventory has no device ${JSON.stringify(name)}`)
     if (entry.error) throw entry.error
-    const made = this.#devices.get(name) ?? device(entry.target, this.#options)
-    this.#devices.set(name, made)
-    return made
+    const instance = this.#devices.get(name) ?? device(entry.target, this.#options)
+    this.#devices.set(name, instance)
+    return instance
   }
 
   /**
@@ -120,7 +120,7 @@ export class Inventory implements Iterable<Entry> {
     if (typeof work !== 'string' && typeof work !== 'function')
       throw new TypeError(`run() needs a command or a function, not ${typeof work}`)
     checkLimit(limit)
-    return outcomesOf<T | string>({
+    return runOnDevices<T | string>({
       entries: this,
       deviceOf: ({ name }) => this.get(name),
       work: typeof work === 'string' ? (host, _, either) => host(work, { signal: either }) : work,
@@ -148,7 +148,7 @@ export class Inventory implements Iterable<Entry> {
     checkNumber('every', every)
     checkLimit(limit)
     const deviceOf = ({ name }: Entry) => this.get(name)
-    return pollsOf({ entries: this, deviceOf, command, every, limit, ...(signal && { signal }) })
+    return pollDevices({ entries: this, deviceOf, command, every, limit, ...(signal && { signal }) })
   }
 
   /** Yields the entry of each device. */
@@ -162,7 +162,7 @@ export class Inventory implements Iterable<Entry> {
  *
  * @throws TypeError or RangeError for an invalid value
  */
-function partsOf(defaults: InventoryDefaults): { options: DeviceOptions; place: PlaceDefaults } {
+function splitDefaults(defaults: InventoryDefaults): { options: DeviceOptions; place: PlaceDefaults } {
   const { connectTimeout, timeout, settle, maxOutput, ...place } = defaults
   const given = Object.entries({ connectTimeout, timeout, settle, maxOutput })
   const options: DeviceOptions = Object.fromEntries(given.filter(([, value]) => value !== undefined))

@@ -1,15 +1,15 @@
 import { existsSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { fieldOf } from './fields.ts'
-import { fileText, fromHome } from './file-text.ts'
-import { messageOf, mistake, type Row } from './source.ts'
-import { isEmpty, isRecord, recordOf, type Values } from './values.ts'
+import { expandHome, readInventoryFile } from './file-text.ts'
+import { inventoryError, messageOf, type Row } from './source.ts'
+import { asRecord, isEmpty, isRecord, type Values } from './values.ts'
 import { parseYaml } from './yaml.ts'
 
 /** The plugins whose `connection_options` are read. The first one for which a device has options is used. */
 const PLUGINS = ['netmiko', 'scrapli', 'napalm', 'paramiko']
 /** The names that these plugins use in `extras` for each device field. */
-const EXTRAS = {
+const EXTRAS_BY_FIELD = {
   secret: ['secret', 'auth_secondary', 'enable_password'],
   key_file: ['key_file', 'auth_private_key', 'key_filename'],
   ssh_config_file: ['ssh_config_file'],
@@ -27,28 +27,28 @@ export interface NornirFiles {
 }
 
 /** Finds `name.yaml` or `name.yml` in a folder. */
-export function yamlIn(folder: string, name: string): string | undefined {
+export function findYamlFile(folder: string, name: string): string | undefined {
   return [`${name}.yaml`, `${name}.yml`].map((each) => join(folder, each)).find((each) => existsSync(each))
 }
 
 /** Finds the groups and defaults files next to a hosts file, if it looks like a nornir hosts file. */
-export function filesBeside(hosts: string, rows: readonly Row[]): NornirFiles {
+export function findSiblingFiles(hosts: string, rows: readonly Row[]): NornirFiles {
   const isHosts =
     /host/i.test(basename(hosts)) || rows.some(({ fields }) => 'hostname' in fields && 'groups' in fields)
   const [groups, defaults] = ['groups', 'defaults'].map((name) =>
-    isHosts ? yamlIn(dirname(hosts), name) : undefined,
+    isHosts ? findYamlFile(dirname(hosts), name) : undefined,
   )
   return { hosts, groups, defaults }
 }
 
 /** Returns the files that nornir's `config.yaml` names, or null if `content` is not such a configuration. */
-export function configuredFiles(file: string, content: unknown): NornirFiles | null {
-  const { plugin, options } = recordOf(recordOf(content).inventory)
+export function findConfiguredFiles(file: string, content: unknown): NornirFiles | null {
+  const { plugin, options } = asRecord(asRecord(content).inventory)
   if (plugin === undefined && options === undefined) return null
   if (!String(plugin ?? 'SimpleInventory').endsWith('SimpleInventory'))
-    throw mistake({ file }, 1, "of nornir's inventory plugins, only SimpleInventory is supported")
+    throw inventoryError({ file }, 1, "of nornir's inventory plugins, only SimpleInventory is supported")
   const pathOf = (option: string, usual: string) =>
-    resolve(dirname(file), fromHome(String(recordOf(options)[option] ?? usual)))
+    resolve(dirname(file), expandHome(String(asRecord(options)[option] ?? usual)))
   const [groups, defaults] = [
     pathOf('group_file', 'groups.yaml'),
     pathOf('defaults_file', 'defaults.yaml'),
@@ -60,15 +60,15 @@ export function configuredFiles(file: string, content: unknown): NornirFiles | n
  * Adds inherited values to each row: first from its groups in order, each before its parents, and last from
  * the defaults.
  */
-export async function inherited(rows: readonly Row[], files: NornirFiles): Promise<Row[]> {
-  const [groups, defaults] = [await contentOf(files.groups), await contentOf(files.defaults)]
+export async function applyInheritance(rows: readonly Row[], files: NornirFiles): Promise<Row[]> {
+  const [groups, defaults] = [await readObject(files.groups), await readObject(files.defaults)]
   return rows.map((row) => {
     try {
-      const names = groups === null ? [] : [...ancestorsOf(row.fields, groups, new Set())]
-      const layers = [row.fields, ...names.map((name) => recordOf(groups?.[name])), defaults ?? {}]
-      const data = merged(layers.map(dataOf))
-      const own = layers.map((layer, index) => (index === 0 ? layer : loginOf(layer)))
-      const fields = { ...byField([...connectionOf(layers), ...own]), data }
+      const names = groups === null ? [] : [...collectAncestors(row.fields, groups, new Set())]
+      const layers = [row.fields, ...names.map((name) => asRecord(groups?.[name])), defaults ?? {}]
+      const data = mergeByKey(layers.map(pickData))
+      const own = layers.map((layer, index) => (index === 0 ? layer : pickLoginFields(layer)))
+      const fields = { ...mergeByField([...pickConnectionOptions(layers), ...own]), data }
       return { ...row, fields: { ...fields, ...(names.length > 0 && { groups: names }) } }
     } catch (error) {
       return { ...row, failure: messageOf(error) }
@@ -76,28 +76,28 @@ export async function inherited(rows: readonly Row[], files: NornirFiles): Promi
   })
 }
 
-async function contentOf(file: string | undefined): Promise<Values | null> {
+async function readObject(file: string | undefined): Promise<Values | null> {
   if (file === undefined) return null
-  const content = (await parseYaml({ file, text: fileText(file) })).content() ?? {}
-  if (!isRecord(content)) throw mistake({ file }, 1, 'the file does not have an object')
+  const content = (await parseYaml({ file, text: readInventoryFile(file) })).content() ?? {}
+  if (!isRecord(content)) throw inventoryError({ file }, 1, 'the file does not have an object')
   return content
 }
 
-function ancestorsOf({ groups: own }: Values, groups: Values, found: Set<string>): Set<string> {
+function collectAncestors({ groups: own }: Values, groups: Values, found: Set<string>): Set<string> {
   for (const name of [own ?? []].flat().map(String)) {
     if (!Object.hasOwn(groups, name))
       throw new Error(`the group ${JSON.stringify(name)} is not in the file of groups`)
-    if (!found.has(name)) ancestorsOf(recordOf(groups[name]), groups, found.add(name))
+    if (!found.has(name)) collectAncestors(asRecord(groups[name]), groups, found.add(name))
   }
   return found
 }
 
-function loginOf(layer: Values): Values {
+function pickLoginFields(layer: Values): Values {
   return Object.fromEntries(Object.entries(layer).filter(([name]) => fieldOf(name) !== null))
 }
 
 /** Returns a layer's `data`, merged with any keys that nornir does not define. */
-function dataOf({ data, connection_options: _, ...others }: Values): Values {
+function pickData({ data, connection_options: _, ...others }: Values): Values {
   const loose = Object.entries(others).filter(([name, value]) => fieldOf(name) === null && !isEmpty(value))
   return { ...Object.fromEntries(loose), ...(isRecord(data) ? data : !isEmpty(data) && { data }) }
 }
@@ -106,12 +106,12 @@ function dataOf({ data, connection_options: _, ...others }: Values): Values {
  * Returns the layers from `connection_options`. They override plain fields, even if the options are defaults
  * and the fields are the device's own.
  */
-function connectionOf(layers: readonly Values[]): Values[] {
-  const all = layers.map(({ connection_options: options }) => recordOf(options))
+function pickConnectionOptions(layers: readonly Values[]): Values[] {
+  const all = layers.map(({ connection_options: options }) => asRecord(options))
   const plugin = PLUGINS.find((name) => all.some((each) => isRecord(each[name]))) ?? ''
-  const { extras, ...options } = byField(all.map((each) => recordOf(each[plugin])))
-  const given = { ...recordOf(extras), ...recordOf(recordOf(extras).optional_args) }
-  const found = Object.entries(EXTRAS).map(([field, names]) => [
+  const { extras, ...options } = mergeByField(all.map((each) => asRecord(each[plugin])))
+  const given = { ...asRecord(extras), ...asRecord(asRecord(extras).optional_args) }
+  const found = Object.entries(EXTRAS_BY_FIELD).map(([field, names]) => [
     field,
     names.map((name) => given[name]).find(isText),
   ])
@@ -124,12 +124,12 @@ function isText(value: unknown): boolean {
 }
 
 /** Merges layers. For each key, the first value wins. */
-function merged(layers: readonly Values[]): Values {
+function mergeByKey(layers: readonly Values[]): Values {
   return Object.fromEntries(layers.toReversed().flatMap((layer) => Object.entries(layer)))
 }
 
 /** Merges layers. For each field, the first layer that has it under any name wins. */
-function byField(layers: readonly Values[]): Values {
+function mergeByField(layers: readonly Values[]): Values {
   const taken = new Set<string>()
   return Object.fromEntries(
     layers.flatMap((layer) => {

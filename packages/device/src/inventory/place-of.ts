@@ -1,15 +1,15 @@
 import { isIPv6 } from 'node:net'
-import { findDriver, isGeneric, keyOf } from '../drivers/registry.ts'
+import { findDriver, isGeneric, normalizeDriverName } from '../drivers/registry.ts'
 import { isEncoding } from '../target/encoding.ts'
 import { InvalidInventory } from '../target/errors.ts'
-import { destinationOf, type Place, routeOf, type Target } from '../target/place.ts'
+import { type Place, parseDestination, parseRoute, type Target } from '../target/place.ts'
 import { type Secret, secret } from '../target/secret.ts'
 import { type Address, parseUrl } from '../target/url.ts'
-import { type Field, type Fields, plain, withoutMask } from './fields.ts'
-import { fromHome } from './file-text.ts'
-import { protocolOf } from './protocol.ts'
+import { type Field, type Fields, normalizeName, stripPrefixLength } from './fields.ts'
+import { expandHome } from './file-text.ts'
+import { resolveProtocol } from './protocol.ts'
 import type { Row } from './source.ts'
-import { isRecord, Unevaluated, usable } from './values.ts'
+import { isRecord, resolveValue, Unevaluated } from './values.ts'
 
 /** Values for fields that the inventory does not set. */
 export interface PlaceDefaults extends Omit<Place, 'url' | 'name'> {
@@ -23,22 +23,22 @@ export interface PlaceDefaults extends Omit<Place, 'url' | 'name'> {
  *
  * @throws DeviceError whose message contains no secrets
  */
-export function placeOf(fields: Fields, row: Row, defaults: PlaceDefaults): Place {
-  const { username, protocol, port, jump: usual, ...others } = defaults
-  const text = (field: Field, fallback?: unknown) => textOf(fields.get(field), field, fallback)
+export function buildPlace(fields: Fields, row: Row, defaults: PlaceDefaults): Place {
+  const { username, protocol, port, jump: defaultValue, ...others } = defaults
+  const text = (field: Field, fallback?: unknown) => toText(fields.get(field), field, fallback)
   const written = text('url') ?? text('host') ?? text('name')
   if (written === undefined) throw new InvalidInventory('the device has no name, host or url')
-  const host = withoutMask(written)
+  const host = stripPrefixLength(written)
   const address = parseUrl(isIPv6(host) ? `[${host}]` : host)
   const named = text('driver') ?? address.driver ?? others.driver ?? 'common'
-  const driver = driverName(named)
+  const driver = resolveDriverName(named)
   const user = address.user ?? text('username', username)
   // Tools may export 22 as 22.0 if the column has empty cells
   const ownPort = address.port ?? text('port')?.replace(/\.0+$/, '')
   const password = address.password ?? text('password', others.password)
   const given = written.includes('://')
     ? address.protocol
-    : protocolOf(text('protocol'), {
+    : resolveProtocol(text('protocol'), {
         name: text('name') ?? address.host,
         host: address.host,
         hasPort: ownPort !== undefined,
@@ -47,15 +47,18 @@ export function placeOf(fields: Fields, row: Row, defaults: PlaceDefaults): Plac
         isInherited: row.inheritsProtocol === true,
       })
   const [enable, identity] = [text('enable', others.secrets?.enable), text('identity', others.identity)]
-  const own = { ...secretsOf(fields.get('secrets')), ...(enable !== undefined && { enable: secret(enable) }) }
-  const sshConfig = textOf(fields.written('ssh_config_file'), 'ssh_config_file', others.sshConfig)
-  const settings = { ...others, ...(sshConfig !== undefined && { sshConfig: fromHome(sshConfig) }) }
+  const own = {
+    ...readSecrets(fields.get('secrets')),
+    ...(enable !== undefined && { enable: secret(enable) }),
+  }
+  const sshConfig = toText(fields.getByName('ssh_config_file'), 'ssh_config_file', others.sshConfig)
+  const settings = { ...others, ...(sshConfig !== undefined && { sshConfig: expandHome(sshConfig) }) }
   // Ignore the jump host for a local device, which may have inherited it from a group
-  const jump = given === 'local' ? undefined : (row.jump ?? text('jump')?.split(/[\s,]+/) ?? usual)
+  const jump = given === 'local' ? undefined : (row.jump ?? text('jump')?.split(/[\s,]+/) ?? defaultValue)
   if (jump instanceof InvalidInventory) throw jump
   const place: Place = {
     ...settings,
-    url: urlOf({
+    url: formatUrl({
       protocol: given ?? (named.toLowerCase().endsWith('_telnet') ? 'telnet' : (protocol ?? 'ssh')),
       user: user ?? username ?? null,
       host: written.includes('://') || given !== 'local' ? address.host : '',
@@ -65,18 +68,18 @@ export function placeOf(fields: Fields, row: Row, defaults: PlaceDefaults): Plac
     ...(password !== undefined && { password: secret(password) }),
     ...(Object.keys(own).length > 0 && { secrets: { ...others.secrets, ...own } }),
     ...(identity !== undefined && { identity }),
-    ...encodingIn(fields.data),
-    ...(jump !== undefined && { jump: jumpsOf(jump, settings) }),
+    ...pickEncoding(fields.data),
+    ...(jump !== undefined && { jump: normalizeJumpHosts(jump, settings) }),
   }
-  routeOf(place)
+  parseRoute(place)
   return place
 }
 
 /** Applies the defaults to a target, and moves a password from its URL into a secret. */
-export function normalised(target: Target, defaults: PlaceDefaults): Place {
+export function normalizeTarget(target: Target, defaults: PlaceDefaults): Place {
   const { username, protocol, port, ...others } = defaults
   const place = typeof target === 'string' ? { url: target } : target
-  const { address, driver } = destinationOf(place)
+  const { address, driver } = parseDestination(place)
   const { password } = parseUrl(place.url)
   const isDefault = place.driver === undefined && address.driver === null
   const secrets = { ...others.secrets, ...place.secrets }
@@ -84,7 +87,7 @@ export function normalised(target: Target, defaults: PlaceDefaults): Place {
   return {
     ...others,
     ...place,
-    url: urlOf({
+    url: formatUrl({
       protocol: place.url.includes('://') ? address.protocol : (protocol ?? 'ssh'),
       user: address.user ?? username ?? null,
       host: address.host,
@@ -94,7 +97,7 @@ export function normalised(target: Target, defaults: PlaceDefaults): Place {
     ...(place.platform !== undefined && { platform: place.platform }),
     ...(Object.keys(secrets).length > 0 && { secrets }),
     ...(password !== null && { password: secret(password) }),
-    ...(jump !== undefined && { jump: jumpsOf(jump, others) }),
+    ...(jump !== undefined && { jump: normalizeJumpHosts(jump, others) }),
   }
 }
 
@@ -102,44 +105,47 @@ export function normalised(target: Target, defaults: PlaceDefaults): Place {
  * Reads the field `encoding`. Existing inventories may use that name for something else, so it stays in
  * `data`, and applies only if it names an encoding.
  */
-function encodingIn(data: Fields['data']): Pick<Place, 'encoding'> {
-  const encoding = Object.entries(data).find(([name]) => plain(name) === 'encoding')?.[1]
+function pickEncoding(data: Fields['data']): Pick<Place, 'encoding'> {
+  const encoding = Object.entries(data).find(([name]) => normalizeName(name) === 'encoding')?.[1]
   return isEncoding(encoding) ? { encoding } : {}
 }
 
 /** Resolves the driver, and keeps the inventory's name as `platform` if the two differ. */
 function driverFields(name: string): Pick<Place, 'driver' | 'platform'> {
-  const driver = driverName(name)
-  return keyOf(name) === driver ? { driver } : { driver, platform: name }
+  const driver = resolveDriverName(name)
+  return normalizeDriverName(name) === driver ? { driver } : { driver, platform: name }
 }
 
 /**
  * Resolves a driver name, but keeps `autodetect`: it is an alias of `common` that also turns on detection.
  */
-function driverName(name: string): string {
+function resolveDriverName(name: string): string {
   return /^autodetect$/i.test(name) ? 'autodetect' : findDriver(name).name
 }
 
 /** Normalises jump hosts. As in ssh, they use the same configuration and known_hosts files as the device. */
-function jumpsOf(jump: Target | readonly Target[], { sshConfig, knownHosts }: PlaceDefaults): Place[] {
+function normalizeJumpHosts(
+  jump: Target | readonly Target[],
+  { sshConfig, knownHosts }: PlaceDefaults,
+): Place[] {
   const files = {
     ...(sshConfig !== undefined && { sshConfig }),
     ...(knownHosts !== undefined && { knownHosts }),
   }
-  return [jump].flat().map((each) => normalised(each, files))
+  return [jump].flat().map((each) => normalizeTarget(each, files))
 }
 
-const OPTIONS: Readonly<Record<string, string>> = {
+const CLI_OPTION_BY_FIELD: Readonly<Record<string, string>> = {
   username: '--user',
   password: '--ask-password',
   enable: '--ask-enable',
 }
-const LOGIN = ['username', 'protocol', 'port', 'driver', 'password', 'secrets', 'encoding']
+const LOGIN_FIELDS = ['username', 'protocol', 'port', 'driver', 'password', 'secrets', 'encoding']
 const SSH_OPTIONS = ['hostKey', 'legacy', 'identity', 'knownHosts', 'sshConfig', 'jump', 'onward']
 
 /** @throws TypeError for an unknown field, or a password given as a plain string. */
 export function checkDefaults(defaults: PlaceDefaults): void {
-  const known = [...LOGIN, ...SSH_OPTIONS]
+  const known = [...LOGIN_FIELDS, ...SSH_OPTIONS]
   const unknown = Object.keys(defaults).find((name) => !known.includes(name))
   if (unknown !== undefined)
     throw new TypeError(`defaults has no field ${unknown}. Valid fields: ${known.join(', ')}`)
@@ -150,9 +156,9 @@ export function checkDefaults(defaults: PlaceDefaults): void {
     throw new TypeError(`${open[0]} in defaults is a string. Write secret('…'), secret.env or secret.file`)
 }
 
-type Parts = Pick<Address, 'user' | 'host'> & { protocol: string; port: string | number | null }
+type UrlParts = Pick<Address, 'user' | 'host'> & { protocol: string; port: string | number | null }
 
-function urlOf({ protocol, user, host, port }: Parts): string {
+function formatUrl({ protocol, user, host, port }: UrlParts): string {
   // Local programs and transcripts have no user or port
   if (protocol === 'local' || protocol === 'replay') return `${protocol}://${host}`
   const login = user === null ? '' : `${encodeURIComponent(user)}@`
@@ -160,11 +166,11 @@ function urlOf({ protocol, user, host, port }: Parts): string {
 }
 
 /** Reads the field `secrets`, which holds named secrets that have no dedicated field. */
-function secretsOf(value: unknown = {}): Record<string, Secret> {
+function readSecrets(value: unknown = {}): Record<string, Secret> {
   if (!isRecord(value))
     throw new InvalidInventory('secrets is not an object with the names of secrets, such as enable')
   return Object.fromEntries(
-    Object.entries(value).map(([name, each]) => [name, secret(textOf(usable(each), 'secrets') ?? '')]),
+    Object.entries(value).map(([name, each]) => [name, secret(toText(resolveValue(each), 'secrets') ?? '')]),
   )
 }
 
@@ -172,10 +178,10 @@ function secretsOf(value: unknown = {}): Record<string, Secret> {
  * Converts a value to a string. An unevaluated value yields undefined if there is a fallback, and throws
  * otherwise.
  */
-function textOf(value: unknown, field: string, fallback?: unknown): string | undefined {
+function toText(value: unknown, field: string, fallback?: unknown): string | undefined {
   if (value === undefined || (value instanceof Unevaluated && fallback !== undefined)) return undefined
   if (value instanceof Unevaluated) {
-    const option = OPTIONS[field]
+    const option = CLI_OPTION_BY_FIELD[field]
     const advice = option === undefined ? '' : `, or set it in defaults (${option})`
     throw new InvalidInventory(`${field} ${value.reason}. Write its value${advice}`)
   }

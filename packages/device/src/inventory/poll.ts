@@ -2,7 +2,7 @@ import type { Device } from '../device/device.ts'
 import type { Reply } from '../device/reply.ts'
 import { Cancelled } from '../target/errors.ts'
 import type { Entry } from './entry.ts'
-import { eitherOf, failureOf, type Outcome, type RunOptions } from './run.ts'
+import { combineSignals, type Outcome, type RunOptions, toDeviceError } from './run.ts'
 
 /** Options of {@link Inventory.poll}. */
 export interface PollOptions extends RunOptions {
@@ -10,14 +10,14 @@ export interface PollOptions extends RunOptions {
   every: number
 }
 
-interface Job extends PollOptions {
+interface PollJob extends PollOptions {
   readonly entries: Iterable<Entry>
   readonly deviceOf: (entry: Entry) => Device
   readonly command: string
   readonly limit: number
 }
 
-interface Turn {
+interface ScheduledPoll {
   readonly entry: Entry
   /** The scheduled time, on the `performance.now()` clock. */
   readonly at: number
@@ -27,15 +27,15 @@ interface Turn {
  * The delay between the first polls of consecutive devices. Without it, all devices would reply at the same
  * instant in every round.
  */
-const GAP = 10
+const STAGGER_MS = 10
 
 /**
  * Polls devices periodically. Each poll starts `every` ms after the previous one started, but not before its
  * outcome has been read. So polls of a device never overlap, and a slow reader slows polling down instead of
  * losing outcomes or exhausting memory.
  */
-export async function* pollsOf(job: Job): AsyncGenerator<Outcome<Reply>, void> {
-  const polls = new Polls(job)
+export async function* pollDevices(job: PollJob): AsyncGenerator<Outcome<Reply>, void> {
+  const polls = new Poller(job)
   try {
     for (;;) {
       const next = await polls.next()
@@ -47,26 +47,26 @@ export async function* pollsOf(job: Job): AsyncGenerator<Outcome<Reply>, void> {
   }
 }
 
-class Polls {
-  readonly #job: Job
-  readonly #left = new AbortController()
+class Poller {
+  readonly #job: PollJob
+  readonly #stopped = new AbortController()
   readonly #signal: AbortSignal
   readonly #timers = new Set<NodeJS.Timeout>()
-  readonly #due = new Set<Turn>()
+  readonly #due = new Set<ScheduledPoll>()
   readonly #running = new Set<Promise<void>>()
-  readonly #finished: { turn: Turn; outcome: Outcome<Reply> }[] = []
+  readonly #finished: { turn: ScheduledPoll; outcome: Outcome<Reply> }[] = []
   /** The devices whose sessions this poller opened. */
   readonly #opened = new Set<Device>()
   #wake = () => {}
 
-  constructor(job: Job) {
+  constructor(job: PollJob) {
     this.#job = job
-    this.#signal = eitherOf(job.signal, this.#left.signal)
+    this.#signal = combineSignals(job.signal, this.#stopped.signal)
     this.#signal.addEventListener('abort', () => this.#wake())
     const entries = [...job.entries]
-    const gap = Math.min(GAP, job.every / entries.length)
+    const gap = Math.min(STAGGER_MS, job.every / entries.length)
     const now = performance.now()
-    for (const [index, entry] of entries.entries()) this.#plan({ entry, at: now + index * gap })
+    for (const [index, entry] of entries.entries()) this.#schedule({ entry, at: now + index * gap })
   }
 
   /** Resolves to the next outcome, or to null if the signal was aborted or there are no devices. */
@@ -75,7 +75,7 @@ class Polls {
       const done = this.#finished.shift()
       if (done !== undefined) {
         const at = Math.max(done.turn.at + this.#job.every, performance.now())
-        this.#plan({ entry: done.turn.entry, at })
+        this.#schedule({ entry: done.turn.entry, at })
         return done.outcome
       }
       const isOver = this.#signal.aborted || this.#timers.size + this.#due.size === 0
@@ -88,28 +88,28 @@ class Polls {
 
   /** Cancels the running polls, and closes the sessions. */
   async end(): Promise<void> {
-    this.#left.abort()
+    this.#stopped.abort()
     for (const timer of this.#timers) clearTimeout(timer)
     await Promise.all(this.#running)
     await Promise.all([...this.#opened].map((device) => device.close()))
   }
 
-  #plan(turn: Turn): void {
+  #schedule(turn: ScheduledPoll): void {
     const delay = Math.max(turn.at - performance.now(), 0)
     const timer = setTimeout(() => {
       this.#timers.delete(timer)
       this.#due.add(turn)
-      this.#start()
+      this.#startDue()
     }, delay)
     this.#timers.add(timer)
-    this.#start()
+    this.#startDue()
   }
 
-  #start(): void {
+  #startDue(): void {
     for (const turn of this.#due) {
       if (this.#signal.aborted || this.#running.size + this.#finished.length >= this.#job.limit) return
       this.#due.delete(turn)
-      const done = this.#ask(turn.entry).then((outcome) => {
+      const done = this.#poll(turn.entry).then((outcome) => {
         this.#running.delete(done)
         // A cancelled poll yields no outcome
         if (!(this.#signal.aborted && outcome.error instanceof Cancelled))
@@ -120,13 +120,13 @@ class Polls {
     }
   }
 
-  async #ask(entry: Entry): Promise<Outcome<Reply>> {
+  async #poll(entry: Entry): Promise<Outcome<Reply>> {
     try {
       const device = this.#job.deviceOf(entry)
       if (device.mode === null) this.#opened.add(device)
       return { device: entry.name, value: await device.run(this.#job.command, { signal: this.#signal }) }
     } catch (error) {
-      return { device: entry.name, error: failureOf(error, entry.name) }
+      return { device: entry.name, error: toDeviceError(error, entry.name) }
     }
   }
 }

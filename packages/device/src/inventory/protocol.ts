@@ -2,7 +2,7 @@ import { hostname } from 'node:os'
 import { InvalidInventory } from '../target/errors.ts'
 
 /** The Ansible connection types that use ssh. */
-const SSH = ['network_cli', 'smart', 'paramiko', 'paramiko_ssh', 'libssh']
+const SSH_CONNECTIONS = ['network_cli', 'smart', 'paramiko', 'paramiko_ssh', 'libssh']
 const LOOPBACK = /^(localhost(\.localdomain)?|127\.0\.0\.1|::1)$/i
 
 /** The facts about a device that decide whether a `local` connection means this machine. */
@@ -21,11 +21,11 @@ interface Host {
  *
  * @throws InvalidInventory if the protocol is unsupported, or it is unclear which machine is meant
  */
-export function protocolOf(written: string | undefined, host: Host): string | undefined {
+export function resolveProtocol(written: string | undefined, host: Host): string | undefined {
   const name = written?.toLowerCase().replace(/^ansible\.\w+\./, '')
   if (name === undefined || ['ssh', 'telnet', 'replay'].includes(name)) return name
-  if (SSH.includes(name)) return 'ssh'
-  if (name === 'local') return localOrSsh(host)
+  if (SSH_CONNECTIONS.includes(name)) return 'ssh'
+  if (name === 'local') return resolveLocalConnection(host)
   throw new InvalidInventory(
     `the connection ${JSON.stringify(name)} is not supported. Use ssh (network_cli) or telnet for this device`,
   )
@@ -36,13 +36,20 @@ export function protocolOf(written: string | undefined, host: Host): string | un
  * network modules once ran locally and logged in themselves. A router's commands must never run in the local
  * shell.
  */
-function localOrSsh({ name, host, hasPort, hasLogin, isNetworkDevice, isInherited }: Host): string {
-  const isHere = (each: string) => LOOPBACK.test(each) || each === hostname()
+function resolveLocalConnection({
+  name,
+  host,
+  hasPort,
+  hasLogin,
+  isNetworkDevice,
+  isInherited,
+}: Host): string {
+  const isThisMachine = (each: string) => LOOPBACK.test(each) || each === hostname()
   // A port on this machine may be forwarded to a router
   const isForwarded = hasPort && (isNetworkDevice || !isInherited)
-  if (isHere(name) && isHere(host) && !isForwarded) return 'local'
-  if (isNetworkDevice || hasPort || (host !== name && !isHere(host))) return 'ssh'
-  if (!isInherited && (isHere(host) || (!hasLogin && !/[.:]/.test(host)))) return 'local'
+  if (isThisMachine(name) && isThisMachine(host) && !isForwarded) return 'local'
+  if (isNetworkDevice || hasPort || (host !== name && !isThisMachine(host))) return 'ssh'
+  if (!isInherited && (isThisMachine(host) || (!hasLogin && !/[.:]/.test(host)))) return 'local'
   throw new InvalidInventory(
     'the connection is local, but the device may be another machine. Give it an address or a platform, or call it localhost',
   )

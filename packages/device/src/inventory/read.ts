@@ -1,12 +1,12 @@
 import { InvalidInventory } from '../target/errors.ts'
 import type { Secret } from '../target/secret.ts'
 import { Vault } from './ansible/vault.ts'
-import { byName, type Draft, draftOf, type Entry } from './entry.ts'
-import { rowsOf } from './formats.ts'
+import { type Draft, draftFromRow, type Entry, indexByName } from './entry.ts'
+import { readRows } from './formats.ts'
 import type { PlaceDefaults } from './place-of.ts'
-import { MOST_DEVICES, mistake, type Warn } from './source.ts'
+import { inventoryError, MAX_DEVICES, type Warn } from './source.ts'
 
-const MOST_SHOWN = 20
+const MAX_LISTED_MESSAGES = 20
 
 /** The result of reading an inventory. */
 export interface Contents {
@@ -22,13 +22,13 @@ export async function readEntries(
 ): Promise<Contents> {
   const warnings: string[] = []
   const warn: Warn = (at, cause) => void warnings.push(`${at.file}:${at.line}: ${cause}`)
-  const { rows, ...options } = await rowsOf(file, { warn, vault: await Vault.with(vaultPassword) })
-  if (rows.length > MOST_DEVICES)
-    throw new InvalidInventory(`${file} has ${rows.length} devices. At most ${MOST_DEVICES} are allowed`)
-  const drafts = rows.map((row) => draftOf(row, { ...defaults, ...options }))
+  const { rows, ...options } = await readRows(file, { warn, vault: await Vault.create(vaultPassword) })
+  if (rows.length > MAX_DEVICES)
+    throw new InvalidInventory(`${file} has ${rows.length} devices. At most ${MAX_DEVICES} are allowed`)
+  const drafts = rows.map((row) => draftFromRow(row, { ...defaults, ...options }))
   checkAnyUsable(drafts, warnings)
-  const entries = byName(drafts, (name, [first, second]) =>
-    mistake(
+  const entries = indexByName(drafts, (name, [first, second]) =>
+    inventoryError(
       { file },
       second,
       `${JSON.stringify(name)} is also in line ${first}. Give one of them another name`,
@@ -36,7 +36,7 @@ export async function readEntries(
   )
   return {
     entries,
-    warnings: shortened(warnings),
+    warnings: truncateList(warnings),
   }
 }
 
@@ -47,10 +47,10 @@ export async function readEntries(
 function checkAnyUsable(drafts: readonly Draft[], warnings: readonly string[]): void {
   if (drafts.some(({ error }) => error === undefined)) return
   const mistakes = [...new Set(drafts.map(({ error }) => error?.message ?? '')), ...warnings]
-  if (mistakes.length > 0) throw new InvalidInventory(shortened(mistakes).join('\n'))
+  if (mistakes.length > 0) throw new InvalidInventory(truncateList(mistakes).join('\n'))
 }
 
-function shortened(lines: readonly string[]): string[] {
-  const more = lines.length - MOST_SHOWN
-  return [...lines.slice(0, MOST_SHOWN), ...(more > 0 ? [`and ${more} more`] : [])]
+function truncateList(lines: readonly string[]): string[] {
+  const more = lines.length - MAX_LISTED_MESSAGES
+  return [...lines.slice(0, MAX_LISTED_MESSAGES), ...(more > 0 ? [`and ${more} more`] : [])]
 }

@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events'
 import { anySignal } from '../common/any-signal.ts'
 import type { Device } from '../device/device.ts'
 import { holdsTrial } from '../device/guard.ts'
-import { ROLLED_BACK } from '../device/trial.ts'
+import { ROLLED_BACK_MESSAGE } from '../device/trial.ts'
 import { Cancelled, DeviceError } from '../target/errors.ts'
 import { holdJumpHosts } from '../transport/jump-host.ts'
 import type { Entry } from './entry.ts'
@@ -35,20 +35,20 @@ interface Job<T> {
 }
 
 /** Yields each device's outcome as soon as it is known. Work starts when the first outcome is requested. */
-export async function* outcomesOf<T>({
+export async function* runOnDevices<T>({
   entries,
   deviceOf,
   work,
   limit,
   signal,
 }: Job<T>): AsyncGenerator<Outcome<T>, void> {
-  const left = new AbortController()
-  const either = eitherOf(signal, left.signal)
+  const stopped = new AbortController()
+  const combined = combineSignals(signal, stopped.signal)
   const running = new Set<Promise<void>>()
   const finished: Outcome<T>[] = []
   let wake = () => {}
   const start = (entry: Entry) => {
-    const done = outcomeOf(entry, deviceOf, work, either).then((outcome) => {
+    const done = runOnDevice(entry, deviceOf, work, combined).then((outcome) => {
       running.delete(done)
       finished.push(outcome)
       wake()
@@ -76,21 +76,21 @@ export async function* outcomesOf<T>({
       if (next) yield next
     }
   } finally {
-    left.abort()
+    stopped.abort()
     await Promise.all(running)
     await release()
   }
 }
 
 /** Returns the signal for all devices, which is aborted with the caller's signal or when the loop ends. */
-export function eitherOf(signal: AbortSignal | undefined, left: AbortSignal): AbortSignal {
-  const either = signal ? anySignal(signal, left) : left
+export function combineSignals(signal: AbortSignal | undefined, stopped: AbortSignal): AbortSignal {
+  const combined = signal ? anySignal(signal, stopped) : stopped
   // Every running device adds a listener, and Node.js would warn at more than 10
-  setMaxListeners(0, either)
-  return either
+  setMaxListeners(0, combined)
+  return combined
 }
 
-async function outcomeOf<T>(
+async function runOnDevice<T>(
   entry: Entry,
   deviceOf: (entry: Entry) => Device,
   work: Work<T>,
@@ -105,18 +105,20 @@ async function outcomeOf<T>(
     try {
       const value = await work(device, entry, signal)
       if (!wasOpen && holdsTrial(device))
-        throw new DeviceError(`${ROLLED_BACK}. Call confirm() before the function returns`, { device: name })
+        throw new DeviceError(`${ROLLED_BACK_MESSAGE}. Call confirm() before the function returns`, {
+          device: name,
+        })
       return { device: name, value }
     } finally {
       if (!wasOpen) await device.close()
     }
   } catch (error) {
-    return { device: name, error: failureOf(error, name) }
+    return { device: name, error: toDeviceError(error, name) }
   }
 }
 
 /** Wraps any failure in a `DeviceError`. */
-export function failureOf(cause: unknown, device: string): DeviceError {
+export function toDeviceError(cause: unknown, device: string): DeviceError {
   if (cause instanceof DeviceError) return cause
   return new DeviceError(cause instanceof Error ? cause.message : String(cause), { device, cause })
 }

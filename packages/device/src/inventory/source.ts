@@ -2,7 +2,7 @@ import { InvalidInventory } from '../target/errors.ts'
 import type { Place } from '../target/place.ts'
 import type { Values } from './values.ts'
 
-export const MOST_DEVICES = 100_000
+export const MAX_DEVICES = 100_000
 
 /** A position in an inventory file. */
 export interface Position {
@@ -37,7 +37,11 @@ export interface Source {
 export type Warn = (position: Position, cause: string) => void
 
 /** Creates the error for a line of an inventory. `cause` must not contain values that could be secret. */
-export function mistake({ file }: Pick<Source, 'file'>, line: number, cause: string): InvalidInventory {
+export function inventoryError(
+  { file }: Pick<Source, 'file'>,
+  line: number,
+  cause: string,
+): InvalidInventory {
   return new InvalidInventory(`${file}:${line}: ${cause}`)
 }
 

@@ -34,27 +34,29 @@ export class Literal {
   }
 }
 
-export const TEMPLATE: Unevaluated = new Unevaluated('is a template that only Ansible can evaluate')
-export const VAULT: Unevaluated = new Unevaluated(
+export const UNEVALUATED_TEMPLATE: Unevaluated = new Unevaluated(
+  'is a template that only Ansible can evaluate',
+)
+export const LOCKED_VAULT_VALUE: Unevaluated = new Unevaluated(
   'is encrypted by ansible-vault, and no vault password was given (--vault-password-file or vaultPassword)',
 )
-const ENCRYPTED = new Unevaluated('is encrypted by netmiko')
-const JINJA = [
+const NETMIKO_ENCRYPTED = new Unevaluated('is encrypted by netmiko')
+const JINJA_DELIMITERS = [
   ['{{', '}}'],
   ['{%', '%}'],
   ['{#', '#}'],
 ] as const
 
 /** Returns the plain value, or an `Unevaluated` if it is a template or encrypted. */
-export function usable(value: unknown): unknown {
+export function resolveValue(value: unknown): unknown {
   if (value instanceof Literal) return value.text
   if (typeof value !== 'string') return value
-  if (value.startsWith('$ANSIBLE_VAULT')) return VAULT
-  if (value.startsWith('__encrypt__')) return ENCRYPTED
-  const isTemplate = JINJA.some(
+  if (value.startsWith('$ANSIBLE_VAULT')) return LOCKED_VAULT_VALUE
+  if (value.startsWith('__encrypt__')) return NETMIKO_ENCRYPTED
+  const isTemplate = JINJA_DELIMITERS.some(
     ([open, close]) => value.includes(open) && value.includes(close, value.indexOf(open) + 2),
   )
-  return isTemplate ? TEMPLATE : value
+  return isTemplate ? UNEVALUATED_TEMPLATE : value
 }
 
 /** Returns whether a value is a plain object. */
@@ -62,7 +64,7 @@ export function isRecord(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null && Object.getPrototypeOf(value) === Object.prototype
 }
 
-export function recordOf(value: unknown): Values {
+export function asRecord(value: unknown): Values {
   return isRecord(value) ? value : {}
 }
 

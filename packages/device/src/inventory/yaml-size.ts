@@ -1,8 +1,8 @@
 import { InvalidInventory } from '../target/errors.ts'
-import { MOST_DEVICES, type Source } from './source.ts'
+import { MAX_DEVICES, type Source } from './source.ts'
 
 /** The limit on device, group and field names together. */
-const MOST_NAMES = 2 * MOST_DEVICES
+const MAX_NAMES = 2 * MAX_DEVICES
 /**
  * Matches a key, a string or word, a comment, the indentation of a non-empty line, or flow-style punctuation.
  */
@@ -16,7 +16,7 @@ const TOKEN =
  * @throws InvalidInventory
  */
 export function checkSize({ file, text }: Source): void {
-  if (text.length < MOST_NAMES) return
+  if (text.length < MAX_NAMES) return
   const names = new Set<string>()
   // Entry counts for the open blocks, by indentation, and for the open brackets
   const blocks: { depth: number; count: number }[] = []
@@ -28,9 +28,9 @@ export function checkSize({ file, text }: Source): void {
     else if (token === ']' || token === '}') brackets.pop()
     else if (token === ',' && brackets.length > 0) brackets.push((brackets.pop() ?? 0) + 1)
     const lines = brackets.length === 0 ? (blocks.at(-1)?.count ?? 0) : 0
-    if (Math.max(names.size, lines, brackets.at(-1) ?? 0) > MOST_NAMES)
+    if (Math.max(names.size, lines, brackets.at(-1) ?? 0) > MAX_NAMES)
       throw new InvalidInventory(
-        `${file} has more than ${MOST_NAMES} entries. At most ${MOST_DEVICES} devices are allowed`,
+        `${file} has more than ${MAX_NAMES} entries. At most ${MAX_DEVICES} devices are allowed`,
       )
   }
 }

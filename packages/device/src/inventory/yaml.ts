@@ -1,6 +1,6 @@
 import type { Alias, Node, Scalar, YAMLMap } from 'yaml'
 import { fieldOf, isSecretName } from './fields.ts'
-import { mistake, type Source } from './source.ts'
+import { inventoryError, type Source } from './source.ts'
 import { isRecord, Literal } from './values.ts'
 import { checkSize } from './yaml-size.ts'
 
@@ -8,7 +8,7 @@ import { checkSize } from './yaml-size.ts'
  * Messages for the parser's error codes. The parser's own messages may quote the file, including its
  * passwords.
  */
-const CAUSES: Readonly<Record<string, string>> = {
+const MESSAGE_BY_CODE: Readonly<Record<string, string>> = {
   TAB_AS_INDENT: 'the line is indented by a tab. Use spaces',
   BAD_INDENT: 'the line is not indented like those that it belongs to, or a bracket is not closed',
   BAD_SCALAR_START: 'a value that begins with @, ` or % must be in quotes',
@@ -18,10 +18,10 @@ const CAUSES: Readonly<Record<string, string>> = {
   TAG_RESOLVE_FAILED: 'a value that begins with ! must be in quotes',
 }
 /** Ansible's custom tags for strings. */
-const TAGS = /^!(vault|unsafe)\b/
+const ANSIBLE_TAGS = /^!(vault|unsafe)\b/
 /** The limit on values, with all aliases expanded. */
-const MOST_VALUES = 5_000_000
-const DEEPEST = 200
+const MAX_VALUES = 5_000_000
+const MAX_DEPTH = 200
 
 /** The differences in how a tool interprets YAML. */
 export interface Dialect {
@@ -51,15 +51,21 @@ export async function parseYaml(source: Source): Promise<Yaml> {
   // The parser's own check for duplicate keys takes quadratic time
   const document = library.parseDocument(source.text, { lineCounter, prettyErrors: false, uniqueKeys: false })
   const lineAt = (offset = 0) => lineCounter.linePos(offset).line
-  const tagged = document.warnings.filter(({ pos }) => !TAGS.test(source.text.slice(pos[0], pos[0] + 8)))
+  const tagged = document.warnings.filter(
+    ({ pos }) => !ANSIBLE_TAGS.test(source.text.slice(pos[0], pos[0] + 8)),
+  )
   const [error] = [...document.errors, ...tagged]
   if (error) {
     const line = lineAt(error.pos[0])
-    throw mistake(source, line, causeOf(error.code, source.text.split('\n')[line - 1] ?? ''))
+    throw inventoryError(
+      source,
+      line,
+      describeParseError(error.code, source.text.split('\n')[line - 1] ?? ''),
+    )
   }
   const lines: Lines = new WeakMap()
   const twice = (key: string, line: number) => {
-    throw mistake(source, line, `${JSON.stringify(key)} appears twice`)
+    throw inventoryError(source, line, `${JSON.stringify(key)} appears twice`)
   }
   return {
     ...source,
@@ -77,10 +83,10 @@ function plain(text: string, standard: unknown, key: string): unknown {
   return fieldOf(key) !== null || isSecretName(key) ? text : standard
 }
 
-function causeOf(code: string, line: string): string {
+function describeParseError(code: string, line: string): string {
   if (line.includes('\u00a0'))
     return 'the line has a no-break space, perhaps from a web page. Replace it by a usual one'
-  return CAUSES[/^ *\t/.test(line) ? 'TAB_AS_INDENT' : code] ?? 'the line is not valid YAML'
+  return MESSAGE_BY_CODE[/^ *\t/.test(line) ? 'TAB_AS_INDENT' : code] ?? 'the line is not valid YAML'
 }
 
 interface Context extends Dialect {
@@ -107,59 +113,60 @@ class Converter {
 
   convert(node: unknown, key: string): unknown {
     const { isAlias, isNode } = this.#context.library
-    if (isAlias(node)) return this.#repeated(node, key)
+    if (isAlias(node)) return this.#resolveAlias(node, key)
     if (!isNode(node)) return null
     const [before, wasUnsafe] = [this.#size++, this.#isUnsafe]
     this.#isUnsafe ||= node.tag === '!unsafe'
-    if (++this.#depth > DEEPEST) throw this.#mistake(node, `values are nested more than ${DEEPEST} deep`)
-    const value = this.#converted(node, key)
+    if (++this.#depth > MAX_DEPTH) throw this.#errorAt(node, `values are nested more than ${MAX_DEPTH} deep`)
+    const value = this.#convertNode(node, key)
     this.#depth--
     this.#isUnsafe = wasUnsafe
     if (node.anchor === undefined) return value
-    if (value === null) throw this.#mistake(node, 'a value that begins with & must be in quotes')
+    if (value === null) throw this.#errorAt(node, 'a value that begins with & must be in quotes')
     this.#anchors.set(node.anchor, { node, value, size: this.#size - before })
     return value
   }
 
-  #converted(node: Node, key: string): unknown {
+  #convertNode(node: Node, key: string): unknown {
     const { isMap, isScalar, isSeq } = this.#context.library
-    if (isScalar(node)) return this.#scalar(node, key)
-    if (isMap(node)) return this.#object(node, key)
+    if (isScalar(node)) return this.#convertScalar(node, key)
+    if (isMap(node)) return this.#convertMap(node, key)
     if (!isSeq(node)) return null
     const list = node.items.map((each) => this.convert(each, isSecretName(key) ? key : ''))
     this.#context.lines.set(list, new Map(node.items.map((each, index) => [index, this.#lineOf(each)])))
     return list
   }
 
-  #repeated(alias: Alias, key: string): unknown {
+  #resolveAlias(alias: Alias, key: string): unknown {
     const found = this.#anchors.get(alias.source)
     if (found === undefined)
-      throw this.#mistake(alias, 'a value that begins with * must be in quotes, unless it repeats one with &')
+      throw this.#errorAt(alias, 'a value that begins with * must be in quotes, unless it repeats one with &')
     this.#size += found.size
-    if (this.#size > MOST_VALUES)
-      throw this.#mistake(
+    if (this.#size > MAX_VALUES)
+      throw this.#errorAt(
         alias,
-        `its aliases (*name) repeat too much. At most ${MOST_VALUES} values are allowed`,
+        `its aliases (*name) repeat too much. At most ${MAX_VALUES} values are allowed`,
       )
-    return this.#context.library.isScalar(found.node) ? this.#scalar(found.node, key) : found.value
+    return this.#context.library.isScalar(found.node) ? this.#convertScalar(found.node, key) : found.value
   }
 
-  #scalar(node: Scalar, key: string): unknown {
+  #convertScalar(node: Scalar, key: string): unknown {
     const { value, source = '', type, tag } = node
     // A no-break space after the colon turned a key and its value into one scalar
-    if (type === 'PLAIN' && /^[\w-]+:\u00a0/.test(source)) throw this.#mistake(node, causeOf('', source))
+    if (type === 'PLAIN' && /^[\w-]+:\u00a0/.test(source))
+      throw this.#errorAt(node, describeParseError('', source))
     if (this.#isUnsafe || tag === '!unsafe') return typeof value === 'string' ? new Literal(value) : value
     if (value === null || type !== 'PLAIN' || tag !== undefined)
       return typeof value === 'object' && value ? source : value
     return this.#context.plain(source, value, key)
   }
 
-  #object(map: YAMLMap, parent: string): unknown {
+  #convertMap(map: YAMLMap, parent: string): unknown {
     const { isAlias, isScalar } = this.#context.library
     const [values, lines] = [new Map<string, unknown>(), new Map<string, number>()]
     for (const { key: written, value: node } of map.items) {
       const key = isAlias(written) ? this.#anchors.get(written.source)?.node : written
-      if (!isScalar(key)) throw this.#mistake(map, 'a value that begins with { must be in quotes')
+      if (!isScalar(key)) throw this.#errorAt(map, 'a value that begins with { must be in quotes')
       const name = key.type === 'PLAIN' ? (key.source ?? '') : String(key.value)
       const value = this.convert(node, isSecretName(parent) ? parent : name)
       if (name === '<<' && key.type === 'PLAIN') this.#merge(values, value, key)
@@ -169,14 +176,14 @@ class Converter {
         lines.set(name, this.#lineOf(key))
       }
     }
-    const made = Object.fromEntries(values)
-    this.#context.lines.set(made, lines)
-    return made
+    const object = Object.fromEntries(values)
+    this.#context.lines.set(object, lines)
+    return object
   }
 
   #merge(values: Map<string, unknown>, others: unknown, key: Node): void {
     for (const other of [others].flat()) {
-      if (!isRecord(other)) throw this.#mistake(key, '<< must be followed by an object, or a list of objects')
+      if (!isRecord(other)) throw this.#errorAt(key, '<< must be followed by an object, or a list of objects')
       for (const [name, value] of Object.entries(other)) if (!values.has(name)) values.set(name, value)
     }
   }
@@ -185,7 +192,7 @@ class Converter {
     return this.#context.lineAt(this.#context.library.isNode(node) ? node.range?.[0] : 0)
   }
 
-  #mistake(node: Node, cause: string): Error {
-    return mistake(this.#context.source, this.#lineOf(node), cause)
+  #errorAt(node: Node, cause: string): Error {
+    return inventoryError(this.#context.source, this.#lineOf(node), cause)
   }
 }

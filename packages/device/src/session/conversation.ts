@@ -1,23 +1,28 @@
 import { ConnectionLost } from '../target/errors.ts'
 import type { Behaviour } from './behaviour.ts'
-import { type Dialogue, Unanswered } from './dialogue.ts'
+import { type Dialogue, UnansweredQuestion } from './dialogue.ts'
 import type { Echoing } from './echo.ts'
-import { type End, Exchange, type ExchangeParts, LEAVING } from './exchange.ts'
+import { EXIT_COMMAND, Exchange, type ExchangeParts, type ReplyEnd } from './exchange.ts'
 import { learnPrompt } from './learn.ts'
-import { DELIVERIES, type Delivery, longestLineOf, probeOf, SHORT_LINE_BYTES } from './long-lines.ts'
+import { buildProbe, DELIVERIES, type Delivery, measureLongestLine, SHORT_LINE_BYTES } from './long-lines.ts'
 import type { Rules } from './machine.ts'
-import { leadOf, outputOf } from './output.ts'
-import { Prompts, RENEWED } from './prompts.ts'
-import { type Dialect, dialectOfPrompt, dialectOfReply, shellPrompt } from './shell-prompt.ts'
-import { Ended, type Limits, type Terminal } from './terminal.ts'
+import { extractOutput, findLeadLines } from './output.ts'
+import { CHANGED_PROMPT_SILENCE_MS, Prompts } from './prompts.ts'
+import {
+  createShellPrompt,
+  type Dialect,
+  detectDialectFromPrompt,
+  detectDialectFromReply,
+} from './shell-prompt.ts'
+import { type Limits, SessionEnded, type Terminal } from './terminal.ts'
 
 const [INTERRUPT, ERASE_LINE] = ['\x03', '\x15']
 /** The maximum number of lines in a prompt. */
-const PROMPT_LINES = 5
+const MAX_PROMPT_LINES = 5
 /** An exit status that no fragment of a probe can produce. */
-const LAST_STATUS = 77
+const SENTINEL_STATUS = 77
 
-export interface Answer {
+export interface LineResult {
   readonly text: string
   /** The exit status if a shell ran the line, or "+" if the shell is waiting for more input. */
   readonly status: number | '+' | null
@@ -48,7 +53,7 @@ export class Conversation {
   /** How long lines are delivered to the current shell, and the length up to which that has been tested. */
   longLines: { readonly delivery: Delivery; readonly bytes: number } | null = null
   readonly #options: ConversationOptions
-  readonly #shell = shellPrompt()
+  readonly #shell = createShellPrompt()
   #behaviour: Behaviour
   #echoing: Echoing = 'unknown'
   #dialect: Dialect = 'posix'
@@ -79,23 +84,23 @@ export class Conversation {
     line: string,
     rules: Rules,
     limits: Limits & { newPrompt?: boolean | undefined },
-  ): Promise<Answer> {
+  ): Promise<LineResult> {
     const { dialogue } = this.#options
     const isNew = limits.newPrompt === true || this.#behaviour.relearn.some((each) => line.search(each) >= 0)
-    const isLong = this.prompts.isShell && longestLineOf(line) > SHORT_LINE_BYTES
+    const isLong = this.prompts.isShell && measureLongestLine(line) > SHORT_LINE_BYTES
     if (isLong && this.longLines?.delivery === 'read') {
       const answer = await this.exchange(this.#shell.reader(this.#dialect), rules, limits)
       // The reader did not start, so the line editor would receive the line and truncate it
       if (answer.status !== '+') return { ...answer, status: answer.status || 1, hasFailed: true }
     }
-    const exchange = this.#exchangeOf(line, isNew ? 'soon' : null, isLong)
+    const exchange = this.#createExchange(line, isNew ? 'soon' : null, isLong)
     try {
       const end = await this.#run(exchange, rules, limits)
-      const text = this.#outputOf(line, exchange, end)
+      const text = this.#extractOutput(line, exchange, end)
       const hasFailed = dialogue.hasFailed || end === 'retyped'
       const { questions } = dialogue
       // The outer shell may be of a different kind
-      if (LEAVING.test(line)) this.longLines = null
+      if (EXIT_COMMAND.test(line)) this.longLines = null
       if (end === 'new') await this.learn(rules, limits, this.prompts.isShell ? 'shell' : 'other')
       // A rule may have changed the state
       dialogue.enter(this.mode)
@@ -108,32 +113,33 @@ export class Conversation {
         lacksCharacters,
       }
     } catch (error) {
-      return this.#lastOf(line, exchange, error)
+      return this.#resultWithoutPrompt(line, exchange, error)
     }
   }
 
   /** Probes for a way to deliver a line of this length to the shell intact, and sets `longLines`. */
-  async tryLongLines(bytes: number, rules: Rules, limits: Limits): Promise<void> {
+  async probeLongLines(bytes: number, rules: Rules, limits: Limits): Promise<void> {
     const { terminal } = this.#options
     const deliveries = this.longLines?.delivery === 'read' ? (['read'] as const) : DELIVERIES[this.#dialect]
     for (const delivery of deliveries) {
       this.longLines = { delivery, bytes }
-      if ((await this.exchange(probeOf(bytes), rules, limits)).status === 0) return
+      if ((await this.exchange(buildProbe(bytes), rules, limits)).status === 0) return
       if (delivery === 'read') continue
       // The rest of a truncated line may produce extra prompts, so a distinctive status marks the last one
-      await this.exchange(` (exit ${LAST_STATUS})`, rules, limits)
-      const isLast = () => this.#shell.read(terminal.screen.waiting)?.status === LAST_STATUS
+      await this.exchange(` (exit ${SENTINEL_STATUS})`, rules, limits)
+      const isLast = () => this.#shell.read(terminal.screen.waiting)?.status === SENTINEL_STATUS
       await terminal.until(() => (isLast() ? { value: null, quiet: 0 } : null), limits)
     }
     this.longLines = null
   }
 
   /** Builds the result of a command that was not followed by a prompt, or rethrows the error. */
-  #lastOf(line: string, exchange: Exchange, error: unknown): Answer {
-    const text = () => this.#outputOf(line, exchange, null)
-    if (error instanceof Unanswered) return { text: text(), status: null, hasFailed: true, isStuck: true }
-    if (!(error instanceof Ended)) throw error
-    if (error.isExpected || (error.failure === null && LEAVING.test(line)))
+  #resultWithoutPrompt(line: string, exchange: Exchange, error: unknown): LineResult {
+    const text = () => this.#extractOutput(line, exchange, null)
+    if (error instanceof UnansweredQuestion)
+      return { text: text(), status: null, hasFailed: true, isStuck: true }
+    if (!(error instanceof SessionEnded)) throw error
+    if (error.isExpected || (error.failure === null && EXIT_COMMAND.test(line)))
       return { text: text(), status: null }
     throw error.failure ?? new ConnectionLost('The device ended the session while a command was running')
   }
@@ -143,12 +149,12 @@ export class Conversation {
     const { terminal, dialogue, settle, isShell } = this.#options
     const { modes, logs } = this.#behaviour
     const prompt = await learnPrompt({ terminal, dialogue, modes, logs, settle }, rules, limits)
-    const lead = this.#withoutCountdown(prompt.lead)
-    this.prompts.show({ ...prompt, lead }, lead.at(-1))
+    const lead = this.#stripCountdown(prompt.lead)
+    this.prompts.record({ ...prompt, lead }, lead.at(-1))
     // The new prompt may belong to another program
     this.longLines = null
     this.#echoing = 'unknown'
-    const dialect = dialectOfPrompt(terminal.screen.head)
+    const dialect = detectDialectFromPrompt(terminal.screen.head)
     const isKnown = dialect !== null || isShell?.() === true
     if (this.prompts.mayBeShell && (isKnown || this.prompts.isLikeShell(before)))
       await this.#setPrompt(dialect ?? 'posix', rules, limits)
@@ -161,17 +167,17 @@ export class Conversation {
    */
   async #setPrompt(first: Dialect, rules: Rules, limits: Limits): Promise<void> {
     const tried = new Set<Dialect>()
-    let end: End = 'new'
+    let end: ReplyEnd = 'new'
     for (let next: Dialect = first; !tried.has(next); ) {
       tried.add(next)
-      end = await this.#run(this.#exchangeOf(this.#shell.command(next), 'late'), rules, limits)
+      end = await this.#run(this.#createExchange(this.#shell.command(next), 'late'), rules, limits)
       this.#dialect = next
       if (isShellEnd(end)) return
-      next = dialectOfReply(this.#options.terminal.screen.last(20).join('\n')) ?? 'posix'
+      next = detectDialectFromReply(this.#options.terminal.screen.last(20).join('\n')) ?? 'posix'
     }
     if (end !== 'new') return
     const { terminal, dialogue, settle } = this.#options
-    this.prompts.show(await learnPrompt({ ...this.#behaviour, terminal, dialogue, settle }, rules, limits))
+    this.prompts.record(await learnPrompt({ ...this.#behaviour, terminal, dialogue, settle }, rules, limits))
   }
 
   /** Interrupts a shell that is waiting for the rest of an incomplete command. */
@@ -181,12 +187,12 @@ export class Conversation {
     // Without its editor, zsh notices the interrupt only at the end of a line
     const isZsh = this.#dialect === 'zsh'
     terminal.type(isZsh ? `${INTERRUPT}\r` : INTERRUPT)
-    const found = { value: null, quiet: isZsh ? RENEWED : 0 }
+    const found = { value: null, quiet: isZsh ? CHANGED_PROMPT_SILENCE_MS : 0 }
     const find = (line: string) => (this.#shell.read(line) === null ? null : found)
     await dialogue.until({ line: () => terminal.screen.waiting, find }, rules, limits)
   }
 
-  #exchangeOf(line: string, newPrompt: ExchangeParts['newPrompt'], isLong = false): Exchange {
+  #createExchange(line: string, newPrompt: ExchangeParts['newPrompt'], isLong = false): Exchange {
     const { terminal, dialogue } = this.#options
     const { prompts } = this
     const inShell = this.#dialect === 'fish' ? 'first line' : 'optional'
@@ -205,54 +211,60 @@ export class Conversation {
     })
   }
 
-  async #run(exchange: Exchange, rules: Rules, limits: Limits): Promise<End> {
+  async #run(exchange: Exchange, rules: Rules, limits: Limits): Promise<ReplyEnd> {
     const end = await exchange.run(rules, limits)
     const { echo } = exchange
     if (echo.hasLetters && !this.prompts.isShell) this.#echoing = echo.start === null ? 'optional' : 'always'
     if (end === 'retyped') this.#options.terminal.type(ERASE_LINE)
     if (typeof end === 'string') return end
-    if ('shell' in end) this.prompts.showShell(end.shell)
-    else this.#showPrompt(end.prompt, this.#withoutCountdown(exchange.above))
+    if ('shell' in end) this.prompts.recordShell(end.shell)
+    else this.#recordPrompt(end.prompt, this.#stripCountdown(exchange.above))
     return end
   }
 
   /** Records a prompt. If it has changed, the lines that precede it are determined again. */
-  #showPrompt(prompt: NonNullable<Prompts['last']>, above: readonly string[]): void {
+  #recordPrompt(prompt: NonNullable<Prompts['last']>, above: readonly string[]): void {
     const { last } = this.prompts
     const isSame = prompt === last && !this.prompts.isShell
-    this.prompts.show(isSame ? prompt : { ...prompt, lead: leadOf(above, last?.lead ?? []) }, above.at(-1))
+    this.prompts.record(
+      isSame ? prompt : { ...prompt, lead: findLeadLines(above, last?.lead ?? []) },
+      above.at(-1),
+    )
   }
 
   /**
    * Removes a trial commit's countdown line. It belongs to the prompt, but appears and disappears while the
    * prompt stays the same.
    */
-  #withoutCountdown<Lines extends readonly string[]>(lines: Lines): Lines | string[] {
+  #stripCountdown<Lines extends readonly string[]>(lines: Lines): Lines | string[] {
     const { countdown } = this.#behaviour
     if (countdown === undefined) return lines
-    const at = lines.slice(-PROMPT_LINES).findLastIndex((line) => line.search(countdown) >= 0)
+    const at = lines.slice(-MAX_PROMPT_LINES).findLastIndex((line) => line.search(countdown) >= 0)
     this.hasCountdown = at >= 0
-    return at < 0 ? lines : lines.toSpliced(Math.max(0, lines.length - PROMPT_LINES) + at, 1)
+    return at < 0 ? lines : lines.toSpliced(Math.max(0, lines.length - MAX_PROMPT_LINES) + at, 1)
   }
 
   /** @param end how the reply ended, or null if no prompt followed */
-  #outputOf(command: string, exchange: Exchange, end: End | null): string {
-    const lines = this.#withoutCountdown(exchange.lines(end))
+  #extractOutput(command: string, exchange: Exchange, end: ReplyEnd | null): string {
+    const lines = this.#stripCountdown(exchange.lines(end))
     const logs = this.prompts.isShell ? [] : this.#behaviour.logs
-    if (end === null) return outputOf(lines, { command, logs })
+    if (end === null) return extractOutput(lines, { command, logs })
     const { isAnswered } = this.#options.dialogue
     // If the question read a single key, the return after that key produced an extra prompt
     const first = isAnswered ? lines.findIndex((line) => this.#shell.isIn(line)) : -1
     const [last = ''] = lines.splice(first)
     // Output without a trailing newline shares its last line with the prompt
     if (isShellEnd(end))
-      return outputOf(this.#dialect === 'fish' ? lines : [...lines, this.#shell.cut(last)], { command, logs })
+      return extractOutput(this.#dialect === 'fish' ? lines : [...lines, this.#shell.cut(last)], {
+        command,
+        logs,
+      })
     if (typeof end === 'object' && end.before !== undefined)
-      return outputOf([...lines, end.before], { command, logs })
-    return outputOf(lines, { command, logs, prompt: this.prompts.last ?? undefined, isAnswered })
+      return extractOutput([...lines, end.before], { command, logs })
+    return extractOutput(lines, { command, logs, prompt: this.prompts.last ?? undefined, isAnswered })
   }
 }
 
-function isShellEnd(end: End): end is Extract<End, { shell: unknown }> {
+function isShellEnd(end: ReplyEnd): end is Extract<ReplyEnd, { shell: unknown }> {
   return typeof end === 'object' && 'shell' in end
 }

@@ -1,16 +1,16 @@
 import { AuthenticationFailed, ConnectionLost, ConnectionRefused, Timeout } from '../target/errors.ts'
 import type { Secret } from '../target/secret.ts'
 import type { Keyring } from './keyring.ts'
-import { pagerLength, type Rule, type Rules, ruleForEvent, ruleForLine } from './machine.ts'
+import { findRuleForEvent, findRuleForLine, pagerLength, type Rule, type Rules } from './machine.ts'
 import type { Modes } from './modes.ts'
-import { Ended, type Finding, type Limits, type Terminal } from './terminal.ts'
+import { type Limits, type ScreenMatch, SessionEnded, type Terminal } from './terminal.ts'
 
-const FAILURES = { AuthenticationFailed, ConnectionLost, ConnectionRefused }
+const ERROR_CLASSES = { AuthenticationFailed, ConnectionLost, ConnectionRefused }
 /** The silence after which a question on the last line counts as complete. */
-const SETTLE = 5
+const QUESTION_SILENCE_MS = 5
 
 /** Thrown when a rule marks a question as a failure and has no answer for it. */
-export class Unanswered extends Error {}
+export class UnansweredQuestion extends Error {}
 
 export interface DialogueOptions {
   terminal: Terminal
@@ -21,12 +21,12 @@ export interface DialogueOptions {
 }
 
 /** The condition that a dialogue waits for. */
-export interface Looker<T> {
+export interface WaitCondition<T> {
   /** Returns the last line, or null while nothing on the screen can be a reply. */
   line(): string | null
-  find(line: string): Finding<T> | null
+  find(line: string): ScreenMatch<T> | null
   /** Returns the minimum silence in ms before the last line is acted on. */
-  least?(): number
+  minSilence?(): number
 }
 
 /** Answers the device's questions according to rules, until an awaited condition is met. */
@@ -40,7 +40,7 @@ export class Dialogue {
   modes: Modes
   #state = 'connecting'
   /** The rules with `wait` that have already fired, and so need not wait again. */
-  readonly #confirmed = new Set<Rule>()
+  readonly #firedRules = new Set<Rule>()
   readonly #options: DialogueOptions
 
   constructor(options: DialogueOptions) {
@@ -72,63 +72,66 @@ export class Dialogue {
   }
 
   /** Prepares for a mode's prompt. During a login, this enters the state `learning`. */
-  expect(): void {
+  expectPrompt(): void {
     if (!this.modes.has(this.#state)) this.enter('learning')
   }
 
   /** Answers questions until `looker` finds a value, and resolves to that value. */
-  async until<T>(looker: Looker<T>, rules: Rules, limits: Limits): Promise<T> {
+  async until<T>(looker: WaitCondition<T>, rules: Rules, limits: Limits): Promise<T> {
     let silences = 0
     for (;;)
       try {
-        const found = await this.#options.terminal.until(() => this.#look(looker, rules), limits)
+        const found = await this.#options.terminal.until(() => this.#inspect(looker, rules), limits)
         if ('value' in found) return found.value
         silences = 0
-        await this.#follow(found.rule, found.line, rules)
+        await this.#applyRule(found.rule, found.line, rules)
       } catch (error) {
-        const rule = this.#ruleFor(error, rules)
+        const rule = this.#findRuleForError(error, rules)
         if (rule === null || (error instanceof Timeout && ++silences > (rule.times ?? 1))) throw error
-        await this.#follow(rule, looker.line() ?? '', rules)
-        if (error instanceof Ended) throw new Ended(null, true)
+        await this.#applyRule(rule, looker.line() ?? '', rules)
+        if (error instanceof SessionEnded) throw new SessionEnded(null, true)
       }
   }
 
-  #look<T>(looker: Looker<T>, rules: Rules): Finding<{ rule: Rule; line: string } | { value: T }> | null {
+  #inspect<T>(
+    looker: WaitCondition<T>,
+    rules: Rules,
+  ): ScreenMatch<{ rule: Rule; line: string } | { value: T }> | null {
     const line = looker.line()
     if (line === null) return null
-    const least = looker.least?.() ?? 0
-    const rule = line.trim() === '' ? null : ruleForLine(this.state, line, rules)
+    const least = looker.minSilence?.() ?? 0
+    const rule = line.trim() === '' ? null : findRuleForLine(this.state, line, rules)
     // Do not answer a pager twice: the rest of its line may arrive after its key was sent
     if (rule !== null && !(isKey(rule.send) && this.#options.terminal.screen.hasPager)) {
-      const wait = this.#confirmed.has(rule) ? 0 : (rule.wait ?? 0)
-      return { value: { rule, line }, quiet: Math.max(SETTLE, wait, least) }
+      const wait = this.#firedRules.has(rule) ? 0 : (rule.wait ?? 0)
+      return { value: { rule, line }, quiet: Math.max(QUESTION_SILENCE_MS, wait, least) }
     }
     const found = looker.find(line)
     return found && { value: { value: found.value }, quiet: found.quiet && Math.max(found.quiet, least) }
   }
 
-  #ruleFor(error: unknown, rules: Rules): Rule | null {
-    if (error instanceof Timeout) return ruleForEvent(this.state, 'silence', rules)
-    return error instanceof Ended ? ruleForEvent(this.state, 'end', rules) : null
+  #findRuleForError(error: unknown, rules: Rules): Rule | null {
+    if (error instanceof Timeout) return findRuleForEvent(this.state, 'silence', rules)
+    return error instanceof SessionEnded ? findRuleForEvent(this.state, 'end', rules) : null
   }
 
-  async #follow(rule: Rule, line: string, rules: Rules): Promise<void> {
-    await this.#act(rule, line)
+  async #applyRule(rule: Rule, line: string, rules: Rules): Promise<void> {
+    await this.#runAction(rule, line)
     const { to } = rule
     if (to === undefined) return
-    if (this.modes.has(to)) return this.expect()
+    if (this.modes.has(to)) return this.expectPrompt()
     this.enter(to)
-    const next = ruleForEvent(to, `entered ${to}`, rules)
-    if (next !== null) await this.#act(next, line)
+    const next = findRuleForEvent(to, `entered ${to}`, rules)
+    if (next !== null) await this.#runAction(next, line)
   }
 
-  async #act(rule: Rule, line: string): Promise<void> {
+  async #runAction(rule: Rule, line: string): Promise<void> {
     const { send, fail } = rule
     if (fail !== undefined && fail !== 'CommandFailed')
-      throw new FAILURES[fail](`The device said: ${line.trim()}`)
+      throw new ERROR_CLASSES[fail](`The device said: ${line.trim()}`)
     this.hasFailed ||= fail !== undefined
-    if (fail !== undefined && send === undefined) throw new Unanswered(line)
-    if (rule.wait !== undefined) this.#confirmed.add(rule)
+    if (fail !== undefined && send === undefined) throw new UnansweredQuestion(line)
+    if (rule.wait !== undefined) this.#firedRules.add(rule)
     await this.#send(rule, line)
   }
 
@@ -139,12 +142,12 @@ export class Dialogue {
     if (rule.hide) this.hidden.push(screen.count)
     // A pager's line is removed from the output, but a program's question stays
     if (isKey(rule.send) && line === screen.waiting) screen.removePager(pagerLength(rule, line))
-    else screen.pass()
+    else screen.markAnswered()
     if (!isKey(rule.send)) this.questions.push(line)
-    if (sending !== undefined) terminal.type(await this.#textOf(sending))
+    if (sending !== undefined) terminal.type(await this.#resolveInput(sending))
   }
 
-  async #textOf(sending: string | { key: string } | { secret: string } | Secret): Promise<string> {
+  async #resolveInput(sending: string | { key: string } | { secret: string } | Secret): Promise<string> {
     if (typeof sending === 'string') return `${sending}\r`
     if ('key' in sending) return sending.key
     const { keyring } = this.#options

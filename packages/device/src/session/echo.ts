@@ -1,22 +1,22 @@
-import { beforeLog, isLog } from './logs.ts'
+import { isLog, textBeforeLog } from './logs.ts'
 import type { Watcher } from './screen.ts'
 
 /**
  * Characters that are ignored in comparisons. Terminals add spaces where they wrap a line, and render
  * non-ASCII characters in different ways.
  */
-const UNSURE = /[^!-~]/g
+const IGNORED_CHARACTERS = /[^!-~]/g
 const NOT_ASCII = /\P{ASCII}/gu
 /** Matches the end of a prompt that is redisplayed before the echo. */
 const PROMPT_END = /[>#$%\]:)]$/
 /** Matches the visible part of a horizontally scrolled line, where a marker replaces the hidden part. */
-const SCROLLED = /[$<]([^$<]{8,})$|[>#\]]([^$>#]{8,})[$>]$/
+const SCROLLED_LINE = /[$<]([^$<]{8,})$|[>#\]]([^$>#]{8,})[$>]$/
 /** A longer line cannot be an echo, even if it was redrawn after every character. */
-const LONGEST = 262_144
+const MAX_ECHO_LENGTH = 262_144
 /** A line that begins with this many characters of a long command is its echo. */
-const TELLING_LETTERS = 100
+const IDENTIFYING_LENGTH = 100
 /** The maximum row width of a line editor that wraps an echo. */
-const WIDEST_ROW = 1000
+const MAX_ROW_WIDTH = 1000
 
 /**
  * What is known about the peer's echo. After a device has echoed once, its echo is `always` awaited. A
@@ -34,7 +34,7 @@ export class Echo {
   /** The index of the line after the first typed line's echo; null until that echo is complete. */
   start: number | null = null
   /** The indexes of the lines that echo the remaining typed lines. */
-  readonly further: Set<number> = new Set()
+  readonly furtherLines: Set<number> = new Set()
   /** Whether the echo lacks the typed line's non-ASCII characters. */
   lacksCharacters = false
   readonly #typed: readonly string[]
@@ -54,7 +54,7 @@ export class Echo {
     options: { logs?: readonly RegExp[]; echoing?: Echoing; isLong?: boolean } = {},
   ) {
     this.#lines = typed.split('\r')
-    this.#typed = this.#lines.map(lettersOf)
+    this.#typed = this.#lines.map(visibleLetters)
     this.#logs = options.logs ?? []
     this.#echoing = options.echoing ?? 'unknown'
     this.#isLong = options.isLong ?? false
@@ -72,11 +72,11 @@ export class Echo {
 
   readonly watch: Watcher = (shown, written, index) => {
     const letters = this.#typed[this.#next]
-    if (letters === undefined || (shown.length > LONGEST && !this.#isLong)) return
+    if (letters === undefined || (shown.length > MAX_ECHO_LENGTH && !this.#isLong)) return
     const before = this.#found
     const isFirst = this.#echoing === 'first line' && index === 0
-    const isEnd = isFirst || this.#ends(letters, shown, written)
-    if (this.start !== null && (isEnd || this.#found > before)) this.further.add(index)
+    const isEnd = isFirst || this.#completesEcho(letters, shown, written)
+    if (this.start !== null && (isEnd || this.#found > before)) this.furtherLines.add(index)
     if (!isEnd) return
     this.lacksCharacters ||= lacksCharacters(shown, this.#lines[this.#next] ?? '')
     const isDoubtful = !isFirst && before === 0 && written !== null && isGarbled(shown, written, letters)
@@ -86,35 +86,35 @@ export class Echo {
   }
 
   /** Returns whether this line completes the echo. A partial echo is added to the count. */
-  #ends(letters: string, shown: string, written: string | null): boolean {
-    const line = lettersOf(shown)
+  #completesEcho(letters: string, shown: string, written: string | null): boolean {
+    const line = visibleLetters(shown)
     const rest = letters.slice(this.#found)
     const before = line.endsWith(letters) ? line.slice(0, line.length - letters.length) : null
     if (before === '' || (before !== null && PROMPT_END.test(before))) return true
     if (letters === '' || line === '') return false
     // A log message without a trailing newline may precede the echo
-    if (beforeLog(shown, this.#logs) !== null)
+    if (textBeforeLog(shown, this.#logs) !== null)
       return line.endsWith(rest) && (this.#found > 0 || rest.length > 3)
     const common = commonLength(line, rest)
     // A terminal drops parts of a long echo if it cannot send them fast enough
-    const isWrapped = common === line.length && common <= WIDEST_ROW
-    if (this.#isLong && common >= TELLING_LETTERS && !isWrapped) return true
-    const isInterrupted = common > 0 && isLog(behind(shown, common), this.#logs)
-    if (common === line.length || isInterrupted) return this.#count(common, letters)
+    const isWrapped = common === line.length && common <= MAX_ROW_WIDTH
+    if (this.#isLong && common >= IDENTIFYING_LENGTH && !isWrapped) return true
+    const isInterrupted = common > 0 && isLog(textAfter(shown, common), this.#logs)
+    if (common === line.length || isInterrupted) return this.#advance(common, letters)
     if (written !== null)
-      return isScrolled(line, letters) || this.#count(foundIn(lettersOf(written), rest), letters)
-    if (this.#found > 0) return foundIn(line, rest) === rest.length && line.length <= rest.length + 2
+      return isScrolled(line, letters) || this.#advance(countInOrder(visibleLetters(written), rest), letters)
+    if (this.#found > 0) return countInOrder(line, rest) === rest.length && line.length <= rest.length + 2
     return isScrolled(line, letters) || (this.#echoing === 'always' && isAltered(line, letters, common))
   }
 
-  #count(found: number, letters: string): boolean {
+  #advance(found: number, letters: string): boolean {
     this.#found += found
     return this.#found >= letters.length
   }
 }
 
-function lettersOf(text: string): string {
-  return text.replace(UNSURE, '').toLowerCase()
+function visibleLetters(text: string): string {
+  return text.replace(IGNORED_CHARACTERS, '').toLowerCase()
 }
 
 function lacksCharacters(shown: string, typed: string): boolean {
@@ -129,14 +129,14 @@ function commonLength(one: string, other: string): number {
 }
 
 /** Returns the rest of a line after its first `count` visible characters. */
-function behind(line: string, count: number): string {
+function textAfter(line: string, count: number): string {
   let at = 0
-  for (let seen = 0; seen < count; at++) seen += lettersOf(line[at] ?? '!').length
+  for (let seen = 0; seen < count; at++) seen += visibleLetters(line[at] ?? '!').length
   return line.slice(at).trimStart()
 }
 
 /** Returns how many of the leading `letters` occur in the line in order. */
-function foundIn(line: string, letters: string): number {
+function countInOrder(line: string, letters: string): number {
   let found = 0
   for (let at = 0; at < line.length && found < letters.length; at++) if (line[at] === letters[found]) found++
   return found
@@ -147,17 +147,17 @@ function foundIn(line: string, letters: string): number {
  * a line proves that the device received the command, but it may contain output, so it is kept.
  */
 function isGarbled(shown: string, written: string, letters: string): boolean {
-  const all = lettersOf(written)
-  return !lettersOf(shown).endsWith(letters) && !all.includes(letters) && !/[$<*]/.test(all)
+  const all = visibleLetters(written)
+  return !visibleLetters(shown).endsWith(letters) && !all.includes(letters) && !/[$<*]/.test(all)
 }
 
 function isScrolled(line: string, letters: string): boolean {
-  const [, end, start] = SCROLLED.exec(line.slice(-1000)) ?? []
+  const [, end, start] = SCROLLED_LINE.exec(line.slice(-1000)) ?? []
   return (end !== undefined && letters.endsWith(end)) || (start !== undefined && letters.startsWith(start))
 }
 
 /** Returns whether the line is the command with its words completed or a password masked. */
 function isAltered(line: string, letters: string, common: number): boolean {
   if (common < Math.min(2, letters.length)) return false
-  return line[common] === '*' || foundIn(line, letters) === letters.length
+  return line[common] === '*' || countInOrder(line, letters) === letters.length
 }

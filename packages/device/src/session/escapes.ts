@@ -3,14 +3,14 @@ const ESCAPE = '\x1b'
  * Matches an escape sequence. For `ESC [` sequences, the groups capture the parameters and the final
  * character.
  */
-export const SEQUENCE: string = [
+export const ESCAPE_SEQUENCE: string = [
   String.raw`${ESCAPE}\[([0-?]*)[ -/]*([@-~])`,
   String.raw`${ESCAPE}\][^\x07${ESCAPE}]*(?:\x07|${ESCAPE}\\)`,
   `${ESCAPE}[()*+#%][0-~]`,
   // Excludes "_", because our shell prompt starts with it and may follow output that ends with ESC
   String.raw`${ESCAPE}[0-Z\\^\x60a-~]`,
 ].join('|')
-const INVISIBLE = new RegExp(String.raw`${SEQUENCE}|[\x00\x07]`, 'g')
+const INVISIBLE = new RegExp(String.raw`${ESCAPE_SEQUENCE}|[\x00\x07]`, 'g')
 /** Matches an incomplete sequence at the end of the text. */
 const UNFINISHED = new RegExp(
   String.raw`${ESCAPE}(?:\][^\x07${ESCAPE}]*${ESCAPE}?|\[[0-?]*[ -/]*|[()*+#%])?$`,
@@ -18,7 +18,7 @@ const UNFINISHED = new RegExp(
 /** Next line, index, and insert line: ProCurve switches send them instead of a line feed. */
 const LINE_BREAK = new RegExp(String.raw`^${ESCAPE}(?:[DE]|\[\d*[EL])$`)
 /** A longer incomplete sequence is treated as text. */
-const LONGEST = 4096
+const MAX_SEQUENCE_LENGTH = 4096
 
 /** Returns whether an escape sequence starts a new line. */
 export function isLineBreak(sequence: string): boolean {
@@ -26,13 +26,13 @@ export function isLineBreak(sequence: string): boolean {
 }
 
 /** Removes escape sequences. Those that begin a new line become line breaks. */
-export function clean(text: string): string {
+export function stripEscapes(text: string): string {
   return text.replace(INVISIBLE, (sequence) => (isLineBreak(sequence) ? '\r\n' : ''))
 }
 
 /** Returns the index of a trailing incomplete escape sequence, or the length of the text if there is none. */
-export function unfinishedAt(text: string): number {
-  const end = text.slice(-LONGEST)
+export function findUnfinishedEscape(text: string): number {
+  const end = text.slice(-MAX_SEQUENCE_LENGTH)
   const at = end.includes(ESCAPE) ? end.search(UNFINISHED) : -1
   return at < 0 ? text.length : text.length - end.length + at
 }

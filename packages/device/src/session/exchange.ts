@@ -1,21 +1,21 @@
 import type { Dialogue } from './dialogue.ts'
 import { Echo, type Echoing } from './echo.ts'
-import { UNLIKELY } from './learn.ts'
-import { type LastLine, lastLineOf } from './logs.ts'
+import { UNLIKELY_PROMPT_SILENCE_MS } from './learn.ts'
+import { findLastLine, type LastLine } from './logs.ts'
 import type { Rules } from './machine.ts'
 import { endsLikePrompt } from './prompt.ts'
-import { type Found, type Prompts, RENEWED, UNSURE } from './prompts.ts'
+import { AMBIGUOUS_SILENCE_MS, CHANGED_PROMPT_SILENCE_MS, type PromptMatch, type Prompts } from './prompts.ts'
 import type { ShellPrompt, ShellState } from './shell-prompt.ts'
-import type { Finding, Limits, Terminal } from './terminal.ts'
+import type { Limits, ScreenMatch, Terminal } from './terminal.ts'
 
 /** Matches commands after which the peer is expected to end the session. */
-export const LEAVING: RegExp = /^\s*(exit|logout|quit|logoff|bye)(?![\w-])/
+export const EXIT_COMMAND: RegExp = /^\s*(exit|logout|quit|logoff|bye)(?![\w-])/
 
 /**
  * How a reply ends: with our shell prompt, with a device's prompt, with a `new` prompt that must be learned,
  * or with the refused line `retyped` after the prompt.
  */
-export type End = { shell: ShellState } | Found | 'new' | 'retyped'
+export type ReplyEnd = { shell: ShellState } | PromptMatch | 'new' | 'retyped'
 
 export interface ExchangeParts {
   readonly terminal: Terminal
@@ -50,24 +50,24 @@ export class Exchange {
   }
 
   /** Types the line, and waits for the end of its reply. */
-  run(rules: Rules, limits: Limits): Promise<End> {
+  run(rules: Rules, limits: Limits): Promise<ReplyEnd> {
     const { terminal, dialogue, isLong } = this.#parts
     terminal.screen.clear(this.echo.watch)
     terminal.type(`${this.#typed}\r`, { isLong })
     const looker = {
-      line: () => this.#line(),
-      find: (line: string) => this.#find(line),
-      least: () => this.#least(),
+      line: () => this.#lastLine(),
+      find: (line: string) => this.#findEnd(line),
+      minSilence: () => this.#minSilence(),
     }
     return dialogue.until(looker, rules, limits)
   }
 
   /** Returns the lines after the echo, up to and including the line of the prompt. */
-  lines(end: End | null): string[] {
+  lines(end: ReplyEnd | null): string[] {
     const { terminal, dialogue } = this.#parts
     const start = this.echo.start ?? 0
     const all = terminal.screen.lines.slice(start, end === null ? undefined : this.#last.index + 1)
-    const omitted = new Set([...this.echo.further, ...dialogue.hidden])
+    const omitted = new Set([...this.echo.furtherLines, ...dialogue.hidden])
     if (omitted.size === 0) return all
     return all.filter((_, index) => !omitted.has(start + index) || index === all.length - 1)
   }
@@ -81,10 +81,10 @@ export class Exchange {
   }
 
   /** Returns the last line, or null while nothing on the screen can be a reply. */
-  #line(): string | null {
+  #lastLine(): string | null {
     const { terminal, shell, logs, echoing, prompts } = this.#parts
     const { screen } = terminal
-    this.#last = lastLineOf(screen, prompts.isShell ? [] : logs)
+    this.#last = findLastLine(screen, prompts.isShell ? [] : logs)
     if (this.echo.start !== null) return this.#last.index >= this.echo.start ? this.#last.text : null
     if (echoing === 'first line') return null
     if (shell.read(screen.waiting) !== null) return this.#last.text
@@ -96,22 +96,26 @@ export class Exchange {
    * Returns the minimum silence to wait for. Until the echo has arrived, a prompt or question may belong to
    * an earlier command.
    */
-  #least(): number {
+  #minSilence(): number {
     const { echoing } = this.#parts
     if (this.echo.isComplete || echoing === 'optional' || !this.echo.hasLetters) return 0
-    return UNSURE
+    return AMBIGUOUS_SILENCE_MS
   }
 
-  #find(line: string): Finding<End> | null {
+  #findEnd(line: string): ScreenMatch<ReplyEnd> | null {
     const { shell, prompts, newPrompt } = this.#parts
     const state = shell.read(line)
     if (state !== null) return { value: { shell: state }, quiet: this.#quietAfterShellPrompt() }
     if (line.trim() === '') return null
-    if (this.#isRetyped(line)) return { value: 'retyped', quiet: UNSURE }
-    if (newPrompt === 'soon') return { value: 'new', quiet: endsLikePrompt(line) ? RENEWED : UNLIKELY }
-    const found = prompts.find(line, this.#typed, LEAVING.test(this.#typed))
+    if (this.#isRetyped(line)) return { value: 'retyped', quiet: AMBIGUOUS_SILENCE_MS }
+    if (newPrompt === 'soon')
+      return {
+        value: 'new',
+        quiet: endsLikePrompt(line) ? CHANGED_PROMPT_SILENCE_MS : UNLIKELY_PROMPT_SILENCE_MS,
+      }
+    const found = prompts.find(line, this.#typed, EXIT_COMMAND.test(this.#typed))
     if (found !== null) return { value: found, quiet: found.quiet }
-    return newPrompt === 'late' && endsLikePrompt(line) ? { value: 'new', quiet: UNSURE } : null
+    return newPrompt === 'late' && endsLikePrompt(line) ? { value: 'new', quiet: AMBIGUOUS_SILENCE_MS } : null
   }
 
   /**
@@ -121,8 +125,9 @@ export class Exchange {
   #quietAfterShellPrompt(): number {
     const { terminal, dialogue, echoing } = this.#parts
     const isFish = echoing === 'first line'
-    if (isFish && terminal.screen.last(10).some((line) => line.startsWith('fish: '))) return UNSURE
-    return dialogue.isAnswered ? RENEWED : 0
+    if (isFish && terminal.screen.last(10).some((line) => line.startsWith('fish: ')))
+      return AMBIGUOUS_SILENCE_MS
+    return dialogue.isAnswered ? CHANGED_PROMPT_SILENCE_MS : 0
   }
 
   #isRetyped(line: string): boolean {

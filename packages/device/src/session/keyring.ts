@@ -15,7 +15,7 @@ export class Keyring {
    * The names of secrets that a transcript contains as placeholders. A placeholder is sent if the real secret
    * is missing.
    */
-  standIns: readonly string[] = []
+  placeholders: readonly string[] = []
 
   /** @param owner the user and host that the secrets belong to, for error messages */
   constructor(secrets: Readonly<Record<string, Secret>>, owner: string, redactor: Redactor) {
@@ -41,10 +41,10 @@ export class Keyring {
   }
 
   has(name: string): boolean {
-    return this.#own(name) !== undefined || this.standIns.includes(name)
+    return this.#lookUp(name) !== undefined || this.placeholders.includes(name)
   }
 
-  #own(name: string): Secret | undefined {
+  #lookUp(name: string): Secret | undefined {
     return Object.hasOwn(this.#secrets, name) ? this.#secrets[name] : undefined
   }
 
@@ -63,7 +63,7 @@ export class Keyring {
    */
   async lend(name: string): Promise<string> {
     const what = `${name} of ${this.#owner}`
-    const secret = this.#own(name) ?? (this.has(name) ? secretOf(`<${name}>`) : undefined)
+    const secret = this.#lookUp(name) ?? (this.has(name) ? secretOf(`<${name}>`) : undefined)
     if (secret === undefined) {
       const place = name === 'password' ? 'password' : `secrets.${name}`
       throw new SecretMissing(`The device asks for the ${what}, and none was given. Set ${place}.`)

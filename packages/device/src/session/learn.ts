@@ -2,22 +2,22 @@
 
 import { PromptNotFound } from '../target/errors.ts'
 import type { Dialogue } from './dialogue.ts'
-import { beforeLog, lastLineOf } from './logs.ts'
+import { findLastLine, textBeforeLog } from './logs.ts'
 import type { Rules } from './machine.ts'
 import type { Modes } from './modes.ts'
-import { endsLikePrompt, isQuestion, type Prompt, promptOf, type Sample } from './prompt.ts'
-import type { Finding, Limits, Terminal } from './terminal.ts'
+import { derivePrompt, endsLikePrompt, isQuestion, type Prompt, type Sample } from './prompt.ts'
+import type { Limits, ScreenMatch, Terminal } from './terminal.ts'
 
 /** The silence after which a line counts as a prompt even though it does not end like one. */
-export const UNLIKELY = 100
-const ATTEMPTS = 4
+export const UNLIKELY_PROMPT_SILENCE_MS = 100
+const MAX_ATTEMPTS = 4
 /** Matches the message of an idle console, which prints nothing more until return is pressed. */
-const ASLEEP =
+const IDLE_CONSOLE =
   /\bpress (the )?<?(return|enter)>?( key)? to (get started|activate|begin|continue|start)\b[^\n]*\s*$/i
 /** The silence that distinguishes an idle console from a line of a login banner. */
-const SLEEP = 500
+const IDLE_CONSOLE_SILENCE_MS = 500
 
-export interface Learner {
+export interface LearnOptions {
   terminal: Terminal
   dialogue: Dialogue
   modes: Modes
@@ -27,24 +27,25 @@ export interface Learner {
 
 /** Sends returns until the device shows the same prompt twice in a row. */
 export async function learnPrompt(
-  { terminal, dialogue, modes, logs, settle }: Learner,
+  { terminal, dialogue, modes, logs, settle }: LearnOptions,
   rules: Rules,
   limits: Limits,
 ): Promise<Prompt> {
   const { screen } = terminal
   const isLogin = !modes.has(dialogue.state)
-  const find = (line: string): Finding<Sample | 'asleep'> | null => {
-    if (isLogin && line.trim() === '' && ASLEEP.test(screen.above.slice(-8).join('\n')))
-      return { value: 'asleep', quiet: SLEEP }
-    if (line.trim() === '' || (isLogin && isQuestion(line) && modes.of(line, null) === null)) return null
-    const quiet = endsLikePrompt(line) ? settle : UNLIKELY
+  const find = (line: string): ScreenMatch<Sample | 'asleep'> | null => {
+    if (isLogin && line.trim() === '' && IDLE_CONSOLE.test(screen.above.slice(-8).join('\n')))
+      return { value: 'asleep', quiet: IDLE_CONSOLE_SILENCE_MS }
+    if (line.trim() === '' || (isLogin && isQuestion(line) && modes.identify(line, null) === null))
+      return null
+    const quiet = endsLikePrompt(line) ? settle : UNLIKELY_PROMPT_SILENCE_MS
     const { above } = screen
     // If a log message intervened, the preceding lines may not belong to the prompt
-    const before = above.some((each) => beforeLog(each, logs) !== null) ? [] : above
+    const before = above.some((each) => textBeforeLog(each, logs) !== null) ? [] : above
     return { value: { line, before }, quiet }
   }
   const line = (): string => {
-    const { text, index } = lastLineOf(screen, logs)
+    const { text, index } = findLastLine(screen, logs)
     // A banner line followed by a log message is not a prompt, unless it ends like one
     return index === screen.count || /[>#$\]] ?$/.test(text) ? text : ''
   }
@@ -57,12 +58,12 @@ export async function learnPrompt(
   }
 
   let first = await sample()
-  dialogue.expect()
-  for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+  dialogue.expectPrompt()
+  for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
     screen.clear()
     terminal.type('\r')
     const second = await sample()
-    const prompt = promptOf(first, second)
+    const prompt = derivePrompt(first, second)
     if (prompt !== null) return prompt
     first = second
   }

@@ -3,8 +3,8 @@ import type { Conversation } from './conversation.ts'
 import {
   isWholeCommand,
   LineTooLong,
-  longestLineOf,
   MAX_LINE_BYTES,
+  measureLongestLine,
   SHORT_LINE_BYTES,
   TERMINAL_LINE_BYTES,
 } from './long-lines.ts'
@@ -21,7 +21,7 @@ export async function checkLines(
   command: string,
   { hasModes, rules, limits }: { hasModes: boolean; rules: Rules; limits: Limits },
 ): Promise<void> {
-  const bytes = longestLineOf(command)
+  const bytes = measureLongestLine(command)
   if (bytes <= SHORT_LINE_BYTES) return
   if (bytes > MAX_LINE_BYTES) throw new LineTooLong(bytes, `and the limit is ${MAX_LINE_BYTES}`)
   if (!conversation.prompts.isShell) {
@@ -30,7 +30,7 @@ export async function checkLines(
     throw new LineTooLong(bytes, `but a terminal may cut it after ${TERMINAL_LINE_BYTES}`)
   }
   if (bytes > (conversation.longLines?.bytes ?? 0))
-    await conversation.tryLongLines(bytes, rules, { ...limits, maxOutput: undefined })
+    await conversation.probeLongLines(bytes, rules, { ...limits, maxOutput: undefined })
   if (conversation.longLines === null) throw new LineTooLong(bytes, 'and this shell would cut it')
   const lines = command.split(/[\r\n]/)
   if (conversation.longLines.delivery === 'prompt' || lines.length === 1) return

@@ -1,16 +1,16 @@
 import { StoredText } from './stored-text.ts'
 
 /** The width of the widest terminal, which limits cursor movement to the right. */
-const WIDEST = 1000
+const MAX_COLUMNS = 1000
 /** How far the cursor can move back. The limit keeps the processing time linear in the line's length. */
-const REACH = 16_384
+const MAX_CURSOR_REACH = 16_384
 
 /** The line that contains the cursor. It has no right margin, so a long line is never wrapped. */
 export class Line {
   /** All text written to the line in order of arrival, if any was overwritten. Otherwise null. */
   written: string | null = null
   /** The start of the line, which the cursor can no longer reach. */
-  #fixed: StoredText | null = null
+  #frozen: StoredText | null = null
   #text = ''
   #column = 0
   /**
@@ -19,7 +19,7 @@ export class Line {
    */
   #margin = 0
   /** The text before this column has been answered. */
-  #passed = 0
+  #answeredEnd = 0
   /** The columns of an answered pager, until the device erases it. */
   #pager: { start: number; end: number } | null = null
 
@@ -36,7 +36,7 @@ export class Line {
    * a part at the right margin.
    */
   get waiting(): string {
-    return this.#text.slice(this.#passed, this.#column > this.#passed ? this.#column : undefined)
+    return this.#text.slice(this.#answeredEnd, this.#column > this.#answeredEnd ? this.#column : undefined)
   }
 
   /** The text before the cursor, or null if the cursor is at either end of the line. */
@@ -49,19 +49,19 @@ export class Line {
     const pager = this.#pager
     const text = pager === null ? this.#text : this.#text.slice(0, pager.start) + this.#text.slice(pager.end)
     // In an edited line, trailing spaces only erase earlier text
-    return (this.#fixed?.pieces.join('') ?? '') + (this.written === null ? text : text.trimEnd())
+    return (this.#frozen?.pieces.join('') ?? '') + (this.written === null ? text : text.trimEnd())
   }
 
   write(text: string): void {
     if (this.#column < this.#text.length) this.#beginEdit()
-    if (this.written !== null && this.written.length < 4 * REACH) this.written += text
+    if (this.written !== null && this.written.length < 4 * MAX_CURSOR_REACH) this.written += text
     if (this.#column === this.#text.length) this.#text += text
     else {
       const before = this.#text.slice(0, this.#column).padEnd(this.#column)
       this.#text = before + text + this.#text.slice(this.#column + text.length)
     }
     this.#column += text.length
-    if (this.#column > 2 * REACH) this.#fix()
+    if (this.#column > 2 * MAX_CURSOR_REACH) this.#freezeStart()
   }
 
   carriageReturn(): void {
@@ -69,7 +69,7 @@ export class Line {
   }
 
   moveBy(columns: number): void {
-    this.#column = Math.max(0, Math.min(this.#column + columns, Math.max(WIDEST, this.#text.length)))
+    this.#column = Math.max(0, Math.min(this.#column + columns, Math.max(MAX_COLUMNS, this.#text.length)))
   }
 
   moveTo(column: number): void {
@@ -86,20 +86,20 @@ export class Line {
     const rest = part === 'before' ? this.#text.slice(this.#column + 1) : ''
     const kept = this.#text.slice(0, start)
     this.#text = rest === '' ? kept : kept.padEnd(this.#column + 1) + rest
-    this.#passed = Math.min(this.#passed, start)
+    this.#answeredEnd = Math.min(this.#answeredEnd, start)
   }
 
   /** Marks the text so far as answered. It stays in the line, but is no longer `waiting`. */
-  pass(): void {
-    this.#passed = this.#text.length
+  markAnswered(): void {
+    this.#answeredEnd = this.#text.length
   }
 
   /** Marks the last `length` characters of `waiting` as a pager. */
   removePager(length: number): void {
-    const start = this.#passed + this.waiting.length - length
+    const start = this.#answeredEnd + this.waiting.length - length
     this.#margin = this.#text.slice(0, start).trim() === '' ? 0 : start
     this.#pager = { start: this.#margin, end: this.#text.length }
-    this.pass()
+    this.markAnswered()
   }
 
   #beginEdit(): void {
@@ -110,23 +110,23 @@ export class Line {
       this.#column = Math.min(this.#column, this.#pager.start)
       this.#pager = null
     }
-    this.#passed = Math.min(this.#passed, this.#column)
+    this.#answeredEnd = Math.min(this.#answeredEnd, this.#column)
   }
 
-  #fix(): void {
+  #freezeStart(): void {
     if (this.#pager !== null) {
       const { start, end } = this.#pager
       this.#text = this.#text.slice(0, start) + this.#text.slice(end)
       this.#column -= end - start
       this.#pager = null
     }
-    const reach = Math.max(0, this.#column - REACH)
+    const reach = Math.max(0, this.#column - MAX_CURSOR_REACH)
     const length = /[\udc00-\udfff]/.test(this.#text[reach] ?? '') ? reach + 1 : reach
-    this.#fixed ??= new StoredText()
-    this.#fixed.append(this.#text.slice(0, length))
+    this.#frozen ??= new StoredText()
+    this.#frozen.append(this.#text.slice(0, length))
     this.#text = this.#text.slice(length)
     this.#column -= length
     this.#margin = 0
-    this.#passed = 0
+    this.#answeredEnd = 0
   }
 }

@@ -4,13 +4,13 @@
 import type { Screen } from './screen.ts'
 
 /** The number of characters at the start of a line that are matched. */
-const SIGHT = 512
+const MAX_MATCH_LENGTH = 512
 /** Matches a prompt that is followed by a log message on the same line. */
-const PROMPT = /^[^#>\]]{0,100}[#>\]] ?/
+const LEADING_PROMPT = /^[^#>\]]{0,100}[#>\]] ?/
 /** If the output has more log messages than this, the command is assumed to have requested them. */
-const FEW = 10
+const MAX_INTERLEAVED_LOGS = 10
 /** Matches commands that show or search stored text, for which log messages are the output. */
-const STORED =
+const STORED_TEXT_COMMAND =
   /log|\b(more|type|cat|zcat|less|head|tail|e?grep|file|show-tech|tech\S*|diag\S*|debug\S*|trace\S*|hist\S*|event\S*|alarm\S*|crash\S*|\S*dump|context|archive|\S*buffer|messages|report)\b|\w:\S|\.txt\b|\| *(i|b|s|match)/i
 
 /** The line at which a device may be waiting for input. */
@@ -22,7 +22,7 @@ export interface LastLine {
 
 /** Returns whether a line is an unsolicited log message. */
 export function isLog(line: string, logs: readonly RegExp[]): boolean {
-  const start = line.slice(0, SIGHT)
+  const start = line.slice(0, MAX_MATCH_LENGTH)
   return logs.some((each) => start.search(each) >= 0)
 }
 
@@ -30,24 +30,24 @@ export function isLog(line: string, logs: readonly RegExp[]): boolean {
  * Returns the text before a log message on its line, which is empty or a prompt. Returns null if the line has
  * no message.
  */
-export function beforeLog(line: string, logs: readonly RegExp[]): string | null {
+export function textBeforeLog(line: string, logs: readonly RegExp[]): string | null {
   if (logs.length === 0) return null
   if (isLog(line, logs)) return ''
-  const prompt = PROMPT.exec(line)?.[0]
+  const prompt = LEADING_PROMPT.exec(line)?.[0]
   return prompt !== undefined && isLog(line.slice(prompt.length), logs) ? prompt : null
 }
 
 /** Returns the last line of the screen, skipping any complete or partial log messages after it. */
-export function lastLineOf(screen: Screen, logs: readonly RegExp[]): LastLine {
+export function findLastLine(screen: Screen, logs: readonly RegExp[]): LastLine {
   const { waiting, count } = screen
   const last = { text: waiting, index: count }
-  if (waiting !== '' && beforeLog(waiting, logs) === null) return last
+  if (waiting !== '' && textBeforeLog(waiting, logs) === null) return last
   const all = [...screen.above, waiting]
   let hasLog = false
   for (let back = 0; back < all.length; back++) {
     const line = all[all.length - 1 - back] ?? ''
     if (line.trim() === '') continue
-    const before = beforeLog(line, logs)
+    const before = textBeforeLog(line, logs)
     if (before === null) return hasLog ? { text: line, index: count - back } : last
     if (before !== '') return { text: before, index: count - back }
     hasLog = true
@@ -56,15 +56,15 @@ export function lastLineOf(screen: Screen, logs: readonly RegExp[]): LastLine {
 }
 
 /** Removes interleaved log messages from output, including the empty line that precedes each. */
-export function withoutLogs(
+export function removeLogs(
   output: readonly string[],
   command: string,
   logs: readonly RegExp[],
 ): readonly string[] {
-  if (logs.length === 0 || STORED.test(command)) return output
+  if (logs.length === 0 || STORED_TEXT_COMMAND.test(command)) return output
   const found = new Set<number>()
   for (const [index, line] of output.entries())
-    if (isLog(line, logs) && found.add(index).size > FEW) return output
+    if (isLog(line, logs) && found.add(index).size > MAX_INTERLEAVED_LOGS) return output
   if (found.size === 0) return output
   return output.filter((line, index) => !found.has(index) && !(line === '' && found.has(index + 1)))
 }

@@ -46,30 +46,30 @@ export class LineTooLong extends Error {
 }
 
 /** Returns the length in bytes of the longest line in a text. */
-export function longestLineOf(text: string): number {
+export function measureLongestLine(text: string): number {
   return text.split(/[\r\n]/).reduce((most, line) => Math.max(most, Buffer.byteLength(line)), 0)
 }
 
 /**
  * Matches syntax that may continue a command on the next line. Simple quoted strings must be removed first.
  */
-const CONTINUING =
+const CONTINUATION =
   /['"(){}#]|<<|[|&] *$|(^|[;&|!])\s{0,200}(if|for|while|until|case|select|switch|begin|function|and|or|not|time)(?![^\s;])/
 
 /**
  * Returns whether a line is certainly a complete command. Only such a line can be read and run on its own.
  */
 export function isWholeCommand(line: string): boolean {
-  return !/[\\`]|\$[({]/.test(line) && !CONTINUING.test(line.replace(/'[^']*'|"[^"]*"/g, 'x'))
+  return !/[\\`]|\$[({]/.test(line) && !CONTINUATION.test(line.replace(/'[^']*'|"[^"]*"/g, 'x'))
 }
 
 /** Splits long lines into pieces by inserting Ctrl-D. */
-export function inPieces(text: string): string {
+export function splitIntoPieces(text: string): string {
   return text.replace(PIECE, '$&\x04')
 }
 
 /** Builds a command of this length that has no effect, and fails if any part of it is lost. */
-export function probeOf(bytes: number): string {
+export function buildProbe(bytes: number): string {
   const word = 'x'.repeat(Math.ceil((bytes - ' test !  != '.length) / 2))
   return ` test ! ${word} != ${word}`
 }

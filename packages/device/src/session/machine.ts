@@ -51,32 +51,32 @@ export interface Rule {
 export type Rules = readonly (readonly Rule[])[]
 
 /** The number of characters at the end of a line that are matched. Devices can send lines of any length. */
-const SIGHT = 512
+const MAX_MATCH_LENGTH = 512
 
 /** Returns the rule that matches the last line in a state, or null. */
-export function ruleForLine(state: string, line: string, rules: Rules): Rule | null {
-  const end = line.slice(-SIGHT)
-  return ruleFor(state, rules, ({ when }) => when instanceof RegExp && end.search(when) >= 0)
+export function findRuleForLine(state: string, line: string, rules: Rules): Rule | null {
+  const end = line.slice(-MAX_MATCH_LENGTH)
+  return findRule(state, rules, ({ when }) => when instanceof RegExp && end.search(when) >= 0)
 }
 
 /** Returns the length of the pager that a rule has matched at the end of a line. */
 export function pagerLength({ when }: Rule, line: string): number {
-  const end = line.slice(-SIGHT)
+  const end = line.slice(-MAX_MATCH_LENGTH)
   const pager = when instanceof RegExp ? end.match(when)?.groups?.pager : undefined
   return pager === undefined ? line.length : end.length - end.lastIndexOf(pager)
 }
 
 /** Returns the rule for an event in a state, or null. */
-export function ruleForEvent(state: string, event: Event, rules: Rules): Rule | null {
-  return ruleFor(state, rules, ({ when }) => when === event)
+export function findRuleForEvent(state: string, event: Event, rules: Rules): Rule | null {
+  return findRule(state, rules, ({ when }) => when === event)
 }
 
 /** Finds the first matching rule. Within each list, rules that name the state take precedence. */
-function ruleFor(state: string, rules: Rules, isMeant: (rule: Rule) => boolean): Rule | null {
-  for (const place of rules) {
+function findRule(state: string, rules: Rules, matches: (rule: Rule) => boolean): Rule | null {
+  for (const list of rules) {
     const found =
-      place.find((rule) => isIn(rule, state) && isMeant(rule)) ??
-      place.find((rule) => rule.in === undefined && isMeant(rule))
+      list.find((rule) => isIn(rule, state) && matches(rule)) ??
+      list.find((rule) => rule.in === undefined && matches(rule))
     if (found !== undefined) return found
   }
   return null

@@ -1,4 +1,4 @@
-import { quote } from '../common/text.ts'
+import { escapeRegExp } from '../common/text.ts'
 
 /**
  * A mode of a device's command line. It is recognised by its prompt, even if it was entered by a command that
@@ -30,29 +30,29 @@ export interface Step {
 }
 
 /** A step, and the mode that it leads to. */
-export interface Way extends Step {
+export interface Transition extends Step {
   readonly to: string
 }
 
 /** The default pattern for a device's name, used unless the device has shown a name with other characters. */
-const NAME = '[\\w.@-]+'
+const DEFAULT_NAME_PATTERN = '[\\w.@-]+'
 /** Devices truncate long names in some prompts, but keep at least this many characters. */
-const CUT = 12
+const MIN_TRUNCATED_NAME_LENGTH = 12
 /** The number of characters of a name that are compared. */
-const LONGEST = 64
+const MAX_NAME_LENGTH = 64
 /** The number of names for which compiled patterns are cached. All devices of a driver share the cache. */
-const MAX_KEPT = 1000
+const MAX_CACHED_NAMES = 1000
 
 /** The modes of a driver, as a graph. */
 export class Modes {
   readonly #modes: ReadonlyMap<string, Mode>
-  readonly #stepsWithSecret: readonly (Way & { from: string })[]
-  readonly #kept = new Map<string, readonly (readonly [mode: string, pattern: RegExp])[]>()
+  readonly #stepsWithSecret: readonly (Transition & { from: string })[]
+  readonly #patternCache = new Map<string, readonly (readonly [mode: string, pattern: RegExp])[]>()
 
   constructor(modes: Readonly<Record<string, Mode>> = {}) {
     this.#modes = new Map(Object.entries(modes))
     this.#stepsWithSecret = this.names
-      .flatMap((from) => this.#waysFrom(from).map((way) => ({ ...way, from })))
+      .flatMap((from) => this.#transitionsFrom(from).map((transition) => ({ ...transition, from })))
       .filter(({ secret }) => secret !== undefined)
   }
 
@@ -85,9 +85,11 @@ export class Modes {
    *
    * @param above the line above the prompt
    */
-  of(prompt: string, known: string | null, above = ''): { mode: string; name: string | null } | null {
-    for (const name of known === null ? [NAME, '\\S+'] : [beginning(known), NAME]) {
-      const found = this.#matches(prompt, name)
+  identify(prompt: string, known: string | null, above = ''): { mode: string; name: string | null } | null {
+    for (const name of known === null
+      ? [DEFAULT_NAME_PATTERN, '\\S+']
+      : [truncatedNamePattern(known), DEFAULT_NAME_PATTERN]) {
+      const found = this.#findMatches(prompt, name)
       const test = ({ mode }: { mode: string }) => this.#modes.get(mode)?.above?.test(above)
       const best = found.find((each) => test(each) === true) ?? found.find((each) => test(each) === undefined)
       if (best !== undefined) return { mode: best.mode, name: best.match.groups?.name ?? known }
@@ -96,39 +98,41 @@ export class Modes {
   }
 
   /** Returns whether a line is a mode's prompt with the given device name. */
-  knows(line: string, name: string | null): boolean {
-    return name !== null && this.#matches(line, beginning(name)).length > 0
+  isPromptWithName(line: string, name: string | null): boolean {
+    return name !== null && this.#findMatches(line, truncatedNamePattern(name)).length > 0
   }
 
   /** Returns whether a line is a mode's prompt with any name, and has no other word before it. */
   isPrompt(line: string): boolean {
-    return this.#matches(line, NAME).some(
+    return this.#findMatches(line, DEFAULT_NAME_PATTERN).some(
       ({ match }) => !/[\s<]/.test(line.slice(0, match.index)) && line[0] !== ' ',
     )
   }
 
-  #matches(prompt: string, name: string): { mode: string; match: RegExpExecArray }[] {
-    return this.#patterns(name).flatMap(([mode, pattern]) => {
+  #findMatches(prompt: string, name: string): { mode: string; match: RegExpExecArray }[] {
+    return this.#compilePatterns(name).flatMap(([mode, pattern]) => {
       const match = pattern.exec(prompt.trim())
       return match === null ? [] : [{ mode, match }]
     })
   }
 
   /** Returns the prompt patterns of all modes, with `name` substituted for `%h`. */
-  #patterns(name: string): readonly (readonly [mode: string, pattern: RegExp])[] {
-    const kept = this.#kept.get(name)
-    if (kept !== undefined) return kept
-    const made = [...this.#modes].map(([mode, { prompt }]) => [mode, patternOf(prompt, name)] as const)
-    if (this.#kept.size >= MAX_KEPT) this.#kept.clear()
-    this.#kept.set(name, made)
-    return made
+  #compilePatterns(name: string): readonly (readonly [mode: string, pattern: RegExp])[] {
+    const cached = this.#patternCache.get(name)
+    if (cached !== undefined) return cached
+    const patterns = [...this.#modes].map(
+      ([mode, { prompt }]) => [mode, compilePrompt(prompt, name)] as const,
+    )
+    if (this.#patternCache.size >= MAX_CACHED_NAMES) this.#patternCache.clear()
+    this.#patternCache.set(name, patterns)
+    return patterns
   }
 
   /**
    * Returns the name of the secret for a step that the user typed as a command, even if abbreviated, as in
    * `en`.
    */
-  secretOf(command: string): string | null {
+  findSecretName(command: string): string | null {
     const typed = command.trim()
     const isStep = ({ send, from }: { send: string; from: string }) =>
       send === typed || (typed.length > 1 && send.startsWith(typed) && !this.isShell(from))
@@ -136,18 +140,19 @@ export class Modes {
   }
 
   /** Returns the shortest path between two modes, or null if there is none. */
-  path(from: string, to: string): readonly Way[] | null {
-    const paths = new Map<string, readonly Way[]>([[from, []]])
+  findPath(from: string, to: string): readonly Transition[] | null {
+    const paths = new Map<string, readonly Transition[]>([[from, []]])
     // Iterating over a Map also visits the entries added during the loop
     for (const [mode, path] of paths) {
       if (mode === to) return path
-      for (const way of this.#waysFrom(mode)) if (!paths.has(way.to)) paths.set(way.to, [...path, way])
+      for (const transition of this.#transitionsFrom(mode))
+        if (!paths.has(transition.to)) paths.set(transition.to, [...path, transition])
     }
     return null
   }
 
   /** Explains why a mode cannot be reached, and what to do. */
-  adviceFor(from: string, to: string): string {
+  explainUnreachable(from: string, to: string): string {
     const mode = JSON.stringify(to)
     if (this.names.length === 0)
       return `The mode ${mode} cannot be entered, because the driver has no modes. Set the driver for this kind of device`
@@ -157,24 +162,24 @@ export class Modes {
     return `The driver has no way from the mode ${from} to ${to}`
   }
 
-  #waysFrom(mode: string): readonly Way[] {
+  #transitionsFrom(mode: string): readonly Transition[] {
     return Object.entries(this.#modes.get(mode)?.to ?? {}).map(([to, step]) =>
       typeof step === 'string' ? { to, send: step } : { to, ...step },
     )
   }
 }
 
-function patternOf(prompt: string | RegExp, name: string): RegExp {
-  const source = typeof prompt === 'string' ? `${quote(prompt.trim())}$` : prompt.source
+function compilePrompt(prompt: string | RegExp, name: string): RegExp {
+  const source = typeof prompt === 'string' ? `${escapeRegExp(prompt.trim())}$` : prompt.source
   const flags = typeof prompt === 'string' ? '' : prompt.flags
   return new RegExp(source.replace('%h', `(?<![\\w.@-])(?<name>${name})`), flags)
 }
 
 /** Returns a pattern that matches a name, even if it is truncated. */
-function beginning(name: string): string {
-  const rest = [...name.slice(CUT, LONGEST)].reduceRight(
-    (inner, letter) => `(?:${quote(letter)}${inner})?`,
-    name.length > LONGEST ? '\\S*' : '',
+function truncatedNamePattern(name: string): string {
+  const rest = [...name.slice(MIN_TRUNCATED_NAME_LENGTH, MAX_NAME_LENGTH)].reduceRight(
+    (inner, letter) => `(?:${escapeRegExp(letter)}${inner})?`,
+    name.length > MAX_NAME_LENGTH ? '\\S*' : '',
   )
-  return quote(name.slice(0, CUT)) + rest
+  return escapeRegExp(name.slice(0, MIN_TRUNCATED_NAME_LENGTH)) + rest
 }

@@ -6,27 +6,31 @@ import type { Listener, Transport } from './transport.ts'
  * Wraps a transport so that an observer sees everything that is typed and received. Data is recorded first:
  * if recording fails, a line is not sent, and received data is not delivered.
  */
-export function observed(transport: Transport, observer: Observer, notes: readonly string[] = []): Transport {
-  let isOurs = false
-  let isOver = false
+export function observeTransport(
+  transport: Transport,
+  observer: Observer,
+  notes: readonly string[] = [],
+): Transport {
+  let isClosedLocally = false
+  let hasEnded = false
   let isAsked = true
   const end = (failure: DeviceError | null): DeviceError | null => {
-    if (isOver) return failure
-    isOver = true
-    const problem = failureOf(() => observer.ended(!isOurs))
+    if (hasEnded) return failure
+    hasEnded = true
+    const problem = catchFailure(() => observer.ended(!isClosedLocally))
     observer.state('closed')
     return failure ?? problem
   }
   const spy = (listener: Listener): Listener => ({
     data(bytes) {
-      if (isOver) return
-      const failure = failureOf(() => observer.received(bytes, isAsked))
+      if (hasEnded) return
+      const failure = catchFailure(() => observer.received(bytes, isAsked))
       if (failure === null) return listener.data(bytes)
       listener.end(end(failure))
       void transport.close()
     },
     end(failure) {
-      if (!isOver) listener.end(end(failure))
+      if (!hasEnded) listener.end(end(failure))
     },
   })
   return {
@@ -36,7 +40,7 @@ export function observed(transport: Transport, observer: Observer, notes: readon
         observer.begin()
         await transport.open(spy(listener), signal)
       } catch (error) {
-        isOurs = true
+        isClosedLocally = true
         end(null)
         throw error
       }
@@ -46,7 +50,7 @@ export function observed(transport: Transport, observer: Observer, notes: readon
       transport.write(text, options)
     },
     close() {
-      isOurs = true
+      isClosedLocally = true
       return transport.close()
     },
     keepAlive(isNeeded) {
@@ -56,7 +60,7 @@ export function observed(transport: Transport, observer: Observer, notes: readon
   }
 }
 
-function failureOf(work: () => void): DeviceError | null {
+function catchFailure(work: () => void): DeviceError | null {
   try {
     work()
     return null

@@ -1,19 +1,19 @@
 import { StringDecoder } from 'node:string_decoder'
-import { clean, unfinishedAt } from './escapes.ts'
+import { findUnfinishedEscape, stripEscapes } from './escapes.ts'
 import { Recorder } from './recorder.ts'
-import { Redaction, Redactor } from './redact.ts'
-import { markIn } from './shell-prompt.ts'
+import { Redactor, StreamRedactor } from './redact.ts'
+import { findMark } from './shell-prompt.ts'
 
 /** The events of a device: session state changes, and received text. */
 export type Topic = 'state' | 'output'
 export type Listener = (text: string) => void
 
 /** Matches our shell prompt, which contains the exit status. Listeners see a plain `$ ` instead. */
-const PROMPT = /_<mark>:[\d:+]+> /g
-const PROMPT_BEGUN = /_(?:<mark>(?::[\d:+]*>?)?)?$/
+const SHELL_PROMPT = /_<mark>:[\d:+]+> /g
+const PARTIAL_SHELL_PROMPT = /_(?:<mark>(?::[\d:+]*>?)?)?$/
 
-interface Entry {
-  readonly tell: Listener
+interface Subscription {
+  readonly listener: Listener
   /**
    * Whether the listener has thrown. Only its first error is emitted as a warning, and the session is not
    * affected.
@@ -27,18 +27,18 @@ export class Observer {
   title: string
   readonly #user: string | null
   readonly #redactor: Redactor
-  readonly #listeners: Readonly<Record<Topic, Set<Entry>>> = {
+  readonly #listeners: Readonly<Record<Topic, Set<Subscription>>> = {
     state: new Set(),
     output: new Set(),
   }
   #recorder: Recorder | null = null
   #decoder = new StringDecoder('utf8')
-  #redaction: Redaction
+  #redaction: StreamRedactor
   /**
    * Replaces the random mark in our shell prompt. It differs in each session, which would prevent a replay.
    */
   #marks = new Redactor()
-  #markRedaction = new Redaction(this.#marks)
+  #markRedaction = new StreamRedactor(this.#marks)
   /** An incomplete escape sequence or prompt, held back until the rest arrives. */
   #rest = ''
   #isAsked = true
@@ -51,7 +51,7 @@ export class Observer {
     this.title = title
     this.#user = user
     this.#redactor = redactor
-    this.#redaction = new Redaction(redactor)
+    this.#redaction = new StreamRedactor(redactor)
   }
 
   on(topic: Topic, listener: Listener): () => void {
@@ -59,7 +59,7 @@ export class Observer {
       throw new TypeError(`There is no event ${JSON.stringify(topic)}, only 'state' and 'output'`)
     if (typeof listener !== 'function')
       throw new TypeError(`The listener is ${typeof listener}, not a function`)
-    const entry: Entry = { tell: listener, hasFailed: false }
+    const entry: Subscription = { listener: listener, hasFailed: false }
     this.#listeners[topic].add(entry)
     return () => {
       this.#listeners[topic].delete(entry)
@@ -78,13 +78,13 @@ export class Observer {
   }
 
   state(text: string): void {
-    this.#tell('state', text)
+    this.#emit('state', text)
   }
 
   begin(): void {
     this.#decoder = new StringDecoder('utf8')
     this.#marks = new Redactor()
-    this.#markRedaction = new Redaction(this.#marks)
+    this.#markRedaction = new StreamRedactor(this.#marks)
     this.#recorder?.begin(this.title)
   }
 
@@ -94,12 +94,12 @@ export class Observer {
     const text = this.#decoder.write(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength))
     if (isAsked !== this.#isAsked) this.#flush()
     this.#isAsked = isAsked
-    this.#show(this.#markRedaction.push(this.#redaction.push(text)))
+    this.#publish(this.#markRedaction.push(this.#redaction.push(text)))
   }
 
   typed(text: string): void {
     this.#flush()
-    const mark = markIn(text)
+    const mark = findMark(text)
     if (mark !== null) this.#marks.add(mark, 'mark')
     const isUser = text === `${this.#user}\r`
     this.#recorder?.typed(isUser ? '<user>\r' : this.#marks.hide(this.#redactor.hide(text)))
@@ -116,24 +116,24 @@ export class Observer {
   }
 
   #flush(): void {
-    this.#show(this.#markRedaction.push(this.#redaction.flush()) + this.#markRedaction.flush())
+    this.#publish(this.#markRedaction.push(this.#redaction.flush()) + this.#markRedaction.flush())
   }
 
-  #show(text: string): void {
+  #publish(text: string): void {
     if (text === '') return
     this.#recorder?.received(text, this.#isAsked)
     const all = this.#rest + text
-    const prompt = all.search(PROMPT_BEGUN)
-    const end = Math.min(unfinishedAt(all), prompt < 0 ? all.length : prompt)
+    const prompt = all.search(PARTIAL_SHELL_PROMPT)
+    const end = Math.min(findUnfinishedEscape(all), prompt < 0 ? all.length : prompt)
     this.#rest = all.slice(end)
-    const shown = clean(all.slice(0, end)).replace(PROMPT, '$ ')
-    if (shown !== '') this.#tell('output', shown)
+    const shown = stripEscapes(all.slice(0, end)).replace(SHELL_PROMPT, '$ ')
+    if (shown !== '') this.#emit('output', shown)
   }
 
-  #tell(topic: Topic, text: string): void {
+  #emit(topic: Topic, text: string): void {
     // The promise also catches rejections from async listeners
     for (const each of [...this.#listeners[topic]])
-      new Promise((resolve) => resolve(each.tell(text))).catch((error: unknown) => {
+      new Promise((resolve) => resolve(each.listener(text))).catch((error: unknown) => {
         if (!each.hasFailed) process.emitWarning(error instanceof Error ? error : String(error))
         each.hasFailed = true
       })

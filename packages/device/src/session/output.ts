@@ -1,10 +1,10 @@
-import { beforeLog, withoutLogs } from './logs.ts'
+import { removeLogs, textBeforeLog } from './logs.ts'
 
 /**
  * Matches the context line that some devices print above a prompt: `[edit]`, `{master:0}[edit]` or
  * `*(ex)[/configure]`.
  */
-const PLACE = /^[*!]*(\{[^{}]*\}|\([^()]*\)|\[[^[\]]*\]){1,4}$/
+const CONTEXT_LINE = /^[*!]*(\{[^{}]*\}|\([^()]*\)|\[[^[\]]*\]){1,4}$/
 
 export interface OutputOptions {
   command: string
@@ -20,48 +20,49 @@ export interface OutputOptions {
 }
 
 /** Builds a command's output from the lines between the echo and the prompt. */
-export function outputOf(lines: readonly string[], options: OutputOptions): string {
+export function extractOutput(lines: readonly string[], options: OutputOptions): string {
   const { command, logs, prompt } = options
-  const output = prompt === undefined ? lines : withoutLead(beforeFirstPrompt(lines, options), prompt.lead)
-  return withoutLogs(output, command, logs).join('\n').replace(/\n$/, '')
+  const output =
+    prompt === undefined ? lines : stripLeadLines(stripRepeatedPrompts(lines, options), prompt.lead)
+  return removeLogs(output, command, logs).join('\n').replace(/\n$/, '')
 }
 
 /**
  * Removes repeated prompts from the end. A device repeats its prompt after a log message, and after a surplus
  * return.
  */
-function beforeFirstPrompt(lines: readonly string[], options: OutputOptions): readonly string[] {
+function stripRepeatedPrompts(lines: readonly string[], options: OutputOptions): readonly string[] {
   const { logs, prompt, isAnswered = false } = options
   let end = lines.length
   let isRepeated = isAnswered
   for (let at = lines.length - 1; at >= 0; at--) {
     const line = lines[at] ?? ''
-    const before = beforeLog(line, logs)
+    const before = textBeforeLog(line, logs)
     isRepeated ||= before !== null
     const text = (before ?? line).trim()
     if (isRepeated && text === prompt?.text.trim()) end = at
-    else if (text !== '' && !isPlace(text)) break
+    else if (text !== '' && !isContextLine(text)) break
   }
   return end === lines.length ? lines : lines.slice(0, end)
 }
 
 /** Returns whether a line shows the current position in the configuration hierarchy. */
-export function isPlace(line: string): boolean {
-  return PLACE.test(line)
+export function isContextLine(line: string): boolean {
+  return CONTEXT_LINE.test(line)
 }
 
 /**
  * Returns the lines that belong to a changed prompt: the `known` ones if they recur, or else any context
  * lines.
  */
-export function leadOf(before: readonly string[], known: readonly string[]): readonly string[] {
-  if (known.length > 0 && withoutLead(before, known).length < before.length)
+export function findLeadLines(before: readonly string[], known: readonly string[]): readonly string[] {
+  if (known.length > 0 && stripLeadLines(before, known).length < before.length)
     return before.slice(-known.length)
-  return before.slice(before.findLastIndex((line) => !isPlace(line)) + 1)
+  return before.slice(before.findLastIndex((line) => !isContextLine(line)) + 1)
 }
 
 /** Masks digits, because a prompt line may contain a clock. */
-function withoutDigits(line: string): string {
+function maskDigits(line: string): string {
   return line.replace(/\d+/g, '0')
 }
 
@@ -69,11 +70,11 @@ function withoutDigits(line: string): string {
  * Removes the lines that belong to the prompt. Context lines match each other, because they change with the
  * mode and position.
  */
-function withoutLead(output: readonly string[], lead: readonly string[]): readonly string[] {
+function stripLeadLines(output: readonly string[], lead: readonly string[]): readonly string[] {
   const start = output.length - lead.length
   const isSame = (line: string, index: number) => {
     const found = output[start + index] ?? ''
-    return withoutDigits(found) === withoutDigits(line) || (isPlace(found) && isPlace(line))
+    return maskDigits(found) === maskDigits(line) || (isContextLine(found) && isContextLine(line))
   }
   return lead.length > 0 && start >= 0 && lead.every(isSame) ? output.slice(0, start) : output
 }

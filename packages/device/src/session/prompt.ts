@@ -1,9 +1,9 @@
-import { quote } from '../common/text.ts'
+import { escapeRegExp } from '../common/text.ts'
 
 /** Matches the end of a prompt. Questions with the same ending are distinguished by their words. */
-const END = /[>#$%\]:)] ?$/
+const PROMPT_END = /[>#$%\]:)] ?$/
 /** Matches the end of a mode's prompt. It excludes ":" and ")", which also end questions. */
-const NEW_END = /[>#$%\]] ?$/
+const MODE_PROMPT_END = /[>#$%\]] ?$/
 
 /** A prompt that a device has shown at least twice. */
 export interface Prompt {
@@ -25,30 +25,30 @@ export interface Sample {
  * Matches prompts that end like questions: "Command:", or a single word that looks like a host name, such as
  * `sw1:`.
  */
-const NAMED =
+const QUESTION_LIKE_PROMPT =
   /^(?!.*(pass|code|otp|pin|token|user|login|factor|challenge))(\S*[\d@~]\S*|command|cmd|cli)[:?] *$/i
 
 /** Returns whether a line is a question. During a login, sending a return would answer it. */
 export function isQuestion(line: string): boolean {
-  if (NAMED.test(line)) return false
+  if (QUESTION_LIKE_PROMPT.test(line)) return false
   return /[:?] *$|[([](y|yes|n|no)\/(y|yes|n|no)\b[^)\]]*[)\]] *$/i.test(line)
 }
 
 export function endsLikePrompt(line: string): boolean {
-  return END.test(line)
+  return PROMPT_END.test(line)
 }
 
 /**
  * Derives a prompt from two samples, or returns null if they differ too much. Digits may differ, as in a
  * clock or counter.
  */
-export function promptOf(first: Sample, second: Sample): Prompt | null {
-  const pattern = common(first.line, second.line)
+export function derivePrompt(first: Sample, second: Sample): Prompt | null {
+  const pattern = commonPattern(first.line, second.line)
   if (pattern === null) return null
   return {
     text: second.line,
     pattern: new RegExp(`^${pattern}$`),
-    name: nameOf(second.line),
+    name: longestWord(second.line),
     lead: second.before.filter((_, index) => index > 0 || second.before[0] !== ''),
   }
 }
@@ -65,9 +65,9 @@ export function outputBefore({ name, pattern }: Prompt, line: string): string | 
 }
 
 /** Derives the prompt of another mode from a single sample. */
-export function renewed(prompt: Prompt, line: string, kind?: 'renamed'): Prompt {
-  const pattern = quote(line).replace(/\d+/g, '\\d+')
-  const name = kind === 'renamed' ? nameOf(line) : prompt.name
+export function deriveModePrompt(prompt: Prompt, line: string, kind?: 'renamed'): Prompt {
+  const pattern = escapeRegExp(line).replace(/\d+/g, '\\d+')
+  const name = kind === 'renamed' ? longestWord(line) : prompt.name
   return { ...prompt, name, text: line, pattern: new RegExp(`^${pattern}$`) }
 }
 
@@ -77,8 +77,8 @@ export function renewed(prompt: Prompt, line: string, kind?: 'renamed'): Prompt 
  * command.
  */
 export function isRenamed({ text }: Prompt, line: string, command: string): boolean {
-  const frame = (prompt: string) => `${/^\W*/.exec(prompt)?.[0]}${NEW_END.exec(prompt)?.[0]}`
-  if (!NEW_END.test(line) || line.includes('?') || frame(line) !== frame(text)) return false
+  const frame = (prompt: string) => `${/^\W*/.exec(prompt)?.[0]}${MODE_PROMPT_END.exec(prompt)?.[0]}`
+  if (!MODE_PROMPT_END.test(line) || line.includes('?') || frame(line) !== frame(text)) return false
   const first = (prompt: string) => /^\W*[\w.@-]{2,}[ :]/.exec(prompt)?.[0]
   if (first(line) !== undefined && first(line) === first(text)) return true
   const words = line.match(/[\w.-]{2,}/g) ?? []
@@ -91,30 +91,30 @@ export function isRenamed({ text }: Prompt, line: string, command: string): bool
  * name, and at most one word after it. So `r1(config)#` is a prompt, but `r1 will be reloaded [confirm]` is a
  * question.
  */
-export function isRenewed(prompt: Prompt, line: string): boolean {
-  if (!NEW_END.test(line) || line.includes('?')) return false
+export function isOtherModePrompt(prompt: Prompt, line: string): boolean {
+  if (!MODE_PROMPT_END.test(line) || line.includes('?')) return false
   if (prompt.name === null) return /^\S{1,40} ?$/.test(line)
   const at = line.indexOf(prompt.name.slice(0, 12))
   if (at < 0) return /^[~/]\S{0,80} ?$/.test(line)
   const before = line.slice(0, at).match(/[a-z]{2,}/gi) ?? []
-  const behind = line.slice(at).trim().split(/ +/).slice(1)
+  const after = line.slice(at).trim().split(/ +/).slice(1)
   return (
     before.every((word) => prompt.text.includes(word)) &&
-    behind.filter((word) => /[a-z]{2}/i.test(word)).length <= 1
+    after.filter((word) => /[a-z]{2}/i.test(word)).length <= 1
   )
 }
 
-function common(first: string, second: string): string | null {
+function commonPattern(first: string, second: string): string | null {
   const [one, other] = [first.split(/(\d+)/), second.split(/(\d+)/)]
   if (one.length !== other.length) return null
   const parts = one.map((part, index) => {
-    if (part === other[index]) return quote(part)
+    if (part === other[index]) return escapeRegExp(part)
     return index % 2 === 1 ? '\\d+' : null
   })
   return parts.includes(null) ? null : parts.join('')
 }
 
-function nameOf(line: string): string | null {
+function longestWord(line: string): string | null {
   const words = line.match(/[\w.@-]{2,}/g) ?? []
   return words.reduce<string | null>(
     (longest, word) => (word.length > (longest?.length ?? 0) ? word : longest),

@@ -1,18 +1,25 @@
 import type { Modes } from './modes.ts'
-import { isPlace } from './output.ts'
-import { endsLikePrompt, isRenamed, isRenewed, outputBefore, type Prompt, renewed } from './prompt.ts'
+import { isContextLine } from './output.ts'
+import {
+  deriveModePrompt,
+  endsLikePrompt,
+  isOtherModePrompt,
+  isRenamed,
+  outputBefore,
+  type Prompt,
+} from './prompt.ts'
 import { isLikeShell, type ShellState } from './shell-prompt.ts'
 
 /** The silence after which a changed prompt is accepted. */
-export const RENEWED = 50
+export const CHANGED_PROMPT_SILENCE_MS = 50
 /** The silence after which a prompt at the end of an output line is accepted. */
-const BEHIND = 100
+const INLINE_PROMPT_SILENCE_MS = 100
 /** The silence required for a line that could also be output, or the reply to an earlier command. */
-export const UNSURE = 300
-const LONGEST = 4096
+export const AMBIGUOUS_SILENCE_MS = 300
+const MAX_PROMPT_LENGTH = 4096
 
 /** A possible prompt, which is accepted if nothing follows it for `quiet` ms. */
-export interface Found {
+export interface PromptMatch {
   readonly prompt: Prompt
   readonly quiet: number
   /** The output that precedes the prompt on the same line. */
@@ -29,12 +36,12 @@ export class Prompts {
   isShell = false
   last: Prompt | null = null
   /** The line above the prompt, such as `[edit system]`, or an empty string if the device prints none. */
-  place = ''
+  contextLine = ''
   #modes: Modes
   #sign = '$'
   readonly #settle: number
   /** The non-shell prompts seen so far, to which `exit` may return. */
-  readonly #outside = new Map<string, Prompt>()
+  readonly #nonShellPrompts = new Map<string, Prompt>()
 
   /** @param settle the silence in ms that ends a reply */
   constructor(modes: Modes, settle: number) {
@@ -44,33 +51,33 @@ export class Prompts {
 
   /** The prompt with the line above it. For a shell, it is `#` for root and `$` for other users. */
   get text(): string {
-    return this.isShell ? this.#sign : `${this.place}\n${this.last?.text ?? ''}`.trim()
+    return this.isShell ? this.#sign : `${this.contextLine}\n${this.last?.text ?? ''}`.trim()
   }
 
   /** Switches to another driver's modes. */
   use(modes: Modes): void {
     this.#modes = modes
-    if (this.isShell) this.#enter(modes.of(this.#sign, null)?.mode ?? null)
-    else if (this.last !== null) this.show({ ...this.last }, this.place)
+    if (this.isShell) this.#enter(modes.identify(this.#sign, null)?.mode ?? null)
+    else if (this.last !== null) this.record({ ...this.last }, this.contextLine)
   }
 
   /** Records a prompt that was learned or that followed a command, with the line above it. */
-  show(prompt: Prompt, above = ''): void {
-    const place = isPlace(above) ? above : ''
-    if (prompt === this.last && place === this.place && !this.isShell) return
-    const found = this.#modes.of(prompt.text, this.last?.name ?? null, place)
+  record(prompt: Prompt, above = ''): void {
+    const contextLine = isContextLine(above) ? above : ''
+    if (prompt === this.last && contextLine === this.contextLine && !this.isShell) return
+    const found = this.#modes.identify(prompt.text, this.last?.name ?? null, contextLine)
     this.last = { ...prompt, name: found?.name ?? prompt.name }
-    this.place = place
+    this.contextLine = contextLine
     this.isShell = false
-    this.#outside.set(prompt.text, this.last)
+    this.#nonShellPrompts.set(prompt.text, this.last)
     this.#enter(found?.mode ?? null)
   }
 
   /** Records our shell prompt, which shows whether the user is root. */
-  showShell({ sign }: ShellState): void {
+  recordShell({ sign }: ShellState): void {
     this.isShell = true
     this.#sign = sign
-    this.#enter(this.#modes.of(sign, null)?.mode ?? null)
+    this.#enter(this.#modes.identify(sign, null)?.mode ?? null)
   }
 
   /** `false` if the driver knows that the last prompt belongs to a mode without a shell. */
@@ -89,27 +96,28 @@ export class Prompts {
   }
 
   /** Returns the prompt that a line equals or ends with, or null. */
-  find(line: string, command: string, isLeaving: boolean): Found | null {
+  find(line: string, command: string, isLeaving: boolean): PromptMatch | null {
     if (this.isShell) {
       const outside = isLeaving
-        ? [...this.#outside.values()].find(({ pattern }) => pattern.test(line))
+        ? [...this.#nonShellPrompts.values()].find(({ pattern }) => pattern.test(line))
         : undefined
-      return outside === undefined ? null : { prompt: outside, quiet: RENEWED }
+      return outside === undefined ? null : { prompt: outside, quiet: CHANGED_PROMPT_SILENCE_MS }
     }
     const { last } = this
     if (last === null) return null
     if (last.pattern.test(line)) return { prompt: last, quiet: this.#settle }
-    const isShort = line.length <= LONGEST
+    const isShort = line.length <= MAX_PROMPT_LENGTH
     const isOther = isShort && (this.#modes.isPrompt(line) || isRenamed(last, line, command))
     const before = outputBefore(last, line)
     // A new name may end with the old one
     if (before !== null && !(isOther && /[-_./]$/.test(before)))
-      return { prompt: last, quiet: BEHIND, before }
+      return { prompt: last, quiet: INLINE_PROMPT_SILENCE_MS, before }
     if (!isShort) return null
-    if (this.#modes.knows(line, last.name)) return { prompt: renewed(last, line), quiet: this.#settle }
-    if (isRenewed(last, line) || this.#outside.has(line))
-      return { prompt: renewed(last, line), quiet: RENEWED }
-    return isOther ? { prompt: renewed(last, line, 'renamed'), quiet: UNSURE } : null
+    if (this.#modes.isPromptWithName(line, last.name))
+      return { prompt: deriveModePrompt(last, line), quiet: this.#settle }
+    if (isOtherModePrompt(last, line) || this.#nonShellPrompts.has(line))
+      return { prompt: deriveModePrompt(last, line), quiet: CHANGED_PROMPT_SILENCE_MS }
+    return isOther ? { prompt: deriveModePrompt(last, line, 'renamed'), quiet: AMBIGUOUS_SILENCE_MS } : null
   }
 
   #enter(mode: string | null): void {

@@ -4,7 +4,7 @@ import { TranscriptFailed } from '../target/errors.ts'
 import { TranscriptWriter } from './transcript.ts'
 
 /** The files being written. Two sessions must not share one, because their lines would interleave. */
-const open = new Set<string>()
+const openFiles = new Set<string>()
 
 /** Appends sessions to a file synchronously, so that a write failure is reported before the next command. */
 export class Recorder {
@@ -26,12 +26,12 @@ export class Recorder {
   }
 
   typed(text: string): void {
-    this.#look()
+    this.#updateTime()
     this.#append(this.#writer.typed(text))
   }
 
   received(text: string, isAsked: boolean): void {
-    this.#look()
+    this.#updateTime()
     this.#append(this.#writer.received(text, isAsked))
   }
 
@@ -39,7 +39,7 @@ export class Recorder {
     this.#append(this.#writer.ended())
   }
 
-  #look(): void {
+  #updateTime(): void {
     this.#time = `${new Date().toISOString().slice(11, 23)} `
   }
 
@@ -47,7 +47,7 @@ export class Recorder {
   release(): void {
     if (this.#fd === null) return
     closeSync(this.#fd)
-    open.delete(this.#file)
+    openFiles.delete(this.#file)
     this.#fd = null
   }
 
@@ -57,13 +57,13 @@ export class Recorder {
 
   #open(): number {
     if (this.#fd !== null) return this.#fd
-    if (open.has(this.#file))
+    if (openFiles.has(this.#file))
       throw new Error('another session is recorded there now. Give each device a file of its own')
     this.#fd = openSync(this.#file, 'a', 0o600)
-    open.add(this.#file)
-    const about = fstatSync(this.#fd)
+    openFiles.add(this.#file)
+    const stats = fstatSync(this.#fd)
     // An existing file may be accessible to other users
-    if (about.isFile() && (about.mode & 0o077) !== 0) fchmodSync(this.#fd, 0o600)
+    if (stats.isFile() && (stats.mode & 0o077) !== 0) fchmodSync(this.#fd, 0o600)
     return this.#fd
   }
 

@@ -1,10 +1,10 @@
 /** The number of characters of a secret that are matched. More would make the pattern too large. */
-const LENGTH = 256
+const MAX_SECRET_LENGTH = 256
 /** Matches a line wrap, which a terminal may insert even inside a secret. */
-const BREAK = String.raw`(?:(?:[ \t]*[\r\n]|\x08|\x1b\[[0-?]*[@-~])+[ \t]*)?`
-const BREAK_BEGUN = String.raw`[ \t]*(?:\x1b(?:\[[0-?]*)?)?`
+const LINE_WRAP = String.raw`(?:(?:[ \t]*[\r\n]|\x08|\x1b\[[0-?]*[@-~])+[ \t]*)?`
+const PARTIAL_LINE_WRAP = String.raw`[ \t]*(?:\x1b(?:\[[0-?]*)?)?`
 /** A partial secret at the end of the text is hidden if it has at least this many characters. */
-const TELLING = 4
+const MIN_PARTIAL_LENGTH = 4
 
 interface Patterns {
   /** Matches the whole secret: literal, percent-encoded, backslash-escaped, or wrapped over several lines. */
@@ -33,10 +33,10 @@ export class Redactor {
    * Returns the index of a possible partial secret at the end of a text, or the text's length if there is
    * none.
    */
-  openEnd(text: string): number {
+  findPartialSecret(text: string): number {
     if (this.#secrets.size === 0) return text.length
-    const { whole, begun } = this.#all()
-    const start = Math.max(0, text.length - 4 * LENGTH)
+    const { whole, begun } = this.#compile()
+    const start = Math.max(0, text.length - 4 * MAX_SECRET_LENGTH)
     const at = text.slice(start).search(begun)
     if (at < 0) return text.length
     const around = [...text.matchAll(whole)].find(
@@ -51,18 +51,18 @@ export class Redactor {
   }
 
   #replace(text: string, which: 'whole' | 'begun'): string {
-    const { names, [which]: pattern } = this.#all()
+    const { names, [which]: pattern } = this.#compile()
     return text.replace(pattern, (found, ...groups: unknown[]) => {
-      if (which === 'begun' && found.length < TELLING) return found
+      if (which === 'begun' && found.length < MIN_PARTIAL_LENGTH) return found
       return names[groups.findIndex((group) => group !== undefined)] ?? found
     })
   }
 
-  #all(): { names: readonly string[]; whole: RegExp; begun: RegExp } {
+  #compile(): { names: readonly string[]; whole: RegExp; begun: RegExp } {
     if (this.#patterns !== null) return this.#patterns
     // Longest first, because the first matching alternative wins
     const longestFirst = [...this.#secrets].sort(([one], [other]) => other.length - one.length)
-    const all = longestFirst.map(([text]) => patternsOf(text))
+    const all = longestFirst.map(([text]) => buildPatterns(text))
     this.#patterns = {
       names: longestFirst.map(([, name]) => name),
       whole: new RegExp(all.map(({ whole }) => `(${whole})`).join('|'), 'g'),
@@ -72,35 +72,35 @@ export class Redactor {
   }
 }
 
-function patternsOf(secret: string): Patterns {
-  const letters = [...secret].slice(0, LENGTH)
+function buildPatterns(secret: string): Patterns {
+  const letters = [...secret].slice(0, MAX_SECRET_LENGTH)
   return {
-    whole: letters.map(formsOf).join(BREAK),
+    whole: letters.map(characterPattern).join(LINE_WRAP),
     begun: letters.reduceRight(
       (rest, letter, index) =>
-        `(?:${formsOf(letter)}${BREAK}${rest}|${beginningsOf(letter, index === 0 ? 1 : 0)}$)`,
+        `(?:${characterPattern(letter)}${LINE_WRAP}${rest}|${partialCharacterPattern(letter, index === 0 ? 1 : 0)}$)`,
       '(?!)',
     ),
   }
 }
 
 /** Returns a pattern for a character in literal, escaped or percent-encoded form. */
-function formsOf(letter: string): string {
+function characterPattern(letter: string): string {
   const more = letter === ' ' ? '|\\+' : ''
-  return `(?:\\\\?${quote(letter)}|${anyCase(percentEncoded(letter))}${more})`
+  return `(?:\\\\?${quote(letter)}|${anyCase(percentEncode(letter))}${more})`
 }
 
 /**
  * Returns a pattern for an incomplete form of a character, or an incomplete line wrap before it. `length` is
  * the minimum length to match.
  */
-function beginningsOf(letter: string, length: 0 | 1): string {
-  const encoded = percentEncoded(letter)
+function partialCharacterPattern(letter: string, length: 0 | 1): string {
+  const encoded = percentEncode(letter)
   const parts = Array.from({ length: encoded.length - 1 }, (_, end) => anyCase(encoded.slice(0, end + 1)))
-  return `(?:${['\\\\', ...parts, ...(length === 0 ? [BREAK_BEGUN] : [])].join('|')})`
+  return `(?:${['\\\\', ...parts, ...(length === 0 ? [PARTIAL_LINE_WRAP] : [])].join('|')})`
 }
 
-function percentEncoded(letter: string): string {
+function percentEncode(letter: string): string {
   return [...Buffer.from(letter)].map((byte) => `%${byte.toString(16).padStart(2, '0')}`).join('')
 }
 
@@ -113,7 +113,7 @@ function quote(text: string): string {
 }
 
 /** Hides secrets in streamed text, even if a secret spans two chunks. */
-export class Redaction {
+export class StreamRedactor {
   readonly #redactor: Redactor
   #rest = ''
 
@@ -124,7 +124,7 @@ export class Redaction {
   /** Returns the text that is safe to show. A possible partial secret at the end is held back. */
   push(text: string): string {
     const all = this.#rest + text
-    const end = this.#redactor.openEnd(all)
+    const end = this.#redactor.findPartialSecret(all)
     this.#rest = all.slice(end)
     return this.#redactor.hide(all.slice(0, end))
   }

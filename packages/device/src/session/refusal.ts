@@ -1,9 +1,9 @@
 /**
  * The maximum number of lines in a reply that is only a refusal, such as a caret line and the error message.
  */
-const SHORT = 3
+const MAX_REFUSAL_LINES = 3
 /** Matches the usual wordings of a refusal. Log lines begin differently. */
-const REFUSED = new RegExp(
+const COMMON_REFUSAL = new RegExp(
   `^\\W*(error\\W+)?(${[
     '(invalid|unknown|unrecogni[sz]ed|incomplete|ambiguous|bad|illegal|unsupported) (\\S+ ){0,2}?(command|input|syntax|parameter|argument|option|keyword|token|address)\\b(?!.*[:=] *\\d+$)',
     '(command|input|syntax) (is |was )?(not (found|recogni[sz]ed|supported|allowed)|incomplete|ambiguous|unknown|invalid|rejected|error|parse error)\\b',
@@ -16,9 +16,9 @@ const REFUSED = new RegExp(
   'i',
 )
 /** Matches "Error: …" and "%Error: …". */
-const ERROR = /^\W*error: /i
+const ERROR_LINE = /^\W*error: /i
 /** Matches the caret that points at the invalid part of a command. */
-const MARK = /^ *\^ *$/
+const CARET_LINE = /^ *\^ *$/
 
 /**
  * Success and failure patterns for particular commands, such as a commit or a save. Every line of the reply
@@ -47,13 +47,13 @@ export function isRefusal(text: string, refusals: readonly RegExp[]): boolean {
     .slice(-2000)
     .split('\n')
     .filter((line) => line.trim() !== '')
-  if (hasLine(all.slice(-SHORT), refusals)) return true
-  return all.length <= SHORT && hasLine(all, [REFUSED, ERROR, MARK])
+  if (hasLine(all.slice(-MAX_REFUSAL_LINES), refusals)) return true
+  return all.length <= MAX_REFUSAL_LINES && hasLine(all, [COMMON_REFUSAL, ERROR_LINE, CARET_LINE])
 }
 
 /** Returns whether any line is a refusal, in the driver's wording or a usual one. */
 export function hasRefusal(lines: readonly string[], refusals: readonly RegExp[]): boolean {
-  return hasLine(lines, [...refusals, REFUSED, ERROR, MARK])
+  return hasLine(lines, [...refusals, COMMON_REFUSAL, ERROR_LINE, CARET_LINE])
 }
 
 /** Returns the checks that apply to a command. */

@@ -1,22 +1,22 @@
-import { clean, isLineBreak, SEQUENCE, unfinishedAt } from './escapes.ts'
+import { ESCAPE_SEQUENCE, findUnfinishedEscape, isLineBreak, stripEscapes } from './escapes.ts'
 import { Line } from './line.ts'
 import { StoredText } from './stored-text.ts'
 
 /** Matches the control characters and escape sequences that are interpreted instead of displayed. */
-const CONTROL = new RegExp(String.raw`\r?\n|[\r\x00\x07\x08]|${SEQUENCE}`, 'g')
+const CONTROL = new RegExp(String.raw`\r?\n|[\r\x00\x07\x08]|${ESCAPE_SEQUENCE}`, 'g')
 /** Matches the invisible characters that devices send as keepalives. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: these are what is looked for
-const UNSEEN = /^[\x00\x07]*$/
+const KEEPALIVE_ONLY = /^[\x00\x07]*$/
 /** The number of leading characters that are also kept unprocessed. */
-const HEAD = 4096
+const HEAD_LENGTH = 4096
 /** The number of recent lines that are kept as separate strings. Older lines are joined to save memory. */
-const RECENT = 256
+const RECENT_LINE_COUNT = 256
 
 /** Called with each completed line and its index. For `written`, see {@link Line}. */
 export type Watcher = (shown: string, written: string | null, index: number) => void
 
 /** Renders text into the lines that a terminal would show. */
-export function lines(text: string): string[] {
+export function renderLines(text: string): string[] {
   const screen = new Screen()
   screen.add(text)
   return screen.lines
@@ -35,10 +35,10 @@ export class Screen {
   #older = new StoredText()
   #recent: string[] = []
   /** The text before the cursor of each recent line that ended with the cursor inside it, by line index. */
-  #cut = new Map<number, string>()
+  #textBeforeCursor = new Map<number, string>()
   #line = new Line()
   /** The index of the first line that has not been answered. */
-  #passed = 0
+  #firstUnanswered = 0
   #head = ''
   /** An incomplete escape sequence, held back until the rest arrives. */
   #rest = ''
@@ -49,7 +49,7 @@ export class Screen {
   #rowOfLine: number | null = null
   #column = 0
   /** The number of rows that the cursor has moved up. */
-  #up = 0
+  #rowsUp = 0
   /** Whether the line has been erased since the cursor moved up. */
   #isErased = false
   #watcher: Watcher | null = null
@@ -57,20 +57,20 @@ export class Screen {
   /** Adds received text. Returns false if it has only bells and NULs, which are keepalives. */
   add(received: string): boolean {
     const all = this.#rest + received
-    const text = all.slice(0, unfinishedAt(all))
+    const text = all.slice(0, findUnfinishedEscape(all))
     this.#rest = all.slice(text.length)
     this.length += received.length
-    if (this.#head.length < HEAD) this.#head += received.slice(0, HEAD)
+    if (this.#head.length < HEAD_LENGTH) this.#head += received.slice(0, HEAD_LENGTH)
     let at = 0
     // Use exec, because matchAll would copy the pattern for every chunk
     CONTROL.lastIndex = 0
     for (let found = CONTROL.exec(text); found !== null; found = CONTROL.exec(text)) {
       if (found.index > at) this.#write(text.slice(at, found.index))
-      this.#control(found[0], found[1], found[2])
+      this.#handleControl(found[0], found[1], found[2])
       at = found.index + found[0].length
     }
     if (at < text.length) this.#write(text.slice(at))
-    return !UNSEEN.test(all)
+    return !KEEPALIVE_ONLY.test(all)
   }
 
   #write(text: string): void {
@@ -84,14 +84,14 @@ export class Screen {
     this.#line.write(text)
   }
 
-  #control(control: string, parameters = '', final = ''): void {
+  #handleControl(control: string, parameters = '', final = ''): void {
     if (control === '\r\n' || control === '\n' || isLineBreak(control)) this.#endLine()
     else if (control === '\r') this.#line.carriageReturn()
     else if (control === '\b') this.#line.moveBy(-1)
-    else if (final !== '') this.#sequence(parameters, final)
+    else if (final !== '') this.#handleSequence(parameters, final)
   }
 
-  #sequence(parameters: string, final: string): void {
+  #handleSequence(parameters: string, final: string): void {
     const line = this.#line
     const [first = 0, second = 0] = parameters.split(';').map((each) => Number(each) || 0)
     if (final === 'K') this.#isErased = true
@@ -111,9 +111,9 @@ export class Screen {
 
   /** Moves the cursor up, or down if `rows` is negative, but never below the last row. */
   #moveUp(rows: number): void {
-    const up = this.#up
+    const up = this.#rowsUp
     if (up > 0 && !this.#line.isEmpty) this.#replaceLine(this.#recent.length - up)
-    this.#up = Math.max(0, up + rows)
+    this.#rowsUp = Math.max(0, up + rows)
     this.#isErased = false
   }
 
@@ -133,15 +133,16 @@ export class Screen {
   }
 
   #endLine(): void {
-    this.#up = 0
+    this.#rowsUp = 0
     const { shown, written, beforeCursor } = this.#line
-    if (beforeCursor !== null) this.#cut.set(this.count, beforeCursor)
-    if (this.#cut.size > 0) this.#cut.delete(this.count - RECENT)
+    if (beforeCursor !== null) this.#textBeforeCursor.set(this.count, beforeCursor)
+    if (this.#textBeforeCursor.size > 0) this.#textBeforeCursor.delete(this.count - RECENT_LINE_COUNT)
     this.#line = new Line()
     this.#row = null
     this.#rowOfLine = null
     this.#recent.push(shown)
-    if (this.#recent.length >= 2 * RECENT) this.#older.append(this.#recent.splice(0, RECENT).join('\n'))
+    if (this.#recent.length >= 2 * RECENT_LINE_COUNT)
+      this.#older.append(this.#recent.splice(0, RECENT_LINE_COUNT).join('\n'))
     this.#watcher?.(shown, written, this.count)
     this.count++
   }
@@ -150,12 +151,12 @@ export class Screen {
   clear(watcher: Watcher | null = null): void {
     this.#older = new StoredText()
     this.#recent = []
-    if (this.#cut.size > 0) this.#cut.clear()
+    if (this.#textBeforeCursor.size > 0) this.#textBeforeCursor.clear()
     this.#line = new Line()
     this.#head = ''
     this.#watcher = watcher
-    this.#passed = 0
-    this.#up = 0
+    this.#firstUnanswered = 0
+    this.#rowsUp = 0
     this.length = 0
     this.count = 0
   }
@@ -164,15 +165,15 @@ export class Screen {
    * Marks the last line as answered. All text so far stays on the screen, but is excluded from `waiting` and
    * `above`.
    */
-  pass(): void {
-    this.#line.pass()
-    this.#passed = this.count
+  markAnswered(): void {
+    this.#line.markAnswered()
+    this.#firstUnanswered = this.count
   }
 
   /** Removes a pager, which is the last `length` characters of `waiting`. */
   removePager(length: number): void {
     this.#line.removePager(length)
-    this.#passed = this.count
+    this.#firstUnanswered = this.count
   }
 
   /** Whether an answered pager is still on the current line. */
@@ -187,9 +188,9 @@ export class Screen {
 
   /** The unanswered lines above the last one, each up to its cursor; at most a few hundred. */
   get above(): string[] {
-    const above = this.#recent.slice(Math.max(0, this.#recent.length - (this.count - this.#passed)))
-    if (this.#cut.size === 0) return above
-    return above.map((line, at) => this.#cut.get(this.count - above.length + at) ?? line)
+    const above = this.#recent.slice(Math.max(0, this.#recent.length - (this.count - this.#firstUnanswered)))
+    if (this.#textBeforeCursor.size === 0) return above
+    return above.map((line, at) => this.#textBeforeCursor.get(this.count - above.length + at) ?? line)
   }
 
   /** All lines. The last one is unfinished, and may be empty. */
@@ -204,6 +205,6 @@ export class Screen {
 
   /** The start of the received text, without escape sequences but including overwritten text. */
   get head(): string {
-    return clean(this.#head)
+    return stripEscapes(this.#head)
   }
 }

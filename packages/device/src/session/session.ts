@@ -7,8 +7,8 @@ import { Dialogue } from './dialogue.ts'
 import type { Keyring } from './keyring.ts'
 import { checkAnswers, checkLines } from './line-checks.ts'
 import { LineTooLong, SHORT_LINE_BYTES } from './long-lines.ts'
-import { type Rule, ruleForEvent } from './machine.ts'
-import type { Way } from './modes.ts'
+import { findRuleForEvent, type Rule } from './machine.ts'
+import type { Transition } from './modes.ts'
 import { SECRET_QUESTION } from './password-question.ts'
 import type { Redactor } from './redact.ts'
 import { failsCheck, isRefusal } from './refusal.ts'
@@ -19,12 +19,12 @@ import type { Transport } from './transport.ts'
  * The number of trailing characters that `screen` covers, and the extra margin that is redacted to catch a
  * secret cut in two.
  */
-const SCREEN = 8192
-const MARGIN = 1024
+const SCREEN_LENGTH = 8192
+const REDACTION_MARGIN = 1024
 /** The timeout for each `tearDown` command. */
-const FAREWELL = 1000
+const TEARDOWN_TIMEOUT_MS = 1000
 /** The maximum number of times that a step is repeated to leave nested levels of a mode. */
-const LEVELS = 16
+const MAX_NESTED_LEVELS = 16
 
 export interface SessionOptions {
   transport: Transport
@@ -80,7 +80,7 @@ export interface StepLimits extends Limits {
 
 /** A mode change that the device refused, and its output. */
 export interface RefusedStep {
-  readonly step: Way
+  readonly step: Transition
   readonly output: Output
 }
 
@@ -128,18 +128,18 @@ export class Session {
   /** The last 20 lines, without secrets. */
   get screen(): string {
     const last = this.#terminal.screen.last(64).join('\n')
-    const all = this.#options.redactor.hideAll(last.slice(-SCREEN - MARGIN))
+    const all = this.#options.redactor.hideAll(last.slice(-SCREEN_LENGTH - REDACTION_MARGIN))
     // Drop the margin, which may start with the unrecognised end of a secret
-    const isCut = last.length > SCREEN + MARGIN
-    return (isCut ? all.slice(MARGIN) : all).split('\n').slice(-20).join('\n')
+    const isCut = last.length > SCREEN_LENGTH + REDACTION_MARGIN
+    return (isCut ? all.slice(REDACTION_MARGIN) : all).split('\n').slice(-20).join('\n')
   }
 
   /**
    * Logs in, and learns the prompt.
    *
-   * @param own the device's own rules, which take precedence over its driver's
+   * @param deviceRules the device's own rules, which take precedence over its driver's
    */
-  async logIn(signal: AbortSignal | undefined, own: readonly Rule[]): Promise<void> {
+  async logIn(signal: AbortSignal | undefined, deviceRules: readonly Rule[]): Promise<void> {
     const { transport, keyring, connectTimeout, behaviour } = this.#options
     keyring.begin()
     this.#opening = new AbortController()
@@ -147,7 +147,7 @@ export class Session {
     await transport.open(this.#terminal, signal === undefined ? opening : anySignal(signal, opening))
     this.#opening = null
     this.#dialogue.enter('login')
-    await this.#conversation.learn([own, ...behaviour.rules], { timeout: connectTimeout, signal })
+    await this.#conversation.learn([deviceRules, ...behaviour.rules], { timeout: connectTimeout, signal })
   }
 
   /** Switches to another driver's behaviour. */
@@ -160,12 +160,12 @@ export class Session {
    * Enters the driver's start mode and sends its `setUp` commands. Resolves to the step that the device
    * refused, or null.
    */
-  async setUp(signal: AbortSignal | undefined, own: readonly Rule[]): Promise<RefusedStep | null> {
+  async setUp(signal: AbortSignal | undefined, deviceRules: readonly Rule[]): Promise<RefusedStep | null> {
     const limits = { timeout: this.#options.connectTimeout, signal }
-    await this.#entered(own, limits)
-    const refused = await this.#start(own, limits)
+    await this.#runEntryRule(deviceRules, limits)
+    const refused = await this.#enterStartMode(deviceRules, limits)
     if (refused !== null) return refused
-    for (const line of this.#options.behaviour.setUp) await this.#exchange(line, own, limits)
+    for (const line of this.#options.behaviour.setUp) await this.#exchange(line, deviceRules, limits)
     this.#isReady = true
     return null
   }
@@ -185,7 +185,7 @@ export class Session {
   }
 
   /** Runs a command of one or more lines, and stops at the first one that fails. */
-  async run(command: string, own: readonly Rule[], request: Request): Promise<Output> {
+  async run(command: string, deviceRules: readonly Rule[], request: Request): Promise<Output> {
     const texts: string[] = []
     let output: Output = { text: '', status: null, isComplete: true, isRefused: false }
     const lines = command.split(/\r?\n/)
@@ -195,24 +195,30 @@ export class Session {
       // Check again if an earlier line may have started another program, but never probe inside an open quote
       // or block
       if (output.isComplete && index <= lastLong && (index === 0 || this.#conversation.longLines === null))
-        await this.checkLength(lines.slice(index).join('\n'), own, request).catch((error: unknown) => {
-          throw error instanceof LineTooLong ? Object.assign(error, { linesSent: index }) : error
-        })
-      output = await this.#line(line, own, request)
+        await this.checkLength(lines.slice(index).join('\n'), deviceRules, request).catch(
+          (error: unknown) => {
+            throw error instanceof LineTooLong ? Object.assign(error, { linesSent: index }) : error
+          },
+        )
+      output = await this.#runLine(line, deviceRules, request)
       if (output.text !== '') texts.push(output.text)
       if (output.isRefused || (output.status ?? 0) !== 0) break
     }
     if (!output.isComplete)
-      await this.#conversation.interrupt([own, ...this.#options.behaviour.rules], request)
+      await this.#conversation.interrupt([deviceRules, ...this.#options.behaviour.rules], request)
     return { ...output, text: texts.join('\n') }
   }
 
   /** @throws LineTooLong if a line of the command would be truncated */
-  async checkLength(command: string, own: readonly Rule[], limits: Limits): Promise<void> {
+  async checkLength(command: string, deviceRules: readonly Rule[], limits: Limits): Promise<void> {
     const { behaviour, isReplay } = this.#options
     if (isReplay) return
     const hasModes = behaviour.modes.names.length > 0
-    await checkLines(this.#conversation, command, { hasModes, rules: [own, ...behaviour.rules], limits })
+    await checkLines(this.#conversation, command, {
+      hasModes,
+      rules: [deviceRules, ...behaviour.rules],
+      limits,
+    })
   }
 
   /**
@@ -220,22 +226,26 @@ export class Session {
    *
    * @throws ModeUnreachable if the driver has no path
    */
-  async enter(mode: string, own: readonly Rule[], limits: StepLimits): Promise<RefusedStep | null> {
+  async enter(mode: string, deviceRules: readonly Rule[], limits: StepLimits): Promise<RefusedStep | null> {
     const { modes } = this.#options.behaviour
-    const path = modes.path(this.#conversation.mode, mode)
-    if (path === null) throw new ModeUnreachable(modes.adviceFor(this.#conversation.mode, mode))
+    const path = modes.findPath(this.#conversation.mode, mode)
+    if (path === null) throw new ModeUnreachable(modes.explainUnreachable(this.#conversation.mode, mode))
     for (const step of path) {
-      const output = await this.#step(step, own, limits)
+      const output = await this.#sendStep(step, deviceRules, limits)
       if (this.#conversation.mode !== step.to) return { step, output }
     }
     return null
   }
 
   /** Sends a step, repeating it as long as it only leads to another level of the same mode. */
-  async #step({ first, send }: Way, own: readonly Rule[], limits: StepLimits): Promise<Output> {
+  async #sendStep(
+    { first, send }: Transition,
+    deviceRules: readonly Rule[],
+    limits: StepLimits,
+  ): Promise<Output> {
     const type = async (line: string) => {
       const from = this.#conversation.mode
-      const output = await this.#line(line, own, limits)
+      const output = await this.#runLine(line, deviceRules, limits)
       limits.onStep?.(line, output, from)
       return output
     }
@@ -245,7 +255,7 @@ export class Session {
       const output = await type(send)
       const { mode, prompt } = this.position
       const isLevel = mode === before.mode && prompt.replace(/\d/g, '') !== before.prompt.replace(/\d/g, '')
-      if (!isLevel || output.isRefused || level === LEVELS) return output
+      if (!isLevel || output.isRefused || level === MAX_NESTED_LEVELS) return output
     }
   }
 
@@ -253,42 +263,43 @@ export class Session {
    * Enters the start mode, unless a secret for it is missing. Commands then run in the mode where the login
    * ended.
    */
-  async #start(own: readonly Rule[], limits: Limits): Promise<RefusedStep | null> {
+  async #enterStartMode(deviceRules: readonly Rule[], limits: Limits): Promise<RefusedStep | null> {
     const { behaviour, keyring } = this.#options
     if (behaviour.start === null) return null
-    const path = behaviour.modes.path(this.#conversation.mode, behaviour.start)
+    const path = behaviour.modes.findPath(this.#conversation.mode, behaviour.start)
     const isOpen = path?.every(({ secret }) => secret === undefined || keyring.has(secret))
-    return isOpen ? this.enter(behaviour.start, own, limits) : null
+    return isOpen ? this.enter(behaviour.start, deviceRules, limits) : null
   }
 
   async #tearDown(commands: readonly string[]): Promise<void> {
-    const limits = { timeout: FAREWELL }
+    const limits = { timeout: TEARDOWN_TIMEOUT_MS }
     const { start } = this.#options.behaviour
     if (start !== null && this.mode !== start) await this.enter(start, [], limits)
     for (const line of commands) if (this.mode !== null) await this.#exchange(line, [], limits)
   }
 
-  async #line(line: string, own: readonly Rule[], request: Request): Promise<Output> {
+  async #runLine(line: string, deviceRules: readonly Rule[], request: Request): Promise<Output> {
     const before = this.#conversation.mode
-    const output = await this.#exchange(line, own, request)
-    if (this.#terminal.isOpen && this.#conversation.mode !== before) await this.#entered(own, request)
+    const output = await this.#exchange(line, deviceRules, request)
+    if (this.#terminal.isOpen && this.#conversation.mode !== before)
+      await this.#runEntryRule(deviceRules, request)
     return output
   }
 
   /** Sends the command of a rule that fires on entering the current mode, if there is one. */
-  async #entered(own: readonly Rule[], limits: Limits): Promise<void> {
+  async #runEntryRule(deviceRules: readonly Rule[], limits: Limits): Promise<void> {
     const { mode } = this.#conversation
-    const rule = ruleForEvent(mode, `entered ${mode}`, [own, ...this.#options.behaviour.rules])
-    if (typeof rule?.send === 'string') await this.#exchange(rule.send, own, limits)
+    const rule = findRuleForEvent(mode, `entered ${mode}`, [deviceRules, ...this.#options.behaviour.rules])
+    if (typeof rule?.send === 'string') await this.#exchange(rule.send, deviceRules, limits)
   }
 
-  async #exchange(line: string, own: readonly Rule[], request: Request): Promise<Output> {
+  async #exchange(line: string, deviceRules: readonly Rule[], request: Request): Promise<Output> {
     const { behaviour, keyring } = this.#options
     keyring.begin()
     const answers = (request.answers ?? []).map(([when, answer]): Rule => ({ when, send: () => answer }))
-    const secret = behaviour.modes.secretOf(line)
+    const secret = behaviour.modes.findSecretName(line)
     const step: Rule[] = secret === null ? [] : [{ when: SECRET_QUESTION, send: { secret } }]
-    const rules = [answers, own, step, ...behaviour.rules]
+    const rules = [answers, deviceRules, step, ...behaviour.rules]
     const answer = await this.#conversation.exchange(line, rules, request)
     const { text, status, hasFailed = false, questions = [], lacksCharacters = false, isStuck } = answer
     if (isStuck) await this.abandon()

@@ -7,7 +7,7 @@ export type Dialect = 'posix' | 'zsh' | 'fish' | 'csh'
  * Typical shell prompts: the usual symbols and those of themes, a path before `#`, and a home directory or
  * host path before `>`.
  */
-const PROMPTS = [
+const TYPICAL_PROMPTS = [
   /[$%❯➜λ»▶] ?$|^[➜❯λ] /,
   /(^|[~@/]\S*|sh-[\d.]+|\]) ?# $|\]# ?$/,
   /(^|[ :])~\S* ?[>#] $|^[\w.@-]{2,}:\/\S* ?> $/,
@@ -18,20 +18,20 @@ const PROMPTS = [
  * and keeps its prompt.
  */
 export function isLikeShell(prompt: string): boolean {
-  return PROMPTS.some((each) => each.test(prompt))
+  return TYPICAL_PROMPTS.some((each) => each.test(prompt))
 }
 
 /**
  * Recognises zsh and fish by the line of spaces that they print before each prompt, to mark output without a
  * trailing newline.
  */
-export function dialectOfPrompt(received: string): Dialect | null {
+export function detectDialectFromPrompt(received: string): Dialect | null {
   if (/ {20}\r ?\r/.test(received)) return 'zsh'
   return / {20}\r\S \r/.test(received) ? 'fish' : null
 }
 
 /** Identifies a shell from its reply to the prompt command for POSIX shells. */
-export function dialectOfReply(reply: string): Dialect | null {
+export function detectDialectFromReply(reply: string): Dialect | null {
   if (/^fish: /m.test(reply)) return 'fish'
   if (/^Illegal variable name\.$/m.test(reply)) return 'csh'
   return /_[\da-f]{8}:\$\?:\d+> $/.test(reply) ? 'zsh' : null
@@ -74,7 +74,7 @@ export function newMark(): string {
 }
 
 /** Returns the mark in a command that sets a shell's prompt or names a configuration session, or null. */
-export function markIn(text: string): string | null {
+export function findMark(text: string): string | null {
   return /(?:'_''| czmq-)([\da-f]{8})\b/.exec(text)?.[1] ?? null
 }
 
@@ -87,7 +87,7 @@ export function isMarked(line: string): boolean {
  * The commands that set our prompt. They also turn off line editing, which garbles long echoes, hooks that
  * would reset the prompt, mail notices and the pager.
  */
-const COMMANDS: Readonly<Record<Dialect, (id: string) => string>> = {
+const PROMPT_COMMANDS: Readonly<Record<Dialect, (id: string) => string>> = {
   posix: (id) =>
     ` PROMPT_COMMAND= MAILCHECK= PS1='_''${id}:$?:'$(id -u)'> ' PS2='_''${id}:+:> '; PAGER=cat; export PAGER; set +o emacs; set +o vi`,
   zsh: (id) =>
@@ -106,10 +106,10 @@ const COMMANDS: Readonly<Record<Dialect, (id: string) => string>> = {
 const PROMPT = /(?:_|(?<!'))([\da-f]{8}):(\d+|\+):(\d*)> /g
 const PROMPT_AT_END = new RegExp(`${PROMPT.source}$`)
 
-export function shellPrompt(): ShellPrompt {
+export function createShellPrompt(): ShellPrompt {
   const id = newMark()
   return {
-    command: (dialect) => COMMANDS[dialect](id),
+    command: (dialect) => PROMPT_COMMANDS[dialect](id),
     reader(dialect) {
       // As in `command`, the quotes keep the echo from matching the prompt
       const prompt = `'_''${id}:+:> '`

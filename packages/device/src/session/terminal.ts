@@ -4,7 +4,7 @@ import { Screen } from './screen.ts'
 import type { Listener, Transport, WriteOptions } from './transport.ts'
 
 /** A match on the screen, which is accepted if nothing else is received for `quiet` ms. */
-export interface Finding<T> {
+export interface ScreenMatch<T> {
   readonly value: T
   readonly quiet: number
 }
@@ -18,7 +18,7 @@ export interface Limits {
 }
 
 /** Thrown when the session has ended. `failure` is null if the peer ended it normally. */
-export class Ended extends Error {
+export class SessionEnded extends Error {
   readonly failure: DeviceError | null
   /** Whether a rule declared this a normal way for the command to end. */
   readonly isExpected: boolean
@@ -30,7 +30,7 @@ export class Ended extends Error {
   }
 }
 
-interface Waiting {
+interface Waiter {
   look(): void
   fail(error: Error): void
 }
@@ -41,7 +41,7 @@ export class Terminal implements Listener {
   readonly #transport: Transport
   readonly #decoder = new StringDecoder('utf8')
   #received = 0
-  #waiting: Waiting | null = null
+  #waiting: Waiter | null = null
   /**
    * Set when the session has ended. The `Ended` error is created only on demand, because its stack trace is
    * expensive.
@@ -69,14 +69,14 @@ export class Terminal implements Listener {
 
   end(failure: DeviceError | null): void {
     this.#ended = { failure }
-    this.#waiting?.fail(new Ended(failure))
+    this.#waiting?.fail(new SessionEnded(failure))
   }
 
   /**
    * Resolves when `find` finds something, and rejects with `Ended`, `Timeout`, `Cancelled` or
    * `OutputTooLarge`.
    */
-  until<T>(find: () => Finding<T> | null, limits: Limits): Promise<T> {
+  until<T>(find: () => ScreenMatch<T> | null, limits: Limits): Promise<T> {
     return new Promise<T>((resolve, reject) => {
       let quiet: NodeJS.Timeout | undefined
       const finish = () => {
@@ -107,12 +107,12 @@ export class Terminal implements Listener {
         const found = find()
         if (found === null) return
         if (found.quiet === 0) return succeed(found.value)
-        quiet = setTimeout(() => this.#unlessMore(waiting, () => succeed(found.value)), found.quiet)
+        quiet = setTimeout(() => this.#runIfStillQuiet(waiting, () => succeed(found.value)), found.quiet)
       }
-      const waiting: Waiting = { look, fail }
+      const waiting: Waiter = { look, fail }
       this.#waiting = waiting
       this.#transport.keepAlive(true)
-      if (this.#ended !== null) return fail(new Ended(this.#ended.failure))
+      if (this.#ended !== null) return fail(new SessionEnded(this.#ended.failure))
       if (limits.signal?.aborted) return cancel()
       limits.signal?.addEventListener('abort', cancel)
       look()
@@ -123,7 +123,7 @@ export class Terminal implements Listener {
    * Calls `then` unless more data arrives within two event loop iterations. In a busy process, a timer can
    * fire before pending data has been read.
    */
-  #unlessMore(waiting: Waiting, then: () => void): void {
+  #runIfStillQuiet(waiting: Waiter, then: () => void): void {
     const received = this.#received
     const isQuiet = () => this.#received === received && this.#waiting === waiting
     setImmediate(() => setImmediate(() => isQuiet() && then()))

@@ -1,11 +1,11 @@
 import { isAscii } from 'node:buffer'
 import type { Encoding } from '../target/encoding.ts'
 import { InvalidTemplate } from '../target/errors.ts'
-import { inPieces } from './long-lines.ts'
+import { splitIntoPieces } from './long-lines.ts'
 import type { Transport } from './transport.ts'
 
 /** Wraps a transport so that it delivers valid UTF-8 and accepts strings, whatever the device's encoding. */
-export function transcoded(transport: Transport, encoding: Encoding): Transport {
+export function transcodeTransport(transport: Transport, encoding: Encoding): Transport {
   let rest: Buffer = Buffer.alloc(0)
   return {
     open: (listener, signal) =>
@@ -28,7 +28,7 @@ export function transcoded(transport: Transport, encoding: Encoding): Transport 
         throw new InvalidTemplate(
           `An answer has a character that the encoding ${encoding.name} does not have`,
         )
-      transport.write(encoding.encode(options?.isLong ? inPieces(text) : text))
+      transport.write(encoding.encode(options?.isLong ? splitIntoPieces(text) : text))
     },
     close: () => transport.close(),
     keepAlive: (isNeeded) => transport.keepAlive(isNeeded),

@@ -21,8 +21,8 @@ export interface Step {
   readonly isLast: boolean
 }
 
-const TITLE = '=== '
-const END = '=== ended by the device'
+const TITLE_PREFIX = '=== '
+const END_LINE = '=== ended by the device'
 /** The suffix of a key that was typed without a return. */
 const NO_RETURN = '\\c'
 const ESCAPES: Readonly<Record<string, string>> = { '\\': '\\', r: '\r', n: '\n', b: '\b', e: '\x1b' }
@@ -41,7 +41,7 @@ export class TranscriptWriter {
   }
 
   title(text: string): string {
-    return `${this.#finish()}${TITLE}${escaped(text)}\n`
+    return `${this.#finish()}${TITLE_PREFIX}${escapeText(text)}\n`
   }
 
   /** @param isAsked whether output from the device was expected */
@@ -49,48 +49,48 @@ export class TranscriptWriter {
     const mark = isAsked ? '<' : '*'
     const end = mark === this.#mark ? '' : this.#finish()
     this.#mark = mark
-    return end + this.#received(text)
+    return end + this.#formatReceived(text)
   }
 
-  #received(text: string): string {
+  #formatReceived(text: string): string {
     const all = this.#rest + text
     // Hold back a trailing CR, which may be the start of a CRLF
     this.#rest = all.endsWith('\r') ? '\r' : ''
     const lines = all.slice(0, all.length - this.#rest.length).match(/[^\n]*\n|[^\n]+$/g) ?? []
-    return lines.map((line) => this.#line(line)).join('')
+    return lines.map((line) => this.#formatLine(line)).join('')
   }
 
   typed(text: string): string {
-    const line = text.endsWith('\r') ? escaped(text.slice(0, -1)) : `${escaped(text)}${NO_RETURN}`
+    const line = text.endsWith('\r') ? escapeText(text.slice(0, -1)) : `${escapeText(text)}${NO_RETURN}`
     return `${this.#finish()}${this.#time()}> ${line}\n`
   }
 
   ended(): string {
-    return `${this.#finish()}${END}\n`
+    return `${this.#finish()}${END_LINE}\n`
   }
 
-  #line(line: string): string {
-    if (!line.endsWith('\n')) return this.#text(line)
+  #formatLine(line: string): string {
+    if (!line.endsWith('\n')) return this.#formatText(line)
     // A bare LF is written as an escape
-    return this.#text(line.replace(/\r\n$/, '')) + this.#break()
+    return this.#formatText(line.replace(/\r\n$/, '')) + this.#formatBreak()
   }
 
-  #text(text: string): string {
+  #formatText(text: string): string {
     if (text === '') return ''
     const start = this.#place === 'line' ? '' : `${this.#time()}${this.#mark} `
     this.#place = 'line'
-    return start + escaped(text)
+    return start + escapeText(text)
   }
 
-  #break(): string {
+  #formatBreak(): string {
     const start = this.#place === 'line' ? '' : `${this.#time()}${this.#mark} `
     this.#place = 'next line'
     return `${start}\n`
   }
 
   #finish(): string {
-    const rest = this.#text(this.#rest)
-    const end = this.#place === null ? '' : this.#break()
+    const rest = this.#formatText(this.#rest)
+    const end = this.#place === null ? '' : this.#formatBreak()
     this.#rest = ''
     this.#place = null
     return rest + end
@@ -104,26 +104,28 @@ export class TranscriptWriter {
  */
 export function parseTranscript(text: string): Step[][] {
   const sessions: Draft[][] = []
-  const current = () => sessions.at(-1) ?? begin(sessions)
+  const current = () => sessions.at(-1) ?? beginSession(sessions)
   for (const [index, line] of text.split(/\r?\n/).entries()) {
     if (line.trim() === '' || line.startsWith('#')) continue
     const [, mark, content = ''] = /^(?:[\d:.]+ )?([<>*])(?: (.*))?$/s.exec(line) ?? []
     const last = current().at(-1)
-    if (line === END && last !== undefined) last.isLast = true
-    else if (line.startsWith(TITLE)) begin(sessions)
-    else if (mark === '>') current().push({ ...empty(), typed: typedIn(content, index + 1) })
+    if (line === END_LINE && last !== undefined) last.isLast = true
+    else if (line.startsWith(TITLE_PREFIX)) beginSession(sessions)
+    else if (mark === '>') current().push({ ...emptyStep(), typed: parseTyped(content, index + 1) })
     else if (mark === undefined)
       throw new SyntaxError(`line ${index + 1} does not begin with "<", ">" or "*"`)
     else {
       const isLater = mark === '*' || last?.later.length
-      last?.[isLater ? 'later' : 'lines'].push(unescaped(content, index + 1))
+      last?.[isLater ? 'later' : 'lines'].push(unescapeText(content, index + 1))
     }
   }
-  return sessions.map((steps) => steps.map(stepOf)).filter((steps) => steps.some(({ received }) => received))
+  return sessions
+    .map((steps) => steps.map(finishStep))
+    .filter((steps) => steps.some(({ received }) => received))
 }
 
 /** Returns the driver that the first title of a transcript names, or null. */
-export function driverIn(text: string): string | null {
+export function findRecordedDriver(text: string): string | null {
   return /^=== \w+:\/\/.*\/([\w.-]+), \d{4}-.*$/m.exec(text)?.[1] ?? null
 }
 
@@ -134,31 +136,31 @@ interface Draft {
   isLast: boolean
 }
 
-const empty = (): Draft => ({ typed: null, lines: [], later: [], isLast: false })
+const emptyStep = (): Draft => ({ typed: null, lines: [], later: [], isLast: false })
 
-function begin(sessions: Draft[][]): Draft[] {
-  const session: Draft[] = [empty()]
+function beginSession(sessions: Draft[][]): Draft[] {
+  const session: Draft[] = [emptyStep()]
   sessions.push(session)
   return session
 }
 
-function stepOf({ typed, lines, later, isLast }: Draft): Step {
-  return { typed, received: joined(lines), later: joined(later), isLast }
+function finishStep({ typed, lines, later, isLast }: Draft): Step {
+  return { typed, received: joinLines(lines), later: joinLines(later), isLast }
 }
 
-function joined(lines: readonly string[]): string {
+function joinLines(lines: readonly string[]): string {
   const last = lines.length - 1
   return lines.map((line, index) => (index === last || line.endsWith('\n') ? line : `${line}\r\n`)).join('')
 }
 
-function typedIn(content: string, line: number): string {
+function parseTyped(content: string, line: number): string {
   // \c counts only if its backslash is not itself escaped
   return /(?<!\\)(?:\\\\)*\\c$/.test(content)
-    ? unescaped(content.slice(0, -NO_RETURN.length), line)
-    : `${unescaped(content, line)}\r`
+    ? unescapeText(content.slice(0, -NO_RETURN.length), line)
+    : `${unescapeText(content, line)}\r`
 }
 
-function escaped(text: string): string {
+function escapeText(text: string): string {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: a transcript must not move the cursor of its reader
   return text.replace(/[\\\x00-\x08\x0a-\x1f\x7f-\x9f]/g, (letter) => {
     const name = Object.keys(ESCAPES).find((each) => ESCAPES[each] === letter)
@@ -166,7 +168,7 @@ function escaped(text: string): string {
   })
 }
 
-function unescaped(text: string, line: number): string {
+function unescapeText(text: string, line: number): string {
   return text.replace(/\\(?:x([\da-f]{2})|(.?))/gi, (found, code: string | undefined, name: string) => {
     const letter = code === undefined ? ESCAPES[name] : String.fromCharCode(Number.parseInt(code, 16))
     if (letter !== undefined) return letter

@@ -2,19 +2,19 @@ import { isAscii, isUtf8 } from 'node:buffer'
 import { TextDecoder } from 'node:util'
 
 /** The maximum size of a character in any supported encoding. */
-const LONGEST = 4
-const made = new Map<string, Encoding>()
+const MAX_CHARACTER_BYTES = 4
+const encodingCache = new Map<string, Encoding>()
 
 /** Returns whether `name` is an ASCII-compatible encoding, as a terminal requires. */
 export function isEncoding(name: unknown): name is string {
-  return typeof name === 'string' && standardName(name) !== null
+  return typeof name === 'string' && canonicalName(name) !== null
 }
 
 /** Returns the encoding for a name that {@link isEncoding} accepts. */
 export function encodingOf(name = 'utf-8'): Encoding {
-  const standard = made.has(name) ? name : (standardName(name) ?? name)
-  const encoding = made.get(standard) ?? new Encoding(standard)
-  made.set(standard, encoding)
+  const standard = encodingCache.has(name) ? name : (canonicalName(name) ?? name)
+  const encoding = encodingCache.get(standard) ?? new Encoding(standard)
+  encodingCache.set(standard, encoding)
   return encoding
 }
 
@@ -22,7 +22,7 @@ export function encodingOf(name = 'utf-8'): Encoding {
  * Returns the canonical name of an encoding, or null. Also accepts Python's spellings, such as `latin-1` and
  * `utf_8`.
  */
-function standardName(name: string): string | null {
+function canonicalName(name: string): string | null {
   for (const label of [name, name.replaceAll('_', '-'), name.replace(/[-_]/g, '')])
     try {
       const { encoding } = new TextDecoder(label)
@@ -49,12 +49,12 @@ export class Encoding {
    * the end.
    */
   decode(bytes: Buffer): { text: string; rest: Buffer } {
-    const whole = this.#valid(bytes)
+    const whole = this.#decodeStrictly(bytes)
     if (whole !== null) return { text: whole, rest: Buffer.alloc(0) }
     let text = ''
     let at = 0
     while (at < bytes.length) {
-      const next = this.#next(bytes, at)
+      const next = this.#decodeNext(bytes, at)
       if (next === null) break
       text += next.text
       at += next.length
@@ -74,21 +74,21 @@ export class Encoding {
     return Buffer.concat([...text].flatMap((letter) => this.#bytesOf(letter) ?? []))
   }
 
-  #next(bytes: Buffer, at: number): { text: string; length: number } | null {
+  #decodeNext(bytes: Buffer, at: number): { text: string; length: number } | null {
     let end = at
     while ((bytes[end] ?? 0x80) < 0x80) end++
     if (end > at) return { text: bytes.toString('latin1', at, end), length: end - at }
-    for (let length = 1; length <= LONGEST && at + length <= bytes.length; length++) {
-      const text = this.#valid(bytes.subarray(at, at + length))
+    for (let length = 1; length <= MAX_CHARACTER_BYTES && at + length <= bytes.length; length++) {
+      const text = this.#decodeStrictly(bytes.subarray(at, at + length))
       if (text !== null) return { text, length }
     }
-    const isNearEnd = bytes.length - at < LONGEST
+    const isNearEnd = bytes.length - at < MAX_CHARACTER_BYTES
     if (isNearEnd && new TextDecoder(this.name).decode(bytes.subarray(at), { stream: true }) === '')
       return null
     return { text: `\\x${bytes.toString('hex', at, at + 1)}`, length: 1 }
   }
 
-  #valid(bytes: Buffer): string | null {
+  #decodeStrictly(bytes: Buffer): string | null {
     if (this.name === 'utf-8') return isUtf8(bytes) ? bytes.toString() : null
     if (isAscii(bytes)) return bytes.toString('latin1')
     const text = this.#decoder.decode(bytes)
@@ -97,7 +97,7 @@ export class Encoding {
 
   #bytesOf(letter: string): Buffer | undefined {
     if (letter < '\x80') return Buffer.from(letter)
-    this.#table ??= this.#invert()
+    this.#table ??= this.#buildTable()
     return this.#table.get(letter)
   }
 
@@ -105,10 +105,10 @@ export class Encoding {
    * Builds the encoding table by decoding all sequences of one or two bytes, because Node.js has only
    * decoders.
    */
-  #invert(): Map<string, Buffer> {
+  #buildTable(): Map<string, Buffer> {
     const table = new Map<string, Buffer>()
     const add = (bytes: Buffer): boolean => {
-      const letter = this.#valid(bytes)
+      const letter = this.#decodeStrictly(bytes)
       if (letter !== null && !table.has(letter)) table.set(letter, bytes)
       return letter !== null
     }

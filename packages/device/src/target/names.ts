@@ -13,7 +13,7 @@ const MAX_REPORTED = 1000
 export function checkNames(what: string, given: object, known: readonly string[]): void {
   if (typeof given === 'string')
     throw new TypeError(`Each ${what} needs a name. Pass an object instead of a string`)
-  for (const name of unknownNames(what, given, known)) {
+  for (const name of findUnknownNames(what, given, known)) {
     const message = `${JSON.stringify(name)} is not a known ${what}, and is ignored. Valid names: ${known.join(', ')}`
     if (reported.has(message) || reported.size >= MAX_REPORTED) continue
     reported.add(message)
@@ -22,16 +22,16 @@ export function checkNames(what: string, given: object, known: readonly string[]
 }
 
 /** Throws for a misspelt name like `checkNames`, and returns the other unknown names. */
-export function unknownNames(what: string, given: object, known: readonly string[]): string[] {
+export function findUnknownNames(what: string, given: object, known: readonly string[]): string[] {
   const unknown = Object.keys(given).filter((name) => !known.includes(name))
   for (const name of unknown) {
-    const meant = known.find((each) => lettersOf(each) === lettersOf(name))
+    const meant = known.find((each) => foldName(each) === foldName(name))
     if (meant !== undefined)
       throw new TypeError(`${JSON.stringify(name)} is not a known ${what}. Write ${meant}`)
   }
   return unknown
 }
 
-function lettersOf(name: string): string {
+function foldName(name: string): string {
   return name.toLowerCase().replace(/[_-]/g, '')
 }

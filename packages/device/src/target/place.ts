@@ -1,6 +1,6 @@
 import { isEncoding } from './encoding.ts'
 import { InvalidUrl } from './errors.ts'
-import { checkNames, unknownNames } from './names.ts'
+import { checkNames, findUnknownNames } from './names.ts'
 import { isWindows } from './platform.ts'
 import { type Secret, secret } from './secret.ts'
 import { type Address, parseUrl } from './url.ts'
@@ -63,7 +63,7 @@ export interface Place {
   onward?: 'tunnel' | 'shell'
 }
 
-const FIELDS = Object.keys({
+const PLACE_FIELDS = Object.keys({
   ...{ url: 0, name: 0, driver: 0, platform: 0, encoding: 0, password: 0, secrets: 0, hostKey: 0, legacy: 0 },
   ...{ transport: 0, identity: 0, knownHosts: 0, sshConfig: 0, jump: 0, onward: 0 },
 } satisfies Record<keyof Place, 0>)
@@ -84,11 +84,11 @@ export interface Route {
 }
 
 /** @throws InvalidUrl or UnsupportedProtocol */
-export function routeOf(targets: Target | readonly Target[]): Route {
-  const hops = placesOf(targets).map(destinationOf)
+export function parseRoute(targets: Target | readonly Target[]): Route {
+  const hops = flattenTargets(targets).map(parseDestination)
   const target = hops.pop()
   if (target === undefined) throw new InvalidUrl('The list of targets is empty')
-  const far = [...hops, target].findIndex(({ address }, index) => index > 0 && isHere(address))
+  const far = [...hops, target].findIndex(({ address }, index) => index > 0 && isOnThisMachine(address))
   if (far > 0)
     throw new InvalidUrl(`Target ${far + 1} is on this machine, so it cannot be behind a jump host`)
   if (isWindows) checkForWindows({ hops, target })
@@ -107,24 +107,24 @@ function checkForWindows({ hops, target }: Route): void {
     throw new InvalidUrl("transport 'openssh' does not work on Windows. Use 'ssh2', the default there.")
 }
 
-function isHere({ protocol }: Pick<Address, 'protocol'>): boolean {
+function isOnThisMachine({ protocol }: Pick<Address, 'protocol'>): boolean {
   return protocol === 'local' || protocol === 'replay'
 }
 
 /** Flattens targets into a list in which each host follows its jump hosts. */
-function placesOf(targets: Target | readonly Target[]): Place[] {
+function flattenTargets(targets: Target | readonly Target[]): Place[] {
   return [targets].flat().flatMap((each) => {
     const place = typeof each === 'string' ? { url: each } : each
-    return place?.jump === undefined ? [place] : [...placesOf(place.jump), place]
+    return place?.jump === undefined ? [place] : [...flattenTargets(place.jump), place]
   })
 }
 
 /** @throws InvalidUrl or UnsupportedProtocol */
-export function destinationOf(target: Target): Destination {
+export function parseDestination(target: Target): Destination {
   const place: Place = typeof target === 'string' ? { url: target } : target
   const { url, driver, password, secrets, jump, ...options } = place
-  if (typeof url !== 'string') throw missingUrl(place)
-  checkNames('field of a target', place, FIELDS)
+  if (typeof url !== 'string') throw missingUrlError(place)
+  checkNames('field of a target', place, PLACE_FIELDS)
   if (/^SHA256:[\w+/]{43}=?$|^new$|^known$/.test(options.hostKey ?? 'new') === false)
     throw new InvalidUrl(
       `hostKey is ${JSON.stringify(options.hostKey)}, not 'new', 'known' or a fingerprint like 'SHA256:…'`,
@@ -148,7 +148,7 @@ export function destinationOf(target: Target): Destination {
       ...secrets,
       ...(own !== undefined && { password: own }),
     },
-    hop: hopOf(address),
+    hop: formatHop(address),
   }
 }
 
@@ -156,8 +156,8 @@ export function destinationOf(target: Target): Destination {
  * Creates the error for a target without a URL. It shows the correct form, filled in from any netmiko fields,
  * and never shows a password.
  */
-function missingUrl(place: object): InvalidUrl {
-  unknownNames('field of a target', place, ['url'])
+function missingUrlError(place: object): InvalidUrl {
+  findUnknownNames('field of a target', place, ['url'])
   const find = (...names: string[]) =>
     names
       .map((name): unknown => Reflect.get(place, name))
@@ -172,7 +172,7 @@ function missingUrl(place: object): InvalidUrl {
   )
 }
 
-function hopOf({ protocol, user, host, port }: Omit<Address, 'password'>): string {
+function formatHop({ protocol, user, host, port }: Omit<Address, 'password'>): string {
   if (protocol === 'local') return 'localhost'
   const name = host.includes(':') ? `[${host}]` : host
   return `${user === null ? '' : `${user}@`}${name}${port === null ? '' : `:${port}`}`

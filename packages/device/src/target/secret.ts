@@ -19,12 +19,12 @@ interface Source {
 /** Keeps the sources separate from the opaque objects that programs pass around. */
 const sources = new WeakMap<Secret, Source>()
 /** The names of the environment variables that hold secrets. */
-const variables = new Set<string>()
+const secretVariables = new Set<string>()
 
-function secretOf(source: Source): Secret {
-  const made: Secret = Object.freeze({ kind: 'secret' })
-  sources.set(made, source)
-  return made
+function createSecret(source: Source): Secret {
+  const handle: Secret = Object.freeze({ kind: 'secret' })
+  sources.set(handle, source)
+  return handle
 }
 
 interface SecretFactory {
@@ -42,15 +42,16 @@ interface SecretFactory {
  * demand, once per login.
  */
 export const secret: SecretFactory = Object.assign(
-  (text: string) => secretOf({ read: () => text, origin: ['text', text], text }),
+  (text: string) => createSecret({ read: () => text, origin: ['text', text], text }),
   {
     env: (name: string) => {
-      variables.add(name)
-      return secretOf({ read: () => variable(name), origin: ['env', name] })
+      secretVariables.add(name)
+      return createSecret({ read: () => readVariable(name), origin: ['env', name] })
     },
     file: (path: string) =>
-      secretOf({ read: async () => withoutBreak(await readFile(path, 'utf8')), origin: ['file', path] }),
-    command: (line: string) => secretOf({ read: () => outputOf(line), origin: ['command', line] }),
+      createSecret({ read: async () => stripNewline(await readFile(path, 'utf8')), origin: ['file', path] }),
+    command: (line: string) =>
+      createSecret({ read: () => runSecretCommand(line), origin: ['command', line] }),
   },
 )
 
@@ -95,7 +96,7 @@ export function knownText(wanted: Secret): string | undefined {
  * a short password occurs in many values, such as PATH.
  */
 export function isSecretVariable(name: string, value: string, secrets: readonly Secret[]): boolean {
-  if (variables.has(name)) return true
+  if (secretVariables.has(name)) return true
   return secrets.some((each) => {
     const { text } = sources.get(each) ?? {}
     if (text === undefined || text === '') return false
@@ -103,17 +104,17 @@ export function isSecretVariable(name: string, value: string, secrets: readonly 
   })
 }
 
-function variable(name: string): string {
+function readVariable(name: string): string {
   const value = process.env[name]
   if (value === undefined) throw new Error(`the environment variable ${name} is not set`)
   return value
 }
 
-async function outputOf(line: string): Promise<string> {
+async function runSecretCommand(line: string): Promise<string> {
   try {
-    const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !variables.has(name)))
+    const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !secretVariables.has(name)))
     const { stdout } = await promisify(exec)(line, { encoding: 'utf8', env })
-    return withoutBreak(stdout)
+    return stripNewline(stdout)
   } catch (error) {
     // Do not reuse the error's message: it includes the command, which may contain a secret
     const { code } = error as { code?: unknown }
@@ -121,6 +122,6 @@ async function outputOf(line: string): Promise<string> {
   }
 }
 
-function withoutBreak(text: string): string {
+function stripNewline(text: string): string {
   return text.replace(/\r?\n$/, '')
 }

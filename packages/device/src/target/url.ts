@@ -19,13 +19,13 @@ export interface Address {
 }
 
 const PROTOCOLS: readonly string[] = ['ssh', 'telnet', 'local', 'replay']
-const FORM = '[ssh|telnet]://[user[:password]@]host[:port][/driver]'
+const URL_FORM = '[ssh|telnet]://[user[:password]@]host[:port][/driver]'
 /**
  * Matches user names that ssh also rejects, because they could inject an option, or a command into a
  * `ProxyCommand` with `%r`.
  */
-const NOT_IN_USER = /(^|\s)-|[\p{Cc}'`";&<>|(){}]|\\$/u
-const HOST = /^[A-Za-z0-9_][\w.-]*$/
+const UNSAFE_USER = /(^|\s)-|[\p{Cc}'`";&<>|(){}]|\\$/u
+const HOST_NAME = /^[A-Za-z0-9_][\w.-]*$/
 
 /**
  * Parses `[ssh|telnet|local]://[user[:password]@]host[:port][/driver]`. Only the host is required.
@@ -42,52 +42,52 @@ export function parseUrl(text: string): Address {
     )
   if (protocol === 'replay' && rest === '')
     throw new InvalidUrl(`The file is missing in ${text}. The form is replay:///path/file`)
-  if (protocol === 'replay') return { ...NOBODY, protocol, host: rest, port: null, driver: null }
+  if (protocol === 'replay') return { ...NO_LOGIN, protocol, host: rest, port: null, driver: null }
   if (protocol === 'local')
-    return { ...NOBODY, protocol, host: programOf(rest, text), port: null, driver: null }
+    return { ...NO_LOGIN, protocol, host: parseProgram(rest, text), port: null, driver: null }
   // Split at the last "@": a password may contain "@" or "/", but a host or driver cannot
   const at = rest.lastIndexOf('@')
   const invalid = (reason: string) =>
-    new InvalidUrl(`${reason} in ${withoutPassword(text)}. The form is ${FORM}`)
+    new InvalidUrl(`${reason} in ${redactPassword(text)}. The form is ${URL_FORM}`)
   return {
     protocol,
-    ...login(rest.slice(0, Math.max(at, 0)), invalid),
-    ...place(rest.slice(at + 1), invalid),
+    ...parseLogin(rest.slice(0, Math.max(at, 0)), invalid),
+    ...parseHostPart(rest.slice(at + 1), invalid),
   }
 }
 
 /** Returns the default name of a device. */
-export function nameOf({ protocol, host }: Pick<Address, 'protocol' | 'host'>): string {
+export function defaultDeviceName({ protocol, host }: Pick<Address, 'protocol' | 'host'>): string {
   if (protocol !== 'local') return host
   return /([^/\s]+)(\s|$)/.exec(host)?.[1] ?? 'localhost'
 }
 
 /** Returns the program of a local:// URL, or an empty string for the user's shell. */
-function programOf(rest: string, text: string): string {
+function parseProgram(rest: string, text: string): string {
   const program = rest.replace(/^localhost(?=\/|$)/, '')
   if (program === '' || /^\/[^\s/]/.test(program)) return program
   throw new InvalidUrl(`${text} is not local:// or local:///path/of/a/program`)
 }
 
-const NOBODY = { user: null, password: null }
+const NO_LOGIN = { user: null, password: null }
 
-type Complaint = (reason: string) => InvalidUrl
+type UrlErrorFactory = (reason: string) => InvalidUrl
 
 function isProtocol(text: string): text is Protocol {
   return PROTOCOLS.includes(text)
 }
 
-function login(text: string, invalid: Complaint): Pick<Address, 'user' | 'password'> {
+function parseLogin(text: string, invalid: UrlErrorFactory): Pick<Address, 'user' | 'password'> {
   const colon = text.indexOf(':')
   const user = decode(colon < 0 ? text : text.slice(0, colon), invalid)
-  if (NOT_IN_USER.test(user))
+  if (UNSAFE_USER.test(user))
     throw invalid(
       'The user has a word that begins with "-", a control character or one of \' ` " ; & < > | ( ) { }',
     )
   return { user: user || null, password: colon < 0 ? null : decode(text.slice(colon + 1), invalid) }
 }
 
-function decode(text: string, invalid: Complaint): string {
+function decode(text: string, invalid: UrlErrorFactory): string {
   try {
     return decodeURIComponent(text)
   } catch {
@@ -95,17 +95,17 @@ function decode(text: string, invalid: Complaint): string {
   }
 }
 
-function place(text: string, invalid: Complaint): Pick<Address, 'host' | 'port' | 'driver'> {
+function parseHostPart(text: string, invalid: UrlErrorFactory): Pick<Address, 'host' | 'port' | 'driver'> {
   const [, bracketed, name = '', port, driver] =
     /^(?:\[([^\]]*)\]|([^:/]*))(?::([^/]*))?(?:\/(.*))?$/s.exec(text) ?? []
   const host = bracketed ?? name
   if (host === '') throw invalid('The host is missing')
-  if (bracketed === undefined ? !HOST.test(host) : !isIPv6(host))
+  if (bracketed === undefined ? !HOST_NAME.test(host) : !isIPv6(host))
     throw invalid('The host is not a name or an address')
-  return { host, port: port === undefined ? null : portOf(port, invalid), driver: driver || null }
+  return { host, port: port === undefined ? null : parsePort(port, invalid), driver: driver || null }
 }
 
-function portOf(text: string, invalid: Complaint): number {
+function parsePort(text: string, invalid: UrlErrorFactory): number {
   const port = Number(text)
   if (/^\d+$/.test(text) && port > 0 && port < 65_536) return port
   throw invalid('The port is not a number from 1 to 65535')
@@ -115,7 +115,7 @@ function portOf(text: string, invalid: Complaint): number {
  * Removes anything that may be a password from a URL. That includes the text after a colon if the host was
  * forgotten, and the text after a space following the host.
  */
-function withoutPassword(text: string): string {
+function redactPassword(text: string): string {
   const [, scheme = '', rest = ''] = /^([^:/]*:\/\/)?(.*)$/s.exec(text) ?? []
   const [colon, at] = [rest.indexOf(':'), rest.lastIndexOf('@')]
   const hasPassword = colon >= 0 && (at < 0 || colon < at)

@@ -1,4 +1,4 @@
-import { InvalidPattern, type Source } from './source.ts'
+import { InvalidPattern, type PatternScanner } from './source.ts'
 
 /**
  * Translates the characters, escapes and classes of Python regular expressions to JavaScript with the flag
@@ -14,7 +14,7 @@ export interface CharacterFlags {
 }
 
 /** The expansion of each class escape, for use between `[` and `]`. */
-const UNICODE: Readonly<Record<string, string>> = {
+const UNICODE_CLASSES: Readonly<Record<string, string>> = {
   d: String.raw`\p{Nd}`,
   D: String.raw`\P{Nd}`,
   s: String.raw`\t-\r\x1c-\x20\x85\xa0\u1680\u2000-\u200a\u2028\u2029\u202f\u205f\u3000`,
@@ -22,7 +22,7 @@ const UNICODE: Readonly<Record<string, string>> = {
   w: String.raw`\p{L}\p{N}_`,
   W: String.raw`\p{M}\p{S}\p{Z}\p{C}\p{Pd}\p{Ps}\p{Pe}\p{Pi}\p{Pf}\p{Po}\u203f\u2040\u2054\ufe33\ufe34\ufe4d-\ufe4f\uff3f`,
 }
-const ASCII: Readonly<Record<string, string>> = {
+const ASCII_CLASSES: Readonly<Record<string, string>> = {
   d: '0-9',
   D: String.raw`\0-\x2f\x3a-\u{10ffff}`,
   s: String.raw`\t-\r\x20`,
@@ -30,7 +30,7 @@ const ASCII: Readonly<Record<string, string>> = {
   w: '0-9A-Za-z_',
   W: String.raw`\0-\x2f\x3a-\x40\x5b-\x5e\x60\x7b-\u{10ffff}`,
 }
-const CONTROLS: Readonly<Record<string, string>> = {
+const CONTROL_ESCAPES: Readonly<Record<string, string>> = {
   a: '\x07',
   b: '\b',
   f: '\f',
@@ -44,31 +44,31 @@ const OCTAL = /0[0-7]{0,2}|[1-3][0-7]{2}/y
 /**
  * The highest code point that is checked for case variants. Devices do not print the cased letters above it.
  */
-const LAST_WITH_CASE = 0x24ff
+const MAX_CASED_CODE_POINT = 0x24ff
 
 /**
  * Returns the expansion of an escape such as `\d`, for use between `[` and `]`, or null if it is not a class
  * escape.
  */
-export function classOf(letter: string, { ascii }: CharacterFlags): string | null {
-  return (ascii ? ASCII : UNICODE)[letter] ?? null
+export function expandClassEscape(letter: string, { ascii }: CharacterFlags): string | null {
+  return (ascii ? ASCII_CLASSES : UNICODE_CLASSES)[letter] ?? null
 }
 
 /** Translates the word boundary `\b`, or its negation `\B`. */
-export function wordBorder(letter: 'b' | 'B', flags: CharacterFlags): string {
-  const word = `[${classOf('w', flags)}]`
+export function translateWordBoundary(letter: 'b' | 'B', flags: CharacterFlags): string {
+  const word = `[${expandClassEscape('w', flags)}]`
   const [first, second] = letter === 'b' ? ['!', '='] : ['=', '!']
   return `(?:(?<=${word})(?${first}${word})|(?<!${word})(?${second}${word}))`
 }
 
 /** Translates a literal character. */
-export function literal(character: string, flags: CharacterFlags): string {
-  const variants = inClass(character, flags)
-  return variants === escaped(character) ? variants : `[${variants}]`
+export function translateLiteral(character: string, flags: CharacterFlags): string {
+  const variants = toClassMembers(character, flags)
+  return variants === escapeCharacter(character) ? variants : `[${variants}]`
 }
 
-function inClass(character: string, { ignoreCase }: CharacterFlags): string {
-  return (ignoreCase ? casesOf(character) : [character]).map(escaped).join('')
+function toClassMembers(character: string, { ignoreCase }: CharacterFlags): string {
+  return (ignoreCase ? caseVariants(character) : [character]).map(escapeCharacter).join('')
 }
 
 /**
@@ -76,7 +76,7 @@ function inClass(character: string, { ignoreCase }: CharacterFlags): string {
  *
  * @throws {@link InvalidPattern} for an unknown escape.
  */
-export function escapedCharacter(source: Source): string {
+export function readEscapedCharacter(source: PatternScanner): string {
   const hexadecimal = source.match(HEXADECIMAL)
   if (hexadecimal) return fromCode(Number.parseInt(hexadecimal.slice(1).join(''), 16))
   const octal = source.match(OCTAL)
@@ -84,7 +84,7 @@ export function escapedCharacter(source: Source): string {
   const character = source.next()
   if (character === '') throw new InvalidPattern('it ends with a backslash')
   if (/[^\da-z]/i.test(character)) return character
-  return CONTROLS[character] ?? unknownEscape(character)
+  return CONTROL_ESCAPES[character] ?? throwUnknownEscape(character)
 }
 
 /**
@@ -92,51 +92,55 @@ export function escapedCharacter(source: Source): string {
  *
  * @throws {@link InvalidPattern} if the class is not closed, or a range is invalid.
  */
-export function characterClass(source: Source, flags: CharacterFlags): string {
-  let members = source.takes('^') ? '^' : ''
-  for (let isFirst = true; isFirst || !source.takes(']'); isFirst = false) {
+export function translateClass(source: PatternScanner, flags: CharacterFlags): string {
+  let members = source.consume('^') ? '^' : ''
+  for (let isFirst = true; isFirst || !source.consume(']'); isFirst = false) {
     if (source.isAtEnd) throw new InvalidPattern('a [ has no ]')
-    members += member(source, flags)
+    members += translateMember(source, flags)
   }
   return `[${members}]`
 }
 
-function member(source: Source, flags: CharacterFlags): string {
-  const from = classCharacter(source, flags)
-  if (!source.sees('-') || source.sees('-]')) return from.isClass ? from.text : inClass(from.text, flags)
-  source.takes('-')
+function translateMember(source: PatternScanner, flags: CharacterFlags): string {
+  const from = readClassCharacter(source, flags)
+  if (!source.isNext('-') || source.isNext('-]'))
+    return from.isClass ? from.text : toClassMembers(from.text, flags)
+  source.consume('-')
   if (source.isAtEnd) throw new InvalidPattern('a [ has no ]')
-  const to = classCharacter(source, flags)
+  const to = readClassCharacter(source, flags)
   const [first, last] = [from.text.codePointAt(0) ?? 0, to.text.codePointAt(0) ?? 0]
   if (from.isClass || to.isClass || first > last) throw new InvalidPattern('a range in [ ] is invalid')
-  const others = flags.ignoreCase ? otherCases(first, last) : []
-  return `${escaped(from.text)}-${escaped(to.text)}${others.map(escaped).join('')}`
+  const others = flags.ignoreCase ? findCaseVariantsOutside(first, last) : []
+  return `${escapeCharacter(from.text)}-${escapeCharacter(to.text)}${others.map(escapeCharacter).join('')}`
 }
 
-function classCharacter(source: Source, flags: CharacterFlags): { text: string; isClass: boolean } {
-  if (!source.takes('\\')) return { text: source.next(), isClass: false }
+function readClassCharacter(
+  source: PatternScanner,
+  flags: CharacterFlags,
+): { text: string; isClass: boolean } {
+  if (!source.consume('\\')) return { text: source.next(), isClass: false }
   const letter = source.match(/[dswDSW]/y)?.[0]
-  const text = letter && classOf(letter, flags)
-  return text ? { text, isClass: true } : { text: escapedCharacter(source), isClass: false }
+  const text = letter && expandClassEscape(letter, flags)
+  return text ? { text, isClass: true } : { text: readEscapedCharacter(source), isClass: false }
 }
 
 /** Returns the case variants of a range's letters that lie outside the range. */
-function otherCases(first: number, last: number): string[] {
+function findCaseVariantsOutside(first: number, last: number): string[] {
   const others = new Set<string>()
-  for (let code = first; code <= Math.min(last, LAST_WITH_CASE); code++)
-    for (const variant of casesOf(String.fromCodePoint(code))) {
+  for (let code = first; code <= Math.min(last, MAX_CASED_CODE_POINT); code++)
+    for (const variant of caseVariants(String.fromCodePoint(code))) {
       const other = variant.codePointAt(0) ?? 0
       if (other < first || other > last) others.add(variant)
     }
   return [...others]
 }
 
-function casesOf(character: string): string[] {
+function caseVariants(character: string): string[] {
   const variants = [character, character.toLowerCase(), character.toUpperCase()]
   return [...new Set(variants)].filter((variant) => [...variant].length === 1)
 }
 
-function escaped(character: string): string {
+function escapeCharacter(character: string): string {
   if (/[\p{L}\p{N}_ ]/u.test(character)) return character
   return `\\u{${(character.codePointAt(0) ?? 0).toString(16)}}`
 }
@@ -146,6 +150,6 @@ function fromCode(code: number): string {
   return String.fromCodePoint(code)
 }
 
-function unknownEscape(letter: string): never {
+function throwUnknownEscape(letter: string): never {
   throw new InvalidPattern(`\\${letter} is not supported`)
 }

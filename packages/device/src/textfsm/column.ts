@@ -13,7 +13,7 @@ export class Column {
   readonly key: string
   readonly #value: Value
   readonly #isList: boolean
-  readonly #isKept: boolean
+  readonly #fillsDown: boolean
   readonly #fillsUp: boolean
   readonly #isRequired: boolean
   /** With `Required,List`, the last match must be non-empty. With `List,Required`, the list must be. */
@@ -27,7 +27,7 @@ export class Column {
     this.key = name.toLowerCase()
     this.#value = value
     this.#isList = options.includes('List')
-    this.#isKept = options.includes('Filldown')
+    this.#fillsDown = options.includes('Filldown')
     this.#fillsUp = options.includes('Fillup')
     this.#isRequired = options.includes('Required')
     this.#needsList = this.#isList && options.indexOf('List') < options.indexOf('Required')
@@ -48,17 +48,17 @@ export class Column {
   /** Stores a rule's match. With `Fillup`, also fills this column in the preceding empty `rows`. */
   assign(groups: Record<string, string | undefined> = {}, rows: readonly Row[]): void {
     this.#text = groups[this.#value.name] ?? null
-    if (this.#isList) this.#list.push(this.#item(this.#text))
+    if (this.#isList) this.#list.push(this.#toListItem(this.#text))
     if (!this.#fillsUp || !this.#text) return
     for (let index = rows.length - 1; index >= 0; index--) {
       const row = rows[index]
       if (!row || row[this.key]?.length) return
-      row[this.key] = this.#isList ? [this.#item(this.#text)] : this.#text
+      row[this.key] = this.#isList ? [this.#toListItem(this.#text)] : this.#text
     }
   }
 
   clear(): void {
-    if (!this.#isKept) this.clearAll()
+    if (!this.#fillsDown) this.clearAll()
   }
 
   clearAll(): void {
@@ -66,7 +66,7 @@ export class Column {
     this.#list = []
   }
 
-  #item(text: string | null): string | Record<string, string> {
+  #toListItem(text: string | null): string | Record<string, string> {
     if (text === null) return 'None'
     const { fields } = this.#value
     if (!fields) return text

@@ -1,8 +1,8 @@
 /** Matches one character or class as `characters.ts` emits it. */
-const ONE = String.raw`(?:\[(?!\^)[^\]]*\]|\\u\{[\da-f]+\}|[\p{L}\p{N}_ ])`
-const ALL_ABSENT = new RegExp(String.raw`^\((?:\?:)?((?:${ONE}\*)+)\)$`, 'u')
-const LINE = new RegExp(
-  String.raw`^\((?:\?:)?(?:(${ONE})\*)?(${ONE})\+(?:(${ONE})\*|\(\?:\((${ONE})\+\)\|\)|\(\?:(${ONE})\+\)\?)?\)$`,
+const SINGLE_ATOM = String.raw`(?:\[(?!\^)[^\]]*\]|\\u\{[\da-f]+\}|[\p{L}\p{N}_ ])`
+const ALL_OPTIONAL_GROUP = new RegExp(String.raw`^\((?:\?:)?((?:${SINGLE_ATOM}\*)+)\)$`, 'u')
+const TABLE_RULE_GROUP = new RegExp(
+  String.raw`^\((?:\?:)?(?:(${SINGLE_ATOM})\*)?(${SINGLE_ATOM})\+(?:(${SINGLE_ATOM})\*|\(\?:\((${SINGLE_ATOM})\+\)\|\)|\(\?:(${SINGLE_ATOM})\+\)\?)?\)$`,
   'u',
 )
 
@@ -11,17 +11,18 @@ const LINE = new RegExp(
  * unambiguous form. The original backtracks exponentially on a line that does not match. Returns null for
  * other groups.
  */
-export function flattened(group: string): string | null {
-  const parts = ALL_ABSENT.exec(group)?.[1]
-  if (parts !== undefined) return `${classOf(parts.match(new RegExp(ONE, 'gu')) ?? [])}*`
-  const [, before, main, ...others] = LINE.exec(group) ?? []
+export function flattenRepetition(group: string): string | null {
+  const parts = ALL_OPTIONAL_GROUP.exec(group)?.[1]
+  if (parts !== undefined) return `${mergeClasses(parts.match(new RegExp(SINGLE_ATOM, 'gu')) ?? [])}*`
+  const [, before, main, ...others] = TABLE_RULE_GROUP.exec(group) ?? []
   if (main === undefined) return null
-  const behind = others.find((each) => each !== undefined)
-  if (behind === undefined) return before === undefined ? `${main}+` : `${classOf([before, main])}*${main}`
-  if (before !== undefined && before !== behind) return null
-  return `${before === undefined ? '' : `${before}*`}${main}${classOf([main, behind])}*`
+  const after = others.find((each) => each !== undefined)
+  if (after === undefined)
+    return before === undefined ? `${main}+` : `${mergeClasses([before, main])}*${main}`
+  if (before !== undefined && before !== after) return null
+  return `${before === undefined ? '' : `${before}*`}${main}${mergeClasses([main, after])}*`
 }
 
-function classOf(parts: readonly string[]): string {
+function mergeClasses(parts: readonly string[]): string {
   return `[${parts.map((each) => each.replace(/^\[(.*)\]$/s, '$1')).join('')}]`
 }

@@ -10,7 +10,7 @@ import { readTemplate } from './template.ts'
 /** Finds templates in a folder with the layout of ntc-templates. */
 
 /** The subfolders that may hold the templates, as in a clone of ntc-templates. */
-const BELOW = ['', 'templates', 'ntc_templates/templates']
+const TEMPLATE_SUBFOLDERS = ['', 'templates', 'ntc_templates/templates']
 
 const templates = new FileCache(InvalidTemplate, readTemplate)
 const indexes = new FileCache(InvalidTemplate, (text, file) => new TemplateIndex(text, file))
@@ -23,14 +23,14 @@ const indexes = new FileCache(InvalidTemplate, (text, file) => new TemplateIndex
  *
  * @throws {@link InvalidTemplate} if the template is missing or invalid, or does not fit the output.
  */
-export function rowsOf(output: string, origin: Origin, template?: string): Row[] {
-  const files = template === undefined ? filesFor(origin) : [fileNamed(template)]
+export function parseRows(output: string, origin: Origin, template?: string): Row[] {
+  const files = template === undefined ? findTemplateFiles(origin) : [resolveTemplateFile(template)]
   const read = files.map((file) => templates.get(file))
   return parseJoined(read, output)
 }
 
-function filesFor(origin: Origin): string[] {
-  const folder = templateFolder()
+function findTemplateFiles(origin: Origin): string[] {
+  const folder = findTemplateFolder()
   if (folder === null)
     throw new InvalidTemplate(
       'There are no templates for TextFSM. Set NTC_TEMPLATES_DIR to the folder of ntc-templates, or give rows() the file of a template.',
@@ -45,21 +45,21 @@ function filesFor(origin: Origin): string[] {
 }
 
 /** Returns the first folder that has an `index`, or null. */
-function templateFolder(): string | null {
+function findTemplateFolder(): string | null {
   const { NTC_TEMPLATES_DIR, NET_TEXTFSM } = process.env
   const named = [NTC_TEMPLATES_DIR, NET_TEXTFSM, 'templates'].flatMap((folder) => (folder ? [folder] : []))
-  const folders = named.flatMap((folder) => BELOW.map((below) => resolve(folder, below)))
+  const folders = named.flatMap((folder) => TEMPLATE_SUBFOLDERS.map((below) => resolve(folder, below)))
   return folders.find((folder) => existsSync(join(folder, 'index'))) ?? null
 }
 
-function fileNamed(template: string): string {
-  const folder = templateFolder()
+function resolveTemplateFile(template: string): string {
+  const folder = findTemplateFolder()
   const places = [resolve(template), ...(folder && !isAbsolute(template) ? [join(folder, template)] : [])]
   const files = places.flatMap((place) => [place, `${place}.textfsm`])
   const found = files.find((file) => statSync(file, { throwIfNoEntry: false })?.isFile())
-  return found ?? noFile(template, places)
+  return found ?? throwMissingTemplate(template, places)
 }
 
-function noFile(template: string, places: readonly string[]): never {
+function throwMissingTemplate(template: string, places: readonly string[]): never {
   throw new InvalidTemplate(`There is no template ${template}: looked for ${places.join(' and ')}`)
 }

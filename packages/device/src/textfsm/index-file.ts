@@ -51,7 +51,7 @@ export class TemplateIndex {
     for (const platform of [...names, ...[...names].map((name) => `${name}_ssh`)])
       for (const ignoreCase of [false, true]) {
         const found = this.#entries.find((entry) =>
-          this.#fits(entry, { platform, command: typed, ...others }, ignoreCase),
+          this.#matches(entry, { platform, command: typed, ...others }, ignoreCase),
         )
         if (found) return found.templates
       }
@@ -82,20 +82,24 @@ export class TemplateIndex {
     })
   }
 
-  #fits({ line, patterns }: Entry, wanted: Readonly<Record<string, string>>, ignoreCase: boolean): boolean {
+  #matches(
+    { line, patterns }: Entry,
+    wanted: Readonly<Record<string, string>>,
+    ignoreCase: boolean,
+  ): boolean {
     return Object.entries(wanted).every(([column, text]) => {
-      const pattern = this.#compiled(patterns[column] ?? '', line, ignoreCase)
+      const pattern = this.#compile(patterns[column] ?? '', line, ignoreCase)
       pattern.lastIndex = 0
       return pattern.test(text)
     })
   }
 
-  #compiled(pattern: string, line: number, ignoreCase: boolean): RegExp {
+  #compile(pattern: string, line: number, ignoreCase: boolean): RegExp {
     const key = `${ignoreCase} ${pattern}`
     const known = this.#patterns.get(key)
     if (known) return known
     try {
-      const compiled = toRegExp(pattern.replace(/\[\[(.+?)\]\]/g, completion), { ignoreCase })
+      const compiled = toRegExp(pattern.replace(/\[\[(.+?)\]\]/g, expandAbbreviation), { ignoreCase })
       this.#patterns.set(key, compiled)
       return compiled
     } catch (error) {
@@ -110,6 +114,6 @@ export class TemplateIndex {
 }
 
 /** Expands `sh[[ow]]` to `sh(?:o(?:w)?)?`, which matches any abbreviation. */
-function completion(_: string, rest: string): string {
+function expandAbbreviation(_: string, rest: string): string {
   return `${[...rest].map((letter) => `(?:${letter}`).join('')}${')?'.repeat([...rest].length)}`
 }

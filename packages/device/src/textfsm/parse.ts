@@ -1,7 +1,7 @@
 import { InvalidTemplate } from '../target/errors.ts'
 import { Column, type Row } from './column.ts'
 import type { Rule, Template } from './template.ts'
-import { within } from './time-limit.ts'
+import { runWithTimeLimit } from './time-limit.ts'
 
 /** The line boundaries of Python's `splitlines`. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: some of them end lines
@@ -10,8 +10,8 @@ const LINE_END = /\r\n|[\n-\r\x1c-\x1e\x85\u2028\u2029]/
  * The time limit is a base plus an amount per million characters. Both are generous, because the machine may
  * be busy.
  */
-const LEAST_TIME = 2000
-const TIME_PER_MILLION = 5000
+const BASE_TIME_LIMIT_MS = 2000
+const MS_PER_MILLION_CHARACTERS = 5000
 
 /**
  * Parses the output of a command into rows.
@@ -22,9 +22,9 @@ const TIME_PER_MILLION = 5000
  * @throws {@link InvalidTemplate} if a rule of the template reports an error, or the time limit is exceeded.
  */
 export function parse(template: Template, output: string): Row[] {
-  const limit = LEAST_TIME + (output.length / 1e6) * TIME_PER_MILLION
+  const limit = BASE_TIME_LIMIT_MS + (output.length / 1e6) * MS_PER_MILLION_CHARACTERS
   let parser = new Parser(template)
-  const rows = within(limit, () => {
+  const rows = runWithTimeLimit(limit, () => {
     parser = new Parser(template)
     return parser.parse(output)
   })
@@ -40,7 +40,7 @@ class Parser {
   readonly #rows: Row[] = []
   #state = 'Start'
   /** The current rule and output line, for error messages. */
-  #now: { rule: number; line: string; number: number } = { rule: 0, line: '', number: 0 }
+  #current: { rule: number; line: string; number: number } = { rule: 0, line: '', number: 0 }
 
   constructor(template: Template) {
     this.#template = template
@@ -51,8 +51,8 @@ class Parser {
     const lines = output.split(LINE_END)
     if (lines.at(-1) === '') lines.pop()
     for (const line of lines) {
-      this.#now.line = line
-      this.#now.number++
+      this.#current.line = line
+      this.#current.number++
       this.#parseLine(line)
       if (this.#state === 'End' || this.#state === 'EOF') break
     }
@@ -62,7 +62,7 @@ class Parser {
 
   /** @throws {@link InvalidTemplate} naming the current rule and output line. */
   fail(cause: string): never {
-    const { rule, line, number } = this.#now
+    const { rule, line, number } = this.#current
     const shown = line.length > 200 ? `${line.slice(0, 200)}…` : line
     throw new InvalidTemplate(
       `${this.#template.file}:${rule}: ${cause} line ${number} of the output: "${shown}"`,
@@ -71,19 +71,19 @@ class Parser {
 
   #parseLine(line: string): void {
     for (const rule of this.#template.states.get(this.#state) ?? []) {
-      this.#now.rule = rule.line
+      this.#current.rule = rule.line
       rule.match.lastIndex = 0
       const found = rule.match.exec(line)
       if (!found) continue
       for (const index of rule.values) this.#columns[index]?.assign(found.groups, this.#rows)
-      this.#act(rule)
+      this.#runActions(rule)
       if (rule.then === 'Continue') continue
       this.#state = rule.to ?? this.#state
       return
     }
   }
 
-  #act({ then, record, to }: Rule): void {
+  #runActions({ then, record, to }: Rule): void {
     if (then === 'Error') this.fail(to ? `the template reports ${to} for` : 'the template does not know')
     if (record === 'Record') this.#record()
     if (record === 'Clear') for (const column of this.#columns) column.clear()

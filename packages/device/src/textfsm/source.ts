@@ -4,7 +4,7 @@ export class InvalidPattern extends Error {
 }
 
 /** Reads a regular expression from left to right. */
-export class Source {
+export class PatternScanner {
   readonly text: string
   #at = 0
 
@@ -17,13 +17,13 @@ export class Source {
   }
 
   /** Returns whether `expected` is next, without consuming it. */
-  sees(expected: string): boolean {
+  isNext(expected: string): boolean {
     return this.text.startsWith(expected, this.#at)
   }
 
   /** Consumes `expected` if it is next, and returns whether it was. */
-  takes(expected: string): boolean {
-    const isNext = this.sees(expected)
+  consume(expected: string): boolean {
+    const isNext = this.isNext(expected)
     if (isNext) this.#at += expected.length
     return isNext
   }

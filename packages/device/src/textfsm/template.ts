@@ -42,7 +42,7 @@ const VALUE_OPTIONS = ['Required', 'Filldown', 'Fillup', 'List', 'Key'] as const
 const LINE_ACTIONS = ['Next', 'Continue', 'Error'] as const
 const RECORD_ACTIONS = ['NoRecord', 'Record', 'Clear', 'Clearall'] as const
 const RESERVED: readonly string[] = [...LINE_ACTIONS, ...RECORD_ACTIONS]
-const VALUE = /^Value\s+(?:([^\s(]+)\s+)?([^\s(]+)\s+(\(.*)$/
+const VALUE_LINE = /^Value\s+(?:([^\s(]+)\s+)?([^\s(]+)\s+(\(.*)$/
 const ACTION =
   /^(?:(?:(Next|Continue|Error)(?:\.(?=[CNR]))?)?(NoRecord|Record|Clearall|Clear)?(?:\s+|$))?(\w+|".*")?$/
 const VARIABLE = /\$(?:(\$)|([a-z_]\w*)|\{([a-z_]\w*)\}|)/gi
@@ -54,10 +54,10 @@ const VARIABLE = /\$(?:(\$)|([a-z_]\w*)|\{([a-z_]\w*)\}|)/gi
  * @throws {@link InvalidTemplate} naming the file, line and cause.
  */
 export function readTemplate(text: string, file: string): Template {
-  return new Reader(text, file).template()
+  return new TemplateReader(text, file).read()
 }
 
-class Reader {
+class TemplateReader {
   readonly #file: string
   readonly #lines: readonly string[]
   readonly #values: Value[] = []
@@ -70,7 +70,7 @@ class Reader {
     this.#file = file
   }
 
-  template(): Template {
+  read(): Template {
     this.#readValues()
     this.#readStates()
     this.#checkStates()
@@ -78,7 +78,7 @@ class Reader {
   }
 
   /** Returns the next non-comment line without trailing spaces, or null at the end. */
-  #next(): string | null {
+  #nextLine(): string | null {
     while (this.#line < this.#lines.length) {
       const line = (this.#lines[this.#line++] ?? '').trimEnd()
       if (!/^\s*#/.test(line)) return line
@@ -88,14 +88,14 @@ class Reader {
 
   #readValues(): void {
     for (;;) {
-      const line = this.#next()
+      const line = this.#nextLine()
       if (line === null || (line === '' && this.#values.length > 0)) return
-      if (line !== '') this.#values.push(this.#value(line))
+      if (line !== '') this.#values.push(this.#parseValue(line))
     }
   }
 
-  #value(line: string): Value {
-    const [, options, name, pattern] = VALUE.exec(line) ?? []
+  #parseValue(line: string): Value {
+    const [, options, name, pattern] = VALUE_LINE.exec(line) ?? []
     if (!name || !pattern) {
       const way = this.#values.length > 0 ? ', or an empty line before the first state' : ''
       return this.#fail(`expected "Value [options] NAME (pattern)"${way}, not "${line}"`)
@@ -103,8 +103,8 @@ class Reader {
     if (this.#values.some((value) => value.name === name)) this.#fail(`the value ${name} is defined twice`)
     if (!/^[a-z_]\w*$/i.test(name)) this.#fail(`${name} is not a name for a value: use letters, digits and _`)
     if (!pattern.endsWith(')')) this.#fail(`the pattern of ${name} must end with )`)
-    const compiled = this.#compiled(pattern)
-    const read = this.#options(options)
+    const compiled = this.#compile(pattern)
+    const read = this.#parseOptions(options)
     return {
       name,
       options: read,
@@ -113,7 +113,7 @@ class Reader {
     }
   }
 
-  #options(text = ''): ValueOption[] {
+  #parseOptions(text = ''): ValueOption[] {
     const names = text.split(',').filter((name) => name !== '')
     return names.map((name, index) => {
       const option = VALUE_OPTIONS.find((known) => known === name)
@@ -124,29 +124,29 @@ class Reader {
 
   #readStates(): void {
     for (;;) {
-      const name = this.#next()
+      const name = this.#nextLine()
       if (name === null) return
       if (name === '') continue
       if (/^\s*\^/.test(name))
         this.#fail('this rule belongs to no state: remove the empty line before it, or name a state')
       if (!/^\w+$/u.test(name) || RESERVED.includes(name)) this.#fail(`"${name}" is not a name for a state`)
       if (this.#states.has(name)) this.#fail(`the state ${name} is defined twice`)
-      this.#states.set(name, this.#rules(name))
+      this.#states.set(name, this.#readRules(name))
     }
   }
 
-  #rules(state: string): Rule[] {
+  #readRules(state: string): Rule[] {
     const rules: Rule[] = []
     for (;;) {
-      const line = this.#next()
+      const line = this.#nextLine()
       if (!line) return rules
       if (!/^\s+\^/.test(line)) this.#fail(`expected a rule, which begins with spaces and ^, not "${line}"`)
       if (state === 'End' || state === 'EOF') this.#fail(`the state ${state} cannot have rules`)
-      rules.push(this.#rule(line.trimStart()))
+      rules.push(this.#parseRule(line.trimStart()))
     }
   }
 
-  #rule(line: string): Rule {
+  #parseRule(line: string): Rule {
     const [, pattern = line, action = ''] = /^(.*)\s->(.*)$/.exec(line) ?? []
     const found = ACTION.exec(action.trim())
     if (!found) return this.#fail(`unknown action "${action.trim()}"`)
@@ -155,7 +155,7 @@ class Reader {
     const to = found[3] ?? null
     if (then === 'Continue' && to) this.#fail('Continue cannot have a next state: that could go on forever')
     if (then !== 'Error' && to?.startsWith('"')) this.#fail('only Error can have a message')
-    const match = this.#compiled(this.#substituted(pattern))
+    const match = this.#compile(this.#substituteValues(pattern))
     // Any group named after a value sets that value, even if the rule writes the group itself
     const groups = new RegExp(`|${match.source}`, match.flags).exec('')?.groups ?? {}
     const values = this.#values.flatMap(({ name }, index) => (name in groups ? [index] : []))
@@ -163,7 +163,7 @@ class Reader {
   }
 
   /** Replaces value names with their patterns, and `$$` with `$`. */
-  #substituted(pattern: string): string {
+  #substituteValues(pattern: string): string {
     return pattern.replace(VARIABLE, (_, dollar?: string, plain?: string, braced?: string) => {
       if (dollar) return '$'
       const name = plain ?? braced
@@ -185,7 +185,7 @@ class Reader {
     }
   }
 
-  #compiled(pattern: string): RegExp {
+  #compile(pattern: string): RegExp {
     try {
       return toRegExp(pattern)
     } catch (error) {

@@ -16,15 +16,15 @@ let context: Context | null = null
  *
  * @returns the result of `work`, or null if both calls timed out.
  */
-export function within<Result>(limit: number, work: () => Result): Result | null {
+export function runWithTimeLimit<Result>(limit: number, work: () => Result): Result | null {
   let result: Result | null = null
   const keepResult = () => {
     result = work()
   }
-  return finishes(limit, keepResult) || finishes(limit, keepResult) ? result : null
+  return finishesInTime(limit, keepResult) || finishesInTime(limit, keepResult) ? result : null
 }
 
-function finishes(limit: number, work: () => void): boolean {
+function finishesInTime(limit: number, work: () => void): boolean {
   context ??= createContext({})
   context.work = work
   try {

@@ -1,11 +1,11 @@
 import { Cancelled, DeviceError } from '../target/errors.ts'
 import type { Channel, Request } from '../transport/channel.ts'
-import { argumentOf } from './names.ts'
+import { quoteFileName } from './names.ts'
 import { scpDownload, scpRequest, scpUpload } from './scp.ts'
 import { sftpDownload, sftpUpload } from './sftp.ts'
-import { SFTP, SftpClient } from './sftp-client.ts'
+import { SFTP_REQUEST, SftpClient } from './sftp-client.ts'
 import type { Copied, Report, Sink, Source, Transfer, TransferProtocol } from './types.ts'
-import { Wire, type WireOptions } from './wire.ts'
+import { BufferedChannel, type BufferedChannelOptions } from './wire.ts'
 
 /** A file to upload or download. */
 export type Job = { readonly remote: string; readonly report: Report } & (
@@ -13,7 +13,7 @@ export type Job = { readonly remote: string; readonly report: Report } & (
   | { readonly sink: Sink }
 )
 
-export interface CopyOptions extends WireOptions {
+export interface CopyOptions extends BufferedChannelOptions {
   /** Creates a new, unopened connection to the device. */
   channel(request: Request): Channel
   readonly protocol: TransferProtocol | undefined
@@ -22,14 +22,14 @@ export interface CopyOptions extends WireOptions {
 
 /** Copies a file by SFTP, or by SCP if the device accepts the login but does not start SFTP. */
 export async function copy(job: Job, options: CopyOptions): Promise<Copied & { protocol: TransferProtocol }> {
-  const first = options.protocol === 'scp' ? null : await bySftp(job, options)
+  const first = options.protocol === 'scp' ? null : await copyBySftp(job, options)
   if (first !== null && !(first instanceof DeviceError)) return { ...first, protocol: 'sftp' }
-  return { ...(await byScp(job, options, first)), protocol: 'scp' }
+  return { ...(await copyByScp(job, options, first)), protocol: 'scp' }
 }
 
 /** Copies by SFTP. Resolves to an error, instead of rejecting, if SCP should be tried next. */
-async function bySftp(job: Job, options: CopyOptions): Promise<Copied | DeviceError> {
-  const wire = new Wire(options.channel(SFTP), options)
+async function copyBySftp(job: Job, options: CopyOptions): Promise<Copied | DeviceError> {
+  const wire = new BufferedChannel(options.channel(SFTP_REQUEST), options)
   const client = new SftpClient(wire)
   let isStarted = false
   try {
@@ -51,10 +51,10 @@ async function bySftp(job: Job, options: CopyOptions): Promise<Copied | DeviceEr
 }
 
 /** @param noSftp why SFTP was not used */
-async function byScp(job: Job, options: CopyOptions, noSftp: DeviceError | null): Promise<Copied> {
+async function copyByScp(job: Job, options: CopyOptions, noSftp: DeviceError | null): Promise<Copied> {
   const { remote, report } = job
-  const request = scpRequest('source' in job ? 'upload' : 'download', argumentOf(remote, options.transfer))
-  const wire = new Wire(options.channel(request), options)
+  const request = scpRequest('source' in job ? 'upload' : 'download', quoteFileName(remote, options.transfer))
+  const wire = new BufferedChannel(options.channel(request), options)
   try {
     await wire.open()
     return await ('source' in job

@@ -11,13 +11,13 @@ import type { Sink, Source } from './types.ts'
  *
  * @throws TransferFailed if the file cannot be read, or changes during the transfer
  */
-export async function fromFile<T>(path: string, work: (source: Source) => Promise<T>): Promise<T> {
-  const fail = failing(`${path} cannot be read`)
+export async function withFileSource<T>(path: string, work: (source: Source) => Promise<T>): Promise<T> {
+  const fail = createFailureHandler(`${path} cannot be read`)
   // Without O_NONBLOCK, opening a named pipe would wait for a writer
   const file = await open(path, constants.O_RDONLY | (constants.O_NONBLOCK ?? 0)).catch(fail)
   try {
     const before = await file.stat().catch(fail)
-    if (!before.isFile()) throw notAFile(path, before)
+    if (!before.isFile()) throw notAFileError(path, before)
     const changed = () =>
       new TransferFailed(`${path} has changed during the transfer, so the copy on the device is not valid`)
     const read = async (position: number, length: number): Promise<Uint8Array> => {
@@ -45,7 +45,7 @@ export async function fromFile<T>(path: string, work: (source: Source) => Promis
  * @param given a file, or a folder in which the file gets the base name of `remote`
  * @throws TransferFailed if the file cannot be written
  */
-export async function toFile<T>(
+export async function withFileSink<T>(
   given: string,
   remote: string,
   work: (sink: Sink) => Promise<T>,
@@ -53,9 +53,9 @@ export async function toFile<T>(
   const statusOf = (path: string) => stat(path).catch(() => null)
   const local =
     /[/\\]$/.test(given) || (await statusOf(given))?.isDirectory() ? join(given, baseNameOf(remote)) : given
-  const fail = failing(`${local} cannot be written`)
+  const fail = createFailureHandler(`${local} cannot be written`)
   const old = await statusOf(local)
-  if (old !== null && !old.isFile()) throw notAFile(local, old)
+  if (old !== null && !old.isFile()) throw notAFileError(local, old)
   const path = old === null ? local : await realpath(local).catch(fail)
   const temporary = join(dirname(path), `.czmq-device-${randomBytes(8).toString('hex')}.part`)
   const file = await open(temporary, 'wx', 0o600).catch(fail)
@@ -79,13 +79,13 @@ async function writeAll(file: FileHandle, pieces: readonly Uint8Array[]): Promis
     await file.writeFile(Buffer.concat(pieces).subarray(bytesWritten))
 }
 
-function notAFile(path: string, status: Stats): TransferFailed {
+function notAFileError(path: string, status: Stats): TransferFailed {
   return new TransferFailed(
     `${path} is ${status.isDirectory() ? 'a folder' : 'not a regular file'}. Name one file`,
   )
 }
 
-function failing(what: string): (cause: unknown) => never {
+function createFailureHandler(what: string): (cause: unknown) => never {
   return (cause) => {
     throw new TransferFailed(
       `${what}: ${cause instanceof Error ? cause.message.replace(/, \w+ '.*/s, '') : cause}`,

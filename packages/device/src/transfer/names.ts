@@ -2,7 +2,7 @@ import { TransferFailed } from '../target/errors.ts'
 import type { Transfer } from './types.ts'
 
 /** Matches a name that needs no quoting on any command line. */
-const PLAIN = /^[\w./][\w@+=:,./-]*$/
+const PLAIN_NAME = /^[\w./][\w@+=:,./-]*$/
 
 /** @throws TypeError if `name` is not a valid file name */
 export function checkName(what: string, name: unknown): asserts name is string {
@@ -20,7 +20,7 @@ export function isFolderName(path: string): boolean {
 }
 
 /** Joins a folder on a device and a file name. */
-export function inFolder(folder: string, name: string): string {
+export function joinRemotePath(folder: string, name: string): string {
   return isFolderName(folder) ? folder + name : `${folder}/${name}`
 }
 
@@ -46,9 +46,9 @@ export function baseNameOf(path: string): string {
  * @param transfer the driver's settings; if null, the device is assumed to have a shell
  * @throws TransferFailed if the name needs quotes, and the device has no shell
  */
-export function argumentOf(name: string, transfer: Transfer | null): string {
+export function quoteFileName(name: string, transfer: Transfer | null): string {
   const path = name.startsWith('-') ? `./${name}` : name
-  if (PLAIN.test(path)) return path
+  if (PLAIN_NAME.test(path)) return path
   if ((transfer !== null && !transfer.shell) || /\p{Cc}/u.test(path))
     throw new TransferFailed(
       `${JSON.stringify(name)} cannot be part of a command of this device. Use only letters, digits and _@+=:,./- in the name`,

@@ -1,19 +1,26 @@
 import { TransferFailed } from '../target/errors.ts'
 import type { Request } from '../transport/channel.ts'
-import { type Field, Fields, HAS, malformed, packetOf, TYPE } from './sftp-packets.ts'
-import { quoted, type Wire } from './wire.ts'
+import {
+  ATTRIBUTE_FLAGS,
+  encodePacket,
+  type Field,
+  FieldReader,
+  malformedReplyError,
+  PACKET_TYPE,
+} from './sftp-packets.ts'
+import { type BufferedChannel, quoteDeviceText } from './wire.ts'
 
 /** The request that starts SFTP. */
-export const SFTP: Request = {
+export const SFTP_REQUEST: Request = {
   kind: 'subsystem',
   text: 'sftp',
-  greeting: Buffer.concat(packetOf(TYPE.init, [3])),
+  greeting: Buffer.concat(encodePacket(PACKET_TYPE.init, [3])),
 }
 
 /** The data size per request that every server accepts, and the largest size that is ever used. */
-export const [SMALL, LARGE]: readonly [number, number] = [32_768, 261_120]
-const [OK, END] = [0, 1]
-const REASONS = ['', 'End of file', 'No such file', 'Permission denied']
+export const [SAFE_REQUEST_BYTES, MAX_REQUEST_BYTES]: readonly [number, number] = [32_768, 261_120]
+const [STATUS_OK, STATUS_EOF] = [0, 1]
+const STATUS_MESSAGES = ['', 'End of file', 'No such file', 'Permission denied']
 
 interface Packet {
   readonly type: number
@@ -31,60 +38,63 @@ export interface Status {
 /** Sends SFTP requests and matches them with their replies, which may arrive in any order. */
 export class SftpClient {
   /** The maximum data size per request, in bytes. */
-  largest: number = SMALL
-  readonly #wire: Wire
+  maxRequestBytes: number = SAFE_REQUEST_BYTES
+  readonly #wire: BufferedChannel
   /** The replies by request id. An entry is null until its reply has arrived. */
   readonly #replies = new Map<number, Packet | null>()
   #next = 0
 
-  constructor(wire: Wire) {
+  constructor(wire: BufferedChannel) {
     this.#wire = wire
   }
 
   /** Reads the server's greeting. */
   async start(): Promise<void> {
-    const { type, body } = await this.#packet()
-    if (type !== TYPE.version) throw malformed()
+    const { type, body } = await this.#readPacket()
+    if (type !== PACKET_TYPE.version) throw malformedReplyError()
     if (!Buffer.concat(body).includes('limits@openssh.com')) return
-    const limits = await this.#optional(this.send(TYPE.extended, 'limits@openssh.com'), TYPE.extendedReply)
+    const limits = await this.#awaitOptional(
+      this.send(PACKET_TYPE.extended, 'limits@openssh.com'),
+      PACKET_TYPE.extendedReply,
+    )
     if (limits === null) return
     const [, read, write] = [limits.uint64(), limits.uint64(), limits.uint64()]
-    this.largest = Math.min(read || LARGE, write || LARGE, LARGE)
+    this.maxRequestBytes = Math.min(read || MAX_REQUEST_BYTES, write || MAX_REQUEST_BYTES, MAX_REQUEST_BYTES)
   }
 
   /** Sends a request, and returns its id. */
   send(type: number, ...fields: readonly Field[]): number {
     const id = this.#next++ % 2 ** 32
     this.#replies.set(id, null)
-    this.#wire.write(...packetOf(type, [id, ...fields]))
+    this.#wire.write(...encodePacket(type, [id, ...fields]))
     return id
   }
 
-  async #packet(): Promise<Packet & { id: number }> {
+  async #readPacket(): Promise<Packet & { id: number }> {
     const head = await this.#wire.read(9)
     const [length, type, id] = [head.readUInt32BE(0) - 5, head.readUInt8(4), head.readUInt32BE(5)]
-    if (length < 0 || length > LARGE + 1024) throw malformed()
-    if (type !== TYPE.data) return { type, id, body: await this.#wire.pieces(length) }
-    if (length < 4 || (await this.#wire.read(4)).readUInt32BE() !== length - 4) throw malformed()
-    return { type, id, body: await this.#wire.pieces(length - 4) }
+    if (length < 0 || length > MAX_REQUEST_BYTES + 1024) throw malformedReplyError()
+    if (type !== PACKET_TYPE.data) return { type, id, body: await this.#wire.readChunks(length) }
+    if (length < 4 || (await this.#wire.read(4)).readUInt32BE() !== length - 4) throw malformedReplyError()
+    return { type, id, body: await this.#wire.readChunks(length - 4) }
   }
 
-  async #reply(id: number): Promise<Packet> {
+  async #awaitReply(id: number): Promise<Packet> {
     for (;;) {
       const reply = this.#replies.get(id)
       if (reply) {
         this.#replies.delete(id)
         return reply
       }
-      const packet = await this.#packet()
-      if (this.#replies.get(packet.id) !== null) throw malformed()
+      const packet = await this.#readPacket()
+      if (this.#replies.get(packet.id) !== null) throw malformedReplyError()
       this.#replies.set(packet.id, packet)
     }
   }
 
-  async #optional(id: number, wanted: number): Promise<Fields | null> {
-    const { type, body } = await this.#reply(id)
-    return type === wanted ? new Fields(body) : null
+  async #awaitOptional(id: number, wanted: number): Promise<FieldReader | null> {
+    const { type, body } = await this.#awaitReply(id)
+    return type === wanted ? new FieldReader(body) : null
   }
 
   /**
@@ -92,56 +102,57 @@ export class SftpClient {
    *
    * @param what the start of the error message
    */
-  async done(id: number, what: string): Promise<void> {
-    const reply = await this.#reply(id)
-    if (codeOf(reply) !== OK) throw refusal(reply, what)
+  async awaitSuccess(id: number, what: string): Promise<void> {
+    const reply = await this.#awaitReply(id)
+    if (readStatusCode(reply) !== STATUS_OK) throw statusError(reply, what)
   }
 
   /** Resolves to the data of a read request, or to null at the end of the file. */
-  async data(id: number, what: string): Promise<Uint8Array[] | null> {
-    const reply = await this.#reply(id)
-    if (reply.type === TYPE.data) return reply.body
-    if (codeOf(reply) === END) return null
-    throw refusal(reply, what)
+  async awaitData(id: number, what: string): Promise<Uint8Array[] | null> {
+    const reply = await this.#awaitReply(id)
+    if (reply.type === PACKET_TYPE.data) return reply.body
+    if (readStatusCode(reply) === STATUS_EOF) return null
+    throw statusError(reply, what)
   }
 
   /** Opens a file, and resolves to its handle. */
   async open(what: string, ...fields: readonly Field[]): Promise<Buffer> {
-    const reply = await this.#reply(this.send(TYPE.open, ...fields))
-    if (reply.type !== TYPE.handle) throw refusal(reply, what)
-    return new Fields(reply.body).bytes()
+    const reply = await this.#awaitReply(this.send(PACKET_TYPE.open, ...fields))
+    if (reply.type !== PACKET_TYPE.handle) throw statusError(reply, what)
+    return new FieldReader(reply.body).bytes()
   }
 
   /** Resolves to a file's attributes, or to null if it does not exist. */
-  async status(path: string): Promise<Status | null> {
-    const fields = await this.#optional(this.send(TYPE.stat, path), TYPE.attributes)
+  async stat(path: string): Promise<Status | null> {
+    const fields = await this.#awaitOptional(this.send(PACKET_TYPE.stat, path), PACKET_TYPE.attributes)
     if (fields === null) return null
     const flags = fields.uint32()
-    const size = flags & HAS.size ? fields.uint64() : null
-    if (flags & HAS.owner) fields.uint64()
-    const format = flags & HAS.permissions ? fields.uint32() & 0o170000 : 0
+    const size = flags & ATTRIBUTE_FLAGS.size ? fields.uint64() : null
+    if (flags & ATTRIBUTE_FLAGS.owner) fields.uint64()
+    const format = flags & ATTRIBUTE_FLAGS.permissions ? fields.uint32() & 0o170000 : 0
     if (format === 0o040000) return { size, kind: 'folder' }
     return { size, kind: format === 0 || format === 0o100000 ? 'file' : 'other' }
   }
 
   /** Resolves to the absolute path, or to the given path if the server does not report one. */
-  async absolute(path: string): Promise<string> {
-    const fields = await this.#optional(this.send(TYPE.realpath, path), TYPE.name)
+  async realpath(path: string): Promise<string> {
+    const fields = await this.#awaitOptional(this.send(PACKET_TYPE.realpath, path), PACKET_TYPE.name)
     return fields?.uint32() ? fields.bytes().toString() : path
   }
 }
 
-function codeOf({ type, body }: Packet): number {
-  if (type !== TYPE.status) throw malformed()
-  return new Fields(body).uint32()
+function readStatusCode({ type, body }: Packet): number {
+  if (type !== PACKET_TYPE.status) throw malformedReplyError()
+  return new FieldReader(body).uint32()
 }
 
-function refusal(reply: Packet, what: string): TransferFailed {
-  const code = codeOf(reply)
-  const fields = new Fields(reply.body)
+function statusError(reply: Packet, what: string): TransferFailed {
+  const code = readStatusCode(reply)
+  const fields = new FieldReader(reply.body)
   fields.uint32()
-  const said = (fields.isEmpty ? '' : fields.bytes().toString()) || REASONS[code] || `status ${code}`
+  const reason =
+    (fields.isEmpty ? '' : fields.bytes().toString()) || STATUS_MESSAGES[code] || `status ${code}`
   // SFTP version 3 has no status code for a full disk
-  const hint = said === 'Failure' && what.includes('written') ? '. Its storage may be full' : ''
-  return new TransferFailed(`${what} on the device: ${quoted(said)}${hint}`)
+  const hint = reason === 'Failure' && what.includes('written') ? '. Its storage may be full' : ''
+  return new TransferFailed(`${what} on the device: ${quoteDeviceText(reason)}${hint}`)
 }

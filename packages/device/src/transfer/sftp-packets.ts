@@ -2,7 +2,7 @@
 
 import { TransferFailed } from '../target/errors.ts'
 
-export const TYPE = {
+export const PACKET_TYPE = {
   init: 1,
   version: 2,
   open: 3,
@@ -21,13 +21,13 @@ export const TYPE = {
 } as const
 
 /** The flags that say which attributes are present. */
-export const HAS = { size: 1, owner: 2, permissions: 4 } as const
+export const ATTRIBUTE_FLAGS = { size: 1, owner: 2, permissions: 4 } as const
 
 /** A packet field. A number is 32 bits and a bigint 64; strings and bytes are length-prefixed. */
 export type Field = number | bigint | string | Uint8Array
 
 /** Encodes a packet as a list of buffers. The data of a write request is not copied. */
-export function packetOf(type: number, fields: readonly Field[]): Uint8Array[] {
+export function encodePacket(type: number, fields: readonly Field[]): Uint8Array[] {
   const parts = fields.flatMap((field) => {
     if (typeof field === 'number') return [uint32(field)]
     if (typeof field === 'bigint') return [uint32(Number(field >> 32n)), uint32(Number(field & 0xffffffffn))]
@@ -35,7 +35,7 @@ export function packetOf(type: number, fields: readonly Field[]): Uint8Array[] {
     return [uint32(bytes.length), bytes]
   })
   const length = parts.reduce((sum, part) => sum + part.length, 1)
-  const data = type === TYPE.write ? parts.splice(-1) : []
+  const data = type === PACKET_TYPE.write ? parts.splice(-1) : []
   return [Buffer.concat([uint32(length), Buffer.of(type), ...parts]), ...data]
 }
 
@@ -46,12 +46,12 @@ function uint32(value: number): Buffer {
 }
 
 /** Creates the error for a reply that violates the SFTP protocol. */
-export function malformed(): TransferFailed {
+export function malformedReplyError(): TransferFailed {
   return new TransferFailed('The device has sent something that is not a valid reply of SFTP')
 }
 
 /** Reads the fields of a packet in order. */
-export class Fields {
+export class FieldReader {
   #rest: Buffer
 
   constructor(pieces: readonly Uint8Array[]) {
@@ -63,7 +63,7 @@ export class Fields {
   }
 
   #take(length: number): Buffer {
-    if (length > this.#rest.length) throw malformed()
+    if (length > this.#rest.length) throw malformedReplyError()
     const taken = this.#rest.subarray(0, length)
     this.#rest = this.#rest.subarray(length)
     return taken

@@ -1,13 +1,13 @@
 import { TransferFailed } from '../target/errors.ts'
-import { inFolder } from './names.ts'
-import { type SftpClient, SMALL } from './sftp-client.ts'
-import { HAS, malformed, TYPE } from './sftp-packets.ts'
+import { joinRemotePath } from './names.ts'
+import { SAFE_REQUEST_BYTES, type SftpClient } from './sftp-client.ts'
+import { ATTRIBUTE_FLAGS, malformedReplyError, PACKET_TYPE } from './sftp-packets.ts'
 import type { Copied, Report, Sink, Source } from './types.ts'
 
 /** The maximum bytes in flight, which bounds memory use, and the size of each local read or write. */
-const [WINDOW, BLOCK] = [4 << 20, 1 << 20]
-const REQUESTS = 64
-const FLAGS = { read: 1, write: 2 | 8 | 16 }
+const [MAX_BYTES_IN_FLIGHT, BLOCK_BYTES] = [4 << 20, 1 << 20]
+const MAX_PENDING_REQUESTS = 64
+const OPEN_FLAGS = { read: 1, write: 2 | 8 | 16 }
 
 interface Pending {
   readonly id: number
@@ -22,15 +22,21 @@ export async function sftpUpload(
   given: string,
   report: Report,
 ): Promise<Copied> {
-  const name = (await client.status(given))?.kind === 'folder' ? inFolder(given, source.name) : given
+  const name = (await client.stat(given))?.kind === 'folder' ? joinRemotePath(given, source.name) : given
   const what = `${JSON.stringify(name)} cannot be written`
-  const handle = await client.open(what, name, FLAGS.write, HAS.permissions, source.mode | 0o200)
-  const pace = new Pace(client)
+  const handle = await client.open(
+    what,
+    name,
+    OPEN_FLAGS.write,
+    ATTRIBUTE_FLAGS.permissions,
+    source.mode | 0o200,
+  )
+  const sizer = new RequestSizer(client)
   const pending: Pending[] = []
   const confirm = async (most: () => number) => {
-    for (const { id, position, length } of shifted(pending, most)) {
-      await client.done(id, what)
-      pace.add(length)
+    for (const { id, position, length } of drainTo(pending, most)) {
+      await client.awaitSuccess(id, what)
+      sizer.add(length)
       report(position + length, source.size)
     }
   }
@@ -38,24 +44,24 @@ export async function sftpUpload(
   for (let start = 0; start < source.size; ) {
     const block = await source.read(
       start,
-      Math.min(Math.floor(BLOCK / pace.size) * pace.size, source.size - start),
+      Math.min(Math.floor(BLOCK_BYTES / sizer.size) * sizer.size, source.size - start),
     )
     for (let at = 0; at < block.length; ) {
-      const data = block.subarray(at, at + pace.size)
+      const data = block.subarray(at, at + sizer.size)
       pending.push({
-        id: client.send(TYPE.write, handle, BigInt(start + at), data),
+        id: client.send(PACKET_TYPE.write, handle, BigInt(start + at), data),
         position: start + at,
         length: data.length,
       })
       at += data.length
-      await confirm(() => pace.requests)
+      await confirm(() => sizer.requests)
     }
     start += block.length
   }
   await confirm(() => 0)
-  await client.done(client.send(TYPE.close, handle), what)
-  checkSize(name, (await client.status(name))?.size ?? null, source.size)
-  return { bytes: source.size, places: [{ name, path: await client.absolute(name) }] }
+  await client.awaitSuccess(client.send(PACKET_TYPE.close, handle), what)
+  checkSize(name, (await client.stat(name))?.size ?? null, source.size)
+  return { bytes: source.size, places: [{ name, path: await client.realpath(name) }] }
 }
 
 /**
@@ -69,60 +75,60 @@ export async function sftpDownload(
   report: Report,
 ): Promise<Copied> {
   const what = `${JSON.stringify(name)} cannot be read`
-  const { kind = 'file', size = null } = (await client.status(name)) ?? {}
+  const { kind = 'file', size = null } = (await client.stat(name)) ?? {}
   if (kind !== 'file')
     throw new TransferFailed(
       `${what} on the device: it is ${kind === 'folder' ? 'a folder' : 'not a regular file'}`,
     )
-  const path = await client.absolute(name)
-  const handle = await client.open(what, name, FLAGS.read, 0)
+  const path = await client.realpath(name)
+  const handle = await client.open(what, name, OPEN_FLAGS.read, 0)
   let [bytes, written] = [0, 0]
   const block: Uint8Array[] = []
   report(0, size ?? 0)
-  for await (const piece of piecesOf(client, handle, { what, size })) {
+  for await (const piece of readChunks(client, handle, { what, size })) {
     block.push(...piece)
-    bytes += lengthOf(piece)
+    bytes += totalLength(piece)
     // Stop if the file has grown, because it may never end. Virtual files report the size 0, so they are read
     // to the end
     if (size && bytes > size) break
-    if (bytes - written >= BLOCK) {
+    if (bytes - written >= BLOCK_BYTES) {
       await sink(block.splice(0))
       written = bytes
     }
     report(bytes, Math.max(bytes, size ?? 0))
   }
   if (block.length > 0) await sink(block)
-  await client.done(client.send(TYPE.close, handle), what)
-  const hasGrown = size && bytes > size && ((await client.status(name))?.size ?? 0) >= bytes
+  await client.awaitSuccess(client.send(PACKET_TYPE.close, handle), what)
+  const hasGrown = size && bytes > size && ((await client.stat(name))?.size ?? 0) >= bytes
   if (!hasGrown) checkSize(name, size || null, bytes)
   return { bytes, places: [{ name, path }] }
 }
 
 /** Yields the content of a file in order. */
-async function* piecesOf(
+async function* readChunks(
   client: SftpClient,
   handle: Buffer,
   { what, size }: { what: string; size: number | null },
 ): AsyncIterable<Uint8Array[]> {
-  const pace = new Pace(client)
-  const ask = (position: number, length: number): Pending => ({
-    id: client.send(TYPE.read, handle, BigInt(position), length),
+  const sizer = new RequestSizer(client)
+  const request = (position: number, length: number): Pending => ({
+    id: client.send(PACKET_TYPE.read, handle, BigInt(position), length),
     position,
     length,
   })
   const pending: Pending[] = []
   for (let next = 0; ; ) {
     // Send a single request past the known size, to detect the end of the file
-    for (; pending.length < (size && next >= size ? 1 : pace.requests); next += pace.size)
-      pending.push(ask(next, pace.size))
-    const { id, position, length } = pending.shift() ?? ask(next, 0)
-    const pieces = await client.data(id, what)
+    for (; pending.length < (size && next >= size ? 1 : sizer.requests); next += sizer.size)
+      pending.push(request(next, sizer.size))
+    const { id, position, length } = pending.shift() ?? request(next, 0)
+    const pieces = await client.awaitData(id, what)
     if (pieces === null) return
-    const received = lengthOf(pieces)
-    if (received === 0 || received > length) throw malformed()
+    const received = totalLength(pieces)
+    if (received === 0 || received > length) throw malformedReplyError()
     // A server may send fewer bytes than requested
-    if (received < length) pending.unshift(ask(position + received, length - received))
-    pace.add(received)
+    if (received < length) pending.unshift(request(position + received, length - received))
+    sizer.add(received)
     yield pieces
   }
 }
@@ -131,34 +137,34 @@ async function* piecesOf(
  * Adapts the request size to the link. Large requests are faster, but on a slow link one could exceed the
  * timeout.
  */
-class Pace {
+class RequestSizer {
   readonly #largest: number
   readonly #start = performance.now()
   #bytes = 0
   size: number
 
-  constructor({ largest }: SftpClient) {
+  constructor({ maxRequestBytes: largest }: SftpClient) {
     this.#largest = largest
-    this.size = Math.min(SMALL, largest)
+    this.size = Math.min(SAFE_REQUEST_BYTES, largest)
   }
 
   get requests(): number {
-    return Math.min(REQUESTS, Math.ceil(WINDOW / this.size))
+    return Math.min(MAX_PENDING_REQUESTS, Math.ceil(MAX_BYTES_IN_FLIGHT / this.size))
   }
 
   add(bytes: number): void {
     this.#bytes += bytes
-    const isFast = this.#bytes > BLOCK && this.#bytes / (performance.now() - this.#start) > 500
-    this.size = isFast ? this.#largest : Math.min(SMALL, this.#largest)
+    const isFast = this.#bytes > BLOCK_BYTES && this.#bytes / (performance.now() - this.#start) > 500
+    this.size = isFast ? this.#largest : Math.min(SAFE_REQUEST_BYTES, this.#largest)
   }
 }
 
 /** Removes and yields the oldest entries until at most `most()` remain. */
-function* shifted<T>(queue: T[], most: () => number): Iterable<T> {
+function* drainTo<T>(queue: T[], most: () => number): Iterable<T> {
   while (queue.length > most()) yield* queue.splice(0, 1)
 }
 
-function lengthOf(pieces: readonly Uint8Array[]): number {
+function totalLength(pieces: readonly Uint8Array[]): number {
   return pieces.reduce((sum, { length }) => sum + length, 0)
 }
 

@@ -2,9 +2,9 @@ import { Cancelled, Timeout, TransferFailed } from '../target/errors.ts'
 import type { Channel } from '../transport/channel.ts'
 
 /** The channel is paused while more bytes than this are unread. */
-const MOST_UNREAD = 4 << 20
+const MAX_UNREAD_BYTES = 4 << 20
 
-export interface WireOptions {
+export interface BufferedChannelOptions {
   /** The inactivity timeout in ms. */
   readonly timeout: number
   readonly signal: AbortSignal
@@ -15,13 +15,13 @@ export interface WireOptions {
 /**
  * Buffers a channel for a single reader. Every wait ends on a timeout, an abort or the end of the connection.
  */
-export class Wire {
+export class BufferedChannel {
   /** Whether the host has accepted the login. */
   isLoggedIn = false
   /** Whether the remote program has sent anything. */
   hasReceived = false
   readonly #channel: Channel
-  readonly #options: WireOptions
+  readonly #options: BufferedChannelOptions
   readonly #pieces: Uint8Array[] = []
   #unread = 0
   #isPaused = false
@@ -30,7 +30,7 @@ export class Wire {
   #wake = () => {}
   readonly #cancel = () => this.#wake()
 
-  constructor(channel: Channel, options: WireOptions) {
+  constructor(channel: Channel, options: BufferedChannelOptions) {
     this.#channel = channel
     this.#options = options
   }
@@ -54,15 +54,18 @@ export class Wire {
     this.hasReceived = true
     this.#pieces.push(bytes)
     this.#unread += bytes.length
-    if (this.#unread > MOST_UNREAD) this.#pause(true)
+    if (this.#unread > MAX_UNREAD_BYTES) this.#pause(true)
     this.#wake()
   }
 
   #end(failure: Error | null): void {
     this.isLoggedIn ||= this.#channel.isLoggedIn
-    const said = this.#channel.errors.trim().split('\n').at(-1)
+    const lastError = this.#channel.errors.trim().split('\n').at(-1)
     this.#failure =
-      failure ?? new TransferFailed(`The device has ended the transfer${said ? `: ${quoted(said)}` : ''}`)
+      failure ??
+      new TransferFailed(
+        `The device has ended the transfer${lastError ? `: ${quoteDeviceText(lastError)}` : ''}`,
+      )
     this.#wake()
   }
 
@@ -100,7 +103,7 @@ export class Wire {
   }
 
   /** Reads between `least` and `most` bytes, in the chunks in which they arrived. */
-  async pieces(least: number, most: number = least, allowance = 0): Promise<Uint8Array[]> {
+  async readChunks(least: number, most: number = least, allowance = 0): Promise<Uint8Array[]> {
     await this.#until(() => this.#unread >= least, allowance)
     let count = 0
     let missing = Math.min(most, this.#unread)
@@ -116,12 +119,12 @@ export class Wire {
       taken.push(split.subarray(0, missing))
       this.#pieces[0] = split.subarray(missing)
     }
-    if (this.#unread <= MOST_UNREAD / 2) this.#pause(false)
+    if (this.#unread <= MAX_UNREAD_BYTES / 2) this.#pause(false)
     return taken
   }
 
   async read(length: number, allowance = 0): Promise<Buffer> {
-    return Buffer.concat(await this.pieces(length, length, allowance))
+    return Buffer.concat(await this.readChunks(length, length, allowance))
   }
 
   write(...parts: readonly Uint8Array[]): void {
@@ -148,6 +151,6 @@ export class Wire {
 }
 
 /** Quotes a device's text for an error message, truncated and with control characters escaped. */
-export function quoted(text: string): string {
+export function quoteDeviceText(text: string): string {
   return JSON.stringify(text.trim().slice(0, 300))
 }

@@ -2,7 +2,7 @@
  * Calls `ref` or `unref` on a child process or one of its pipes. Pipes are sockets, although their types do
  * not declare these methods.
  */
-export function change(handle: object, isNeeded: boolean): void {
+export function setKeepAlive(handle: object, isNeeded: boolean): void {
   const method: unknown = Reflect.get(handle, isNeeded ? 'ref' : 'unref')
   if (typeof method === 'function') method.call(handle)
 }

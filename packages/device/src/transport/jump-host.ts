@@ -9,19 +9,19 @@ import {
 } from '../target/errors.ts'
 import { originOf, type Secret } from '../target/secret.ts'
 import type { SshProcess } from './openssh/ssh-process.ts'
-import { type OpenSshTarget, openSsh } from './openssh/transport.ts'
-import type { Jump, Passage } from './passage.ts'
-import { theReaper } from './reaper.ts'
-import { sharedConfig } from './ssh-config.ts'
-import { failureOf } from './ssh-failures.ts'
+import { createOpenSsh, type OpenSshTarget } from './openssh/transport.ts'
+import type { Jump, JumpConnection } from './passage.ts'
+import { getReaper } from './reaper.ts'
+import { buildSharedConfig } from './ssh-config.ts'
+import { errorFromLog } from './ssh-failures.ts'
 
 /** The shared connections to jump hosts, keyed by all of their settings. */
 const connections = new Map<string, Connection>()
 /** The number of active holds. While there are any, unused connections stay open. */
 let holds = 0
-let next = 0
+let nextSocketId = 0
 /** How long to wait for a jump host's connection to end after a session through it was lost. */
-const END = 300
+const END_DETECTION_MS = 300
 
 /** Keeps jump host connections open between devices, until the returned function is called. */
 export function holdJumpHosts(): () => Promise<void> {
@@ -52,7 +52,7 @@ export class JumpHost implements Jump {
     this.key = JSON.stringify([address, options, own.map(originOf), jump?.key])
   }
 
-  async enter(signal: AbortSignal): Promise<Passage> {
+  async enter(signal: AbortSignal): Promise<JumpConnection> {
     const connection = connections.get(this.key) ?? new Connection(this.#target, this.key)
     const passage = await connection.enter(signal)
     this.#reached()
@@ -86,11 +86,11 @@ class Connection {
   }
 
   async #open(target: OpenSshTarget): Promise<string> {
-    const { folder } = await theReaper()
-    const socket = `${folder}/jump-${next++}`
+    const { folder } = await getReaper()
+    const socket = `${folder}/jump-${nextSocketId++}`
     const config = `${socket}.config`
-    await writeFile(config, sharedConfig(socket), { mode: 0o600 })
-    const ssh = openSsh(target, socket)
+    await writeFile(config, buildSharedConfig(socket), { mode: 0o600 })
+    const ssh = createOpenSsh(target, socket)
     this.#ssh = ssh
     let isOpen = false
     const end = () => {
@@ -104,7 +104,7 @@ class Connection {
     return config
   }
 
-  async enter(signal: AbortSignal): Promise<Passage> {
+  async enter(signal: AbortSignal): Promise<JumpConnection> {
     this.#users++
     try {
       const config = await unlessAborted(this.#config, signal)
@@ -116,7 +116,7 @@ class Connection {
       return { config, leave, explain: (failure, log) => this.#explain(failure, log) }
     } catch (error) {
       await this.#leave()
-      throw error instanceof DeviceError ? copyOf(error) : error
+      throw error instanceof DeviceError ? cloneError(error) : error
     }
   }
 
@@ -140,18 +140,21 @@ class Connection {
   async #explain(failure: DeviceError, log: string): Promise<DeviceError> {
     const { hop } = failure
     if (/^Stdio forwarding request failed/m.test(log)) {
-      const reason = refusalFor(log, this.#ssh?.log ?? '')
+      const reason = findRefusalReason(log, this.#ssh?.log ?? '')
       if (/prohibited/.test(reason))
         return new ConnectionRefused(
           `${this.#hop} does not forward connections: ${reason}. To connect from its shell instead, set onward to 'shell' there: it can then read the passwords of the hosts behind it.`,
           { ...failure, hop: this.#hop },
         )
       const about = { ...failure, hop: `${hop} behind ${this.#hop}` }
-      return Object.assign(failureOf(reason, about), { hop })
+      return Object.assign(errorFromLog(reason, about), { hop })
     }
     if (!(failure instanceof ConnectionLost)) return failure
     // If the jump host is the cause, its connection ends at about the same time
-    const hasEnded = await Promise.race([this.#ended.then(() => true), delay(END, false, { ref: false })])
+    const hasEnded = await Promise.race([
+      this.#ended.then(() => true),
+      delay(END_DETECTION_MS, false, { ref: false }),
+    ])
     if (!hasEnded) return failure
     return new ConnectionLost(`The connection to the jump host ${this.#hop} was lost`, {
       ...failure,
@@ -161,7 +164,7 @@ class Connection {
 }
 
 /** Finds the log line that says why the jump host refused the last forwarded connection. */
-function refusalFor(log: string, own: string): string {
+function findRefusalReason(log: string, own: string): string {
   const [, host = '', port = ''] = /-W '?\[([^\]]*)\]:(\d+)/.exec(log) ?? []
   const attempt = own.slice(own.lastIndexOf(` ${host}:${port}`))
   const [, channel = ''] = /^debug1: channel (\d+): new/m.exec(attempt) ?? []
@@ -178,7 +181,7 @@ function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> 
 }
 
 /** Copies an error, so that each waiting device gets its own instance. */
-function copyOf(error: DeviceError): DeviceError {
+function cloneError(error: DeviceError): DeviceError {
   const copy: unknown = Reflect.construct(error.constructor, [
     error.message,
     { ...error, cause: error.cause },

@@ -5,8 +5,8 @@ import type { Listener, Transport } from '../session/transport.ts'
 import { Cancelled, type Circumstances, DeviceError } from '../target/errors.ts'
 import type { Secret } from '../target/secret.ts'
 import { environmentWithout } from './environment.ts'
-import { change } from './handles.ts'
-import { theReaper } from './reaper.ts'
+import { setKeepAlive } from './handles.ts'
+import { getReaper } from './reaper.ts'
 
 export interface LocalTarget {
   /** A program and its arguments, or an empty list for the user's shell. */
@@ -17,7 +17,7 @@ export interface LocalTarget {
 }
 
 /** Runs a local program on a pseudo-terminal created by `script`. */
-export class Local implements Transport {
+export class LocalTransport implements Transport {
   readonly #target: LocalTarget
   #child: ChildProcessWithoutNullStreams | null = null
   #ended: Promise<void> = Promise.resolve()
@@ -31,12 +31,12 @@ export class Local implements Transport {
   async open(listener: Listener, signal: AbortSignal): Promise<void> {
     const { command, secrets, about } = this.#target
     await checkScript(about)
-    const { keep } = await theReaper()
+    const { keep } = await getReaper()
     if (signal.aborted) throw new Cancelled('The signal was aborted before the start', about)
     const shell = process.env.SHELL || userInfo().shell || '/bin/sh'
-    const words = (command.length === 0 ? [shell] : command).map(quoted)
+    const words = (command.length === 0 ? [shell] : command).map(quoteForShell)
     // The new terminal has no size and no echo. This line must work in any shell
-    const line = `stty echo cols 511 rows 200; SHELL=${quoted(shell)} exec ${words.join(' ')}`
+    const line = `stty echo cols 511 rows 200; SHELL=${quoteForShell(shell)} exec ${words.join(' ')}`
     const child = spawn('script', ['-qefc', line, '/dev/null'], {
       detached: true,
       env: { ...environmentWithout(secrets), TERM: 'dumb', SHELL: '/bin/sh' },
@@ -83,7 +83,7 @@ export class Local implements Transport {
   keepAlive(isNeeded: boolean): void {
     const child = this.#child
     if (child === null) return
-    for (const each of [child, child.stdin, child.stdout, child.stderr]) change(each, isNeeded)
+    for (const each of [child, child.stdin, child.stdout, child.stderr]) setKeepAlive(each, isNeeded)
   }
 }
 
@@ -100,6 +100,6 @@ async function checkScript(about: Circumstances): Promise<void> {
   )
 }
 
-function quoted(word: string): string {
+function quoteForShell(word: string): string {
   return `'${word.replaceAll("'", `'\\''`)}'`
 }

@@ -4,11 +4,11 @@ import type { DeviceError } from '../target/errors.ts'
 export interface Jump {
   /** Equal for jump hosts that can share a connection. */
   readonly key: string
-  enter(signal: AbortSignal): Promise<Passage>
+  enter(signal: AbortSignal): Promise<JumpConnection>
 }
 
 /** An open connection through a jump host. */
-export interface Passage {
+export interface JumpConnection {
   /** The configuration file with which `ssh -W` uses the connection. */
   readonly config: string
   /** Refines the error of a forwarded connection with any cause that the jump host knows. */

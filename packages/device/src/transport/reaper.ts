@@ -4,13 +4,13 @@ import { access, mkdtemp, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { ASKPASS } from './openssh/askpass-program.ts'
+import { ASKPASS_SCRIPT } from './openssh/askpass-program.ts'
 
 /**
  * A shell script that cleans up when this process exits, even by a signal. It kills the remaining sessions,
  * because many routers allow only five, unblocks pending questions, and removes the private folder.
  */
-const REAPER = `
+const REAPER_SCRIPT = `
 while read -r change pid; do
   others=
   for each in $pids; do [ "$each" = "$pid" ] || others="$others $each"; done
@@ -32,7 +32,7 @@ export interface Reaper {
 let reaper: Promise<Reaper> | undefined
 
 /** Returns this process's reaper, starting it on first use. */
-export function theReaper(): Promise<Reaper> {
+export function getReaper(): Promise<Reaper> {
   reaper ??= start().catch((error) => {
     reaper = undefined
     throw error
@@ -41,8 +41,8 @@ export function theReaper(): Promise<Reaper> {
 }
 
 async function start(): Promise<Reaper> {
-  const { folder, askpass } = await privateFolder()
-  const watcher = spawn('/bin/sh', ['-c', REAPER, folder], {
+  const { folder, askpass } = await createPrivateFolder()
+  const watcher = spawn('/bin/sh', ['-c', REAPER_SCRIPT, folder], {
     cwd: '/',
     detached: true,
     env: { PATH: process.env.PATH },
@@ -64,14 +64,14 @@ async function start(): Promise<Reaper> {
 /**
  * Creates the private folder in the first location that allows executing programs, which some systems forbid.
  */
-async function privateFolder(): Promise<{ folder: string; askpass: string }> {
+async function createPrivateFolder(): Promise<{ folder: string; askpass: string }> {
   const places = [process.env.XDG_RUNTIME_DIR, tmpdir()].filter((each) => each !== undefined && each !== '')
   let problem: unknown
   for (const place of places)
     try {
       const folder = await mkdtemp(join(place ?? '', 'czmq-device-'))
       const askpass = join(folder, 'askpass')
-      await writeFile(askpass, ASKPASS, { mode: 0o700 })
+      await writeFile(askpass, ASKPASS_SCRIPT, { mode: 0o700 })
       await access(askpass, constants.X_OK)
       await promisify(execFile)('mkfifo', ['-m', '600', join(folder, 'questions')])
       return { folder, askpass }

@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises'
 import type { Keyring } from '../session/keyring.ts'
-import { longestLineOf, SHORT_LINE_BYTES } from '../session/long-lines.ts'
-import { markIn } from '../session/shell-prompt.ts'
-import { driverIn, parseTranscript, type Step } from '../session/transcript.ts'
+import { measureLongestLine, SHORT_LINE_BYTES } from '../session/long-lines.ts'
+import { findMark } from '../session/shell-prompt.ts'
+import { findRecordedDriver, parseTranscript, type Step } from '../session/transcript.ts'
 import type { Listener, Transport } from '../session/transport.ts'
 import { Cancelled, type Circumstances, TranscriptFailed } from '../target/errors.ts'
 
@@ -13,7 +13,7 @@ export interface ReplayTarget {
 }
 
 /** A step, and the prompt or question at which it was typed. */
-interface Scene extends Step {
+interface PromptedStep extends Step {
   readonly prompt: string
 }
 
@@ -32,7 +32,7 @@ export class Replay implements Transport {
   readonly #placeholders = new Map<string, string>()
   /** The driver that the transcript was recorded with; valid after `open`. */
   driver = 'common'
-  #scenes: Scene[] = []
+  #steps: PromptedStep[] = []
   #at = 0
   #later = ''
   #listener: Listener | null = null
@@ -42,23 +42,23 @@ export class Replay implements Transport {
   }
 
   async open(listener: Listener, signal: AbortSignal): Promise<void> {
-    this.#scenes = await this.#read()
-    this.#target.keyring.standIns = this.#scenes.flatMap(({ typed }) =>
-      namesIn(typed).map((name) => name.slice(1, -1)),
+    this.#steps = await this.#read()
+    this.#target.keyring.placeholders = this.#steps.flatMap(({ typed }) =>
+      findPlaceholders(typed).map((name) => name.slice(1, -1)),
     )
     if (signal.aborted) throw new Cancelled('The signal was aborted', this.#target.about)
     this.#listener = listener
     this.#play(0)
   }
 
-  async #read(): Promise<Scene[]> {
+  async #read(): Promise<PromptedStep[]> {
     const { file, about } = this.#target
     try {
       const text = await readFile(file, 'utf8')
       const sessions = parseTranscript(text)
-      this.driver = driverIn(text) ?? 'common'
+      this.driver = findRecordedDriver(text) ?? 'common'
       if (sessions.length === 0) throw new SyntaxError('it has no session')
-      return sessions.flatMap(scenesOf)
+      return sessions.flatMap(addPrompts)
     } catch (cause) {
       const reason = cause instanceof Error ? cause.message : String(cause)
       throw new TranscriptFailed(`The transcript ${file} cannot be played: ${reason}`, { ...about, cause })
@@ -67,27 +67,29 @@ export class Replay implements Transport {
 
   /** Whether the recorded session set a shell prompt at this point. */
   get isShell(): boolean {
-    return this.#scenes[this.#at + 1]?.typed?.includes("'_''<mark>:") === true
+    return this.#steps[this.#at + 1]?.typed?.includes("'_''<mark>:") === true
   }
 
   write(data: string | Uint8Array): void {
     const text = String(data)
-    this.#tellLater()
-    const prompt = promptOf(this.#scenes[this.#at])
-    const order = [...this.#scenes.slice(this.#at + 1), ...this.#scenes.slice(0, this.#at + 1)]
+    this.#sendUnsolicited()
+    const prompt = promptAfter(this.#steps[this.#at])
+    const order = [...this.#steps.slice(this.#at + 1), ...this.#steps.slice(0, this.#at + 1)]
     const next =
-      order.find((scene) => scene.prompt === prompt && scene.typed === text) ??
-      order.find((scene) => scene.prompt === prompt && this.#isTyped(scene, text)) ??
+      order.find((recorded) => recorded.prompt === prompt && recorded.typed === text) ??
+      order.find((recorded) => recorded.prompt === prompt && this.#matchesWithPlaceholders(recorded, text)) ??
       // After an unsolicited line, the prompt is unknown
-      order.find((scene) => (prompt === '' || scene.prompt === '') && scene.typed === text) ??
+      order.find((recorded) => (prompt === '' || recorded.prompt === '') && recorded.typed === text) ??
       // Some shells received a long line at the continuation prompt, after a command that a replay does not
       // send
       order.find(
-        (scene) =>
-          scene.typed === text && scene.prompt.endsWith(':+:> ') && longestLineOf(text) > SHORT_LINE_BYTES,
+        (recorded) =>
+          recorded.typed === text &&
+          recorded.prompt.endsWith(':+:> ') &&
+          measureLongestLine(text) > SHORT_LINE_BYTES,
       )
-    if (next !== undefined) this.#play(this.#scenes.indexOf(next))
-    else if (markIn(text) === null) this.#end(this.#unknown(text))
+    if (next !== undefined) this.#play(this.#steps.indexOf(next))
+    else if (findMark(text) === null) this.#end(this.#missingReplyError(text))
     else this.#ignore(text)
   }
 
@@ -96,11 +98,11 @@ export class Replay implements Transport {
    * contain them.
    */
   #ignore(text: string): void {
-    const prompt = lastLine(this.#scenes[this.#at])
+    const prompt = lastLine(this.#steps[this.#at])
     setImmediate(() => this.#send(`${text}\n${prompt}`))
   }
 
-  #isTyped({ typed }: Scene, text: string): boolean {
+  #matchesWithPlaceholders({ typed }: PromptedStep, text: string): boolean {
     const [first = '', ...others] = (typed ?? '').split(new RegExp(PLACEHOLDER, 'g'))
     if (others.length === 0) return false
     const pattern = [first, ...others]
@@ -108,18 +110,19 @@ export class Replay implements Transport {
       .join('(.*?)')
     const [, ...found] = new RegExp(`^${pattern}$`, 's').exec(text) ?? []
     if (found.length === 0) return false
-    for (const [index, name] of namesIn(typed).entries()) this.#placeholders.set(name, found[index] ?? name)
+    for (const [index, name] of findPlaceholders(typed).entries())
+      this.#placeholders.set(name, found[index] ?? name)
     return true
   }
 
   #play(index: number): void {
     this.#at = index
-    const scene = this.#scenes[index]
+    const recorded = this.#steps[index]
     setImmediate(() => {
-      if (scene === undefined) return
-      this.#send(scene.received)
-      this.#later = scene.later
-      if (scene.isLast) this.#end(null)
+      if (recorded === undefined) return
+      this.#send(recorded.received)
+      this.#later = recorded.later
+      if (recorded.isLast) this.#end(null)
     })
   }
 
@@ -129,25 +132,27 @@ export class Replay implements Transport {
   }
 
   /** Sends the recorded unsolicited output. It is delivered when no reply is awaited. */
-  #tellLater(): void {
+  #sendUnsolicited(): void {
     const text = this.#later
     this.#later = ''
     this.#send(text)
   }
 
   #end(failure: TranscriptFailed | null): void {
-    this.#tellLater()
+    this.#sendUnsolicited()
     const listener = this.#listener
     this.#listener = null
     listener?.end(failure)
   }
 
-  #unknown(text: string): TranscriptFailed {
-    const line = lastLine(this.#scenes[this.#at])
-    const prompt = promptOf(this.#scenes[this.#at])
+  #missingReplyError(text: string): TranscriptFailed {
+    const line = lastLine(this.#steps[this.#at])
+    const prompt = promptAfter(this.#steps[this.#at])
     const { file, about, keyring } = this.#target
-    const known = this.#scenes.flatMap((scene) =>
-      scene.prompt === prompt && scene.typed !== null ? [JSON.stringify(scene.typed.replace(/\r$/, ''))] : [],
+    const known = this.#steps.flatMap((recorded) =>
+      recorded.prompt === prompt && recorded.typed !== null
+        ? [JSON.stringify(recorded.typed.replace(/\r$/, ''))]
+        : [],
     )
     const typed = JSON.stringify(keyring.hide(text).replace(/\r$/, ''))
     const others = known.length === 0 ? 'nothing' : [...new Set(known)].join(', ')
@@ -162,23 +167,23 @@ export class Replay implements Transport {
   }
 
   keepAlive(isNeeded: boolean): void {
-    if (!isNeeded && this.#later !== '') setImmediate(() => this.#tellLater())
+    if (!isNeeded && this.#later !== '') setImmediate(() => this.#sendUnsolicited())
   }
 }
 
-function namesIn(typed: string | null): string[] {
+function findPlaceholders(typed: string | null): string[] {
   return typed?.match(new RegExp(PLACEHOLDER, 'g')) ?? []
 }
 
-function scenesOf(steps: readonly Step[]): Scene[] {
-  return steps.map((step, index) => ({ ...step, prompt: promptOf(steps[index - 1]) }))
+function addPrompts(steps: readonly Step[]): PromptedStep[] {
+  return steps.map((step, index) => ({ ...step, prompt: promptAfter(steps[index - 1]) }))
 }
 
 /**
  * Returns the prompt that follows a step. Numbers are masked, because they may be clocks, counters or exit
  * statuses.
  */
-function promptOf(step: Step | undefined): string {
+function promptAfter(step: Step | undefined): string {
   return lastLine(step).replace(/\d+/g, '0')
 }
 

@@ -12,15 +12,15 @@ export class Semaphore {
   async run<T>(work: () => Promise<T>, signal: AbortSignal, cancelled: () => Error): Promise<T> {
     if (signal.aborted) throw cancelled()
     if (this.#running < this.#limit) this.#running++
-    else await this.#turn(signal, cancelled)
+    else await this.#waitForSlot(signal, cancelled)
     try {
       return await work()
     } finally {
-      this.#leave()
+      this.#release()
     }
   }
 
-  #turn(signal: AbortSignal, cancelled: () => Error): Promise<void> {
+  #waitForSlot(signal: AbortSignal, cancelled: () => Error): Promise<void> {
     return new Promise((resolve, reject) => {
       const enter = () => {
         signal.removeEventListener('abort', cancel)
@@ -36,7 +36,7 @@ export class Semaphore {
   }
 
   /** Hands the slot to the next waiting task, or frees it. */
-  #leave(): void {
+  #release(): void {
     const [next] = this.#waiting
     if (next === undefined) {
       this.#running--

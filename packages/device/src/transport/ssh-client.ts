@@ -1,14 +1,14 @@
 import { execFile } from 'node:child_process'
 
 /** The output of `ssh`, and whether it exited with status 0. */
-export interface Printed {
+export interface SshOutput {
   readonly ok: boolean
   readonly stdout: string
   readonly stderr: string
 }
 
 /** Runs `ssh` for a query that opens no connection. Resolves to null if ssh is not installed. */
-export function runSsh(args: readonly string[], env: NodeJS.ProcessEnv): Promise<Printed | null> {
+export function runSsh(args: readonly string[], env: NodeJS.ProcessEnv): Promise<SshOutput | null> {
   return new Promise((resolve, reject) => {
     execFile('ssh', args, { env, windowsHide: true, maxBuffer: 64 << 20 }, (error, stdout, stderr) => {
       if (error?.code === 'ENOENT') resolve(null)
@@ -18,15 +18,15 @@ export function runSsh(args: readonly string[], env: NodeJS.ProcessEnv): Promise
   })
 }
 
-const facts = new Map<string, Promise<Printed | null>>()
+const queryCache = new Map<string, Promise<SshOutput | null>>()
 
 /** Queries the client about itself, caching the result for each PATH. */
-function factOf(...args: string[]): Promise<Printed | null> {
+function queryClient(...args: string[]): Promise<SshOutput | null> {
   const { PATH, SystemRoot, ProgramData } = process.env
   const key = JSON.stringify([PATH, args])
-  const fact = facts.get(key) ?? runSsh(args, { PATH, SystemRoot, ProgramData })
-  facts.set(key, fact)
-  fact.catch(() => facts.delete(key))
+  const fact = queryCache.get(key) ?? runSsh(args, { PATH, SystemRoot, ProgramData })
+  queryCache.set(key, fact)
+  fact.catch(() => queryCache.delete(key))
   return fact
 }
 
@@ -35,25 +35,25 @@ function factOf(...args: string[]): Promise<Printed | null> {
  * newest.
  */
 export async function sshVersion(): Promise<number> {
-  const [, major, minor] = /OpenSSH\D*(\d+)\.(\d+)/.exec((await factOf('-V'))?.stderr ?? '') ?? []
+  const [, major, minor] = /OpenSSH\D*(\d+)\.(\d+)/.exec((await queryClient('-V'))?.stderr ?? '') ?? []
   return major === undefined ? Number.POSITIVE_INFINITY : Number(major) * 100 + Number(minor)
 }
 
 /** Resolves to all algorithms of a kind that the client supports, including those disabled by default. */
 export async function sshAlgorithms(kind: 'kex' | 'key' | 'cipher' | 'mac'): Promise<string[]> {
-  return (await factOf('-Q', kind))?.stdout.split(/\s+/) ?? []
+  return (await queryClient('-Q', kind))?.stdout.split(/\s+/) ?? []
 }
 
 /** Resolves to the client's settings without any configuration file. */
 export async function sshDefaults(): Promise<SshValues> {
-  return valuesOf((await factOf('-G', '-F', 'none', 'host'))?.stdout ?? '')
+  return parseSshValues((await queryClient('-G', '-F', 'none', 'host'))?.stdout ?? '')
 }
 
 /** The values of each option, by lower-case name. */
 export type SshValues = ReadonlyMap<string, readonly string[]>
 
 /** Parses the output of `ssh -G`. */
-export function valuesOf(text: string): SshValues {
+export function parseSshValues(text: string): SshValues {
   const values = new Map<string, string[]>()
   for (const line of text.split(/\r?\n/)) {
     const [name = '', value = ''] = line.split(/ (.*)/)

@@ -2,7 +2,7 @@ import { DeviceError } from '../target/errors.ts'
 import { sshVersion } from './ssh-client.ts'
 import { legacyOptions } from './ssh-legacy.ts'
 import { resolveConfig, type SshHost } from './ssh-resolve.ts'
-import { userConfig } from './ssh-user-config.ts'
+import { includeUserConfig } from './ssh-user-config.ts'
 
 export interface SshOptions {
   /** The policy for an unknown host key. */
@@ -19,7 +19,7 @@ export interface SshOptions {
 }
 
 /** The route and purpose of a connection. */
-export interface Way {
+export interface ConnectionUse {
   /** The configuration file for connecting through a jump host. */
   through?: string | undefined
   /** The control socket through which other clients share the connection. */
@@ -45,26 +45,26 @@ const PLAIN_SESSION = [
  * system's files are forced, and later ones are defaults. Jump hosts named in those files use this
  * configuration too, so host-specific options are in a `Host` block.
  */
-export async function sshConfig(target: SshOptions & SshHost, way: Way = {}): Promise<string> {
-  const own = await userConfig(target.sshConfig, target.about)
+export async function buildSshConfig(target: SshOptions & SshHost, use: ConnectionUse = {}): Promise<string> {
+  const own = await includeUserConfig(target.sshConfig, target.about)
   const version = await sshVersion()
   const text = (legacy: readonly string[]) =>
     [
-      ...hostOptions(target, way, version),
+      ...hostOptions(target, use, version),
       ...legacy,
       'Host *',
       ...own,
       'Host *',
       'ServerAliveInterval 30',
       // x64 processors compute AES much faster than ssh's default cipher
-      ...(way.isBulk && version >= 802 && process.arch === 'x64' ? ['Ciphers ^aes128-gcm@openssh.com'] : []),
+      ...(use.isBulk && version >= 802 && process.arch === 'x64' ? ['Ciphers ^aes128-gcm@openssh.com'] : []),
       '',
     ].join('\n')
   const configured = target.legacy ? await resolveConfig(text([]), target) : null
   return text(configured === null ? [] : await legacyOptions(configured.values))
 }
 
-function hostOptions(options: SshOptions & SshHost, way: Way, version: number): string[] {
+function hostOptions(options: SshOptions & SshHost, use: ConnectionUse, version: number): string[] {
   const { hostKey = 'new', identity, knownHosts } = options
   const { user, host, port } = options.address
   const isPinned = hostKey.startsWith('SHA256:')
@@ -75,10 +75,10 @@ function hostOptions(options: SshOptions & SshHost, way: Way, version: number): 
     // The debug log shows how far a connection got
     'LogLevel DEBUG1',
     // Since version 10, User expands tokens too
-    ...(user === null ? [] : [`User ${version < 1000 ? argument(user) : quoted(user)}`]),
+    ...(user === null ? [] : [`User ${version < 1000 ? quoteArgument(user) : quoteWithTokens(user)}`]),
     ...(port === null ? [] : [`Port ${port}`]),
-    ...(identity === undefined ? [] : [`IdentityFile ${quoted(identity)}`, 'IdentitiesOnly yes']),
-    ...(knownHosts === undefined || isPinned ? [] : [`UserKnownHostsFile ${quoted(knownHosts)}`]),
+    ...(identity === undefined ? [] : [`IdentityFile ${quoteWithTokens(identity)}`, 'IdentitiesOnly yes']),
+    ...(knownHosts === undefined || isPinned ? [] : [`UserKnownHostsFile ${quoteWithTokens(knownHosts)}`]),
     ...(hostKey === 'known' ? ['StrictHostKeyChecking yes'] : []),
     // ssh asks only about unknown keys, so hide all known ones to check the fingerprint
     ...(isPinned
@@ -93,23 +93,23 @@ function hostOptions(options: SshOptions & SshHost, way: Way, version: number): 
         ]
       : []),
     'BatchMode no',
-    ...(way.socket === undefined ? ['ControlMaster no', 'PermitLocalCommand no'] : shared(way.socket)),
-    ...(way.through === undefined ? [] : behind(way.through)),
+    ...(use.socket === undefined ? ['ControlMaster no', 'PermitLocalCommand no'] : masterOptions(use.socket)),
+    ...(use.through === undefined ? [] : proxyOptions(use.through)),
     ...PLAIN_SESSION.flatMap(([option, since]) => (version < since ? [] : [option])),
   ]
 }
 
-function behind(config: string): string[] {
-  const command = `ssh -F ${inShell(config)} -W '[%h]:%p' -- jump`
+function proxyOptions(config: string): string[] {
+  const command = `ssh -F ${quoteForShell(config)} -W '[%h]:%p' -- jump`
   // Do not reuse the user's shared connections: through a jump host, the same address may be a different host
   return [`ProxyCommand ${command}`, 'ProxyUseFdpass no', 'ControlPath none']
 }
 
 /** Returns the options for a master connection, which prints a line once it is ready. */
-function shared(socket: string): string[] {
+function masterOptions(socket: string): string[] {
   return [
     'ControlMaster yes',
-    `ControlPath ${quoted(socket)}`,
+    `ControlPath ${quoteWithTokens(socket)}`,
     'ControlPersist no',
     'PermitLocalCommand yes',
     'LocalCommand echo open',
@@ -120,22 +120,22 @@ function shared(socket: string): string[] {
  * Returns the configuration for a client that uses a master connection's socket, and never connects by
  * itself.
  */
-export function sharedConfig(socket: string): string {
-  return `LogLevel DEBUG1\nControlPath ${quoted(socket)}\nProxyCommand false\n`
+export function buildSharedConfig(socket: string): string {
+  return `LogLevel DEBUG1\nControlPath ${quoteWithTokens(socket)}\nProxyCommand false\n`
 }
 
 /** Quotes an argument for an option that expands `%` tokens. */
-function quoted(text: string): string {
-  return argument(text.replaceAll('%', '%%'))
+function quoteWithTokens(text: string): string {
+  return quoteArgument(text.replaceAll('%', '%%'))
 }
 
 /** Quotes an argument. In ssh_config, a backslash is an escape only before a quote or another backslash. */
-function argument(text: string): string {
+function quoteArgument(text: string): string {
   if (/[\r\n\0]/.test(text))
     throw new DeviceError(`ssh cannot use ${JSON.stringify(text)}, which has a line break`)
   return `"${text.replace(/"|\\(?=["'\\]|$)/g, '\\$&')}"`
 }
 
-function inShell(path: string): string {
+function quoteForShell(path: string): string {
   return `'${path.replaceAll('%', '%%').replaceAll("'", `'\\''`)}'`
 }

@@ -13,14 +13,18 @@ import {
 import { negotiationAdvice } from './ssh-legacy.ts'
 
 /** The advice that is appended if a server closes the connection before sending anything. */
-export const CLOSED_AT_ONCE: string =
+export const CLOSED_EARLY_ADVICE: string =
   'The server closed it before the login. It may have too many connections, or refuse this address for a while after failed logins, as sshd does with PerSourcePenalties.'
 
-type Kind = (line: string, about: Circumstances, context: { log: string; legacy: boolean }) => DeviceError
+type ErrorFactory = (
+  line: string,
+  about: Circumstances,
+  context: { log: string; legacy: boolean },
+) => DeviceError
 
 /** Patterns for the failures in ssh's log, most specific first. */
-const FAILURES: readonly [RegExp, Kind][] = [
-  [/^Host key verification failed/m, hostKeyRefused],
+const FAILURES: readonly [RegExp, ErrorFactory][] = [
+  [/^Host key verification failed/m, hostKeyError],
   [
     /^.*: Permission denied \(.*$/m,
     (line, about) => new AuthenticationFailed(`The login failed: ${line}`, about),
@@ -53,7 +57,7 @@ const FAILURES: readonly [RegExp, Kind][] = [
     /^.*open failed: .*(not known|name resolution|No address associated).*$/m,
     (line, about) => new HostNotFound(`${about.hop} could not be resolved: ${line}`, about),
   ],
-  [/^.*(Unable to negotiate|no matching|Invalid key length).*$/m, negotiationFailed],
+  [/^.*(Unable to negotiate|no matching|Invalid key length).*$/m, negotiationError],
   [
     /^.*([Bb]ad configuration option|Bad owner or permissions|terminating,).*$/m,
     (line, about) => new DeviceError(`ssh's configuration is wrong: ${line}`, about),
@@ -61,46 +65,50 @@ const FAILURES: readonly [RegExp, Kind][] = [
 ]
 
 /** Creates the error for a failed ssh process from its log. */
-export function failureOf(
+export function errorFromLog(
   log: string,
   about: Circumstances,
   { legacy = false }: { legacy?: boolean | undefined } = {},
 ): DeviceError {
-  const said = log
+  const messages = log
     .split(/\r?\n/)
     .filter((line) => !/^(debug|Transferred: sent |Bytes per second: |Authenticated to )/.test(line))
     .join('\n')
   // After a successful login, any failure is a lost connection
   const failures = isLoggedIn(log) ? [] : FAILURES
   for (const [pattern, make] of failures) {
-    const line = pattern.exec(said)?.[0]
+    const line = pattern.exec(messages)?.[0]
     if (line !== undefined)
-      return make(line, { ...about, hop: hopOf(line, log) ?? about.hop ?? null }, { log: said, legacy })
+      return make(
+        line,
+        { ...about, hop: findFailedHop(line, log) ?? about.hop ?? null },
+        { log: messages, legacy },
+      )
   }
-  const last = said.trim().split('\n').at(-1)
-  const isTurnedAway =
-    !hasSpoken(log) && /(kex|ssh)_exchange_identification|^Connection (closed|reset) by/m.test(said)
+  const last = messages.trim().split('\n').at(-1)
+  const isClosedEarly =
+    !hasResponded(log) && /(kex|ssh)_exchange_identification|^Connection (closed|reset) by/m.test(messages)
   return new ConnectionLost(
-    `The connection to ${about.hop} was lost: ${last || 'ssh ended without a message'}${isTurnedAway ? `. ${CLOSED_AT_ONCE}` : ''}`,
+    `The connection to ${about.hop} was lost: ${last || 'ssh ended without a message'}${isClosedEarly ? `. ${CLOSED_EARLY_ADVICE}` : ''}`,
     about,
   )
 }
 
 /** Returns the jump host from ssh's own configuration that a log line refers to, or null. */
-function hopOf(line: string, log: string): string | null {
-  if (hasSpoken(log) || !/^debug1: Executing proxy command/m.test(log)) return null
+function findFailedHop(line: string, log: string): string | null {
+  if (hasResponded(log) || !/^debug1: Executing proxy command/m.test(log)) return null
   const [, login, host, port] =
     /^(\S+@\S+): |(?:connect to host|resolve hostname) ([^\s:]+)(?: port (\d+))?/.exec(line) ?? []
   return login ?? (port === undefined ? (host ?? null) : `${host}:${port}`)
 }
 
 /** Returns whether the host has sent its protocol version. */
-export function hasSpoken(log: string): boolean {
+export function hasResponded(log: string): boolean {
   return /^debug1: Remote protocol version/m.test(log)
 }
 
 /** Creates the error for a host that has been silent for too long. */
-export function silenceOf(log: string, timeout: number, about: Circumstances): DeviceError {
+export function silenceError(log: string, timeout: number, about: Circumstances): DeviceError {
   if (/^debug1: Connection established/m.test(log))
     return new Timeout(
       `${about.hop} accepted the connection, but the login made no progress for ${timeout} ms`,
@@ -116,7 +124,7 @@ export function isLoggedIn(log: string): boolean {
   )
 }
 
-function hostKeyRefused(_: string, about: Circumstances, { log }: { log: string }): DeviceError {
+function hostKeyError(_: string, about: Circumstances, { log }: { log: string }): DeviceError {
   const changed = /IDENTIFICATION HAS CHANGED/.test(log)
   const key = /SHA256:[\w+/=]+/.exec(log)?.[0]
   const message = changed
@@ -125,7 +133,7 @@ function hostKeyRefused(_: string, about: Circumstances, { log }: { log: string 
   return new HostKeyRefused(message, { ...about, changed })
 }
 
-function negotiationFailed(line: string, about: Circumstances, { legacy }: { legacy: boolean }): DeviceError {
+function negotiationError(line: string, about: Circumstances, { legacy }: { legacy: boolean }): DeviceError {
   if (/key length/.test(line))
     return new NegotiationFailed(
       `${line}. Its key is too short for ssh. Give it a longer one, or set transport to 'ssh2'.`,

@@ -1,7 +1,7 @@
 import { type SshValues, sshAlgorithms } from './ssh-client.ts'
 
 /** Algorithms that old devices need, and that clients no longer offer by default. */
-export const LEGACY = {
+export const LEGACY_ALGORITHMS = {
   kex: ['diffie-hellman-group14-sha1', 'diffie-hellman-group-exchange-sha1', 'diffie-hellman-group1-sha1'],
   key: ['ssh-rsa', 'ssh-dss'],
   cipher: ['aes128-cbc', 'aes192-cbc', 'aes256-cbc', '3des-cbc'],
@@ -9,7 +9,7 @@ export const LEGACY = {
 } as const
 
 /** Each option, with its kind of algorithm and any other name that `ssh -G` prints for it. */
-const OPTIONS = [
+const ALGORITHM_OPTIONS = [
   ['KexAlgorithms', 'kex'],
   ['HostKeyAlgorithms', 'key'],
   // All versions accept this old name
@@ -24,12 +24,12 @@ const OPTIONS = [
  */
 export function legacyOptions(configured: SshValues): Promise<string[]> {
   return Promise.all(
-    OPTIONS.map(async ([option, kind, alias = '']) => {
+    ALGORITHM_OPTIONS.map(async ([option, kind, alias = '']) => {
       const known = await sshAlgorithms(kind)
       const [own] = configured.get(option.toLowerCase()) ?? configured.get(alias) ?? []
       const names = new Set([
         ...(own?.split(',') ?? []),
-        ...LEGACY[kind].filter((each) => known.includes(each)),
+        ...LEGACY_ALGORITHMS[kind].filter((each) => known.includes(each)),
       ])
       // ssh prefers the key type in known_hosts only if the list starts with "+"
       return `${option} ${own === undefined || option === 'HostKeyAlgorithms' ? '+' : ''}${[...names].join(',')}`

@@ -7,12 +7,12 @@ import { DeviceError, HostKeyRefused, SecretMissing } from '../target/errors.ts'
 export type SshAnswer = (question: string, isOwn: boolean) => Promise<string>
 
 /** Creates the function that answers ssh's questions about host keys and secrets. */
-export function sshAnswers(keyring: Keyring, hostKey: string, hop: string): SshAnswer {
+export function createSshAnswerer(keyring: Keyring, hostKey: string, hop: string): SshAnswer {
   return async (question, isOwn) => {
-    if (!isOwn) return forJumpHost(question, keyring, hostKey)
-    if (/\(yes\/no/.test(question)) return aboutKey(question, hostKey, hop)
-    if (/passphrase for/.test(question)) return passphrase(keyring)
-    return keyring.take(secretFor(question, hop))
+    if (!isOwn) return answerJumpHost(question, keyring, hostKey)
+    if (/\(yes\/no/.test(question)) return answerHostKey(question, hostKey, hop)
+    if (/passphrase for/.test(question)) return readPassphrase(keyring)
+    return keyring.take(chooseSecretName(question, hop))
   }
 }
 
@@ -20,7 +20,7 @@ export function sshAnswers(keyring: Keyring, hostKey: string, hop: string): SshA
  * Answers the question about an unknown host key. The fingerprint is compared here, because ssh can do so
  * only since 8.0.
  */
-function aboutKey(question: string, hostKey: string, hop: string): string {
+function answerHostKey(question: string, hostKey: string, hop: string): string {
   if (hostKey === 'new') return 'yes'
   const presented = /fingerprint is:? (SHA256:[\w+/]+)/.exec(question)?.[1] ?? 'another one'
   if (presented === hostKey.replace(/=$/, '')) return 'yes'
@@ -29,7 +29,7 @@ function aboutKey(question: string, hostKey: string, hop: string): string {
 }
 
 /** Answers a jump host's question. It receives only its own secret, which is named `user@host`. */
-async function forJumpHost(question: string, keyring: Keyring, hostKey: string): Promise<string> {
+async function answerJumpHost(question: string, keyring: Keyring, hostKey: string): Promise<string> {
   if (/\(yes\/no/.test(question)) {
     if (hostKey === 'new') return 'yes'
     const host = /host '([^' ]+)/.exec(question)?.[1] ?? 'the jump host'
@@ -38,7 +38,7 @@ async function forJumpHost(question: string, keyring: Keyring, hostKey: string):
       { changed: false, hop: host },
     )
   }
-  if (/passphrase for/.test(question)) return passphrase(keyring)
+  if (/passphrase for/.test(question)) return readPassphrase(keyring)
   // Clients before 8.4 do not always name the host that asks
   const owner = /([^\s('"]+@[^\s)'"]+)/.exec(question)?.[1]
   if (owner === undefined || !keyring.has(owner)) {
@@ -56,11 +56,11 @@ async function forJumpHost(question: string, keyring: Keyring, hostKey: string):
 }
 
 /** Returns a key's passphrase, or an empty string, which makes ssh skip the key and try the next method. */
-async function passphrase(keyring: Keyring): Promise<string> {
+async function readPassphrase(keyring: Keyring): Promise<string> {
   return keyring.has('passphrase') ? keyring.lend('passphrase') : ''
 }
 
-function secretFor(question: string, hop: string): string {
+function chooseSecretName(question: string, hop: string): string {
   if (/verification|code|token|otp|one-time|factor|duo/i.test(question)) return 'code'
   if (/new password/i.test(question))
     throw new SecretMissing(

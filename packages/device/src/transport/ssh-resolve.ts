@@ -5,7 +5,7 @@ import { type Circumstances, DeviceError } from '../target/errors.ts'
 import type { Secret } from '../target/secret.ts'
 import type { Address } from '../target/url.ts'
 import { environmentWithout } from './environment.ts'
-import { runSsh, type SshValues, valuesOf } from './ssh-client.ts'
+import { parseSshValues, runSsh, type SshValues } from './ssh-client.ts'
 
 /** The host that a configuration is resolved for. */
 export interface SshHost {
@@ -16,7 +16,7 @@ export interface SshHost {
 }
 
 /** The effective configuration for one host. */
-export interface Resolved {
+export interface ResolvedConfig {
   readonly values: SshValues
   /** The debug log, which shows the files that ssh read and how it expanded paths. */
   readonly log: string
@@ -27,7 +27,7 @@ export interface Resolved {
  *
  * @throws DeviceError if ssh refuses the configuration
  */
-export async function resolveConfig(text: string, host: SshHost): Promise<Resolved | null> {
+export async function resolveConfig(text: string, host: SshHost): Promise<ResolvedConfig | null> {
   const folder = await mkdtemp(join(tmpdir(), 'czmq-device-'))
   const config = join(folder, 'config')
   try {
@@ -35,7 +35,7 @@ export async function resolveConfig(text: string, host: SshHost): Promise<Resolv
     const args = ['-GTvvv', '-F', config, '--', host.address.host]
     const printed = await runSsh(args, environmentWithout(host.secrets))
     if (printed === null) return null
-    if (printed.ok) return { values: valuesOf(printed.stdout), log: printed.stderr }
+    if (printed.ok) return { values: parseSshValues(printed.stdout), log: printed.stderr }
     const line = printed.stderr.split(/\r?\n/).find((each) => !/^debug|^OpenSSH|^$/.test(each))
     throw new DeviceError(`ssh's configuration is wrong: ${line ?? 'ssh -G has failed'}`, host.about)
   } finally {

@@ -4,8 +4,8 @@ import { resolve } from 'node:path'
 import { type Circumstances, DeviceError } from '../target/errors.ts'
 
 /** Matches a path that `Include` takes literally. It expands globs and, in some versions, tokens. */
-const PLAIN = /^\/[\w ./@+-]+$/
-const SYSTEM = 'Include /etc/ssh/ssh_config'
+const LITERAL_PATH = /^\/[\w ./@+-]+$/
+const INCLUDE_SYSTEM_CONFIG = 'Include /etc/ssh/ssh_config'
 
 /**
  * Returns the lines that include the user's configuration, or `file` instead, followed by the system's. As
@@ -13,8 +13,8 @@ const SYSTEM = 'Include /etc/ssh/ssh_config'
  *
  * @throws DeviceError if `file` cannot be read
  */
-export async function userConfig(file: string | undefined, about: Circumstances): Promise<string[]> {
-  if (file === undefined) return ['Include ~/.ssh/config', SYSTEM]
+export async function includeUserConfig(file: string | undefined, about: Circumstances): Promise<string[]> {
+  if (file === undefined) return ['Include ~/.ssh/config', INCLUDE_SYSTEM_CONFIG]
   if (file === 'none' || file === '/dev/null') return []
   const path = resolve(file.replace(/^~(?=[/\\])/, homedir()))
   try {
@@ -22,7 +22,11 @@ export async function userConfig(file: string | undefined, about: Circumstances)
     // Prefer Include, so that ssh's errors name the file and line. Unlike -F, it rejects a file that others
     // can write
     const isPrivate = (status.mode & 0o022) === 0 && [0, process.getuid?.()].includes(status.uid)
-    return [status.isFile() && isPrivate && PLAIN.test(path) ? `Include "${path}"` : text, 'Host *', SYSTEM]
+    return [
+      status.isFile() && isPrivate && LITERAL_PATH.test(path) ? `Include "${path}"` : text,
+      'Host *',
+      INCLUDE_SYSTEM_CONFIG,
+    ]
   } catch (cause) {
     const code = cause instanceof Error && 'code' in cause ? cause.code : cause
     throw new DeviceError(`sshConfig names ${path}, which cannot be read: ${code}`, { ...about, cause })

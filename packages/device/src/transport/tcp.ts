@@ -42,7 +42,7 @@ export class Tcp implements Stream {
       await once(socket, 'connect')
     } catch (error) {
       socket.on('error', () => {}).destroy()
-      throw error instanceof DeviceError ? error : notConnected(error, about)
+      throw error instanceof DeviceError ? error : connectError(error, about)
     } finally {
       clearTimeout(timer)
       signal.removeEventListener('abort', cancel)
@@ -75,7 +75,7 @@ export class Tcp implements Stream {
   }
 }
 
-function notConnected(cause: unknown, about: Circumstances): DeviceError {
+function connectError(cause: unknown, about: Circumstances): DeviceError {
   const code = cause instanceof Error && 'code' in cause ? cause.code : undefined
   const all = { ...about, cause }
   if (code === 'ECONNREFUSED')

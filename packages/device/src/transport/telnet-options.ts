@@ -6,21 +6,21 @@ const [IS, SEND] = [0, 1] as const
  * The window size, 510 by 200. It is wide enough to avoid wrapping, and has no byte 255 that would need
  * escaping.
  */
-const SIZE = [1, 254, 0, 200] as const
+const WINDOW_SIZE_BYTES = [1, 254, 0, 200] as const
 /** An unterminated subnegotiation is discarded after this many bytes. */
-const LONGEST = 65_536
-const NOTHING = Buffer.alloc(0)
+const MAX_SUBNEGOTIATION_BYTES = 65_536
+const EMPTY = Buffer.alloc(0)
 
 /** Separates the text of a telnet connection from its negotiation, regardless of chunk boundaries. */
 export class TelnetDecoder {
-  #rest: Buffer = NOTHING
+  #rest: Buffer = EMPTY
   /** The options that are already enabled, so that none is acknowledged twice. */
   readonly #agreed = new Set<string>()
 
   /** Returns the text in a chunk, and the negotiation reply to send. */
   decode(received: Uint8Array): { text: Buffer; reply: Buffer } {
     const bytes = Buffer.from(received.buffer, received.byteOffset, received.byteLength)
-    if (this.#rest.length === 0 && !bytes.includes(IAC)) return { text: bytes, reply: NOTHING }
+    if (this.#rest.length === 0 && !bytes.includes(IAC)) return { text: bytes, reply: EMPTY }
     const input = Buffer.concat([this.#rest, bytes])
     const text: Buffer[] = []
     const reply: number[] = []
@@ -30,7 +30,7 @@ export class TelnetDecoder {
       text.push(input.subarray(at, next < 0 ? input.length : next))
       if (next < 0) at = input.length
       else {
-        const length = lengthOf(input, next)
+        const length = measureCommand(input, next)
         at = next
         if (length === null) break
         if (input[next + 1] === IAC) text.push(Buffer.of(IAC))
@@ -52,7 +52,7 @@ export class TelnetDecoder {
     if (verb !== DO) return []
     const reply = this.#agree(WILL, WONT, option, [SUPPRESS_GO_AHEAD, TERMINAL_TYPE, WINDOW_SIZE])
     return option === WINDOW_SIZE && reply.length > 0
-      ? [...reply, IAC, SB, WINDOW_SIZE, ...SIZE, IAC, SE]
+      ? [...reply, IAC, SB, WINDOW_SIZE, ...WINDOW_SIZE_BYTES, IAC, SE]
       : reply
   }
 
@@ -73,14 +73,14 @@ export class TelnetDecoder {
 }
 
 /** Returns the length of a command including its IAC, or null if it is incomplete. */
-function lengthOf(input: Buffer, start: number): number | null {
+function measureCommand(input: Buffer, start: number): number | null {
   const verb = input[start + 1]
   if (verb === undefined) return null
   if (verb === SB) {
     // IAC IAC is an escaped data byte (RFC 855)
     for (let at = input.indexOf(IAC, start + 2); at >= 0; at = input.indexOf(IAC, at + 2))
       if (input[at + 1] === SE) return at + 2 - start
-    return input.length - start > LONGEST ? input.length - start : null
+    return input.length - start > MAX_SUBNEGOTIATION_BYTES ? input.length - start : null
   }
   const length = verb >= WILL && verb <= DONT ? 3 : 2
   return start + length <= input.length ? length : null

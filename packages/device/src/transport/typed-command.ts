@@ -1,7 +1,7 @@
 import { InvalidUrl } from '../target/errors.ts'
 import type { Address } from '../target/url.ts'
 
-export interface Caller {
+export interface ClientHost {
   /**
    * Whether the host has a shell. The client then replaces the shell, so that nothing can be typed there by
    * mistake.
@@ -12,18 +12,21 @@ export interface Caller {
 }
 
 /** Builds the command that is typed on a host to reach the next one. */
-export function commandFor({ protocol, user, host, port }: Address, { isShell, isStrict }: Caller): string {
+export function buildClientCommand(
+  { protocol, user, host, port }: Address,
+  { isShell, isStrict }: ClientHost,
+): string {
   const words = protocol === 'ssh' ? ['ssh', ...sshOptions(user, port, { isShell, isStrict })] : ['telnet']
   const end = protocol === 'ssh' || port === null ? [host] : [host, String(port)]
   return [...(isShell ? ['exec'] : []), ...words, ...end].join(' ')
 }
 
 /** Returns the ssh options. Network devices support only -l and -p. */
-function sshOptions(user: string | null, port: number | null, { isShell, isStrict }: Caller): string[] {
+function sshOptions(user: string | null, port: number | null, { isShell, isStrict }: ClientHost): string[] {
   return [
     ...(isShell ? ['-e', 'none'] : []),
     ...(isShell && isStrict ? ['-o', 'StrictHostKeyChecking=yes'] : []),
-    ...(user === null ? [] : ['-l', typedUser(user, isShell)]),
+    ...(user === null ? [] : ['-l', quoteUser(user, isShell)]),
     ...(port === null ? [] : ['-p', String(port)]),
   ]
 }
@@ -32,7 +35,7 @@ function sshOptions(user: string | null, port: number | null, { isShell, isStric
  * Quotes a user name, which never contains quotes itself. Device CLIs support only double quotes, and need
  * them only for spaces.
  */
-function typedUser(user: string, isShell: boolean): string {
+function quoteUser(user: string, isShell: boolean): string {
   if (/^[\w.+@:-]+$/.test(user)) return user
   if (isShell || user.includes('\\')) return `'${user}'`
   if (user.includes('?'))

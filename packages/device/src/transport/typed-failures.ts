@@ -9,10 +9,10 @@ import {
   Unreachable,
 } from '../target/errors.ts'
 
-type Kind = (message: string, about: Circumstances) => DeviceError
+type ErrorFactory = (message: string, about: Circumstances) => DeviceError
 
 /** The connection errors that `ssh` and `telnet` print on many systems. */
-const FAILURES: readonly [RegExp, Kind][] = [
+const FAILURES: readonly [RegExp, ErrorFactory][] = [
   [/permission denied|authentication fail/i, (text, about) => new AuthenticationFailed(text, about)],
   [
     /host key verification failed/i,
@@ -29,8 +29,8 @@ const FAILURES: readonly [RegExp, Kind][] = [
 ]
 
 /** Creates the error for a client that exited on a jump host, based on its output. */
-export function typedFailureOf(said: string, hop: string, about: Circumstances): DeviceError {
-  const lines = said
+export function errorFromClientOutput(output: string, hop: string, about: Circumstances): DeviceError {
+  const lines = output
     .split('\n')
     .map((line) => line.trim())
     .filter((line) => line !== '')

@@ -1,16 +1,16 @@
-import { quote } from '../common/text.ts'
+import { escapeRegExp } from '../common/text.ts'
 import { Echo } from '../session/echo.ts'
 import { endsLikePrompt } from '../session/prompt.ts'
-import { lines } from '../session/screen.ts'
+import { renderLines } from '../session/screen.ts'
 import { Session, type SessionOptions } from '../session/session.ts'
 import { isMarked } from '../session/shell-prompt.ts'
-import { Ended, type Finding, type Limits, Terminal } from '../session/terminal.ts'
+import { type Limits, type ScreenMatch, SessionEnded, Terminal } from '../session/terminal.ts'
 import type { Listener, Transport } from '../session/transport.ts'
 import { type Circumstances, ConnectionLost, DeviceError } from '../target/errors.ts'
 import type { Address } from '../target/url.ts'
 import type { SshAnswer } from './ssh-questions.ts'
-import { commandFor } from './typed-command.ts'
-import { typedFailureOf } from './typed-failures.ts'
+import { buildClientCommand } from './typed-command.ts'
+import { errorFromClientOutput } from './typed-failures.ts'
 
 export interface TypedHopOptions {
   /** The options for the session on the jump host, in which the client is started. */
@@ -31,13 +31,13 @@ export interface TypedHopOptions {
 /** Matches a question from the ssh client, before the next host has a terminal. */
 const SSH_QUESTION = /\(yes\/no|^\S+@\S+'s password: ?$|^\(\S+@\S+\) |^Enter (passphrase|PIN) for/
 /** Matches the progress messages that clients print while connecting. */
-const PROGRESS = /\.\.\.? ?$/
+const PROGRESS_LINE = /\.\.\.? ?$/
 /**
  * The silence to wait for after a question or prompt, after any other line, and after the jump host's prompt.
  */
-const [SETTLE, UNLIKELY, RETURNED] = [5, 100, 50] as const
+const [PROMPT_SILENCE_MS, OTHER_LINE_SILENCE_MS, HOP_PROMPT_SILENCE_MS] = [5, 100, 50] as const
 /** The number of trailing characters that are kept to find the last line. */
-const SIGHT = 4096
+const TAIL_LENGTH = 4096
 
 /** Connects to a host by typing `ssh` or `telnet` on a jump host. The jump host can read all traffic. */
 export class TypedHop implements Transport {
@@ -56,16 +56,16 @@ export class TypedHop implements Transport {
       await opened.logIn(signal, [])
       await opened.setUp(signal, [])
     } catch (error) {
-      throw onTheWay(error, { ...about, hop })
+      throw toHopError(error, { ...about, hop })
     }
     reached()
     const prompt = this.#relay.line
     const isShell = isMarked(prompt)
-    const back = new RegExp(`^${quote(prompt).replace(/\d+/g, '\\d+')}$`)
-    const command = commandFor(address, { isShell, isStrict })
-    const rest = await this.#call(command, back, { timeout: session.connectTimeout, signal })
+    const hopPrompt = new RegExp(`^${escapeRegExp(prompt).replace(/\d+/g, '\\d+')}$`)
+    const command = buildClientCommand(address, { isShell, isStrict })
+    const rest = await this.#startClient(command, hopPrompt, { timeout: session.connectTimeout, signal })
     // A shell exits with its client, but other devices show their prompt again
-    this.#relay.listener = isShell ? listener : new Returning(listener, back, this.#relay)
+    this.#relay.listener = isShell ? listener : new HopPromptWatcher(listener, hopPrompt, this.#relay)
     this.#relay.listener.data(Buffer.from(rest))
   }
 
@@ -73,28 +73,28 @@ export class TypedHop implements Transport {
    * Types the command and answers ssh's questions. Resolves to the next host's output once it waits for
    * input.
    */
-  async #call(command: string, back: RegExp, limits: Limits): Promise<string> {
+  async #startClient(command: string, hopPrompt: RegExp, limits: Limits): Promise<string> {
     const { address, about, hop } = this.#options
     const terminal = new Terminal(this.#relay)
     this.#relay.listener = terminal
     const echo = new Echo(command)
-    const failure = () => typedFailureOf(textBehind(terminal, echo), hop, about)
+    const failure = () => errorFromClientOutput(textAfterEcho(terminal, echo), hop, about)
     terminal.screen.clear(echo.watch)
     terminal.type(`${command}\r`)
     let answered = 0
     try {
       for (;;) {
-        const line = await terminal.until(() => waitingLine(terminal, echo), limits)
-        if (back.test(line)) throw failure()
-        if (address.protocol !== 'ssh' || !SSH_QUESTION.test(line)) return textBehind(terminal, echo)
-        const text = textBehind(terminal, echo)
+        const line = await terminal.until(() => findWaitingLine(terminal, echo), limits)
+        if (hopPrompt.test(line)) throw failure()
+        if (address.protocol !== 'ssh' || !SSH_QUESTION.test(line)) return textAfterEcho(terminal, echo)
+        const text = textAfterEcho(terminal, echo)
         const answer = await this.#answerTo(line, text.slice(answered))
         answered = text.length
-        terminal.screen.pass()
+        terminal.screen.markAnswered()
         terminal.type(`${answer}\r`)
       }
     } catch (error) {
-      throw error instanceof Ended ? failure() : onTheWay(error, about)
+      throw error instanceof SessionEnded ? failure() : toHopError(error, about)
     }
   }
 
@@ -121,22 +121,25 @@ export class TypedHop implements Transport {
 }
 
 /** Returns the last line if it appears to be waiting for input. */
-function waitingLine({ screen }: Terminal, echo: Echo): Finding<string> | null {
+function findWaitingLine({ screen }: Terminal, echo: Echo): ScreenMatch<string> | null {
   if (echo.start === null && screen.count === 0) return null
   const line = screen.waiting
-  if (line.trim() === '' || PROGRESS.test(line)) return null
-  return { value: line, quiet: endsLikePrompt(line) || SSH_QUESTION.test(line) ? SETTLE : UNLIKELY }
+  if (line.trim() === '' || PROGRESS_LINE.test(line)) return null
+  return {
+    value: line,
+    quiet: endsLikePrompt(line) || SSH_QUESTION.test(line) ? PROMPT_SILENCE_MS : OTHER_LINE_SILENCE_MS,
+  }
 }
 
-function textBehind({ screen }: Terminal, echo: Echo): string {
+function textAfterEcho({ screen }: Terminal, echo: Echo): string {
   return screen.lines.slice(echo.start ?? 0).join('\r\n')
 }
 
 /** Converts a failure on a jump host to an error that names the hop. */
-function onTheWay(error: unknown, about: Circumstances): unknown {
+function toHopError(error: unknown, about: Circumstances): unknown {
   const { hop = null } = about
   const failure =
-    error instanceof Ended
+    error instanceof SessionEnded
       ? (error.failure ?? new ConnectionLost(`${hop} ended the session during the login`))
       : error
   return failure instanceof DeviceError ? Object.assign(failure, { hop: failure.hop ?? hop }) : failure
@@ -154,13 +157,13 @@ class Relay implements Transport {
 
   /** The last line received. */
   get line(): string {
-    return lines(this.#tail).at(-1) ?? ''
+    return renderLines(this.#tail).at(-1) ?? ''
   }
 
   open(listener: Listener, signal: AbortSignal): Promise<void> {
     this.listener = listener
     const data = (bytes: Uint8Array) => {
-      this.#tail = (this.#tail + Buffer.from(bytes).toString()).slice(-SIGHT)
+      this.#tail = (this.#tail + Buffer.from(bytes).toString()).slice(-TAIL_LENGTH)
       this.listener.data(bytes)
     }
     return this.#transport.open({ data, end: (failure) => this.listener.end(failure) }, signal)
@@ -183,7 +186,7 @@ class Relay implements Transport {
  * Ends the session when the jump host shows its prompt again. The prompt is held back until that is certain.
  * Otherwise it would be mistaken for the next host's prompt, and commands would run on the jump host.
  */
-class Returning implements Listener {
+class HopPromptWatcher implements Listener {
   readonly #listener: Listener
   readonly #prompt: RegExp
   readonly #relay: Relay
@@ -205,11 +208,11 @@ class Returning implements Listener {
       this.#quiet = setTimeout(() => {
         this.end(null)
         void this.#relay.close()
-      }, RETURNED)
-    else this.#pass()
+      }, HOP_PROMPT_SILENCE_MS)
+    else this.#flush()
   }
 
-  #pass(): void {
+  #flush(): void {
     const all = this.#held
     this.#held = []
     for (const bytes of all) this.#listener.data(bytes)
@@ -219,7 +222,7 @@ class Returning implements Listener {
     clearTimeout(this.#quiet)
     if (this.#isOver) return
     this.#isOver = true
-    this.#pass()
+    this.#flush()
     this.#listener.end(failure)
   }
 }

@@ -5,7 +5,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { Context, Nameserver } from '@czmq/remote'
-import { chosenFor } from '../../src/agent/choice.ts'
+import { chooseAgent } from '../../src/agent/choice.ts'
 import { type Devices, devices } from '../../src/agent.ts'
 import { ConnectionLost } from '../../src/index.ts'
 import { type Box, startBox } from '../bed/box.ts'
@@ -64,7 +64,7 @@ describe('agents that share devices', () => {
       else agentOf.set(device.name, device.agent)
       const found = [...new Set(agentOf.values())]
       if (agentOf.size < boxes.length || found.map(pidOf).sort().join() !== pids.join()) continue
-      if ([...agentOf].every(([name, agent]) => chosenFor(name, found) === agent)) break
+      if ([...agentOf].every(([name, agent]) => chooseAgent(name, found) === agent)) break
     }
     return agentOf
   }

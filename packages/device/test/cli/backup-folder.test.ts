@@ -11,13 +11,13 @@ import {
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { freshFolder } from '../../../../test/helpers/folder.ts'
-import { BackupFolder, fileNames } from '../../src/cli/backup-folder.ts'
+import { assignFileNames, BackupFolder } from '../../src/cli/backup-folder.ts'
 
 describe('a folder of backups', () => {
   const top = freshFolder()
 
   it('names files after their devices', () => {
-    const names = fileNames(['sw1.example.org', 'Zürich 1', '../x', '.git', '-rf', 'h:22', 'nul'], [])
+    const names = assignFileNames(['sw1.example.org', 'Zürich 1', '../x', '.git', '-rf', 'h:22', 'nul'], [])
     deepEqual(
       [...names.values()],
       ['sw1.example.org', 'Zürich 1', '%2E.%2Fx', '%2Egit', '%2Drf', 'h%3A22', '%6Eul'],
@@ -30,13 +30,13 @@ describe('a folder of backups', () => {
       fc.property(
         fc.uniqueArray(fc.string({ unit, maxLength: 3 }), { maxLength: 30, size: 'max' }),
         (devices) => {
-          const names = fileNames(devices, [])
+          const names = assignFileNames(devices, [])
           const files = [...names.values()]
           equal(new Set(files.map((each) => each.normalize().toUpperCase())).size, devices.length)
           for (const [device, file] of names) {
             doesNotMatch(file, /[/\\:*\p{Cc}]|^[.-]|[. ]$|^$/u)
             ok(Buffer.byteLength(file) <= 255)
-            equal(fileNames([device], files).get(device), file)
+            equal(assignFileNames([device], files).get(device), file)
           }
         },
       ),

@@ -1,6 +1,6 @@
 import { deepEqual, doesNotMatch, match, throws } from 'node:assert/strict'
 import { diff } from '../../src/config/configuration.ts'
-import { known } from '../../src/drivers/data/index.ts'
+import { builtInDrivers } from '../../src/drivers/data/index.ts'
 import { findDriver } from '../../src/drivers/registry.ts'
 
 /** Lines are separated by "|" here. */
@@ -247,7 +247,9 @@ describe('the grammar of a driver', () => {
     })
 
   it('is missing for all other drivers, which refuse', () => {
-    const others = known.filter(({ name }) => !/^(frr|cisco-(ios|nxos)|arista-eos|junos)$/.test(name))
+    const others = builtInDrivers.filter(
+      ({ name }) => !/^(frr|cisco-(ios|nxos)|arista-eos|junos)$/.test(name),
+    )
     for (const { configuration = { show: '', diff: false as const } } of others)
       throws(() => diff('a', 'b', configuration), { name: 'InvalidDriver', message: /no grammar/ })
   })

@@ -1,5 +1,5 @@
 import { equal, throws } from 'node:assert/strict'
-import { slowPart } from '../../src/drivers/repetition.ts'
+import { findSlowPart } from '../../src/drivers/repetition.ts'
 import { type DriverData, driver, type Rule } from '../../src/index.ts'
 
 const exec = { prompt: '%h>', to: { config: 'configure' } }
@@ -60,7 +60,7 @@ describe('the check of a driver', () => {
   ]
   for (const pattern of [...slow, /(\w|\d)+$/, /([)]+)+/, /(?=(a+)+)/, /(\)+)+/])
     it(`refuses nested quantifiers: ${pattern.source}`, () => {
-      equal(typeof slowPart(pattern), 'string')
+      equal(typeof findSlowPart(pattern), 'string')
     })
 
   for (const pattern of [
@@ -73,6 +73,6 @@ describe('the check of a driver', () => {
     /(?:a|b)+$/u,
   ])
     it(`allows other repetitions: ${pattern.source}`, () => {
-      equal(slowPart(pattern), null)
+      equal(findSlowPart(pattern), null)
     })
 })

@@ -1,7 +1,7 @@
 import { deepEqual, equal, match, rejects } from 'node:assert/strict'
-import { check } from '../../src/drivers/check.ts'
+import { checkDriver } from '../../src/drivers/check.ts'
 import { common } from '../../src/drivers/data/common.ts'
-import { known } from '../../src/drivers/data/index.ts'
+import { builtInDrivers } from '../../src/drivers/data/index.ts'
 import { behaviourOf, findDriver } from '../../src/drivers/registry.ts'
 import { type Device, device, driver, secret } from '../../src/index.ts'
 import { type Box, startBox, type Talk } from '../bed/box.ts'
@@ -36,16 +36,16 @@ describe('the drivers of the package', () => {
       const { modes } = behaviourOf(findDriver(name))
       let host: string | null = null
       for (const [prompt, mode] of shown) {
-        const found = modes.of(prompt, host)
+        const found = modes.identify(prompt, host)
         equal(found?.mode, mode, prompt)
         host = found?.name ?? host
       }
     })
 
-  for (const data of [common, ...known])
+  for (const data of [common, ...builtInDrivers])
     it(`pass the check: ${data.name}`, () => {
       const inherited = data === common ? [] : Object.values(common.rules ?? {})
-      check(data, { modes: {}, rules: inherited })
+      checkDriver(data, { modes: {}, rules: inherited })
     })
 })
 

@@ -30,7 +30,7 @@ describe('a driver', () => {
     driver({ name: 'twice', extends: 'frr' })
     const own = driver({ name: 'twice', extends: 'twice', setUp: ['page off'] })
     equal(findDriver('twice'), own)
-    equal(behaviourOf(own).modes.path('exec', 'config')?.length, 2)
+    equal(behaviourOf(own).modes.findPath('exec', 'config')?.length, 2)
   })
 
   it('has everything of the one that it extends, except what it replaces', () => {

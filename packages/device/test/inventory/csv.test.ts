@@ -1,6 +1,6 @@
 import { deepEqual } from 'node:assert/strict'
 import fc from 'fast-check'
-import { linesOf } from '../../src/inventory/csv.ts'
+import { parseCsvLines } from '../../src/inventory/csv.ts'
 
 describe('linesOf', () => {
   it('reads every table that was written with quotes around its values', () => {
@@ -15,7 +15,7 @@ describe('linesOf', () => {
           const quoted = rows.map((row) =>
             row.map((each) => `${space}"${each.replaceAll('"', '""')}"${space}`).join(separator),
           )
-          const lines = [...linesOf(quoted.map((line) => `${line}\n`).join(''), separator)]
+          const lines = [...parseCsvLines(quoted.map((line) => `${line}\n`).join(''), separator)]
           deepEqual(
             lines.map(({ cells }) => cells),
             rows,

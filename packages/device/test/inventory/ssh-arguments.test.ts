@@ -5,7 +5,7 @@ import { userInfo } from 'node:os'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
-import { jumpOf, optionsOf } from '../../src/inventory/ansible/ssh-arguments.ts'
+import { findJumpHosts, parseSshArguments } from '../../src/inventory/ansible/ssh-arguments.ts'
 import { parseUrl } from '../../src/target/url.ts'
 import { testFolder } from '../bed/folder.ts'
 
@@ -29,7 +29,10 @@ describeWith('ssh', spawnSync('ssh', ['-V']).status === 0, 'the jump host of a P
           stdio: 'pipe',
         })
         const setting = (name: string) => new RegExp(`^${name} (.*)$`, 'm').exec(shown)?.[1]
-        const [place] = jumpOf(optionsOf(['-o', `ProxyCommand=ssh ${words} -W %h:%p`]), undefined).jump
+        const [place] = findJumpHosts(
+          parseSshArguments(['-o', `ProxyCommand=ssh ${words} -W %h:%p`]),
+          undefined,
+        ).jump
         const address = parseUrl(place?.url ?? '')
         deepEqual(
           [address.host, address.user ?? userInfo().username, address.port ?? 22, place?.identity === key],

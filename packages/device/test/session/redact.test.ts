@@ -1,5 +1,5 @@
 import { equal } from 'node:assert/strict'
-import { Redaction, Redactor } from '../../src/session/redact.ts'
+import { Redactor, StreamRedactor } from '../../src/session/redact.ts'
 
 /** Secret, what the device sends, what is shown. */
 const table: readonly [string, string, string][] = [
@@ -18,7 +18,7 @@ describe('secrets in what a device prints', () => {
       redactor.add(secret, 'enable')
       equal(redactor.hide(text), shown)
       for (let end = 0; end <= text.length; end++) {
-        const redaction = new Redaction(redactor)
+        const redaction = new StreamRedactor(redactor)
         const pieces = [
           redaction.push(text.slice(0, end)),
           redaction.push(text.slice(end)),
@@ -26,7 +26,7 @@ describe('secrets in what a device prints', () => {
         ]
         equal(pieces.join(''), shown, `cut at ${end}`)
       }
-      const redaction = new Redaction(redactor)
+      const redaction = new StreamRedactor(redactor)
       equal([...text].map((letter) => redaction.push(letter)).join('') + redaction.flush(), shown)
     })
 
@@ -34,7 +34,7 @@ describe('secrets in what a device prints', () => {
     const redactor = new Redactor()
     redactor.add('pass', 'short')
     redactor.add('password', 'long')
-    const redaction = new Redaction(redactor)
+    const redaction = new StreamRedactor(redactor)
     equal(
       redaction.push('a pass') + redaction.push('word, a pass') + redaction.push('age'),
       'a <long>, a <short>age',
@@ -44,7 +44,7 @@ describe('secrets in what a device prints', () => {
   it('are hidden if their end is not sent', () => {
     const redactor = new Redactor()
     redactor.add('lovelace', 'password')
-    const redaction = new Redaction(redactor)
+    const redaction = new StreamRedactor(redactor)
     equal(redaction.push('a lovela') + redaction.flush(), 'a <password>')
     equal(redaction.push('box l') + redaction.flush(), 'box l')
   })
@@ -52,7 +52,7 @@ describe('secrets in what a device prints', () => {
   it('take linear time to be found', () => {
     const redactor = new Redactor()
     redactor.add('a'.repeat(40), 'password')
-    const redaction = new Redaction(redactor)
+    const redaction = new StreamRedactor(redactor)
     const text = `${'a'.repeat(39)}\r\n \r\n \r`.repeat(20_000)
     equal(redaction.push(text).length > 0, true)
   }).timeout(5000)

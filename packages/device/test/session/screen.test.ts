@@ -1,7 +1,7 @@
 import { deepEqual, equal } from 'node:assert/strict'
 import xterm from '@xterm/headless'
 import fc from 'fast-check'
-import { lines, Screen } from '../../src/session/screen.ts'
+import { renderLines, Screen } from '../../src/session/screen.ts'
 
 const word = fc.stringMatching(/^[a-c ]{1,6}$/)
 const count = fc.constantFrom('', '1', '3', '12')
@@ -36,7 +36,7 @@ describe('the screen', () => {
         (_, row) => active.getLine(row)?.translateToString() ?? '',
       )
     }
-    const same = async (text: string) => deepEqual(trimmed(lines(text)), trimmed(await shown(text)))
+    const same = async (text: string) => deepEqual(trimmed(renderLines(text)), trimmed(await shown(text)))
     await fc.assert(fc.asyncProperty(sent, same), { seed: 7, numRuns: 100 })
     terminal.dispose()
   })
@@ -45,25 +45,25 @@ describe('the screen', () => {
     const same = (text: string, size: number) => {
       const screen = new Screen()
       for (let at = 0; at < text.length; at += size) screen.add(text.slice(at, at + size))
-      deepEqual(screen.lines, lines(text))
+      deepEqual(screen.lines, renderLines(text))
     }
     fc.assert(fc.property(sent, fc.integer({ min: 1, max: 5 }), same), { seed: 7, numRuns: 500 })
   })
 
   it('begins a line where a switch inserts one, or writes in another row', () => {
-    deepEqual(lines('one\x1b[1M\x1b[24;1H\x1b[1Ltwo'), ['one', 'two'])
-    deepEqual(lines('\x1b[3;1Hone\x1b[1;1H\x1b[3;4H!\x1b[4;3Htwo'), ['one!', '  two'])
+    deepEqual(renderLines('one\x1b[1M\x1b[24;1H\x1b[1Ltwo'), ['one', 'two'])
+    deepEqual(renderLines('\x1b[3;1Hone\x1b[1;1H\x1b[3;4H!\x1b[4;3Htwo'), ['one!', '  two'])
   })
 
   it('shows the last state of a progress display, and what follows it in a line of its own', () => {
     const step = (up: number, text: string) => `\x1b[${up}A\x1b[2K\r${text}\r\x1b[${up}B`
     const steps = `${step(2, 'a: 10 of 20 MB')}${step(1, 'b: 1 MB')}${step(2, 'a: done')}`
-    deepEqual(lines(`pull\r\na\r\nb\r\n${steps}Loaded`), ['pull', 'a: done', 'b: 1 MB', 'Loaded'])
-    deepEqual(lines(`echo\r\n${step(1, 'a: done')}Loaded`), ['echo', 'a: done', 'Loaded'])
-    deepEqual(lines('one\r\x1b[9999Btwo'), ['two'])
+    deepEqual(renderLines(`pull\r\na\r\nb\r\n${steps}Loaded`), ['pull', 'a: done', 'b: 1 MB', 'Loaded'])
+    deepEqual(renderLines(`echo\r\n${step(1, 'a: done')}Loaded`), ['echo', 'a: done', 'Loaded'])
+    deepEqual(renderLines('one\r\x1b[9999Btwo'), ['two'])
   })
 
   it('keeps all of a long line in which the cursor goes back again and again', () => {
-    equal(lines('ab\b'.repeat(35_000))[0], `${'a'.repeat(35_000)}b`)
+    equal(renderLines('ab\b'.repeat(35_000))[0], `${'a'.repeat(35_000)}b`)
   })
 })

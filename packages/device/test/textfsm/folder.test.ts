@@ -2,7 +2,7 @@ import { deepEqual, throws } from 'node:assert/strict'
 import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { rowsOf } from '../../src/textfsm/folder.ts'
+import { parseRows } from '../../src/textfsm/folder.ts'
 
 const INDEX = 'Template, Platform, Command\nports:vlans, acme_os, sh[[ow]] ports\nlost, acme_os, show lost\n'
 const PORTS = 'Value Key PORT (p\\d)\nValue STATE (up|down)\n\nStart\n  ^$PORT $STATE -> Record\n'
@@ -31,7 +31,7 @@ describe('rowsOf', () => {
   })
 
   it('joins the rows of several templates by their keys', () => {
-    deepEqual(rowsOf(OUTPUT, origin), [
+    deepEqual(parseRows(OUTPUT, origin), [
       { port: 'p1', state: 'up', vlan: '10' },
       { port: 'p2', state: 'down', vlan: '20' },
       { port: 'p3', state: 'up', vlan: '' },
@@ -49,36 +49,39 @@ describe('rowsOf', () => {
       { port: 'p1', vlan: '10' },
     ]
     for (const template of ['vlans', 'wide', 'wide.textfsm', join(folder, 'templates/vlans')])
-      deepEqual(rowsOf(OUTPUT, origin, template), expected)
+      deepEqual(parseRows(OUTPUT, origin, template), expected)
   })
 
   it('reads a template again when it has changed', () => {
     const file = join(folder, 'templates/vlans')
-    deepEqual(rowsOf('10: p1', origin, file), [{ port: 'p1', vlan: '10' }])
+    deepEqual(parseRows('10: p1', origin, file), [{ port: 'p1', vlan: '10' }])
     writeFileSync(file, VLANS.replaceAll('VLAN', 'ID'))
     utimesSync(file, 1, 1)
-    deepEqual(rowsOf('10: p1', origin, file), [{ port: 'p1', id: '10' }])
+    deepEqual(parseRows('10: p1', origin, file), [{ port: 'p1', id: '10' }])
   })
 
   it('says what is missing', () => {
     writeFileSync(join(folder, 'templates/latin'), VLANS.replace('(p', '(\xfc'), 'latin1')
-    throws(() => rowsOf('', origin, 'latin'), /InvalidTemplate: .*latin cannot be read: it is not UTF-8 text/)
+    throws(
+      () => parseRows('', origin, 'latin'),
+      /InvalidTemplate: .*latin cannot be read: it is not UTF-8 text/,
+    )
     const command = 'show clock'
     throws(
-      () => rowsOf('', { ...origin, command }),
+      () => parseRows('', { ...origin, command }),
       /index has no template for "show clock" on acme-os, acme_os\. Give/,
     )
     throws(
-      () => rowsOf('', { ...origin, command: 'show lost' }),
+      () => parseRows('', { ...origin, command: 'show lost' }),
       /InvalidTemplate: .*lost cannot be read: ENOENT/,
     )
     throws(
-      () => rowsOf('', origin, 'lost'),
+      () => parseRows('', origin, 'lost'),
       /InvalidTemplate: There is no template lost: looked for .*templates\/lost$/,
     )
     process.env.NTC_TEMPLATES_DIR = join(folder, 'none')
     throws(
-      () => rowsOf('', origin),
+      () => parseRows('', origin),
       /InvalidTemplate: There are no templates for TextFSM\. Set NTC_TEMPLATES_DIR/,
     )
   })

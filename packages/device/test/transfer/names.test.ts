@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs'
 import fc from 'fast-check'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { device, driver } from '../../src/index.ts'
-import { argumentOf, baseNameOf } from '../../src/transfer/names.ts'
+import { baseNameOf, quoteFileName } from '../../src/transfer/names.ts'
 import { testFolder } from '../bed/folder.ts'
 
 for (const shell of ['sh', 'bash', 'zsh', 'fish', 'tcsh'])
@@ -13,7 +13,7 @@ for (const shell of ['sh', 'bash', 'zsh', 'fish', 'tcsh'])
     after(remove)
     it('is one word that means itself', () => {
       const names = fc.sample(fc.stringMatching(/^[ -,.-~]{1,8}$/), { seed: 32, numRuns: 200 })
-      const line = `/usr/bin/printf '%s\\n' ${names.map((name) => argumentOf(name, { shell: true })).join(' ')}`
+      const line = `/usr/bin/printf '%s\\n' ${names.map((name) => quoteFileName(name, { shell: true })).join(' ')}`
       const printed = execFileSync(`/bin/${shell}`, ['-c', line], {
         encoding: 'utf8',
         cwd: path,
@@ -25,8 +25,8 @@ for (const shell of ['sh', 'bash', 'zsh', 'fish', 'tcsh'])
 
 describe('the name of a file', () => {
   it('is refused if a device without a shell would need quotes for it', () => {
-    equal(argumentOf('flash:/a-1.bin', {}), 'flash:/a-1.bin')
-    throws(() => argumentOf('a | reload', {}), { name: 'TransferFailed' })
+    equal(quoteFileName('flash:/a-1.bin', {}), 'flash:/a-1.bin')
+    throws(() => quoteFileName('a | reload', {}), { name: 'TransferFailed' })
   })
 
   it('has no folder or file system if it is kept in a local folder', () => {

@@ -4,7 +4,7 @@ import fc from 'fast-check'
 import { DeviceError } from '../../src/index.ts'
 import type { Listener } from '../../src/session/transport.ts'
 import { copy } from '../../src/transfer/copier.ts'
-import { type Field, Fields, packetOf, TYPE } from '../../src/transfer/sftp-packets.ts'
+import { encodePacket, type Field, FieldReader, PACKET_TYPE } from '../../src/transfer/sftp-packets.ts'
 import type { Channel } from '../../src/transport/channel.ts'
 
 /** Downloads from a server that replies as `serve` says, and ends when it has nothing more to say. */
@@ -55,22 +55,23 @@ async function download(
 /** A server that sends at most `most` bytes at once. */
 function server(content: Buffer, most: number, size: number | null): (request: Buffer) => Uint8Array[] {
   return (request) => {
-    const fields = new Fields([request.subarray(5)])
+    const fields = new FieldReader([request.subarray(5)])
     const id = fields.uint32()
-    const reply = (type: number, ...rest: Field[]) => packetOf(type, [id, ...rest])
-    if (request[4] === TYPE.stat)
-      return size === null ? reply(TYPE.status, 8) : reply(TYPE.attributes, 1, BigInt(size))
-    if (request[4] === TYPE.open) return reply(TYPE.handle, 'h')
-    if (request[4] !== TYPE.read) return reply(TYPE.status, request[4] === TYPE.close ? 0 : 8)
+    const reply = (type: number, ...rest: Field[]) => encodePacket(type, [id, ...rest])
+    if (request[4] === PACKET_TYPE.stat)
+      return size === null ? reply(PACKET_TYPE.status, 8) : reply(PACKET_TYPE.attributes, 1, BigInt(size))
+    if (request[4] === PACKET_TYPE.open) return reply(PACKET_TYPE.handle, 'h')
+    if (request[4] !== PACKET_TYPE.read)
+      return reply(PACKET_TYPE.status, request[4] === PACKET_TYPE.close ? 0 : 8)
     const [, start, length] = [fields.bytes(), fields.uint64(), fields.uint32()]
     return start >= content.length
-      ? reply(TYPE.status, 1)
-      : reply(TYPE.data, content.subarray(start, start + Math.min(length, most)))
+      ? reply(PACKET_TYPE.status, 1)
+      : reply(PACKET_TYPE.data, content.subarray(start, start + Math.min(length, most)))
   }
 }
 
 describe('a download', () => {
-  const version = Buffer.concat(packetOf(TYPE.version, [3]))
+  const version = Buffer.concat(encodePacket(PACKET_TYPE.version, [3]))
   const content = randomBytes(200_000)
 
   it('is right if an SFTP server sends less than was asked for, in another order, or tells no size', () =>

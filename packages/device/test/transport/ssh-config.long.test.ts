@@ -9,7 +9,7 @@ import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { device, type Place } from '../../src/index.ts'
 import { parseUrl } from '../../src/target/url.ts'
 import { resolveConfig } from '../../src/transport/ssh-resolve.ts'
-import { userConfig } from '../../src/transport/ssh-user-config.ts'
+import { includeUserConfig } from '../../src/transport/ssh-user-config.ts'
 import { testFolder } from '../bed/folder.ts'
 import { type PasswordOptions, startPasswordServer } from '../bed/passwords.ts'
 import { itNeeding } from '../bed/programs.ts'
@@ -184,7 +184,7 @@ describeWith('sshd', HAS_SSHD, "the system's configuration of ssh", () => {
   after(remove)
 
   async function logWith(file: string): Promise<string> {
-    const text = (await userConfig(file, {})).join('\n')
+    const text = (await includeUserConfig(file, {})).join('\n')
     const host = { address: parseUrl('ssh://127.0.0.1'), secrets: [], about: {} }
     return (await resolveConfig(text, host))?.log ?? ''
   }

@@ -1,5 +1,5 @@
 import { equal, match } from 'node:assert/strict'
-import { failureOf } from '../../src/transport/ssh-failures.ts'
+import { errorFromLog } from '../../src/transport/ssh-failures.ts'
 
 /** What ssh has written when it ended, and the error. */
 const logs: readonly [string, string][] = [
@@ -29,11 +29,11 @@ describe('the log of ssh', () => {
   it('explains a lost connection by its cause, and not by the statistics', () => {
     const log =
       'Authenticated to h\nConnection reset\nTransferred: sent 4, received 5 bytes\nBytes per second: sent 6820.0'
-    match(failureOf(log, { hop: 'h' }).message, /was lost: Connection reset$/)
+    match(errorFromLog(log, { hop: 'h' }).message, /was lost: Connection reset$/)
   })
 
   for (const [log, name] of logs)
     it(`tells what is wrong: ${JSON.stringify(log.slice(0, 70))}`, () => {
-      equal(failureOf(`debug1: Connecting\r\n${log}\r\n`, { hop: 'h' }).name, name)
+      equal(errorFromLog(`debug1: Connecting\r\n${log}\r\n`, { hop: 'h' }).name, name)
     })
 })

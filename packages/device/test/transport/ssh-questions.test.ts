@@ -1,11 +1,11 @@
 import { equal, rejects } from 'node:assert/strict'
 import { Keyring } from '../../src/session/keyring.ts'
 import { Redactor } from '../../src/session/redact.ts'
-import { sshAnswers } from '../../src/transport/ssh-questions.ts'
+import { createSshAnswerer } from '../../src/transport/ssh-questions.ts'
 
 describe('the question of ssh about a host key', () => {
   const key = `SHA256:${'a'.repeat(43)}`
-  const answer = sshAnswers(new Keyring({}, 'h', new Redactor()), key, 'h')
+  const answer = createSshAnswerer(new Keyring({}, 'h', new Redactor()), key, 'h')
   for (const [version, words] of [
     ['9.2', `is ${key}.`],
     ['10.5', `is: ${key}`],

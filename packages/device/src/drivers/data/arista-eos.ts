@@ -1,14 +1,14 @@
 import type { DriverData } from '../types.ts'
 import { aristaEosGrammar } from './arista-eos-grammar.ts'
-import { ciscoLikeRefusals, fileCommands, SAVE } from './failures.ts'
-import { ladder } from './ladder.ts'
+import { ciscoLikeRefusals, fileCommands, SAVE_COMMAND } from './failures.ts'
+import { iosModes } from './ladder.ts'
 import { ciscoLikeRemarks } from './replies.ts'
 
 /** Arista switches. */
 export const aristaEos: DriverData = {
   name: 'arista-eos',
   aliases: ['arista_eos', 'eos', 'arista.eos.eos'],
-  modes: ladder,
+  modes: iosModes,
   start: 'privileged',
   setUp: ['terminal length 0', 'terminal width 32767'],
   remarks: [
@@ -32,7 +32,7 @@ export const aristaEos: DriverData = {
   refusals: ciscoLikeRefusals,
   checks: [
     fileCommands,
-    { command: SAVE, success: /Copy completed successfully|\[OK\]/ },
+    { command: SAVE_COMMAND, success: /Copy completed successfully|\[OK\]/ },
     { command: /^(configure session \S+ )?commit\b/, failure: /^% / },
     { command: /^(conf\w* (replace|checkpoint restore)|rollback)\b/, failure: /^% / },
   ],

@@ -1,5 +1,5 @@
 import type { DriverData } from '../types.ts'
-import { ciscoLikeRefusals, fileCommands, SAVE } from './failures.ts'
+import { ciscoLikeRefusals, fileCommands, SAVE_COMMAND } from './failures.ts'
 import { ciscoLikeRemarks } from './replies.ts'
 
 /** Aruba wireless controllers. */
@@ -19,7 +19,7 @@ export const arubaOs: DriverData = {
   start: 'privileged',
   setUp: ['no paging'],
   refusals: [...ciscoLikeRefusals, /^(% Parse error|Error:)/],
-  checks: [fileCommands, { command: SAVE, success: /Configuration Saved/i }],
+  checks: [fileCommands, { command: SAVE_COMMAND, success: /Configuration Saved/i }],
   remarks: [...ciscoLikeRemarks, /^Saving Configuration/],
   configuration: {
     show: 'show running-config',

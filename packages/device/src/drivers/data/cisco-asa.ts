@@ -1,17 +1,17 @@
 import type { DriverData } from '../types.ts'
-import { ciscoLikeRefusals, fileCommands, SAVE } from './failures.ts'
-import { ladder } from './ladder.ts'
+import { ciscoLikeRefusals, fileCommands, SAVE_COMMAND } from './failures.ts'
+import { iosModes } from './ladder.ts'
 import { ciscoLikeRemarks } from './replies.ts'
 
 /** Firewalls with Cisco ASA. */
 export const ciscoAsa: DriverData = {
   name: 'cisco-asa',
   aliases: ['cisco_asa', 'asa', 'cisco.asa.asa'],
-  modes: ladder,
+  modes: iosModes,
   start: 'privileged',
   setUp: ['terminal pager 0'],
   refusals: [...ciscoLikeRefusals, /^ERROR: /],
-  checks: [fileCommands, { command: SAVE, success: /\[OK\]|bytes copied/ }],
+  checks: [fileCommands, { command: SAVE_COMMAND, success: /\[OK\]|bytes copied/ }],
   rules: {
     // The device asks this on first entering configuration mode. "Ask later" leaves the setting undecided
     reporting: { when: /\[Y\]es, \[N\]o, \[A\]sk later: ?$/, send: 'A' },

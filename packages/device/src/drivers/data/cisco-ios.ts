@@ -1,13 +1,13 @@
 import type { DriverData } from '../types.ts'
 import { ciscoIosConfiguration, ciscoIosRemarks } from './cisco-ios-configuration.ts'
-import { ciscoLikeRefusals, fileCommands, SAVE } from './failures.ts'
-import { ladder } from './ladder.ts'
+import { ciscoLikeRefusals, fileCommands, SAVE_COMMAND } from './failures.ts'
+import { iosModes } from './ladder.ts'
 
 /** Routers and switches with Cisco IOS or IOS XE. */
 export const ciscoIos: DriverData = {
   name: 'cisco-ios',
   aliases: ['cisco_ios', 'cisco_ios_telnet', 'cisco_xe', 'cisco_iosxe', 'ios', 'iosxe', 'cisco.ios.ios'],
-  modes: ladder,
+  modes: iosModes,
   start: 'privileged',
   setUp: ['terminal length 0', 'terminal width 511'],
   rules: {
@@ -23,7 +23,7 @@ export const ciscoIos: DriverData = {
   remarks: ciscoIosRemarks,
   checks: [
     fileCommands,
-    { command: SAVE, success: /\[OK\]|bytes copied/ },
+    { command: SAVE_COMMAND, success: /\[OK\]|bytes copied/ },
     {
       command: /^(do )?conf\w* (rep|rev)\w* (?!trigger|timer)/,
       success: /^Rollback Done/,

@@ -1,14 +1,14 @@
 import type { DriverData } from '../types.ts'
 import { ciscoNxosGrammar } from './cisco-nxos-grammar.ts'
-import { ciscoLikeRefusals, fileCommands, SAVE } from './failures.ts'
-import { ladder } from './ladder.ts'
+import { ciscoLikeRefusals, fileCommands, SAVE_COMMAND } from './failures.ts'
+import { iosModes } from './ladder.ts'
 import { ciscoLikeRemarks, plainRefusal } from './replies.ts'
 
 /** Switches with Cisco NX-OS. */
 export const ciscoNxos: DriverData = {
   name: 'cisco-nxos',
   aliases: ['cisco_nxos', 'nxos', 'cisco.nxos.nxos'],
-  modes: ladder,
+  modes: iosModes,
   start: 'privileged',
   setUp: ['terminal length 0', 'terminal width 511'],
   remarks: [
@@ -31,7 +31,7 @@ export const ciscoNxos: DriverData = {
   refusals: ciscoLikeRefusals,
   checks: [
     fileCommands,
-    { command: SAVE, success: /Copy complete|\] 100%/ },
+    { command: SAVE_COMMAND, success: /Copy complete|\] 100%/ },
     {
       command: /^(rollback running|conf\w* replace (?!.*\b(show-patch|verify-only)|commit|abort))/,
       success: /completed successfully|patch is empty/i,

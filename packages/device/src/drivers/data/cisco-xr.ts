@@ -3,7 +3,7 @@ import { ciscoLikeRefusals, fileCommands } from './failures.ts'
 import { ciscoLikeRemarks, percentLine, percentRefusal } from './replies.ts'
 
 /** The timestamp that IOS XR prints before the reply to many commands. */
-const TIME = /^[A-Z][a-z]{2} [A-Z][a-z]{2} +\d+ [\d:.]+ \S+$/
+const TIMESTAMP = /^[A-Z][a-z]{2} [A-Z][a-z]{2} +\d+ [\d:.]+ \S+$/
 
 /** Routers with Cisco IOS XR. */
 export const ciscoXr: DriverData = {
@@ -30,7 +30,7 @@ export const ciscoXr: DriverData = {
   ],
   remarks: [
     ...ciscoLikeRemarks,
-    TIME,
+    TIMESTAMP,
     /^% ?(No (modifications|configuration changes)|Confirming commit)/,
     /^(Loading|\d+ (bytes parsed|items committed) in|Updating|Updated Commit database|Committing)\b/,
   ],
@@ -49,7 +49,7 @@ export const ciscoXr: DriverData = {
     commands: ['show running-config'],
     end: /^end$/,
     volatile: [
-      TIME,
+      TIMESTAMP,
       /^(Building configuration|!! (Last configuration change|No configuration change since))/,
     ],
   },

@@ -7,27 +7,27 @@ import { refusals } from './failures.ts'
  * or erasing.
  */
 const PRESS = '\\b(press|hit|strike|type)( the)?'
-const GO_ON =
+const TO_CONTINUE =
   '( key| bar)? (to (continue|see|view|show|get)|for)\\b(?!.*\\b(abort|cancel|re(boot|load|start)|eras)).*$'
 /**
  * Matches a pager that lists its keys. "Space" counts only if it is written as a key, unlike in "disk space".
  */
-const KEYS =
+const PAGER_WITH_KEYS =
   /^(?!.*([Rr]e(boot|load|start)|[Ee]ras))(.*\b[Nn](ext|EXT) [Pp](age|AGE)\b.*\b([Qq]|[Qq]uit|QUIT)\b|.*(<[Ss]pace>|\bSPACE\b|\b[Ss]pace ?bar\b).*\b([Nn]ext|[Mm]ore|[Cc]ontinue|[Qq]uit)\b|.*\bany key continues\b)/
 /**
  * Matches "More" between dashes, optionally with a percentage or keys. This is the only pager line that
  * cannot be ordinary output.
  */
-const MORE =
+const MORE_PAGER =
   /(?<pager>(<|(?<!-))-{2,4} ?\(?more( \(?\d+%\)?)?\)? ?-{2,4}>?( ?[,([].{0,80}| (or|press|next) .{0,80})? *)$/i
 /**
  * Matches pager lines that could also be ordinary output: "more" next to punctuation, and the prompts of
  * `less`.
  */
-const LESS =
+const AMBIGUOUS_PAGER =
   /^ *[-<([]+ ?more\b(?!.*\? *$)|^ *more *:|^-- \[Q quit|^:$|(?<pager>lines \d+-\d+(\/\d+)?( \d+%)? ?)$/i
 /** The silence that distinguishes a pager from output that has merely paused. */
-const STALL = 250
+const PAGER_SILENCE_MS = 250
 
 /**
  * Matches a Cisco-style syslog message, optionally preceded by a sequence number, a host or card, and a
@@ -36,7 +36,7 @@ const STALL = 250
 const SYSLOG =
   /^(\d+: )?([\w.-]+: |(RP|LC|\d+)\/[\w/]+:)?([*.]?(\d{4} )?([A-Z][a-z]{2} +\d+ |\d+:\d\d|\d+[ywd]\d|\d{4}-\d\d)[^%]{0,100})?%[A-Z][\w-]*-\d-\w+ ?: /
 /** Matches a log message of Huawei VRP or Comware. */
-const INFO_CENTER = /^[%#*]?[A-Z][a-z]{2} +\d+ [\d :.+-]{8,40}\S+ (%%\d\d)?[A-Z\d_]+\/\d\/\w+/
+const INFO_CENTER_LOG = /^[%#*]?[A-Z][a-z]{2} +\d+ [\d :.+-]{8,40}\S+ (%%\d\d)?[A-Z\d_]+\/\d\/\w+/
 
 /** The base driver for any device, with rules for common logins, pagers and shells. */
 export const common: DriverData = {
@@ -52,19 +52,19 @@ export const common: DriverData = {
     },
     sudo: { when: /^\[sudo\][^:]*: ?$/, send: { secret: 'password' }, hide: true },
     su: { when: /^password: ?$/i, send: { secret: 'su' }, hide: true },
-    end: { when: /(?<pager>(lines \d+-\d+\/\d+ )?\(END\) ?)$/, send: { key: 'q' }, wait: STALL },
-    more: { when: MORE, send: { key: ' ' } },
-    less: { when: LESS, send: { key: ' ' }, wait: STALL },
-    keys: { when: KEYS, send: { key: ' ' }, wait: STALL },
+    end: { when: /(?<pager>(lines \d+-\d+\/\d+ )?\(END\) ?)$/, send: { key: 'q' }, wait: PAGER_SILENCE_MS },
+    more: { when: MORE_PAGER, send: { key: ' ' } },
+    less: { when: AMBIGUOUS_PAGER, send: { key: ' ' }, wait: PAGER_SILENCE_MS },
+    keys: { when: PAGER_WITH_KEYS, send: { key: ' ' }, wait: PAGER_SILENCE_MS },
     enter: {
-      when: new RegExp(`${PRESS} <?(enter|return|cr)>?${GO_ON}`, 'i'),
+      when: new RegExp(`${PRESS} <?(enter|return|cr)>?${TO_CONTINUE}`, 'i'),
       send: { key: '\r' },
-      wait: STALL,
+      wait: PAGER_SILENCE_MS,
     },
     key: {
-      when: new RegExp(`${PRESS} (any key|a key|<?space(bar)?>?)${GO_ON}`, 'i'),
+      when: new RegExp(`${PRESS} (any key|a key|<?space(bar)?>?)${TO_CONTINUE}`, 'i'),
       send: { key: ' ' },
-      wait: STALL,
+      wait: PAGER_SILENCE_MS,
     },
   },
   refusals,
@@ -74,5 +74,5 @@ export const common: DriverData = {
     /^\s*(exec\s+)?(sudo\s+)?(su|(ba|da|k|z|fi|t?c)?sh|login|newgrp|vtysh)(\s+-\S*|\s+[\w-]+)?\s*$/,
     /^\s*sudo\s+-[is]\b/,
   ],
-  logs: [SYSLOG, INFO_CENTER],
+  logs: [SYSLOG, INFO_CENTER_LOG],
 }

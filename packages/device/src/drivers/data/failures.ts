@@ -26,4 +26,4 @@ export const fileCommands: Check = {
 }
 
 /** Matches `write memory` and `copy running-config startup-config`, including abbreviations. */
-export const SAVE: RegExp = /^(do )?(wr(i|it|ite)?( me?m?\S*)?|copy? ru\S* st[\w-]*)$/
+export const SAVE_COMMAND: RegExp = /^(do )?(wr(i|it|ite)?( me?m?\S*)?|copy? ru\S* st[\w-]*)$/

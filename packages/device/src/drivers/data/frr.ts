@@ -1,19 +1,23 @@
 import type { DriverData } from '../types.ts'
-import { SAVE } from './failures.ts'
+import { SAVE_COMMAND } from './failures.ts'
 import { frrConfiguration, frrRemarks } from './frr-configuration.ts'
-import { ladder } from './ladder.ts'
+import { iosModes } from './ladder.ts'
 
 /** FRRouting, by telnet to one of its daemons or in `vtysh`. */
 export const frr: DriverData = {
   name: 'frr',
   aliases: ['frrouting', 'quagga', 'frr.frr.frr'],
-  modes: ladder,
+  modes: iosModes,
   start: 'privileged',
   setUp: ['terminal length 0'],
   remarks: frrRemarks,
   configuration: frrConfiguration,
   checks: [
-    { command: SAVE, success: /\[OK\]|[Cc]onfiguration saved to/, failure: /^(Can't |% )|\bfailed\b/ },
+    {
+      command: SAVE_COMMAND,
+      success: /\[OK\]|[Cc]onfiguration saved to/,
+      failure: /^(Can't |% )|\bfailed\b/,
+    },
   ],
   backup: {
     commands: ['show running-config'],

@@ -1,12 +1,12 @@
 import type { DriverData } from '../types.ts'
-import { fileCommands, SAVE } from './failures.ts'
-import { ladder } from './ladder.ts'
+import { fileCommands, SAVE_COMMAND } from './failures.ts'
+import { iosModes } from './ladder.ts'
 
 /** HP and Aruba switches with ProVision or ArubaOS-Switch. */
 export const hpProcurve: DriverData = {
   name: 'hp-procurve',
   aliases: ['hp_procurve', 'procurve', 'aruba_procurve', 'aruba_osswitch'],
-  modes: ladder,
+  modes: iosModes,
   start: 'privileged',
   setUp: ['no page'],
   refusals: [/^(Invalid input|Incomplete input|Ambiguous input|% )/],
@@ -33,7 +33,7 @@ export const arubaAoscx: DriverData = {
   ...hpProcurve,
   name: 'aruba-aoscx',
   aliases: ['aruba_aoscx', 'aoscx', 'arubanetworks.aoscx.aoscx'],
-  checks: [fileCommands, { command: SAVE, success: /Success|\[OK\]/i }],
+  checks: [fileCommands, { command: SAVE_COMMAND, success: /Success|\[OK\]/i }],
   configuration: {
     show: 'show running-config',
     save: 'write memory',

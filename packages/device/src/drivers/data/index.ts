@@ -33,7 +33,7 @@ import { vyos } from './vyos.ts'
 import { watchguardFireware } from './watchguard-fireware.ts'
 
 /** The built-in drivers, other than `common`. */
-export const known: readonly DriverData[] = [
+export const builtInDrivers: readonly DriverData[] = [
   linux,
   frr,
   ciscoIos,

@@ -3,7 +3,7 @@
  * complete.
  */
 
-const FAULTS = [
+const FAILURE_WORDS = [
   'invalid|illegal|incomplete|ambiguous|unknown|unrecogni[sz]ed|unsupported|malformed|inconsistent|insufficient|duplicate|bad|wrong',
   'errors?|fail(s|ed|ure)?|rejected|denied|forbidden|locked|in use|overlaps?|conflicts?|exceed(s|ed)?|out of range|no such',
   "cannot|can ?not|can't|could not|couldn't|unable|must|too (many|long|large|big|small|short)|less than",
@@ -11,7 +11,7 @@ const FAULTS = [
 ].join('|')
 
 /** Phrases that report a violated constraint. */
-const RULES = [
+const CONSTRAINT_WORDS = [
   "(is|are|was|were|do|does|did|may)( not|n't)|not (available|defined|created|applied|accepted|compatible|authori[sz]ed)",
   'can only|only (allowed|permitted|supported|valid)|(needs?|has|have) to be|(limit|maximum).{0,80} reached',
   'missing|mismatch|incompatible|incorrect|prohibited|disallowed|exhausted|already',
@@ -25,7 +25,7 @@ export const percentLine: RegExp = new RegExp(`^ *%(?!${NOTICE})`, 'i')
 
 /** Matches a `percentLine` that names a failure or an unmet precondition. */
 export const percentRefusal: RegExp = new RegExp(
-  String.raw`${percentLine.source}.*\b(${FAULTS}|${RULES}|first\W*$)(?![\w-])`,
+  String.raw`${percentLine.source}.*\b(${FAILURE_WORDS}|${CONSTRAINT_WORDS}|first\W*$)(?![\w-])`,
   'i',
 )
 
@@ -35,7 +35,7 @@ export const plainRefusal: RegExp =
 
 /** Matches a warning, unless it says that something was not done. */
 export const warning: RegExp = new RegExp(
-  String.raw`^[ %!*]*warning\b(?!.*\b(${FAULTS}|ignor\w+|not (been |be )?(applied|saved|created|changed|added|set))\b).*`,
+  String.raw`^[ %!*]*warning\b(?!.*\b(${FAILURE_WORDS}|ignor\w+|not (been |be )?(applied|saved|created|changed|added|set))\b).*`,
   'i',
 )
 

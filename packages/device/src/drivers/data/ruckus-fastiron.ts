@@ -1,13 +1,13 @@
 import type { DriverData } from '../types.ts'
 import { fileCommands } from './failures.ts'
-import { ladder } from './ladder.ts'
+import { iosModes } from './ladder.ts'
 import { plainRefusal, warning } from './replies.ts'
 
 /** Ruckus and Brocade ICX switches. */
 export const ruckusFastiron: DriverData = {
   name: 'ruckus-fastiron',
   aliases: ['fastiron', 'brocade_fastiron', 'icx', 'community.network.icx'],
-  modes: ladder,
+  modes: iosModes,
   start: 'privileged',
   setUp: ['skip-page-display'],
   refusals: [/^(Invalid input|Incomplete command|Ambiguous input|Unrecognized command|Error ?[-:])/i],

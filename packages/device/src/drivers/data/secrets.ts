@@ -4,19 +4,19 @@
  * masked to the end of its line: hiding a harmless word is better than showing a secret.
  */
 
-const WORDS = 'passw(?:or)?d|passphrase|passcode|pwd|secret|psk|phash|key|token|credentials?'
+const SECRET_WORDS = 'passw(?:or)?d|passphrase|passcode|pwd|secret|psk|phash|key|token|credentials?'
 /** A name that marks its value as secret, such as `httpdPassword`, `pre-shared-key` or `rocommunity`. */
-const NAME = String.raw`[\w.-]{0,40}(?:${WORDS}|community|pass|hash|prv|pin|pw(?![a-z]))[\w.-]{0,20}`
+const SECRET_NAME = String.raw`[\w.-]{0,40}(?:${SECRET_WORDS}|community|pass|hash|prv|pin|pw(?![a-z]))[\w.-]{0,20}`
 const QUOTED = String.raw`"(?:\\[^]|[^"\\]){0,65536}"|'[^'\n]*'`
 /** The words between a keyword and its secret that say how the secret is stored. */
-const KIND = String.raw`(?: (?:\d{1,2}|ENC|ascii|ascii-text|hex|hexadecimal|cipher|ciphertext|plaintext|simple|plain|encrypted|clear|hash|md5|sha\d*|irreversible-cipher|secret|set-key|value)(?= \S)){0,4}`
+const STORAGE_WORDS = String.raw`(?: (?:\d{1,2}|ENC|ascii|ascii-text|hex|hexadecimal|cipher|ciphertext|plaintext|simple|plain|encrypted|clear|hash|md5|sha\d*|irreversible-cipher|secret|set-key|value)(?= \S)){0,4}`
 /** The word "key", except where no secret follows it. */
 const KEY = String.raw`key(?<!(?:\b(?:crypto|ssh) |\bpublic[ -]|\bauthorized-|\btrusted-|\bhost-|^ {0,64}(?:description|remark) .{0,200})key)(?! chain | \d{1,2} *\{?$)`
 const KEYWORD = String.raw`(?:passw(?:or)?d|passphrase|passcode|pwd|secret|(?<![a-z\d])psk|phash|${KEY}|token|credentials?|[-_]pass|-pw|-passwords|\b(?:cak|pmk)|(?:key|secret|password)[-_](?:(?:octet-)?string|hash|value|text|data|hex)|(?:key|passwd|password|secret)\d|wep\w*|cipher|ciphertext|securityname|pre-share(?! *$)(?<!^ *authentication pre-share))`
 /** Excludes settings about passwords, such as `password encryption`. */
-const SETTING = String.raw`(?! {1,64}(?:\{|(?:encryption|strength-check|min(?:imum)?-length|policy|recovery|expir\w+|complexity(?:-check)?)(?![^\s;])))`
+const NOT_A_SETTING = String.raw`(?! {1,64}(?:\{|(?:encryption|strength-check|min(?:imum)?-length|policy|recovery|expir\w+|complexity(?:-check)?)(?![^\s;])))`
 /** The word "community", except for BGP communities, which are not secret. */
-const BGP = String.raw`(?<!\b(?:set|match|then|from|add|delete|apply|policy-options|send|ip|bgp) )community(?! +(?:\[|\{|\d+:\d|add |set |delete |\S+ members ))`
+const SNMP_COMMUNITY_WORD = String.raw`(?<!\b(?:set|match|then|from|add|delete|apply|policy-options|send|ip|bgp) )community(?! +(?:\[|\{|\d+:\d|add |set |delete |\S+ members ))`
 /**
  * A community with any preceding keywords. The keywords are masked too, because a community can be named
  * `write` or `clear`.
@@ -30,16 +30,16 @@ const NOT_A_KEY = String.raw`(?:<hidden>|[{\[:]|[a-z_-]{0,20}key[a-z_-]{0,20} \S
 
 export const secrets: readonly RegExp[] = [
   String.raw`(-----BEGIN [A-Z\d ]*(?:PRIVATE KEY|Static key V\d)-----)(?:(?!-----END )[^]){0,65536}`,
-  String.raw`(<(?:${NAME}|tls|otp_seed|trapstring)>)(?![01]<)(?:<!\[CDATA\[.{0,65536}?\]\]>|[^<]*[^<\s])`,
-  `("${NAME}" *: *)(?:${QUOTED})`,
-  String.raw`(^${NAME} ?= ?)\S.*`,
+  String.raw`(<(?:${SECRET_NAME}|tls|otp_seed|trapstring)>)(?![01]<)(?:<!\[CDATA\[.{0,65536}?\]\]>|[^<]*[^<\s])`,
+  `("${SECRET_NAME}" *: *)(?:${QUOTED})`,
+  String.raw`(^${SECRET_NAME} ?= ?)\S.*`,
   // RouterOS continues a line after a backslash, even inside a value
-  String.raw`((?<![\w.-])${NAME}=(?:\\\n *)?)(?!(?:yes|no)\s)(?:${QUOTED}|(?:\\\n *|[^\s\\]|\\.){1,4096})`,
+  String.raw`((?<![\w.-])${SECRET_NAME}=(?:\\\n *)?)(?!(?:yes|no)\s)(?:${QUOTED}|(?:\\\n *|[^\s\\]|\\.){1,4096})`,
   String.raw`(:\/\/[^\s:@/]{0,100}:)\S{1,200}(?=@)`,
-  String.raw`(${KEYWORD}(?<![<=]\S{0,80})${SETTING}${KIND}:? {1,64})(?!<hidden>;?$)(?:(?:${QUOTED})(?=[\s;]|$)|\S(?:.*[^\s;])?)`,
-  String.raw`((?:(?<![\w-])(?:(?:ro|rw|trap-|snmp-|read-|write-|notify-)?${BGP}|(?:ro|rw|snmp-)?community(?:6|-name|-string|-map)|trap-group)|snmp(?:-server|-agent)? community|usm-user v(?:1|2c)) +)${COMMUNITY}`,
+  String.raw`(${KEYWORD}(?<![<=]\S{0,80})${NOT_A_SETTING}${STORAGE_WORDS}:? {1,64})(?!<hidden>;?$)(?:(?:${QUOTED})(?=[\s;]|$)|\S(?:.*[^\s;])?)`,
+  String.raw`((?:(?<![\w-])(?:(?:ro|rw|trap-|snmp-|read-|write-|notify-)?${SNMP_COMMUNITY_WORD}|(?:ro|rw|snmp-)?community(?:6|-name|-string|-map)|trap-group)|snmp(?:-server|-agent)? community|usm-user v(?:1|2c)) +)${COMMUNITY}`,
   String.raw`(^(?: *snmp-server | +(?=host \S+ (?:traps|informs) ))host (?!.* community )\S+(?: (?:vrf \S+|traps?|informs?|version (?:v?1|v?2c?|3 \w+))){0,4} +)(?!use-vrf |source-interface |filter-vrf )${COMMUNITY}`,
-  String.raw`((?:\bauth(?:-prot)?|\bauthentication(?:[ -]mode| hash)?|\bv3 .{0,40}) (?:hmac-)?(?:md5|sha[\w-]*|text|simple|plain)${KIND} +|\bpriv(?:acy)?(?:-mode)? (?=.{0,200} localized|3?des|aes))(?!key-chain |\{)\S.*`,
+  String.raw`((?:\bauth(?:-prot)?|\bauthentication(?:[ -]mode| hash)?|\bv3 .{0,40}) (?:hmac-)?(?:md5|sha[\w-]*|text|simple|plain)${STORAGE_WORDS} +|\bpriv(?:acy)?(?:-mode)? (?=.{0,200} localized|3?des|aes))(?!key-chain |\{)\S.*`,
   String.raw`(^ *(?:standby|vrrp|ip nhrp|glbp)(?: \d+)? authentication +|^ {4,}authentication (?=\S+$))(?!md5 |text |message-digest|\{)\S.*`,
   String.raw`(\b(?:authentication|encryption) ipsec spi \d+ |^ *(?:localip|masterip|conductorip|peer-ip-address) \S+ ipsec |^mgmt-user (?!ssh-pubkey )\S+ )\S.*`,
   String.raw`(^ *snmpv3 community .{0,80}? name +)(?:${QUOTED}|\S+)`,

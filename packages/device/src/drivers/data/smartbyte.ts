@@ -1,12 +1,12 @@
 import type { DriverData } from '../types.ts'
 import { ciscoLikeRefusals, fileCommands } from './failures.ts'
-import { ladder } from './ladder.ts'
+import { iosModes } from './ladder.ts'
 import { ciscoLikeRemarks } from './replies.ts'
 
 /** SmartByte switches. They show their configuration in any mode. */
 export const smartbyte: DriverData = {
   name: 'smartbyte',
-  modes: ladder,
+  modes: iosModes,
   setUp: ['terminal length 0'],
   refusals: ciscoLikeRefusals,
   checks: [fileCommands],

@@ -1,13 +1,13 @@
 import type { DriverData } from '../types.ts'
 import { fileCommands } from './failures.ts'
-import { ladder } from './ladder.ts'
+import { iosModes } from './ladder.ts'
 
 /** TP-Link switches and OLTs. */
 export const tplinkJetstream: DriverData = {
   name: 'tplink-jetstream',
   aliases: ['tplink'],
   modes: {
-    ...ladder,
+    ...iosModes,
     privileged: { prompt: '%h#', to: { exec: 'disable', config: 'configure' } },
   },
   start: 'privileged',

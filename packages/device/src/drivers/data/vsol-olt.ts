@@ -1,13 +1,13 @@
 import type { DriverData } from '../types.ts'
 import { ciscoLikeRefusals, fileCommands } from './failures.ts'
-import { ladder } from './ladder.ts'
+import { iosModes } from './ladder.ts'
 import { ciscoLikeRemarks } from './replies.ts'
 
 /** V-SOL OLTs. Most of their commands work only in the mode `config`. */
 export const vsolOlt: DriverData = {
   name: 'vsol-olt',
   aliases: ['vsololt'],
-  modes: ladder,
+  modes: iosModes,
   start: 'privileged',
   refusals: ciscoLikeRefusals,
   logs: [/^\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d {2,}\S/],

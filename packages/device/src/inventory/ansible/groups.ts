@@ -1,9 +1,9 @@
-import { MOST_DEVICES, messageOf, mistake, type Position } from '../source.ts'
+import { inventoryError, MAX_DEVICES, messageOf, type Position } from '../source.ts'
 import type { Values } from '../values.ts'
-import { hostsOf } from './host-pattern.ts'
+import { expandHostPattern } from './host-pattern.ts'
 
 /** The limit on host entries, counting each name in a range and each of its variables. */
-const MOST_MENTIONS = 20 * MOST_DEVICES
+const MAX_MENTIONS = 20 * MAX_DEVICES
 
 export interface Group {
   readonly name: string
@@ -40,12 +40,12 @@ export class Groups {
   /** Adds the hosts that a pattern expands to. */
   add(group: Group, pattern: string, { values, at }: { values: Values; at: Position }): void {
     try {
-      const { names, port } = hostsOf(pattern)
+      const { names, port } = expandHostPattern(pattern)
       const entries = Object.entries(values)
       this.#mentions += names.length * (1 + entries.length)
-      if (this.#mentions > MOST_MENTIONS)
+      if (this.#mentions > MAX_MENTIONS)
         throw new RangeError(
-          `the ranges repeat too much. At most ${MOST_MENTIONS} names and variables are allowed`,
+          `the ranges repeat too much. At most ${MAX_MENTIONS} names and variables are allowed`,
         )
       for (const name of names) {
         const host = this.hosts.get(name) ?? this.#create(name, port, at)
@@ -53,13 +53,13 @@ export class Groups {
         for (const [key, value] of entries) host.vars.set(key, value)
       }
     } catch (error) {
-      throw mistake(at, at.line, messageOf(error))
+      throw inventoryError(at, at.line, messageOf(error))
     }
   }
 
   /** Creates a host. As in Ansible, a port after the name applies only at the host's first mention. */
   #create(name: string, port: string | undefined, at: Position): Host {
-    if (this.hosts.size === MOST_DEVICES) throw new RangeError(`at most ${MOST_DEVICES} devices are allowed`)
+    if (this.hosts.size === MAX_DEVICES) throw new RangeError(`at most ${MAX_DEVICES} devices are allowed`)
     const vars = new Map<string, unknown>(port === undefined ? [] : [['ansible_port', port]])
     const host = { name, at, groups: new Set<Group>(), vars }
     this.hosts.set(name, host)
@@ -72,13 +72,13 @@ export class Groups {
    *
    * @throws InvalidInventory if a group contains itself
    */
-  order(): (host: Host) => Group[] {
+  createGroupLister(): (host: Host) => Group[] {
     const nowhere = { file: '', line: 1 }
     const [all, ungrouped] = [this.group('all', nowhere), this.group('ungrouped', nowhere)]
     const depths = new Map<Group, number | null>([[all, 0]])
     const priorityOf = ({ vars }: Group) => Number(vars.get('ansible_group_priority') ?? 1)
     const sorted = [...this.groups.values()]
-      .map((group) => ({ group, depth: depthOf(group, depths, 0), priority: priorityOf(group) }))
+      .map((group) => ({ group, depth: computeDepth(group, depths, 0), priority: priorityOf(group) }))
       .sort((a, b) => a.depth - b.depth || a.priority - b.priority || (a.group.name < b.group.name ? -1 : 1))
     const ranks = new Map(sorted.map(({ group }, index) => [group, index]))
     return ({ groups }) => {
@@ -90,20 +90,20 @@ export class Groups {
   }
 }
 
-const DEEPEST = 100
+const MAX_GROUP_DEPTH = 100
 
 /**
  * Returns the length of the longest path from `all`. In `depths`, null marks a group that is being visited.
  */
-function depthOf(group: Group, depths: Map<Group, number | null>, below: number): number {
+function computeDepth(group: Group, depths: Map<Group, number | null>, below: number): number {
   const known = depths.get(group)
-  if (known === null) throw mistake(group.at, group.at.line, `the group ${group.name} contains itself`)
-  if ((known ?? 0) + below > DEEPEST)
-    throw mistake(group.at, group.at.line, `groups are nested more than ${DEEPEST} deep`)
+  if (known === null) throw inventoryError(group.at, group.at.line, `the group ${group.name} contains itself`)
+  if ((known ?? 0) + below > MAX_GROUP_DEPTH)
+    throw inventoryError(group.at, group.at.line, `groups are nested more than ${MAX_GROUP_DEPTH} deep`)
   if (known !== undefined) return known
   depths.set(group, null)
   const depth =
-    1 + [...group.parents].reduce((most, each) => Math.max(most, depthOf(each, depths, below + 1)), 0)
+    1 + [...group.parents].reduce((most, each) => Math.max(most, computeDepth(each, depths, below + 1)), 0)
   depths.set(group, depth)
   return depth
 }

@@ -1,6 +1,6 @@
-import { mistake, type Position, type Source, type Warn } from '../source.ts'
+import { inventoryError, type Position, type Source, type Warn } from '../source.ts'
 import type { Group, Groups } from './groups.ts'
-import { wordsOf } from './words.ts'
+import { splitShellWords } from './words.ts'
 
 const STRING = String.raw`"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'`
 const SCALAR = String.raw`${STRING}|-?(?:0|[1-9]\d*)(?:\.\d+)?|True|False`
@@ -29,17 +29,17 @@ export function readIni({ file, text }: Source, groups: Groups, warn: Warn): voi
     const [, name, type = 'hosts'] = /^\[([^\]:]+)(?::(\w+))?\]\s*([#;].*)?$/.exec(content) ?? []
     if (name !== undefined) [group, kind] = [groups.group(name, at), type]
     if (!['hosts', 'vars', 'children'].includes(kind))
-      throw mistake(at, at.line, `the section is ${JSON.stringify(kind)}, not vars or children`)
+      throw inventoryError(at, at.line, `the section is ${JSON.stringify(kind)}, not vars or children`)
     if (name !== undefined) continue
-    if (kind === 'vars') group.vars.set(...groupVariableOf(content, at, warn))
+    if (kind === 'vars') group.vars.set(...parseGroupVariable(content, at, warn))
     else if (kind === 'children')
       groups.group(content.replace(/(#|\s;).*$/, '').trim(), at).parents.add(group)
     else addHost(groups, group, content, at)
   }
 }
 
-function groupVariableOf(content: string, at: Position, warn: Warn): [name: string, value: unknown] {
-  const [name, value] = variableOf(content, at, 'a variable must be written as name=value')
+function parseGroupVariable(content: string, at: Position, warn: Warn): [name: string, value: unknown] {
+  const [name, value] = parseVariable(content, at, 'a variable must be written as name=value')
   if (typeof value === 'string' && /\s[#;]/.test(value) && content.endsWith(value))
     warn(
       at,
@@ -49,35 +49,35 @@ function groupVariableOf(content: string, at: Position, warn: Warn): [name: stri
 }
 
 function addHost(groups: Groups, group: Group, content: string, at: Position): void {
-  const words = wordsOf(content, { comments: true })
-  if (words === null) throw mistake(at, at.line, 'a quote is not closed')
+  const words = splitShellWords(content, { comments: true })
+  if (words === null) throw inventoryError(at, at.line, 'a quote is not closed')
   const [pattern = '', ...others] = words
   if (pattern.includes('='))
-    throw mistake(at, at.line, 'a variable must follow a host, or be in a section [group:vars]')
+    throw inventoryError(at, at.line, 'a variable must follow a host, or be in a section [group:vars]')
   const advice = 'what follows the name of a host must be written as name=value, with quotes around spaces'
   groups.add(group, pattern, {
-    values: Object.fromEntries(others.map((each) => variableOf(each, at, advice))),
+    values: Object.fromEntries(others.map((each) => parseVariable(each, at, advice))),
     at,
   })
 }
 
-function variableOf(text: string, at: Position, advice: string): [name: string, value: unknown] {
+function parseVariable(text: string, at: Position, advice: string): [name: string, value: unknown] {
   const sign = text.indexOf('=')
-  if (sign < 1) throw mistake(at, at.line, advice)
-  return [text.slice(0, sign).trim(), literalOf(text.slice(sign + 1).trim())]
+  if (sign < 1) throw inventoryError(at, at.line, advice)
+  return [text.slice(0, sign).trim(), parseLiteral(text.slice(sign + 1).trim())]
 }
 
 /**
  * Parses a value as Ansible does: as a Python literal if possible, otherwise as plain text. Numbers and
  * booleans stay strings here.
  */
-function literalOf(text: string): unknown {
+function parseLiteral(text: string): unknown {
   const [, scalar, list] = LITERAL.exec(text) ?? []
-  if (list !== undefined) return (list.match(new RegExp(SCALAR, 'g')) ?? []).map(unquoted)
-  return scalar === undefined ? text : unquoted(scalar)
+  if (list !== undefined) return (list.match(new RegExp(SCALAR, 'g')) ?? []).map(unquote)
+  return scalar === undefined ? text : unquote(scalar)
 }
 
-function unquoted(text: string): string {
+function unquote(text: string): string {
   if (!/^["']/.test(text)) return text
   return text.slice(1, -1).replace(/\\(.)/g, (all, letter: string) => ESCAPES[letter] ?? all)
 }

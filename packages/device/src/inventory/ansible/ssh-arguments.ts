@@ -1,16 +1,16 @@
 import { isIPv6 } from 'node:net'
 import { InvalidInventory } from '../../target/errors.ts'
 import type { Place } from '../../target/place.ts'
-import { fromHome } from '../file-text.ts'
-import { wordsOf } from './words.ts'
+import { expandHome } from '../file-text.ts'
+import { splitShellWords } from './words.ts'
 
 /** The letters of the ssh options that take a value. */
-const WITH_VALUE = 'BDEFIJLOPQRSWbceilmopw'
+const OPTIONS_WITH_VALUE = 'BDEFIJLOPQRSWbceilmopw'
 /**
  * Maps option letters to ssh_config keywords. `config` and `forward` are our own names, because ssh_config
  * has none for them.
  */
-const KEYWORDS: Readonly<Record<string, string>> = {
+const KEYWORD_BY_LETTER: Readonly<Record<string, string>> = {
   F: 'config',
   J: 'proxyjump',
   W: 'forward',
@@ -18,7 +18,7 @@ const KEYWORDS: Readonly<Record<string, string>> = {
   l: 'user',
   p: 'port',
 }
-const WAY_OUT =
+const JUMP_HOST_ADVICE =
   'Name the jump host in ansible_ssh_common_args as "-J user@host", or set this in ~/.ssh/config'
 
 /** Parsed ssh arguments, by lower-case keyword. As in ssh, the first value wins. */
@@ -30,7 +30,7 @@ export type SshOptions = ReadonlyMap<string, string>
  *
  * @throws InvalidInventory
  */
-export function optionsOf(words: readonly string[]): SshOptions {
+export function parseSshArguments(words: readonly string[]): SshOptions {
   const options = new Map<string, string>()
   const set = (key: string, value: string | undefined) => {
     const isProxy = key.startsWith('proxy') && (options.has('proxyjump') || options.has('proxycommand'))
@@ -39,21 +39,21 @@ export function optionsOf(words: readonly string[]): SshOptions {
   for (let index = 0; index < words.length && !options.has('command'); index++) {
     const word = words[index] ?? ''
     if (!word.startsWith('-')) {
-      for (const [key, value] of options.has('destination') ? [['command', word]] : destinationOf(word))
+      for (const [key, value] of options.has('destination') ? [['command', word]] : parseDestination(word))
         set(key ?? '', value)
       continue
     }
-    const at = [...word].findIndex((letter) => WITH_VALUE.includes(letter))
+    const at = [...word].findIndex((letter) => OPTIONS_WITH_VALUE.includes(letter))
     if (at < 0) continue
     const [letter, value] = [word.charAt(at), word.slice(at + 1) || (words[++index] ?? '')]
     const [, key = '', setting = ''] = /^\s*(\w+)(?:\s*=\s*|\s+)(.*)$/s.exec(value) ?? []
-    if (letter !== 'o') set(KEYWORDS[letter] ?? letter, value)
-    else set(key.toLowerCase(), /^proxycommand$/i.test(key) ? setting : wordsIn(setting)[0])
+    if (letter !== 'o') set(KEYWORD_BY_LETTER[letter] ?? letter, value)
+    else set(key.toLowerCase(), /^proxycommand$/i.test(key) ? setting : splitSshArguments(setting)[0])
   }
   return options
 }
 
-function destinationOf(word: string): [key: string, value: string | undefined][] {
+function parseDestination(word: string): [key: string, value: string | undefined][] {
   const isUrl = word.startsWith('ssh://')
   const form = isUrl ? /^ssh:\/\/(?:(.*)@)?\[?(.*?)\]?(?::(\d+))?$/s : /^(?:(.*)@)?(.*)$/s
   const [, user, host, port] = form.exec(word) ?? []
@@ -72,41 +72,46 @@ function destinationOf(word: string): [key: string, value: string | undefined][]
  * @throws InvalidInventory if the proxy is another program. Ignoring it would make the device unreachable, or
  *   reach the wrong one
  */
-export function jumpOf(options: SshOptions, user: string | undefined): { jump: Place[]; port?: string } {
+export function findJumpHosts(
+  options: SshOptions,
+  user: string | undefined,
+): { jump: Place[]; port?: string } {
   const [hosts = 'none', command = 'none'] = [options.get('proxyjump'), options.get('proxycommand')]
   if (hosts.toLowerCase() !== 'none')
-    return { jump: hosts.split(',').map((url) => ({ url, ...configOf(options) })) }
+    return { jump: hosts.split(',').map((url) => ({ url, ...pickSshConfig(options) })) }
   if (command.toLowerCase() === 'none') return { jump: [] }
-  const [program = '', ...args] = wordsIn(command).filter((word, index) => index > 0 || word !== 'exec')
-  const own = optionsOf(
+  const [program = '', ...args] = splitSshArguments(command).filter(
+    (word, index) => index > 0 || word !== 'exec',
+  )
+  const own = parseSshArguments(
     args.map((word) => word.replace(/%[%r]/g, (token) => (token === '%%' ? '%' : (user ?? token)))),
   )
   const [isForward, port] = /^\[?%h\]?:(?:%p|(\d+))$/.exec(own.get('forward') ?? '') ?? []
   if (!/(^|\/)ssh$/.test(program) || !isForward || !own.has('destination') || own.has('command'))
-    throw new InvalidInventory(`the ProxyCommand is not "ssh -W %h:%p user@host". ${WAY_OUT}`)
-  const before = jumpOf(own, own.get('user'))
-  return { jump: [...before.jump, placeOf(own, before.port)], ...(port !== undefined && { port }) }
+    throw new InvalidInventory(`the ProxyCommand is not "ssh -W %h:%p user@host". ${JUMP_HOST_ADVICE}`)
+  const before = findJumpHosts(own, own.get('user'))
+  return { jump: [...before.jump, toJumpPlace(own, before.port)], ...(port !== undefined && { port }) }
 }
 
-function placeOf(options: SshOptions, fixedPort: string | undefined): Place {
+function toJumpPlace(options: SshOptions, fixedPort: string | undefined): Place {
   const host = options.get('hostname') ?? options.get('destination') ?? ''
   const [user, port] = [options.get('user'), fixedPort ?? options.get('port')]
   const [identity, knownHosts] = [options.get('identityfile'), options.get('userknownhostsfile')]
   if (`${user}${host}`.includes('%'))
-    throw new InvalidInventory(`the jump host of the ProxyCommand has a % token. ${WAY_OUT}`)
+    throw new InvalidInventory(`the jump host of the ProxyCommand has a % token. ${JUMP_HOST_ADVICE}`)
   const login = user === undefined ? '' : `${encodeURIComponent(user)}@`
   return {
     url: `ssh://${login}${isIPv6(host) ? `[${host}]` : host}${port === undefined ? '' : `:${port}`}`,
-    ...configOf(options),
-    ...(identity !== undefined && { identity: fromHome(identity) }),
-    ...(knownHosts !== undefined && { knownHosts: fromHome(knownHosts) }),
+    ...pickSshConfig(options),
+    ...(identity !== undefined && { identity: expandHome(identity) }),
+    ...(knownHosts !== undefined && { knownHosts: expandHome(knownHosts) }),
     ...(options.get('stricthostkeychecking')?.toLowerCase() === 'yes' && { hostKey: 'known' }),
   }
 }
 
-function configOf(options: SshOptions): Pick<Place, 'sshConfig'> {
+function pickSshConfig(options: SshOptions): Pick<Place, 'sshConfig'> {
   const file = options.get('config')
-  return file === undefined ? {} : { sshConfig: fromHome(file) }
+  return file === undefined ? {} : { sshConfig: expandHome(file) }
 }
 
 /**
@@ -114,8 +119,8 @@ function configOf(options: SshOptions): Pick<Place, 'sshConfig'> {
  *
  * @throws InvalidInventory if a quote is not closed
  */
-export function wordsIn(text: string): string[] {
-  const words = wordsOf(text)
+export function splitSshArguments(text: string): string[] {
+  const words = splitShellWords(text)
   if (words === null) throw new InvalidInventory('a quote in the arguments of ssh is not closed')
   return words
 }

@@ -1,32 +1,32 @@
 import { isSecretName } from '../fields.ts'
-import { isRecord, Literal, mapValues, TEMPLATE, Unevaluated } from '../values.ts'
+import { isRecord, Literal, mapValues, UNEVALUATED_TEMPLATE, Unevaluated } from '../values.ts'
 import { Vault } from './vault.ts'
 
-const VARIABLE = /^[A-Za-z_]\w*(\.\w+)*$/
-const ENVIRONMENT = /^lookup\(\s*(["'])(?:ansible\.builtin\.)?env\1\s*,\s*(["'])(\w+)\2\s*\)$/
-const OPENING = /\{[{%#]/
+const VARIABLE_PATH = /^[A-Za-z_]\w*(\.\w+)*$/
+const ENV_LOOKUP = /^lookup\(\s*(["'])(?:ansible\.builtin\.)?env\1\s*,\s*(["'])(\w+)\2\s*\)$/
+const TEMPLATE_START = /\{[{%#]/
 /** The message omits the variable's name, because an apparent template may be a password. */
-const UNSET = new Unevaluated('is a template with a variable that is not set')
-const [LONGEST, DEEPEST] = [65_536, 50]
+const UNSET_VARIABLE = new Unevaluated('is a template with a variable that is not set')
+const [MAX_VALUE_LENGTH, MAX_REFERENCE_DEPTH] = [65_536, 50]
 
 /** Objects that contain no templates, so hosts can share them. */
-const constant = new WeakSet<object>()
+const templateFreeObjects = new WeakSet<object>()
 
 /**
  * The variables of one host. Evaluates the templates that need no Jinja engine: `{{ name }}`, `{{ name.key
  * }}` and `{{ lookup('env', 'NAME') }}`. All other templates become `Unevaluated`.
  */
 export class Variables {
-  readonly #written: ReadonlyMap<string, unknown>
+  readonly #raw: ReadonlyMap<string, unknown>
   readonly #builtIn: ReadonlyMap<string, string>
   readonly #vault: Vault
-  readonly #known = new Map<string, unknown>()
+  readonly #cache = new Map<string, unknown>()
   #depth = 0
   /** The number of values visited so far. */
-  work = 0
+  visitedCount = 0
 
   constructor(host: string, written: ReadonlyMap<string, unknown>, vault: Vault) {
-    this.#written = written
+    this.#raw = written
     this.#vault = vault
     this.#builtIn = new Map([
       ['inventory_hostname', host],
@@ -36,57 +36,59 @@ export class Variables {
   }
 
   get(name: string): unknown {
-    if (!this.#written.has(name)) return this.#builtIn.get(name)
-    if (this.#known.has(name)) return this.#known.get(name)
-    if (this.#depth === DEEPEST) return TEMPLATE
+    if (!this.#raw.has(name)) return this.#builtIn.get(name)
+    if (this.#cache.has(name)) return this.#cache.get(name)
+    if (this.#depth === MAX_REFERENCE_DEPTH) return UNEVALUATED_TEMPLATE
     // This placeholder stops the recursion if the variable refers to itself
-    this.#known.set(name, TEMPLATE)
+    this.#cache.set(name, UNEVALUATED_TEMPLATE)
     this.#depth++
-    this.#known.set(name, this.#evaluated(this.#written.get(name)))
+    this.#cache.set(name, this.#evaluate(this.#raw.get(name)))
     this.#depth--
-    return this.#known.get(name)
+    return this.#cache.get(name)
   }
 
-  #evaluated(value: unknown): unknown {
-    this.work++
-    if (typeof value === 'string') return this.#text(value)
-    if (!(Array.isArray(value) || isRecord(value)) || constant.has(value)) return value
+  #evaluate(value: unknown): unknown {
+    this.visitedCount++
+    if (typeof value === 'string') return this.#evaluateText(value)
+    if (!(Array.isArray(value) || isRecord(value)) || templateFreeObjects.has(value)) return value
     // ansible-inventory prints the tags !vault and !unsafe in this form
-    if ('__ansible_vault' in value) return this.#evaluated(value.__ansible_vault)
+    if ('__ansible_vault' in value) return this.#evaluate(value.__ansible_vault)
     if ('__ansible_unsafe' in value) return new Literal(String(value.__ansible_unsafe))
-    const made = Array.isArray(value)
-      ? value.map((each) => this.#evaluated(each))
-      : mapValues(value, (each) => this.#evaluated(each))
+    const evaluated = Array.isArray(value)
+      ? value.map((each) => this.#evaluate(each))
+      : mapValues(value, (each) => this.#evaluate(each))
     const before = Object.values(value)
-    if (Object.values(made).some((each, index) => each !== before[index])) return made
-    constant.add(value)
+    if (Object.values(evaluated).some((each, index) => each !== before[index])) return evaluated
+    templateFreeObjects.add(value)
     return value
   }
 
-  #text(text: string): unknown {
+  #evaluateText(text: string): unknown {
     if (Vault.isEncrypted(text)) {
       const found = this.#vault.decrypt(text)
       return typeof found === 'string' ? new Literal(found, { isSecret: true }) : found
     }
-    if (!OPENING.test(text)) return text
+    if (!TEMPLATE_START.test(text)) return text
     const parts = text.split(/\{\{([^{}]*)\}\}/)
-    if (parts.some((part, index) => index % 2 === 0 && OPENING.test(part))) return TEMPLATE
-    const values = parts.map((part, index) => (index % 2 === 0 ? part : this.#expression(part.trim())))
+    if (parts.some((part, index) => index % 2 === 0 && TEMPLATE_START.test(part))) return UNEVALUATED_TEMPLATE
+    const values = parts.map((part, index) =>
+      index % 2 === 0 ? part : this.#evaluateExpression(part.trim()),
+    )
     const isAlone = parts.length === 3 && parts[0] === '' && parts[2] === ''
-    return isAlone && typeof values[1] !== 'string' ? values[1] : joined(values)
+    return isAlone && typeof values[1] !== 'string' ? values[1] : concatenate(values)
   }
 
-  #expression(text: string): unknown {
-    const variable = ENVIRONMENT.exec(text)?.[3]
+  #evaluateExpression(text: string): unknown {
+    const variable = ENV_LOOKUP.exec(text)?.[3]
     const path = variable === undefined ? text.split('.') : [variable]
-    if (variable === undefined && !VARIABLE.test(text)) return TEMPLATE
-    const value = variable === undefined ? this.#at(path) : process.env[variable]
-    if (value === undefined) return UNSET
+    if (variable === undefined && !VARIABLE_PATH.test(text)) return UNEVALUATED_TEMPLATE
+    const value = variable === undefined ? this.#resolvePath(path) : process.env[variable]
+    if (value === undefined) return UNSET_VARIABLE
     if (!path.some(isSecretName) || typeof value === 'boolean' || value instanceof Unevaluated) return value
-    return hidden(value)
+    return markSecret(value)
   }
 
-  #at([name = '', ...keys]: readonly string[]): unknown {
+  #resolvePath([name = '', ...keys]: readonly string[]): unknown {
     return keys.reduce((value: unknown, key) => {
       if (value instanceof Unevaluated) return value
       return isRecord(value) && Object.hasOwn(value, key) ? value[key] : undefined
@@ -95,22 +97,23 @@ export class Variables {
 }
 
 /** Marks a value as secret, so that it stays hidden when another variable refers to it. */
-function hidden(value: unknown): unknown {
+function markSecret(value: unknown): unknown {
   if (value instanceof Literal) return new Literal(value.text, { isSecret: true })
   if (typeof value === 'string' || typeof value === 'number')
     return new Literal(String(value), { isSecret: true })
-  return value === null ? null : TEMPLATE
+  return value === null ? null : UNEVALUATED_TEMPLATE
 }
 
-function joined(values: readonly unknown[]): Literal | Unevaluated {
+function concatenate(values: readonly unknown[]): Literal | Unevaluated {
   let [text, isSecret] = ['', false]
   for (const value of values) {
     if (value instanceof Unevaluated) return value
     // Python would format lists, booleans and floats differently
-    if (!(value instanceof Literal || typeof value === 'string' || Number.isInteger(value))) return TEMPLATE
+    if (!(value instanceof Literal || typeof value === 'string' || Number.isInteger(value)))
+      return UNEVALUATED_TEMPLATE
     text += value instanceof Literal ? value.text : value
     isSecret ||= value instanceof Literal && value.isSecret
-    if (text.length > LONGEST) return TEMPLATE
+    if (text.length > MAX_VALUE_LENGTH) return UNEVALUATED_TEMPLATE
   }
   return new Literal(text, { isSecret })
 }

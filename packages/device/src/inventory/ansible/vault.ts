@@ -1,27 +1,27 @@
 import { createDecipheriv, createHmac, pbkdf2Sync, timingSafeEqual } from 'node:crypto'
 import { InvalidInventory } from '../../target/errors.ts'
 import { readSecret, type Secret, secret } from '../../target/secret.ts'
-import { fromHome } from '../file-text.ts'
+import { expandHome } from '../file-text.ts'
 import { messageOf } from '../source.ts'
-import { Unevaluated, VAULT } from '../values.ts'
+import { LOCKED_VAULT_VALUE, Unevaluated } from '../values.ts'
 
-const WRONG = new Unevaluated('is encrypted by ansible-vault with another password, or is damaged')
+const UNDECRYPTABLE = new Unevaluated('is encrypted by ansible-vault with another password, or is damaged')
 
 /** Decrypts the formats 1.1 and 1.2 of ansible-vault: PBKDF2, AES-256 in counter mode, and an HMAC. */
 export class Vault {
   /** The password, or the reason why it is unavailable. */
   readonly #password: string | Unevaluated
-  readonly #known = new Map<string, string | Unevaluated>()
+  readonly #cache = new Map<string, string | Unevaluated>()
 
   private constructor(password: string | Unevaluated) {
     this.#password = password
   }
 
   /** Creates a vault. An unreadable password is reported only when something has to be decrypted. */
-  static async with(given: Secret | undefined): Promise<Vault> {
+  static async create(given: Secret | undefined): Promise<Vault> {
     const file = process.env.ANSIBLE_VAULT_PASSWORD_FILE
-    const password = given ?? (file ? secret.file(fromHome(file)) : undefined)
-    if (password === undefined) return new Vault(VAULT)
+    const password = given ?? (file ? secret.file(expandHome(file)) : undefined)
+    if (password === undefined) return new Vault(LOCKED_VAULT_VALUE)
     try {
       return new Vault((await readSecret(password, 'vault password')).trim())
     } catch (error) {
@@ -37,8 +37,8 @@ export class Vault {
 
   decrypt(text: string): string | Unevaluated {
     if (typeof this.#password !== 'string') return this.#password
-    const found = this.#known.get(text) ?? decrypted(text, this.#password)
-    this.#known.set(text, found)
+    const found = this.#cache.get(text) ?? decryptPayload(text, this.#password)
+    this.#cache.set(text, found)
     return found
   }
 
@@ -54,12 +54,13 @@ export class Vault {
   }
 }
 
-function decrypted(text: string, password: string): string | Unevaluated {
+function decryptPayload(text: string, password: string): string | Unevaluated {
   const body = Buffer.from(text.slice(text.indexOf('\n')).replace(/\s/g, ''), 'hex').toString('latin1')
   const [salt, mac, data] = body.split('\n').map((each) => Buffer.from(each, 'hex'))
-  if (!salt || mac?.length !== 32 || !data) return WRONG
+  if (!salt || mac?.length !== 32 || !data) return UNDECRYPTABLE
   const keys = pbkdf2Sync(password, salt, 10_000, 80, 'sha256')
-  if (!timingSafeEqual(mac, createHmac('sha256', keys.subarray(32, 64)).update(data).digest())) return WRONG
+  if (!timingSafeEqual(mac, createHmac('sha256', keys.subarray(32, 64)).update(data).digest()))
+    return UNDECRYPTABLE
   const padded = createDecipheriv('aes-256-ctr', keys.subarray(0, 32), keys.subarray(64)).update(data)
   return padded.subarray(0, padded.length - (padded.at(-1) ?? 0)).toString()
 }

@@ -1,13 +1,13 @@
 /** Matches whitespace, a quoted string, an escaped character, or a run of other characters. */
-const PART = /(\s+)|"((?:[^"\\]|\\.)*)"|'([^']*)'|\\(.)|(#|[^\s"'\\#]+)/sy
+const TOKEN = /(\s+)|"((?:[^"\\]|\\.)*)"|'([^']*)'|\\(.)|(#|[^\s"'\\#]+)/sy
 
 /** Splits a line into unquoted words, like Python's shlex. Returns null if a quote is not closed. */
-export function wordsOf(line: string, { comments = false } = {}): string[] | null {
+export function splitShellWords(line: string, { comments = false } = {}): string[] | null {
   const words: string[] = []
   let word: string | null = null
-  for (let at = 0; at < line.length; at = PART.lastIndex) {
-    PART.lastIndex = at
-    const found = PART.exec(line)
+  for (let at = 0; at < line.length; at = TOKEN.lastIndex) {
+    TOKEN.lastIndex = at
+    const found = TOKEN.exec(line)
     if (found === null) return null
     const [, spaces, double, single, escaped, other] = found
     if (comments && other === '#') break

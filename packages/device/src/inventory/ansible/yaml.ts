@@ -1,15 +1,15 @@
 import { fieldOf, isSecretName } from '../fields.ts'
-import { mistake, type Warn } from '../source.ts'
-import { isRecord, recordOf, type Values } from '../values.ts'
+import { inventoryError, type Warn } from '../source.ts'
+import { asRecord, isRecord, type Values } from '../values.ts'
 import type { Yaml } from '../yaml.ts'
 import type { Group, Groups } from './groups.ts'
 
-export const DYNAMIC =
+export const DYNAMIC_INVENTORY_MESSAGE =
   'this is a dynamic inventory. Save its hosts first: ansible-inventory -i FILE --list > hosts.json'
 
 /** Returns whether a file defines Ansible groups or configures an Ansible plugin. */
 export function isAnsible(yaml: Yaml): boolean {
-  const content = recordOf(yaml.content({ twice: () => {} }))
+  const content = asRecord(yaml.content({ twice: () => {} }))
   const isGroup = (value: unknown) =>
     isRecord(value) &&
     (typeof value.hosts === 'string' || ['hosts', 'children'].some((key) => typeof value[key] === 'object'))
@@ -17,11 +17,11 @@ export function isAnsible(yaml: Yaml): boolean {
 }
 
 /** Returns a file's content as Ansible reads it, which is as YAML 1.1. */
-export function ansibleContent(yaml: Yaml, warn: Warn): Values {
+export function readAnsibleContent(yaml: Yaml, warn: Warn): Values {
   const twice = (key: string, line: number) =>
     warn({ file: yaml.file, line }, `${JSON.stringify(key)} appears twice; the last one counts`)
   const content = yaml.content({ plain, twice }) ?? {}
-  if (!isRecord(content)) throw mistake(yaml, 1, 'the file does not have an object')
+  if (!isRecord(content)) throw inventoryError(yaml, 1, 'the file does not have an object')
   return content
 }
 
@@ -47,24 +47,25 @@ function plain(text: string, standard: unknown, key: string): unknown {
 
 /** Reads an Ansible inventory in YAML, or the output of `ansible-inventory --list`. */
 export function readYaml(yaml: Yaml, groups: Groups, warn: Warn): void {
-  const content = ansibleContent(yaml, warn)
-  if (typeof content.plugin === 'string') throw mistake(yaml, yaml.lineOf(content, 'plugin'), DYNAMIC)
-  const known = recordOf(recordOf(content._meta).hostvars)
+  const content = readAnsibleContent(yaml, warn)
+  if (typeof content.plugin === 'string')
+    throw inventoryError(yaml, yaml.lineOf(content, 'plugin'), DYNAMIC_INVENTORY_MESSAGE)
+  const known = asRecord(asRecord(content._meta).hostvars)
   groups.isFlattened ||= '_meta' in content
   const at = (parent: unknown, key: string | number) => ({ file: yaml.file, line: yaml.lineOf(parent, key) })
   const addHosts = (group: Group, hosts: unknown) => {
-    for (const { name, value, key } of entriesOf(hosts)) {
+    for (const { name, value, key } of toEntries(hosts)) {
       if (value !== null && !isRecord(value))
-        throw mistake(
+        throw inventoryError(
           yaml,
           yaml.lineOf(hosts, key),
           `${JSON.stringify(name)} is not an object with the variables of a host`,
         )
-      groups.add(group, name, { values: { ...recordOf(known[name]), ...value }, at: at(hosts, key) })
+      groups.add(group, name, { values: { ...asRecord(known[name]), ...value }, at: at(hosts, key) })
     }
   }
   const read = (all: unknown, parent: Group | null) => {
-    for (const { name, value, key } of entriesOf(all)) {
+    for (const { name, value, key } of toEntries(all)) {
       if (name === '_meta') continue
       const group = groups.group(name, at(all, key))
       if (parent) group.parents.add(parent)
@@ -72,7 +73,7 @@ export function readYaml(yaml: Yaml, groups: Groups, warn: Warn): void {
       if (Array.isArray(value)) addHosts(group, value)
       else if (value !== null && !isRecord(value))
         warn(at(all, key), `${JSON.stringify(name)} is not a group, and is left out`)
-      for (const [part, inner] of Object.entries(recordOf(value)))
+      for (const [part, inner] of Object.entries(asRecord(value)))
         if (part === 'hosts') addHosts(group, inner)
         else if (part === 'children') read(inner, group)
         else if (part === 'vars' && (inner === null || isRecord(inner)))
@@ -88,7 +89,7 @@ export function readYaml(yaml: Yaml, groups: Groups, warn: Warn): void {
 }
 
 /** Converts a single name, a list of names, or an object into a list of entries. */
-function entriesOf(all: unknown): { name: string; value: unknown; key: string | number }[] {
+function toEntries(all: unknown): { name: string; value: unknown; key: string | number }[] {
   if (isRecord(all)) return Object.entries(all).map(([name, value]) => ({ name, value, key: name }))
   return [all ?? []].flat().map((name, key) => ({ name: String(name), value: null, key }))
 }

@@ -2,7 +2,7 @@
  * The SSH_ASKPASS script. It writes the question to the private folder, and reads the answer from a named
  * pipe, so a secret never appears in a file, arguments or the environment.
  */
-export const ASKPASS = `#!/bin/sh
+export const ASKPASS_SCRIPT = `#!/bin/sh
 umask 077
 name="$CZMQ_DEVICE_ASKPASS.$$"
 mkfifo "$name.answer" && printf %s "$1" >"$name.question" || exit 1

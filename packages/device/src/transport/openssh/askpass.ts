@@ -2,7 +2,7 @@ import { closeSync, constants, existsSync, openSync, writeSync } from 'node:fs'
 import { readFile, rm } from 'node:fs/promises'
 import { Socket } from 'node:net'
 import { join } from 'node:path'
-import { type Reaper, theReaper } from '../reaper.ts'
+import { getReaper, type Reaper } from '../reaper.ts'
 
 /**
  * Answers a question from ssh. If it rejects, no answer is sent, and the caller must kill that ssh process.
@@ -10,21 +10,21 @@ import { type Reaper, theReaper } from '../reaper.ts'
 export type Answer = (question: string) => Promise<string>
 
 /** The answer function of each ssh process, by its file name prefix in the private folder. */
-const askers = new Map<string, Answer>()
-let next = 0
+const answerers = new Map<string, Answer>()
+let nextId = 0
 let listening: Socket | undefined
 
 /** The environment through which an ssh process can ask questions, until `stop` is called. */
-export interface Asking {
+export interface AskpassRegistration {
   readonly environment: Readonly<Record<string, string>>
   stop(): void
 }
 
 /** Starts answering the questions of one ssh process. */
-export async function answerQuestions(answer: Answer): Promise<Asking> {
-  const reaper = await theReaper()
-  const name = `${next++}`
-  askers.set(name, answer)
+export async function answerQuestions(answer: Answer): Promise<AskpassRegistration> {
+  const reaper = await getReaper()
+  const name = `${nextId++}`
+  answerers.set(name, answer)
   listen(reaper)
   return {
     environment: {
@@ -34,7 +34,7 @@ export async function answerQuestions(answer: Answer): Promise<Asking> {
       DISPLAY: process.env.DISPLAY || ':none',
       CZMQ_DEVICE_ASKPASS: join(reaper.folder, name),
     },
-    stop: () => askers.delete(name),
+    stop: () => answerers.delete(name),
   }
 }
 
@@ -48,7 +48,7 @@ function listen({ folder }: Reaper): void {
   listening.setEncoding('utf8').on('data', (text: string) => {
     const names = (rest + text).split('\n')
     rest = names.pop() ?? ''
-    for (const name of names) void reply(join(folder, name), askers.get(name.split('.')[0] ?? ''))
+    for (const name of names) void reply(join(folder, name), answerers.get(name.split('.')[0] ?? ''))
   })
 }
 
@@ -69,9 +69,9 @@ async function reply(file: string, answer: Answer | undefined): Promise<void> {
 function send(pipe: string, text: string): void {
   const fd = openSync(pipe, constants.O_RDWR | constants.O_NONBLOCK)
   writeSync(fd, `${text}\n`)
-  const look = setInterval(() => {
+  const cleanupTimer = setInterval(() => {
     if (existsSync(pipe)) return
-    clearInterval(look)
+    clearInterval(cleanupTimer)
     closeSync(fd)
   }, 500).unref()
 }

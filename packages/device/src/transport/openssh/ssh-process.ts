@@ -8,16 +8,16 @@ import { Cancelled, type Circumstances, DeviceError } from '../../target/errors.
 import type { Secret } from '../../target/secret.ts'
 import { type Channel, flushed } from '../channel.ts'
 import { environmentWithout } from '../environment.ts'
-import { change } from '../handles.ts'
-import type { Jump, Passage } from '../passage.ts'
-import { theReaper } from '../reaper.ts'
+import { setKeepAlive } from '../handles.ts'
+import type { Jump, JumpConnection } from '../passage.ts'
+import { getReaper } from '../reaper.ts'
 import { Semaphore } from '../semaphore.ts'
-import { failureOf, hasSpoken, isLoggedIn, silenceOf } from '../ssh-failures.ts'
+import { errorFromLog, hasResponded, isLoggedIn, silenceError } from '../ssh-failures.ts'
 
 type Child = ChildProcess & { stdin: Writable; stdout: Readable }
 
 /** The settings for starting one ssh process. */
-export interface Start {
+export interface SpawnSettings {
   args: readonly string[]
   environment?: Readonly<Record<string, string>>
   /** The first bytes to write to its stdin. */
@@ -42,15 +42,15 @@ export interface SshProcessOptions {
    * @param config a path for a configuration file, which is removed when ssh exits
    * @param through the configuration file for connecting through the jump host
    */
-  prepare(config: string, through: string | undefined): Promise<Start>
+  prepare(config: string, through: string | undefined): Promise<SpawnSettings>
 }
 
 /**
  * Limits concurrent logins. Key exchange is CPU-bound, so more would only be slower, and servers would refuse
  * some.
  */
-const starts = new Semaphore(20)
-let next = 0
+const loginSlots = new Semaphore(20)
+let nextId = 0
 
 /** An ssh process that runs on plain pipes and writes its diagnostics to a log file. */
 export class SshProcess implements Channel {
@@ -59,7 +59,7 @@ export class SshProcess implements Channel {
   #command = ''
   #child: Child | null = null
   #failure: DeviceError | null = null
-  #passage: Passage | null = null
+  #passage: JumpConnection | null = null
   #stop = () => {}
   #cleaned: Promise<void> | null = null
   #ended: Promise<void> = Promise.resolve()
@@ -74,8 +74,8 @@ export class SshProcess implements Channel {
    * errors.
    */
   get log(): string {
-    const log = textOf(`${this.#files}.log`)
-    return hasSpoken(log) ? log : `${log}\n${textOf(`${this.#files}.errors`)}`
+    const log = readOrEmpty(`${this.#files}.log`)
+    return hasResponded(log) ? log : `${log}\n${readOrEmpty(`${this.#files}.errors`)}`
   }
 
   get isLoggedIn(): boolean {
@@ -83,7 +83,7 @@ export class SshProcess implements Channel {
   }
 
   get errors(): string {
-    return textOf(`${this.#files}.errors`)
+    return readOrEmpty(`${this.#files}.errors`)
   }
 
   /** Resolves on the first output, and rejects if ssh exits before that. */
@@ -93,17 +93,17 @@ export class SshProcess implements Channel {
     // Connect the jump host before taking a login slot, because it needs a slot itself and could deadlock
     this.#passage = (await jump?.enter(signal)) ?? null
     try {
-      await starts.run(() => this.#start(listener, signal), signal, cancelled)
+      await loginSlots.run(() => this.#start(listener, signal), signal, cancelled)
     } catch (error) {
-      await this.#clean()
+      await this.#cleanUp()
       throw error
     }
   }
 
   async #start(listener: Listener, signal: AbortSignal): Promise<void> {
     const { secrets, about, prepare } = this.#options
-    const { folder, keep } = await theReaper()
-    this.#files = `${folder}/ssh-${next++}`
+    const { folder, keep } = await getReaper()
+    this.#files = `${folder}/ssh-${nextId++}`
     const { args, environment, input, stop } = await prepare(`${this.#files}.config`, this.#passage?.config)
     if (stop !== undefined) this.#stop = stop
     if (signal.aborted) throw new Cancelled('The signal was aborted', about)
@@ -111,11 +111,11 @@ export class SshProcess implements Channel {
     const child = spawn('ssh', ['-E', `${this.#files}.log`, ...args], {
       // Old clients use SSH_ASKPASS only if they have no controlling terminal
       detached: true,
-      env: { ...withoutLanguage(environmentWithout(secrets)), ...environment },
+      env: { ...withoutLocale(environmentWithout(secrets)), ...environment },
       stdio: ['pipe', 'pipe', errors],
     })
     closeSync(errors)
-    if (!hasPipes(child)) throw notStarted(String(await once(child, 'error')), about)
+    if (!hasPipes(child)) throw spawnError(String(await once(child, 'error')), about)
     this.#child = child
     this.#command = args.join(' ')
     child.stdin.on('error', () => {})
@@ -128,7 +128,10 @@ export class SshProcess implements Channel {
     const { connectTimeout, about } = this.#options
     return new Promise<void>((resolve, reject) => {
       const cancel = () => this.fail(new Cancelled('The signal was aborted', about))
-      const silence = setTimeout(() => this.fail(silenceOf(this.log, connectTimeout, about)), connectTimeout)
+      const silence = setTimeout(
+        () => this.fail(silenceError(this.log, connectTimeout, about)),
+        connectTimeout,
+      )
       this.#progress = () => silence.refresh()
       const settle = () => {
         clearTimeout(silence)
@@ -143,27 +146,27 @@ export class SshProcess implements Channel {
       this.#ended = new Promise((ended) => {
         const end = async (cause: DeviceError | null) => {
           settle()
-          const failure = cause && (await this.#explained(cause))
-          reject(failure ?? failureOf('', about))
+          const failure = cause && (await this.#refineError(cause))
+          reject(failure ?? errorFromLog('', about))
           listener.end(failure)
-          await this.#clean()
+          await this.#cleanUp()
           ended()
         }
-        child.once('error', (error) => void end(notStarted(error, about)))
+        child.once('error', (error) => void end(spawnError(error, about)))
         child.once('close', (code) => {
           const hasFailed = code === 255 || code === null
-          void end(this.#failure ?? (hasFailed ? failureOf(this.log, about, this.#options) : null))
+          void end(this.#failure ?? (hasFailed ? errorFromLog(this.log, about, this.#options) : null))
         })
       })
     })
   }
 
   /** Lets the jump host refine an error, since it may know the cause. */
-  async #explained(failure: DeviceError): Promise<DeviceError> {
+  async #refineError(failure: DeviceError): Promise<DeviceError> {
     return (await this.#passage?.explain(failure, `${this.#command}\n${this.log}`)) ?? failure
   }
 
-  #clean(): Promise<void> {
+  #cleanUp(): Promise<void> {
     this.#cleaned ??= (async () => {
       this.#stop()
       for (const kind of ['config', 'log', 'errors'])
@@ -219,12 +222,12 @@ export class SshProcess implements Channel {
   keepAlive(isNeeded: boolean): void {
     const child = this.#child
     if (child === null) return
-    for (const each of [child, child.stdin, child.stdout]) change(each, isNeeded)
+    for (const each of [child, child.stdin, child.stdout]) setKeepAlive(each, isNeeded)
   }
 }
 
 /** Removes the locale variables, which ssh would forward to the host. */
-function withoutLanguage(environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+function withoutLocale(environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   const others = Object.entries(environment).filter(([name]) => !/^(LC_|LANG)/.test(name))
   return { ...Object.fromEntries(others), TERM: 'dumb' }
 }
@@ -234,7 +237,7 @@ function hasPipes(child: ChildProcess): child is Child {
   return Boolean(child.stdin && child.stdout)
 }
 
-function textOf(file: string): string {
+function readOrEmpty(file: string): string {
   try {
     return readFileSync(file, 'utf8')
   } catch {
@@ -242,7 +245,7 @@ function textOf(file: string): string {
   }
 }
 
-function notStarted(cause: unknown, about: Circumstances): DeviceError {
+function spawnError(cause: unknown, about: Circumstances): DeviceError {
   const isMissing = /ENOENT/.test(String(cause))
   const message = isMissing ? 'ssh is not installed, or not in PATH' : `ssh could not be started: ${cause}`
   return new DeviceError(message, { ...about, cause })

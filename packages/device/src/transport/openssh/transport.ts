@@ -4,8 +4,8 @@ import type { Secret } from '../../target/secret.ts'
 import type { Address } from '../../target/url.ts'
 import type { Request } from '../channel.ts'
 import type { Jump } from '../passage.ts'
-import { type SshOptions, sshConfig } from '../ssh-config.ts'
-import { hasSpoken } from '../ssh-failures.ts'
+import { buildSshConfig, type SshOptions } from '../ssh-config.ts'
+import { hasResponded } from '../ssh-failures.ts'
 import type { SshAnswer } from '../ssh-questions.ts'
 import { answerQuestions } from './askpass.ts'
 import { SshProcess } from './ssh-process.ts'
@@ -29,13 +29,13 @@ export interface OpenSshTarget extends SshOptions {
  * @param socket if set, opens a master connection without a terminal, which other clients share through this
  *   socket
  */
-export function openSsh(target: OpenSshTarget, socket?: string): SshProcess {
+export function createOpenSsh(target: OpenSshTarget, socket?: string): SshProcess {
   const { address, about, answer, jump, secrets, connectTimeout, request } = target
   const ask = async (question: string): Promise<string> => {
     ssh.progress()
     try {
       // A jump host from ssh's own configuration asks its questions before this host has responded
-      return await answer(question, hasSpoken(ssh.log))
+      return await answer(question, hasResponded(ssh.log))
     } catch (error) {
       const failure = error instanceof DeviceError ? error : new DeviceError(String(error))
       ssh.fail(Object.assign(failure, about, { hop: failure.hop ?? about.hop }))
@@ -49,9 +49,13 @@ export function openSsh(target: OpenSshTarget, socket?: string): SshProcess {
     about,
     legacy: target.legacy,
     prepare: async (config, through) => {
-      await writeFile(config, await sshConfig(target, { through, socket, isBulk: request !== undefined }), {
-        mode: 0o600,
-      })
+      await writeFile(
+        config,
+        await buildSshConfig(target, { through, socket, isBulk: request !== undefined }),
+        {
+          mode: 0o600,
+        },
+      )
       const { environment, stop } = await answerQuestions(ask)
       const session = socket === undefined ? sessionOptions(request) : ['-N']
       const args = [...session, '-F', config, '--', address.host, ...(request ? [request.text] : [])]
@@ -73,7 +77,7 @@ interface TunnelTarget extends Pick<OpenSshTarget, 'secrets' | 'about' | 'connec
 }
 
 /** Creates a TCP connection that is forwarded by a jump host. */
-export function tunnel({ host, port, ...options }: TunnelTarget): SshProcess {
+export function createTunnel({ host, port, ...options }: TunnelTarget): SshProcess {
   const prepare = async (_: string, through = '') => ({
     args: ['-F', through, '-W', `[${host}]:${port}`, '--', 'jump'],
   })

@@ -1,13 +1,24 @@
 import type { SshValues } from '../ssh-client.ts'
-import { LEGACY } from '../ssh-legacy.ts'
+import { LEGACY_ALGORITHMS } from '../ssh-legacy.ts'
 
-type Kind = keyof typeof LEGACY
+type Kind = keyof typeof LEGACY_ALGORITHMS
 
-const OPTIONS = { kex: 'kexalgorithms', key: 'hostkeyalgorithms', cipher: 'ciphers', mac: 'macs' } as const
+const OPTION_BY_KIND = {
+  kex: 'kexalgorithms',
+  key: 'hostkeyalgorithms',
+  cipher: 'ciphers',
+  mac: 'macs',
+} as const
 
 /** The host key algorithms for an RSA key. */
-export const RSA: readonly string[] = ['rsa-sha2-512', 'rsa-sha2-256', 'ssh-rsa']
-const KEYS = ['ssh-ed25519', 'ecdsa-sha2-nistp256', 'ecdsa-sha2-nistp384', 'ecdsa-sha2-nistp521', ...RSA]
+export const RSA_ALGORITHMS: readonly string[] = ['rsa-sha2-512', 'rsa-sha2-256', 'ssh-rsa']
+const DEFAULT_KEY_ALGORITHMS = [
+  'ssh-ed25519',
+  'ecdsa-sha2-nistp256',
+  'ecdsa-sha2-nistp384',
+  'ecdsa-sha2-nistp521',
+  ...RSA_ALGORITHMS,
+]
 
 /** How ssh's configuration changes a list of algorithms: it either extends the defaults or replaces them. */
 export interface Choice {
@@ -23,10 +34,12 @@ export type Choices = Readonly<Record<Kind, Choice>>
  * Derives the changes by comparing `ssh -G` with ssh's defaults, because the ssh2 package has different
  * defaults.
  */
-export function choicesOf(values: SshValues, defaults: SshValues, isLegacy: boolean): Choices {
+export function chooseAlgorithms(values: SshValues, defaults: SshValues, isLegacy: boolean): Choices {
   const choice = (kind: Kind): Choice => {
-    const [own = [], usual = []] = [values, defaults].map((each) => each.get(OPTIONS[kind])?.[0]?.split(','))
-    const old = isLegacy ? LEGACY[kind] : []
+    const [own = [], usual = []] = [values, defaults].map((each) =>
+      each.get(OPTION_BY_KIND[kind])?.[0]?.split(','),
+    )
+    const old = isLegacy ? LEGACY_ALGORITHMS[kind] : []
     if (usual.some((each) => !own.includes(each))) return { added: [], only: [...own, ...old] }
     return { added: [...own.filter((each) => !usual.includes(each)), ...old], only: null }
   }
@@ -34,12 +47,14 @@ export function choicesOf(values: SshValues, defaults: SshValues, isLegacy: bool
 }
 
 /** Returns the host key algorithms to request. */
-export function keyKinds({ added, only }: Choice): string[] {
-  return [...new Set(only ?? [...KEYS, ...added])].filter((each) => KEYS.includes(each) || each === 'ssh-dss')
+export function listKeyAlgorithms({ added, only }: Choice): string[] {
+  return [...new Set(only ?? [...DEFAULT_KEY_ALGORITHMS, ...added])].filter(
+    (each) => DEFAULT_KEY_ALGORITHMS.includes(each) || each === 'ssh-dss',
+  )
 }
 
 /** Converts a choice to ssh2's format. It uses patterns, because ssh2 rejects unsupported names. */
-export function listOf({ added, only }: Choice): Record<string, RegExp[]> {
+export function toSsh2List({ added, only }: Choice): Record<string, RegExp[]> {
   const patterns = (only ?? added).map((name) => new RegExp(`^${name.replaceAll('.', '\\.')}$`))
   return only === null ? { append: patterns } : { remove: [/./], append: patterns }
 }

@@ -5,11 +5,11 @@ import {
   DeviceError,
   NegotiationFailed,
 } from '../../target/errors.ts'
-import { CLOSED_AT_ONCE } from '../ssh-failures.ts'
+import { CLOSED_EARLY_ADVICE } from '../ssh-failures.ts'
 import { negotiationAdvice } from '../ssh-legacy.ts'
 
 /** Converts an error from the ssh2 package to the class that the OpenSSH transport would use. */
-export function failureOf(
+export function convertSsh2Error(
   error: unknown,
   { about, legacy = false }: { about: Circumstances; legacy?: boolean | undefined },
 ): DeviceError {
@@ -25,6 +25,6 @@ export function failureOf(
       all,
     )
   if (level === 'handshake') return new NegotiationFailed(message, all)
-  const hint = /before handshake/.test(message) ? `. ${CLOSED_AT_ONCE}` : ''
+  const hint = /before handshake/.test(message) ? `. ${CLOSED_EARLY_ADVICE}` : ''
   return new ConnectionLost(`The connection to ${about.hop} was lost: ${message}${hint}`, all)
 }

@@ -2,14 +2,14 @@ import { createHash } from 'node:crypto'
 import { appendFile, mkdir, readFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { type Circumstances, DeviceError, HostKeyRefused, NegotiationFailed } from '../../target/errors.ts'
-import { keyKinds, RSA } from './algorithms.ts'
+import { listKeyAlgorithms, RSA_ALGORITHMS } from './algorithms.ts'
 import {
+  checkHostKey,
+  formatKnownHostsLine,
   type KnownHost,
-  knownLine,
   knownName,
   knownTypes,
   parseKnownHosts,
-  verdictOn,
 } from './known-hosts.ts'
 import type { Settings } from './settings.ts'
 
@@ -34,9 +34,9 @@ export class HostKeyCheck {
    * Returns the key algorithms to request. Known types are listed first, because another type would look like
    * a changed key.
    */
-  async kinds(): Promise<string[]> {
+  async listAlgorithms(): Promise<string[]> {
     const { algorithms, knownHosts, globalKnownHosts } = this.#settings
-    const kinds = keyKinds(algorithms.key)
+    const kinds = listKeyAlgorithms(algorithms.key)
     if (kinds.length === 0)
       throw new NegotiationFailed(
         "transport 'ssh2' has none of the HostKeyAlgorithms of ssh's configuration",
@@ -44,10 +44,10 @@ export class HostKeyCheck {
       )
     if (this.#fingerprint !== null) return kinds
     this.#known = parseKnownHosts(
-      (await Promise.all([...knownHosts, ...globalKnownHosts].map(textOf))).join('\n'),
+      (await Promise.all([...knownHosts, ...globalKnownHosts].map(readKnownHosts))).join('\n'),
     )
     const known = knownTypes(this.#known, ...this.#name).flatMap((each) =>
-      each === 'ssh-rsa' ? RSA : [each],
+      each === 'ssh-rsa' ? RSA_ALGORITHMS : [each],
     )
     return [...new Set([...kinds.filter((each) => known.includes(each)), ...kinds])]
   }
@@ -65,18 +65,18 @@ export class HostKeyCheck {
     const { hop } = this.#about
     if (this.#fingerprint !== null) {
       if (shown === this.#fingerprint) return
-      throw this.#refused(`The host key of ${hop} is ${shown}, not ${this.#fingerprint}`)
+      throw this.#refusalError(`The host key of ${hop} is ${shown}, not ${this.#fingerprint}`)
     }
-    const verdict = verdictOn(this.#known, ...this.#name, key)
+    const verdict = checkHostKey(this.#known, ...this.#name, key)
     if (verdict === 'changed')
-      throw this.#refused(
+      throw this.#refusalError(
         `The host key of ${hop} has changed to ${shown}. This may be a man-in-the-middle attack. If the host was reinstalled, remove its old key from known_hosts with ssh-keygen -R.`,
         true,
       )
     if (verdict === 'revoked')
-      throw this.#refused(`The host key ${shown} of ${hop} is revoked in known_hosts`)
+      throw this.#refusalError(`The host key ${shown} of ${hop} is revoked in known_hosts`)
     if (verdict === 'certified')
-      throw this.#refused(
+      throw this.#refusalError(
         `known_hosts has an authority for ${hop}, which transport 'ssh2' cannot check. Use 'openssh', or add the host's key.`,
       )
     if (verdict === 'new') await this.#add(key)
@@ -85,24 +85,24 @@ export class HostKeyCheck {
   async #add(key: Buffer): Promise<void> {
     const { isStrict, isHashed, knownHosts } = this.#settings
     if (isStrict)
-      throw this.#refused(
+      throw this.#refusalError(
         `The host key of ${this.#about.hop} is not known. Add it to known_hosts, or set hostKey to 'new' or its fingerprint.`,
       )
     const [file] = knownHosts
     if (file === undefined) return
-    const text = await textOf(file)
-    const line = knownLine(knownName(...this.#name), key, isHashed)
+    const text = await readKnownHosts(file)
+    const line = formatKnownHostsLine(knownName(...this.#name), key, isHashed)
     await mkdir(dirname(file), { recursive: true, mode: 0o700 })
     await appendFile(file, text === '' || text.endsWith('\n') ? line : `\n${line}`, { mode: 0o600 })
   }
 
-  #refused(message: string, changed = false): HostKeyRefused {
+  #refusalError(message: string, changed = false): HostKeyRefused {
     return new HostKeyRefused(message, { ...this.#about, changed })
   }
 }
 
 /** Reads a known_hosts file. A missing file counts as empty, but an unreadable one is an error. */
-async function textOf(file: string): Promise<string> {
+async function readKnownHosts(file: string): Promise<string> {
   try {
     return await readFile(file, 'utf8')
   } catch (error) {

@@ -14,21 +14,21 @@ export interface KnownHost {
  */
 export type Verdict = 'known' | 'new' | 'changed' | 'revoked' | 'certified'
 
-const LINE = /^\s*(?:(@\S+)\s+)?([^\s#]\S*)\s+([\w.@-]+)\s+([\w+/]+={0,2})(?:\s|$)/
+const KNOWN_HOSTS_LINE = /^\s*(?:(@\S+)\s+)?([^\s#]\S*)\s+([\w.@-]+)\s+([\w+/]+={0,2})(?:\s|$)/
 
 /** Parses a known_hosts file. Like ssh, it skips malformed lines. */
 export function parseKnownHosts(text: string): KnownHost[] {
   return text.split('\n').flatMap((line) => {
-    const [, marker = null, names = '', type, encoded = ''] = LINE.exec(line) ?? []
+    const [, marker = null, names = '', type, encoded = ''] = KNOWN_HOSTS_LINE.exec(line) ?? []
     const key = Buffer.from(encoded, 'base64')
-    if (type === undefined || typeOf(key) !== type) return []
+    if (type === undefined || keyTypeOf(key) !== type) return []
     if (marker !== null && marker !== '@cert-authority' && marker !== '@revoked') return []
     return [{ names, marker, key }]
   })
 }
 
 /** Returns the type of a key, which is its first string field. */
-export function typeOf(key: Buffer): string {
+export function keyTypeOf(key: Buffer): string {
   return key.length < 4 ? '' : key.toString('latin1', 4, 4 + key.readUInt32BE(0))
 }
 
@@ -39,19 +39,19 @@ export function knownName(host: string, port: number): string {
 }
 
 /** Checks a key in the same way as OpenSSH. A key that is known without a port is also accepted with one. */
-export function verdictOn(known: readonly KnownHost[], host: string, port: number, key: Buffer): Verdict {
-  const verdict = verdictFor(known, knownName(host, port), key)
+export function checkHostKey(known: readonly KnownHost[], host: string, port: number, key: Buffer): Verdict {
+  const verdict = checkKeyForName(known, knownName(host, port), key)
   if (verdict !== 'new' || port === 22) return verdict
-  const withoutPort = verdictFor(known, knownName(host, 22), key)
+  const withoutPort = checkKeyForName(known, knownName(host, 22), key)
   return withoutPort === 'changed' ? 'new' : withoutPort
 }
 
-function verdictFor(known: readonly KnownHost[], name: string, key: Buffer): Verdict {
-  const own = known.filter(({ names }) => isNamed(names, name))
-  const isThere = (marker: KnownHost['marker']) =>
+function checkKeyForName(known: readonly KnownHost[], name: string, key: Buffer): Verdict {
+  const own = known.filter(({ names }) => matchesNames(names, name))
+  const hasEntry = (marker: KnownHost['marker']) =>
     own.some((each) => each.marker === marker && each.key.equals(key))
-  if (isThere('@revoked')) return 'revoked'
-  if (isThere(null)) return 'known'
+  if (hasEntry('@revoked')) return 'revoked'
+  if (hasEntry(null)) return 'known'
   // A key of another type also counts as changed, because clients request the types that they know
   if (own.some(({ marker }) => marker === null)) return 'changed'
   return own.some(({ marker }) => marker === '@cert-authority') ? 'certified' : 'new'
@@ -60,46 +60,48 @@ function verdictFor(known: readonly KnownHost[], name: string, key: Buffer): Ver
 /** Returns the key types that are known for a host. */
 export function knownTypes(known: readonly KnownHost[], host: string, port: number): string[] {
   const names = [knownName(host, port), knownName(host, 22)]
-  const own = known.filter((each) => each.marker === null && names.some((name) => isNamed(each.names, name)))
-  return own.map(({ key }) => typeOf(key))
+  const own = known.filter(
+    (each) => each.marker === null && names.some((name) => matchesNames(each.names, name)),
+  )
+  return own.map(({ key }) => keyTypeOf(key))
 }
 
-function isNamed(names: string, name: string): boolean {
+function matchesNames(names: string, name: string): boolean {
   const [, version, salt = '', hash = ''] = names.split('|')
-  if (names.startsWith('|')) return version === '1' && hashOf(name, Buffer.from(salt, 'base64')) === hash
+  if (names.startsWith('|')) return version === '1' && hashName(name, Buffer.from(salt, 'base64')) === hash
   const patterns = names.toLowerCase().split(',')
   // A negated pattern excludes the host, regardless of its position
-  if (patterns.some((each) => each.startsWith('!') && isLike(each.slice(1), name))) return false
-  return patterns.some((each) => isLike(each, name))
+  if (patterns.some((each) => each.startsWith('!') && matchesGlob(each.slice(1), name))) return false
+  return patterns.some((each) => matchesGlob(each, name))
 }
 
 /** Matches a pattern in which `*` is any text and `?` is one character, without exponential backtracking. */
-function isLike(pattern: string, name: string): boolean {
+function matchesGlob(pattern: string, name: string): boolean {
   const [first = '', ...parts] = pattern.split('*')
-  if (parts.length === 0) return pattern.length === name.length && isAt(pattern, name, 0)
+  if (parts.length === 0) return pattern.length === name.length && matchesAt(pattern, name, 0)
   const last = parts.pop() ?? ''
   let at = first.length
-  if (!isAt(first, name, 0)) return false
+  if (!matchesAt(first, name, 0)) return false
   for (const part of parts) {
-    while (at + part.length <= name.length && !isAt(part, name, at)) at++
+    while (at + part.length <= name.length && !matchesAt(part, name, at)) at++
     at += part.length
   }
-  return at + last.length <= name.length && isAt(last, name, name.length - last.length)
+  return at + last.length <= name.length && matchesAt(last, name, name.length - last.length)
 }
 
-function isAt(part: string, name: string, at: number): boolean {
+function matchesAt(part: string, name: string, at: number): boolean {
   return [...part].every(
     (letter, index) => letter === name[at + index] || (letter === '?' && at + index < name.length),
   )
 }
 
 /** Formats a known_hosts line, hashing the name if `isHashed`. */
-export function knownLine(name: string, key: Buffer, isHashed: boolean): string {
+export function formatKnownHostsLine(name: string, key: Buffer, isHashed: boolean): string {
   const salt = randomBytes(20)
-  const shown = isHashed ? `|1|${salt.toString('base64')}|${hashOf(name, salt)}` : name
-  return `${shown} ${typeOf(key)} ${key.toString('base64')}\n`
+  const shown = isHashed ? `|1|${salt.toString('base64')}|${hashName(name, salt)}` : name
+  return `${shown} ${keyTypeOf(key)} ${key.toString('base64')}\n`
 }
 
-function hashOf(name: string, salt: Buffer): string {
+function hashName(name: string, salt: Buffer): string {
   return createHmac('sha1', salt).update(name).digest('base64')
 }

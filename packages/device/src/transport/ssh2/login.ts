@@ -4,7 +4,7 @@ import type { Agent, Attempt, Key, Ssh2Package } from './package.ts'
 import type { Settings } from './settings.ts'
 
 /** One credential to try, and its authentication method. */
-interface Way {
+interface Credential {
   readonly method: string
   /** Resolves to the attempt, or to null if the credential is unavailable. */
   prepare(): Promise<Attempt | null>
@@ -15,29 +15,29 @@ interface Way {
  * keyboard-interactive, then password.
  */
 export class Login {
-  readonly #ways: Way[]
+  readonly #credentials: Credential[]
   readonly #username: string
-  #isBegun = false
+  #hasStarted = false
 
   /** @param fail called if a question has no answer */
   constructor(ssh2: Ssh2Package, settings: Settings, answer: SshAnswer, fail: (error: unknown) => void) {
     const { user: username, identities, agent } = settings
     this.#username = username
-    const publickey = (prepare: Way['prepare']): Way => ({ method: 'publickey', prepare })
+    const publickey = (prepare: Credential['prepare']): Credential => ({ method: 'publickey', prepare })
     const keys = identities.map((file) =>
       publickey(async () => {
-        const key = await keyIn(file, ssh2, answer)
+        const key = await readPrivateKey(file, ssh2, answer)
         return key && { type: 'publickey', username, key }
       }),
     )
-    const known = agent === null ? [] : [publickey(() => attemptBy(agent, ssh2, settings))]
+    const known = agent === null ? [] : [publickey(() => createAgentAttempt(agent, ssh2, settings))]
     const prompt = async (questions: readonly { prompt: string }[]) => {
       const answers: string[] = []
       // Answer sequentially, because each secret is handed out only once
       for (const question of questions) answers.push(await answer(question.prompt, true))
       return answers
     }
-    const ways: Way[] = [
+    const credentials: Credential[] = [
       ...known,
       ...keys,
       {
@@ -59,7 +59,9 @@ export class Login {
         }),
       },
     ]
-    this.#ways = settings.methods.flatMap((name) => ways.filter(({ method }) => method === name))
+    this.#credentials = settings.methods.flatMap((name) =>
+      credentials.filter(({ method }) => method === name),
+    )
   }
 
   /**
@@ -68,22 +70,22 @@ export class Login {
    * @param offered the methods that the host accepts, or null if it has not listed them yet
    */
   async next(offered: readonly string[] | null): Promise<Attempt | false> {
-    if (!this.#isBegun || offered === null) {
-      this.#isBegun = true
+    if (!this.#hasStarted || offered === null) {
+      this.#hasStarted = true
       return { type: 'none', username: this.#username }
     }
     for (;;) {
-      const index = this.#ways.findIndex(({ method }) => offered.includes(method))
-      const [way] = index < 0 ? [] : this.#ways.splice(index, 1)
-      if (way === undefined) return false
-      const attempt = await way.prepare()
+      const index = this.#credentials.findIndex(({ method }) => offered.includes(method))
+      const [credential] = index < 0 ? [] : this.#credentials.splice(index, 1)
+      if (credential === undefined) return false
+      const attempt = await credential.prepare()
       if (attempt !== null) return attempt
     }
   }
 }
 
 /** Reads a private key. Resolves to null if the file has none, or if its passphrase is unknown. */
-async function keyIn(file: string, { utils }: Ssh2Package, answer: SshAnswer): Promise<Key | null> {
+async function readPrivateKey(file: string, { utils }: Ssh2Package, answer: SshAnswer): Promise<Key | null> {
   const data = await readFile(file).catch(() => null)
   if (data === null) return null
   const parsed = utils.parseKey(data)
@@ -100,7 +102,7 @@ function privateKeyOf(parsed: Key | Key[]): Key | null {
 }
 
 /** Builds an attempt with the ssh agent's keys. With `IdentitiesOnly`, only the configured keys are used. */
-async function attemptBy(
+async function createAgentAttempt(
   path: string,
   ssh2: Ssh2Package,
   { user: username, isLimited, identities }: Settings,
@@ -109,25 +111,25 @@ async function attemptBy(
   const all = await new Promise<Key[]>((resolve) => {
     agent.getIdentities((error, keys = []) => resolve(error ? [] : keys))
   })
-  const allowed = isLimited ? await publicKeys(identities) : null
-  const keys = all.filter((key) => allowed === null || allowed.includes(blobOf(key, ssh2)))
-  return keys.length === 0 ? null : { type: 'agent', username, agent: limited(agent, keys, ssh2) }
+  const allowed = isLimited ? await readPublicKeys(identities) : null
+  const keys = all.filter((key) => allowed === null || allowed.includes(encodePublicKey(key, ssh2)))
+  return keys.length === 0 ? null : { type: 'agent', username, agent: restrictAgent(agent, keys, ssh2) }
 }
 
-function limited(agent: Agent, keys: Key[], { BaseAgent }: Ssh2Package): Agent {
-  const made = new BaseAgent()
-  made.getIdentities = (then) => then(null, keys)
-  made.sign = (...about) => agent.sign(...about)
-  return made
+function restrictAgent(agent: Agent, keys: Key[], { BaseAgent }: Ssh2Package): Agent {
+  const restricted = new BaseAgent()
+  restricted.getIdentities = (then) => then(null, keys)
+  restricted.sign = (...about) => agent.sign(...about)
+  return restricted
 }
 
-async function publicKeys(files: readonly string[]): Promise<string[]> {
+async function readPublicKeys(files: readonly string[]): Promise<string[]> {
   const texts = await Promise.all(files.map((file) => readFile(`${file}.pub`, 'utf8').catch(() => '')))
   return texts.map((text) => text.split(' ')[1] ?? '')
 }
 
 /** Returns a public key in base64. Some agents return keys as raw bytes. */
-function blobOf(given: Key | Buffer, { utils }: Ssh2Package): string {
+function encodePublicKey(given: Key | Buffer, { utils }: Ssh2Package): string {
   const key = Buffer.isBuffer(given) ? utils.parseKey(given) : given
   return key instanceof Error ? '' : ([key].flat()[0]?.getPublicSSH().toString('base64') ?? '')
 }

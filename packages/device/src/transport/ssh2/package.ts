@@ -23,26 +23,26 @@ export interface Client extends EventEmitter {
       next: (attempt: Attempt | false) => void,
     ) => void
   }): void
-  shell(window: object, then: Opened): void
-  exec(command: string, then: Opened): void
-  subsys(name: string, then: Opened): void
+  shell(window: object, then: ChannelCallback): void
+  exec(command: string, then: ChannelCallback): void
+  subsys(name: string, then: ChannelCallback): void
   end(): void
   destroy(): void
 }
 
 /** Called with the channel of a session. */
-export type Opened = (error: Error | undefined, channel: Duplex & { stderr: Duplex }) => void
+export type ChannelCallback = (error: Error | undefined, channel: Duplex & { stderr: Duplex }) => void
 
 export interface Key {
   getPublicSSH(): Buffer
   isPrivateKey(): boolean
 }
 
-type Then<T> = (error: Error | null | undefined, result?: T) => void
+type Callback<T> = (error: Error | null | undefined, result?: T) => void
 
 export interface Agent {
-  getIdentities(then: Then<Key[]>): void
-  sign(key: Key, data: Buffer, options: object, then: Then<Buffer>): void
+  getIdentities(then: Callback<Key[]>): void
+  sign(key: Key, data: Buffer, options: object, then: Callback<Buffer>): void
 }
 
 /** An authentication attempt. */

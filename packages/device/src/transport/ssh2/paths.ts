@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { homedir, hostname, userInfo } from 'node:os'
-import type { Resolved } from '../ssh-resolve.ts'
+import type { ResolvedConfig } from '../ssh-resolve.ts'
 
-const ABSOLUTE = / (?=[/~\\]|[A-Za-z]:[/\\]|__PROGRAMDATA__)/
+const SPACE_BEFORE_ABSOLUTE_PATH = / (?=[/~\\]|[A-Za-z]:[/\\]|__PROGRAMDATA__)/
 
 /**
  * Returns the files of an option that takes several. `ssh -G` joins them with spaces, which paths may also
@@ -12,7 +12,11 @@ const ABSOLUTE = / (?=[/~\\]|[A-Za-z]:[/\\]|__PROGRAMDATA__)/
  *
  * @param own the configuration that ssh was given
  */
-export async function filesOf(option: string, { values, log }: Resolved, own: string): Promise<string[]> {
+export async function resolveFileList(
+  option: string,
+  { values, log }: ResolvedConfig,
+  own: string,
+): Promise<string[]> {
   const [printed = 'none'] = values.get(option) ?? []
   if (printed === 'none') return []
   const expansions = new Map(
@@ -23,16 +27,16 @@ export async function filesOf(option: string, { values, log }: Resolved, own: st
   )
   const texts = await Promise.all([...read].map((file) => readFile(file, 'utf8').catch(() => '')))
   const lines = [own, ...texts].join('\n').matchAll(new RegExp(`^[ \\t]*"?${option}"?[ \\t=]+(.*)`, 'gim'))
-  const written = Array.from(lines, ([, rest = '']) => argumentsOf(rest))
+  const written = Array.from(lines, ([, rest = '']) => splitArguments(rest))
   const found = [
     ...written.map((files) => files.map((file) => expansions.get(file) ?? file)),
     ...written,
   ].find((files) => files.join(' ') === printed)
-  return (found ?? printed.split(ABSOLUTE)).map(withHome)
+  return (found ?? printed.split(SPACE_BEFORE_ABSOLUTE_PATH)).map(expandHome)
 }
 
 /** Splits an ssh_config line into words, removing quotes, escapes and any comment. */
-function argumentsOf(text: string): string[] {
+function splitArguments(text: string): string[] {
   const words: string[] = text.match(/(?:"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|\\.|[^\s"'\\])+/g) ?? []
   const comment = words.findIndex((word) => word.startsWith('#'))
   return words
@@ -47,7 +51,7 @@ function argumentsOf(text: string): string[] {
 }
 
 /** Expands a leading `~` or `__PROGRAMDATA__`, the system folder on Windows. */
-export function withHome(path: string): string {
+export function expandHome(path: string): string {
   return path
     .replace(/^~(?=[/\\])/, () => homedir())
     .replace(/^__PROGRAMDATA__/, () => process.env.ProgramData ?? 'C:\\ProgramData')
@@ -59,7 +63,7 @@ export function withHome(path: string): string {
  *
  * @param name the host as the user wrote it
  */
-export function withTokens(path: string, { values }: Resolved, name: string): string {
+export function expandTokens(path: string, { values }: ResolvedConfig, name: string): string {
   const [h = name, p = '22', r = '', k = name] = ['hostname', 'port', 'user', 'hostkeyalias'].map(
     (each) => values.get(each)?.[0],
   )
@@ -74,7 +78,7 @@ export function withTokens(path: string, { values }: Resolved, name: string): st
     i: () => String(userInfo().uid),
     u: () => userInfo().username,
   }
-  return withHome(path).replace(
+  return expandHome(path).replace(
     /%(.)|\$\{(\w+)\}/g,
     (all, token?: string, variable = '') =>
       (token === undefined ? process.env[variable] : tokens[token]?.()) ?? all,

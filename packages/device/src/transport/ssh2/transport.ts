@@ -4,13 +4,13 @@ import { Cancelled, ConnectionLost, type DeviceError, SecretMissing, Timeout } f
 import { type Channel, flushed, type Request } from '../channel.ts'
 import type { SshAnswer } from '../ssh-questions.ts'
 import type { Stream } from '../stream.ts'
-import { listOf } from './algorithms.ts'
-import { failureOf } from './failures.ts'
+import { toSsh2List } from './algorithms.ts'
+import { convertSsh2Error } from './failures.ts'
 import { HostKeyCheck } from './host-key.ts'
 import { Login } from './login.ts'
-import { type Client, loadSsh2, type Opened, type Ssh2Package } from './package.ts'
+import { type ChannelCallback, type Client, loadSsh2, type Ssh2Package } from './package.ts'
 import { Pipe } from './pipe.ts'
-import { type Settings, type SettingsTarget, settingsOf } from './settings.ts'
+import { resolveSettings, type Settings, type SettingsTarget } from './settings.ts'
 
 export interface Ssh2Target extends SettingsTarget {
   answer: SshAnswer
@@ -44,9 +44,9 @@ export class Ssh2 implements Channel {
   async open(listener: Listener, signal: AbortSignal): Promise<void> {
     const { about, connect, hostKey = 'new' } = this.#target
     const ssh2 = await loadSsh2(about)
-    const settings = await settingsOf(this.#target)
+    const settings = await resolveSettings(this.#target)
     const check = new HostKeyCheck(settings, hostKey, about)
-    const kinds = await check.kinds()
+    const kinds = await check.listAlgorithms()
     if (signal.aborted) throw new Cancelled('The signal was aborted', about)
     this.#stream = connect(settings.host, settings.port)
     const pipe = new Pipe(this.#stream)
@@ -71,7 +71,12 @@ export class Ssh2 implements Channel {
       sock: pipe,
       username: settings.user,
       readyTimeout: 0,
-      algorithms: { serverHostKey: kinds, kex: listOf(kex), cipher: listOf(cipher), hmac: listOf(mac) },
+      algorithms: {
+        serverHostKey: kinds,
+        kex: toSsh2List(kex),
+        cipher: toSsh2List(cipher),
+        hmac: toSsh2List(mac),
+      },
       hostVerifier: (key, verify) => {
         check.check(key).then(() => verify(true), fail)
       },
@@ -138,7 +143,7 @@ export class Ssh2 implements Channel {
     })
   }
 
-  #start(client: Client, opened: Opened): void {
+  #start(client: Client, opened: ChannelCallback): void {
     const { request } = this.#target
     if (request === undefined) client.shell(WINDOW, opened)
     else if (request.kind === 'subsystem') client.subsys(request.text, opened)
@@ -146,7 +151,7 @@ export class Ssh2 implements Channel {
   }
 
   #fail(error: unknown): void {
-    this.#failure ??= failureOf(error, this.#target)
+    this.#failure ??= convertSsh2Error(error, this.#target)
     this.#client?.destroy()
   }
 

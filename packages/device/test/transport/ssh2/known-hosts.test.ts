@@ -4,11 +4,11 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describeWith } from '../../../../../test/helpers/describe-with.ts'
 import {
-  knownLine,
+  checkHostKey,
+  formatKnownHostsLine,
   knownName,
   parseKnownHosts,
   type Verdict,
-  verdictOn,
 } from '../../../src/transport/ssh2/known-hosts.ts'
 import { testFolder } from '../../bed/folder.ts'
 import { HAS_SSHD, type Sshd, startSshd } from '../../bed/sshd.ts'
@@ -54,7 +54,11 @@ describeWith('sshd', HAS_SSHD, 'the lines of known_hosts', () => {
     }
     const name = knownName('127.0.0.1', server.port)
     const right = server.hostKey
-    const [hashed = ''] = knownLine(name, Buffer.from(right.split(' ')[1] ?? '', 'base64'), true).split(' ')
+    const [hashed = ''] = formatKnownHostsLine(
+      name,
+      Buffer.from(right.split(' ')[1] ?? '', 'base64'),
+      true,
+    ).split(' ')
     const values = { HOST: name, HASHED: hashed, RIGHT: right, WRONG: make('ed25519'), RSA: make('rsa') }
     fill = (text) => Object.entries(values).reduce((all, [word, value]) => all.replaceAll(word, value), text)
   })
@@ -67,7 +71,7 @@ describeWith('sshd', HAS_SSHD, 'the lines of known_hosts', () => {
     it(`make a key ${verdict}: ${JSON.stringify(text)}`, () => {
       const content = `${fill(text)}\n`
       const key = Buffer.from(fill('RIGHT').split(' ')[1] ?? '', 'base64')
-      equal(verdictOn(parseKnownHosts(content), '127.0.0.1', server.port, key), verdict)
+      equal(checkHostKey(parseKnownHosts(content), '127.0.0.1', server.port, key), verdict)
     })
 
   it('mean the same to OpenSSH', async () => {
@@ -84,7 +88,7 @@ describeWith('sshd', HAS_SSHD, 'the lines of known_hosts', () => {
 
   it('may name an authority, which ssh2 cannot check', () => {
     const content = fill('@cert-authority HOST WRONG')
-    equal(verdictOn(parseKnownHosts(content), '127.0.0.1', server.port, Buffer.alloc(40)), 'certified')
+    equal(checkHostKey(parseKnownHosts(content), '127.0.0.1', server.port, Buffer.alloc(40)), 'certified')
   })
 })
 

@@ -5,6 +5,7 @@ import { createRemoteDevice } from './remote-device.ts'
 
 /** A device that an agent drives. */
 export interface Known {
+  /** The device's name in the agent's inventory. */
   readonly name: string
   /** The name of the agent that drives the device. */
   readonly agent: string
@@ -16,7 +17,12 @@ export interface Known {
 
 /** An event of {@link Devices.watch}. */
 export interface KnownChange {
+  /**
+   * `registered` if an agent now drives the device, `changed` if its facts or agent changed, and `gone` if no
+   * agent drives it any more.
+   */
   readonly type: 'registered' | 'changed' | 'gone'
+  /** The device's last known record. */
   readonly device: Known
 }
 

@@ -26,6 +26,9 @@ export interface CommandOptions {
    * `AbortSignal.timeout()` to limit the total time.
    */
   timeout?: number
+  /**
+   * Cancels the command, which rejects with `Cancelled`. If the command was running, its session is closed.
+   */
   signal?: AbortSignal
   /**
    * Set this if the command changes the prompt, or starts a program with its own prompt, and the driver does
@@ -57,6 +60,7 @@ export interface ConfirmOptions extends ChangeOptions {
   save?: boolean
 }
 
+/** Options of `configure()`. */
 export interface ConfigureOptions extends ConfirmOptions {
   /**
    * What to do if a line is refused. `'stop'`, the default, sends no further lines and discards the candidate

@@ -17,6 +17,7 @@ export interface ReplyParts extends Fields {
 
 /** The result of one command. */
 export class Reply {
+  /** The command that was sent. */
   readonly command: string
   /** The output, without echo, prompt and escape sequences. */
   readonly text: string
@@ -81,6 +82,7 @@ export class Reply {
 
 /** The device refused a command, or its exit status is not 0. */
 export class CommandFailed extends DeviceError {
+  /** The reply to the failed command, with secrets hidden. */
   readonly reply: Reply
   /** The replies to the earlier lines, if the command was a configuration line. */
   readonly replies: readonly Reply[]

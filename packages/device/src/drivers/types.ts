@@ -94,5 +94,6 @@ export interface DriverData {
 
 /** A validated driver. */
 export interface Driver extends Readonly<DriverData> {
+  /** Marks a driver that has passed validation. */
   readonly checked: true
 }

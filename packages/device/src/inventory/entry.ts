@@ -8,9 +8,11 @@ import { messageOf, type Row } from './source.ts'
 
 /** A device of an inventory. */
 export interface Entry {
+  /** The device's name, which is unique in its inventory. */
   readonly name: string
   /** The target to pass to `device()`. Its passwords are wrapped as secrets. */
   readonly target: Readonly<Place>
+  /** The names of the groups that the device belongs to. */
   readonly groups: readonly string[]
   /** All other fields. Values whose names suggest a password are wrapped as secrets. */
   readonly data: Readonly<Record<string, unknown>>

@@ -13,8 +13,11 @@ import { isRecord, resolveValue, Unevaluated } from './values.ts'
 
 /** Values for fields that the inventory does not set. */
 export interface PlaceDefaults extends Omit<Place, 'url' | 'name'> {
+  /** The user name for the login. */
   username?: string
+  /** The protocol; `'ssh'` by default. */
   protocol?: 'ssh' | 'telnet'
+  /** The TCP port. By default, ssh uses its configured port or 22, and telnet uses 23. */
   port?: number
 }
 

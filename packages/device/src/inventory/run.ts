@@ -17,8 +17,22 @@ export interface RunOptions {
 
 /** The result or error of one device. */
 export type Outcome<T> =
-  | { readonly device: string; readonly value: T; readonly error?: undefined }
-  | { readonly device: string; readonly error: DeviceError; readonly value?: undefined }
+  | {
+      /** The device's name. */
+      readonly device: string
+      /** The result of the command or function. */
+      readonly value: T
+      /** Undefined, because the device succeeded. */
+      readonly error?: undefined
+    }
+  | {
+      /** The device's name. */
+      readonly device: string
+      /** The reason why the device failed. */
+      readonly error: DeviceError
+      /** Undefined, because the device failed. */
+      readonly value?: undefined
+    }
 
 /**
  * A function to run on each device. Pass `signal` to its commands: it is aborted with the caller's signal, or

@@ -21,7 +21,9 @@ export interface Rule {
    * default.
    */
   in?: string | readonly string[]
+  /** The trigger: a pattern for the last line on the screen, or an event. */
   when: RegExp | Event
+  /** The input to type when the rule fires; nothing by default. */
   send?: Sending
   /**
    * The silence in ms to wait for before the rule first fires in a session. Set it if the pattern could also

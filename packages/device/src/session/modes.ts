@@ -22,6 +22,7 @@ export interface Mode {
 
 /** A command that leads to another mode. */
 export interface Step {
+  /** The command to send. */
   send: string
   /** The name of the secret for the password that the device may ask for. */
   secret?: string

@@ -25,6 +25,7 @@ const CARET_LINE = /^ *\^ *$/
  * is checked.
  */
 export interface Check {
+  /** Matches the commands to which the check applies. */
   command: RegExp
   /** If set, a non-empty reply is a failure unless one of its lines matches. */
   success?: RegExp

@@ -26,6 +26,7 @@ export interface Place {
    * UTF-8.
    */
   encoding?: string
+  /** The login password. A password in the URL takes precedence. */
   password?: Secret
   /**
    * Other secrets, by the names that drivers use, such as `code` for a second factor, `passphrase` for a key

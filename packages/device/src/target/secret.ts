@@ -5,6 +5,7 @@ import { SecretMissing } from './errors.ts'
 
 /** An opaque secret string that never appears in logs, errors, inspection output or JSON. */
 export interface Secret {
+  /** Marks the object as a secret. The text itself is not a property. */
   readonly kind: 'secret'
 }
 
@@ -27,7 +28,9 @@ function createSecret(source: Source): Secret {
   return handle
 }
 
+/** The type of {@link secret}. */
 interface SecretFactory {
+  /** A secret with the given text. */
   (text: string): Secret
   /** A secret in an environment variable. Programs that this package starts do not inherit the variable. */
   env(name: string): Secret

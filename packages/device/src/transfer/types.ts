@@ -28,6 +28,7 @@ export interface TransferOptions {
    * `AbortSignal.timeout()` to limit the total time.
    */
   timeout?: number
+  /** Cancels the transfer, which rejects with `Cancelled`. */
   signal?: AbortSignal
 }
 
@@ -39,6 +40,7 @@ export interface Transferred {
   readonly remote: string
   /** The verified size in bytes. */
   readonly bytes: number
+  /** The protocol that was used. */
   readonly protocol: TransferProtocol
   /** The checksum that both sides have computed, such as `md5:…`, or null if none was compared. */
   readonly checksum: string | null
@@ -51,11 +53,13 @@ export interface Transfer {
    * absolute path if SFTP has reported one.
    */
   checksum?: {
+    /** The command line, with `%f` or `%p` for the file. */
     readonly command: string
     /**
      * The command for the checksum of the first `%n` bytes, used if the file has grown since it was copied.
      */
     readonly prefix?: string
+    /** The hash algorithm that the command uses. */
     readonly algorithm: 'md5' | 'sha1' | 'sha256' | 'sha512'
   }
   /**

@@ -39,7 +39,7 @@ const printed: Readonly<Record<string, RegExp>> = {
   answers: /^Overwrite \(y\/n\)\? y\ny\n$/,
 }
 
-describeNeeding(SSH_LOGIN, 'the documents of @czmq/device', function () {
+describeNeeding(SSH_LOGIN, 'the documentation of @czmq/device', function () {
   this.timeout(180_000)
   let server: PasswordServer
   let router: Awaited<ReturnType<typeof startRouter>> | undefined
@@ -60,7 +60,7 @@ describeNeeding(SSH_LOGIN, 'the documents of @czmq/device', function () {
     rmSync(folder, { recursive: true })
   })
 
-  it('shows all examples as they are', () => {
+  it('shows all examples verbatim', () => {
     deepEqual(shown.map(({ name }) => `${name}.ts`).sort(), readdirSync(join(ROOT, 'examples')).sort())
     for (const { name, text } of shown)
       equal(text, readFileSync(join(ROOT, 'examples', `${name}.ts`), 'utf8'))
@@ -81,7 +81,7 @@ describeNeeding(SSH_LOGIN, 'the documents of @czmq/device', function () {
   })
 
   for (const { name, text } of shown)
-    it(`has an example ${name} that runs, and ends`, async function () {
+    it(`has an example ${name} that runs and exits`, async function () {
       if (text.includes('router.example.org') && router === undefined) skipWithout(this, 'frr')
       if (text.includes('files.example.org') && files === undefined) skipWithout(this, 'sshd')
       const program = text

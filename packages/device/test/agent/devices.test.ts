@@ -73,7 +73,7 @@ describe('devices that an agent drives', () => {
     await rejects(sw7.save(), CommandFailed)
   })
 
-  it('run commands for other programs', async () => {
+  it('run commands for remote programs', async () => {
     match(await sw7('version'), /^Version 1\n/)
     const reply = await sw7.run('bogus')
     ok(reply instanceof Reply)
@@ -81,7 +81,7 @@ describe('devices that an agent drives', () => {
     equal(sw7.mode, 'privileged')
   })
 
-  it('fail with the same errors', async () => {
+  it('fail with the same error classes as local devices', async () => {
     await rejects(sw7('bogus'), (error) => {
       ok(error instanceof CommandFailed)
       deepEqual([error.name, error.device, error.delivered], ['CommandFailed', 'sw7', true])
@@ -97,12 +97,12 @@ describe('devices that an agent drives', () => {
     })
   })
 
-  it('are not saved after a line that was likely refused', async () => {
+  it('are not saved after a line that was probably refused', async () => {
     await warningsOf(() => sw7.configure('odd'))
     await rejects(sw7.save(), /Nothing was saved/)
   })
 
-  it('are configured from afar', async () => {
+  it('can be configured remotely', async () => {
     const warnings = await warningsOf(async () =>
       deepEqual(
         (await sw7.configure(['hostname sw7', 'version'])).map((each) => [
@@ -131,7 +131,7 @@ describe('devices that an agent drives', () => {
     await rejects(sw7.configure('version', { confirm: -1 }), RangeError)
   })
 
-  it('ask questions that are answered, also with secrets of the caller', async () => {
+  it("have their questions answered, even with the caller's secrets", async () => {
     for (const answer of ['letters', secret('letters')])
       match(await sw7('login', { answers: [[/licence: $/, answer]] }), /7 letters$/)
     // It would hold up all devices of the agent
@@ -147,7 +147,7 @@ describe('devices that an agent drives', () => {
     match(await sw7('version'), /^Version 1\n/)
   })
 
-  it('are entered and closed from afar, but have no rules there', async () => {
+  it('can change mode and be closed remotely, but do not expose their rules', async () => {
     await sw7.enter('privileged')
     equal(sw7.mode, 'privileged')
     await sw7.close()
@@ -155,15 +155,15 @@ describe('devices that an agent drives', () => {
     throws(() => sw7.rules, /rules of sw7 can only be used in the program of its agent/)
   })
 
-  it('have facts that all programs can read', async () => {
+  it('publish facts that every client can read', async () => {
     for await (const { device } of all.watch()) if ('version' in device.facts) break
     deepEqual(await all.list(), [{ name: 'sw7', agent: agent.service, facts: { version: 'Version 1' } }])
   })
 
-  it('are refused by their names if no agent has them', () =>
+  it('reject with a RangeError if no agent has their name', () =>
     rejects(all.get('sw8')('version'), { name: 'RangeError', message: 'No agent has a device "sw8"' }))
 
-  it('fail alone if their row of the inventory cannot be used', async () => {
+  it('do not affect other devices if their inventory row is invalid', async () => {
     const file = `${path}/devices.csv`
     const rows = [`sw1,telnet://127.0.0.1:${box.port},ios`, `sw2,telnet://127.0.0.1:${box.port},cisco-ois`]
     writeFileSync(file, ['name,url,platform', ...rows].join('\n'))
@@ -178,14 +178,14 @@ describe('devices that an agent drives', () => {
     }
   })
 
-  it('are only for programs that are known', async () => {
+  it('cannot be exposed over TCP without access control', async () => {
     const address = 'tcp://127.0.0.1:*'
     await rejects(startAgent({ address }), ConfigurationError)
     const free = { address, insecure: true, service: '/agent/free', devices: Inventory.of([]) }
     await (await startAgent(free)).close()
   })
 
-  it('get nothing from an agent that has not reached a nameserver for two thirds of its lease', async () => {
+  it('receive no commands once the agent has not renewed its lease for two thirds of it', async () => {
     await agent.close()
     const lease = 900
     agent = await startAgent({ lease })

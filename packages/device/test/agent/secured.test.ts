@@ -31,13 +31,13 @@ describe('agents with certificates', () => {
     await box.stop()
   })
 
-  it('drive devices for clients that are allowed, and each device once although they have the same key', async () => {
+  it('serve allowed clients, and assign each device to one agent even if the agents share a key', async () => {
     await using com = new Context({ nameserver, certificate: ada })
     match(await devices(com).get('sw7')('version'), /^Version 1\n/)
     equal(agents.flatMap(({ driving }) => driving).join(), 'sw7')
   })
 
-  it('refuse all others', async () => {
+  it('reject all other clients', async () => {
     await using com = new Context({ nameserver, certificate: eve, connectTimeout: 1000 })
     const before = box.typed.length
     await rejects(devices(com).get('sw7')('version'), {

@@ -76,7 +76,7 @@ describe('agents that share devices', () => {
     for (const text of texts) ok(text.startsWith('Version 1'))
   }
 
-  it('drive each device once, whatever happens to one of them', async () => {
+  it('never drive a device from two agents, even if an agent fails', async () => {
     const [first, second, third] = agents
     const agentOf = await areDrivenBy(agents)
     const ended = new AbortController()
@@ -104,7 +104,7 @@ describe('agents that share devices', () => {
     equal(conflicts(), '')
   })
 
-  it('count on their leases, also when a nameserver has forgotten everything', async () => {
+  it('respect existing leases after the nameserver has lost its records', async () => {
     const [, second, third] = agents
     const stopped = performance.now()
     second?.kill('SIGSTOP')
@@ -118,7 +118,7 @@ describe('agents that share devices', () => {
     equal(conflicts(), '')
   })
 
-  it('hand their devices over when they end', async () => {
+  it('hand their devices over when they shut down', async () => {
     const [, second, third] = agents
     second?.kill('SIGTERM')
     await areDrivenBy([third])

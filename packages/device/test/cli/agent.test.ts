@@ -18,7 +18,7 @@ describe('czmq-device agent', () => {
     remove()
   })
 
-  it('says where it is when programs can find it, and ends in good order', async () => {
+  it('prints its address once it is registered, and exits with 0 on Ctrl-C', async () => {
     const { out, err, code } = await czmqDevice([...args, '--address', address, '--service', '/agent/rome'], {
       typed: [['is at', 'Ctrl-C']],
     })
@@ -35,7 +35,7 @@ describe('czmq-device agent', () => {
     deepEqual([err, code], ['', 0])
   })
 
-  it('does not let everybody use its devices', async () => {
+  it('refuses to listen on TCP without access control', async () => {
     const { err, code } = await czmqDevice([...args, '--address', 'tcp://127.0.0.1:*'])
     match(err, /^czmq-device: At tcp:\/\/127\.0\.0\.1:\* anybody could connect and use the devices\./)
     equal(code, 2)

@@ -13,7 +13,7 @@ import fc from 'fast-check'
 import { freshFolder } from '../../../../test/helpers/folder.ts'
 import { assignFileNames, BackupFolder } from '../../src/cli/backup-folder.ts'
 
-describe('a folder of backups', () => {
+describe('a backup folder', () => {
   const top = freshFolder()
 
   it('names files after their devices', () => {
@@ -24,7 +24,7 @@ describe('a folder of backups', () => {
     )
   })
 
-  it('gives any devices files of their own inside it, and the same ones in later runs with fewer devices', () => {
+  it('gives each device a distinct file inside the folder, which stays the same in runs with fewer devices', () => {
     const unit = fc.constantFrom(...'aA./\\%2F~: \n\0é*ß', 'e\u0301', 'ss', '界'.repeat(40))
     fc.assert(
       fc.property(

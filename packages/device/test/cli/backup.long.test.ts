@@ -92,7 +92,7 @@ describeWith('frr and git', HAS_FRR && HAS_GIT, 'czmq-device backup', function (
     deepEqual([code, readdirSync(configs())], [1, ['r1']])
   })
 
-  it('uses a repository above the folder only if that has files of it, and commits nothing else there', async () => {
+  it('uses an enclosing repository only if it tracks files in the folder, and commits nothing else to it', async () => {
     const file = inventory('r1,frr,zebra')
     git(top(), 'init')
     await backup(file, ['--git'])
@@ -106,7 +106,7 @@ describeWith('frr and git', HAS_FRR && HAS_GIT, 'czmq-device backup', function (
     equal(existsSync(join(configs(), '.git')), false)
   })
 
-  it('reports a commit that fails, and makes it in the next run', async () => {
+  it('reports a failed commit, and retries it in the next run', async () => {
     const file = inventory('r1,frr,zebra')
     git(top(), 'init', 'configs')
     writeFileSync(join(configs(), '.git/index.lock'), '')
@@ -117,7 +117,7 @@ describeWith('frr and git', HAS_FRR && HAS_GIT, 'czmq-device backup', function (
     match((await backup(file, ['--git'])).out, /^1 device: 1 unchanged\nCommitted/)
   })
 
-  it('says so before it logs in if there is no git, or the folder is a file', async () => {
+  it('fails before logging in if git is missing or the folder is a file', async () => {
     const file = inventory('r1,frr,zebra')
     const missing = await backup(file, ['--git'], { env: { PATH: top() } })
     deepEqual(
@@ -127,7 +127,7 @@ describeWith('frr and git', HAS_FRR && HAS_GIT, 'czmq-device backup', function (
     match((await czmqDevice(['backup', file, '-i', file])).err, /cannot be used as a folder/)
   })
 
-  it('repeats until Ctrl-C, with the command that its page shows', async () => {
+  it('repeats until Ctrl-C, using the command line from the docs', async () => {
     const [, line = ''] = /^npx --no-install czmq-device backup configs (.*--every) 1h$/m.exec(page) ?? []
     const file = inventory('r1,frr,')
     const args = [...line.replace('routers.csv', file).split(' '), '200ms']

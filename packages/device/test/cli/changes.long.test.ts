@@ -68,7 +68,7 @@ describe('czmq-device', () => {
     equal((await czmqDevice([...args, '--strict', '--remark', 'moon'])).code, 0)
   })
 
-  it('confirms a trial commit only by confirm, and only one of its own', async () => {
+  it('confirms a trial commit only with the confirm command, and only if this package made it', async () => {
     const host = ['-H', urlOf('eos')]
     match(
       (await czmqDevice(['configure', file('lines', 'line\n'), '--confirm', '5m', ...host])).out,
@@ -100,7 +100,7 @@ describe('czmq-device', () => {
     match(stderr, /CZMQ_DEVICE_ROLLED_BACK.*before the process exits/)
   })
 
-  itNeeding(['git'], 'commits no old file with secrets in a run that hides them', async () => {
+  itNeeding(['git'], 'does not commit an old file with secrets in a run that hides them', async () => {
     const folder = join(path, 'configs')
     await czmqDevice(['backup', folder, '-i', hosts('ios', 'ios')])
     equal(
@@ -112,15 +112,19 @@ describe('czmq-device', () => {
     doesNotMatch(history, /Tulip/)
   })
 
-  itNeeding(['git'], 'completes an interrupted git init, and leaves the repository above alone', async () => {
-    const [outer, folder] = [join(path, 'outer'), join(path, 'outer/configs')]
-    mkdirSync(join(folder, '.git'), { recursive: true })
-    execFileSync('git', ['-C', outer, 'init', '--quiet'])
-    equal((await czmqDevice(['backup', folder, '-i', hosts('ios'), '--git'])).code, 0)
-    const filesOf = (cwd: string) => execFileSync('git', ['ls-files'], { cwd, encoding: 'utf8' })
-    equal(filesOf(outer), '')
-    match(filesOf(folder), /^r0/)
-  })
+  itNeeding(
+    ['git'],
+    'completes an interrupted git init without touching the enclosing repository',
+    async () => {
+      const [outer, folder] = [join(path, 'outer'), join(path, 'outer/configs')]
+      mkdirSync(join(folder, '.git'), { recursive: true })
+      execFileSync('git', ['-C', outer, 'init', '--quiet'])
+      equal((await czmqDevice(['backup', folder, '-i', hosts('ios'), '--git'])).code, 0)
+      const filesOf = (cwd: string) => execFileSync('git', ['ls-files'], { cwd, encoding: 'utf8' })
+      equal(filesOf(outer), '')
+      match(filesOf(folder), /^r0/)
+    },
+  )
 
   itNeeding(['git'], 'does not fail if another backup has just committed the same files', async () => {
     const folder = join(path, 'shared')
@@ -132,14 +136,14 @@ describe('czmq-device', () => {
     deepEqual([code, err], [0, ''])
   })
 
-  itNeeding(['script'], 'has headings above a list on a terminal', async () =>
+  itNeeding(['script'], 'prints column headings on a terminal', async () =>
     match(
       (await czmqDevice(['run', 'odd', '-i', hosts('ios', 'ios')], { terminal: true })).out,
       /DEVICE {2}RESULT\r\nr0 {6}The moon/,
     ),
   )
 
-  it('does not start an agent that would register nowhere', async () => {
+  it('refuses to start an agent without a nameserver', async () => {
     const args = ['agent', '-i', hosts('ios'), '--address', `ipc://${path}/agent`]
     const { code, err } = await czmqDevice(args, { env: { CZMQ_REMOTE_NAMESERVER: '' } })
     deepEqual([code, /register nowhere.*CZMQ_REMOTE_NAMESERVER/.test(err)], [2, true])

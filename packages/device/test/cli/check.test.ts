@@ -13,7 +13,7 @@ describe('czmq-device check', () => {
     return file
   }
 
-  it('counts devices, and names drivers', async () => {
+  it('counts the devices of an inventory, and lists the drivers in a file', async () => {
     const csv = save('hosts.csv', 'name,platform\na,ios\nb,ios\nc,linux\nd,dell_os10\n')
     const json = save('acme.json', '{ "name": "acme", "refusals": ["/^no such/i"] }')
     const program = save(
@@ -29,7 +29,7 @@ describe('czmq-device check', () => {
     deepEqual([out, err, code], [expected.join(''), '', 0])
   })
 
-  it('says what is wrong, and where', async () => {
+  it('reports each problem with its location', async () => {
     const files = [
       save('wrong.csv', 'name,platform\na,ios\nb,cisco_iso\n'),
       save('wrong.json', '{ "name": "acme", "refusals": ["/(a+)+$/"] }'),

@@ -33,7 +33,7 @@ describeWith('frr', HAS_FRR, 'czmq-device configure', () => {
       /^ip route.*$/gm,
     )
 
-  it('sends lines with the values of each device, if all have them', async () => {
+  it("fills in each device's values, and sends nothing if one is missing", async () => {
     // biome-ignore lint/suspicious/noTemplateCurlyInString: it is what templates have
     const line = 'ip route ${network} Null0\n'
     const missing = await configure(line)
@@ -43,7 +43,7 @@ describeWith('frr', HAS_FRR, 'czmq-device configure', () => {
     deepEqual(await routes(), ['ip route 10.9.0.0/16 Null0'])
   })
 
-  it('has all fields by the names of their columns, and sends no template of Ansible', async () => {
+  it('looks up fields by column name, and never sends an Ansible template', async () => {
     // biome-ignore lint/suspicious/noTemplateCurlyInString: it is what templates have
     const line = 'ip route ${Network} ${host}\n'
     match((await configure(line, '-f', 'name=sw1', '--diff')).out, /^ip route 10\.9\.0\.0\/16 127\.0\.0\.1$/m)
@@ -54,7 +54,7 @@ describeWith('frr', HAS_FRR, 'czmq-device configure', () => {
     equal(code, 2)
   })
 
-  it('prints the difference to a whole configuration, and refused lines', async () => {
+  it('prints the diff against a whole configuration, and any refused lines', async () => {
     const { out, code } = await configure('ip route 10.8.0.0/16 Null0\n', '-f', 'name=sw1', '--diff')
     match(out, /^ip route 10\.8\.0\.0\/16 Null0$/m)
     equal(code, 0)

@@ -18,7 +18,7 @@ describe('czmq-device poll', () => {
     match(time, /^\d{4}-\d\d-\d\dT/)
   })
 
-  it('needs an interval', async () => {
+  it('requires an interval', async () => {
     const { err, code } = await czmqDevice(['poll', 'version', '-H', `telnet://127.0.0.1:${box.port}`])
     match(err, /--every <time>' not specified/)
     equal(code, 2)

@@ -18,7 +18,7 @@ describe('czmq-device record', () => {
   })
   const host = () => ['--host', `telnet://127.0.0.1:${box.port}`]
 
-  it('runs the lines of its input, and keeps a session that can be played', async () => {
+  it('runs the commands from stdin, and records a transcript that can be replayed', async () => {
     const file = join(folder.path, 'listed')
     const { out, err, code } = await czmqDevice(['record', file, ...host()], { input: 'version\n\nbogus\n' })
     equal(out, 'Version 1\n a\tb  \nnot a prompt>\n')
@@ -28,7 +28,7 @@ describe('czmq-device record', () => {
     deepEqual([played.out, played.code], [out, 0])
   })
 
-  itNeeding(['script'], 'runs what is typed, and answers questions', async () => {
+  itNeeding(['script'], 'runs commands typed on a terminal, and answers questions', async () => {
     const args = ['record', join(folder.path, 'typed'), ...host(), '--answer', 'sure\\?=yes', '-t', '20s']
     const typed = [
       ['127.0.0.1> ', 'version\r'],
@@ -41,7 +41,7 @@ describe('czmq-device record', () => {
     deepEqual([box.typed.includes('yes'), code], [true, 0])
   })
 
-  it('is for one device', async () => {
+  it('refuses to record more than one device', async () => {
     const hosts = join(folder.path, 'hosts.csv')
     const line = `telnet://127.0.0.1:${box.port}\n`
     writeFileSync(hosts, `name,url\na,${line}b,${line}`)

@@ -36,12 +36,12 @@ describeNeeding(SSH_LOGIN, 'czmq-device run', () => {
   const gate = () => ['--host', `ada@127.0.0.1:${server.port}`, '--ssh-config', config]
   const withPassword = () => [...gate(), '--password-env', 'GATE_PASSWORD']
 
-  it('prints the output of one device as it is', async () => {
+  it("prints a single device's output unchanged", async () => {
     const { out, err, code } = await czmqDevice(['run', 'echo one; echo two', ...withPassword()], { env })
     deepEqual([out, err, code], ['one\ntwo\n', '', 0])
   })
 
-  it('uses a configuration of ssh whose path is relative', async () => {
+  it('accepts a relative path for the ssh configuration', async () => {
     const known = join(folder.path, 'relative')
     writeFileSync(join(folder.path, 'other.conf'), `UserKnownHostsFile ${known}\n`)
     const file = relative(process.cwd(), join(folder.path, 'other.conf'))
@@ -50,7 +50,7 @@ describeNeeding(SSH_LOGIN, 'czmq-device run', () => {
     equal(existsSync(known), true)
   })
 
-  it('reaches devices behind another host', async () => {
+  it('reaches devices through a jump host', async () => {
     const jump = `ada:lovelace@127.0.0.1:${server.port}`
     const away = ['--host', `telnet://127.0.0.1:${box.port}`, '--jump', jump, '--ssh-config', config]
     const { out, err } = await czmqDevice(['run', 'version', ...away])
@@ -74,7 +74,7 @@ describeNeeding(SSH_LOGIN, 'czmq-device run', () => {
     equal(code, 1)
   })
 
-  it('shows no password in a failure, also if the device repeats it', async () => {
+  it('hides the password in a failure, even if the device prints it', async () => {
     const command = ['run', 'echo lovelace; false', ...withPassword()]
     for (const more of [[], ['--json']]) {
       const { out, err, code } = await czmqDevice([...command, ...more], { env })
@@ -87,7 +87,7 @@ describeNeeding(SSH_LOGIN, 'czmq-device run', () => {
     equal(code, 2)
   })
 
-  it('has a line of JSON for each device', async () => {
+  it('prints one line of JSON for each device', async () => {
     const { out, err, code } = await czmqDevice(['run', 'bogus', '-j', '-i', hosts, '-f', 'site=rome'])
     const lines = out
       .trim()
@@ -98,7 +98,7 @@ describeNeeding(SSH_LOGIN, 'czmq-device run', () => {
     deepEqual([err, code], ['', 1])
   })
 
-  it('prints rows by a template', async () => {
+  it('prints rows parsed with a template', async () => {
     const template = join(folder.path, 'version.textfsm')
     writeFileSync(template, 'Value VERSION (\\d+)\n\nStart\n  ^Version $VERSION -> Record\n')
     const { out } = await czmqDevice([
@@ -114,7 +114,7 @@ describeNeeding(SSH_LOGIN, 'czmq-device run', () => {
     equal(out, 'DEVICE  VERSION\nr1      1\nr2      1\n')
   })
 
-  it('shows what a device prints as text, whatever it is', async () => {
+  it('escapes control characters in the output', async () => {
     const print = String.raw`printf 'a\033]0;title\007b\033[2Jc\302\2332Jd\001\342\200\256e\033'`
     const { out } = await czmqDevice(['run', print, ...withPassword()], { env })
     doesNotMatch(out, /(?!\n)[\p{Cc}\p{Bidi_Control}]/u)
@@ -133,7 +133,7 @@ describeNeeding(SSH_LOGIN, 'czmq-device run', () => {
     match(without.err, /no terminal to ask for the password\. Use --password-env/i)
   })
 
-  it('says what was left after Ctrl-C', async () => {
+  it('lists the unfinished devices after Ctrl-C', async () => {
     const args = ['run', 'ask forever', '--limit', '1', '-i', hosts, '-f', 'site=rome']
     const ready = new Promise<void>((resolve) => {
       onAsk = resolve

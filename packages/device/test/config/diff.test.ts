@@ -4,19 +4,19 @@ import { ciscoIosConfiguration } from '../../src/drivers/data/cisco-ios-configur
 
 const ios = (running: string, wanted: string) => diff(running, wanted, ciscoIosConfiguration)
 
-describe('the difference of configurations of blocks', () => {
+describe('the diff of block configurations', () => {
   const plain: Configuration = { show: 'show' }
 
-  it('is empty for equal ones, whatever is between the lines', () => {
+  it('is empty for equal configurations, ignoring comments and exit lines', () => {
     const running = 'router a\n one\n !\n block\n  two\n exit-block\nexit\n!\nend\n'
     deepEqual(diff(running, 'router a\r\n    one\r\n    block\r\n        two\r\n', plain), [])
   })
 
-  it('leaves no block at the end of the configuration', () => {
+  it('does not treat the final end as closing a block', () => {
     deepEqual(diff('a\nend\n', 'a\nb\nend\n', plain), ['b'])
   })
 
-  it('removes first, the last line first, then adds; and leaves each block', () => {
+  it('removes lines in reverse order before adding any, and exits each block', () => {
     const running = 'class a\nclass b\npolicy p\n use a\n no x\n sub\n  deep 1\n'
     const wanted = 'class b\nclass c\npolicy p\n use c\n sub\n  deep 2\npolicy q\n use b\n'
     deepEqual(diff(running, wanted, plain), [
@@ -41,13 +41,13 @@ describe('the difference of configurations of blocks', () => {
     ])
   })
 
-  it('uses the words of the driver', () => {
+  it("uses the driver's negation keyword", () => {
     deepEqual(diff('a\nundo b', 'c', { ...plain, negate: 'undo' }), ['b', 'undo a', 'c'])
   })
 })
 
-describe('the difference of configurations of Cisco IOS', () => {
-  it('replaces values in their place, and removes interfaces that are not hardware', () => {
+describe('the diff of Cisco IOS configurations', () => {
+  it('replaces values in place, and removes virtual interfaces', () => {
     const running = `
 Current configuration : 1 bytes
 version 15.2
@@ -147,7 +147,7 @@ router bgp 1\n neighbor a remote-as 2\nip access-list extended A\n deny ip any a
     deepEqual(ios(`${one}\n${three}`, `${one}\n${two}\n${three}`), ['no access-list 7', one, two, three])
   })
 
-  it('writes again what is lost with a neighbour', () => {
+  it('resends the lines that are removed together with a neighbour', () => {
     const running = `
 router bgp 65000
  neighbor 10.0.0.2 remote-as 65001
@@ -169,7 +169,7 @@ router bgp 65000
     ])
   })
 
-  it('writes all lines of a long list of VLANs again', () => {
+  it('resends all lines of a multi-line VLAN list', () => {
     const port = (...vlans: string[]) =>
       ['interface Gi0/1', ...vlans.map((each) => ` switchport trunk allowed vlan ${each}`)].join('\n')
     deepEqual(ios(port('1-9', 'add 20'), port('1-9')), [
@@ -185,7 +185,7 @@ router bgp 65000
     deepEqual(ios(port('1-9'), port()), ['interface Gi0/1', ' no switchport trunk allowed vlan', 'exit'])
   })
 
-  it('takes a banner as one text', () => {
+  it('treats a banner as one text', () => {
     const banner = (text: string) => `banner motd ^C\n${text}\n no entry\n^C\nhostname r1`
     deepEqual(ios(banner('one'), banner('one')), [])
     deepEqual(ios(banner('one'), banner('! two')), ['banner motd ^C', '! two', ' no entry', '^C'])

@@ -246,7 +246,7 @@ describe('the grammar of a driver', () => {
       throws(() => difference(driver, running, wanted), { name: 'InvalidTemplate', message })
     })
 
-  it('is missing for all other drivers, which refuse', () => {
+  it('is missing for all other drivers, whose diff throws', () => {
     const others = builtInDrivers.filter(
       ({ name }) => !/^(frr|cisco-(ios|nxos)|arista-eos|junos)$/.test(name),
     )
@@ -254,7 +254,7 @@ describe('the grammar of a driver', () => {
       throws(() => diff('a', 'b', configuration), { name: 'InvalidDriver', message: /no grammar/ })
   })
 
-  it('names a line of the running configuration, without its secret', () => {
+  it('names an invalid line of the running configuration without showing its secret', () => {
     throws(
       () => difference('junos', 'secret "hidden";', ''),
       (error: Error) => {
@@ -265,7 +265,7 @@ describe('the grammar of a driver', () => {
     )
   })
 
-  it('refuses a configuration in which no line counts, and reads one with a BOM', () => {
+  it('rejects a configuration without statements, and accepts one with a BOM', () => {
     const configuration = findDriver('ios').configuration ?? { show: '' }
     throws(() => diff('hostname r1', 'version 15.2\nend', configuration), /everything would be removed/)
     deepEqual(diff('hostname r1', '\ufeffhostname r1\r\n', configuration), [])

@@ -37,7 +37,7 @@ const shapes: readonly (readonly [string, string, (count: number) => string[]])[
   ['terms are reversed', 'junos', both((n) => `set firewall filter F term t${n} then accept`)],
 ]
 
-describe('the time for a difference', () => {
+describe('the time for a diff', () => {
   for (const [what, driver, make] of shapes)
     it(`is linear if ${what}`, () => {
       checkLinear((count) => {
@@ -47,7 +47,7 @@ describe('the time for a difference', () => {
       }, 16_000)
     })
 
-  it('has a limit for ranges', () => {
+  it('is bounded by a limit on expanded ranges', () => {
     const wanted = times(10_000, () => 'vlan 1-4094')
     throws(() => diff('', wanted, findDriver('ios').configuration ?? { show: '' }), /more than 500000 lines/)
   })

@@ -12,9 +12,9 @@ const RUNS = { seed: 25, numRuns: Number(process.env.DIFF_RUNS ?? 100) }
 const GRAMMARS = { ios: ciscoIosGrammar, nxos: ciscoNxosGrammar, eos: aristaEosGrammar }
 const junos: Configuration = { show: '', grammar: 'set' }
 
-describe('the difference of random configurations', () => {
+describe('the diff of random configurations', () => {
   for (const platform of ['ios', 'nxos', 'eos'] as const)
-    it(`leads a model of ${platform} from one to the other, and removes no VLAN that stays`, () => {
+    it(`converts one into the other in a model of ${platform}, without removing a VLAN that stays`, () => {
       const configuration = { show: '', grammar: GRAMMARS[platform] }
       const property = fc.property(iosConfiguration(platform), iosConfiguration(platform), (a, b) => {
         deepEqual(diff(a, a, configuration), [])
@@ -26,7 +26,7 @@ describe('the difference of random configurations', () => {
       fc.assert(property, RUNS)
     })
 
-  it('leads a model of Junos from one to the other', () => {
+  it('converts one into the other in a model of Junos', () => {
     const property = fc.property(junosConfiguration, junosConfiguration, (a, b) => {
       deepEqual(diff(a, a, junos), [])
       const model = new JunosModel(a)
@@ -36,7 +36,7 @@ describe('the difference of random configurations', () => {
     fc.assert(property, RUNS)
   })
 
-  it('never drops a line that is added: it is returned or refused', () => {
+  it('either returns or rejects an added line, and never drops it', () => {
     const line = fc
       .stringMatching(/^[ -~]{1,12}$/)
       .filter((text) => /^ ?[^ !#]/.test(text) && !/^ ?(end|exit) *$/.test(text))

@@ -3,13 +3,13 @@ import { diffSetLines } from '../../src/config/set-lines.ts'
 
 const diff = (running: string, wanted: string) => diffSetLines(running.trim(), wanted.trim())
 
-describe('the difference of configurations of Junos', () => {
-  it('is empty for equal ones', () => {
+describe('the diff of Junos configurations', () => {
+  it('is empty for equal configurations', () => {
     const lines = 'set version 21.4R1\nset system host-name r1\n'
     deepEqual(diff(lines, `## Last commit: now\n${lines.replaceAll('\n', '\r\n')}`), [])
   })
 
-  it('deletes the shortest path that is wanted no more', () => {
+  it('deletes the shortest path that is no longer wanted', () => {
     const running = `
 set interfaces ge-0/0/0 unit 0 family inet address 10.0.0.1/24
 set interfaces ge-0/0/1 description "to rome"
@@ -19,7 +19,7 @@ set interfaces ge-0/0/1 unit 0 family inet address 10.0.1.1/24`
     ])
   })
 
-  it('deletes an option without its value, and one entry of several with its name', () => {
+  it('deletes a single-valued option without its value, and a list entry by its name', () => {
     const running = `
 set system host-name r1
 set system name-server 10.0.0.8
@@ -40,7 +40,7 @@ set interfaces ge-0/0/0 mtu 1500`
     ])
   })
 
-  it('moves terms to their places', () => {
+  it('moves terms into the wanted order', () => {
     const term = (name: string) => `set firewall filter in term ${name} then accept\n`
     deepEqual(diff(term('ssh') + term('old') + term('rest'), term('ntp') + term('ssh') + term('rest')), [
       'delete firewall filter in term old',
@@ -49,7 +49,7 @@ set interfaces ge-0/0/0 mtu 1500`
     ])
   })
 
-  it('activates what is not inactive any more, unless it is deleted', () => {
+  it('activates a statement that is no longer inactive, unless it is deleted', () => {
     const running = `
 set protocols ospf area 0 interface ge-0/0/0
 set protocols rip group a neighbor ge-0/0/1

@@ -15,13 +15,13 @@ describe('config', () => {
      no shutdown
   `
 
-  it('gives lines without common indentation, and without empty lines at the ends', () => {
+  it('strips the common indentation, and leading and trailing empty lines', () => {
     deepEqual(port('Gi0/1', 'to $rome'), ['interface Gi0/1', ' description to $rome', '', ' no shutdown'])
     deepEqual(config`ls`, ['ls'])
     deepEqual(config`\n`, [])
   })
 
-  it('refuses values that would be commands of their own, without showing them', () => {
+  it('rejects values that would inject a command, without showing them', () => {
     const broken = invalid(
       /^The template, line 3: value 2 has a line break, which would start another command\. /,
     )
@@ -34,7 +34,7 @@ describe('config', () => {
     throws(() => port('x', { kind: 'secret' } as never), invalid(/line 3: value 2 is object, not/))
   })
 
-  it('makes a line for each text of a list, and none for null', () => {
+  it('produces one line for each string of a list, and none for null', () => {
     const servers = (list: Value, isLogged: boolean) => config`
       ntp server ${list} prefer
       ${isLogged && 'ntp logging'}
@@ -59,7 +59,7 @@ describe('config', () => {
     )
   })
 
-  it('refuses lists that would take a block from its first line', () => {
+  it('rejects a list or null in a line that starts a block', () => {
     const block = (names: Value) => config`
       interface ${names}
        shutdown`
@@ -80,7 +80,7 @@ describe('template', () => {
   })
   after(() => folder.remove())
 
-  it('fills a file with values by their names', () => {
+  it("fills in a file's placeholders by name", () => {
     const shell = template<{ dir: string; port: number }>(
       save('cd ${dir}\nls\nnetstat | grep ${ port }\n', 'shell'),
     )
@@ -93,7 +93,7 @@ describe('template', () => {
     )
   })
 
-  it('reads files as people save them', () => {
+  it('reads files with tabs, CRLF, a BOM or UTF-16', () => {
     const text = '\tinterface ${port}\r\n\t\tdescription Zürich\r\n\r\n'
     const lines = ['interface Gi0/1', ' description Zürich']
     const saved = [text, `\uFEFF${text}`, Buffer.from(`\uFEFF${text}`, 'utf16le')]
@@ -111,7 +111,7 @@ describe('template', () => {
     deepEqual(hash({ x: '$&' }), ['enable secret 5 $1$mERr$', 'echo $HOME $$ ${HOME} $&'])
   })
 
-  it('tells where a place for a value is wrong', () => {
+  it('reports the line of an invalid placeholder', () => {
     throws(() => template(save('a\n${b + 1}', 'bad')), invalid(/^bad, line 2: \$\{b \+ 1\} is not a name in/))
     throws(() => template(save('a\n\n${b', 'open')), invalid(/^open, line 3: \$\{b is not a name in/))
   })

@@ -13,12 +13,12 @@ describe('the backup of a platform', () => {
       /system/,
     ],
   ] as const)
-    it(`rejects if ${driver} says that it does not show everything`, () =>
+    it(`rejects if ${driver} reports that its output is incomplete`, () =>
       withScript(fixed(prompt, { [command]: output }), { driver }, ({ host }) =>
         rejects(host.backup(), { name: 'CommandFailed', message }),
       ))
 
-  it('masks what only its place shows to be a secret on ArubaOS', () => {
+  it('masks a secret that only its context identifies on ArubaOS', () => {
     const text = 'vrrp 7\n  authentication Xyzzy\nend'
     return withScript(
       fixed('(c1) #', { 'show running-config': text }),

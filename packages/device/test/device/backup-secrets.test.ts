@@ -59,20 +59,20 @@ describe('a backup', () => {
     ],
   }
   for (const [driver, [prompt, outputs]] of Object.entries(withheld))
-    it(`warns if it was to keep secrets that the device has withheld: ${driver}`, () =>
+    it(`warns if secrets were requested but the device withheld them: ${driver}`, () =>
       withScript(fixed(prompt, outputs), { driver }, async ({ host }) => {
         match((await warningsOf(() => host.backup())).join(), /cannot restore the device/)
         deepEqual(await warningsOf(() => host.backup({ secrets: 'hide' })), [])
       }))
 
-  it('does not take the stars of a banner for a withheld secret', () =>
+  it('does not mistake asterisks in a banner for a withheld secret', () =>
     withScript(
       fixed('r1#', { show: 'hostname r1\nbanner motd ^C\n ***** Keep out *****\n^C\nend' }),
       { driver: 'ios' },
       async ({ host }) => deepEqual(await warningsOf(() => host.backup()), []),
     ))
 
-  it('leaves out the passing notes of RouterOS', () => {
+  it('omits the transient status comments of RouterOS', () => {
     const text =
       '/ip dns\n# ether1 not ready\n# received packet from 192.0.2.1 bad format\n# Firmware upgraded successfully, please reboot\nset a'
     return withScript(fixed('[ops@r1] > ', { '/export': text }), { driver: 'routeros' }, async ({ host }) =>

@@ -10,7 +10,7 @@ const BODY = 'hostname r1\nenable secret 5 Xyzzy\nend'
 const ios = (running: string) => fixed('r1#', { 'show running-config': running })
 
 describe('a backup', () => {
-  it('has the configuration without what changes by itself, and on request without secrets', () =>
+  it('omits volatile lines, and hides secrets on request', () =>
     withScript(ios(HEAD + BODY), { driver: 'ios' }, async ({ host }) => {
       equal(await host.backup(), `!\n${BODY}`)
       equal(await host.backup({ secrets: 'hide' }), '!\nhostname r1\nenable secret 5 <hidden>\nend')
@@ -27,7 +27,7 @@ describe('a backup', () => {
         ),
       ))
 
-  it('uses the next command if a version does not know the first', () => {
+  it('falls back to the next command if the device refuses the first', () => {
     const script = fixed('[ops@r] > ', {
       '/export show-sensitive': 'expected end of command',
       '/export': '/ip dns',
@@ -37,7 +37,7 @@ describe('a backup', () => {
     )
   })
 
-  it('needs a driver that knows the command', () =>
+  it('rejects if the driver has no backup command', () =>
     withScript(ios(BODY), {}, async ({ host, typed }) => {
       await rejects(host.backup(), { name: 'InvalidDriver' })
       deepEqual(typed, [])
@@ -130,13 +130,13 @@ describe('hiding secrets', () => {
       deepEqual([hidden[0], hidden.at(-1), hidden.length], ['first', 'last', line.split('\n').length + 2])
     })
 
-  it('leaves other lines as they are', () =>
+  it('leaves other lines unchanged', () =>
     deepEqual(hideSecrets(harmless.join('\n'), {}), harmless.join('\n')))
 
   it('masks a community that is named like a keyword', () =>
     doesNotMatch(hideSecrets('snmp-server community write RW', {}), /write/))
 
-  it('masks a name only where it is a community', () => {
+  it('masks a name only in an SNMP community', () => {
     const hide = (driver: string, text: string) => hideSecrets(text, backupOf(findDriver(driver)) ?? {})
     const fortios =
       'config system snmp community\n edit 1\n  set name "a"\n next\nend\nconfig x\n  set name "b"\nend'

@@ -150,7 +150,7 @@ describe('a candidate configuration is committed, confirmed and discarded:', () 
 describe('configure', () => {
   const ladder = { 'configure terminal': 'sw(config)#', end: 'sw#' }
 
-  it('does without a session on an EOS that has none, unless one is needed', async () => {
+  it('works on an EOS without configuration sessions, unless an option requires one', async () => {
     const script = fixed('sw#', {}, ladder)
     const entered = ['configure session NAME', 'configure terminal']
     deepEqual(await typedFor(script, 'eos', [[['line 1'], {}]]), [...entered, 'line 1', 'end'])
@@ -160,7 +160,7 @@ describe('configure', () => {
     ])
   })
 
-  it('confirms a commit of another program on EOS only if this package has made it', async () => {
+  it("confirms another program's commit on EOS only if this package made it", async () => {
     const script = fixed('sw#', {
       show: '  Name    State\n  early   completed\n  late    pendingCommitTimer\n  czmq-0a1b2c3d pendingCommitTimer',
     })
@@ -169,13 +169,13 @@ describe('configure', () => {
     deepEqual(await typedFor(foreign, 'eos', [[[], {}]]), ['show configuration sessions'])
   })
 
-  it('does not save what is not confirmed', async () =>
+  it('refuses to save an unconfirmed commit', async () =>
     deepEqual(
       await typedFor(fixed('sw#'), 'eos', [[['line 1'], { confirm: 5, save: true }, /TypeError/]]),
       [],
     ))
 
-  it('leaves all tables of FortiOS after a refusal', async () => {
+  it('exits all FortiOS tables after a refusal', async () => {
     const levels = ['fw # ', 'fw (policy) # ', 'fw (sub) # ']
     let level = 0
     const reply: Script['reply'] = (line, console) => {
@@ -190,7 +190,7 @@ describe('configure', () => {
     deepEqual(typed, [...lines, 'end', 'end'])
   })
 
-  it('does not take the text of a banner for a refusal, a question or a prompt', async () => {
+  it('does not mistake the text of a banner for a refusal, a question or a prompt', async () => {
     const banner = ['banner motd @', '% Invalid users, keep out', 'sw(config)#', 'Password:', '@']
     const script = fixed('sw#', {}, ladder)
     const reply: Script['reply'] = async (line, console) => {
@@ -247,7 +247,7 @@ describe('a save has to report success:', () => {
   })
 })
 
-describe('a change of Cisco IOS', () => {
+describe('a change on Cisco IOS', () => {
   it('confirms the removal of a user', () => {
     const question =
       'This operation will remove all username related configurations with same name.Do you want to continue? [confirm]'

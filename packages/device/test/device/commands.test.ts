@@ -33,7 +33,7 @@ describeWith('sshd', HAS_SSHD, 'commands on a host', () => {
     await server.stop()
   })
 
-  it('print the same as in its shell', async () => {
+  it('return their output', async () => {
     match(await host('uname -a'), /^Linux .*$/)
   })
 
@@ -51,19 +51,19 @@ describeWith('sshd', HAS_SSHD, 'commands on a host', () => {
     })
   })
 
-  it('run one after the other', async () => {
+  it('run in order', async () => {
     const outputs = await Promise.all([host('sleep 0.2; echo a'), host('echo b'), host('echo c')])
     deepEqual(outputs, ['a', 'b', 'c'])
   })
 
-  it('fail if they are not complete, and leave the shell usable', async () => {
+  it('fail if they are incomplete, and leave the shell usable', async () => {
     const { ok, text } = await host.run('echo "a')
     equal(ok, false)
     match(text, /not complete/)
     equal(await host('echo b'), 'b')
   })
 
-  it('may ask for something', async () => {
+  it('can have their questions answered', async () => {
     const ask = `sh -c 'printf "question 1: "; read -r answer; echo "<$answer>"'`
     equal(await host(ask, { answers: [[/question \d: $/, 'foo']] }), 'question 1: foo\n<foo>')
     host.rules.set('question', { when: /question \d: $/, send: 'bar' })
@@ -76,7 +76,7 @@ describeWith('sshd', HAS_SSHD, 'commands on a host', () => {
     )
   })
 
-  it('may change the prompt, and run another shell', async () => {
+  it('can change the prompt or start another shell', async () => {
     await host('PS1=pippo')
     equal(await host('echo a'), 'a')
     await host('sh')
@@ -85,7 +85,7 @@ describeWith('sshd', HAS_SSHD, 'commands on a host', () => {
     equal(await host('echo $0'), 'bash')
   })
 
-  it('are cancelled by silence or by a signal, and the next one works in a new session', async () => {
+  it('are cancelled by a timeout or a signal, and the next one runs in a new session', async () => {
     await host('variable=1')
     await rejects(host('cat', { timeout: 300 }), Timeout)
     equal(await host('echo $variable'), '')
@@ -99,11 +99,11 @@ describeWith('sshd', HAS_SSHD, 'commands on a host', () => {
     equal(await host('echo a'), 'a')
   })
 
-  it('are told as lost if their session ends', async () => {
+  it('reject with ConnectionLost if their session ends', async () => {
     await rejects(host('kill -9 $$'), { name: 'ConnectionLost', delivered: 'unknown', device: '127.0.0.1' })
   })
 
-  it('may print no more than allowed', async () => {
+  it('reject if their output exceeds maxOutput', async () => {
     const small = device(server.place, { maxOutput: 100_000 })
     await rejects(small('yes'), { name: 'OutputTooLarge' })
     await small.close()

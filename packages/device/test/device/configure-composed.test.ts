@@ -3,7 +3,7 @@ import { type CommandFailed, config, type Device, device } from '../../src/index
 import { startBox } from '../bed/box.ts'
 import { composeIos, composeJunos } from '../bed/composed.ts'
 
-describe('the configuration of a composed Junos', () => {
+describe('the configuration of a simulated Junos device', () => {
   let mx: Awaited<ReturnType<typeof composeJunos>>
   let router: Device
   before(async () => {
@@ -29,7 +29,7 @@ describe('the configuration of a composed Junos', () => {
     equal(router.mode, 'exec')
   })
 
-  it('is dropped with the first refused line, or if it cannot be committed', async () => {
+  it('is discarded if a line is refused or the commit fails', async () => {
     const before = mx.running
     for (const last of ['set bogus', 'set interfaces ge-0/0/1 mtu 1']) {
       await rejects(
@@ -45,7 +45,7 @@ describe('the configuration of a composed Junos', () => {
     }
   })
 
-  it('can be taken back by the device, unless it is confirmed', async () => {
+  it('can be committed on trial and then confirmed', async () => {
     const replies = await router.configure('set system services ssh', { confirm: 5 })
     match(replies.at(-1)?.text ?? '', /rolled back in 5 minutes/)
     await router.configure([])
@@ -55,7 +55,7 @@ describe('the configuration of a composed Junos', () => {
     ])
   })
 
-  it('leaves alone what somebody else has not committed', async () => {
+  it('is refused if another user has uncommitted changes', async () => {
     mx.candidate.push('system services ftp')
     await rejects(router.configure('set system services netconf'), {
       name: 'CommandFailed',
@@ -66,7 +66,7 @@ describe('the configuration of a composed Junos', () => {
   })
 })
 
-describe('the configuration of a composed Cisco IOS', () => {
+describe('the configuration of a simulated Cisco IOS device', () => {
   let r1: Awaited<ReturnType<typeof composeIos>>
   let router: Device
   before(async () => {
@@ -78,7 +78,7 @@ describe('the configuration of a composed Cisco IOS', () => {
     await r1.stop()
   })
 
-  it('has banners of several lines, and is saved', async () => {
+  it('can contain multi-line banners, and be saved', async () => {
     await router.configure(
       config`
         banner motd ^C
@@ -99,12 +99,12 @@ describe('the configuration of a composed Cisco IOS', () => {
     equal(router.mode, 'privileged')
   })
 
-  it('answers what the device asks about a line', async () => {
+  it("answers the device's question about a line", async () => {
     await router.configure('no username bob', { answers: [[/\[confirm\]$/, '']] })
     equal(r1.running.at(-1), 'no username bob')
   })
 
-  it('tells remarks about a line from errors', async () => {
+  it('distinguishes remarks from errors', async () => {
     const lines = ['interface Gi0/3', ' switchport access vlan 10', ' ip address 10.0.0.1 255.0.0.0']
     const replies = await router.configure(lines, { onError: 'continue' })
     deepEqual(
@@ -124,7 +124,7 @@ describe('the configuration of a composed Cisco IOS', () => {
 })
 
 describe('a save on IOS after an upgrade', () => {
-  it('confirms that the configuration of the old version is overwritten', async () => {
+  it("confirms overwriting the old version's configuration", async () => {
     const box = await startBox({
       prompt: 'r1#',
       commands: {

@@ -18,7 +18,7 @@ describeWith('frr', HAS_FRR, 'the configuration of a router with FRRouting', () 
     await router.stop()
   })
 
-  it('is changed line by line, and the mode is as before', async () => {
+  it('is changed line by line, and the previous mode is restored', async () => {
     const replies = await sw1.configure(config`
       ! a comment
       vrf red
@@ -51,7 +51,7 @@ describeWith('frr', HAS_FRR, 'the configuration of a router with FRRouting', () 
     equal(await sw1.backup({ secrets: 'hide' }), backup.replace(/(?<=password )zebra.*/g, '<hidden>'))
   })
 
-  it('stops at a refused line, and tells what came before it', async () => {
+  it('stops at a refused line, and reports the earlier replies', async () => {
     await rejects(
       sw1.configure('ip route 10.8.0.0/16 Null0\nbogus\nip route 10.7.0.0/16 Null0'),
       (error: CommandFailed) => {
@@ -79,7 +79,7 @@ describeWith('frr', HAS_FRR, 'the configuration of a router with FRRouting', () 
     )
   })
 
-  it('takes no complaint of the device for success', async () => {
+  it('does not treat an error message as success', async () => {
     chmodSync(router.folder, 0o755)
     await rejects(sw1.configure([], { save: true }), {
       name: 'CommandFailed',
@@ -89,7 +89,7 @@ describeWith('frr', HAS_FRR, 'the configuration of a router with FRRouting', () 
     equal(sw1.mode, 'privileged')
   })
 
-  it('refuses what the device could not take, before anything is sent', async () => {
+  it('rejects invalid lines before anything is sent', async () => {
     const before = await running()
     const route = 'ip route 10.6.0.0/16 Null0'
     await rejects(sw1.configure([route, 'description x\nreload']), {

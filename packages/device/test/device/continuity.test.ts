@@ -6,7 +6,7 @@ import { fixed, withScript } from '../bed/scripted.ts'
 const router = fixed('r1>', {}, { enable: 'r1#', configure: 'r1(config)#', end: 'r1#' })
 
 describe('after a session has ended', () => {
-  it('a mode with privileges is entered again', () =>
+  it('the privileged mode is entered again', () =>
     withScript(router, { driver: 'cisco-ios' }, async ({ host, hangUp }) => {
       await host.enter('privileged')
       await hangUp()
@@ -15,7 +15,7 @@ describe('after a session has ended', () => {
     }))
 
   for (const driver of ['cisco-ios', 'common'])
-    it(`a line for a configuration is not sent in another mode: ${driver}`, () =>
+    it(`a configuration line is not sent in another mode: ${driver}`, () =>
       withScript(router, { driver }, async ({ host, hangUp, typed }) => {
         await host('enable')
         await host('configure terminal')

@@ -9,7 +9,7 @@ import { fixed, together, withScript } from '../bed/scripted.ts'
 const IOS = 'Cisco IOS Software, C2960 Software, Version 15.0(2)'
 const ASA = 'Cisco Adaptive Security Appliance Software Version 9.8(4)'
 
-describe('detect names the driver, with commands that read:', () => {
+describe('detect identifies the driver with read-only commands:', () => {
   const cases: Record<string, [driver: string, outputs: Record<string, string>]> = {
     'IOS XR is not IOS': ['cisco-xr', { 'show version': 'Cisco IOS XR Software, Version 7.3.2' }],
     'Threat Defense is not an ASA': [
@@ -18,7 +18,7 @@ describe('detect names the driver, with commands that read:', () => {
     ],
     'a later command': ['huawei-vrp', { 'display version': 'Huawei Versatile Routing Platform Software' }],
     'an unknown device': ['common', { 'show version': 'Acme OS 1, compatible with Cisco IOS Software' }],
-    'two that fit': ['common', { 'show version': `${IOS}\nFRRouting 8.4` }],
+    'two matching drivers': ['common', { 'show version': `${IOS}\nFRRouting 8.4` }],
   }
   together(cases, ([driver, outputs]) =>
     withScript(fixed('r1#', outputs), {}, async ({ host, typed }) => {
@@ -43,7 +43,7 @@ describe('the platform autodetect', () => {
   const router = fixed('r1#', { 'show version': IOS, 'show running-config': 'hostname r1\nend' })
   const replayed = (file: string) => device({ url: `replay://${file}`, driver: 'autodetect' })
 
-  it('goes on with the driver that fits, in the same session and in its transcript', async () => {
+  it('switches to the detected driver, both in the session and in its replay', async () => {
     const file = join(path, 'new.txt')
     await withScript(router, { driver: 'autodetect' }, async ({ host, typed }) => {
       host.record(file)
@@ -55,7 +55,7 @@ describe('the platform autodetect', () => {
     equal(await again.backup(), 'hostname r1\nend')
   })
 
-  it('plays a transcript without a detection as common', async () => {
+  it('replays a transcript without detection commands as common', async () => {
     const file = join(path, 'old.txt')
     await withScript(router, {}, async ({ host }) => {
       host.record(file)

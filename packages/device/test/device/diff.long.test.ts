@@ -17,8 +17,8 @@ function pathsOf(text: string): string[] {
     .sort()
 }
 
-describeWith('frr', HAS_FRR, 'the difference of random configurations of FRRouting', () => {
-  it('leads the router from each one to the next', async () => {
+describeWith('frr', HAS_FRR, 'the diff of random FRRouting configurations', () => {
+  it('converts the router from each configuration to the next', async () => {
     const router = await startRouter('bgpd')
     const sw1 = device({
       url: `telnet://:zebra@127.0.0.1:${router.port}/frr`,

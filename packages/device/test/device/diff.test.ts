@@ -85,7 +85,7 @@ const linesOf = (text: string) =>
     .filter((line) => !/^(|!|frr .*|Current .*)$/.test(line.trim()))
     .sort()
 
-describeWith('frr', HAS_FRR, 'the difference of configurations of FRRouting', () => {
+describeWith('frr', HAS_FRR, 'the diff of FRRouting configurations', () => {
   let router: Router
   let sw1: Device
   before(async () => {
@@ -98,7 +98,7 @@ describeWith('frr', HAS_FRR, 'the difference of configurations of FRRouting', ()
     await router.stop()
   })
 
-  it('leads from one to the other, and nothing is left then', async () => {
+  it('converts one configuration into the other, after which the diff is empty', async () => {
     for (const wanted of [ROME, OSLO, ROME]) {
       await sw1.configure(await sw1.diff(wanted))
       deepEqual(await sw1.diff(wanted), [])
@@ -114,8 +114,8 @@ describeWith('frr', HAS_FRR, 'the difference of configurations of FRRouting', ()
     })
   })
 
-  describeWith('frr-reload.py', HAS_FRR_RELOAD, 'and the tool of FRRouting', () => {
-    it('agree that nothing is left', async () => {
+  describeWith('frr-reload.py', HAS_FRR_RELOAD, "and FRRouting's frr-reload.py", () => {
+    it('agree that no difference remains', async () => {
       match(await router.reload(OSLO), /^Lines To/)
       await sw1.configure(await sw1.diff(OSLO))
       equal(await router.reload(OSLO), '')

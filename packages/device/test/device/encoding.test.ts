@@ -17,24 +17,24 @@ describe('the encoding of a device', () => {
         equal(typed.at(-1), `echo ${bytes}`)
       }))
 
-  it('shows a byte that is not text as an escape', () =>
+  it('shows an invalid byte as an escape', () =>
     withScript({ prompt: 'sw#', reply: (line) => line && 'K\xf6ln \xc3\xa9' }, {}, async ({ host }) =>
       equal(await host('show'), 'K\\xf6ln é'),
     ))
 
-  it('sends nothing of a command or a configuration with a character that it does not have', () =>
+  it('sends nothing if a command or configuration has a character that it cannot encode', () =>
     withScript({ prompt: 'sw#' }, { encoding: 'latin1', driver: 'ios' }, async ({ host, typed }) => {
       await rejects(host('echo 上'), { name: 'InvalidTemplate', delivered: false })
       await rejects(host.configure(['vlan 2', 'name 上']), { name: 'InvalidTemplate' })
       deepEqual(typed, [])
     }))
 
-  it('has to be one for terminals', () => {
+  it('must be a known, ASCII-compatible encoding', () => {
     for (const encoding of ['klingon', 'utf-16le'])
       throws(() => device({ url: 'telnet://127.0.0.1', encoding }), { name: 'InvalidUrl' })
   })
 
-  it('gives the same text however the bytes are divided', () => {
+  it('decodes the same text regardless of chunk boundaries', () => {
     const same = (name: string, bytes: Uint8Array, cut: number) => {
       const encoding = encodingOf(name)
       const all = Buffer.concat([bytes, Buffer.from('\r\n\r\n')])

@@ -31,7 +31,7 @@ describe('hanging up while telnet connects', () => {
 })
 
 describe('hanging up while a transcript is read', () => {
-  it('fails the command with an error of the device', async () => {
+  it('fails the command with Cancelled', async () => {
     const host = device(`replay://${join(import.meta.dirname, '../transcripts/junos.txt')}`)
     guardDevice(host, () => queueMicrotask(() => void hangUp(host)))
     await rejects(host.open(), { name: 'Cancelled', delivered: false })

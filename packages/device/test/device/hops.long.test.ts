@@ -20,7 +20,7 @@ import { type PasswordOptions, type PasswordServer, startPasswordServer } from '
 import { processes } from '../bed/processes.ts'
 import { HAS_SSHD, type Sshd, startSshd } from '../bed/sshd.ts'
 
-describeWith('sshd', HAS_SSHD, 'a device behind other hosts', () => {
+describeWith('sshd', HAS_SSHD, 'a device reached through jump hosts', () => {
   const { path, remove } = testFolder()
   const started: { stop(): Promise<void> }[] = []
   const opened: Device[] = []
@@ -53,7 +53,7 @@ describeWith('sshd', HAS_SSHD, 'a device behind other hosts', () => {
     return made
   }
 
-  it('gets the password of its own user, and the hop that of its own', async () => {
+  it('gets its own password, as does the jump host', async () => {
     const gate = await passwords({ user: 'ops', password: 'opensesame' })
     const target = await passwords()
     const host = through([
@@ -67,7 +67,7 @@ describeWith('sshd', HAS_SSHD, 'a device behind other hosts', () => {
     deepEqual(gate.forwarded, [`127.0.0.1:${target.port}`])
   })
 
-  it('is told from the hop when a password is wrong, which is tried once', async () => {
+  it('is named as the hop if its password is wrong, which is tried only once', async () => {
     const gate = await passwords({ user: 'ops', password: 'opensesame' })
     const target = await passwords()
     const host = through([
@@ -87,7 +87,7 @@ describeWith('sshd', HAS_SSHD, 'a device behind other hosts', () => {
     deepEqual([gate.attempts, target.attempts], [['opensesame', 'wrong'], ['wrong']])
   })
 
-  it('may be away, while all hops are there', async () => {
+  it('is reported as refusing the connection if all jump hosts are up', async () => {
     const [first, second, port] = [await passwords(), await sshd(), await freePort('tcp')]
     const host = through([`ada:lovelace@127.0.0.1:${first.port}`, second.place, `127.0.0.1:${port}`])
     await rejects(host('id'), {
@@ -98,7 +98,7 @@ describeWith('sshd', HAS_SSHD, 'a device behind other hosts', () => {
     equal(host.reached, `127.0.0.1:${second.port}`)
   })
 
-  it('may be behind a host that forwards nothing, which is told', async () => {
+  it('fails with advice if the jump host does not forward connections', async () => {
     const [gate, target] = [await sshd(['AllowTcpForwarding no']), await passwords()]
     const host = through([gate.place, `ada:lovelace@127.0.0.1:${target.port}`])
     await rejects(host('id'), {
@@ -108,7 +108,7 @@ describeWith('sshd', HAS_SSHD, 'a device behind other hosts', () => {
     })
   })
 
-  it('shares one login at the hop with others, which ends with the last of them', async () => {
+  it('shares one jump host login with other devices, until the last of them closes', async () => {
     const [gate, target] = [await passwords(), await passwords()]
     const urls = [`ada:lovelace@127.0.0.1:${gate.port}`, `ada:lovelace@127.0.0.1:${target.port}`]
     const hosts = Array.from({ length: 40 }, () => through(urls))
@@ -120,7 +120,7 @@ describeWith('sshd', HAS_SSHD, 'a device behind other hosts', () => {
     await left
   })
 
-  it('is lost with a hop that ends during a command, which is not sent again; the next one opens the hop again', async () => {
+  it('fails a running command without resending it if the jump host dies, and then reconnects', async () => {
     const [gate, target] = [await passwords(), await passwords()]
     const host = through([gate, target].map(({ port }) => `ada:lovelace@127.0.0.1:${port}`))
     await host.open()
@@ -136,7 +136,7 @@ describeWith('sshd', HAS_SSHD, 'a device behind other hosts', () => {
     equal(await host(`cat '${file}'`), 'x')
   })
 
-  it('may have a hop that ssh_config names, whose password is only taken from what was given for it', async () => {
+  it('can use a jump host from ssh_config, which gets only its own password', async () => {
     const [gate, target] = [await passwords({ user: 'ops', password: 'opensesame' }), await passwords()]
     const sshConfig = join(path, 'ssh_config')
     const common = [`UserKnownHostsFile ${join(path, 'known_hosts')}`, `IdentityFile ${join(path, 'none')}`]
@@ -158,7 +158,7 @@ describeWith('sshd', HAS_SSHD, 'a device behind other hosts', () => {
     deepEqual([gate.attempts, target.attempts], [['opensesame', 'wrong'], ['lovelace']])
   })
 
-  it('shows no password on the way: in processes, in errors', async () => {
+  it('never exposes a password in processes or errors', async () => {
     process.env.DEVICE_TEST_PASSWORD = 'open-sesame'
     const [gate, target] = [
       await passwords({ password: 'open-sesame' }),
@@ -176,7 +176,7 @@ describeWith('sshd', HAS_SSHD, 'a device behind other hosts', () => {
     doesNotMatch(inspect(failure, { depth: 9 }) + JSON.stringify(failure), /love-lace|open-sesame/)
   })
 
-  it('shares the login at the hop also with devices that come before and after it', async () => {
+  it('shares the jump host login with earlier and later devices of a run', async () => {
     const [gate, target] = [await passwords(), await passwords()]
     const url = `ssh://ada:lovelace@127.0.0.1:${target.port}`
     const jump = place(`ssh://ada:lovelace@127.0.0.1:${gate.port}`)
@@ -191,7 +191,7 @@ describeWith('sshd', HAS_SSHD, 'a device behind other hosts', () => {
     deepEqual([failed, gate.attempts.length], [['a', 'b', 'c'], 2])
   })
 
-  it('may have an address of IPv6', async () => {
+  it('can have an IPv6 address', async () => {
     const [gate, target] = [await sshd(['ListenAddress ::1']), await sshd(['ListenAddress ::1'])]
     const [hop, last] = [gate, target].map((server) => ({
       ...server.place,
@@ -202,7 +202,7 @@ describeWith('sshd', HAS_SSHD, 'a device behind other hosts', () => {
     equal(host.reached, `[::1]:${target.port}`)
   })
 
-  it('may be a router with telnet, behind two hosts', async function () {
+  it('can be a telnet router behind two jump hosts', async function () {
     if (!HAS_FRR) skipWithout(this, 'frr')
     const [first, second, router] = [await passwords(), await sshd(), await startRouter()]
     started.push(router)

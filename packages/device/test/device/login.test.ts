@@ -36,24 +36,24 @@ for (const transport of ['openssh', 'ssh2'] as const)
       return made
     }
 
-    it('takes the password of the URL', async () => {
+    it('uses the password in the URL', async () => {
       const { port } = await passwords()
       const host = at(`ssh://ada:lovelace@127.0.0.1:${port}`)
       match(await host('uname -a'), /^Linux /)
     })
 
-    it('takes a password that is part of PATH', async () => {
+    it('works with a password that also occurs in PATH', async () => {
       const { port } = await passwords({ password: 'bin' })
       equal(await at(`ssh://ada:bin@127.0.0.1:${port}`)('echo a'), 'a')
     })
 
-    it('answers keyboard-interactive questions, each by its secret', async () => {
+    it('answers each keyboard-interactive question with the matching secret', async () => {
       const { port } = await passwords({ code: '123456' })
       const host = at(`ada:lovelace@127.0.0.1:${port}`, { secrets: { code: secret('123456') } })
       equal(await host('echo a'), 'a')
     })
 
-    it('reads secrets when they are needed, once', async () => {
+    it('reads secrets on demand, and only once', async () => {
       const { port } = await passwords()
       const counter = join(path, 'count')
       const password = secret.command(`echo x >>'${counter}'; echo lovelace`)
@@ -79,7 +79,7 @@ for (const transport of ['openssh', 'ssh2'] as const)
       equal(await at(`ada:lovelace@127.0.0.1:${port}`)('echo a'), 'a')
     })
 
-    it('says which secret is missing', async () => {
+    it('names the missing secret', async () => {
       const { port } = await passwords()
       await rejects(at(`ada@127.0.0.1:${port}`)('id'), {
         name: 'SecretMissing',
@@ -87,7 +87,7 @@ for (const transport of ['openssh', 'ssh2'] as const)
       })
     })
 
-    it('tells a refused connection from a silent host', async () => {
+    it('distinguishes a refused connection from a silent host', async () => {
       await rejects(at(`127.0.0.1:${await freePort('tcp')}`)('id'), { name: 'ConnectionRefused' })
       const silent = createServer((socket) => socket.on('error', () => {}).resume()).listen(0, '127.0.0.1')
       await once(silent, 'listening')
@@ -98,7 +98,7 @@ for (const transport of ['openssh', 'ssh2'] as const)
       await once(silent, 'close')
     })
 
-    it('keeps new host keys, and refuses changed ones', async () => {
+    it('stores new host keys, and refuses changed ones', async () => {
       const server = await startSshd()
       started.push(server)
       const host = (hostKey?: Place['hostKey']) =>
@@ -110,7 +110,7 @@ for (const transport of ['openssh', 'ssh2'] as const)
       await rejects(host('new')('id'), { name: 'HostKeyRefused', changed: true })
     })
 
-    it('accepts one host key alone, if its fingerprint is given', async () => {
+    it('accepts only the host key with the given fingerprint', async () => {
       const server = await startSshd()
       started.push(server)
       const right: `SHA256:${string}` = `SHA256:${server.fingerprint}`
@@ -122,7 +122,7 @@ for (const transport of ['openssh', 'ssh2'] as const)
       })
     })
 
-    it('shows a password nowhere: in errors, in the device, in processes', async () => {
+    it('never exposes a password in errors, the device object or processes', async () => {
       process.env.DEVICE_TEST_PASSWORD = 'love-lace'
       process.env.DEVICE_TEST_URL = 'ssh://ada:love-lace@host'
       const { port } = await passwords({ password: 'love-lace' })

@@ -59,14 +59,14 @@ describe('the prompt of a device', () => {
       equal(await host('version'), version)
     })
 
-  it('is learned by one return', async () => {
+  it('is learned with a single return', async () => {
     const { box, host } = await start({ prompt: 'sw1>' })
     await host('version')
     deepEqual(box.typed, ['', 'version'])
   })
 
   for (const question of questions)
-    it(`is not taken for a question: ${question}`, async () => {
+    it(`is not confused with a question: ${question}`, async () => {
       const { box, host } = await start({ prompt: 'sw1#' })
       await rejects(host(`ask ${question}`, { timeout: 300 }), (error) => {
         match(String(Reflect.get(Object(error), 'screen')), /[\]?] ?$/)
@@ -75,18 +75,18 @@ describe('the prompt of a device', () => {
       deepEqual(box.typed, ['', `ask ${question}`])
     })
 
-  it('follows a refused command, which is told as one', async () => {
+  it('is recognised after a refused command, which is reported as failed', async () => {
     const { host } = await start({ prompt: 'sw1#' })
     equal((await host.run('bogus')).ok, false)
     await rejects(host('bogus'), CommandFailed)
   })
 
-  it('follows all pages of an output', async () => {
+  it('is recognised after paged output', async () => {
     const { host } = await start({ prompt: 'sw1#' })
     equal(await host('page'), 'one\ntwo\nthree')
   })
 
-  it('follows a login by telnet, whose password is tried once', async () => {
+  it('is recognised after a telnet login, whose password is tried only once', async () => {
     const options = { prompt: 'sw1#', login: { user: 'ada', password: 'lovelace' } }
     const { host } = await start(options, 'telnet://ada:lovelace@')
     match(await host('version'), /^Version 1/)

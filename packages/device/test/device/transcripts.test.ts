@@ -35,7 +35,7 @@ const box = (options: Partial<BoxOptions> = {}) => begun(startBox({ prompt: 'r1#
 describe('the events of a device', () => {
   afterEach(endAll)
 
-  it('tell the states of a session in their order', async () => {
+  it('report the states of a session in order', async () => {
     const { port } = await box({ login: { user: 'ada', password: 'lovelace' } })
     const host = at(`telnet://ada:lovelace@127.0.0.1:${port}`)
     const states: string[] = []
@@ -59,7 +59,7 @@ describe('the events of a device', () => {
     equal(states.length, 8)
   })
 
-  it('tell what the device sends, without secrets, and also when nothing was asked', async () => {
+  it('report received text without secrets, including unsolicited text', async () => {
     const { port } = await box({ login: { user: 'ada', password: 'lovelace' } })
     const host = at(`telnet://ada:lovelace@127.0.0.1:${port}`)
     let output = ''
@@ -76,7 +76,7 @@ describe('the events of a device', () => {
     doesNotMatch(output, /lovelace/)
   })
 
-  it('and errors have no part of a secret, if the session ends inside of it', async () => {
+  it('hide a partial secret at the end of a session, as errors do', async () => {
     const half = ({ say, end }: Talk) => {
       say('the password is lovel')
       end()
@@ -93,7 +93,7 @@ describe('the events of a device', () => {
     match(output, /the password is <password>$/)
   })
 
-  itNeeding(SSH_LOGIN, 'show the usual prompt of a shell', async () => {
+  itNeeding(SSH_LOGIN, 'show a plain prompt for a shell', async () => {
     const { port } = await begun(startPasswordServer())
     const place = { url: `ssh://ada:lovelace@127.0.0.1:${port}`, knownHosts: join(path, 'known') }
     const host = at({ ...place, identity: '/dev/null' })
@@ -106,7 +106,7 @@ describe('the events of a device', () => {
     equal(output, 'echo a\r\na\r\n$ ')
   })
 
-  it('do no harm with a listener that throws', async () => {
+  it('do not break the session if a listener throws', async () => {
     const warnings: unknown[] = []
     const listen = (warning: unknown) => warnings.push(warning)
     process.on('warning', listen)
@@ -124,7 +124,7 @@ describe('the events of a device', () => {
     match(String(warnings), /Error: another mistake/)
   })
 
-  it('reject events that do not exist', () => {
+  it('reject an unknown event name', () => {
     const host = device('telnet://127.0.0.1')
     throws(() => Reflect.apply(host.on, host, ['data', () => {}]), {
       name: 'TypeError',
@@ -138,7 +138,7 @@ describe('a transcript of a device', () => {
   afterEach(endAll)
   after(remove)
 
-  it('is private, has several sessions and no secret, and plays them', async () => {
+  it('is private, holds several sessions without secrets, and can be replayed', async () => {
     const { port } = await box({ login: { user: 'ada', password: 'lovelace' } })
     const file = join(path, 'box.txt')
     writeFileSync(file, '# What r1 said\n')
@@ -172,7 +172,7 @@ describe('a transcript of a device', () => {
     match(readFileSync(file, 'utf8'), /^=== .*\n\S+ < r1# \n\S+ > version\n\S+ < version\n/)
   })
 
-  it('is needed: what cannot be written is not run', async () => {
+  it('prevents commands from running if it cannot be written', async () => {
     const { port, typed } = await box()
     const host = at(`telnet://127.0.0.1:${port}`)
     throws(() => host.record(join(path, 'missing', 'file')), { name: 'TranscriptFailed', message: /ENOENT/ })
@@ -191,7 +191,7 @@ describe('a transcript of a device', () => {
     equal(typed.filter((line) => line === 'version').length, 2)
   })
 
-  it('is one of one device at a time', async () => {
+  it('can be recorded by only one device at a time', async () => {
     const { port } = await box()
     const file = join(path, 'shared.txt')
     const [one, other] = [at(`telnet://127.0.0.1:${port}`), at(`telnet://127.0.0.1:${port}`)]
@@ -204,7 +204,7 @@ describe('a transcript of a device', () => {
     await other('version')
   })
 
-  it('says what is wrong if it cannot be played', async () => {
+  it('explains why it cannot be replayed', async () => {
     const file = join(path, 'short.txt')
     await rejects(at('replay:///nowhere/r1.txt')('id'), { name: 'TranscriptFailed', message: /ENOENT/ })
     writeFileSync(file, 'r1#\n')
@@ -221,7 +221,7 @@ describe('a transcript of a device', () => {
     })
   })
 
-  itNeeding(SSH_LOGIN, 'is one of a shell, too', async () => {
+  itNeeding(SSH_LOGIN, 'can record and replay a shell', async () => {
     const { port } = await begun(startPasswordServer())
     const file = join(path, 'shell.txt')
     const host = at({
@@ -249,7 +249,7 @@ describeWith('FRRouting', HAS_FRR, 'a transcript of a router', () => {
   afterEach(endAll)
   after(remove)
 
-  it('has its modes', async () => {
+  it('replays the modes of the router', async () => {
     const { port } = await begun(startRouter())
     const file = join(path, 'router.txt')
     const secrets = { enable: secret('zebrapw') }

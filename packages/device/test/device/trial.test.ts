@@ -44,7 +44,7 @@ describe('a trial commit of Junos', () => {
         })
       })
 
-  it('is refused with a commit among its lines, and a later change says that it confirms it', () =>
+  it('is refused if its lines contain a commit, and a later change warns that it confirms it', () =>
     withScript(junos(), { driver: 'junos' }, async ({ host, typed }) => {
       await rejects(host.configure(['set a', 'commit'], { confirm: 5 }), /would be permanent/)
       equal(typed.includes('set a'), false)
@@ -52,7 +52,7 @@ describe('a trial commit of Junos', () => {
       match((await warningsOf(() => host.configure('set b'))).join(), /has also confirmed/)
     }))
 
-  it('is not confirmed by a text without settings, or by a diff that finds nothing', () => {
+  it('is not confirmed by a text without settings, or by an empty diff', () => {
     const state = { isWaiting: true }
     return withScript(junos(state), { driver: 'junos' }, async ({ host }) => {
       for (const lines of ['', ['# a comment'], 'end', await host.diff('set system host-name r1')])
@@ -61,7 +61,7 @@ describe('a trial commit of Junos', () => {
     })
   })
 
-  it('cannot be confirmed if none waits, or if the device has rolled it back', () => {
+  it('cannot be confirmed if none is pending, or if the device has rolled it back', () => {
     const state = { isWaiting: false }
     return withScript(junos(state), { driver: 'junos' }, async ({ host, typed }) => {
       await rejects(host.confirm(), { name: 'NothingToConfirm' })
@@ -74,7 +74,7 @@ describe('a trial commit of Junos', () => {
 })
 
 describe('a trial commit that needs its session', () => {
-  it('is confirmed in it without a warning', () =>
+  it('is confirmed in the same session without a warning', () =>
     withScript(XR, { driver: 'iosxr' }, async ({ host, typed }) => {
       const warnings = await warningsOf(async () => {
         await host.configure('line', { confirm: 5 })
@@ -86,7 +86,7 @@ describe('a trial commit that needs its session', () => {
     }))
 
   for (const how of ['is closed', 'leaves the mode'])
-    it(`causes a warning if the session ${how}, and cannot be confirmed then`, () =>
+    it(`causes a warning if the session ${how}, and can no longer be confirmed`, () =>
       withScript(XR, { driver: 'iosxr' }, async ({ host, typed }) => {
         await host.configure('line', { confirm: 5 })
         const warnings = await warningsOf(() => (how === 'is closed' ? host.close() : host.enter('exec')))
@@ -96,7 +96,7 @@ describe('a trial commit that needs its session', () => {
         equal(typed.includes('commit'), false)
       }))
 
-  it('cannot be confirmed after its time', () =>
+  it('cannot be confirmed after it has expired', () =>
     withScript(XR, { driver: 'iosxr' }, async ({ host }) => {
       await host.configure('line', { confirm: 5 })
       const later = Date.now() + 300_000
@@ -109,7 +109,7 @@ describe('a trial commit that needs its session', () => {
       equal(host.mode, 'exec')
     }))
 
-  it('is a failure of a run that closes the session', async () => {
+  it('makes an inventory run fail if the run closes the session', async () => {
     const box = await startBox({
       prompt: 'pe#',
       commands: { configure: (talk) => (talk.prompt = 'pe(config)#') },
@@ -143,7 +143,7 @@ describe('confirm()', () => {
       rejects(host.confirm(), { name: 'InvalidDriver' }),
     ))
 
-  it('fails on VyOS if none waits, although configure([]) does not', () => {
+  it('fails on VyOS if no commit is pending, although configure([]) does not', () => {
     const script = fixed(
       'ops@gw:~$ ',
       { confirm: 'No confirm pending' },

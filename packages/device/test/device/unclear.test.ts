@@ -38,7 +38,7 @@ const PORTFAST = `%Warning: portfast should only be enabled on ports connected t
 %Portfast has been configured on GigabitEthernet0/1 but will only
  have effect when the interface is in a non-trunking mode.`
 
-describe('the verdict about a reply:', () => {
+describe('the verdict on a reply:', () => {
   const cases: Record<string, [driver: string, command: string, reply: string, verdict?: string]> = {
     'a mask on IOS': ['ios', 'line', 'Bad mask /28 for address 192.0.2.64', 'refused'],
     'an access list on NX-OS': [
@@ -61,20 +61,20 @@ describe('the verdict about a reply:', () => {
     'a save of Garderos': ['garderos', 'write startup-configuration', 'Try later', 'refused'],
     'a refusal after a remark': ['ios', 'line', `${PORTFAST}\n% Invalid input`, 'refused'],
     'a refusal above many lines': ['ios', 'line', '% Invalid input\na\nb\nc\nd', 'refused'],
-    'a broken rule': ['ios', 'line', '% This feature is not available on a trunk', 'refused'],
-    'a warning with the words of a fault': [
+    'a violated constraint': ['ios', 'line', '% This feature is not available on a trunk', 'refused'],
+    'a warning that reports a failure': [
       'ios',
       'line',
       '%Warning: the peer must have this key, too',
       'unclear',
     ],
     'an error on the way to the mode config': ['ios', 'configure', '% Failed to lock', 'unclear'],
-    'other words': ['ios', 'line', '% The moon is full', 'unclear'],
-    'other words after a remark': ['ios', 'line', `${PORTFAST}\nThe moon is full`, 'unclear'],
+    'unknown text': ['ios', 'line', '% The moon is full', 'unclear'],
+    'unknown text after a remark': ['ios', 'line', `${PORTFAST}\nThe moon is full`, 'unclear'],
     'a warning that a line is ignored': ['ios', 'line', 'Warning: the line is ignored', 'unclear'],
-    'other words in reply to end': ['ios', 'end', 'The moon is full', 'unclear'],
-    'other words in a commit': ['junos', 'commit', 'The moon is full\ncommit complete', 'unclear'],
-    'other words in a save': ['vyos', 'save', 'The moon is full', 'unclear'],
+    'unknown text in reply to end': ['ios', 'end', 'The moon is full', 'unclear'],
+    'unknown text in reply to a commit': ['junos', 'commit', 'The moon is full\ncommit complete', 'unclear'],
+    'unknown text in reply to a save': ['vyos', 'save', 'The moon is full', 'unclear'],
     portfast: ['ios', 'line', PORTFAST],
     'a new key': [
       'ios',
@@ -132,7 +132,7 @@ describe('an unclear reply that begins like an error', () => {
       }),
     )
 
-  it('prevents the commit of IOS XR, and is a failure in reply to it', () =>
+  it('prevents the commit on IOS XR, and fails the commit if it is the reply to it', () =>
     warningsOf(async () => {
       const { outcome, typed } = await configured('cisco-xr', outputs)
       deepEqual([outcome, typed.slice(0, 3)], [failure, ['line', 'next', 'abort']])
@@ -186,13 +186,13 @@ describe('an unclear reply', () => {
     )
   })
 
-  it('shows no secret of its line in the warning', () =>
+  it('causes a warning that hides the secret in its line', () =>
     withScript(fixed(LADDER[0], { username: 'Hm' }, LADDER[1]), { driver: 'ios' }, async ({ host }) => {
       const warnings = await warningsOf(() => host.configure('username ada secret tulip'))
       match(warnings.join(), /"username ada secret <hidden>"/)
     }))
 
-  it('is not the output of a command that only displays, or that the caller runs in the mode config', () =>
+  it('is not reported for a display command, or a command that the caller runs in the mode config', () =>
     withScript(
       fixed(LADDER[0], { do: 'Up', ping: 'Up', odd: '% Odd' }, LADDER[1]),
       { driver: 'ios' },
@@ -214,7 +214,7 @@ describe('a failure in reply to the step that leaves a block', () => {
       typed: ['line', 'next', 'end'],
     }))
 
-  it('also prevents a save that leaves the block of the caller', () =>
+  it("also prevents a save that leaves the caller's block", () =>
     withScript(fixed(LADDER[0], { end }, LADDER[1]), { driver: 'ios' }, async ({ host, typed }) => {
       await host.enter('config')
       await rejects(host.save(), /"end" failed: % Failed to create/)
@@ -244,7 +244,7 @@ describe('a change fails if', () => {
       )
   })
 
-  it('EOS has no room for another session', () =>
+  it('EOS has reached its limit of configuration sessions', () =>
     withScript(
       fixed('r1#', { 'configure session': 'Maximum number of pending sessions has been reached' }),
       { driver: 'eos' },

@@ -33,16 +33,16 @@ const invalid: readonly [field: string, data: Partial<DriverData>][] = [
   ['modes.login', { modes: { login: { prompt: '%h>' } } }],
 ]
 
-describe('the check of a driver', () => {
+describe('the validation of a driver', () => {
   for (const [field, data] of invalid)
-    it(`names the field with the mistake: ${field}`, () => {
+    it(`names the invalid field: ${field}`, () => {
       throws(() => driver({ name: 'a', ...data }), {
         name: 'InvalidDriver',
         message: new RegExp(`: ${field.replace(/[[\]]/g, '\\$&')} `),
       })
     })
 
-  it('names a field that does not exist', () => {
+  it('names an unknown field', () => {
     throws(() => driver(Object.assign({ name: 'a' }, { prompts: [] })), /: prompts is not a field/)
     const rule: Rule = Object.assign({ when }, { sent: 'a' })
     throws(() => driver({ name: 'a', rules: { rule } }), /: rules\.rule\.sent is not a field/)

@@ -5,7 +5,7 @@ import { type Device, device } from '../../src/index.ts'
 const TRANSCRIPTS = join(import.meta.dirname, '../transcripts')
 
 /** Sessions that were put together from what the makers document. They show that a driver fits that, and not that it fits a device. */
-describe('a composed session', () => {
+describe('a handwritten transcript', () => {
   const opened: Device[] = []
   afterEach(async () => {
     await Promise.all(opened.splice(0).map((each) => each.close()))
@@ -16,7 +16,7 @@ describe('a composed session', () => {
     return made
   }
 
-  it('of Cisco IOS leads through its modes', async () => {
+  it('of Cisco IOS passes through its modes', async () => {
     const sw1 = play('cisco-ios', 'cisco-ios')
     equal(await sw1('show running-config | include hostname'), 'hostname sw1')
     equal(sw1.mode, 'privileged')
@@ -35,18 +35,18 @@ describe('a composed session', () => {
     equal(sw1.mode, null)
   })
 
-  it('of Cisco IOS has a question that nobody answers', async () => {
+  it('of Cisco IOS times out at an unanswered question', async () => {
     const sw1 = play('cisco-ios', 'cisco-ios')
     await rejects(sw1('reload', { timeout: 300 }), { name: 'Timeout', screen: /\[confirm\]$/ })
   })
 
-  it('of Cisco IOS has pages without their lines', async () => {
+  it('of Cisco IOS yields paged output without the pager lines', async () => {
     const version = await play('cisco-ios', 'common')('show version')
     deepEqual(version.split('\n').length, 3)
     match(version, /^Cisco IOS .*\nsw1 uptime .*\nConfiguration register is 0xF$/)
   })
 
-  it('of Junos leads through its modes', async () => {
+  it('of Junos passes through its modes', async () => {
     const mx1 = play('junos', 'junos')
     match(await mx1('show system uptime'), /^Current time: .*\nSystem booted: .* ago\)$/)
     equal(mx1.mode, 'exec')

@@ -12,7 +12,7 @@ import { warningsOf } from '../bed/warnings.ts'
 
 const VTYSH = '/usr/bin/vtysh'
 
-describeWith('frr and script', HAS_FRR && hasProgram('script'), 'the verdict about a line', function () {
+describeWith('frr and script', HAS_FRR && hasProgram('script'), 'the verdict on a line', function () {
   this.timeout(600_000)
   // Two routers get the same lines: one from the package, and one from vtysh
   const [own, oracle] = [testFolder(), testFolder()]

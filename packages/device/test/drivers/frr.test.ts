@@ -26,14 +26,14 @@ describeWith('frr', HAS_FRR, 'a router with FRRouting', () => {
     await router.stop()
   })
 
-  it('runs commands, also by a driver that does not know it', async () => {
+  it('runs commands, even with the generic driver', async () => {
     match(await sw1('show version'), /^FRRouting \d.*\(sw1\)/)
     const other = device(`telnet://:zebra@127.0.0.1:${router.port}`)
     match(await other('show version'), /^FRRouting \d.*\(sw1\)/)
     await other.close()
   })
 
-  it('gives the rows of an output by a template of TextFSM', async () => {
+  it('parses output into rows with a TextFSM template', async () => {
     const { path, remove } = testFolder()
     const file = join(path, 'version.textfsm')
     writeFileSync(file, TEMPLATE)
@@ -42,7 +42,7 @@ describeWith('frr', HAS_FRR, 'a router with FRRouting', () => {
     remove()
   })
 
-  it('is configured by its commands, and tells which one it refuses', async () => {
+  it('can be configured with plain commands, and reports the one that it refuses', async () => {
     await sw1('enable\nconfigure terminal\nip route 10.9.0.0/16 Null0')
     // What follows a refused line is not sent: it could be meant for another place
     await rejects(sw1('bogus\nip route 10.8.0.0/16 Null0'), {
@@ -56,7 +56,7 @@ describeWith('frr', HAS_FRR, 'a router with FRRouting', () => {
     deepEqual(routes, ['ip route 10.9.0.0/16 Null0'])
   })
 
-  it('is led to each mode, also from another one than expected', async () => {
+  it('enters each mode, even from an unexpected one', async () => {
     equal(await sw1('show version').then(() => sw1.mode), 'privileged')
     await sw1.enter('config')
     equal(sw1.mode, 'config')
@@ -70,7 +70,7 @@ describeWith('frr', HAS_FRR, 'a router with FRRouting', () => {
     equal(sw1.mode, 'privileged')
   })
 
-  it('stays in the mode of the login without a secret for another one', async () => {
+  it('stays in the login mode if the secret for another mode is missing', async () => {
     const other = device(`telnet://:zebra@127.0.0.1:${router.port}/frr`)
     match(await other('show version'), /^FRRouting/)
     equal(other.mode, 'exec')
@@ -79,7 +79,7 @@ describeWith('frr', HAS_FRR, 'a router with FRRouting', () => {
     await other.close()
   })
 
-  it('rejects a wrong password for enable', async () => {
+  it('rejects a wrong enable password', async () => {
     const url = `telnet://:zebra@127.0.0.1:${router.port}/frr`
     const other = device({ url, secrets: { enable: secret('wrong') } })
     await rejects(other('show version'), { name: 'AuthenticationFailed' })

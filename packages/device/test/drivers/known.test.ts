@@ -30,9 +30,9 @@ const prompts: readonly [name: string, ...shown: (readonly [prompt: string, mode
   ['paloalto_panos', ['admin@PA-220(active)> ', 'exec'], ['admin@PA-220(active)# ', 'config']],
 ]
 
-describe('the drivers of the package', () => {
+describe('the built-in drivers', () => {
   for (const [name, ...shown] of prompts)
-    it(`know modes by their prompts: ${name}`, () => {
+    it(`recognise modes by their prompts: ${name}`, () => {
       const { modes } = behaviourOf(findDriver(name))
       let host: string | null = null
       for (const [prompt, mode] of shown) {
@@ -43,7 +43,7 @@ describe('the drivers of the package', () => {
     })
 
   for (const data of [common, ...builtInDrivers])
-    it(`pass the check: ${data.name}`, () => {
+    it(`pass validation: ${data.name}`, () => {
       const inherited = data === common ? [] : Object.values(common.rules ?? {})
       checkDriver(data, { modes: {}, rules: inherited })
     })
@@ -91,7 +91,7 @@ describe('a router with Junos', () => {
     await box.stop()
   })
 
-  it('tells its mode, and nothing of its prompts is in a reply', async () => {
+  it('reports its mode, and no part of its prompt appears in a reply', async () => {
     equal(await mx('show'), '## Last commit: today\nversion 1;')
     equal(mx.mode, 'exec')
     await mx.enter('config')
@@ -102,7 +102,7 @@ describe('a router with Junos', () => {
     deepEqual((await mx.run('bogus')).ok, false)
   })
 
-  it('is not left with changes that nobody has committed', async () => {
+  it('refuses to leave the mode config with uncommitted changes', async () => {
     await mx.enter('config')
     await mx('set system host-name mx2')
     await rejects(mx.enter('exec'), { name: 'CommandFailed', message: /Exit with uncommitted changes/ })
@@ -113,8 +113,8 @@ describe('a router with Junos', () => {
   })
 })
 
-describe("a driver of one's own", () => {
-  it('leads to modes with any prompt, by their secrets', async () => {
+describe('a custom driver', () => {
+  it('enters modes with arbitrary prompts, using their secrets', async () => {
     const { name } = driver({
       name: 'olt',
       modes: {

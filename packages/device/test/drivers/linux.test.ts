@@ -19,7 +19,7 @@ describeWith('sshd', HAS_SSHD, 'a host with Linux', () => {
     await server.stop()
   })
 
-  it('is in the mode of its user, whatever led there', async () => {
+  it('derives its mode from the current user, however the user was changed', async () => {
     const isRoot = (await host('id -u')) === '0'
     equal(host.mode, isRoot ? 'privileged' : 'exec')
     if (!isRoot) return

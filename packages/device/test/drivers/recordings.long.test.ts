@@ -72,11 +72,11 @@ async function check(recording: Recording): Promise<void> {
   })
 }
 
-describe('sessions that were recorded at real devices have their outputs, their driver and their backup:', function () {
+describe('sessions recorded on real devices yield the expected outputs, driver and backup:', function () {
   this.timeout(180_000)
   if (DEVICE_RECORDINGS === undefined) return void it('DEVICE_RECORDINGS names no folder')
   const recordings = recordingsIn(DEVICE_RECORDINGS)
-  it('there are some', () => ok(recordings.length > 0))
+  it('finds at least one recording', () => ok(recordings.length > 0))
   together(Object.fromEntries(recordings.map((each) => [each.name, each])), check)
 })
 
@@ -90,7 +90,7 @@ const OTHERS: Readonly<Record<string, string>> = {
 describe('the outputs that ntc-templates has recorded', function () {
   this.timeout(180_000)
   if (NTC_TEMPLATES_TESTS === undefined) return void it('NTC_TEMPLATES_TESTS names no folder')
-  it("lead to their platform's driver, or to common if it has none", async () => {
+  it("are detected as their platform's driver, or as common if it has none", async () => {
     const folder = join(NTC_TEMPLATES_TESTS, 'tests')
     const found = new Set<string>()
     for (const file of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {

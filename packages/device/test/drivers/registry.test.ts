@@ -3,17 +3,17 @@ import { behaviourOf, driver, findDriver } from '../../src/drivers/registry.ts'
 import { device } from '../../src/index.ts'
 
 describe('a driver', () => {
-  it('is found by its name, and one that is not there has a suggestion', () => {
+  it('is found by name, and an unknown name gets a suggestion', () => {
     equal(findDriver('Unix').name, 'linux')
     throws(() => device('ssh://h/linus'), { name: 'DriverNotFound', message: /Did you mean "linux"\?/ })
   })
 
-  it('is found by the names that other programs have for it', () => {
+  it('is found by the names that other tools use for it', () => {
     for (const name of ['cisco_ios', 'Cisco_IOS_telnet', 'cisco.ios.ios', 'ios', 'cisco_xe_ssh'])
       equal(findDriver(name).name, 'cisco-ios')
   })
 
-  it('is that of its family, or common, for a platform without one of its own', () => {
+  it("falls back to the family's driver, or to common, for a platform without its own", () => {
     const names = ['f5_linux', 'dell_os10', 'extreme_exos_telnet', 'dellemc.os10.os10', 'Juniper Junos']
     deepEqual(
       names.map((name) => findDriver(name).name),
@@ -26,14 +26,14 @@ describe('a driver', () => {
     })
   })
 
-  it('can extend the one whose name it takes', () => {
+  it('can extend the driver that it replaces', () => {
     driver({ name: 'twice', extends: 'frr' })
     const own = driver({ name: 'twice', extends: 'twice', setUp: ['page off'] })
     equal(findDriver('twice'), own)
     equal(behaviourOf(own).modes.findPath('exec', 'config')?.length, 2)
   })
 
-  it('has everything of the one that it extends, except what it replaces', () => {
+  it('inherits everything that it does not override', () => {
     const before = behaviourOf(findDriver('linux'))
     const more = { when: /Press any key$/, send: { key: ' ' } }
     const own = behaviourOf(driver({ name: 'own', extends: 'linux', rules: { more } }))

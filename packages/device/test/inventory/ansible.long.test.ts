@@ -81,7 +81,7 @@ function filesOf(
   ])
 }
 
-describeWith('ansible-inventory', HAS_ANSIBLE, 'an inventory beside the real Ansible', function () {
+describeWith('ansible-inventory', HAS_ANSIBLE, 'an inventory, compared with the real Ansible,', function () {
   this.timeout(120_000)
   const { save } = inventories()
   const ansible = async (program: string, ...args: string[]) => {

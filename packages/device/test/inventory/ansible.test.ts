@@ -4,7 +4,7 @@ import { inspect } from 'node:util'
 import { config, Inventory, secret, Unevaluated } from '../../src/index.ts'
 import { entriesOf, inventories, loginOf } from '../bed/inventories.ts'
 
-describe('an inventory of Ansible', () => {
+describe('an Ansible inventory', () => {
   const { read, save } = inventories()
 
   const local: readonly [host: string, group: string, url: string | RegExp][] = [
@@ -23,13 +23,13 @@ describe('an inventory of Ansible', () => {
     ['control ansible_host=127.0.0.1 ansible_connection=local', '', 'local://'],
   ]
   for (const [host, group, url] of local)
-    it(`takes "${host}" in a group with ${JSON.stringify(group)} for ${url}`, async () => {
+    it(`resolves "${host}" in a group with ${JSON.stringify(group)} to ${url}`, async () => {
       const [entry] = Object.values(await read({ hosts: `[a]\n${host}\n[a:vars]\n${group}\n[b]\nother` }))
       if (typeof url === 'string') equal(entry?.target.url, url)
       else match(loginOf(entry), url)
     })
 
-  it('has the precedence of Ansible: files before the inventory, hosts before groups', async () => {
+  it("follows Ansible's precedence: files over the inventory, and hosts over groups", async () => {
     const { r1, r2 } = await read({
       production: '[edge]\nr1 a=host b=host\nr2\n[edge:vars]\nc=group\nd=group\nansible_port=22',
       'group_vars/all': 'c: all file\nansible_user: nobody',
@@ -64,13 +64,13 @@ describe('an inventory of Ansible', () => {
     await rejects(read({ inventory: '#!/bin/sh\necho {}' }), /dynamic.*--list/)
   })
 
-  it('warns of what it leaves out', async () => {
+  it('warns about ignored keys', async () => {
     const folder = save({ 'a.yml': 'all:\n  hosts: {r1: }\n  host: {r2: }\n  vars: {a: 1, a: 2}' })
     const { warnings } = await Inventory.read(join(folder, 'a.yml'))
     match(warnings.join('\n'), /a\.yml:4: "a" appears twice.*\n.*a\.yml:3: "host" is left out/)
   })
 
-  it('warns of a comment that is part of a value, and refuses a key with a no-break space', async () => {
+  it('warns about a comment that is part of a value, and rejects a key with a no-break space', async () => {
     const folder = save({ hosts: 'r1\n[all:vars]\na=x # note\nb="x" # note\nc="x # y"' })
     match((await Inventory.read(folder)).warnings.join(), /^[^,]*hosts:3: as in Ansible,[^,]*$/)
     await rejects(read({ 'a.yml': 'all:\n hosts: r1\n vars:\n  a:\u00a0b' }), /a\.yml:4: .*no-break space/)
@@ -118,7 +118,7 @@ describe('an inventory of Ansible', () => {
       )
     })
 
-  it('lets only the hosts fail that need a file which cannot be read', async () => {
+  it('fails only the hosts that need an unreadable file', async () => {
     const { r1, r2, r3 } = await read({
       hosts: 'r1\nr2\n[locked]\nr3',
       'host_vars/r2.yml': 'a: [',

@@ -2,8 +2,8 @@ import { deepEqual } from 'node:assert/strict'
 import fc from 'fast-check'
 import { parseCsvLines } from '../../src/inventory/csv.ts'
 
-describe('linesOf', () => {
-  it('reads every table that was written with quotes around its values', () => {
+describe('parseCsvLines', () => {
+  it('reads any table with quoted values', () => {
     const value = fc.string({ unit: fc.constantFrom('a', ' ', '"', ',', ';', '\t', '\n', 'é') })
     const table = fc.array(fc.array(value, { minLength: 1, maxLength: 4 }), { maxLength: 5 })
     fc.assert(

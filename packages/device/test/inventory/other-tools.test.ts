@@ -5,7 +5,7 @@ import { entriesOf, inventories, loginOf } from '../bed/inventories.ts'
 
 const namesOf = (inventory: Inventory) => [...inventory].map(({ name }) => name)
 
-describe('an inventory of nornir', () => {
+describe('a nornir inventory', () => {
   const { read, save } = inventories()
   const files = {
     'hosts.yaml': `
@@ -44,10 +44,10 @@ oslo: {platform: eos, port: 2022, data: {site: oslo, rack: 1}}`,
   })
 })
 
-describe('a file of devices in YAML', () => {
+describe('a YAML file of devices', () => {
   const { read } = inventories()
 
-  it("has netmiko's groups, and no device __meta__", async () => {
+  it("supports netmiko's groups, and skips __meta__", async () => {
     const text = '__meta__: {encryption: false}\nr1: {host: a}\nr2: {host: b, groups: [x]}\nall: [r1, r2]'
     const entries = Object.values(await read({ '.netmiko.yml': text }))
     deepEqual(
@@ -65,7 +65,7 @@ describe('a file of devices in YAML', () => {
     )
   })
 
-  it('may use an anchor any number of times, but not to multiply itself', async () => {
+  it('may use an anchor any number of times, but not to expand exponentially', async () => {
     const devices = Array.from({ length: 500 }, (_, index) => `sw${index}: {user: ada, <<: *usual}`)
     const { sw499 } = await read({
       'a.yml': ['r1: &usual {user: x, port: 2, pass: 01}', ...devices].join('\n'),
@@ -87,7 +87,7 @@ describe('a table of devices', () => {
   const { read, save } = inventories()
   const open = (text: string) => Inventory.read(join(save({ 'a.csv': text }), 'a.csv'))
 
-  it('may be an export of NetBox', async () => {
+  it('may be a NetBox export', async () => {
     const inventory = await open(
       'Name,Role,IP Address,Platform\nr1,Router,2001:db8::2/64,Cisco IOS XE\n,Patch Panel,,\nr2,Switch,192.0.2.2/24,Cisco NX-OS',
     )
@@ -95,7 +95,7 @@ describe('a table of devices', () => {
     match(inventory.warnings.join(), /a\.csv:3: the row has no name, host or url/)
   })
 
-  it('has the address in columns of many names, but not that of a building', async () => {
+  it('finds the address under many column names, but ignores a street address', async () => {
     for (const column of ['primary_ip4', 'Primary IPv4', 'Management IP', 'mgmt-ip', 'address'])
       for (const name of ['Name', 'Hostname'])
         equal(
@@ -106,7 +106,7 @@ describe('a table of devices', () => {
     equal((await read({ 'a.csv': 'name,host,address\nr1,a,192.0.2.1' })).r1?.target.url, 'ssh://a')
   })
 
-  it('has the encoding of each device, which is also data', async () => {
+  it("sets each device's encoding, and keeps it in data", async () => {
     const files = { 'a.csv': 'name,Encoding\na,GBK\nb,h264\nc,' }
     const entries = Object.values(await read(files, { defaults: { encoding: 'latin1' } }))
     deepEqual(
@@ -116,7 +116,7 @@ describe('a table of devices', () => {
     equal((await read({ hosts: 'r1\n[all:vars]\nencoding=gbk' })).r1?.target.encoding, 'gbk')
   })
 
-  it('lets a device that cannot be used fail alone', async () => {
+  it('fails only the devices that are unusable', async () => {
     const inventory = await open(
       'name,platform,protocol,port\nr1,ios,,\nr2,cisco_iso,,\nr3,ios,netconf,\nr4,ios,,x\nr5,,ansible.builtin.ssh,',
     )
@@ -132,7 +132,7 @@ describe('a table of devices', () => {
     throws(() => device([...inventory][2]?.target ?? 'r3'), { name: 'UnsupportedProtocol' })
   })
 
-  it('is filtered by a platform without a driver, and not by all that share common', async () => {
+  it('matches only the given platform when filtering by one without a driver', async () => {
     const inventory = await open('name,platform\na,dell_os10\nb,extreme_exos\nc,\nd,autodetect')
     deepEqual(namesOf(inventory.filter({ platform: 'dell_os10' })), ['a'])
     deepEqual(namesOf(inventory.filter({ driver: 'common' })), ['a', 'b', 'c', 'd'])

@@ -30,7 +30,7 @@ describe('Inventory.poll', () => {
 
   itNeeding(
     SSH_LOGIN,
-    'never asks a device twice at once, in one session that ends with the loop',
+    'never overlaps polls of a device, and uses one session that closes with the loop',
     async () => {
       const password = secret('lovelace')
       const knownHosts = join(folder.path, 'known_hosts')
@@ -49,7 +49,7 @@ describe('Inventory.poll', () => {
     },
   )
 
-  it('tries devices that fail again, and goes on with the others', async () => {
+  it('retries failing devices, and keeps polling the others', async () => {
     const away = `telnet://127.0.0.1:${await freePort('tcp')}`
     const inventory = Inventory.of([`telnet://127.0.0.1:${box.port}`, { url: away, name: 'away' }])
     let [failed, worked] = [0, 0]
@@ -61,7 +61,7 @@ describe('Inventory.poll', () => {
     }
   })
 
-  it('waits for a slow reader, who misses nothing', async () => {
+  it('waits for a slow reader without losing outcomes', async () => {
     const before = box.typed.length
     const seen: string[] = []
     for await (const { device } of boxes(5).poll('version', { every: 1, limit: 3 })) {
@@ -74,7 +74,7 @@ describe('Inventory.poll', () => {
     equal(new Set(seen).size, 5)
   })
 
-  it('ends with its signal, and leaves sessions open that were open before', async () => {
+  it('stops when its signal is aborted, and keeps previously open sessions open', async () => {
     const inventory = boxes(2)
     const [mine, other] = [inventory.get('r0'), inventory.get('r1')]
     await mine.open()
@@ -89,7 +89,7 @@ describe('Inventory.poll', () => {
     await mine.close()
   })
 
-  it('has no warning for many devices that share a signal', async () => {
+  it('emits no listener warning if many devices share a signal', async () => {
     const warnings: Error[] = []
     const add = (warning: Error) => void warnings.push(warning)
     process.on('warning', add)
@@ -103,7 +103,7 @@ describe('Inventory.poll', () => {
     deepEqual([count, warnings], [30, []])
   })
 
-  it('refuses an interval that is not a number', () => {
+  it('rejects an invalid interval or limit', () => {
     throws(() => boxes(1).poll('version', { every: 0 }), /every is 0, not a number/)
     throws(() => boxes(1).poll('version', { every: 1, limit: 0 }), /limit is 0/)
   })

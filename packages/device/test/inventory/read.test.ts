@@ -85,7 +85,7 @@ describe('Inventory.read', () => {
     return (await Promise.all(shown)).sort((one, other) => (one.name < other.name ? -1 : 1))
   }
 
-  it('reads what netmiko, nornir and Ansible call a device', async () => {
+  it('reads the field names of netmiko, nornir and Ansible', async () => {
     const [first] = await contentOf('clean.csv', CSV)
     deepEqual(first, {
       name: 'sw1',
@@ -162,7 +162,7 @@ describe('Inventory.read', () => {
     ['a.xlsx', 'PK', /a\.xlsx is not a known type of inventory\. Use \.csv/],
   ]
   for (const [name, content, message] of wrong)
-    it(`refuses ${name} for its mistake: ${message.source}`, async () => {
+    it(`rejects ${name} with the message: ${message.source}`, async () => {
       await rejects(Inventory.read(save(name, content)), (error: Error) => {
         equal(error.name, 'InvalidInventory')
         match(error.message, message)
@@ -171,7 +171,7 @@ describe('Inventory.read', () => {
       })
     })
 
-  it('shows no secret of any field', async () => {
+  it('hides the secrets in all fields', async () => {
     const text = `- {url: 'ssh://ada:hidden@h', secret: hidden, snmp_community: hidden, api: {token: hidden}}\n- u:hidden@g`
     const entries = [...(await Inventory.read(save('a.yaml', text)))]
     deepEqual(
@@ -182,7 +182,7 @@ describe('Inventory.read', () => {
     equal(await textOf(entries[0]?.target.secrets?.enable), 'hidden')
   })
 
-  it('shows no secret of a field that is misspelt, or has a login in it', async () => {
+  it('hides secrets in misspelt fields and in URLs', async () => {
     const text = `- {host: h, passwrd: hidden, token: {web: hidden}, page: 'http://ada:hidden@h/'}`
     const [first] = await Inventory.read(save('a.yaml', text))
     doesNotMatch(inspect(first, { depth: 9 }) + JSON.stringify(first), /hidden/)
@@ -192,7 +192,7 @@ describe('Inventory.read', () => {
     await rejects(Inventory.read(save('a.yaml', '- sw1 hidden')), { message: /a\.yaml:1: .* in sw1 …/ })
   })
 
-  it('takes secrets by their names, as device() does', async () => {
+  it('accepts named secrets, as device() does', async () => {
     const text = '- host: h\n  secrets:\n    su: 0123\n    enable: hidden'
     const [entry] = await Inventory.read(save('a.yaml', text))
     deepEqual(
@@ -204,21 +204,21 @@ describe('Inventory.read', () => {
     })
   })
 
-  it('expands ranges of Ansible, and keeps variables without its prefix as data', async () => {
+  it('expands Ansible ranges, and keeps variables without the ansible_ prefix as data', async () => {
     const entries = await Inventory.read(save('a.ini', 'sw[08:10].example.org:2201 port=80'))
     const shown = [...entries].map(({ name, target, data }) => [name, target.url, data.port])
     deepEqual(shown[0], ['sw08.example.org', 'ssh://sw08.example.org:2201', '80'])
     equal(shown.length, 3)
   })
 
-  it('takes the name of the host and its address from columns of their own', async () => {
+  it("reads a host's name and address from separate columns", async () => {
     const [entry] = await Inventory.read(
       save('a.csv', 'Hostname;IP;Device Type\nsw1;10.0.0.1/24;cisco_ios\n'),
     )
     deepEqual(entry?.target, { name: 'sw1', url: 'ssh://10.0.0.1', driver: 'cisco-ios' })
   })
 
-  it('knows the hosts on the way to a device', async () => {
+  it("reads a device's jump hosts", async () => {
     const inventory = await Inventory.read(
       save('a.csv', 'name,jump\nsw1,"ops:hidden@gate,inner"\nsw2,\nsw3,other\n'),
       {
@@ -237,7 +237,7 @@ describe('Inventory.read', () => {
     )
   })
 
-  it('knows them also from the arguments that Ansible has for ssh', async () => {
+  it("reads jump hosts from Ansible's ssh arguments", async () => {
     const lines = [
       `a ansible_ssh_common_args='-o Compression=yes -J ops@gate:2222'`,
       `b ansible_ssh_common_args='-o ProxyJump="ops@gate:2222" -q'`,
@@ -254,7 +254,7 @@ describe('Inventory.read', () => {
     deepEqual(jumps, [gate, gate, gate, gate, [], [], []])
   })
 
-  it('refuses other programs that Ansible would connect through', async () => {
+  it('rejects proxy commands other than ssh -W', async () => {
     for (const command of ['nc -X 5 %h %p', 'ssh ops@gate nc %h %p', 'sshpass -p hidden ssh -W %h:%p gate'])
       await rejects(
         Inventory.read(save('a.ini', `\nsw1 ansible_ssh_common_args='-o ProxyCommand="${command}"'`)),
@@ -267,7 +267,7 @@ describe('Inventory.read', () => {
       )
   })
 
-  it('names all lines with a mistake', async () => {
+  it('lists all invalid lines', async () => {
     const file = save('a.csv', `name,port\n${'a&b,\n'.repeat(2)}c,no\n${'d,0\n'.repeat(30)}`)
     await rejects(Inventory.read(file), ({ message }: Error) => {
       match(message, /a\.csv:2: .*\n.*a\.csv:3: .*\n.*a\.csv:4: The port.*\n.*\nand 13 more$/s)
@@ -275,7 +275,7 @@ describe('Inventory.read', () => {
     })
   })
 
-  it('understands how Ansible reaches a device', async () => {
+  it("reads Ansible's connection settings", async () => {
     const lines = [
       '[inner]',
       'sw1 ansible_host=10.0.0.1',
@@ -288,7 +288,7 @@ describe('Inventory.read', () => {
     equal(second?.target.url, 'local://')
   })
 
-  it('has defaults for what a device leaves out, and refuses those that do not exist', async () => {
+  it('applies defaults to missing fields, and rejects unknown defaults', async () => {
     const file = save('a.csv', 'host,username,device_type\n10.0.0.1/24,,cisco_ios_telnet\n::1,eve,\n')
     const password = secret('pw')
     const [first, second] = await Inventory.read(file, {

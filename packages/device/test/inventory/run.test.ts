@@ -24,7 +24,7 @@ describe('Inventory.run', () => {
   })
   after(() => box.stop())
 
-  it('has an outcome for each device, also if one of them is away', async () => {
+  it('yields an outcome for each device, even if one is unreachable', async () => {
     const failed: string[] = []
     const worked: string[] = []
     for await (const { device, value, error } of inventory.run('version', { limit: 5 })) {
@@ -37,7 +37,7 @@ describe('Inventory.run', () => {
     equal(new Set(worked).size, 9)
   })
 
-  it('never works on more devices than its limit, and closes what it has opened', async () => {
+  it('never exceeds its limit, and closes the sessions that it opened', async () => {
     const open = inventory.get('sw1')
     await open.open()
     let [now, most] = [0, 0]
@@ -54,7 +54,7 @@ describe('Inventory.run', () => {
     await open.close()
   })
 
-  it('ends commands that run when the loop ends or the signal is aborted', async () => {
+  it('cancels running commands when the loop ends or the signal is aborted', async () => {
     const some = inventory.filter(({ name }) => name !== 'away')
     const work = (name: string) => (name === 'sw0' ? 'version' : 'ask forever')
     for await (const { device } of some.run((host, { name }, signal) => host(work(name), { signal }))) {
@@ -74,7 +74,7 @@ describe('Inventory.run', () => {
     deepEqual(errors, [undefined, ...Array(8).fill('Cancelled')])
   })
 
-  it('tells what a function has thrown, and refuses what it cannot run', async () => {
+  it('reports an error thrown by the function, and rejects invalid arguments', async () => {
     const cause = new TypeError('a mistake')
     for await (const { error } of inventory.filter({ name: 'sw0' }).run(() => Promise.reject(cause)))
       equal(error?.cause, cause)
@@ -82,7 +82,7 @@ describe('Inventory.run', () => {
     throws(() => inventory.get('sw77'), /no device "sw77"/)
   })
 
-  it('names devices at one host by their ports, and finds drivers by any name', () => {
+  it('adds the port to the names of devices that share a host, and filters by any driver name', () => {
     const all = Inventory.of(['ssh://gate:2201/ios', 'ssh://gate:2202', 'ada:pw@other'])
     deepEqual(
       [...all].map(({ name }) => name),
@@ -95,7 +95,7 @@ describe('Inventory.run', () => {
     throws(() => Inventory.of(['gate', 'gate']), /Targets 1 and 2 are both called "gate"/)
   })
 
-  it('names programs of this machine and transcripts, which have no user', () => {
+  it('names local programs and transcripts, and gives them no user', () => {
     const all = Inventory.of(['local://', 'local:///bin/sh -i', 'replay://sw1.txt'], {
       defaults: { username: 'ada', port: 22 },
     })

@@ -13,7 +13,7 @@ describeWith('ssh', spawnSync('ssh', ['-V']).status === 0, 'the jump host of a P
   const folder = testFolder()
   after(() => folder.remove())
 
-  it('has the host, user, port and key that ssh -G finds', () => {
+  it('yields the same host, user, port and key as ssh -G', () => {
     const key = join(folder.path, 'key')
     writeFileSync(key, '')
     const options = fc.shuffledSubarray([

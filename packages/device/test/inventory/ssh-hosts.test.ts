@@ -16,13 +16,13 @@ describe('the hosts of an ssh_config', () => {
   const namesIn = async (content: string) =>
     [...(await Inventory.read(save('ssh_config', content)))].map(({ name }) => name)
 
-  it('are all names but patterns, also in quotes', async () => {
+  it('are all names except patterns, including quoted ones', async () => {
     const text =
       'Host web1 "web2" *.org !web3 # web4\nHost=db1\n  HostName 127.0.0.1\nhost db2 web1\nMatch host x\n'
     deepEqual(await namesIn(text), ['web1', 'web2', 'db1', 'db2'])
   })
 
-  it('are also those of included files, in their order', async () => {
+  it('include the hosts of included files, in order', async () => {
     mkdirSync(join(folder.path, 'parts/deep'), { recursive: true })
     save('parts/20-b.conf', 'Host b\n')
     save('parts/10-a.conf', `Host a\nInclude "${folder.path}/parts/deep/[!x]?.txt"\n`)
@@ -34,7 +34,7 @@ describe('the hosts of an ssh_config', () => {
     deepEqual(await namesIn(text), ['a', 'c', 'b', 'last'])
   })
 
-  it('are refused with the file and line of a mistake', async () => {
+  it('are rejected with the file and line of an error', async () => {
     save('one', `\nInclude ${folder.path}/ssh_config\n`)
     await rejects(namesIn(`Include ${folder.path}/one\n`), /one:2: .*ssh_config includes itself/)
     save('two', '\nHost a&b\n')

@@ -48,7 +48,7 @@ describe('an output of many megabytes', () => {
       equal(long < 30 * short, true, `${short} and ${long} µs`)
     })
 
-  it('takes less memory than twice what is allowed', async () => {
+  it('uses less than twice its allowed size in memory', async () => {
     const source = new URL('../../src/index.ts', import.meta.url)
     const program = `
       import { device } from '${source}'

@@ -45,7 +45,7 @@ for (const shell of ['bash', 'dash', 'zsh', 'tcsh', 'fish', 'busybox sh'])
 
     it('arrives whole', () => checkWhole(host, [1000, 1001, 1025, 4095, 4096, 5000, LIMIT]))
 
-    it('has its exit status, and changes the shell', async () => {
+    it("reports its exit status, and affects the shell's state", async () => {
       const filler = `echo ${'x'.repeat(5000)} >/dev/null`
       equal((await host.run(`${filler}; sh -c 'exit 3'`)).status, 3)
       await host(`${filler}; cd /usr`)
@@ -55,7 +55,7 @@ for (const shell of ['bash', 'dash', 'zsh', 'tcsh', 'fish', 'busybox sh'])
     it('arrives whole between other commands', async () =>
       equal(await host(`echo "one"\necho '${'x'.repeat(4999)}' | wc -c\necho three`), 'one\n5000\nthree'))
 
-    it('is rejected above the limit, before the lines before it are sent', async () => {
+    it('is rejected above the limit, before any earlier line is sent', async () => {
       await rejects(host(`touch ${path}/early\necho ${'x'.repeat(LIMIT)}`), {
         name: 'InvalidTemplate',
         message: /the limit is 262144\. Nothing was sent/,
@@ -64,7 +64,7 @@ for (const shell of ['bash', 'dash', 'zsh', 'tcsh', 'fish', 'busybox sh'])
       deepEqual([existsSync(join(path, 'early')), await host('echo next')], [false, 'next'])
     })
 
-    it('is one line in a transcript, which can be played', async () => {
+    it('is a single line in a transcript, which can be replayed', async () => {
       const command = `echo ${'x'.repeat(5999)} | wc -c`
       await host.close()
       host.record(join(path, 'transcript'))

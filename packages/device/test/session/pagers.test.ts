@@ -72,7 +72,7 @@ describe('pages of an output', () => {
     })
 
   for (const question of questions)
-    it(`are no questions: ${question}`, async () => {
+    it(`are not confused with a question: ${question}`, async () => {
       const { box, host } = await start({})
       await rejects(host(`ask ${question}`), { name: 'Timeout' })
       deepEqual(box.typed, ['', `ask ${question}`])

@@ -11,9 +11,9 @@ const table: readonly [string, string, string][] = [
   ['(a+)$', 'pre(a+)$post', 'pre<enable>post'],
 ]
 
-describe('secrets in what a device prints', () => {
+describe("secrets in a device's output", () => {
   for (const [secret, text, shown] of table)
-    it(`are hidden, wherever a piece of data ends: ${JSON.stringify(text)}`, () => {
+    it(`are hidden regardless of chunk boundaries: ${JSON.stringify(text)}`, () => {
       const redactor = new Redactor()
       redactor.add(secret, 'enable')
       equal(redactor.hide(text), shown)
@@ -30,7 +30,7 @@ describe('secrets in what a device prints', () => {
       equal([...text].map((letter) => redaction.push(letter)).join('') + redaction.flush(), shown)
     })
 
-  it('are hidden if one is the beginning of another one', () => {
+  it('are hidden if one is a prefix of another', () => {
     const redactor = new Redactor()
     redactor.add('pass', 'short')
     redactor.add('password', 'long')
@@ -41,7 +41,7 @@ describe('secrets in what a device prints', () => {
     )
   })
 
-  it('are hidden if their end is not sent', () => {
+  it('are hidden if they are cut off', () => {
     const redactor = new Redactor()
     redactor.add('lovelace', 'password')
     const redaction = new StreamRedactor(redactor)
@@ -49,7 +49,7 @@ describe('secrets in what a device prints', () => {
     equal(redaction.push('box l') + redaction.flush(), 'box l')
   })
 
-  it('take linear time to be found', () => {
+  it('are found in linear time', () => {
     const redactor = new Redactor()
     redactor.add('a'.repeat(40), 'password')
     const redaction = new StreamRedactor(redactor)

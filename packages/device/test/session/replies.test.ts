@@ -18,13 +18,13 @@ describe('each command gets its own output, if its echo', () => {
       await stall('\nsomebody shouts: who shows interfaces in the end\ncore#')
       write(`${line}\n`)
     },
-    'has a message inside': (line, { write }) => write(`${line.slice(0, 6)}\n${LOG}\n${line.slice(6)}\n`),
-    'has a message without line breaks inside': (line, { write }) =>
+    'is interrupted by a log message': (line, { write }) => write(`${line.slice(0, 6)}\n${LOG}\n${line.slice(6)}\n`),
+    'is interrupted by a log message without line breaks': (line, { write }) =>
       write(`${line.slice(0, 6)}${LOG}\n${line.slice(6)}\n`),
-    'begins again behind a message': (line, { write }) =>
+    'restarts after a log message': (line, { write }) =>
       write(`${line.slice(0, 6)}\n${LOG}\ncore#${line}\n`),
-    'is broken into lines': (line, { write }) => write(`${line.replace(/.{40}/g, '$&\n')}\n`),
-    'is broken as readline does it': (line, { write }) => write(`${line.replace(/.{40}/g, '$& \r')}\n`),
+    'is wrapped': (line, { write }) => write(`${line.replace(/.{40}/g, '$&\n')}\n`),
+    'is wrapped in the style of readline': (line, { write }) => write(`${line.replace(/.{40}/g, '$& \r')}\n`),
     'shows only its end': (line, { write }) =>
       write(line.length > 60 ? `\rcore#$${line.slice(-60)}\n` : `${line}\n`),
     'has its end masked': (line, { write }) => write(`${line.replace(/(?<=^show ).*/, '******')}\n`),
@@ -42,7 +42,7 @@ describe('each command gets its own output, if its echo', () => {
   })
 })
 
-describe('an output is whole, and has nothing else, with', () => {
+describe('an output is complete and clean despite', () => {
   const paged = (before: string, pager: string, erase: string) => async (console: Console) => {
     await console.key(`first\n${before}${pager}`)
     return `${erase}rest`
@@ -61,18 +61,18 @@ describe('an output is whole, and has nothing else, with', () => {
       'key abc rest',
     ],
     'a pager with blanks in a line': [paged('ab', ' --More-- ', '\x1b[10D\x1b[K'), 'abrest'],
-    'a pager behind a wrapped line': [paged('ab', '\x1b[7mlines 1-23 \x1b[m', '\r\x1b[K'), 'abrest'],
+    'a pager after a wrapped line': [paged('ab', '\x1b[7mlines 1-23 \x1b[m', '\r\x1b[K'), 'abrest'],
     'a pager that is not erased': [paged('ab', '<--- More --->', ''), 'abrest'],
     'a pager whose end arrives late': [paged('', '--More--', ' or (q)uit\r\x1b[K'), 'rest'],
-    'a stall behind the word "more"': [stalled(' name lab (more', ' later)'), ' name lab (more later)'],
-    'a stall behind a colon': [stalled(':', ' Serial Number'), ': Serial Number'],
-    'a stall behind a range of lines': [stalled(' remark lines 1-4', ' only'), ' remark lines 1-4 only'],
-    'a stall behind what could be a prompt': [stalled('uplink#', '2'), 'uplink#2'],
-    'a numbered message behind the prompt': [logged(`\n000912: ${LOG}\n`)],
-    'a message that has no line break behind the prompt': [logged(`\n1w2d: ${EVENT}`)],
-    'a message in the line of the prompt': [logged(`2031 Jun  9 08:15:44 core ${EVENT}\n`)],
-    'a message between two prompts': [logged(`\n${LOG}\ncore#`)],
-    'a message inside': [async () => `first\n\n${LOG}\nsecond`, 'second'],
+    'a pause after the word "more"': [stalled(' name lab (more', ' later)'), ' name lab (more later)'],
+    'a pause after a colon': [stalled(':', ' Serial Number'), ': Serial Number'],
+    'a pause after a range of lines': [stalled(' remark lines 1-4', ' only'), ' remark lines 1-4 only'],
+    'a pause after a prompt-like line': [stalled('uplink#', '2'), 'uplink#2'],
+    'a numbered log message after the prompt': [logged(`\n000912: ${LOG}\n`)],
+    'an unterminated log message after the prompt': [logged(`\n1w2d: ${EVENT}`)],
+    'a log message on the prompt line': [logged(`2031 Jun  9 08:15:44 core ${EVENT}\n`)],
+    'a log message between two prompts': [logged(`\n${LOG}\ncore#`)],
+    'a log message in the output': [async () => `first\n\n${LOG}\nsecond`, 'second'],
   }
   together(cases, ([reply, second]) => {
     const script: Script = {
@@ -88,7 +88,7 @@ describe('an output is whole, and has nothing else, with', () => {
 })
 
 describe('a reply', () => {
-  it('has no echo of a long line of which the terminal has dropped a part', () => {
+  it('omits the echo of a long line that the terminal has partly dropped', () => {
     const command = `echo ${'abcdefg'.repeat(200)} | wc -c`
     const script: Script = {
       prompt: 'ada@host:~$ ',
@@ -105,12 +105,12 @@ describe('a reply', () => {
     return withScript(script, {}, async ({ host }) => equal(await host(command), '1401'))
   })
 
-  it('keeps the messages in a file', () =>
+  it('keeps the log messages in a displayed file', () =>
     withScript(fixed('core#', { more: `Crash report\n${LOG}` }), {}, async ({ host }) =>
       equal(await host('more flash:last'), `Crash report\n${LOG}`),
     ))
 
-  it('is not ended by the prompt for the return behind a single key', () => {
+  it('is not ended by the extra prompt after a single-key answer', () => {
     const reply: Script['reply'] = async (line, { key, stall }) => {
       if (line === 'clear') await key('Sure? [confirm]')
       await stall(line === 'clear' ? 'y\n' : '')
@@ -122,7 +122,7 @@ describe('a reply', () => {
     })
   })
 
-  itNeeding(['script'], 'is not ended by that prompt in a shell', async () => {
+  itNeeding(['script'], 'is not ended by the extra prompt after a single-key answer in a shell', async () => {
     await using host = device('local:///bin/bash --norc')
     equal(
       await host('read -s -n 1 -p "Sure? " key; echo "<$key>"', { answers: [[/Sure\? $/, 'y']] }).then(
@@ -133,7 +133,7 @@ describe('a reply', () => {
     equal(await host('echo next'), 'next')
   })
 
-  it('is a refusal if the device shows the line again, which is then erased', () => {
+  it('is a refusal if the device redisplays the line, which is then erased', () => {
     const reply: Script['reply'] = (line, { write }) => {
       if (line !== 'bogus') return output(line)
       write('Try again\n> bogus')
@@ -145,7 +145,7 @@ describe('a reply', () => {
     })
   })
 
-  it('does not have the question of sudo', () => {
+  it("omits sudo's password prompt", () => {
     const reply: Script['reply'] = async (line, { ask }) =>
       line === 'sudo id' && (await ask('[sudo] password for ops: ')) === 'word' ? 'root' : undefined
     return withScript({ prompt: 'core#', reply }, { password: secret('word') }, async ({ host }) =>
@@ -199,10 +199,10 @@ describe('at a login, the password', () => {
   })
 })
 
-describe('a login goes on', () => {
+describe('a login succeeds', () => {
   const keys: Record<string, [driver: string, prompt: string, question: string, key: string]> = {
-    'behind the banner of FortiOS': ['fortios', 'fw # ', "(Press 'a' to accept):", 'a'],
-    'without the licence of RouterOS': [
+    'after the FortiOS banner': ['fortios', 'fw # ', "(Press 'a' to accept):", 'a'],
+    'after declining to view the RouterOS licence': [
       'routeros',
       '[ops@r] > ',
       'Do you want to see the software license? [Y/n]: ',

@@ -2,7 +2,7 @@ import { deepEqual, equal, rejects, throws } from 'node:assert/strict'
 import { type Device, device, type Rule, secret } from '../../src/index.ts'
 import { type Box, type BoxOptions, startBox, type Talk } from '../bed/box.ts'
 
-describe('rules of a dialogue', () => {
+describe('dialogue rules', () => {
   const started: { box: Box; host: Device }[] = []
   afterEach(async () => {
     for (const { box, host } of started.splice(0)) {
@@ -23,7 +23,7 @@ describe('rules of a dialogue', () => {
     return { box, host }
   }
 
-  it('lead through the states that they name', async () => {
+  it('move through the states that they name', async () => {
     const { box, host } = await start(
       {
         greet: async ({ ask }) => {
@@ -48,7 +48,7 @@ describe('rules of a dialogue', () => {
     equal(host.mode, 'exec')
   })
 
-  it('are refused with a mistake, as those of drivers', () => {
+  it("are validated like a driver's rules", () => {
     const { rules } = device('telnet://127.0.0.1')
     throws(() => rules.set('slow', { when: /(a+)+$/, send: 'b' }), {
       name: 'InvalidDriver',
@@ -56,7 +56,7 @@ describe('rules of a dialogue', () => {
     })
   })
 
-  it('are followed each time that a mode is entered', async () => {
+  it('fire each time that a mode is entered', async () => {
     const { box, host } = await start({}, { off: { when: 'entered exec', send: 'page off' } })
     await host('log')
     deepEqual(box.typed, ['', 'page off', 'log'])
@@ -66,13 +66,13 @@ describe('rules of a dialogue', () => {
   })
 
   for (const question of ['Enter the token: ', 'Accept the terms (yes/no) ', 'Terminal type? '])
-    it(`are needed for questions of a login, which get no return by chance: ${question}`, async () => {
+    it(`are required for login questions, which are never answered by accident: ${question}`, async () => {
       const { box, host } = await start({ greet: async ({ ask }) => void (await ask(question)) })
       await rejects(host('log'), { name: 'Timeout', screen: new RegExp(`^${question.slice(0, 8)}`) })
       deepEqual(box.typed, [])
     })
 
-  it('wake a device that is silent, once', async () => {
+  it('wake a silent device once', async () => {
     const silent =
       (times: number) =>
       async ({ ask }: Talk) => {
@@ -95,7 +95,7 @@ describe('rules of a dialogue', () => {
     await rejects(host('log'), { name: 'AuthenticationFailed', message: /Bad passwords/ })
   })
 
-  it('tell what the end of a session means', async () => {
+  it('can turn the end of a session into a specific error', async () => {
     const greet: BoxOptions['greet'] = async ({ ask, end }) => {
       await ask('Password: ')
       end()

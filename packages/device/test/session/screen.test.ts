@@ -41,7 +41,7 @@ describe('the screen', () => {
     terminal.dispose()
   })
 
-  it('shows the same however a text is divided', () => {
+  it('shows the same text regardless of chunk boundaries', () => {
     const same = (text: string, size: number) => {
       const screen = new Screen()
       for (let at = 0; at < text.length; at += size) screen.add(text.slice(at, at + size))
@@ -50,12 +50,12 @@ describe('the screen', () => {
     fc.assert(fc.property(sent, fc.integer({ min: 1, max: 5 }), same), { seed: 7, numRuns: 500 })
   })
 
-  it('begins a line where a switch inserts one, or writes in another row', () => {
+  it('starts a new line if a switch inserts one or writes to another row', () => {
     deepEqual(renderLines('one\x1b[1M\x1b[24;1H\x1b[1Ltwo'), ['one', 'two'])
     deepEqual(renderLines('\x1b[3;1Hone\x1b[1;1H\x1b[3;4H!\x1b[4;3Htwo'), ['one!', '  two'])
   })
 
-  it('shows the last state of a progress display, and what follows it in a line of its own', () => {
+  it('shows the last state of a progress display, and later text on its own line', () => {
     const step = (up: number, text: string) => `\x1b[${up}A\x1b[2K\r${text}\r\x1b[${up}B`
     const steps = `${step(2, 'a: 10 of 20 MB')}${step(1, 'b: 1 MB')}${step(2, 'a: done')}`
     deepEqual(renderLines(`pull\r\na\r\nb\r\n${steps}Loaded`), ['pull', 'a: done', 'b: 1 MB', 'Loaded'])
@@ -63,7 +63,7 @@ describe('the screen', () => {
     deepEqual(renderLines('one\r\x1b[9999Btwo'), ['two'])
   })
 
-  it('keeps all of a long line in which the cursor goes back again and again', () => {
+  it('keeps all of a long line in which the cursor repeatedly moves back', () => {
     equal(renderLines('ab\b'.repeat(35_000))[0], `${'a'.repeat(35_000)}b`)
   })
 })

@@ -29,7 +29,7 @@ const commands: readonly [command: string, text: string, status: number][] = [
 
 for (const [shell, title, file, text] of shells)
   describeNeeding([shell, 'script'], `${shell} with ${title}`, () => {
-    it('has outputs and exit statuses without a driver, also in its transcript', async () => {
+    it('reports outputs and exit statuses without a driver, also in a replay', async () => {
       const { path, remove } = testFolder()
       // Without this folder, fish reads all manual pages in the background
       mkdirSync(join(path, '.local/share/fish/generated_completions'), { recursive: true })

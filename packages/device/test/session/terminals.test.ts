@@ -11,17 +11,20 @@ const habits: readonly [name: string, options: Partial<BoxOptions>][] = [
     { greet: async ({ say }) => say('\r\nsw1#\r\nlogin as sw1> or sw1#\r\n% denied $ \r\n') },
   ],
   ['no echo', { echo: false }],
-  ['everything in pieces', { pieces: 3 }],
-  ['letters one by one', { pieces: 1, prompt: '\x1b]0;sw1\x07\x1b[1;32m[admin@sw1]\x1b[0m /ip> ' }],
-  ['letters that are not ASCII', { pieces: 1, prompt: '➜ schöner-switch ❯ ' }],
+  ['output in small chunks', { pieces: 3 }],
+  [
+    'output one character at a time',
+    { pieces: 1, prompt: '\x1b]0;sw1\x07\x1b[1;32m[admin@sw1]\x1b[0m /ip> ' },
+  ],
+  ['non-ASCII characters', { pieces: 1, prompt: '➜ schöner-switch ❯ ' }],
   ['a prompt of two lines', { prompt: '\r\n~/src on main [!?]\r\n❯ ' }],
   ['a branch in the prompt', { prompt: 'ada@sw1 ~/src (main *)> ' }],
   ['a clock', { prompt: (count) => `[13:0${count % 10}:${10 + (count % 50)}.${count * 7}] sw1> ` }],
   ['a clock at the right margin', { prompt: (count) => `sw1> \x1b[60C13:00:${10 + count}\x1b[68D` }],
   ['a part at the right margin', { prompt: '\r\x1b[0m\x1b[Jsw1> \x1b[K\x1b[52C~/here\x1b[58D' }],
-  ['a mark for missing line breaks', { prompt: `\x1b[7m%\x1b[0m${' '.repeat(79)}\r \r\rsw1> \x1b[K` }],
-  ['a question for the position of the cursor', { prompt: '\x1b[6nsw1> ' }],
-  ['a tab behind the prompt', { prompt: 'sw1>\t' }],
+  ['a marker for a missing final newline', { prompt: `\x1b[7m%\x1b[0m${' '.repeat(79)}\r \r\rsw1> \x1b[K` }],
+  ['a cursor position query', { prompt: '\x1b[6nsw1> ' }],
+  ['a tab after the prompt', { prompt: 'sw1>\t' }],
   ['a prompt of one letter', { prompt: '#' }],
   [
     'a line with a clock before the prompt',
@@ -29,15 +32,15 @@ const habits: readonly [name: string, options: Partial<BoxOptions>][] = [
   ],
   ['a prompt that ends like a question', { prompt: 'sw1: ' }],
   ['a prompt of a menu', { prompt: 'Command: ' }],
-  ['a prompt without a sign', { prompt: 'my switch ready ' }],
+  ['a prompt without a closing symbol', { prompt: 'my switch ready ' }],
   [
     'a console that waits for a key',
     { greet: async ({ ask }) => void (await ask('Press RETURN to get started.\r\n')) },
   ],
-  ['returns before line breaks', { prompt: '\r\r\nsw1> ' }],
+  ['extra carriage returns before line breaks', { prompt: '\r\r\nsw1> ' }],
 ]
 
-describe('a session goes on at a device with', () => {
+describe('a session works on a device with', () => {
   const started: { box: Box; host: Device }[] = []
   afterEach(async () => {
     for (const { box, host } of started.splice(0)) {
@@ -71,7 +74,7 @@ describe('a session goes on at a device with', () => {
       }
     })
 
-  it('an echo that is written anew for each letter, with the prompt', async () => {
+  it('an echo that redraws the prompt after each character', async () => {
     const prompt = '[admin@sw1] > '
     const letters = ['p', 'pr', 'pri', 'prin', 'print'].map((typed) => `\r${prompt}${typed}`).join('')
     const commands: BoxOptions['commands'] = { print: ({ say }) => say(`${letters}\r\none\r\n`) }

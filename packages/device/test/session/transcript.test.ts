@@ -11,7 +11,7 @@ const received = [
 const typed = ['ada\r', '\r', ' ', 'echo \\c\r', '\x03']
 
 describe('a transcript', () => {
-  it('has everything that was typed and received, wherever a piece of data ends', () => {
+  it('contains everything that was typed and received, regardless of chunk boundaries', () => {
     for (const size of [1, 2, 3, 100]) {
       const writer = new TranscriptWriter(() => '13:05:12.345 ')
       let text = writer.title('telnet://r1, now')
@@ -30,7 +30,7 @@ describe('a transcript', () => {
     }
   })
 
-  it('can be read by people', () => {
+  it('is human-readable', () => {
     const writer = new TranscriptWriter(() => '13:05:12.345 ')
     const text = [
       writer.title('telnet://r1, now'),
@@ -59,7 +59,7 @@ describe('a transcript', () => {
     )
   })
 
-  it('can be written by people: without times and titles, with comments', () => {
+  it('can be handwritten, with comments and without times or titles', () => {
     deepEqual(parseTranscript('# a comment\n\n< hello\n< r1>\n>\n<\n< r1>\n'), [
       [
         { typed: null, received: 'hello\r\nr1>', later: '', isLast: false },
@@ -68,7 +68,7 @@ describe('a transcript', () => {
     ])
   })
 
-  it('says which line is wrong', () => {
+  it('names the invalid line', () => {
     throws(() => parseTranscript('< a\nb\n'), { name: 'SyntaxError', message: /^line 2 does not begin with/ })
     throws(() => parseTranscript('< a\n< C:\\Users\n'), { message: /^line 2 has \\U\. Write \\\\/ })
   })

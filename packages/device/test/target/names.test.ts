@@ -33,13 +33,13 @@ describe('an unknown name', () => {
     poll: [(given) => inventory.poll('a', given), 'Every', 'every'],
   }
   for (const [title, [call, written, meant]] of Object.entries(calls))
-    it(`is a TypeError if it is a real one in another spelling: ${title}`, () =>
+    it(`is a TypeError if it is a misspelling of a known one: ${title}`, () =>
       rejects(async () => call({ [written]: 1 } as never), {
         name: 'TypeError',
         message: new RegExp(`^"${written}" .* Write ${meant}$`),
       }))
 
-  it('is a TypeError if a string stands for the options', () =>
+  it('is a TypeError if a string is passed as the options', () =>
     rejects(host.backup('hide' as never), /Pass an object/))
 
   it('causes one warning otherwise, and the call works', async () => {
@@ -58,8 +58,8 @@ describe('an unknown name', () => {
   })
 })
 
-describe('a target in the form of netmiko', () => {
-  it('is refused with the form to use, without its passwords', () =>
+describe("a target in netmiko's format", () => {
+  it('is rejected with the correct form, without its passwords', () =>
     throws(
       () =>
         device({

@@ -2,7 +2,7 @@ import { equal } from 'node:assert/strict'
 import { readSecret, secret } from '../../src/target/secret.ts'
 
 describe('the command of a secret', () => {
-  it('inherits no variable that is a secret itself', async () => {
+  it('does not inherit variables that hold secrets', async () => {
     process.env.DEVICE_TEST_OTHER = 'hidden'
     try {
       const line = 'echo "a$DEVICE_TEST_OTHER"'

@@ -56,7 +56,7 @@ describe('the URL of a device', () => {
       }
     })
 
-  it('may not have a protocol that nobody speaks here', () => {
+  it('may not have an unsupported protocol', () => {
     throws(() => parseUrl('gopher://ada:hidden@h'), UnsupportedProtocol)
   })
 })

@@ -9,7 +9,7 @@ const PORTS = 'Value Key PORT (p\\d)\nValue STATE (up|down)\n\nStart\n  ^$PORT $
 const VLANS = 'Value PORT (p\\d)\nValue VLAN (\\d+)\n\nStart\n  ^$VLAN: $PORT -> Record\n'
 const OUTPUT = 'p1 up\np2 down\np3 up\n20: p2\n10: p1\n'
 
-describe('rowsOf', () => {
+describe('parseRows', () => {
   const origin = { platforms: ['acme-os', 'acme_os'], command: 'sh ports' }
   const { NTC_TEMPLATES_DIR, NET_TEXTFSM } = process.env
   let folder: string
@@ -38,7 +38,7 @@ describe('rowsOf', () => {
     ])
   })
 
-  it('reads a template by its name or its file, as editors save it', () => {
+  it('reads a template by name or path, even in UTF-16 with CRLF', () => {
     writeFileSync(
       join(folder, 'templates/wide.textfsm'),
       `\ufeff${VLANS.replaceAll('\n', '\r\n')}`,
@@ -60,7 +60,7 @@ describe('rowsOf', () => {
     deepEqual(parseRows('10: p1', origin, file), [{ port: 'p1', id: '10' }])
   })
 
-  it('says what is missing', () => {
+  it('explains why a template cannot be found or read', () => {
     writeFileSync(join(folder, 'templates/latin'), VLANS.replace('(p', '(\xfc'), 'latin1')
     throws(
       () => parseRows('', origin, 'latin'),

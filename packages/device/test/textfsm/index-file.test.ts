@@ -15,7 +15,7 @@ wrong, .*, acme_nt, sh(ow
   'index',
 )
 
-describe('An index of templates', () => {
+describe('A template index', () => {
   const find = (command: string, platforms = ['acme_os'], hostname?: string) =>
     index.find({ platforms, command, ...(hostname === undefined ? {} : { hostname }) }).join()
 
@@ -31,22 +31,22 @@ describe('An index of templates', () => {
   for (const [command, found] of cases)
     it(`finds ${found || 'nothing'} for "${command}"`, () => deepEqual(find(command), found))
 
-  it('takes the first name of a platform that it knows', () => {
+  it('uses the first platform name that it knows', () => {
     deepEqual(find('show version', ['acme', 'acme-xr', 'acme_os']), 'version')
   })
 
-  it('asks for the name of the host, if it is known', () => {
+  it('matches the host name if one is given', () => {
     deepEqual(find('show version', ['acme_os'], 'core7'), 'core')
     deepEqual(find('show version', ['acme_os'], 'edge7'), 'version')
   })
 
-  it('takes the column Vendor for the platform', () => {
+  it('accepts the column Vendor as the platform', () => {
     const own = new TemplateIndex('Template, Vendor, Command\nclock, Acme, sh[[ow]] clock\n', 'index')
     deepEqual(own.find({ platforms: ['acme-os'], command: 'sh clock' }), ['clock'])
     deepEqual(own.find({ platforms: ['other'], command: 'sh clock' }), [])
   })
 
-  it('names the line of a mistake', () => {
+  it('names the invalid line', () => {
     throws(() => find('show version', ['acme_nt']), { message: 'index:9: in sh(ow, a ( has no )' })
     const message = 'index:2: there is no column "platform"; the first line must name the columns'
     throws(() => new TemplateIndex('#\nTemplate, Command\n', 'index'), { name: 'InvalidTemplate', message })

@@ -59,7 +59,7 @@ describe('the templates of ntc-templates give the recorded rows through a device
     else process.env.NTC_TEMPLATES_DIR = NTC_TEMPLATES_DIR
   })
 
-  it('there are some', () => ok(platforms.length > 0))
+  it('finds at least one platform', () => ok(platforms.length > 0))
   for (const platform of platforms)
     it(platform, async () => deepEqual(await problemsOf(join(top, platform), platform), []))
 })

@@ -10,7 +10,7 @@ function rows(values: string[], rules: string[], output: string) {
 }
 
 describe('parse', () => {
-  it('makes a row of each record, with the names of values in lower case', () => {
+  it('creates a row for each record, with lower-case value names', () => {
     const output = 'port  vlan\nGi0/1   10\r\nGi0/2   20\n'
     deepEqual(rows(['PORT (\\S+)', 'VLAN (\\d+)'], ['  ^$PORT\\s+$VLAN$$ -> Record'], output), [
       { port: 'Gi0/1', vlan: '10' },
@@ -18,14 +18,14 @@ describe('parse', () => {
     ])
   })
 
-  it('records what is left at the end, unless there is a state EOF, or the state is End', () => {
+  it('records the remaining values at the end, unless an EOF state exists or the state is End', () => {
     deepEqual(rows(['A (a)'], ['  ^$A'], 'a'), [{ a: 'a' }])
     deepEqual(rows(['A (a)'], ['  ^$A', '', 'EOF'], 'a'), [])
     deepEqual(rows(['A (a)'], ['  ^$A -> End'], 'a'), [])
     deepEqual(rows(['A (\\w)'], ['  ^$A -> EOF'], 'a\nb'), [{ a: 'a' }])
   })
 
-  it('leaves out rows without required values, and keeps values that fill down', () => {
+  it('omits rows without Required values, and keeps Filldown values', () => {
     const values = ['Filldown SLOT (\\d+)', 'Required PORT (p\\d+)', 'NOTE (\\w+)']
     const rules = ['  ^slot $SLOT', '  ^$PORT( $NOTE)? -> Record', '  ^note $NOTE -> Record']
     deepEqual(rows(values, rules, 'slot 1\np1 up\np2\nnote x\nslot 2\np3'), [
@@ -35,7 +35,7 @@ describe('parse', () => {
     ])
   })
 
-  it('fills up rows above that have no value', () => {
+  it('copies a Fillup value to the empty rows above', () => {
     const found = rows(['Fillup A (\\d)', 'B (\\w)'], ['  ^$B( $A)? -> Record'], 'a 1\nb\nc\nd 2\ne')
     deepEqual(
       found.map(({ a }) => a),
@@ -56,13 +56,13 @@ describe('parse', () => {
     ])
   })
 
-  it('sets a value by a group with its name', () => {
+  it('sets a value from a group of the same name', () => {
     deepEqual(rows(['VLAN (\\S+)'], ['  ^vlan (?P<VLAN>\\d+)(?P<other>x)? -> Record'], 'vlan 10x'), [
       { vlan: '10' },
     ])
   })
 
-  it('changes the state, goes on with a line, and clears values', () => {
+  it('changes the state, continues with a line, and clears values', () => {
     const values = ['Filldown A (a\\d)', 'B (b\\d)']
     const rules = [
       '  ^$A -> Continue',
@@ -96,7 +96,7 @@ describe('parse', () => {
     throws(run, /^InvalidTemplate: test\.textfsm:5: this rule takes too long.* line 2 of the output: "aaa/)
   })
 
-  it('takes time in proportion to the output', () => {
+  it('takes linear time', () => {
     const rules = ['  ^$PORT\\s+$STATE\\s*$$ -> Record', '  ^. -> Error']
     // Both runs keep the same number of rows, so the garbage collector has the same work
     const time = (parts: number) => {
@@ -114,7 +114,7 @@ describe('parse', () => {
     ok(whole < 10 * inParts, `50 parts take ${inParts} µs, the whole ${whole} µs`)
   })
 
-  it('finds any table that was printed', () => {
+  it('parses any generated table', () => {
     const word = fc.stringMatching(/^[\w./:-]{1,12}$/)
     const tags = fc.array(word, { maxLength: 3 })
     const row = fc.record({ name: word, note: fc.option(word, { nil: '' }), tags }, { noNullPrototype: true })

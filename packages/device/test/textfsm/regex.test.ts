@@ -6,33 +6,33 @@ function match(pattern: string, text: string): string | null {
   return toRegExp(pattern).exec(text)?.[0] ?? null
 }
 
-describe('A regular expression of Python', () => {
+describe('A Python regular expression', () => {
   const cases: [title: string, pattern: string, text: string, found: string | null][] = [
-    ['matches at the beginning alone', 'b', 'ab', null],
+    ['matches only at the beginning', 'b', 'ab', null],
     ['begins and ends with \\A and \\Z', String.raw`\Aab\Z`, 'ab', 'ab'],
     ['refers to named groups', '(?P<x>a|b)-(?P=x)', 'b-b', 'b-b'],
     ['refers to groups by number, also before a digit', String.raw`(a|b)\1[1]`, 'bb1', 'bb1'],
     ['has a bracket at the beginning of a class', '[]a]+', 'a]b', 'a]'],
     ['has a bracket, a dash and a caret in a class', '[[a^-]+', 'a[^-b', 'a[^-'],
-    ['has braces that are no count', 'a{b}{,2}', 'a{b}}', 'a{b}}'],
-    ['counts from nothing', 'a{,2}', 'aaa', 'aa'],
-    ['escapes what needs no escape', String.raw`\-\"\<\:\/\#`, '-"<:/#', '-"<:/#'],
-    ['writes characters as numbers', String.raw`\x41\u0042\103\0?`, 'ABC', 'ABC'],
-    ['knows letters and digits of all languages', String.raw`\w+ \d+`, 'Größe ٣x', 'Größe ٣'],
-    ['knows their opposites in classes', String.raw`[\W\d]+`, '- ,7é', '- ,7'],
-    ['knows the border of any word', String.raw`é\b.`, 'é-', 'é-'],
-    ['ignores case for the whole', 'a(?i)B[c-e]', 'AbD', 'AbD'],
-    ['ignores case in a group alone', '(?i:ab)c', 'ABC', null],
-    ['uses ASCII alone', String.raw`(?a)\w+`, 'aé', 'a'],
+    ['treats braces without a count as literal', 'a{b}{,2}', 'a{b}}', 'a{b}}'],
+    ['accepts a count without a lower bound', 'a{,2}', 'aaa', 'aa'],
+    ['accepts unnecessary escapes', String.raw`\-\"\<\:\/\#`, '-"<:/#', '-"<:/#'],
+    ['accepts numeric escapes', String.raw`\x41\u0042\103\0?`, 'ABC', 'ABC'],
+    ['matches Unicode letters and digits', String.raw`\w+ \d+`, 'Größe ٣x', 'Größe ٣'],
+    ['accepts negated class escapes inside a class', String.raw`[\W\d]+`, '- ,7é', '- ,7'],
+    ['matches Unicode word boundaries', String.raw`é\b.`, 'é-', 'é-'],
+    ['ignores case in the whole pattern', 'a(?i)B[c-e]', 'AbD', 'AbD'],
+    ['ignores case in a single group', '(?i:ab)c', 'ABC', null],
+    ['can be restricted to ASCII', String.raw`(?a)\w+`, 'aé', 'a'],
     ['skips spaces and comments', '(?x) a b # c', 'abc', 'ab'],
     ['skips comments in groups', 'a(?#no)b', 'ab', 'ab'],
-    ['repeats a negated class exactly as often', '(?:[^ ]+, ){2}V', 'x, y, V', 'x, y, V'],
-    ['repeats what looks ahead', '(?=a)?a', 'a', 'a'],
-    ['looks back', '..(?<!b)', 'ab', null],
+    ['repeats a negated class an exact number of times', '(?:[^ ]+, ){2}V', 'x, y, V', 'x, y, V'],
+    ['can repeat a lookahead', '(?=a)?a', 'a', 'a'],
+    ['supports lookbehind', '..(?<!b)', 'ab', null],
   ]
   for (const [title, pattern, text, found] of cases) it(title, () => equal(match(pattern, text), found))
 
-  it('takes no time to refuse what is no line of a table', () => {
+  it('fails quickly on a line that is not a table rule', () => {
     const patterns = [
       '(-+\\s*)+',
       '(\\s*-*)*\\s*',
@@ -48,7 +48,7 @@ describe('A regular expression of Python', () => {
     }
   })
 
-  it('gives an optional group that matches nothing the value of nothing', () => {
+  it('gives an empty string to an optional group that matches nothing', () => {
     equal(toRegExp('(a*)?b').exec('b')?.[1], '')
     equal(toRegExp('(a*)*b').exec('b')?.[1], '')
     equal(toRegExp('(a)?b').exec('b')?.[1], undefined)

@@ -95,7 +95,7 @@ for (const protocol of ['sftp', 'scp'] as const)
         equal((await host.download(name, copy, known)).bytes, 0)
       })
 
-      it('leave the local file as it was if a download fails', async () => {
+      it('leave the local file unchanged if a download fails', async () => {
         const host = at({ driver: 'linux' })
         const failure = { name: 'TransferFailed', device: '127.0.0.1' }
         await rejects(host.download('none', copy, known), {
@@ -150,7 +150,7 @@ for (const protocol of ['sftp', 'scp'] as const)
       })
 
       if (protocol === 'scp')
-        it('wait for the confirmation behind the report of a device that checks an image', async () => {
+        it("wait for the acknowledgement after a device's image check report", async () => {
           const take = `printf '\\0'; read -r mode size name; printf '\\0'; head -c $((size + 1)) >/dev/null`
           const upload = (end: string) => {
             server.install('scp', `${take}; printf 'Computed Hash SHA2: 1f\\r\\n${end}'`)
@@ -162,7 +162,7 @@ for (const protocol of ['sftp', 'scp'] as const)
         })
 
       if (protocol === 'scp')
-        it('fail clearly if the device has neither protocol, or stops', async () => {
+        it('fail clearly if the device has neither protocol, or stops responding', async () => {
           await rejects(at().upload(image, 'a', { protocol: 'sftp' }), { message: /does not start SFTP/ })
           server.install('scp', 'echo "scp: not found" >&2; exit 127')
           match(String(await at().upload(image, 'a').catch(String)), /neither SFTP nor SCP.*scp: not found/)

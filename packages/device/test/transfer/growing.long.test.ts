@@ -31,13 +31,13 @@ for (const protocol of ['sftp', 'scp'] as const)
     }
 
     for (const name of ['linux', 'whole-files']) {
-      it(`has what was there at the start, although it grows: ${name}`, async () => {
+      it(`contains the initial content if the file grows: ${name}`, async () => {
         const { copy, checksum } = await download(name, (log) => appendFileSync(log, 'a new line\n'))
         ok(copy.subarray(0, START.length).equals(START))
         equal(checksum, name === 'linux' ? `sha256:${createHash('sha256').update(copy).digest('hex')}` : null)
       })
 
-      it(`fails if it is rewritten: ${name}`, () =>
+      it(`fails if the file is rewritten: ${name}`, () =>
         rejects(
           download(name, (log, bytes) => bytes === START.length && writeFileSync(log, `new${START}`)),
           { name: 'TransferFailed', message: /checksum/ },

@@ -8,10 +8,10 @@ import { baseNameOf, quoteFileName } from '../../src/transfer/names.ts'
 import { testFolder } from '../bed/folder.ts'
 
 for (const shell of ['sh', 'bash', 'zsh', 'fish', 'tcsh'])
-  describeWith(shell, existsSync(`/bin/${shell}`), `the name of a file in a command of ${shell}`, () => {
+  describeWith(shell, existsSync(`/bin/${shell}`), `a file name in a ${shell} command`, () => {
     const { path, remove } = testFolder()
     after(remove)
-    it('is one word that means itself', () => {
+    it('is passed as one literal argument', () => {
       const names = fc.sample(fc.stringMatching(/^[ -,.-~]{1,8}$/), { seed: 32, numRuns: 200 })
       const line = `/usr/bin/printf '%s\\n' ${names.map((name) => quoteFileName(name, { shell: true })).join(' ')}`
       const printed = execFileSync(`/bin/${shell}`, ['-c', line], {
@@ -24,21 +24,21 @@ for (const shell of ['sh', 'bash', 'zsh', 'fish', 'tcsh'])
   })
 
 describe('the name of a file', () => {
-  it('is refused if a device without a shell would need quotes for it', () => {
+  it('is rejected if it needs quotes and the device has no shell', () => {
     equal(quoteFileName('flash:/a-1.bin', {}), 'flash:/a-1.bin')
     throws(() => quoteFileName('a | reload', {}), { name: 'TransferFailed' })
   })
 
-  it('has no folder or file system if it is kept in a local folder', () => {
+  it('loses its folder and file system when it is saved to a local folder', () => {
     deepEqual(['flash:a.bin', '/var/a.bin', '..\\a.bin'].map(baseNameOf), ['a.bin', 'a.bin', 'a.bin'])
     for (const name of ['..', 'a/', 'flash:']) throws(() => baseNameOf(name), /is a folder/)
   })
 })
 
-describe('a transfer that cannot work', () => {
+describe('an invalid transfer', () => {
   const file = import.meta.filename
   const host = device('ssh://127.0.0.1:1')
-  it('is refused before a connection is opened', async () => {
+  it('is rejected before a connection is opened', async () => {
     await rejects(host.upload(file, 'a\nb'), TypeError)
     await rejects(host.download('', 'a'), TypeError)
     await rejects(host.upload(file, 'a', { protocol: 'ftp' as 'scp' }), TypeError)
@@ -57,7 +57,7 @@ describe('a transfer that cannot work', () => {
     )
   })
 
-  it('is refused in a driver', () => {
+  it("is rejected in a driver's definition", () => {
     const checksum = { command: 'sum', algorithm: 'md5' } as const
     throws(() => driver({ name: 'wrong', transfer: { checksum } }), /transfer\.checksum\.command has no %f/)
   })

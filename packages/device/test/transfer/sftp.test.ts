@@ -74,7 +74,7 @@ describe('a download', () => {
   const version = Buffer.concat(encodePacket(PACKET_TYPE.version, [3]))
   const content = randomBytes(200_000)
 
-  it('is right if an SFTP server sends less than was asked for, in another order, or tells no size', () =>
+  it('succeeds if an SFTP server sends short or reordered replies, or reports no size', () =>
     fc.assert(
       fc.asyncProperty(
         fc.nat(content.length),
@@ -88,7 +88,7 @@ describe('a download', () => {
       { seed: 32, numRuns: 30 },
     ))
 
-  it('fails if the file has another size than the server has told', async () => {
+  it("fails if the file's size differs from the reported one", async () => {
     for (const size of [1000, 300_000])
       await rejects(download(version, server(content, 32_768, size)), {
         name: 'TransferFailed',
@@ -96,14 +96,14 @@ describe('a download', () => {
       })
   })
 
-  it('takes times and empty lines of SCP', async () => {
+  it('accepts timestamps and empty lines in SCP', async () => {
     deepEqual(
       await download(Buffer.from('\r\nT1 0 1 0\nC0644 2 a\nhi\0'), () => [], 'scp'),
       Buffer.from('hi'),
     )
   })
 
-  it('fails with an error of this package for any other bytes', () =>
+  it('fails with a DeviceError for arbitrary bytes', () =>
     fc.assert(
       fc.asyncProperty(fc.uint8Array(), fc.constantFrom('sftp', 'scp'), async (bytes, protocol) => {
         const greeting = protocol === 'sftp' ? Buffer.concat([version, bytes]) : bytes

@@ -28,7 +28,7 @@ describeWith('script of util-linux', HAS_SCRIPT, 'a program on this machine', ()
   }
   afterEach(() => Promise.all(opened.splice(0).map((each) => each.close())))
 
-  it('is the shell of the user, with replies as by ssh', async () => {
+  it("is the user's shell by default, and replies as it would over ssh", async () => {
     const host = at('local://')
     equal(host.name, 'localhost')
     equal(await host('printf abc'), 'abc')
@@ -41,7 +41,7 @@ describeWith('script of util-linux', HAS_SCRIPT, 'a program on this machine', ()
     await rejects(host('kill -9 $$'), { name: 'ConnectionLost', delivered: 'unknown', hop: 'localhost' })
   })
 
-  it('is ended as by closing a terminal, so that it can tidy up', async () => {
+  it('gets a hangup on close, so that it can clean up', async () => {
     const host = at('local:///bin/bash --norc')
     const file = join(path, 'lock')
     await host(`touch '${file}'; trap "rm '${file}'" EXIT`)
@@ -50,20 +50,20 @@ describeWith('script of util-linux', HAS_SCRIPT, 'a program on this machine', ()
     while (existsSync(file)) await setImmediate()
   })
 
-  it('is named in the error if its startup files wait for something', async () => {
+  it('is named in the error if its startup files block', async () => {
     writeFileSync(join(path, '.waits'), 'read -r line\n')
     const host = device(`local:///bin/bash --rcfile ${join(path, '.waits')}`, { connectTimeout: 300 })
     opened.push(host)
     await rejects(host('uname'), { name: 'Timeout', message: /bash .*startup files/ })
   })
 
-  it('may be any other, with arguments', async () => {
+  it('can be any program with arguments', async () => {
     const host = at('local:///bin/bash --norc --noprofile')
     equal(host.name, 'bash')
     match(await host('echo $0'), /bash$/)
   })
 
-  it('is told if it cannot be started', async () => {
+  it('is named in the error if it cannot be started', async () => {
     await rejects(at('local:///nowhere/vtysh')('id'), {
       name: 'DeviceError',
       message: /^\/nowhere\/vtysh cannot be started: .*not found$/,

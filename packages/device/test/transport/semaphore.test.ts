@@ -5,7 +5,7 @@ describe('Semaphore', () => {
   const { signal } = new AbortController()
   const cancelled = () => new Error('cancelled')
 
-  it('lets in as many as its limit, and the others in their order, also after a failure', async () => {
+  it('runs up to its limit at once, and the rest in order, even after a failure', async () => {
     const semaphore = new Semaphore(2)
     const begun: number[] = []
     const ends: ((error?: Error) => void)[] = []
@@ -28,7 +28,7 @@ describe('Semaphore', () => {
     deepEqual(begun, [0, 1, 2, 3])
   })
 
-  it('does not begin work whose signal was aborted while it waited', async () => {
+  it('does not start work whose signal was aborted while it waited', async () => {
     const semaphore = new Semaphore(1)
     const end = new AbortController()
     let finish = () => {}

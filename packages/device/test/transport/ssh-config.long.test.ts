@@ -25,7 +25,7 @@ async function echo(place: Place): Promise<string> {
 }
 
 for (const transport of ['openssh', 'ssh2'] as const)
-  describeWith('sshd', HAS_SSHD, `the configuration of ssh with ${transport}`, () => {
+  describeWith('sshd', HAS_SSHD, `ssh's configuration with ${transport}`, () => {
     const { path, remove } = testFolder()
     const started: { stop(): Promise<void> }[] = []
     let sshd: Sshd
@@ -66,7 +66,7 @@ for (const transport of ['openssh', 'ssh2'] as const)
         ok(!existsSync(join(path, 'Ada')))
       })
 
-    it('reads each of several files of known hosts, and adds to the first', async () => {
+    it('reads several known_hosts files, and adds new keys to the first', async () => {
       const { server, place } = await withPassword()
       const [first, other] = [file('my hosts/127.0.0.1'), file('our hosts/all')]
       const included = file('more', `UserKnownHostsFile="${path}/my hosts/%h" '${other}' # ours\n`)
@@ -84,7 +84,7 @@ for (const transport of ['openssh', 'ssh2'] as const)
       equal(readFileSync(other, 'utf8'), '')
     })
 
-    it('expands the tokens of IdentityFile, but not a % of identity', async () => {
+    it('expands the tokens in IdentityFile, but not a % in identity', async () => {
       const { identity = '', ...place } = sshd.place
       copyFileSync(identity, file(`my keys/127.0.0.1-${sshd.port}`))
       const sshConfig = file('config', `IdentityFile "${path}/my keys/%h-%p"\n`)
@@ -105,7 +105,7 @@ for (const transport of ['openssh', 'ssh2'] as const)
         equal(await echo({ ...sshd.place, transport, sshConfig }), 'a')
     })
 
-    it('names a file that is missing or wrong', async () => {
+    it('names a file that is missing or invalid', async () => {
       const { server, known } = await withPassword()
       await rejects(echo({ ...known, sshConfig: join(path, 'confg') }), {
         name: 'DeviceError',
@@ -127,7 +127,7 @@ for (const transport of ['openssh', 'ssh2'] as const)
       deepEqual(server.attempts, [])
     })
 
-    it('offers the algorithms of the configuration, also with legacy', async () => {
+    it('offers the configured algorithms, even with legacy', async () => {
       const old = await startSshd(['Ciphers aes128-cbc', 'MACs hmac-md5-96'])
       started.push(old)
       const place = { ...old.place, transport }
@@ -142,7 +142,7 @@ for (const transport of ['openssh', 'ssh2'] as const)
       await rejects(echo({ ...sshd.place, transport, sshConfig }), { name: 'NegotiationFailed' })
     })
 
-    itNeeding(['openssl'], 'accepts a DSA key with legacy, or says which client does', async () => {
+    itNeeding(['openssl'], 'accepts a DSA key with legacy, or names a client that does', async () => {
       const { privateKey } = generateKeyPairSync('dsa', { modulusLength: 1024, divisorLength: 160 })
       const hostKey = execFileSync('openssl', ['dsa'], {
         input: privateKey.export({ type: 'pkcs8', format: 'pem' }),
@@ -163,7 +163,7 @@ for (const transport of ['openssh', 'ssh2'] as const)
         equal(await echo((await withPassword({ user })).known), 'a')
       })
 
-    it('says why a server may close connections at once', async () => {
+    it('explains why a server may close connections at once', async () => {
       const server = createServer((socket) =>
         socket
           .on('error', () => {})
@@ -179,7 +179,7 @@ for (const transport of ['openssh', 'ssh2'] as const)
     })
   })
 
-describeWith('sshd', HAS_SSHD, "the system's configuration of ssh", () => {
+describeWith('sshd', HAS_SSHD, "the system's ssh configuration", () => {
   const { path, remove } = testFolder()
   after(remove)
 
@@ -189,7 +189,7 @@ describeWith('sshd', HAS_SSHD, "the system's configuration of ssh", () => {
     return (await resolveConfig(text, host))?.log ?? ''
   }
 
-  it("is read behind a file that replaces the user's, but not with none", async () => {
+  it("is read after a file that replaces the user's, but not with none", async () => {
     // A file with such a name is not included, but copied
     const file = join(path, '[own]')
     writeFileSync(file, 'Host other\n')

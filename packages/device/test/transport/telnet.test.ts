@@ -44,9 +44,9 @@ const negotiations: readonly [string, number[], string, number[]][] = [
   ['a doubled byte 255 is text', [255, 255], '\xff', []],
 ]
 
-describe('the negotiation of telnet', () => {
+describe('telnet negotiation', () => {
   for (const [name, input, text, reply] of negotiations)
-    it(`is told from text in pieces of any size: ${name}`, () => {
+    it(`is separated from text in chunks of any size: ${name}`, () => {
       for (const size of [1, 2, input.length]) {
         const decoder = new TelnetDecoder()
         const pieces = Array.from({ length: Math.ceil(input.length / size) }, (_, index) =>
@@ -85,7 +85,7 @@ describeWith('busybox', HAS_BUSYBOX, 'telnet', () => {
     }
   })
 
-  it('tells that nobody listens', async () => {
+  it('reports a refused connection', async () => {
     await rejects(device(`telnet://127.0.0.1:${await freePort('tcp')}`)('id'), { name: 'ConnectionRefused' })
   })
 })

@@ -68,13 +68,13 @@ describeWith('sshd', HAS_SSHD, 'the lines of known_hosts', () => {
   })
 
   for (const [text, verdict] of files)
-    it(`make a key ${verdict}: ${JSON.stringify(text)}`, () => {
+    it(`classify a key as ${verdict}: ${JSON.stringify(text)}`, () => {
       const content = `${fill(text)}\n`
       const key = Buffer.from(fill('RIGHT').split(' ')[1] ?? '', 'base64')
       equal(checkHostKey(parseKnownHosts(content), '127.0.0.1', server.port, key), verdict)
     })
 
-  it('mean the same to OpenSSH', async () => {
+  it('give the same results in OpenSSH', async () => {
     const verdicts = files.map(([text], index) => {
       const file = join(path, `known-${index}`)
       writeFileSync(file, `${fill(text)}\n`)
@@ -86,7 +86,7 @@ describeWith('sshd', HAS_SSHD, 'the lines of known_hosts', () => {
     )
   })
 
-  it('may name an authority, which ssh2 cannot check', () => {
+  it('may name a certificate authority, which ssh2 cannot check', () => {
     const content = fill('@cert-authority HOST WRONG')
     equal(checkHostKey(parseKnownHosts(content), '127.0.0.1', server.port, Buffer.alloc(40)), 'certified')
   })

@@ -51,7 +51,7 @@ describeWith('sshd', HAS_SSHD, 'the transport ssh2', () => {
     }
   })
 
-  it('uses the agent and the names of the configuration of ssh', async () => {
+  it("uses the agent and the host aliases from ssh's configuration", async () => {
     const socket = file('agent')
     const agent: ChildProcess = spawn('ssh-agent', ['-D', '-a', socket], {
       stdio: ['ignore', 'pipe', 'ignore'],
@@ -86,7 +86,7 @@ describeWith('sshd', HAS_SSHD, 'the transport ssh2', () => {
     }
   })
 
-  it('refuses what it does not support', async () => {
+  it('rejects unsupported options', async () => {
     const sshConfig = file('proxy', 'ProxyJump gate\n')
     await rejects(at({ sshConfig })('id'), {
       name: 'DeviceError',
@@ -101,7 +101,7 @@ describeWith('sshd', HAS_SSHD, 'the transport ssh2', () => {
     })
   })
 
-  it('adds a key below a line without an end, and refuses one that is revoked', async () => {
+  it('appends a key to a file without a final newline, and refuses a revoked key', async () => {
     const knownHosts = file('unfinished', `other ${server.hostKey}`)
     const sshConfig = file('plain', 'HashKnownHosts no\n')
     equal(await at({ knownHosts, sshConfig })('echo a'), 'a')
@@ -113,7 +113,7 @@ describeWith('sshd', HAS_SSHD, 'the transport ssh2', () => {
     await rejects(at({ knownHosts: revoked })('id'), { name: 'HostKeyRefused', message: /revoked/ })
   })
 
-  it('accepts a host key that is too short for OpenSSH, which says so', async () => {
+  it('accepts a host key that OpenSSH rejects as too short', async () => {
     const { privateKey: hostKey } = generateKeyPairSync('rsa', {
       modulusLength: 768,
       publicKeyEncoding: { type: 'pkcs1', format: 'pem' },
@@ -133,7 +133,7 @@ describeWith('sshd', HAS_SSHD, 'the transport ssh2', () => {
     }
   })
 
-  it('goes through jump hosts', async () => {
+  it('connects through jump hosts', async () => {
     const gate = await startPasswordServer()
     const knownHosts = file('known_gate')
     const jump = { url: `ssh://ada:lovelace@127.0.0.1:${gate.port}`, identity: file('none'), knownHosts }
@@ -146,7 +146,7 @@ describeWith('sshd', HAS_SSHD, 'the transport ssh2', () => {
     }
   })
 
-  it('says that its package is missing', () => {
+  it('reports that its package is missing', () => {
     // A copy of this package that has no others beside it
     cpSync(join(import.meta.dirname, '../../../dist'), file('dist'), { recursive: true })
     const place = JSON.stringify({ ...server.place, transport: 'ssh2' })
@@ -155,7 +155,7 @@ describeWith('sshd', HAS_SSHD, 'the transport ssh2', () => {
     equal(printed, "transport 'ssh2' needs the package ssh2. Run npm install ssh2\n")
   })
 
-  it('has small delays for small commands', async () => {
+  it('runs short commands with low latency', async () => {
     const host = at()
     await host.open()
     const durations: number[] = []
@@ -164,7 +164,7 @@ describeWith('sshd', HAS_SSHD, 'the transport ssh2', () => {
     equal(Math.min(...durations) < 35, true)
   })
 
-  it('tells a lost connection', async () => {
+  it('reports a lost connection', async () => {
     const host = at()
     await rejects(host('kill -9 $PPID; sleep 9'), { name: 'ConnectionLost', delivered: 'unknown' })
   })

@@ -26,12 +26,12 @@ export function checkAccess({
   const advice = 'With insecure: true, anyone who can connect may use the devices'
   if (certificate === undefined)
     throw new ConfigurationError(
-      `At ${open} anybody could connect and use the devices. A certificate and the certificates of clients are required. ${advice}`,
+      `Anybody could connect to ${open} and use the devices. Set certificate, and set clients to the certificates of the allowed clients. ${advice}`,
     )
   const isLimited =
     (clients !== undefined && clients !== '*') || rules !== undefined || authentication !== undefined
   if (!isLimited)
     throw new ConfigurationError(
-      `At ${open} anybody who knows the public key could use the devices. Set clients to the certificates of clients, or set rules. ${advice}`,
+      `Anybody who knows the public key could use the devices at ${open}. Set clients to the certificates of the allowed clients, or set rules. ${advice}`,
     )
 }

@@ -137,6 +137,6 @@ type AgentCalls = Parameters<Parameters<Route['call']>[0]>[0]
 /** Throws a TypeError for a member that cannot be used remotely. */
 function throwLocalOnly(device: string, member: string): never {
   throw new TypeError(
-    `${member} of ${device} can only be used in the program of its agent, with devices.get(${JSON.stringify(device)}) of the inventory there`,
+    `${member} of ${device} can only be used in the agent's own program. There, call get(${JSON.stringify(device)}) on the inventory`,
   )
 }

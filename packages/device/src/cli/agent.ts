@@ -62,7 +62,7 @@ function resolveNameservers({ nameserver }: AgentFlags): string[] {
   const all =
     nameserver ?? (process.env.CZMQ_REMOTE_NAMESERVER ?? '').split(',').filter((each) => each !== '')
   if (all.length > 0) return all
-  throw new UsageError('The agent would register nowhere. Use --nameserver, or set CZMQ_REMOTE_NAMESERVER')
+  throw new UsageError('The agent needs a nameserver. Use --nameserver, or set CZMQ_REMOTE_NAMESERVER')
 }
 
 /** Builds the `facts` function, which runs one command for each `--fact`. */

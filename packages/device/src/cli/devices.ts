@@ -33,7 +33,7 @@ export interface DeviceFlags {
 export async function loadInventory(flags: DeviceFlags): Promise<Inventory> {
   const { inventory: file, host, filter = [], driverFile = [] } = flags
   if ((file === undefined) === (host === undefined))
-    throw new UsageError('Name the devices, either by --host or by --inventory')
+    throw new UsageError('Select the devices with either --host or --inventory')
   for (const each of driverFile) await loadDrivers(each)
   const vault =
     flags.vaultPasswordFile === undefined ? {} : { vaultPassword: secret.file(flags.vaultPasswordFile) }

@@ -82,7 +82,6 @@ export function parseExistingFile(path: string): string {
 
 /** Checks that an environment variable is set, and returns its name. The value is read when it is needed. */
 export function parseVariableName(name: string): string {
-  if (process.env[name] === undefined)
-    throw new InvalidArgumentError('There is no environment variable of this name.')
+  if (process.env[name] === undefined) throw new InvalidArgumentError('This environment variable is not set.')
   return name
 }

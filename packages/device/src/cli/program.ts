@@ -25,14 +25,14 @@ Examples:
   czmq-device backup configs --inventory hosts.csv --user ada --ask-password --git
   czmq-device agent --inventory hosts.csv --nameserver 'tcp://n0:2012#<key>' --address 'tcp://n1:*' --certificate n1 --clients keys
 
-A time is a number of ms, or has a unit: 2000, 2s, 5m, 1h.
-Put a command with options of its own in quotes. Results go to stdout, failures to stderr.
-Exit codes: 0, 1 if a device failed, 2 for wrong usage, 130 after Ctrl-C (0 for agent).`
+A time is in ms, unless it has a unit: 2000, 2s, 5m, 1h.
+Quote a command that has its own options. Results go to stdout, failures to stderr.
+Exit codes: 0 for success, 1 if a device failed, 2 for wrong usage, 130 after Ctrl-C (0 for agent).`
 
 /** Builds the command-line parser. Each command's implementation is loaded on demand. */
 export function createProgram(): Command {
   const all = new Command('czmq-device')
-    .description('Commands on hosts and network devices over ssh and telnet')
+    .description('Run commands on hosts and network devices over ssh and telnet')
     .version(readVersion(), '-V, --version', 'print the version')
     .showHelpAfterError('(--help lists all options)')
     // Hide the value of an unknown option, because it may be a password
@@ -51,7 +51,7 @@ export function createProgram(): Command {
   ]
   for (const each of commands) all.addCommand(each.copyInheritedSettings(all))
   for (const each of all.commands.filter(({ registeredArguments: [first] }) => first?.name() === 'command'))
-    each.showHelpAfterError('(put a command with options of its own in quotes; --help lists all options)')
+    each.showHelpAfterError('(quote a command that has its own options; --help lists all options)')
   for (const each of [all, ...all.commands]) each.exitOverride().helpOption('-h, --help', 'print this help')
   return all
 }
@@ -73,7 +73,7 @@ function runCommand(): Command {
 
 function pollCommand(): Command {
   return addOutputOptions(addDeviceOptions(new Command('poll')))
-    .description('Run a command again and again, in sessions that stay open, until Ctrl-C.')
+    .description('Run a command periodically until Ctrl-C, keeping the sessions open.')
     .argument('<command...>', 'the command; its words are joined by spaces')
     .requiredOption(
       '-e, --every <time>',
@@ -88,7 +88,9 @@ function pollCommand(): Command {
 
 function configureCommand(): Command {
   return addChangeOptions(new Command('configure'))
-    .description('Send the lines of a template in configuration mode, with values of the inventory in it.')
+    .description(
+      'Fill in a template with values from the inventory, and send its lines in configuration mode.',
+    )
     .argument('<file>')
     .addOption(
       new Option(
@@ -126,12 +128,12 @@ function confirmCommand(): Command {
 function backupCommand(): Command {
   return addBatchOptions(addDeviceOptions(new Command('backup')))
     .description('Save the configuration of each device in a file, and print what has changed.')
-    .argument('<folder>', 'where the files are; it is created if necessary')
+    .argument('<folder>', 'the folder for the files; created if necessary')
     .addOption(
-      new Option('--secrets <what>', 'passwords, keys and communities; keep by default').choices([
-        'keep',
-        'hide',
-      ]),
+      new Option(
+        '--secrets <what>',
+        'what to do with passwords, keys and communities; keep by default',
+      ).choices(['keep', 'hide']),
     )
     .option('--git', 'commit the changes; the folder becomes a repository if necessary')
     .option('-e, --every <time>', 'repeat at this interval until Ctrl-C: 30m, 1h', parseDuration)
@@ -143,7 +145,7 @@ function backupCommand(): Command {
 
 function recordCommand(): Command {
   return addAnswerOption(addDeviceOptions(new Command('record')))
-    .description('Run the commands that are typed, or read from stdin, and add a transcript to a file.')
+    .description('Run the commands from stdin, and append a transcript to a file.')
     .argument('<file>', 'the transcript; --host replay:///PATH plays it')
     .action(async (file: string, flags: DeviceFlags & AnswerFlags) => {
       const { record } = await import('./record.ts')
@@ -154,10 +156,10 @@ function recordCommand(): Command {
 function checkCommand(): Command {
   return new Command('check')
     .description(
-      'Check inventories, and drivers: what programs (.ts, .mjs, .js) export, or an object in .json.',
+      'Check inventories and drivers. Drivers are exported by a module (.ts, .mjs, .js) or stored in a .json file.',
     )
     .argument('<file...>')
-    .option('--vault-password-file <file>', 'a file with the password of ansible-vault', parseExistingFile)
+    .option('--vault-password-file <file>', 'a file with the Ansible Vault password', parseExistingFile)
     .action(async (files: string[], flags: DeviceFlags) => {
       const { check } = await import('./check.ts')
       await check(files, flags)
@@ -167,7 +169,7 @@ function checkCommand(): Command {
 function agentCommand(): Command {
   return addDeviceOptions(new Command('agent'))
     .description(
-      'Drive devices for programs elsewhere, until Ctrl-C. Agents with the same devices share them. Needs the packages czmq and @czmq/remote.',
+      'Drive devices for remote programs until Ctrl-C. Agents with the same devices share them. Needs the packages czmq and @czmq/remote.',
     )
     .option(
       '-n, --nameserver <address>',
@@ -187,7 +189,7 @@ function agentCommand(): Command {
     .option('-c, --certificate <file>', 'the certificate of this agent')
     .option(
       '--allow-exposed',
-      'accept a secret key that all users can read, as on a mount of Docker or Kubernetes',
+      'accept a secret key that all users can read, as in a Docker or Kubernetes mount',
     )
     .option('--clients <folder>', 'a folder with the public certificates of programs that may use devices')
     .option('--insecure', 'allow everyone who can connect to use devices')
@@ -203,7 +205,7 @@ function agentCommand(): Command {
       'publish the output of this command to programs (can be repeated)',
       collectPairs,
     )
-    .option('--every <time>', 'how often; 5m by default', parseDuration)
+    .option('--every <time>', 'how often to read the facts; 5m by default', parseDuration)
     .action(async (flags: AgentFlags) => {
       const { agent } = await import('./agent.ts').catch(explainMissing)
       await agent(flags)

@@ -16,7 +16,10 @@ export function transferCommands(): Command[] {
     addTransferOptions(new Command('download'))
       .description('Copy a file from all devices, and verify it.')
       .argument('<remote>', 'the file on the devices')
-      .argument('<local>', 'a file or a folder; with several devices, a folder that gets one for each device')
+      .argument(
+        '<local>',
+        'a file or a folder; with several devices, a folder that gets a subfolder for each',
+      )
       .action(async (remote: string, local: string, flags: TransferFlags) => {
         const { download } = await import('./transfer.ts')
         await download(remote, local, flags)
@@ -27,7 +30,9 @@ export function transferCommands(): Command[] {
 function addTransferOptions(command: Command): Command {
   return addBatchOptions(addDeviceOptions(command))
     .addOption(
-      new Option('--protocol <name>', 'only this one; by default SFTP, or else SCP').choices(['sftp', 'scp']),
+      new Option('--protocol <name>', 'use only this protocol; by default SFTP, falling back to SCP').choices(
+        ['sftp', 'scp'],
+      ),
     )
     .option('--no-checksum', 'verify only the size')
 }

@@ -95,7 +95,7 @@ export function diff(
 ): string[] {
   if (isKnown === false)
     throw new InvalidDriver(
-      'The driver has no grammar for diff, so the lines could be wrong. Those of cisco-ios, cisco-nxos, arista-eos, junos and frr have one',
+      'The driver has no grammar for diff, so the lines could be wrong. The drivers cisco-ios, cisco-nxos, arista-eos, junos and frr have one',
     )
   return grammar === 'set'
     ? diffSetLines(running, wanted)

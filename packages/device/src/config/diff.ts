@@ -39,7 +39,7 @@ function checkChangedLines(removed: Statements, added: Statements, { misplaced }
   if (stray)
     throw invalidLineError(
       stray.source,
-      'cannot stand outside a block. Write the configuration as the device shows it, with its indentation',
+      'is only valid inside a block. Write the configuration as the device shows it, with its indentation',
     )
   const numberOf = ({ line }: Statement) => INTERFACE_LINE.exec(line)?.[3] ?? null
   const nameOf = ({ line }: Statement) => INTERFACE_LINE.exec(line)?.[2]?.toLowerCase() ?? ''

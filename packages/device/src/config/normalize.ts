@@ -24,7 +24,7 @@ export function normalize(root: readonly Statement[], grammar: Grammar): Stateme
       if (count > MAX_EXPANDED_LINES)
         throw invalidLineError(
           each.source,
-          `makes the ranges stand for more than ${MAX_EXPANDED_LINES} lines`,
+          `makes the ranges expand to more than ${MAX_EXPANDED_LINES} lines`,
         )
       return members
     })

@@ -45,7 +45,7 @@ function expandBrackets(path: readonly string[], source: SourceLine): (readonly 
     end !== path.length - 1 ||
     end === start + 1
   )
-    throw invalidLineError(source, `has brackets that are not one list of values at its end. ${ADVICE}`)
+    throw invalidLineError(source, `has brackets other than a single trailing list of values. ${ADVICE}`)
   return path.slice(start + 1, end).map((value) => [...path.slice(0, start), value])
 }
 

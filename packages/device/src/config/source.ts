@@ -31,7 +31,7 @@ export function splitSourceLines(text: string, side: Side): SourceLine[] {
       if (side === 'desired' && line.includes(HIDDEN_SECRET))
         throw invalidLineError(
           source,
-          `has ${HIDDEN_SECRET} in place of a secret. Use a backup that has kept its secrets`,
+          `has ${HIDDEN_SECRET} in place of a secret. Use a backup that includes the secrets`,
         )
       return source
     })

@@ -43,7 +43,7 @@ export function parseStatements(
     const parent = open.at(-1)?.statement
     if (open.length === 1 && HEADER_LINE.test(parent?.line ?? ''))
       throw invalidLineError(source, `is indented below line ${parent?.source.number}, which starts no block`)
-    if (open.length >= MAX_DEPTH) throw invalidLineError(source, `is in more than ${MAX_DEPTH} blocks`)
+    if (open.length >= MAX_DEPTH) throw invalidLineError(source, `is nested in more than ${MAX_DEPTH} blocks`)
     if (parent) parent.isBlock = true
     const siblings = parent?.children ?? root
     if (!isIgnored(statement, parent, grammar)) siblings.push(statement)

@@ -90,7 +90,7 @@ function findDefect(text: string, data: Backup): string | null {
   const message = MESSAGE_ONLY.test(text) ? text : lines.find((line) => hasLine([line], omissions))
   if (message !== undefined) return `says ${JSON.stringify(hideSecrets(message, data).trim().slice(0, 200))}`
   if (end === undefined || (begin !== undefined && !hasLine(lines, [begin]))) return null
-  return hasLine([lines.at(-1)?.trimEnd() ?? ''], [end]) ? null : 'does not have its last line'
+  return hasLine([lines.at(-1)?.trimEnd() ?? ''], [end]) ? null : 'lacks its last line'
 }
 
 /** Describes the evidence that the device has withheld secrets, or returns null. */

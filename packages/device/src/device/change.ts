@@ -152,7 +152,7 @@ export class Change {
     const { name: device } = this.#connection
     const { unconfirmed, confirmsInMode } = this.#configuration
     const which = confirmsInMode ? ' of this session' : unconfirmed === undefined ? '' : ' of this package'
-    const reason = loss ?? `No trial commit${which} waits at ${device}. It may have been rolled back`
+    const reason = loss ?? `No trial commit${which} is pending on ${device}. It may have been rolled back`
     return new NothingToConfirm(`${reason}. Nothing was confirmed`, { device })
   }
 
@@ -243,7 +243,7 @@ export class Change {
     }
     connection.warn(
       'CZMQ_DEVICE_UNCONFIRMED',
-      'An earlier trial commit still waits, and its rollback would undo these lines, too. Call confirm()',
+      'An earlier trial commit is still pending, and its rollback would undo these lines, too. Call confirm()',
     )
   }
 

@@ -18,7 +18,7 @@ export async function requireConfiguration(
   const { configuration } = await connection.resolveProfile(signal)
   if (configuration !== null) return configuration
   throw new InvalidDriver(
-    `The driver of ${connection.name} does not say how the device is configured. Name another one in the URL, such as /frr, or add the field configuration`,
+    `The driver of ${connection.name} has no configuration commands. Name another driver in the URL, such as /frr, or add the field configuration`,
   )
 }
 

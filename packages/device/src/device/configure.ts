@@ -48,7 +48,7 @@ function checkLines(
     )
   if (confirm !== undefined && lines.some((line) => COMMIT_LINE.test(line)))
     throw new InvalidTemplate(
-      'A commit among the lines would be permanent in spite of confirm. Remove it. Nothing was sent',
+      'A commit among the lines would be permanent despite confirm. Remove it. Nothing was sent',
     )
 }
 

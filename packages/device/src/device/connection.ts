@@ -129,7 +129,7 @@ export class Connection {
   }
 
   #stateLostError(what: string): ConnectionLost {
-    const message = `The session with ${this.name} has ended, and with it ${what}. The command was not sent; the next one runs in a new session`
+    const message = `The session with ${this.name} has ended, which lost ${what}. The command was not sent; the next one runs in a new session`
     return new ConnectionLost(message, this.endpoint.describeState(null, false))
   }
 

@@ -6,7 +6,7 @@ import { CommandFailed, Reply } from './reply.ts'
 import { judgeReply } from './verdict.ts'
 
 const INCOMPLETE_MESSAGE = 'The command is not complete: a quote, a bracket or a block in it is not closed'
-const DROPPED_CHARACTERS_MESSAGE = 'The echo of the line lacks its characters outside ASCII'
+const DROPPED_CHARACTERS_MESSAGE = 'The non-ASCII characters of the line are missing from its echo'
 /** Matches a line that gives the reason for a refusal. */
 const REASON_LINE = /^ *%|error|fail|invalid|MINOR|MAJOR/i
 

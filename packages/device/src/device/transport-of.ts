@@ -102,7 +102,7 @@ function createJumpHost(stop: RouteHost, options: ConnectOptions, context: Trans
   const { hop, transport } = stop.to
   if (transport === 'ssh2')
     throw new InvalidUrl(
-      `The transport of ${hop} is ssh2, which forwards no connections. Leave it out there.`,
+      `The transport of ${hop} is ssh2, which cannot forward connections. Remove the transport option from that host.`,
     )
   const reached = () => context.reached(hop)
   return new JumpHost({ ...toSshTarget(stop, context), ...options }, secretsOf(stop.to), reached)

@@ -65,7 +65,7 @@ export class TrialTracker {
     if (!isLate && !this.#isLost) return null
     this.set(null)
     return isLate
-      ? 'The time for the trial commit is over, so the device has rolled it back, unless another session has confirmed it'
+      ? 'The trial commit has expired, so the device has rolled it back, unless another session has confirmed it'
       : ROLLED_BACK_MESSAGE
   }
 }

@@ -30,7 +30,7 @@ export async function readDeviceChecksum(
     failures.push(`${JSON.stringify(reply.command)} printed ${JSON.stringify(reply.text.trim().slice(-200))}`)
   }
   throw new TransferFailed(
-    `The device told no checksum, so the copy is not verified: ${failures[0]}. To do without it, set checksum to false`,
+    `The device printed no checksum, so the copy is not verified: ${failures[0]}. To skip this check, set checksum to false`,
   )
 }
 

@@ -74,7 +74,7 @@ export function* validateConfiguration(configuration: Configuration): Iterable<F
   if (confirm !== undefined && !/%[mst]/.test(confirm))
     yield ['configuration.confirm', 'has no %m for the minutes']
   if (commit === undefined && (confirm ?? discard) !== undefined)
-    yield ['configuration.commit', 'is missing, without which there is nothing to confirm or to discard']
+    yield ['configuration.commit', 'is missing, but confirm and discard require it']
   for (const field of ['refusals', 'likelyRefusals'] as const)
     for (const [index, each] of (configuration[field] ?? []).entries())
       yield* validatePattern(`configuration.${field}[${index}]`, each)

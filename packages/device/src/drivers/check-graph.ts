@@ -51,7 +51,7 @@ function* findDuplicatePrompts(modes: Readonly<Record<string, Mode>>): Iterable<
   for (const [name, { prompt, above }] of Object.entries(modes)) {
     const key = `${above}\n${String(prompt).trim()}`
     const other = known.get(key)
-    if (other !== undefined) yield [`modes.${name}.prompt`, `is the same as that of the mode ${other}`]
+    if (other !== undefined) yield [`modes.${name}.prompt`, `is the same as the prompt of the mode ${other}`]
     known.set(key, name)
   }
 }
@@ -113,7 +113,7 @@ function* findShadowedRules(rules: readonly (readonly [string, Rule])[]): Iterab
         ? `, so its secret "${rule.send.secret}" is never sent`
         : ''
     if (before !== undefined)
-      yield [`rules.${name}`, `is never used${what}: the rule ${before[0]} matches the same`]
+      yield [`rules.${name}`, `is never used${what}: the rule ${before[0]} matches the same text`]
   }
 }
 

@@ -173,5 +173,5 @@ function suggestDrivers(name: string): string {
   const names = new Set([...drivers.values()].map((each) => each.name))
   const similar = findClosest(normalizeDriverName(name), [...drivers.keys(), ...families.keys()])
   const advice = similar === undefined ? 'Most devices work with "common".' : `Did you mean "${similar}"?`
-  return `which does not exist. ${advice} There are: ${[...names].join(', ')}`
+  return `which does not exist. ${advice} Available drivers: ${[...names].join(', ')}`
 }

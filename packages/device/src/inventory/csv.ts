@@ -61,7 +61,7 @@ function parseTable(source: Source): { lines: Line[]; header: Line } {
     throw inventoryError(
       source,
       first,
-      'no line has the names of the columns. One of them must be name, host or url',
+      'no header line was found. One of its columns must be name, host or url',
     )
   const lines: Line[] = []
   for (const each of parseCsvLines(text, best.separator, first)) {
@@ -116,7 +116,7 @@ export function* parseCsvLines(
       yield {
         cells,
         line: start,
-        open: 'a double quote inside of a quoted value must be doubled, or its end is missing',
+        open: 'a quoted value is not closed, or has a double quote that is not doubled',
       }
       return
     }

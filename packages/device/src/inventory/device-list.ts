@@ -11,7 +11,7 @@ export function readDeviceList(yaml: Yaml, content: unknown, warn: Warn): Row[] 
   if (Array.isArray(content))
     return content.map((each, index) => itemToRow(yaml, each, yaml.lineOf(content, index)))
   if (!isRecord(content))
-    throw inventoryError(yaml, 1, 'the file has neither a list of devices nor an object')
+    throw inventoryError(yaml, 1, 'the file contains neither a list of devices nor an object')
   const entries = Object.entries(content).filter(([name]) => name !== '__meta__')
   const [first] = entries
   if (first && entries.length === 1 && hasDevices(...first)) return readDeviceList(yaml, first[1], warn)

@@ -173,5 +173,5 @@ function splitDefaults(defaults: InventoryDefaults): { options: DeviceOptions; p
 
 function checkLimit(limit: unknown): void {
   if (Number.isInteger(limit) && Number(limit) > 0) return
-  throw new RangeError(`limit is ${String(limit)}, not a whole number from 1`)
+  throw new RangeError(`limit is ${String(limit)}, not a positive whole number`)
 }

@@ -79,14 +79,14 @@ export async function applyInheritance(rows: readonly Row[], files: NornirFiles)
 async function readObject(file: string | undefined): Promise<Values | null> {
   if (file === undefined) return null
   const content = (await parseYaml({ file, text: readInventoryFile(file) })).content() ?? {}
-  if (!isRecord(content)) throw inventoryError({ file }, 1, 'the file does not have an object')
+  if (!isRecord(content)) throw inventoryError({ file }, 1, 'the file does not contain an object')
   return content
 }
 
 function collectAncestors({ groups: own }: Values, groups: Values, found: Set<string>): Set<string> {
   for (const name of [own ?? []].flat().map(String)) {
     if (!Object.hasOwn(groups, name))
-      throw new Error(`the group ${JSON.stringify(name)} is not in the file of groups`)
+      throw new Error(`the group ${JSON.stringify(name)} is not in the groups file`)
     if (!found.has(name)) collectAncestors(asRecord(groups[name]), groups, found.add(name))
   }
   return found

@@ -113,7 +113,7 @@ async function runOnDevice<T>(
   const { name } = entry
   try {
     if (signal.aborted)
-      throw new Cancelled('The signal was aborted before the device had its turn', { device: name })
+      throw new Cancelled('The signal was aborted before work on the device started', { device: name })
     const device = deviceOf(entry)
     const wasOpen = device.mode !== null
     try {

@@ -10,7 +10,7 @@ import { checkSize } from './yaml-size.ts'
  */
 const MESSAGE_BY_CODE: Readonly<Record<string, string>> = {
   TAB_AS_INDENT: 'the line is indented by a tab. Use spaces',
-  BAD_INDENT: 'the line is not indented like those that it belongs to, or a bracket is not closed',
+  BAD_INDENT: 'the indentation of the line is inconsistent, or a bracket is not closed',
   BAD_SCALAR_START: 'a value that begins with @, ` or % must be in quotes',
   BLOCK_AS_IMPLICIT_KEY: 'a value with a colon and a space in it must be in quotes',
   MISSING_CHAR: 'a quote, bracket, comma or colon is missing',
@@ -85,7 +85,7 @@ function plain(text: string, standard: unknown, key: string): unknown {
 
 function describeParseError(code: string, line: string): string {
   if (line.includes('\u00a0'))
-    return 'the line has a no-break space, perhaps from a web page. Replace it by a usual one'
+    return 'the line has a no-break space, perhaps from a web page. Replace it with a normal space'
   return MESSAGE_BY_CODE[/^ *\t/.test(line) ? 'TAB_AS_INDENT' : code] ?? 'the line is not valid YAML'
 }
 
@@ -140,12 +140,15 @@ class Converter {
   #resolveAlias(alias: Alias, key: string): unknown {
     const found = this.#anchors.get(alias.source)
     if (found === undefined)
-      throw this.#errorAt(alias, 'a value that begins with * must be in quotes, unless it repeats one with &')
+      throw this.#errorAt(
+        alias,
+        'a value that begins with * must be in quotes, unless it refers to an anchor (&name)',
+      )
     this.#size += found.size
     if (this.#size > MAX_VALUES)
       throw this.#errorAt(
         alias,
-        `its aliases (*name) repeat too much. At most ${MAX_VALUES} values are allowed`,
+        `its aliases (*name) expand to too many values. At most ${MAX_VALUES} values are allowed`,
       )
     return this.#context.library.isScalar(found.node) ? this.#convertScalar(found.node, key) : found.value
   }

@@ -36,7 +36,7 @@ export async function checkLines(
   if (conversation.longLines.delivery === 'prompt' || lines.length === 1) return
   const lastLong = lines.findLastIndex((line) => Buffer.byteLength(line) > SHORT_LINE_BYTES)
   if (command.includes('\r') || !lines.slice(0, lastLong + 1).every(isWholeCommand))
-    throw new LineTooLong(bytes, 'and this shell takes such a line only as a command of its own')
+    throw new LineTooLong(bytes, 'and this shell accepts such a line only as a separate command')
 }
 
 /** @throws LineTooLong for an answer that a shell's terminal may truncate */

@@ -159,8 +159,8 @@ export class Modes {
       return `The mode ${mode} cannot be entered, because the driver has no modes. Set the driver for this kind of device`
     if (!this.#modes.has(to)) return `There is no mode ${mode}. The driver has: ${this.names.join(', ')}`
     if (from === 'other')
-      return `The mode ${mode} cannot be entered, because the driver does not know the present prompt`
-    return `The driver has no way from the mode ${from} to ${to}`
+      return `The mode ${mode} cannot be entered, because the driver does not recognise the current prompt`
+    return `The driver has no path from the mode ${from} to ${to}`
   }
 
   #transitionsFrom(mode: string): readonly Transition[] {

@@ -58,7 +58,7 @@ export class Recorder {
   #open(): number {
     if (this.#fd !== null) return this.#fd
     if (openFiles.has(this.#file))
-      throw new Error('another session is recorded there now. Give each device a file of its own')
+      throw new Error('another session is being recorded to it. Give each device its own file')
     this.#fd = openSync(this.#file, 'a', 0o600)
     openFiles.add(this.#file)
     const stats = fstatSync(this.#fd)
@@ -73,7 +73,7 @@ export class Recorder {
     } catch (cause) {
       const reason = cause instanceof Error ? cause.message : String(cause)
       throw new TranscriptFailed(
-        `The transcript ${this.#file} cannot be written, and nothing runs without it: ${reason}`,
+        `The transcript ${this.#file} cannot be written, so no commands will run: ${reason}`,
         { cause },
       )
     }

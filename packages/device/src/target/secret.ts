@@ -76,7 +76,7 @@ export async function readSecret(wanted: Secret, what: string): Promise<string> 
     )
   const text = await read(source, what)
   // Text after a line break would be typed as a command
-  if (/[\r\n]/.test(text)) throw new SecretMissing(`The ${what} has a line break inside.`)
+  if (/[\r\n]/.test(text)) throw new SecretMissing(`The ${what} contains a line break.`)
   return text
 }
 

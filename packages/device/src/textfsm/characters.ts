@@ -146,7 +146,7 @@ function escapeCharacter(character: string): string {
 }
 
 function fromCode(code: number): string {
-  if (code > 0x10ffff) throw new InvalidPattern('an escape is not a character of Unicode')
+  if (code > 0x10ffff) throw new InvalidPattern('an escape is not a valid Unicode character')
   return String.fromCodePoint(code)
 }
 

@@ -101,7 +101,7 @@ class TemplateReader {
       return this.#fail(`expected "Value [options] NAME (pattern)"${way}, not "${line}"`)
     }
     if (this.#values.some((value) => value.name === name)) this.#fail(`the value ${name} is defined twice`)
-    if (!/^[a-z_]\w*$/i.test(name)) this.#fail(`${name} is not a name for a value: use letters, digits and _`)
+    if (!/^[a-z_]\w*$/i.test(name)) this.#fail(`${name} is not a valid value name: use letters, digits and _`)
     if (!pattern.endsWith(')')) this.#fail(`the pattern of ${name} must end with )`)
     const compiled = this.#compile(pattern)
     const read = this.#parseOptions(options)
@@ -129,7 +129,7 @@ class TemplateReader {
       if (name === '') continue
       if (/^\s*\^/.test(name))
         this.#fail('this rule belongs to no state: remove the empty line before it, or name a state')
-      if (!/^\w+$/u.test(name) || RESERVED.includes(name)) this.#fail(`"${name}" is not a name for a state`)
+      if (!/^\w+$/u.test(name) || RESERVED.includes(name)) this.#fail(`"${name}" is not a valid state name`)
       if (this.#states.has(name)) this.#fail(`the state ${name} is defined twice`)
       this.#states.set(name, this.#readRules(name))
     }
@@ -168,7 +168,7 @@ class TemplateReader {
       if (dollar) return '$'
       const name = plain ?? braced
       if (!name)
-        return this.#fail('a $ alone means nothing: write $$ for the end of the line, and $NAME for a value')
+        return this.#fail('a single $ is invalid: write $$ for the end of the line, and $NAME for a value')
       const index = this.#values.findIndex((value) => value.name === name)
       return (
         this.#values[index]?.pattern.replace('(', `(?P<${name}>`) ?? this.#fail(`there is no value ${name}`)

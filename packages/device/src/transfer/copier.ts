@@ -62,7 +62,7 @@ async function copyByScp(job: Job, options: CopyOptions, noSftp: DeviceError | n
       : scpDownload(wire, remote, job.sink, report))
   } catch (error) {
     if (noSftp !== null && error instanceof DeviceError && !wire.hasReceived && !(error instanceof Cancelled))
-      error.message = `The device starts neither SFTP nor SCP: enable one of them there. ${error.message}`
+      error.message = `The device starts neither SFTP nor SCP. Enable one of them on the device. ${error.message}`
     throw error
   } finally {
     await wire.close()

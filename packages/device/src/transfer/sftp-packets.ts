@@ -47,7 +47,7 @@ function uint32(value: number): Buffer {
 
 /** Creates the error for a reply that violates the SFTP protocol. */
 export function malformedReplyError(): TransferFailed {
-  return new TransferFailed('The device has sent something that is not a valid reply of SFTP')
+  return new TransferFailed('The device sent an invalid SFTP reply')
 }
 
 /** Reads the fields of a packet in order. */

@@ -143,7 +143,7 @@ class Connection {
       const reason = findRefusalReason(log, this.#ssh?.log ?? '')
       if (/prohibited/.test(reason))
         return new ConnectionRefused(
-          `${this.#hop} does not forward connections: ${reason}. To connect from its shell instead, set onward to 'shell' there: it can then read the passwords of the hosts behind it.`,
+          `${this.#hop} does not forward connections: ${reason}. To connect from its shell instead, set onward to 'shell' for that host. It can then read the passwords of the later hosts.`,
           { ...failure, hop: this.#hop },
         )
       const about = { ...failure, hop: `${hop} behind ${this.#hop}` }

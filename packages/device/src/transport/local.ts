@@ -95,7 +95,7 @@ async function checkScript(about: Circumstances): Promise<void> {
   const version = await promisify(execFile)('script', ['--version']).catch(() => null)
   if (version?.stdout.includes('util-linux')) return
   throw new DeviceError(
-    'local:// needs the program script of util-linux (in Debian the package bsdutils), which is not in PATH. On macOS and BSD, use ssh://localhost instead.',
+    'local:// needs the program script from util-linux (the Debian package bsdutils), which is not in PATH. On macOS and BSD, use ssh://localhost instead.',
     about,
   )
 }

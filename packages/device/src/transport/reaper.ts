@@ -79,7 +79,7 @@ async function createPrivateFolder(): Promise<{ folder: string; askpass: string 
       problem = error
     }
   throw new Error(
-    `No program can run in ${places.join(' or ')}. Set TMPDIR to a folder where that is allowed.`,
+    `Programs cannot be executed in ${places.join(' or ')}. Set TMPDIR to a folder where that is allowed.`,
     {
       cause: problem,
     },

@@ -157,7 +157,7 @@ export class Replay implements Transport {
     const typed = JSON.stringify(keyring.hide(text).replace(/\r$/, ''))
     const others = known.length === 0 ? 'nothing' : [...new Set(known)].join(', ')
     return new TranscriptFailed(
-      `${typed} was typed at ${JSON.stringify(line)}, and ${file} has no reply to it. There it has replies to ${others}.`,
+      `${typed} was typed at ${JSON.stringify(line)}, and ${file} has no reply to it. At that prompt, it has replies to ${others}.`,
       about,
     )
   }

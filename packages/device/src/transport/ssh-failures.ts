@@ -141,7 +141,7 @@ function negotiationError(line: string, about: Circumstances, { legacy }: { lega
     )
   const isDsa = /Their offer: ssh-dss$/.test(line)
   const dsa =
-    "OpenSSH 10 and later have no DSA: with them, set transport to 'ssh2', or give the device an RSA key."
+    "OpenSSH 10 and later do not support DSA. With these versions, set transport to 'ssh2', or give the device an RSA key."
   const advice = negotiationAdvice(
     legacy,
     isDsa ? dsa : "Try transport 'ssh2', or enable newer algorithms on the device.",

@@ -40,6 +40,6 @@ export function legacyOptions(configured: SshValues): Promise<string[]> {
 /** Returns the advice for a client and server that have no algorithm in common. */
 export function negotiationAdvice(isLegacy: boolean, otherwise: string): string {
   return isLegacy
-    ? `Even the algorithms of legacy do not suffice. ${otherwise}`
+    ? `Even the legacy algorithms are not enough. ${otherwise}`
     : 'Set legacy to true for old devices.'
 }

@@ -40,7 +40,7 @@ function quoteUser(user: string, isShell: boolean): string {
   if (isShell || user.includes('\\')) return `'${user}'`
   if (user.includes('?'))
     throw new InvalidUrl(
-      'A user with a "?" cannot be typed at a device, which takes it for a request for help',
+      'A user with a "?" cannot be typed at a device, which treats it as a request for help',
     )
   return user.includes(' ') ? `"${user}"` : user
 }

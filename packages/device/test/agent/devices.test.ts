@@ -152,7 +152,7 @@ describe('devices that an agent drives', () => {
     equal(sw7.mode, 'privileged')
     await sw7.close()
     equal(sw7.mode, null)
-    throws(() => sw7.rules, /rules of sw7 can only be used in the program of its agent/)
+    throws(() => sw7.rules, /rules of sw7 can only be used in the agent's own program/)
   })
 
   it('publish facts that every client can read', async () => {

@@ -37,7 +37,7 @@ describe('czmq-device agent', () => {
 
   it('refuses to listen on TCP without access control', async () => {
     const { err, code } = await czmqDevice([...args, '--address', 'tcp://127.0.0.1:*'])
-    match(err, /^czmq-device: At tcp:\/\/127\.0\.0\.1:\* anybody could connect and use the devices\./)
+    match(err, /^czmq-device: Anybody could connect to tcp:\/\/127\.0\.0\.1:\* and use the devices\./)
     equal(code, 2)
   })
 })

@@ -146,6 +146,6 @@ describe('czmq-device', () => {
   it('refuses to start an agent without a nameserver', async () => {
     const args = ['agent', '-i', hosts('ios'), '--address', `ipc://${path}/agent`]
     const { code, err } = await czmqDevice(args, { env: { CZMQ_REMOTE_NAMESERVER: '' } })
-    deepEqual([code, /register nowhere.*CZMQ_REMOTE_NAMESERVER/.test(err)], [2, true])
+    deepEqual([code, /needs a nameserver.*CZMQ_REMOTE_NAMESERVER/.test(err)], [2, true])
   })
 })

@@ -148,11 +148,11 @@ describeNeeding(SSH_LOGIN, 'czmq-device run', () => {
     // A server of this test, in case that a mistake is not noticed
     const own = `telnet://127.0.0.1:${box.port}`
     const wrong: readonly [args: string[], message: RegExp][] = [
-      [[], /--host or by --inventory/],
+      [[], /either --host or --inventory/],
       [['-i', hosts, '-f', 'site=paris'], /No device has site=paris/],
       [['-H', `${own}/linus`], /Did you mean "linux"\?/],
-      [['-H', own, '--password-env', 'NOT_SET'], /no environment variable of this name/],
-      [['-a', '-H', own], /in quotes/],
+      [['-H', own, '--password-env', 'NOT_SET'], /environment variable is not set/],
+      [['-a', '-H', own], /quote a command/],
     ]
     const endings = await Promise.all(wrong.map(([args]) => czmqDevice(['run', 'id', ...args])))
     for (const [index, { err, code }] of endings.entries()) {

@@ -198,7 +198,7 @@ describe('a transcript of a device', () => {
     one.record(file)
     await one('version')
     one.record(file)
-    throws(() => other.record(file), { name: 'TranscriptFailed', message: /a file of its own/ })
+    throws(() => other.record(file), { name: 'TranscriptFailed', message: /its own file/ })
     await one.close()
     other.record(file)
     await other('version')

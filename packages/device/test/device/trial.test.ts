@@ -105,7 +105,7 @@ describe('a trial commit that needs its session', () => {
       const confirmed = host.confirm().finally(() => {
         Date.now = now
       })
-      await rejects(confirmed, /time for the trial commit is over/)
+      await rejects(confirmed, /trial commit has expired/)
       equal(host.mode, 'exec')
     }))
 

@@ -72,7 +72,10 @@ describe('a YAML file of devices', () => {
     })
     equal(loginOf(sw499), 'ssh://ada@sw499:2 common 01')
     const levels = Array.from({ length: 9 }, (_, level) => `  - &a${level + 1} [${`*a${level},`.repeat(9)}]`)
-    await rejects(read({ 'a.yml': `r1:\n data:\n  - &a0 x\n${levels.join('\n')}` }), /repeat too much/)
+    await rejects(
+      read({ 'a.yml': `r1:\n data:\n  - &a0 x\n${levels.join('\n')}` }),
+      /expand to too many values/,
+    )
     await rejects(read({ 'a.yml': '['.repeat(201) + ']'.repeat(201) }), /nested more than 200 deep/)
   })
 

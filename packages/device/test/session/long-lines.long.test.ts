@@ -76,7 +76,7 @@ for (const shell of ['bash', 'dash', 'zsh', 'tcsh', 'fish', 'busybox sh'])
     if (shell !== 'fish' && shell !== 'tcsh')
       it('arrives whole in a here-document, or is rejected', async () => {
         const sent = host(`cat >${path}/file <<END\n${wordsOf(9000)}\nEND`)
-        if (shell === 'busybox sh') return rejects(sent, /only as a command of its own\. Nothing was sent/)
+        if (shell === 'busybox sh') return rejects(sent, /only as a separate command\. Nothing was sent/)
         await sent
         equal(readFileSync(join(path, 'file'), 'utf8'), `${wordsOf(9000)}\n`)
       })

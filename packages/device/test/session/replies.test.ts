@@ -18,11 +18,11 @@ describe('each command gets its own output, if its echo', () => {
       await stall('\nsomebody shouts: who shows interfaces in the end\ncore#')
       write(`${line}\n`)
     },
-    'is interrupted by a log message': (line, { write }) => write(`${line.slice(0, 6)}\n${LOG}\n${line.slice(6)}\n`),
+    'is interrupted by a log message': (line, { write }) =>
+      write(`${line.slice(0, 6)}\n${LOG}\n${line.slice(6)}\n`),
     'is interrupted by a log message without line breaks': (line, { write }) =>
       write(`${line.slice(0, 6)}${LOG}\n${line.slice(6)}\n`),
-    'restarts after a log message': (line, { write }) =>
-      write(`${line.slice(0, 6)}\n${LOG}\ncore#${line}\n`),
+    'restarts after a log message': (line, { write }) => write(`${line.slice(0, 6)}\n${LOG}\ncore#${line}\n`),
     'is wrapped': (line, { write }) => write(`${line.replace(/.{40}/g, '$&\n')}\n`),
     'is wrapped in the style of readline': (line, { write }) => write(`${line.replace(/.{40}/g, '$& \r')}\n`),
     'shows only its end': (line, { write }) =>

@@ -83,7 +83,7 @@ describe('A Python regular expression', () => {
     [String.raw`[\d-a]`, /a range/],
     ['a\\', /ends with a backslash/],
     ['a{2,1}', /numbers out of order/],
-    [String.raw`\U00110000`, /not a character/],
+    [String.raw`\U00110000`, /not a valid Unicode character/],
     [String.raw`(?i)(a)\1`, /references/],
   ]
   for (const [pattern, cause] of refused)

@@ -137,7 +137,7 @@ for (const transport of ['openssh', 'ssh2'] as const)
         'a',
       )
       equal(await echo({ ...place, legacy: true, sshConfig: file('config', 'MACs +hmac-md5-96') }), 'a')
-      await rejects(echo({ ...place, legacy: true }), { message: /Even the algorithms of legacy/ })
+      await rejects(echo({ ...place, legacy: true }), { message: /Even the legacy algorithms/ })
       const sshConfig = file('config', 'Ciphers aes256-cbc')
       await rejects(echo({ ...sshd.place, transport, sshConfig }), { name: 'NegotiationFailed' })
     })

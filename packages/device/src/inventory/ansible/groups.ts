@@ -45,7 +45,7 @@ export class Groups {
       this.#mentions += names.length * (1 + entries.length)
       if (this.#mentions > MAX_MENTIONS)
         throw new RangeError(
-          `the ranges repeat too much. At most ${MAX_MENTIONS} names and variables are allowed`,
+          `the ranges expand to too many entries. At most ${MAX_MENTIONS} names and variables are allowed`,
         )
       for (const name of names) {
         const host = this.hosts.get(name) ?? this.#create(name, port, at)

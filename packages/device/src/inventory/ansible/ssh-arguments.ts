@@ -98,7 +98,7 @@ function toJumpPlace(options: SshOptions, fixedPort: string | undefined): Place 
   const [user, port] = [options.get('user'), fixedPort ?? options.get('port')]
   const [identity, knownHosts] = [options.get('identityfile'), options.get('userknownhostsfile')]
   if (`${user}${host}`.includes('%'))
-    throw new InvalidInventory(`the jump host of the ProxyCommand has a % token. ${JUMP_HOST_ADVICE}`)
+    throw new InvalidInventory(`the jump host in the ProxyCommand has a % token. ${JUMP_HOST_ADVICE}`)
   const login = user === undefined ? '' : `${encodeURIComponent(user)}@`
   return {
     url: `ssh://${login}${isIPv6(host) ? `[${host}]` : host}${port === undefined ? '' : `:${port}`}`,
@@ -121,6 +121,6 @@ function pickSshConfig(options: SshOptions): Pick<Place, 'sshConfig'> {
  */
 export function splitSshArguments(text: string): string[] {
   const words = splitShellWords(text)
-  if (words === null) throw new InvalidInventory('a quote in the arguments of ssh is not closed')
+  if (words === null) throw new InvalidInventory('a quote in the ssh arguments is not closed')
   return words
 }

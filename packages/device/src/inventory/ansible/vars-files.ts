@@ -29,7 +29,7 @@ export async function readVarsFolder(
     const [first, second] = EXTENSIONS.map((ending) => name + ending).filter((each) => present.has(each))
     if (first === undefined) continue
     if (second !== undefined)
-      warn({ file: join(folder, second), line: 1 }, `the file is left out, because ${first} exists`)
+      warn({ file: join(folder, second), line: 1 }, `the file is ignored, because ${first} exists`)
     const vars = new Map<string, unknown>()
     try {
       for (const file of listFiles(join(folder, first), isVarsFile)) {

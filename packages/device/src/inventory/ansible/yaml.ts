@@ -19,9 +19,9 @@ export function isAnsible(yaml: Yaml): boolean {
 /** Returns a file's content as Ansible reads it, which is as YAML 1.1. */
 export function readAnsibleContent(yaml: Yaml, warn: Warn): Values {
   const twice = (key: string, line: number) =>
-    warn({ file: yaml.file, line }, `${JSON.stringify(key)} appears twice; the last one counts`)
+    warn({ file: yaml.file, line }, `${JSON.stringify(key)} appears twice; the last value is used`)
   const content = yaml.content({ plain, twice }) ?? {}
-  if (!isRecord(content)) throw inventoryError(yaml, 1, 'the file does not have an object')
+  if (!isRecord(content)) throw inventoryError(yaml, 1, 'the file does not contain an object')
   return content
 }
 

@@ -39,7 +39,7 @@ export class HostKeyCheck {
     const kinds = listKeyAlgorithms(algorithms.key)
     if (kinds.length === 0)
       throw new NegotiationFailed(
-        "transport 'ssh2' has none of the HostKeyAlgorithms of ssh's configuration",
+        "transport 'ssh2' supports none of the HostKeyAlgorithms in ssh's configuration",
         this.#about,
       )
     if (this.#fingerprint !== null) return kinds
@@ -77,7 +77,7 @@ export class HostKeyCheck {
       throw this.#refusalError(`The host key ${shown} of ${hop} is revoked in known_hosts`)
     if (verdict === 'certified')
       throw this.#refusalError(
-        `known_hosts has an authority for ${hop}, which transport 'ssh2' cannot check. Use 'openssh', or add the host's key.`,
+        `known_hosts has a certificate authority for ${hop}, which transport 'ssh2' cannot check. Use 'openssh', or add the host's key.`,
       )
     if (verdict === 'new') await this.#add(key)
   }

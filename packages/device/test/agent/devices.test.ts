@@ -1,18 +1,13 @@
 import { deepEqual, equal, match, ok, rejects, throws } from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
-import { setTimeout } from 'node:timers/promises'
 import { ConfigurationError, Context, Nameserver } from '@czmq/remote'
+import { until } from '../../../../test/helpers/until.ts'
 import { Agent, type AgentOptions, type Devices, devices } from '../../src/agent.ts'
 import { Reply } from '../../src/device/reply.ts'
 import { Cancelled, CommandFailed, type Device, Inventory, secret, Timeout } from '../../src/index.ts'
 import { type Box, startBox } from '../bed/box.ts'
 import { testFolder } from '../bed/folder.ts'
 import { warningsOf } from '../bed/warnings.ts'
-
-/** Waits for something that no event tells. */
-async function until(isSo: () => boolean): Promise<void> {
-  while (!isSo()) await setTimeout(5)
-}
 
 describe('devices that an agent drives', () => {
   const { path, remove } = testFolder()

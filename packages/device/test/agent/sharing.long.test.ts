@@ -3,8 +3,8 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { setTimeout } from 'node:timers/promises'
 import { Context, Nameserver } from '@czmq/remote'
+import { until } from '../../../../test/helpers/until.ts'
 import { chooseAgent } from '../../src/agent/choice.ts'
 import { type Devices, devices } from '../../src/agent.ts'
 import { ConnectionLost } from '../../src/index.ts'
@@ -83,7 +83,7 @@ describe('agents that share devices', () => {
     const traffic = boxes.map((_, index) => use(all, `box${index}`, ended.signal))
     const dying = boxes.findIndex((_, index) => pidOf(agentOf.get(`box${index}`)) === String(first?.pid))
     const asked = all.get(`box${dying}`)('wait')
-    while (!boxes[dying]?.typed.includes('wait')) await setTimeout(5)
+    await until(() => boxes[dying]?.typed.includes('wait') === true)
     first?.kill('SIGKILL')
     // Nobody knows whether the device has done it, so it is not sent again
     await rejects(asked, { name: 'ConnectionLost', device: `box${dying}`, delivered: 'unknown' })

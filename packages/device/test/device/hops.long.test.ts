@@ -5,6 +5,7 @@ import { inspect } from 'node:util'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { freePort } from '../../../../test/helpers/port.ts'
 import { skipWithout } from '../../../../test/helpers/skip.ts'
+import { until } from '../../../../test/helpers/until.ts'
 import {
   type Device,
   type DeviceOptions,
@@ -126,7 +127,7 @@ describeWith('sshd', HAS_SSHD, 'a device reached through jump hosts', () => {
     await host.open()
     const file = join(path, 'count')
     const command = host(`echo x >>'${file}'; cat`)
-    while (!existsSync(file)) await new Promise((resolve) => setTimeout(resolve, 10))
+    await until(() => existsSync(file))
     gate.drop()
     await rejects(command, {
       name: 'ConnectionLost',

@@ -1,7 +1,7 @@
 import { deepEqual, throws } from 'node:assert/strict'
-import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { mkdirSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { freshFolder } from '../../../../test/helpers/folder.ts'
 import { parseRows } from '../../src/textfsm/folder.ts'
 
 const INDEX = 'Template, Platform, Command\nports:vlans, acme_os, sh[[ow]] ports\nlost, acme_os, show lost\n'
@@ -12,14 +12,13 @@ const OUTPUT = 'p1 up\np2 down\np3 up\n20: p2\n10: p1\n'
 describe('parseRows', () => {
   const origin = { platforms: ['acme-os', 'acme_os'], command: 'sh ports' }
   const { NTC_TEMPLATES_DIR, NET_TEXTFSM } = process.env
-  let folder: string
+  const folder = freshFolder()
 
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'textfsm-'))
-    mkdirSync(join(folder, 'templates'))
+    mkdirSync(join(folder(), 'templates'))
     for (const [name, text] of Object.entries({ index: INDEX, ports: PORTS, vlans: VLANS }))
-      writeFileSync(join(folder, 'templates', name), text)
-    process.env.NTC_TEMPLATES_DIR = folder
+      writeFileSync(join(folder(), 'templates', name), text)
+    process.env.NTC_TEMPLATES_DIR = folder()
     delete process.env.NET_TEXTFSM
   })
   afterEach(() => {
@@ -27,7 +26,6 @@ describe('parseRows', () => {
       if (value === undefined) delete process.env[name]
       else process.env[name] = value
     }
-    rmSync(folder, { recursive: true })
   })
 
   it('joins the rows of several templates by their keys', () => {
@@ -40,7 +38,7 @@ describe('parseRows', () => {
 
   it('reads a template by name or path, even in UTF-16 with CRLF', () => {
     writeFileSync(
-      join(folder, 'templates/wide.textfsm'),
+      join(folder(), 'templates/wide.textfsm'),
       `\ufeff${VLANS.replaceAll('\n', '\r\n')}`,
       'utf16le',
     )
@@ -48,12 +46,12 @@ describe('parseRows', () => {
       { port: 'p2', vlan: '20' },
       { port: 'p1', vlan: '10' },
     ]
-    for (const template of ['vlans', 'wide', 'wide.textfsm', join(folder, 'templates/vlans')])
+    for (const template of ['vlans', 'wide', 'wide.textfsm', join(folder(), 'templates/vlans')])
       deepEqual(parseRows(OUTPUT, origin, template), expected)
   })
 
   it('reads a template again when it has changed', () => {
-    const file = join(folder, 'templates/vlans')
+    const file = join(folder(), 'templates/vlans')
     deepEqual(parseRows('10: p1', origin, file), [{ port: 'p1', vlan: '10' }])
     writeFileSync(file, VLANS.replaceAll('VLAN', 'ID'))
     utimesSync(file, 1, 1)
@@ -61,7 +59,7 @@ describe('parseRows', () => {
   })
 
   it('explains why a template cannot be found or read', () => {
-    writeFileSync(join(folder, 'templates/latin'), VLANS.replace('(p', '(\xfc'), 'latin1')
+    writeFileSync(join(folder(), 'templates/latin'), VLANS.replace('(p', '(\xfc'), 'latin1')
     throws(
       () => parseRows('', origin, 'latin'),
       /InvalidTemplate: .*latin cannot be read: it is not UTF-8 text/,
@@ -79,7 +77,7 @@ describe('parseRows', () => {
       () => parseRows('', origin, 'lost'),
       /InvalidTemplate: There is no template lost: looked for .*templates\/lost$/,
     )
-    process.env.NTC_TEMPLATES_DIR = join(folder, 'none')
+    process.env.NTC_TEMPLATES_DIR = join(folder(), 'none')
     throws(
       () => parseRows('', origin),
       /InvalidTemplate: There are no templates for TextFSM\. Set NTC_TEMPLATES_DIR/,

@@ -2,8 +2,8 @@ import { equal, match, rejects, throws } from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { setImmediate } from 'node:timers/promises'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
+import { until } from '../../../../test/helpers/until.ts'
 import { type Device, device, secret } from '../../src/index.ts'
 import { testFolder } from '../bed/folder.ts'
 
@@ -47,7 +47,7 @@ describeWith('script of util-linux', HAS_SCRIPT, 'a program on this machine', ()
     await host(`touch '${file}'; trap "rm '${file}'" EXIT`)
     equal(existsSync(file), true)
     await host.close()
-    while (existsSync(file)) await setImmediate()
+    await until(() => !existsSync(file))
   })
 
   it('is named in the error if its startup files block', async () => {

@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
+import { until } from '../../../../test/helpers/until.ts'
 import { testFolder } from '../bed/folder.ts'
 import { startPasswordServer } from '../bed/passwords.ts'
 import { describeNeeding, SSH_LOGIN } from '../bed/programs.ts'
@@ -30,8 +31,7 @@ describeNeeding(SSH_LOGIN, 'a program that is killed', () => {
       program.kill(signal)
       await left
       // The folder is removed after the sessions have ended
-      while (readdirSync(path).some((name) => name.startsWith('czmq-device-')))
-        await new Promise((resolve) => setTimeout(resolve, 10))
+      await until(() => !readdirSync(path).some((name) => name.startsWith('czmq-device-')))
       deepEqual(readdirSync(path), ['known_hosts'])
       await server.stop()
       remove()

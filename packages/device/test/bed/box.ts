@@ -2,38 +2,41 @@ import { once } from 'node:events'
 import { createServer, type Socket } from 'node:net'
 
 export interface BoxOptions {
-  /** Its prompt, or one that changes each time. */
+  /** The prompt, or a function for a prompt that changes each time. */
   prompt: string | ((count: number) => string)
   /** The prompt after `conf`. */
   other?: string
-  /** Asked for before the prompt. */
+  /** The credentials to ask for before the first prompt. */
   login?: { user: string; password: string }
-  /** What happens before the prompt, instead of a login. */
+  /** Runs before the first prompt, in place of a login. */
   greet?(talk: Talk): Promise<void>
-  /** Commands besides those that every box has. */
+  /** Commands in addition to the built-in ones. */
   commands?: Readonly<Record<string, (talk: Talk, rest: string) => unknown>>
-  /** It echoes what is typed, unless this is `false`. */
+  /** Whether to echo typed text; `true` by default. */
   echo?: boolean
-  /** Everything is sent in pieces of so many bytes, each in a packet of its own. */
+  /** Sends all output in chunks of this many bytes, each in its own packet. */
   pieces?: number
 }
 
-/** What a command of a box can do. */
+/** The actions available to a command handler. */
 export interface Talk {
   say(text: string): void
-  /** Resolves to what was typed, which is a space if only that was typed. */
+  /** Resolves to the next typed line, or to a space if only that key was pressed. */
   ask(question: string): Promise<string>
-  /** The prompt from now on. */
+  /** The current prompt, which a handler may change. */
   prompt: string | ((count: number) => string)
   end(): void
 }
 
-/** A device with any prompt, which echoes what is typed. */
+/** A fake device with an arbitrary prompt, which echoes typed text. */
 export interface Box {
   readonly port: number
   /** The lines that were typed. */
   readonly typed: string[]
-  /** Lines of a session although a later one had typed something by then: two programs have used the device at once. */
+  /**
+   * Lines typed in a session after a later session had typed something, which means that two programs used
+   * the device at once.
+   */
   readonly conflicts: string[]
   stop(): Promise<void>
 }
@@ -70,7 +73,7 @@ export async function startBox(options: BoxOptions): Promise<Box> {
   }
 }
 
-/** Is told each line that is typed. */
+/** Called with each typed line. */
 type Note = (line: string) => void
 
 async function serve(socket: Socket, options: BoxOptions, note: Note): Promise<void> {
@@ -103,7 +106,7 @@ async function serve(socket: Socket, options: BoxOptions, note: Note): Promise<v
     if (command === 'version') say('Version 1\r\n a\tb  \r\nnot a prompt>\r\n')
     if (command === 'bogus') say('    ^\r\n% Invalid input detected\r\n')
     if (command === 'page') await page(talk)
-    // A recorded session has prompts in it
+    // Print output that contains prompts, like a recorded session
     if (command === 'session')
       for (let index = 0; index < 40; index++) {
         show()
@@ -112,12 +115,12 @@ async function serve(socket: Socket, options: BoxOptions, note: Note): Promise<v
       }
     if (command === 'ask') say(rest.join(' '))
     else show()
-    // No prompt follows what a device prints by itself
+    // An unsolicited message is not followed by a prompt
     if (command === 'log') say(`\r\n${LOG}\r\n`)
   }
 }
 
-/** A slow device: each piece is received before the next one is sent. */
+/** Simulates a slow device, whose chunks are each received before the next is sent. */
 function inPieces(socket: Socket, length: number): (text: string) => void {
   let last: Promise<unknown> = Promise.resolve()
   return (text) => {
@@ -138,7 +141,10 @@ async function page({ say, ask }: Talk): Promise<void> {
   say('three\r\n')
 }
 
-/** What is typed, with its echo; a space alone is a line, because pagers take it as it is. */
+/**
+ * Echoes input and yields it line by line. A single space counts as a line, because pagers read it without a
+ * return.
+ */
 async function* linesOf(
   socket: Socket,
   note: Note,

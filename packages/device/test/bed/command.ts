@@ -2,16 +2,16 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
 
-/** As it is built: loading TypeScript would take most of the time. */
+/** The built command. Loading the TypeScript sources would take most of the time. */
 const PROGRAM = join(import.meta.dirname, '../../dist/cli/main.js')
 
 export interface CommandOptions {
   env?: Readonly<Record<string, string>>
-  /** What it reads, if it is not on a terminal. */
+  /** The text for stdin, if the command is not on a terminal. */
   input?: string
-  /** Run it on a terminal, on which both outputs are `out`. */
+  /** Whether to run on a terminal, where both stdout and stderr go to `out`. */
   terminal?: boolean
-  /** What is typed, as soon as the output so far contains the text before it. */
+  /** Pairs of expected output, and the text to type once it has appeared. */
   typed?: readonly (readonly [after: string, text: string])[]
   /** Nothing is typed before this resolves. */
   ready?: Promise<unknown>
@@ -23,7 +23,7 @@ export interface Ending {
   readonly err: string
 }
 
-/** The command `czmq-device`. */
+/** Runs `czmq-device`. */
 export async function czmqDevice(args: readonly string[], options: CommandOptions = {}): Promise<Ending> {
   const { env = {}, input = '', terminal = false, typed = [] } = options
   const line = [process.execPath, PROGRAM, ...args]

@@ -1,12 +1,12 @@
 import { type Box, startBox, type Talk } from './box.ts'
 
-/** A device that is composed after its maker's documentation, not a real one. */
+/** A device that is simulated from its vendor's documentation. */
 export interface Composed extends Box {
-  /** The configuration that runs. */
+  /** The running configuration. */
   readonly running: readonly string[]
 }
 
-/** Junos: `set` lines are a candidate, until they are committed. */
+/** Simulates Junos, where `set` lines go into a candidate until they are committed. */
 export async function composeJunos(start: readonly string[]): Promise<Composed & { candidate: string[] }> {
   let running = [...start]
   let candidate = [...start]
@@ -20,9 +20,9 @@ export async function composeJunos(start: readonly string[]): Promise<Composed &
       exit: (talk) => edit(talk, false),
       set: ({ say }, path) => {
         if (path.startsWith('bogus')) return say('           ^\r\nsyntax error.\r\n')
-        // A setting of the session
+        // A session setting, not a configuration line
         if (path.startsWith('cli ')) return
-        // An option has one value
+        // This option has a single value
         const option = /^system host-name /.exec(path)?.[0]
         candidate = candidate.filter((line) => line !== path && !(option && line.startsWith(option)))
         candidate.push(path)
@@ -58,7 +58,7 @@ export async function composeJunos(start: readonly string[]): Promise<Composed &
   }) as Composed & { candidate: string[] }
 }
 
-/** Cisco IOS: a banner of several lines, and a question before a user is removed. */
+/** Simulates Cisco IOS, with multi-line banners and a question before a user is removed. */
 export async function composeIos(): Promise<Composed> {
   const running: string[] = []
   const take = (talk: Talk, line: string) => {

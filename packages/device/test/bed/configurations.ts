@@ -1,7 +1,7 @@
 import fc, { type Arbitrary } from 'fast-check'
 import type { Platform } from './ios-model.ts'
 
-/** Random configurations for property tests. They have few names, so that two of them have much in common. */
+/** Random configurations for property tests. They use few names, so that any two overlap a lot. */
 
 type Lines = Arbitrary<string[]>
 
@@ -129,7 +129,7 @@ export const junosConfiguration: Arbitrary<string> = all(
   }),
 ).map((lines) => lines.join('\n'))
 
-/** For FRRouting's daemon for BGP. Its neighbours are interfaces that do not exist, so it connects to none. */
+/** For FRRouting's BGP daemon. Its neighbours are nonexistent interfaces, so it never connects. */
 export const frrConfiguration: Arbitrary<string> = fc
   .tuple(some('none1', 'none2'), some('A', 'B'))
   .chain(([neighbours, maps]) =>

@@ -5,14 +5,14 @@ import { HAS_SSHD, type Sshd, startSshd } from './sshd.ts'
 const SFTP_SERVER = '/usr/lib/openssh/sftp-server'
 export const HAS_FILE_SERVER: boolean = HAS_SSHD && existsSync(SFTP_SERVER)
 
-/** An sshd with a home folder of its own. */
+/** An sshd with its own home folder. */
 export interface FileServer extends Sshd {
   readonly home: string
-  /** Puts a shell script before the programs of its sessions. */
+  /** Installs a shell script that shadows a program in the server's sessions. */
   install(name: string, script: string): void
 }
 
-/** @param protocol with `scp`, it refuses SFTP */
+/** @param protocol if `scp`, the server refuses SFTP */
 export async function startFileServer(protocol: 'sftp' | 'scp'): Promise<FileServer> {
   let [home, programs] = ['', '']
   const install = (name: string, script: string) =>

@@ -1,4 +1,7 @@
-/** Good and bad lines for FRRouting, by the lines that lead to their block. Each depends on those before it. */
+/**
+ * Valid and invalid lines for FRRouting, grouped by the lines that open their block. Each depends on the
+ * earlier ones.
+ */
 export const FRR_LINES: readonly (readonly [block: readonly string[], lines: string])[] = [
   [
     [],

@@ -9,9 +9,9 @@ import { freePort } from '../../../../test/helpers/port.ts'
 import { testFolder } from './folder.ts'
 
 const PROGRAMS = '/usr/lib/frr'
-/** FRRouting's own comparison of configurations; another place can be named by FRR_RELOAD. */
+/** FRRouting's own tool for comparing configurations. FRR_RELOAD overrides its path. */
 const RELOAD = process.env.FRR_RELOAD ?? join(PROGRAMS, 'frr-reload.py')
-/** It runs as its own user, which only root can start it as. */
+/** FRRouting runs as its own user, so only root can start it. */
 export const HAS_FRR: boolean = existsSync(join(PROGRAMS, 'staticd')) && process.getuid?.() === 0
 export const HAS_FRR_RELOAD: boolean = HAS_FRR && existsSync(RELOAD)
 
@@ -19,16 +19,16 @@ export type Daemon = 'staticd' | 'bgpd' | 'ospfd'
 
 export interface Router {
   readonly port: number
-  /** Where its files are. */
+  /** The folder of the router's files. */
   readonly folder: string
-  /** What `frr-reload.py` would change to get the wanted configuration. */
+  /** Resolves to the changes that `frr-reload.py` would make to reach the wanted configuration. */
   reload(wanted: string): Promise<string>
   stop(): Promise<void>
 }
 
 /**
- * A router: one daemon of FRRouting, by default that for static routes. Without its `zebra` it changes no route of the machine. That for
- * BGP listens to no neighbour. Daemons that are started in one folder share a `vtysh`.
+ * Starts one FRRouting daemon, by default staticd. Without `zebra`, it changes no routes on the machine, and
+ * bgpd does not listen for neighbours. Daemons that are started in the same folder share a `vtysh`.
  */
 export async function startRouter(
   daemon: Daemon = 'staticd',
@@ -48,7 +48,7 @@ export async function startRouter(
     port,
     folder: path,
     reload: async (wanted) => {
-      // vtysh adds the name of the machine
+      // vtysh adds the machine's host name
       writeFileSync(at('wanted'), `hostname ${hostname()}\n${wanted}`)
       writeFileSync(at('vtysh.conf'), '')
       const folders = ['--confdir', path, '--rundir', path, '--vty_socket', path]

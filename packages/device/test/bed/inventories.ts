@@ -7,7 +7,10 @@ import { testFolder } from './folder.ts'
 export type Files = Readonly<Record<string, string>>
 type Options = Parameters<typeof Inventory.read>[1]
 
-/** For the suite that calls this. Each call writes files into a new folder; `read` then reads the first of them. */
+/**
+ * Creates helpers for the calling suite. Both write files into a new folder, and `read` then reads the first
+ * file.
+ */
 export function inventories(): {
   save(files: Files): string
   read(files: Files, options?: Options): Promise<Record<string, Entry>>
@@ -32,7 +35,7 @@ export async function entriesOf(path: string, options?: Options): Promise<Record
   return Object.fromEntries([...(await Inventory.read(path, options))].map((entry) => [entry.name, entry]))
 }
 
-/** URL, driver, password and enable secret, as far as a device has them; or its error. */
+/** Formats an entry's URL, driver, password and enable secret, or returns its error. */
 export function loginOf(entry: Entry | undefined): string {
   if (entry === undefined || entry.error) return entry?.error?.message ?? 'missing'
   const { url, driver, password, secrets } = entry.target

@@ -1,6 +1,6 @@
 import { ok } from 'node:assert/strict'
 
-/** The platforms that the model has. */
+/** The platforms that the model supports. */
 export type Platform = 'ios' | 'nxos' | 'eos'
 
 /** The lines of a block, each with the lines below it. */
@@ -9,19 +9,20 @@ type Block = Map<string, Block>
 const TOP_BLOCK = /^(interface|vlan|line|router|policy-map|aaa group|ip access-list) /
 const ONE_VALUE =
   /^(hostname|description|name|mtu|vrf (forwarding |member )?|ip access-group|banner motd|enable secret( level \d+)?|ip address(?!.*secondary)|neighbor \S+ (remote-as|description)|username \S+ (secret|autocommand))/
-/** Lines whose order counts, by their list. */
+/** Matches lines whose order matters, and identifies their list. */
 const IN_ORDER = /^(ip as-path access-list \S+|access-list \d+|class|server|(?=(permit|deny) ))/
 
 /**
- * How the command lines of Cisco and Arista change a configuration, written from their manuals without regard to the grammars. It looks at
- * no indentation, and throws where a device would refuse or do harm.
+ * A model of how the Cisco and Arista CLIs change a configuration, written from their manuals and
+ * independently of the grammars. It ignores indentation, and throws if a device would refuse a line or the
+ * line would do harm.
  */
 export class IosModel {
   readonly #platform: Platform
   readonly #root: Block = new Map([1, 2].map((port) => [`interface Ethernet${port}`, new Map()]))
   /** The open blocks. A range opens several at once. */
   #open: { line: string; blocks: Block[] }[] = []
-  /** What `no` has taken away since it was loaded. */
+  /** The lines that `no` has removed since the configuration was loaded. */
   readonly removed: string[] = []
 
   constructor(platform: Platform, configuration: string) {
@@ -44,7 +45,7 @@ export class IosModel {
 
   #command(line: string): void {
     if (line === 'exit') return void ok(this.#open.pop(), 'exit leaves the configuration mode')
-    // A line that the mode does not have is tried in the one above it
+    // A line that the current mode does not know is tried in the parent mode
     if (this.#open[0]?.line.startsWith('vlan') && !/^(no )?name\b/.test(line)) this.#open = []
     const { line: mode = '', blocks = [this.#root] } = this.#open.at(-1) ?? {}
     const lines = spelledOut(line)
@@ -86,7 +87,7 @@ export class IosModel {
     if (line.startsWith('vrf ')) drop(block, (each) => each.startsWith('ip address'))
   }
 
-  /** An access list that is applied but not defined lets everything pass. */
+  /** Checks that every applied access list is defined, because an undefined one permits everything. */
   #checkUses(): void {
     for (const block of this.#root.values())
       for (const line of block.keys()) {
@@ -95,7 +96,7 @@ export class IosModel {
       }
   }
 
-  /** Equal for equal configurations. */
+  /** A canonical form of the configuration, for comparison. */
   get state(): string[] {
     return shown(this.#root).filter((line) => !/^(line vty \d+|vlan 1)$/.test(line))
   }

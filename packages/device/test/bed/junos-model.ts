@@ -3,7 +3,10 @@ import { ok } from 'node:assert/strict'
 const ONE_VALUE = /^set .* (host-name|mtu|description|then) /
 const IN_ORDER = /^set .*\b(term|import|authentication-order|name-server)(?= )/
 
-/** How `set`, `delete` and `insert` change a configuration of Junos. It throws where a device would refuse. */
+/**
+ * A model of how `set`, `delete` and `insert` change a Junos configuration. It throws if a device would
+ * refuse a line.
+ */
 export class JunosModel {
   #lines: string[] = []
 
@@ -23,7 +26,7 @@ export class JunosModel {
         const setting = ONE_VALUE.exec(line)?.[0]
         this.#lines = [...this.#lines.filter((each) => !setting || !each.startsWith(setting)), line]
       }
-      // An entry keeps its place while it exists, also if it is empty
+      // An entry keeps its position as long as it exists, even if it is empty
       const term = /^set .* term \S+/.exec(line)?.[0]
       if (term && !this.#lines.includes(term)) this.#lines.push(term)
     }
@@ -38,7 +41,7 @@ export class JunosModel {
     )
   }
 
-  /** Equal for equal configurations. */
+  /** A canonical form of the configuration, for comparison. */
   get state(): string[] {
     const place = (line: string) => (/ term \S+ /.test(line) ? line : (IN_ORDER.exec(line)?.[0] ?? line))
     return this.#lines.toSorted((a, b) => Number(place(a) > place(b)) - Number(place(a) < place(b)))

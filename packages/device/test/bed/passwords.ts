@@ -8,30 +8,30 @@ import { freePort } from '../../../../test/helpers/port.ts'
 export interface PasswordOptions {
   user?: string
   password?: string
-  /** Asked for after the password, by keyboard-interactive. */
+  /** The code to ask for after the password, by keyboard-interactive. */
   code?: string
   banner?: string
-  /** The private key of the host. */
+  /** The private host key. */
   hostKey?: string
-  /** Where its shell looks for programs; as this process if absent. */
+  /** The PATH of the server's shell; this process's by default. */
   programs?: string
 }
 
-/** An ssh server with a password, which needs no user of the system. Behind it is a shell. */
+/** An ssh server with password authentication and a shell, which needs no system user. */
 export interface PasswordServer {
   readonly port: number
-  /** How many passwords it has been given. */
+  /** The passwords that clients have sent. */
   readonly attempts: readonly string[]
-  /** Where connections were forwarded to. */
+  /** The destinations of forwarded connections. */
   readonly forwarded: readonly string[]
   /** Ends all connections. */
   drop(): void
-  /** Resolves when all that are connected now have left. */
+  /** Resolves when all current clients have disconnected. */
   left(): Promise<void>
   stop(): Promise<void>
 }
 
-/** Some of the keys that ssh2 makes itself are malformed. */
+/** Generates a host key with node:crypto, because some keys that ssh2 generates are malformed. */
 function newHostKey(): string {
   const { privateKey } = generateKeyPairSync('ec', {
     namedCurve: 'P-256',
@@ -72,13 +72,13 @@ export async function startPasswordServer(options: PasswordOptions = {}): Promis
     })
     connection.on('session', (accept: () => EventEmitter) => serve(accept(), programs))
   })
-  // Its own sockets cannot be closed from outside
+  // Accept the sockets here, because those of ssh2's own server cannot be closed from outside
   const server = createServer((socket) => {
     sockets.add(socket)
     ssh.injectSocket(socket)
     socket.once('close', () => sockets.delete(socket))
   })
-  // The system may choose the port of an earlier server, for which known_hosts has another key
+  // Port 0 could reuse an earlier server's port, for which known_hosts has another key
   const port = await freePort('tcp')
   await once(server.listen(port, '127.0.0.1'), 'listening')
   return {
@@ -89,7 +89,7 @@ export async function startPasswordServer(options: PasswordOptions = {}): Promis
       for (const socket of sockets) socket.destroy()
     },
     left: async () => {
-      // Not `once`, which rejects if the shell writes to a client that has left
+      // Not `once`, which rejects if the shell writes to a disconnected client
       await Promise.all([...sockets].map((socket) => new Promise((resolve) => socket.once('close', resolve))))
     },
     stop: async () => {

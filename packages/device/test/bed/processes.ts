@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 
-/** Command lines and environments of all processes that this one has started, and of those that they have started. */
+/** Returns the command lines and environments of all descendants of this process. */
 export function processes(): string {
   const parents = new Map(
     readdirSync('/proc')

@@ -4,10 +4,14 @@ import { delimiter, join } from 'node:path'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { itIf } from '../../../../test/helpers/skip.ts'
 
-/** What a login to the password server needs: the client, and a terminal for the server's shell. */
+/**
+ * The programs needed to log in to the password server: the client, and `script` for the server's terminal.
+ */
 export const SSH_LOGIN: readonly string[] = ['ssh', 'script']
 
-/** Whether a program is in PATH. `script` has to be that of util-linux, so it counts only on Linux. */
+/**
+ * Returns whether a program is in PATH. `script` must be the util-linux version, so it counts only on Linux.
+ */
 export function hasProgram(name: string): boolean {
   if (name === 'script' && process.platform !== 'linux') return false
   return (process.env.PATH ?? '').split(delimiter).some((folder) => existsSync(join(folder, name)))
@@ -23,7 +27,7 @@ export function describeNeeding(
   describeWith(missing.join(' or '), missing.length === 0, title, body)
 }
 
-/** The same for one test. */
+/** Like `describeNeeding`, for one test. */
 export function itNeeding(programs: readonly string[], title: string, test: Mocha.AsyncFunc): void {
   const missing = programs.filter((name) => !hasProgram(name))
   const need = missing.join(' or ')

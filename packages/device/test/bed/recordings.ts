@@ -3,23 +3,23 @@ import { join } from 'node:path'
 import { parse } from 'yaml'
 import type { Script } from './scripted.ts'
 
-/** A session that somebody has recorded at a real device. Texts are bytes, as Latin-1. */
+/** A session recorded on a real device. Its strings hold bytes as Latin-1. */
 export interface Recording {
   readonly name: string
   /** The platform, as the recording's project calls it. */
   readonly platform: string
   readonly prompt: string
-  /** By command: what the device sent between the echo and the next prompt, page by page. */
+  /** The pages that the device sent between each command's echo and the next prompt. */
   readonly replies: ReadonlyMap<string, readonly string[]>
 }
 
-/** Commands that only read. Others need the state in which they were recorded. */
+/** Read-only commands. Other commands depend on the state in which they were recorded. */
 const READING = /^(show|display|get|more|cat|about|\/export|\/system .*print)\b/
 const ESCAPES: Readonly<Record<string, string>> = { a: '\x07', b: '\b', e: '\x1b', n: '\n', r: '\r', t: '\t' }
-/** Sessions that were recorded without a terminal have no prompt. */
+/** Prompts for sessions that were recorded without a terminal, and so have none. */
 const PROMPTS: Readonly<Record<string, string>> = { routeros: '[ops@router] > ', junos: 'ops@router> ' }
 
-/** The simulations of Oxidized and the telnet sessions of scrapli in a folder. */
+/** Reads Oxidized's simulations and scrapli's telnet sessions from a folder. */
 export function recordingsIn(folder: string): Recording[] {
   return readdirSync(folder, { recursive: true, encoding: 'utf8' })
     .sort()
@@ -77,7 +77,7 @@ function recordingOf(
     if (typed !== ' ') pages = []
     if (READING.test(command)) replies.set(command, pages)
     const isEchoed = command !== '' && reply.startsWith(command.slice(0, 20))
-    // A message behind a pager arrived while the recorder waited
+    // Drop a message after a pager, which arrived only because the recorder waited
     pages.push(reply.slice(isEchoed ? reply.indexOf('\n') + 1 : 0).replace(/(?<=--More-- \0).*/s, ''))
   }
   let prompt = PROMPTS[platform] ?? 'router#'
@@ -91,13 +91,13 @@ function recordingOf(
   return { name, platform, prompt, replies }
 }
 
-/** The recorded command that is this one, perhaps with filters or options behind it. */
+/** Finds the recorded form of a command, which may have extra filters or options. */
 export function recordedAs({ replies }: Recording, command: string): string | undefined {
   if (replies.has(command)) return command
   return [...replies.keys()].find((each) => each.startsWith(`${command} `) && !/\| (i|grep) \S\S/.test(each))
 }
 
-/** A device that plays a recording, and prints nothing for other commands. */
+/** Returns a script that replays a recording, and prints nothing for other commands. */
 export function playing(recording: Recording): Script {
   return {
     prompt: recording.prompt,

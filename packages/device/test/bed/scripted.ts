@@ -3,11 +3,11 @@ import { createServer, type Socket } from 'node:net'
 import { setTimeout } from 'node:timers/promises'
 import { type Device, type DeviceOptions, device, type Place } from '../../src/index.ts'
 
-/** One connection to a scripted device. Texts are bytes, as Latin-1. */
+/** One connection to a scripted device. Its strings hold bytes as Latin-1. */
 export interface Console {
   prompt: string
   write(text: string): void
-  /** Writes, and stalls as a slow line does. */
+  /** Writes, then pauses like a slow link. */
   stall(text: string): Promise<void>
   /** Resolves to the next key, which is not echoed. */
   key(question?: string): Promise<string>
@@ -21,7 +21,7 @@ export interface Script {
   greet?(console: Console): unknown
   /** Writes the echo of a line with its line break. */
   echo?(line: string, console: Console): unknown
-  /** Returns the output, which the prompt follows; or null if it has written the prompt itself. */
+  /** Returns the output, after which the prompt is written, or null if it has written the prompt itself. */
   reply?(line: string, console: Console): string | null | undefined | Promise<string | null | undefined>
 }
 
@@ -35,7 +35,7 @@ export interface Scripted {
 
 const STALL = 30
 
-/** Runs `work` with a device whose every byte a test decides. */
+/** Runs `work` with a device whose output is fully controlled by `script`. */
 export async function withScript<T>(
   script: Script,
   place: Partial<Place> & { options?: DeviceOptions },
@@ -104,7 +104,9 @@ async function* keysOf(socket: Socket): AsyncGenerator<string, undefined> {
   for await (const bytes of socket) yield* (bytes as Buffer).toString('latin1').replaceAll('\0', '')
 }
 
-/** A device that gives fixed outputs, and shows another prompt after certain lines. Keys are the beginnings of lines. */
+/**
+ * Returns a script with fixed outputs, whose prompt changes after certain lines. The keys are line prefixes.
+ */
 export function fixed(
   prompt: string,
   outputs: Readonly<Record<string, string>> = {},
@@ -121,7 +123,7 @@ export function fixed(
   }
 }
 
-/** Tests of cases that mostly wait, which therefore run at the same time. */
+/** Defines one test per case, and runs the cases concurrently, because they mostly wait. */
 export function together<Case>(
   cases: Readonly<Record<string, Case>>,
   check: (each: Case) => Promise<unknown>,

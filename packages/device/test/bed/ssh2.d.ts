@@ -1,4 +1,4 @@
-/** What the tests use of the npm package ssh2, which has no types of its own. */
+/** The parts of the npm package ssh2 that the tests use. The package ships no types. */
 declare module 'ssh2' {
   import type { EventEmitter } from 'node:events'
   import type { Socket } from 'node:net'

@@ -9,25 +9,28 @@ import { testFolder } from './folder.ts'
 import { hasProgram } from './programs.ts'
 
 const PROGRAM = '/usr/sbin/sshd'
-/** With OpenSSH's client and its tools, and with `script` for the password server that the same tests use. */
+/**
+ * Whether sshd, the OpenSSH client and its tools exist, and `script` for the password server that the same
+ * tests use.
+ */
 export const HAS_SSHD: boolean =
   existsSync(PROGRAM) && ['ssh', 'ssh-keygen', 'ssh-agent', 'ssh-add', 'script'].every(hasProgram)
 
-/** An sshd of our own user on 127.0.0.1, which lets in one key. */
+/** An sshd on 127.0.0.1 that runs as the current user and accepts one key. */
 export interface Sshd {
   readonly port: number
-  /** Of its host key, without SHA256. */
+  /** The host key's fingerprint, without the prefix SHA256. */
   readonly fingerprint: string
-  /** Its host key, as in files: the kind and the key. */
+  /** The host key as in known_hosts: its type and the key. */
   readonly hostKey: string
-  /** What is needed to log in there. */
+  /** The target for logging in. */
   readonly place: Place
-  /** Gives it another host key. */
+  /** Restarts the server with a new host key. */
   renew(): Promise<void>
   stop(): Promise<void>
 }
 
-/** @param program what runs for each session, in the given home folder; by default a shell */
+/** @param program returns the command for each session, given the home folder; a shell by default */
 export async function startSshd(
   lines: readonly string[] = [],
   program = (home: string): string => `HOME=${home} exec bash --login`,
@@ -46,7 +49,7 @@ export async function startSshd(
       `AuthorizedKeysFile ${at('authorized_keys')}`,
     ],
     ...[
-      // What the files of the user who runs the tests do at login is no part of them
+      // Bypass the startup files of the user who runs the tests
       `ForceCommand ${program(folder.path)}`,
       'SetEnv SHLVL=5',
       'StrictModes no',
@@ -59,7 +62,7 @@ export async function startSshd(
     ],
   ]
   writeFileSync(at('sshd.conf'), `${config.join('\n')}\n`)
-  // As root, sshd wants its folder for unprivileged children
+  // As root, sshd needs its privilege separation folder
   if (process.getuid?.() === 0) mkdirSync('/run/sshd', { recursive: true })
   let server = await run(at('sshd.conf'), port)
   return {

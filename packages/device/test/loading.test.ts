@@ -14,7 +14,7 @@ async function nativeCodeOf(entry: string): Promise<string[]> {
 describe('programs that import @czmq/device', () => {
   it('load no native code, unless they import its agents', async () => {
     deepEqual(await nativeCodeOf('index.ts'), [])
-    // So the test would see @czmq/remote, which needs czmq
+    // This proves that the check would detect @czmq/remote, which needs czmq
     notDeepEqual(await nativeCodeOf('agent.ts'), [])
   })
 })

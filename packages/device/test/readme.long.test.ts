@@ -20,7 +20,7 @@ const shown = [
 
 const [, hosts = ''] = /```csv\n(.*?)```/s.exec(readme) ?? []
 
-/** What the programs print. */
+/** The expected output of the examples. */
 const printed: Readonly<Record<string, RegExp>> = {
   uname: /^Linux .*\n$/,
   failures: /^false 1\n2 ls: .*\n$/,

@@ -48,8 +48,8 @@ const DEFAULT_FACTS_INTERVAL_MS = 300_000
  * inventory share its devices: one agent drives each device, and another takes over if that agent stops.
  *
  * @example
- * const agent = await Agent.start({ nameserver, address: 'ipc:///run/user/1000/agent', devices: await
- * Inventory.read('hosts.yaml') })
+ * const devices = await Inventory.read('hosts.yaml')
+ * const agent = await Agent.start({ nameserver, address: 'ipc:///run/user/1000/agent', devices })
  */
 export class Agent implements AsyncDisposable {
   readonly #daemon: Daemon

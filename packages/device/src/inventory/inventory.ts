@@ -138,8 +138,8 @@ export class Inventory implements Iterable<Entry> {
    * once.
    *
    * @example
-   * for await (const { device, value } of inventory.poll('uptime', { every: 30_000 })) console.log(device,
-   * value?.text)
+   * for await (const { device, value } of inventory.poll('uptime', { every: 30_000 }))
+   *   console.log(device, value?.text)
    */
   poll(command: string, options: PollOptions): AsyncIterable<Outcome<Reply>> {
     checkNames('option of poll()', options, ['every', 'limit', 'signal'])

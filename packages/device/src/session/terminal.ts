@@ -43,8 +43,8 @@ export class Terminal implements Listener {
   #received = 0
   #waiting: Waiter | null = null
   /**
-   * Set when the session has ended. The `Ended` error is created only on demand, because its stack trace is
-   * expensive.
+   * Set when the session has ended. The `SessionEnded` error is created only on demand, because its stack
+   * trace is expensive.
    */
   #ended: { failure: DeviceError | null } | null = null
 
@@ -73,7 +73,7 @@ export class Terminal implements Listener {
   }
 
   /**
-   * Resolves when `find` finds something, and rejects with `Ended`, `Timeout`, `Cancelled` or
+   * Resolves when `find` finds something, and rejects with `SessionEnded`, `Timeout`, `Cancelled` or
    * `OutputTooLarge`.
    */
   until<T>(find: () => ScreenMatch<T> | null, limits: Limits): Promise<T> {

@@ -122,14 +122,14 @@ describe('devices that an agent drives', () => {
       deepEqual([error.reply.command, error.replies.length], ['bogus', 1])
       return true
     })
-    // As in the program of the agent
+    // Invalid options fail as they do locally
     await rejects(sw7.configure('version', { confirm: -1 }), RangeError)
   })
 
   it("have their questions answered, even with the caller's secrets", async () => {
     for (const answer of ['letters', secret('letters')])
       match(await sw7('login', { answers: [[/licence: $/, answer]] }), /7 letters$/)
-    // It would hold up all devices of the agent
+    // A slow pattern would block all of the agent's devices
     await rejects(sw7('login', { answers: [[/(a+)+$/, 'x']] }), TypeError)
   })
 

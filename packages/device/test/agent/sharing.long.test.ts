@@ -12,7 +12,7 @@ import { type Box, startBox } from '../bed/box.ts'
 import { testFolder } from '../bed/folder.ts'
 
 const LEASE = 3000
-/** As it is built: loading TypeScript would take most of the time. */
+/** The built command. Loading the TypeScript sources would take most of the time. */
 const PROGRAM = join(import.meta.dirname, '../../dist/cli/main.js')
 
 describe('agents that share devices', () => {
@@ -44,7 +44,7 @@ describe('agents that share devices', () => {
     remove()
   })
 
-  /** `czmq-device agent`. It reads facts all the time, so after a pause it has something to send at once. */
+  /** Starts `czmq-device agent`. It reads facts constantly, so it tries to send as soon as it is resumed. */
   const start = (index: number): ChildProcess => {
     const places = ['--nameserver', names.address, '--address', `ipc://${folder}/${index}`]
     const facts = ['--fact', 'version=version', '--every', '50ms']
@@ -53,8 +53,8 @@ describe('agents that share devices', () => {
   }
 
   /**
-   * Waits until these agents drive all devices, and no device is about to be handed over: an agent that started early has more than its share
-   * for a moment. Resolves to the agent of each device.
+   * Waits until these agents drive all devices, and no device is about to be handed over: an agent that
+   * started early has more than its share for a moment. Resolves to the agent of each device.
    */
   const areDrivenBy = async (wanted: readonly (ChildProcess | undefined)[]): Promise<Map<string, string>> => {
     const pids = wanted.map((each) => String(each?.pid)).sort()
@@ -85,7 +85,7 @@ describe('agents that share devices', () => {
     const asked = all.get(`box${dying}`)('wait')
     await until(() => boxes[dying]?.typed.includes('wait') === true)
     first?.kill('SIGKILL')
-    // Nobody knows whether the device has done it, so it is not sent again
+    // The command may have run, so it is not sent again
     await rejects(asked, { name: 'ConnectionLost', device: `box${dying}`, delivered: 'unknown' })
     await areDrivenBy([second, third])
     second?.kill('SIGSTOP')
@@ -133,7 +133,7 @@ function pidOf(agent = ''): string {
   return agent.slice(agent.lastIndexOf('/') + 1)
 }
 
-/** Runs one command after the other; how many have succeeded. */
+/** Runs commands in a loop, and resolves to the number that succeeded. */
 async function use(all: Devices, name: string, signal: AbortSignal): Promise<number> {
   let count = 0
   while (!signal.aborted)

@@ -33,7 +33,7 @@ describe('czmq-device record', () => {
     const typed = [
       ['127.0.0.1> ', 'version\r'],
       ['127.0.0.1> ', 'ask are you sure?\r'],
-      // The box asks, is answered, and takes the answer for a command
+      // The box does not read the answer, so it treats it as a command
       ['127.0.0.1> ', '\x04'],
     ] as const
     const { out, code } = await czmqDevice(args, { terminal: true, typed })

@@ -145,7 +145,7 @@ describeNeeding(SSH_LOGIN, 'czmq-device run', () => {
   })
 
   it('explains wrong usage', async () => {
-    // A server of this test, in case that a mistake is not noticed
+    // Use this test's own server, in case an invalid command line is accepted
     const own = `telnet://127.0.0.1:${box.port}`
     const wrong: readonly [args: string[], message: RegExp][] = [
       [[], /either --host or --inventory/],

@@ -11,7 +11,7 @@ function difference(driver: string, running: string, wanted: string): string {
   return diff(a, b, findDriver(driver).configuration ?? { show: '' }).join('|')
 }
 
-/** What is shown, the driver, the running and the wanted lines, and the result. */
+/** The title, the driver, the running and the wanted lines, and the result. */
 const cases: readonly (readonly [string, string, string, string, string])[] = [
   [
     'adds one VLAN to a list',

@@ -2,16 +2,16 @@ import { deepEqual, equal, rejects } from 'node:assert/strict'
 import type { ConfigureOptions } from '../../src/index.ts'
 import { fixed, type Script, together, withScript } from '../bed/scripted.ts'
 
-/** A platform as its maker's documentation describes it. */
+/** A platform as its vendor's documentation describes it. */
 interface Platform {
   driver: string
   prompt: string
   prompts: Record<string, string>
-  /** What it says to the line `bogus`, to a commit that fails, and to commands that succeed. */
+  /** The replies to the line `bogus`, to a failing commit, and to successful commands. */
   refusal: string
   failure: string
   outputs?: Record<string, string>
-  /** What is typed: before the lines, to commit and leave, and to discard and leave. */
+  /** The commands typed before the lines, to commit and leave, and to discard and leave. */
   enter: string[]
   commit: string[]
   discard: string[]
@@ -100,7 +100,7 @@ const platforms: Record<string, Platform> = {
 
 type Calls = readonly (readonly [lines: string[], options: ConfigureOptions, error?: RegExp])[]
 
-/** Resolves to what is typed for the calls, after which the device is in its first mode. */
+/** Runs the calls, checks that the device is back in its first mode, and resolves to the typed lines. */
 function typedFor(script: Script, driver: string, calls: Calls): Promise<string[]> {
   return withScript(script, { driver }, async ({ host, typed }) => {
     await host.open()
@@ -117,7 +117,7 @@ function scriptOf({ prompt, prompts, outputs, refusal, failure }: Platform, isFa
   const { commit: _, ...staying } = prompts
   const all = { ...outputs, bogus: refusal, ...(isFailing && { commit: failure }) }
   const script = fixed(prompt, all, isFailing ? staying : prompts)
-  // A commit of a session by its name does not enter it
+  // Committing a session by name does not enter it
   return {
     ...script,
     reply: (line, console) =>

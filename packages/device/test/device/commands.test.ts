@@ -14,7 +14,7 @@ const commands: readonly [string, string, number][] = [
   ['echo "ada@host:~$ "', 'ada@host:~$ ', 0],
   ['for each in 1 2\ndo echo $each\ndone', '1\n2', 0],
   ['cat <<END\n  äöü 文字\nEND', '  äöü 文字', 0],
-  // With these lines, people end the client of ssh
+  // These lines are escape sequences of the ssh client
   ['cat <<END\n~.\n~?\nEND', '~.\n~?', 0],
   ['echo a\nfalse\necho b', 'a', 1],
   [`echo ${'0123456789'.repeat(40)}`, '0123456789'.repeat(40), 0],
@@ -68,7 +68,7 @@ describeWith('sshd', HAS_SSHD, 'commands on a host', () => {
     equal(await host(ask, { answers: [[/question \d: $/, 'foo']] }), 'question 1: foo\n<foo>')
     host.rules.set('question', { when: /question \d: $/, send: 'bar' })
     equal(await host(ask), 'question 1: bar\n<bar>')
-    // Programs in JavaScript have no types
+    // JavaScript callers can pass any type
     const text = 'question' as unknown as RegExp
     await rejects(
       host(ask, { answers: [[text, 'foo']] }),

@@ -5,7 +5,7 @@ import { device, secret } from '../../src/index.ts'
 import { frrConfiguration } from '../bed/configurations.ts'
 import { HAS_FRR, startRouter } from '../bed/frr.ts'
 
-/** Each line with the blocks that it is in. The order in a block is the device's. */
+/** Lists each line with its enclosing blocks, because the device decides the order within a block. */
 function pathsOf(text: string): string[] {
   const open: string[] = []
   const lines = text.split('\n').filter((line) => !/^(|!|end|exit.*|frr .*|Current .*)$/.test(line.trim()))

@@ -103,7 +103,7 @@ describeWith('frr', HAS_FRR, 'the diff of FRRouting configurations', () => {
       await sw1.configure(await sw1.diff(wanted))
       deepEqual(await sw1.diff(wanted), [])
     }
-    // The order of lines in a route-map is that in which they were entered
+    // A route-map shows its lines in the order in which they were entered
     deepEqual(linesOf(await sw1('show running-config')), linesOf(ROME))
   })
 

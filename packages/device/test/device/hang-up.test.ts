@@ -6,7 +6,7 @@ import { device, type Target } from '../../src/index.ts'
 import { startBox } from '../bed/box.ts'
 import { HAS_SSHD, startSshd } from '../bed/sshd.ts'
 
-/** Hangs up as soon as the transport has begun to open, as an agent may whose lease has lapsed. */
+/** Hangs up as soon as the transport starts to open, as an agent may when its lease has expired. */
 async function interruptConnecting(target: Target, command: string): Promise<string> {
   const host = device(target)
   guardDevice(host, () => queueMicrotask(() => void hangUp(host)))

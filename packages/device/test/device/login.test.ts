@@ -28,7 +28,7 @@ for (const transport of ['openssh', 'ssh2'] as const)
       started.push(server)
       return server
     }
-    /** A device whose host key is kept in the folder of the tests, and that no key of this machine's user gets into. */
+    /** Creates a device that uses the test's known_hosts file, and none of the current user's keys. */
     const at = (url: string, place: Partial<Place> = {}, options: DeviceOptions = {}): Device => {
       const own = { knownHosts: join(path, 'known_hosts'), identity: join(path, 'none'), transport }
       const made = device({ url, ...own, ...place }, options)

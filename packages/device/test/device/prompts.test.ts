@@ -2,7 +2,7 @@ import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import { CommandFailed, type Device, device } from '../../src/index.ts'
 import { type Box, type BoxOptions, startBox } from '../bed/box.ts'
 
-/** Prompts, and those of another mode of the same device. */
+/** Prompts, each with the prompt of another mode of the same device. */
 const prompts: readonly [string | ((count: number) => string), string][] = [
   ['27N2(2960_PoE)>', '27N2(2960_PoE)#'],
   ['RBM_P<HUAWEI>', 'RBM_P[HUAWEI]'],

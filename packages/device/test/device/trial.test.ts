@@ -6,7 +6,7 @@ import { warningsOf } from '../bed/warnings.ts'
 
 const XR = fixed('pe#', {}, { configure: 'pe(config)#', end: 'pe#' })
 
-/** Junos prints a line above each prompt while a commit waits, in all sessions. */
+/** Junos prints a line above each prompt, in all sessions, while a commit is pending. */
 function junos(state = { isWaiting: false }): Script {
   let isEditing = false
   const prompt = () =>

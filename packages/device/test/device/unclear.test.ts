@@ -14,7 +14,10 @@ const MODES: Readonly<Record<string, Modes>> = {
   garderos: ['r1#', { configuration: 'r1(config)#', exit: 'r1#' }],
 }
 
-/** Configures `line` and `next`. Resolves to what was typed from `line` on, and to the commands that are not ok, or to the error. */
+/**
+ * Configures `line` and `next`. Resolves to the lines typed from `line` on, and to the failed commands or the
+ * error.
+ */
 function configured(name: string, outputs: Record<string, string>, options: ConfigureOptions = {}) {
   const [prompt, prompts] = MODES[name] ?? LADDER
   return withScript(fixed(prompt, outputs, prompts), { driver: name }, async ({ host, typed }) => {

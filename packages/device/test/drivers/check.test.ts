@@ -6,7 +6,7 @@ const exec = { prompt: '%h>', to: { config: 'configure' } }
 const config = { prompt: '%h#', to: { exec: 'exit' } }
 const when = /code: $/
 
-/** Drivers with a mistake, and the field that is named. */
+/** Invalid drivers, and the field that the error names. */
 const invalid: readonly [field: string, data: Partial<DriverData>][] = [
   ['name', { name: 'a b' }],
   ['extends', { extends: 'linus' }],

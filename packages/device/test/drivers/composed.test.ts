@@ -4,7 +4,10 @@ import { type Device, device } from '../../src/index.ts'
 
 const TRANSCRIPTS = join(import.meta.dirname, '../transcripts')
 
-/** Sessions that were put together from what the makers document. They show that a driver fits that, and not that it fits a device. */
+/**
+ * Transcripts written from vendor documentation. They show that a driver matches the documentation, not a
+ * real device.
+ */
 describe('a handwritten transcript', () => {
   const opened: Device[] = []
   afterEach(async () => {

@@ -44,7 +44,7 @@ describeWith('frr', HAS_FRR, 'a router with FRRouting', () => {
 
   it('can be configured with plain commands, and reports the one that it refuses', async () => {
     await sw1('enable\nconfigure terminal\nip route 10.9.0.0/16 Null0')
-    // What follows a refused line is not sent: it could be meant for another place
+    // Lines after a refused one are not sent, because they could apply to the wrong block
     await rejects(sw1('bogus\nip route 10.8.0.0/16 Null0'), {
       name: 'CommandFailed',
       message: /Unknown command: bogus/,

@@ -6,7 +6,7 @@ import { behaviourOf, findDriver } from '../../src/drivers/registry.ts'
 import { type Device, device, driver, secret } from '../../src/index.ts'
 import { type Box, startBox, type Talk } from '../bed/box.ts'
 
-/** Prompts as published sessions show them: in the first mode, after it, and in the mode for configurations. */
+/** Prompts from published sessions: the first mode, the next one, and the configuration mode. */
 const prompts: readonly [name: string, ...shown: (readonly [prompt: string, mode: string])[]][] = [
   ['cisco_xe', ['sw1>', 'exec'], ['sw1#', 'privileged'], ['sw1(config-if)#', 'config']],
   ['arista_eos', ['leaf-3>', 'exec'], ['leaf-3#', 'privileged'], ['leaf-3(config-if-Et1)#', 'config']],

@@ -8,11 +8,11 @@ import { playing, type Recording, recordedAs, recordingsIn } from '../bed/record
 import { together, withScript } from '../bed/scripted.ts'
 
 /**
- * A folder with sessions recorded at real devices: `spec/model/data` of Oxidized, and replay sessions of scrapli_cfg. They are no
- * package, so the tests are skipped without.
+ * A folder with sessions recorded at real devices: `spec/model/data` of Oxidized, and replay sessions of
+ * scrapli_cfg. They are no package, so the tests are skipped without.
  */
 const { DEVICE_RECORDINGS, NTC_TEMPLATES_TESTS } = process.env
-/** Platforms whose name is not one of a driver's. */
+/** Platform names that are not driver names. */
 const DRIVERS: Readonly<Record<string, string>> = {
   apcaos: 'apc-aos',
   arubainstant: 'aruba-instant',
@@ -20,14 +20,14 @@ const DRIVERS: Readonly<Record<string, string>> = {
   fortigate: 'fortios',
   h3c: 'comware',
 }
-/** What recorders have put in place of secrets, and hashes. */
+/** Hashes, and the placeholders that recorders use for secrets. */
 const SECRET =
   /^(?!.*(Serial|Cryptochecksum|ssh-rsa)).*(AAAAAAAAAABBBB|PASSREMOVED|CMNTREMOVED|SECR3T|PASSW0RD|\$\d[a-z]?\$)/m
 
 const textOf = (lines: readonly string[]) =>
   lines.map((line) => line.replace(/\s+/g, ' ').trim()).filter(Boolean)
 
-/** What xterm.js shows of a reply. A pager that follows a wrapped line has a row of its own, which is not compared. */
+/** Renders a reply with xterm.js. A pager after a wrapped line has its own row, which is not compared. */
 async function shown({ replies }: Recording, command: string): Promise<string[]> {
   const bytes = (replies.get(command) ?? []).join('').replace(/.\[7mlines [\d-]+ .\[m.\[K\r.\[K/g, '')
   const terminal = new xterm.Terminal({
@@ -80,7 +80,7 @@ describe('sessions recorded on real devices yield the expected outputs, driver a
   together(Object.fromEntries(recordings.map((each) => [each.name, each])), check)
 })
 
-/** The outputs of the first two are those of other platforms than their folders say. ICOS does not name itself. */
+/** The first two are filed under the wrong platform. ICOS does not identify itself. */
 const OTHERS: Readonly<Record<string, string>> = {
   aruba_os: 'hp-procurve',
   hp_procurve: 'aruba-instant',

@@ -34,7 +34,7 @@ const site = fc.record({
   isYaml: fc.boolean(),
 })
 
-/** Each site has names of its own, so that one run of Ansible, which starts slowly, checks many. */
+/** Each site has its own names, so that one run of Ansible, which starts slowly, can check many sites. */
 function filesOf(
   { groups, hostFiles, isYaml }: typeof site extends fc.Arbitrary<infer T> ? T : never,
   id: string,

@@ -75,7 +75,7 @@ describe('Inventory.read', () => {
     writeFileSync(file, content)
     return file
   }
-  /** Everything about the devices, in the order of their names. */
+  /** Returns all fields of the devices, sorted by name. */
   const contentOf = async (name: string, content: string | Buffer) => {
     const entries = [...(await Inventory.read(save(name, content)))]
     const shown = entries.map(async ({ target, ...entry }) => ({

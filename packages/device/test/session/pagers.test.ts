@@ -2,7 +2,7 @@ import { deepEqual, equal, rejects } from 'node:assert/strict'
 import { type Device, device } from '../../src/index.ts'
 import { type Box, type BoxOptions, startBox } from '../bed/box.ts'
 
-/** Lines at which devices wait before the next page, and how they remove them. */
+/** Pager lines, and the text with which devices erase them. */
 const pagers: readonly [line: string, removed: string][] = [
   [' --More-- ', '\b\b\b\b\b\b\b\b\b\b          \b\b\b\b\b\b\b\b\b\b'],
   ['--More--', '\r        \r'],
@@ -27,7 +27,7 @@ const pagers: readonly [line: string, removed: string][] = [
   ['Hit any key for more...', '\r\x1b[K'],
 ]
 
-/** Lines that end like those of pagers, and ask for something else. */
+/** Questions that end like pager lines. */
 const questions = [
   'There is more than one match. Continue? ',
   'Press any key to reboot the system ',

@@ -1,7 +1,7 @@
 import { equal } from 'node:assert/strict'
 import { Redactor, StreamRedactor } from '../../src/session/redact.ts'
 
-/** Secret, what the device sends, what is shown. */
+/** The secret, the received text, and the shown text. */
 const table: readonly [string, string, string][] = [
   ['s3cr/t', 'password s3cr/t ok', 'password <enable> ok'],
   ['s3cr/t', 'http://ada:s3cr%2Ft@h http://ada:s3cr%2ft@h', 'http://ada:<enable>@h http://ada:<enable>@h'],

@@ -131,7 +131,7 @@ describe('dialogue rules', () => {
     host.rules.set('no', { when: /Overwrite\? $/, fail: 'CommandFailed' })
     await rejects(host('copy'), { name: 'CommandFailed', message: /Overwrite\?/ })
     deepEqual(box.typed, ['', 'copy', 'n', 'copy'])
-    // Nobody has answered the device, so the session is not used again
+    // The question is still unanswered, so the session is not reused
     equal(host.mode, null)
     equal(await host('log'), '')
   })

@@ -4,7 +4,7 @@ import { type Box, type BoxOptions, startBox } from '../bed/box.ts'
 
 const VERSION = 'Version 1\n a\tb  \nnot a prompt>'
 
-/** What devices do with their terminal. */
+/** Unusual terminal behaviours of devices. */
 const habits: readonly [name: string, options: Partial<BoxOptions>][] = [
   [
     'a banner with prompts in it',

@@ -8,19 +8,20 @@ import { findDriver } from '../../src/drivers/registry.ts'
 import { withScript } from '../bed/scripted.ts'
 
 /**
- * The outputs that ntc-templates has recorded, with the rows that it expects: `tests/PLATFORM/COMMAND/NAME.raw` and `.yml`.
- * The variable names a clone, or a folder with its `templates` and `tests`. It is no package, so the tests are skipped without.
+ * The outputs that ntc-templates has recorded, with the rows that it expects:
+ * `tests/PLATFORM/COMMAND/NAME.raw` and `.yml`. The variable names a clone, or a folder with its `templates`
+ * and `tests`. It is no package, so the tests are skipped without.
  */
 const { NTC_TEMPLATES_TESTS } = process.env
 
-/** The paths below a platform's folder, without their ending. */
+/** Lists the paths in a platform's folder, without their extensions. */
 function recordedOutputs(folder: string): string[][] {
   const files = readdirSync(folder, { recursive: true, encoding: 'utf8' })
   const paths = files.filter((file) => file.endsWith('.raw')).map((file) => file.slice(0, -4).split(/[\\/]/))
   return paths.filter((path) => path.length === 2 && existsSync(join(folder, `${join(...path)}.yml`)))
 }
 
-/** Lets a device of this platform print each output, and resolves to those whose rows are not as recorded. */
+/** Has a fake device print each output, and resolves to those whose rows differ from the recorded ones. */
 function problemsOf(folder: string, platform: string): Promise<string[]> {
   let output = ''
   const sign = findDriver(platform).name === 'vyos' ? '>' : '#'

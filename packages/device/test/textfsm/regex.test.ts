@@ -1,7 +1,7 @@
 import { deepEqual, equal, throws } from 'node:assert/strict'
 import { toRegExp } from '../../src/textfsm/regex.ts'
 
-/** What Python's `re.match` finds at the beginning of a text; null if it does not match. */
+/** Returns the text that Python's `re.match` would match, or null. */
 function match(pattern: string, text: string): string | null {
   return toRegExp(pattern).exec(text)?.[0] ?? null
 }

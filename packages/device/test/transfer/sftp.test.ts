@@ -7,7 +7,7 @@ import { copy } from '../../src/transfer/copier.ts'
 import { encodePacket, type Field, FieldReader, PACKET_TYPE } from '../../src/transfer/sftp-packets.ts'
 import type { Channel } from '../../src/transport/channel.ts'
 
-/** Downloads from a server that replies as `serve` says, and ends when it has nothing more to say. */
+/** Downloads from a server that replies with `serve`, and disconnects when it has no more replies. */
 async function download(
   greeting: Uint8Array,
   serve: (request: Buffer) => Uint8Array[],

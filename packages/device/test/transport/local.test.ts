@@ -12,7 +12,7 @@ const HAS_SCRIPT = spawnSync('script', ['--version'], { encoding: 'utf8' }).stdo
 describeWith('script of util-linux', HAS_SCRIPT, 'a program on this machine', () => {
   const { path, remove } = testFolder()
   const { HOME } = process.env
-  // What the files of the user who runs the tests do is no part of them
+  // Bypass the startup files of the user who runs the tests
   before(() => {
     process.env.HOME = path
   })

@@ -1,7 +1,7 @@
 import { equal, match } from 'node:assert/strict'
 import { errorFromLog } from '../../src/transport/ssh-failures.ts'
 
-/** What ssh has written when it ended, and the error. */
+/** The log of a failed ssh process, and the expected error. */
 const logs: readonly [string, string][] = [
   ['ada@h: Permission denied (publickey,password).', 'AuthenticationFailed'],
   ['Received disconnect from 127.0.0.1 port 22:2: Too many authentication failures', 'AuthenticationFailed'],

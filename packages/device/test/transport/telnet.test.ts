@@ -5,7 +5,7 @@ import { device } from '../../src/index.ts'
 import { TelnetDecoder } from '../../src/transport/telnet-options.ts'
 import { HAS_BUSYBOX, startTelnetd } from '../bed/telnetd.ts'
 
-/** What is received, the text in it, and what is replied. */
+/** The received bytes, their text, and the expected reply. */
 const negotiations: readonly [string, number[], string, number[]][] = [
   ['an echo at the far end is accepted', [255, 251, 1, 97], 'a', [255, 253, 1]],
   ['an unknown offer is declined', [255, 251, 5], '', [255, 254, 5]],

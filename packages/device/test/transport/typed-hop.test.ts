@@ -25,7 +25,7 @@ describeNeeding(
     before(() => {
       const find = (name: string) => execFileSync('which', [name], { encoding: 'utf8' }).trim()
       symlinkSync(find('busybox'), join(path, 'telnet'))
-      // ssh finds its files by the user and not by HOME: those of whoever runs the tests are left alone
+      // ssh ignores HOME, so redirect its files to avoid touching those of the user who runs the tests
       const none = join(path, 'none')
       const options = `-F none -o UserKnownHostsFile=${path}/hop_hosts -o IdentityFile=${none} -o IdentityAgent=none`
       writeFileSync(join(path, 'ssh'), `#!/bin/sh\nexec ${find('ssh')} ${options} "$@"\n`, { mode: 0o700 })
@@ -53,7 +53,7 @@ describeNeeding(
       identity: join(path, 'none'),
       ...more,
     })
-    /** A shell that knows telnet. */
+    /** A shell in which telnet is available. */
     const gate = () => run(startTelnetd(`#!/bin/sh\nPATH=${programs} PS1='gate$ ' exec busybox sh\n`))
 
     it('can use telnet after a telnet hop', async () => {
@@ -143,7 +143,7 @@ describeNeeding(
       const [hop, target] = [await run(startPasswordServer({ programs })), await run(startSshd())]
       const to = (hostKey: NonNullable<Place['hostKey']>) =>
         through(ssh(hop.port, { onward: 'shell' }), { url: `ada@127.0.0.1:${target.port}`, hostKey })
-      // The right key lets the login go on, to a password that is missing
+      // With the right key, the login proceeds and fails for lack of a password
       await rejects(to(`SHA256:${'A'.repeat(43)}`)('id'), { name: 'HostKeyRefused' })
       await rejects(to('known')('id'), { name: 'HostKeyRefused' })
       await rejects(to(`SHA256:${target.fingerprint}`)('id'), { name: 'SecretMissing' })

@@ -13,7 +13,7 @@ import {
 import { testFolder } from '../../bed/folder.ts'
 import { HAS_SSHD, type Sshd, startSshd } from '../../bed/sshd.ts'
 
-/** What a file has, and what it says about the key RIGHT of HOST. */
+/** The content of a file, and its verdict on the key RIGHT for HOST. */
 const files: readonly [string, Verdict][] = [
   ['', 'new'],
   ['HOST RIGHT', 'known'],

@@ -44,7 +44,7 @@ describeWith('sshd', HAS_SSHD, 'the transport ssh2', () => {
     for (const transport of ['ssh2', 'openssh'] as const) {
       const place = { identity: own, transport }
       equal(await at({ ...place, secrets })('echo a'), 'a')
-      // The next way to log in is a password
+      // The next authentication method is a password
       await rejects(at(place)('id'), { name: 'SecretMissing', message: /password of/ })
       const wrong = { passphrase: secret('x') }
       await rejects(at({ ...place, secrets: wrong })('id'), { name: 'SecretMissing', message: /password of/ })
@@ -147,7 +147,7 @@ describeWith('sshd', HAS_SSHD, 'the transport ssh2', () => {
   })
 
   it('reports that its package is missing', () => {
-    // A copy of this package that has no others beside it
+    // A copy of this package without ssh2 next to it
     cpSync(join(import.meta.dirname, '../../../dist'), file('dist'), { recursive: true })
     const place = JSON.stringify({ ...server.place, transport: 'ssh2' })
     const program = `require('./dist/index.cjs').device(${place})('id').catch((error) => console.log(error.message))`

@@ -12,7 +12,7 @@ const SINGLE_CONNECT_TYPES = [DEALER, PUB, REQ, SUB]
 
 const addressesByHandle = new WeakMap<AnyHandle, Set<string>>()
 
-/** Remembers an address that a socket was bound or connected to just now, as libzmq knows it. */
+/** Records the address, in libzmq's form, that a socket has just been bound or connected to. */
 export function rememberAddress(handle: AnyHandle, address: string): void {
   const addresses = addressesByHandle.get(handle) ?? new Set()
   addressesByHandle.set(handle, addresses.add(address))
@@ -23,7 +23,7 @@ export function forgetAddress(handle: AnyHandle, address: string): void {
   addressesByHandle.get(handle)?.delete(address)
 }
 
-/** Whether libzmq does nothing when this socket is connected to this address. */
+/** Whether libzmq would ignore a request to connect this socket to this address. */
 export function ignoresConnect(handle: AnyHandle, socket: Pointer, address: string): boolean {
   return (
     addressesByHandle.get(handle)?.has(address) === true &&

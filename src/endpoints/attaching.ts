@@ -64,7 +64,7 @@ export function checkBindable(socket: Pointer, address: string): void {
 }
 
 /**
- * The error for a bind that has just failed.
+ * Returns the error for a bind that has just failed.
  *
  * @param tried - The address with the port that was tried, if it differs.
  */
@@ -89,7 +89,10 @@ export function checkedConnect(attachable: Attachable, address: string, connect:
   warnOfHeartbeats({ socket, isAsync }, address)
 }
 
-/** `emitWarning` waits for the next tick, which a program with blocking calls may never reach. */
+/**
+ * Warns synchronously for blocking sockets: `emitWarning` waits for the next tick, which a program with
+ * blocking calls may never reach.
+ */
 function warnOfHeartbeats({ socket, isAsync }: Omit<Attachable, 'handle'>, address: string): void {
   const warning = takeHeartbeatWarning(socket, address)
   if (warning && (isAsync || !process.emit('warning', warning))) process.emitWarning(warning)

@@ -21,7 +21,7 @@ const WILDCARD_PORT = /:(?:[*!](?:\[[\d-]*\])?|0)(?=\/|$)/
 
 const endpointsByHandle = new WeakMap<AnyHandle, BoundEndpoint[]>()
 
-/** Remembers where a socket was bound just now, and returns the resolved endpoint. */
+/** Records where a socket has just been bound, and returns the resolved endpoint. */
 export function rememberBoundEndpoint(handle: AnyHandle, socket: Pointer, given: string): string {
   const resolved = readLastEndpoint(socket) || given
   const port = /:\d+(?=\/|$)/.exec(resolved)?.[0] ?? ''

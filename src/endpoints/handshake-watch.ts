@@ -24,13 +24,14 @@ import {
 import { emitRejection, RejectionReader, Rejections } from './rejections.ts'
 
 /**
- * Watches the handshakes of sockets whose failure would lose messages in silence: clients of CURVE and PLAIN, and servers that
- * connect. Only a monitor reports such a failure. A socket is watched whenever the program has no monitor of its own for it.
+ * Watches the handshakes of sockets that would lose messages silently if one failed: CURVE and PLAIN clients,
+ * and servers that connect. Only a monitor reports such a failure. A socket is watched unless the program has
+ * its own monitor for it.
  */
 
 export type HandshakeState = 'pending' | 'settled' | 'rejected'
 
-/** A socket that needs a watch. */
+/** The state of a socket whose handshakes need to be watched. */
 interface Subject {
   readonly source: Source
   readonly attachment: Attachment
@@ -40,18 +41,20 @@ interface Subject {
   role: WatchRole
   /** Whether the program reads this socket's rejections from its events. */
   isHandled: boolean
-  /** What the program's own monitor has shown last. */
+  /** The last state that the program's own monitor reported. */
   handshake: HandshakeState
-  /** Its linger when it was closed. */
+  /** The socket's linger when it was closed. */
   lastLinger: number
   reader: RejectionReader | null
 }
 
-/** Each watch takes two of the context's sockets, so watches yield to the program's own sockets. */
+/** Each watch takes two of the context's sockets. These limits leave enough sockets for the program. */
 const MAX_WATCHES = isMainThread ? 128 : 16
 const MAX_SOCKETS_IN_USE = 768
 const DEFAULT_MAX_SOCKETS = 1023
-/** A call of the namespaces may block the event loop indefinitely. */
+/**
+ * Blocking sockets get a short delay, because a call of the namespaces may block the event loop indefinitely.
+ */
 const WARNING_DELAY_MS = { blocking: 1000, asynchronous: 2 ** 31 - 1 }
 
 const subjects = new WeakMap<Source, Subject>()
@@ -59,7 +62,10 @@ const subjects = new WeakMap<Source, Subject>()
 const watched = new Set<Subject>()
 let isListening = false
 
-/** Call it before a socket binds or connects. Without room for a monitor, the socket works all the same. */
+/**
+ * Starts watching a socket if necessary. Call it before the socket binds or connects. If there is no room for
+ * a monitor, the socket works unwatched.
+ */
 export function watchHandshakes(
   { handle, socket, isAsync }: { handle: AnyHandle; socket: Pointer; isAsync?: boolean | undefined },
   action: 'bind' | 'connect',
@@ -107,19 +113,24 @@ function newSubject(source: Source, role: WatchRole, warningDelay: number): Subj
   return subject
 }
 
-/** Has the addon leave time for a handshake whose events go to the program. */
+/**
+ * Makes the addon delay closing a socket during a handshake, when the program's own monitor gets the events.
+ */
 function delayClose({ source, attachment, role }: Subject): void {
   attachment.isWatched = true
   addon()?.watchEvents(0n, source.socket, source.context, role, 0)
 }
 
-/** Records what the program's own monitor shows. */
+/** Records the handshake state that the program's own monitor has reported. */
 export function markHandshake(source: Source, state: HandshakeState): void {
   const subject = subjects.get(source)
   if (subject) subject.handshake = state
 }
 
-/** A closed socket with `inproc://` peers may end only with its context, which therefore must not wait for the watch. */
+/**
+ * Records that a socket uses `inproc://`. After it is closed, such a socket may live until its context ends,
+ * so the context must not wait for the watch.
+ */
 function onInproc(subject: Subject): void {
   if (subject.attachment.usesInproc) return
   subject.attachment.usesInproc = true
@@ -129,7 +140,7 @@ function onInproc(subject: Subject): void {
 function startWatch(subject: Subject): void {
   const { source } = subject
   endWatch(subject)
-  // Code that has the pointer may have a monitor of its own
+  // Code that has the raw pointer may have started its own monitor
   if (source.status.isPointerShared || !canWatch(subject)) return
   let pair: Pointer | null = null
   try {
@@ -178,7 +189,7 @@ function listenForWarnings(found: Addon): void {
   })
 }
 
-/** Forgets a watch. The addon ends its part when the monitor stops. */
+/** Ends the JavaScript side of a watch. The addon ends its side when the monitor stops. */
 function endWatch(subject: Subject): void {
   const { reader, source } = subject
   watched.delete(subject)
@@ -189,7 +200,7 @@ function endWatch(subject: Subject): void {
   closePair(source, reader.pair)
 }
 
-/** Call it before a socket is created. Ends the oldest watch if sockets are becoming scarce. */
+/** Ends the oldest watch if few sockets are left. Call it before creating a socket. */
 export function releaseWatchIfCrowded(): void {
   if (watched.size === 0 || socketsInUse() <= MAX_SOCKETS_IN_USE) return
   const [oldest] = watched
@@ -207,8 +218,8 @@ export function startOwnMonitor(source: Source, pair: Pointer, events: number): 
 }
 
 /**
- * Ends a monitor of {@link startOwnMonitor}, and takes its PAIR. The socket is watched again, if it needs that. If the monitor
- * reports all events, the watch continues with those that are unread.
+ * Ends a monitor from {@link startOwnMonitor}, and takes ownership of its PAIR. Resumes watching the socket
+ * if necessary. If the monitor reports all events, the watch takes it over, including its unread events.
  */
 export function endOwnMonitor(source: Source, pair: Pointer, events: number): void {
   const subject = source.pair === pair ? subjects.get(source) : undefined
@@ -226,7 +237,7 @@ export function markHandled(source: Source): void {
   if (subject) subject.isHandled = true
 }
 
-/** Returns the warnings of a client, for code that reads its monitor; null for any other socket. */
+/** Returns the rejection tracker of a watched client, or null for any other socket. */
 export function rejectionsOf(source: Source): Rejections | null {
   const subject = subjects.get(source)
   return subject?.role === WATCH_ROLE.client ? subject.rejections : null

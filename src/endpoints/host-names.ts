@@ -6,8 +6,8 @@ import { addressOfHost } from '../raw/system/host-names.ts'
 import type { Pointer } from '../raw/types.ts'
 
 /**
- * Host names in the addresses of `bind`, which libzmq 4.3.4 does not resolve. The name of a network interface takes
- * precedence. An address whose name cannot be resolved stays as it is, and libzmq fails with `ENODEV`.
+ * Resolves host names for `bind`, because libzmq 4.3.4 does not. The name of a network interface takes
+ * precedence. If a name cannot be resolved, the address is left unchanged, and libzmq fails with `ENODEV`.
  */
 
 const HOST_NAME_ENDPOINT = /^((?:tcp|wss?):\/\/)([\w.-]*[a-z][\w.-]*)(:[^:/]+(?:\/.*)?)$/is
@@ -28,7 +28,7 @@ export function withNumericHost(socket: Pointer, address: string): string {
   return withHost(address, ofIpv6 ?? addressOfHost(host, 4))
 }
 
-/** {@link withNumericHost} without blocking, for an address that has a host name. */
+/** Like {@link withNumericHost}, but does not block. The address must have a host name. */
 export async function lookUpHost(address: string, ipv6: boolean): Promise<string> {
   const { lookup } = process.getBuiltinModule('node:dns').promises
   const find = (family: 4 | 6): Promise<string | null> =>

@@ -24,12 +24,13 @@ import {
 import { cast, type Pointer } from '../raw/types.ts'
 
 /**
- * libzmq's socket monitor, for all API levels. It sends events to a PAIR socket by blocking calls, also after the monitored
- * socket was closed, when it can no longer be stopped. If the PAIR is closed first, all sockets of the context block. So the
- * addon keeps such a PAIR until its last event. Without the addon, a monitor is stopped before its socket is closed.
+ * libzmq's socket monitor, for all API levels. A monitor sends events to a PAIR socket with blocking calls.
+ * It continues after the monitored socket is closed, and can then no longer be stopped. If the PAIR is closed
+ * first, all sockets of the context block. So the addon keeps such a PAIR open until the last event. Without
+ * the addon, a monitor is stopped before its socket is closed.
  */
 
-/** A socket that has or had a monitor. This must not refer to its handle, which may be garbage-collected. */
+/** A socket that has or had a monitor. It must not refer to the handle, which may be garbage-collected. */
 export interface Source {
   readonly socket: Pointer
   readonly context: Pointer
@@ -50,9 +51,9 @@ let started = 0
 const sources = new WeakMap<AnyHandle, Source>()
 
 /**
- * Returns the record of an open socket.
+ * Returns the {@link Source} of an open socket, and creates it on first use.
  *
- * @throws TypeError `ERR_INVALID_ARG_VALUE` for a socket that C code made in a context of its own.
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` for a socket that C code created in its own context.
  */
 export function sourceOf(handle: AnyHandle): Source {
   const known = sources.get(handle)
@@ -89,12 +90,15 @@ export function isClosed({ status }: Source): boolean {
   return status.pointer === null
 }
 
-/** Whether CZMQ has to count a PAIR, so that it does not wait at exit for one that a terminated worker has left. */
+/**
+ * Whether the PAIR must be opened through CZMQ. CZMQ then counts it, and does not wait at exit if a
+ * terminated worker has left it open.
+ */
 function isCounted({ context }: Source): boolean {
   return !addon() && context === globalContext()
 }
 
-/** Opens a PAIR for a socket's events. It has no high-water mark, so that no event waits for it. */
+/** Opens a PAIR for a socket's events. It has no high-water mark, so sending an event never blocks. */
 export function openPair(source: Source): Pointer {
   const pair = isCounted(source) ? openCzmqSocket(PAIR) : openMonitorPair(source.context)
   if (!pair) throw failure('zmq_socket')
@@ -102,7 +106,9 @@ export function openPair(source: Source): Pointer {
   return pair
 }
 
-/** Starts a monitor, and stops any previous one. The PAIR connects first, so that every event has a receiver. */
+/**
+ * Starts a monitor, and stops any previous one. The PAIR connects first, so that every event has a receiver.
+ */
 export function startMonitor(source: Source, pair: Pointer, events: number): void {
   const address = `inproc://czmq.events.${INSTANCE}.${++started}`
   if (C.zmq_connect(pair, address) === -1) throw failure('zmq_connect', { address })
@@ -119,7 +125,7 @@ export function stopMonitor(source: Source): void {
   C.zmq_socket_monitor(source.socket, null, 0)
 }
 
-/** Closes a PAIR, as soon as no more events are sent to it. */
+/** Closes a PAIR once its monitor can send no more events. */
 export function closePair(source: Source, pair: Pointer): void {
   if (source.pair === pair && isClosed(source)) {
     source.pair = null

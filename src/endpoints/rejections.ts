@@ -6,11 +6,14 @@ import { hasMoreFrames, receiveBytes } from '../raw/io/messages.ts'
 import { isExiting } from '../raw/threads/exit-wait.ts'
 import type { Pointer } from '../raw/types.ts'
 
-/** The warning for a rejected client, and how JavaScript notices a rejection. `native/threads/monitors.c` does the same. */
+/**
+ * Detects and warns of rejected clients in JavaScript. `native/threads/monitors.c` does the same in the
+ * addon.
+ */
 
 const CODE = 'CZMQ_REJECTED'
 const READ_INTERVAL_MS = 500
-/** How long libzmq may need to act on an event, and how long a close waits for a handshake. */
+/** The time that libzmq may need to act on an event. */
 const SETTLING_TIME_MS = 100
 const MAX_CLOSE_DELAY_MS = 400
 const LITTLE_ENDIAN = new Uint8Array(Uint16Array.of(1).buffer)[0] === 1
@@ -33,7 +36,9 @@ export function emitRejection(text: string): void {
   process.nextTick(removeExitHook, hook)
 }
 
-/** Warns once for each address, and again after a successful handshake there. */
+/**
+ * Warns of a rejection once per address. A successful handshake with that address enables the warning again.
+ */
 export class Rejections {
   readonly #addresses = new Set<string>()
 
@@ -52,7 +57,7 @@ export class Rejections {
   }
 }
 
-/** Reads the events of a client at intervals, without keeping the process alive. It is used without the addon. */
+/** Without the addon, polls a client's monitor events on a timer that does not keep the process alive. */
 export class RejectionReader {
   readonly pair: Pointer
   readonly #rejections: Rejections

@@ -8,9 +8,8 @@ import { tryAbstractName, tryPort } from '../raw/system/ports.ts'
  * binding the endpoint again has to wait. An IPC file can be replaced at once.
  */
 
-/** The longest wait, in milliseconds. A busy machine needs up to a tenth of it. */
+/** The maximum wait. A busy machine needs up to a tenth of it. */
 const MAX_WAIT_MS = 1000
-/** The pause between two checks, in milliseconds. */
 const CHECK_INTERVAL_MS = 1
 
 interface ReleasedEndpoint {
@@ -56,7 +55,7 @@ export function waitUntilFreeSync(address: string): void {
   while (isStillBound(address)) Atomics.wait(nothing, 0, 0, CHECK_INTERVAL_MS)
 }
 
-/** {@link waitUntilFreeSync} without blocking; null if there is nothing to wait for. */
+/** Like {@link waitUntilFreeSync}, but does not block. Returns null if there is nothing to wait for. */
 export function waitUntilFreeAsync(address: string): Promise<void> | null {
   return isStillBound(address) ? pollUntilFree(address) : null
 }

@@ -3,7 +3,7 @@ import { addon } from '../raw/library/addon.ts'
 import type { Addon } from '../raw/library/addon-interface.ts'
 import type { IoBackend, Watcher } from './watcher.ts'
 
-/** The backend that uses the addon's uv_poll; null if the addon is not available. */
+/** Returns the backend that uses the addon's uv_poll, or null if the addon is not available. */
 export function addonBackend(): IoBackend | null {
   const found = addon()
   return (
@@ -38,7 +38,7 @@ function freeLater(addon: Addon): void {
   }, POOL_RETENTION_MS).unref()
 }
 
-/** A class, because five closures would take 400 bytes for each socket. */
+/** A watcher in the addon. It is a class, because five closures would take 400 bytes for each socket. */
 class AddonWatcher implements Watcher {
   readonly #addon: Addon
   readonly #nativeWatcher: object

@@ -16,7 +16,7 @@ import type { IoBackend, Watcher } from './watcher.ts'
  * A running `poll(2)` keeps the process alive, so a timer checks the unreferenced descriptors instead.
  */
 
-/** The interval in milliseconds at which unreferenced descriptors are checked. */
+/** The interval at which unreferenced descriptors are checked. */
 const IDLE_INTERVAL = 50
 
 interface WatcherState {

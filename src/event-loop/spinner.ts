@@ -1,17 +1,20 @@
 import { monotonicTime, setImmediate } from '../common/timers.ts'
 
-/** The largest value of an option `spin`, in microseconds. */
+/** The largest value of the `spin` option. */
 export const MAX_SPIN_MICROSECONDS = 10_000
-/** The credit at first and after a pause, in limits. Several attempts are needed, because the peer may be pausing, too. */
+/**
+ * The initial credit, also after a pause, as a number of failed waits. Several are needed, because the peer
+ * may be pausing, too.
+ */
 const ATTEMPTS = 3
-/** Milliseconds of credit that can be saved in addition, so that losing a time slice now and then causes no pause. */
+/** The additional credit that can be saved up, so that an occasional lost time slice causes no pause. */
 const MAX_SAVED_MS = 10
-/** A pause lasts this many times as long as the wait that began it, and at most so many milliseconds. */
+/** A pause lasts `PAUSE_FACTOR` times as long as the wait that caused it, up to `MAX_PAUSE_MS`. */
 const [PAUSE_FACTOR, MAX_PAUSE_MS] = [32, 1000]
-/** If yielding takes this many milliseconds, another thread has got a whole time slice, and sleeping is quicker. */
+/** If yielding takes longer, another thread was given a whole time slice, and sleeping is faster. */
 const SLOW_YIELD_MS = 0.5
 
-/** What a {@link Spinner} waits for. */
+/** The message source that a {@link Spinner} polls. */
 export interface SpinTarget {
   /** Handles the messages that have arrived. Returns false if nothing waits for a message any more. */
   poll(): boolean
@@ -26,17 +29,17 @@ interface Wait {
 }
 
 /**
- * Busy-waits for a message for a limited time, which saves waking the thread. The descriptor stays watched, so
- * this changes only how soon a message is noticed.
+ * Busy-waits for a message for a limited time, which avoids the cost of waking the thread. The descriptor
+ * stays watched, so this changes only how soon a message is noticed.
  *
- * It spins in an immediate. So the program's own code has run before, and the event loop iterates between two
- * waits. Without yielding, it would take the core from the thread that delivers the message.
+ * It spins in an immediate, so the program's own code runs first, and the event loop iterates between two
+ * waits. It yields the core between polls, or it would starve the thread that delivers the message.
  *
- * A wait that ends in time earns a third of the limit as credit. Any other costs the limit, or the time that it has
- * lost if that is more. Without credit, spinning pauses.
+ * A wait that succeeds in time earns a third of the limit as credit. A failed wait costs the limit, or the
+ * time spent if that is more. When the credit is used up, spinning pauses.
  */
 export class Spinner {
-  /** In milliseconds. */
+  /** The maximum duration of one wait, in milliseconds. */
   readonly #limit: number
   readonly #target: SpinTarget
   #wait: Wait | null = null
@@ -95,7 +98,7 @@ export class Spinner {
 
   /** Returns when the wait is over, or when the event loop has other work. */
   #spin(wait: Wait): void {
-    // First, so that the wait continues if `poll` throws
+    // Schedule first, so that the wait continues if `poll` throws
     this.#schedule()
     for (let before = monotonicTime(); before < wait.start + this.#limit; ) {
       const isWaiting = this.#target.poll()

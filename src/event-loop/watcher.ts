@@ -31,8 +31,8 @@ export const FRAME_MORE = 1
 /** The frame is not in the slab. */
 export const FRAME_LARGE = 2
 /**
- * The largest frame that is stored in the slab. A drain needs this much free space there. It equals
- * `SMALL_SIZE` in `native/io/receive.c`.
+ * The largest frame that is stored in the slab. A drain needs this much free space there. It must match
+ * the limit in `native/io/receive.c`.
  */
 export const MAX_SMALL_FRAME_SIZE = 4096
 
@@ -42,7 +42,7 @@ export const MAX_METADATA_FRAMES = 8
 /** Copies and sends one frame, by default with `ZMQ_DONTWAIT`. Returns undefined, or errno. */
 export type Send = (frame: Uint8Array | string, flags?: number) => number | undefined
 
-/** The maximum number of frames for {@link SendParts}: `MOST_PARTS` in `native/io/send.c`. */
+/** The maximum number of frames for {@link SendParts}. It must match the limit in `native/io/send.c`. */
 export const MAX_PARTS = 8
 
 /**

@@ -5,7 +5,7 @@ import * as draft from './draft/index.ts'
 import type { SocketOptions } from './mixins/constructor-options.ts'
 import { SocketType } from './socket-types.ts'
 
-/** The classes by name. */
+/** The socket classes by name. */
 export interface SocketClasses {
   /** The class of `ZMQ_PAIR` sockets. */
   Pair: typeof classes.Pair
@@ -67,7 +67,7 @@ declare module './context/index.ts' {
     /**
      * Creates a socket of the given type in this context: `context.socket(zmq.PUSH)` returns a {@link Push}.
      *
-     * @param options - What the constructor of the class takes.
+     * @param options - The options for the class's constructor.
      * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` for a number that is not a socket type, `EMFILE`.
      */
     socket<T extends keyof SocketByType>(

@@ -19,13 +19,14 @@ interface Member<S> {
 }
 
 /**
- * Yields the sockets that have a message, in turn, until all of them are closed. It does not receive messages: a socket is
- * yielded again until you receive its message.
+ * Yields the sockets that have a message, in turn, until all of them are closed. It does not receive
+ * messages: a socket is yielded again until you receive its message.
  *
- * @param options - `signal` ends it; `timeout` is the longest time without a message.
- * @throws TypeError `ERR_INVALID_ARG_TYPE` for a value that is not a socket that can receive, `ERR_INVALID_ARG_VALUE` for one
- *   that is there twice.
- * @throws {@link CzmqError} (the iteration) `EAGAIN` on timeout; or the signal's reason, or what is wrong with the options.
+ * @param options - `signal` aborts the iteration; `timeout` is the longest time without a message.
+ * @throws TypeError `ERR_INVALID_ARG_TYPE` for a value that is not a socket that can receive,
+ *   `ERR_INVALID_ARG_VALUE` for one that appears twice.
+ * @throws {@link CzmqError} (the iteration) `EAGAIN` on timeout; or the signal's reason, or the error for an
+ *   invalid option.
  * @example
  * ```ts
  * for await (const { socket } of poll([orders, commands])) {
@@ -41,7 +42,7 @@ export function poll<S extends ReadableSocket>(
 }
 
 /**
- * Waits until at least one of some sockets has a message.
+ * Waits until at least one of the sockets has a message.
  *
  * @returns The sockets that have a message, in the given order; an empty array if all are closed.
  * @throws TypeError, RangeError (rejects) As {@link poll}.
@@ -64,12 +65,12 @@ export async function pollOnce<S extends ReadableSocket>(
   }
 }
 
-/** The sockets that are to be polled. */
+/** Checks the sockets to poll, and returns them as an array. */
 function readableSockets<S extends ReadableSocket>(sockets: Iterable<S>): S[] {
   if (typeof sockets !== 'object' || sockets === null || !(Symbol.iterator in sockets))
     throw invalidType('sockets', 'an iterable of sockets', sockets)
   const list = new Set<S>()
-  // One by one, because an iterable may have no end
+  // Check while iterating, because the iterable may be infinite
   for (const each of sockets) {
     checkReadable(`sockets[${list.size}]`, each)
     if (list.has(each)) throw invalidValue(`sockets[${list.size}]`, 'appears twice')
@@ -83,9 +84,9 @@ type Result<S extends ReadableSocket> = IteratorResult<PollEvent<S>, undefined>
 class Poll<S extends ReadableSocket> implements AsyncIterableIterator<PollEvent<S>, undefined> {
   readonly #options: WaitOptions | undefined
   readonly #waiters = new Queue<Waiter<Result<S>>>()
-  /** To be looked at, in this order. */
+  /** The sockets to check next, in order. */
   readonly #candidates = new Queue<Member<S>>()
-  /** Who calls when there is something to look at. */
+  /** The sockets that are being watched. Each becomes a candidate again when it is readable or closed. */
   readonly #watching = new Set<Member<S>>()
   #parking = false
 
@@ -142,7 +143,10 @@ class Poll<S extends ReadableSocket> implements AsyncIterableIterator<PollEvent<
     this.#parkLater()
   }
 
-  /** Looks at each candidate once: those that are not ready will call, and those that are closed are forgotten. */
+  /**
+   * Returns the first readable candidate. Candidates that are not readable are watched, and closed ones are
+   * dropped.
+   */
   #nextReady(): Member<S> | undefined {
     for (let member = this.#candidates.shift(); member; member = this.#candidates.shift()) {
       if (member.readiness.readable) {
@@ -160,7 +164,10 @@ class Poll<S extends ReadableSocket> implements AsyncIterableIterator<PollEvent<
     member.readiness.watch(member.wake)
   }
 
-  /** What nobody asks for in the next turn must not keep the process alive; until then it is cheaper to go on watching. */
+  /**
+   * Stops watching in the next event loop iteration if no call waits by then, so that the process can exit.
+   * Stopping at once would slow down a loop that calls `next` again.
+   */
   #parkLater(): void {
     if (this.#parking || this.#watching.size === 0) return
     this.#parking = true

@@ -16,9 +16,9 @@ export function setClassOf(type: number, socketClass: ConcreteClass): void {
 }
 
 /**
- * The class of a type.
+ * Returns the class of a socket type.
  *
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` when there is none.
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` if the type has no class.
  */
 export function classOf(type: unknown): ConcreteClass {
   const found = classes.get(type)

@@ -7,7 +7,7 @@ import { type as typeOf } from '../../zsocket/index.ts'
 import type { Core } from '../io/core.ts'
 import { type ConcreteClass, classOf } from './class-table.ts'
 
-/** The asynchronous socket for each handle that the program has. */
+/** The asynchronous socket that wraps each handle that the program has access to. */
 const wrappersByHandle = new WeakMap<Zsocket, { socket: WeakRef<object>; core: Core }>()
 
 /** Records which asynchronous socket wraps a handle. */
@@ -37,8 +37,8 @@ function isInstanceOf<S extends object>(wanted: { prototype: S }, value: unknown
 }
 
 /**
- * Returns the open wrapper, if any. The core of a garbage-collected one is closed, because a descriptor can
- * have only one watcher.
+ * Returns the open wrapper, if any. If the wrapper was garbage-collected, closes its core, because a
+ * descriptor can have only one watcher.
  */
 function openSocketOf(handle: Zsocket): object | null {
   const found = wrappersByHandle.get(handle)

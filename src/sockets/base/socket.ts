@@ -24,9 +24,9 @@ import type { GeneralOptions } from '../options/general.ts'
 import { type SocketType, typeNames } from '../socket-types.ts'
 import { checkBorrowed, rememberWrapper, socketFrom, timeoutsOf } from './from-handle.ts'
 
-/** What every constructor takes besides its class's own options. */
+/** The options that all socket constructors accept. */
 export interface CommonOptions {
-  /** The context of the socket; the shared {@link context} if absent. */
+  /** The socket's context. Default: the shared {@link context}. */
   context?: Context | undefined
 }
 
@@ -63,12 +63,13 @@ const COMMAND_CHANNELS: Readonly<Record<string, 'connect' | 'unbind' | 'disconne
 const registry = new FinalizationRegistry<Core>((core) => core.abandon())
 
 /**
- * The base class of all sockets. Create one of its subclasses, for example `new Push()`. A socket belongs to the thread that
- * created it. A pending call keeps the process alive; an idle socket does not, and is closed when it is garbage-collected.
+ * The base class of all sockets. Create one of its subclasses, for example `new Push()`. A socket belongs to
+ * the thread that created it. A pending call keeps the process alive; an idle socket does not, and is closed
+ * when it is garbage-collected.
  */
 export abstract class Socket {
   /**
-   * Options by their number in C, for classes that define properties of their own:
+   * Reads a boolean option by its libzmq number. These methods let subclasses define their own properties:
    *
    * ```ts
    * class Probing extends Dealer {
@@ -79,27 +80,27 @@ export abstract class Socket {
    * ```
    */
   declare protected getBoolOption: (option: number) => boolean
-  /** Sets a boolean option by its number in C. */
+  /** Sets a boolean option by its libzmq number. */
   declare protected setBoolOption: (option: number, value: boolean) => void
-  /** Reads a signed 32-bit option by its number in C. */
+  /** Reads a signed 32-bit option by its libzmq number. */
   declare protected getInt32Option: (option: number) => number
-  /** Sets a signed 32-bit option by its number in C. */
+  /** Sets a signed 32-bit option by its libzmq number. */
   declare protected setInt32Option: (option: number, value: number) => void
-  /** Reads an unsigned 32-bit option by its number in C. */
+  /** Reads an unsigned 32-bit option by its libzmq number. */
   declare protected getUint32Option: (option: number) => number
-  /** Sets an unsigned 32-bit option by its number in C. */
+  /** Sets an unsigned 32-bit option by its libzmq number. */
   declare protected setUint32Option: (option: number, value: number) => void
-  /** Reads a signed 64-bit option by its number in C. */
+  /** Reads a signed 64-bit option by its libzmq number. */
   declare protected getInt64Option: (option: number) => number
-  /** Sets a signed 64-bit option by its number in C. */
+  /** Sets a signed 64-bit option by its libzmq number. */
   declare protected setInt64Option: (option: number, value: number) => void
-  /** Reads an unsigned 64-bit option by its number in C. */
+  /** Reads an unsigned 64-bit option by its libzmq number. */
   declare protected getUint64Option: (option: number) => number
-  /** Sets an unsigned 64-bit option by its number in C. */
+  /** Sets an unsigned 64-bit option by its libzmq number. */
   declare protected setUint64Option: (option: number, value: number) => void
-  /** Reads an option of text or bytes by its number in C. */
+  /** Reads a string or binary option by its libzmq number. */
   declare protected getStringOption: (option: number) => string | null
-  /** Sets an option of text or bytes by its number in C. */
+  /** Sets a string or binary option by its libzmq number. */
   declare protected setStringOption: (option: number, value: string | Buffer | null) => void
 
   readonly #internals: Internals
@@ -141,10 +142,10 @@ export abstract class Socket {
   }
 
   /**
-   * Wraps a socket of the namespaces in the asynchronous class for its type. While that object is open, further calls return
-   * it again. Borrows the handle: {@link close} ends pending calls but leaves the handle open, and destroying the handle
-   * closes the socket. The namespaces may still use the handle, but a pending `receive` does not see the messages that they
-   * receive.
+   * Wraps a `zsocket` in the asynchronous class for its type. While that object is open, further calls return
+   * it again. The socket borrows the handle: {@link close} ends pending calls but leaves the handle open, and
+   * destroying the handle closes the socket. The namespaces may still use the handle, but a pending `receive`
+   * does not see the messages that they receive.
    *
    * @example
    * ```ts
@@ -152,12 +153,13 @@ export abstract class Socket {
    * zsocket.bind(handle, 'inproc://results')
    * const [result] = await Pull.from(handle).receive({ timeout: 1000 })
    * ```
-   * @throws TypeError `ERR_INVALID_ARG_TYPE` for a value that is not a zsocket, `ERR_INVALID_ARG_VALUE` for one without a
-   *   context, as `zsocket.wrap` makes it.
-   * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` when it is of another class, `ERR_CZMQ_DESTROYED`.
+   * @throws TypeError `ERR_INVALID_ARG_TYPE` for a value that is not a zsocket, `ERR_INVALID_ARG_VALUE` for a
+   *   zsocket without a context, such as one from `zsocket.wrap`.
+   * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` if its type belongs to another class,
+   *   `ERR_CZMQ_DESTROYED`.
    */
   static from<S extends Socket>(this: SocketClass<S>, handle: Zsocket): S {
-    // biome-ignore lint/complexity/noThisInStatic: it is the class that is wanted
+    // biome-ignore lint/complexity/noThisInStatic: `this` is the requested class
     return socketFrom(this, handle)
   }
 
@@ -185,16 +187,16 @@ export abstract class Socket {
     return this.#context
   }
 
-  /** The number of the socket's type, as libzmq has it: `zmq.PUSH`, … */
+  /** The socket's type, as a libzmq constant such as `zmq.PUSH`. */
   get type(): SocketType {
     return this.#type
   }
 
   /**
-   * The handle, for use with `zstr`, `zmsg`, `zpoller` and the other namespaces. Reading it turns off read-ahead; messages
-   * that were already read ahead are returned first, by this object only. Keep a reference to the socket while you use the
-   * handle, because they are closed together. If you pass its pointer to `C` while calls are pending, read {@link readable}
-   * afterwards.
+   * The handle, for use with `zstr`, `zmsg`, `zpoller` and the other namespaces. Reading it turns off
+   * read-ahead; messages that were already read ahead are returned first, by this object only. Keep a
+   * reference to the socket while you use the handle, because they are closed together. If you pass its
+   * pointer to `C` while calls are pending, read {@link readable} afterwards.
    */
   get handle(): Zsocket {
     const { core } = this.#internals
@@ -226,12 +228,12 @@ export abstract class Socket {
   }
 
   /**
-   * Listens on an address. The port `*` selects a free port. If this thread has just released the port, the call waits until
-   * it is free.
+   * Listens on an address. The port `*` selects a free port. If this thread has just released the port, the
+   * call waits until it is free.
    *
    * @returns The actual endpoint, as {@link lastEndpoint} reports it: `'tcp://127.0.0.1:49152'`.
-   * @throws {@link CzmqError} (rejects with) `EADDRINUSE`, `EADDRNOTAVAIL`, `EINVAL`, `EPROTONOSUPPORT`, `ENODEV`,
-   *   `EACCES`, `EBADF` when the socket is closed.
+   * @throws {@link CzmqError} (rejects with) `EADDRINUSE`, `EADDRNOTAVAIL`, `EINVAL`, `EPROTONOSUPPORT`,
+   *   `ENODEV`, `EACCES`, `EBADF` when the socket is closed.
    */
   async bind(address: string): Promise<string> {
     const checked = endpoint('address', address)
@@ -244,7 +246,9 @@ export abstract class Socket {
     )
   }
 
-  /** Like {@link bind}, but throws instead of rejecting, and blocks if this thread has just released the port. */
+  /**
+   * Like {@link bind}, but throws instead of rejecting, and blocks if this thread has just released the port.
+   */
   bindSync(address: string): string {
     const checked = endpoint('address', address)
     this.#internals.attachCalls++
@@ -265,17 +269,17 @@ export abstract class Socket {
   }
 
   /**
-   * Stops listening on an address; afterwards its port is free.
+   * Stops listening on an address, and resolves when its port is free.
    *
    * @param address - The address that was passed to {@link bind}, or the endpoint that it returned.
-   * @throws {@link CzmqError} (rejects with) `ENOENT` when the socket is not bound to it, `EINVAL`, `EBADF`; `ENOTSUP` when
-   *   a Router or a Reply is connected to it inside the process.
+   * @throws {@link CzmqError} (rejects with) `ENOENT` if the socket is not bound to the address, `EINVAL`,
+   *   `EBADF`; `ENOTSUP` if a Router or a Reply is connected to it over `inproc://`.
    */
   async unbind(address: string): Promise<void> {
     await waitUntilFreeAsync(this.#unbind(address))
   }
 
-  /** {@link unbind}, which throws instead of rejecting. The port is free a moment later. */
+  /** Like {@link unbind}, but throws instead of rejecting. The port becomes free shortly after the call. */
   unbindSync(address: string): void {
     this.#unbind(address)
   }
@@ -289,10 +293,10 @@ export abstract class Socket {
   }
 
   /**
-   * Connects to an address; the connection itself is made in the background, and made again if it breaks.
+   * Connects to an address. The connection is made in the background, and re-established if it breaks.
    *
-   * @throws TypeError `ERR_INVALID_ARG_VALUE` for an invalid endpoint; {@link CzmqError} `EINVAL`, `EPROTONOSUPPORT`,
-   *   `ENOCOMPATPROTO`, `EBADF` when the socket is closed.
+   * @throws TypeError `ERR_INVALID_ARG_VALUE` for an invalid endpoint; {@link CzmqError} `EINVAL`,
+   *   `EPROTONOSUPPORT`, `ENOCOMPATPROTO`, `EBADF` when the socket is closed.
    */
   connect(address: string): void {
     const checked = endpoint('address', address)
@@ -306,10 +310,10 @@ export abstract class Socket {
   }
 
   /**
-   * Ends the connections to an address.
+   * Disconnects from an address.
    *
-   * @throws {@link CzmqError} `ENOENT` when the socket is not connected to it, `EINVAL`, `EBADF`; `ENOTSUP` for `inproc://`
-   *   of a Router or a Reply.
+   * @throws {@link CzmqError} `ENOENT` if the socket is not connected to the address, `EINVAL`, `EBADF`;
+   *   `ENOTSUP` for an `inproc://` address of a Router or a Reply.
    */
   disconnect(address: string): void {
     const checked = endpoint('address', address)
@@ -362,8 +366,8 @@ export abstract class Socket {
   }
 
   /**
-   * Closes the socket. Queued messages are still sent during its `linger` time. Pending calls reject with `EAGAIN`, and
-   * iterations end. Further calls do nothing.
+   * Closes the socket. Queued messages are still sent during its `linger` time. Pending calls reject with
+   * `EAGAIN`, and iterations end. Further calls do nothing.
    */
   close(): void {
     const { core } = this.#internals
@@ -371,17 +375,17 @@ export abstract class Socket {
     core.close()
   }
 
-  /** {@link close}, for `using`. */
+  /** Calls {@link close}, for `using`. */
   [Symbol.dispose](): void {
     this.close()
   }
 
-  /** {@link close}, for `await using`. */
+  /** Calls {@link close}, for `await using`. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.close()
   }
 
-  /** What `console.log` shows. */
+  /** Returns the text that `console.log` shows. */
   [Symbol.for('nodejs.util.inspect.custom')](): string {
     return `${typeNames[this.#type] ?? 'Socket'} { ${this.closed ? 'closed' : 'open'} }`
   }

@@ -1,4 +1,4 @@
-/** The classes of sockets. */
+/** The classes of the stable socket types. */
 export { Pair, Pull, Push } from './pipeline.ts'
 export { Publisher, Subscriber, XPublisher, XSubscriber } from './publishing.ts'
 export { Reply, Request } from './requests.ts'

@@ -21,7 +21,7 @@ import { SocketType } from '../socket-types.ts'
  * ```
  */
 export class Push extends Socket {
-  /** A socket that is neither bound nor connected; `options` are applied immediately. */
+  /** Creates a socket with the given options. */
   constructor(options?: SocketOptions<Push>) {
     super(SocketType.Push, options)
   }
@@ -32,7 +32,7 @@ defineOptions(Push.prototype, ...writableOptionNames, 'conflate')
 
 /** Receives messages from all connected {@link Push} sockets, fair-queued. */
 export class Pull extends Socket {
-  /** A socket that is neither bound nor connected; `options` are applied immediately. */
+  /** Creates a socket with the given options. */
   constructor(options?: SocketOptions<Pull>) {
     super(SocketType.Pull, options)
   }
@@ -43,7 +43,7 @@ defineOptions(Pull.prototype, ...readableOptionNames, 'conflate')
 
 /** Exchanges messages with exactly one peer of the same type. */
 export class Pair extends Socket {
-  /** A socket that is neither bound nor connected; `options` are applied immediately. */
+  /** Creates a socket with the given options. */
   constructor(options?: SocketOptions<Pair>) {
     super(SocketType.Pair, options)
   }

@@ -35,7 +35,7 @@ import { inspectMessages } from './xsub-messages.ts'
  * ```
  */
 export class Publisher extends Socket {
-  /** A socket that is neither bound nor connected; `options` are applied immediately. */
+  /** Creates a socket with the given options. */
   constructor(options?: SocketOptions<Publisher>) {
     super(SocketType.Publisher, options)
   }
@@ -58,14 +58,14 @@ defineOptions(
 
 /** Receives the messages that begin with one of its subscriptions. */
 export class Subscriber extends Socket {
-  /** A socket that is neither bound nor connected, without a subscription; `options` are applied immediately. */
+  /** Creates a socket with the given options. It has no subscriptions yet. */
   constructor(options?: SocketOptions<Subscriber>) {
     super(SocketType.Subscriber, options)
   }
 
   /**
-   * Subscribes to messages whose first frame begins with one of the prefixes, or to all messages if no prefix is given. If you
-   * subscribe to a prefix twice, you must unsubscribe twice.
+   * Subscribes to messages whose first frame begins with one of the prefixes, or to all messages if no prefix
+   * is given. If you subscribe to a prefix twice, you must unsubscribe twice.
    *
    * C: `ZMQ_SUBSCRIBE`
    * @throws TypeError `ERR_INVALID_ARG_TYPE`, {@link CzmqError} `EBADF` when the socket is closed.
@@ -75,8 +75,8 @@ export class Subscriber extends Socket {
   }
 
   /**
-   * Removes subscriptions; without a prefix, the subscription to all messages. Queued messages that match no other
-   * subscription are discarded.
+   * Removes subscriptions; without a prefix, the subscription to all messages. Queued messages that match no
+   * other subscription are discarded.
    *
    * C: `ZMQ_UNSUBSCRIBE`
    * @throws TypeError `ERR_INVALID_ARG_TYPE`, {@link CzmqError} `EBADF` when the socket is closed.
@@ -89,7 +89,7 @@ export interface Subscriber extends Readable, ConflateOption, InvertMatchingOpti
 Object.assign(Subscriber.prototype, readable)
 defineOptions(Subscriber.prototype, ...readableOptionNames, 'conflate', 'invertMatching', 'topicsCount')
 
-/** All are checked before the first is given to libzmq. */
+/** Subscribes or unsubscribes. Checks all prefixes before passing any to libzmq. */
 function changeSubscriptions(
   socket: Subscriber | XPublisher,
   option: number,
@@ -111,16 +111,19 @@ const VERBOSITY = [null, 'allSubs', 'allSubsUnsubs'] as const
 type Verbosity = (typeof VERBOSITY)[number]
 const verbosities = new WeakMap<XPublisher, Verbosity>()
 
-/** A {@link Publisher} that receives subscriptions as messages: the byte 1 (0 to unsubscribe), followed by the prefix. */
+/**
+ * A {@link Publisher} that receives subscriptions as messages: the byte 1 (0 to unsubscribe), followed by the
+ * prefix.
+ */
 export class XPublisher extends Socket {
-  /** A socket that is neither bound nor connected; `options` are applied immediately. */
+  /** Creates a socket with the given options. */
   constructor(options?: SocketOptions<XPublisher>) {
     super(SocketType.XPublisher, options)
   }
 
   /**
-   * Which duplicate requests are received: none with `null` (the default), subscriptions with `'allSubs'`, and also
-   * unsubscriptions with `'allSubsUnsubs'`. Takes effect immediately.
+   * Which duplicate requests are received: none with `null` (the default), subscriptions with `'allSubs'`,
+   * and also unsubscriptions with `'allSubsUnsubs'`. Takes effect immediately.
    *
    * C: `ZMQ_XPUB_VERBOSE`, `ZMQ_XPUB_VERBOSER`
    */
@@ -128,7 +131,7 @@ export class XPublisher extends Socket {
     return verbosities.get(this) ?? null
   }
 
-  /** Sets it; see the getter. */
+  /** Sets which duplicate requests are received. */
   set verbosity(value: Verbosity) {
     if (!VERBOSITY.includes(value))
       throw invalidValue('verbosity', "must be null, 'allSubs' or 'allSubsUnsubs'")
@@ -137,8 +140,8 @@ export class XPublisher extends Socket {
   }
 
   /**
-   * Subscribes the peer whose request was received last to the messages that begin with one of the prefixes; to all
-   * messages if there is none. Only if {@link manual} is set.
+   * Subscribes the peer whose request was received last to the messages that begin with one of the prefixes;
+   * to all messages if there is none. Requires {@link manual}.
    *
    * @example
    * ```ts
@@ -155,7 +158,7 @@ export class XPublisher extends Socket {
   }
 
   /**
-   * Ends subscriptions of the peer whose request was received last; see {@link subscribe}.
+   * Removes subscriptions of the peer whose request was received last; see {@link subscribe}.
    *
    * C: `ZMQ_UNSUBSCRIBE`
    * @throws As {@link subscribe}.
@@ -171,15 +174,15 @@ export interface XPublisher
     NoDropOption,
     TopicsCountOption {
   /**
-   * Whether the program handles subscription requests itself, by calling {@link subscribe}; `false` by default. Takes effect
-   * immediately.
+   * Whether the program handles subscription requests itself, by calling {@link subscribe}; `false` by
+   * default. Takes effect immediately.
    *
    * C: `ZMQ_XPUB_MANUAL`
    */
   manual: boolean
   /**
-   * Like {@link manual}, but a message is sent only to the latest subscriber; `false` by default. Takes effect immediately.
-   * Draft.
+   * Like {@link manual}, but a message is sent only to the latest subscriber; `false` by default. Takes
+   * effect immediately. Draft.
    *
    * C: `ZMQ_XPUB_MANUAL_LAST_VALUE`
    */
@@ -190,10 +193,11 @@ export interface XPublisher
    * C: `ZMQ_XPUB_WELCOME_MSG`
    */
   get welcomeMessage(): string | null
-  /** Sets it; see the getter. */
+  /** The setter also accepts bytes. */
   set welcomeMessage(value: string | Uint8Array | null)
   /**
-   * Whether only the first frame of a received message is a subscription; `false` by default. Takes effect immediately. Draft.
+   * Whether only the first frame of a received message is a subscription; `false` by default. Takes effect
+   * immediately. Draft.
    *
    * C: `ZMQ_ONLY_FIRST_SUBSCRIBE`
    */
@@ -213,9 +217,12 @@ defineOptions(
   'onlyFirstSubscribe',
 )
 
-/** A {@link Subscriber} that subscribes by sending a message: the byte 1 (0 to unsubscribe), followed by the prefix. */
+/**
+ * A {@link Subscriber} that subscribes by sending a message: the byte 1 (0 to unsubscribe), followed by the
+ * prefix.
+ */
 export class XSubscriber extends Socket {
-  /** A socket that is neither bound nor connected, without a subscription; `options` are applied immediately. */
+  /** Creates a socket with the given options. It has no subscriptions yet. */
   constructor(options?: SocketOptions<XSubscriber>) {
     super(SocketType.XSubscriber, options)
     inspectMessages(this, options?.linger)
@@ -223,14 +230,15 @@ export class XSubscriber extends Socket {
 }
 export interface XSubscriber extends Readable, Writable, TopicsCountOption {
   /**
-   * Whether only the first frame of a message that is sent is a subscription; `false` by default. Takes effect immediately.
-   * Draft.
+   * Whether only the first frame of a message that is sent is a subscription; `false` by default. Takes
+   * effect immediately. Draft.
    *
    * C: `ZMQ_ONLY_FIRST_SUBSCRIBE`
    */
   onlyFirstSubscribe: boolean
   /**
-   * Whether all unsubscriptions are forwarded, including duplicates; `false` by default. Takes effect immediately. Draft.
+   * Whether all unsubscriptions are forwarded, including duplicates; `false` by default. Takes effect
+   * immediately. Draft.
    *
    * C: `ZMQ_XSUB_VERBOSE_UNSUBSCRIBE`
    */

@@ -26,7 +26,7 @@ import { SocketType } from '../socket-types.ts'
  * ```
  */
 export class Request extends Socket {
-  /** A socket that is neither bound nor connected; `options` are applied immediately. */
+  /** Creates a socket with the given options. */
   constructor(options?: SocketOptions<Request>) {
     super(SocketType.Request, options)
     limitPrefetch(this)
@@ -34,14 +34,15 @@ export class Request extends Socket {
 }
 export interface Request extends Readable, Writable, RoutingIdOptions, ProbeRouterOption {
   /**
-   * Whether replies carry the number of their request, so that a late one is dropped; `false` by default. Takes effect
-   * immediately.
+   * Whether replies carry the number of their request, so that a late one is dropped; `false` by default.
+   * Takes effect immediately.
    *
    * C: `ZMQ_REQ_CORRELATE`
    */
   correlate: boolean
   /**
-   * Whether a new request may be sent before the reply has arrived; `false` by default. Takes effect immediately.
+   * Whether a new request may be sent before the reply has arrived; `false` by default. Takes effect
+   * immediately.
    *
    * C: `ZMQ_REQ_RELAXED`
    */
@@ -61,7 +62,7 @@ defineOptions(
 
 /** Receives a request and then sends its reply, in strict alternation. */
 export class Reply extends Socket {
-  /** A socket that is neither bound nor connected; `options` are applied immediately. */
+  /** Creates a socket with the given options. */
   constructor(options?: SocketOptions<Reply>) {
     super(SocketType.Reply, options)
     limitPrefetch(this)

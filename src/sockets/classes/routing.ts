@@ -17,7 +17,7 @@ import { SocketType } from '../socket-types.ts'
 
 /** Sends round-robin and receives fair-queued, in any order: an asynchronous {@link Request}. */
 export class Dealer extends Socket {
-  /** A socket that is neither bound nor connected; `options` are applied immediately. */
+  /** Creates a socket with the given options. */
   constructor(options?: SocketOptions<Dealer>) {
     super(SocketType.Dealer, options)
   }
@@ -34,14 +34,18 @@ defineOptions(
   'conflate',
 )
 
-/** How {@link Router.connect} connects. */
+/** The options of {@link Router.connect}. */
 export interface RouterConnectOptions {
-  /** The routing id for the peer: 1 to 255 bytes, not beginning with a zero byte. Each id can be used only once. */
+  /**
+   * The routing id for the peer: 1 to 255 bytes, not beginning with a zero byte. Each id can be used only
+   * once.
+   */
   routingId?: string | Uint8Array | undefined
 }
 
 /**
- * Prefixes each received message with the routing id of its sender. When you send, the first frame selects the peer.
+ * Prefixes each received message with the routing id of its sender. When you send, the first frame selects
+ * the peer.
  *
  * @example
  * ```ts
@@ -50,15 +54,15 @@ export interface RouterConnectOptions {
  * ```
  */
 export class Router extends Socket {
-  /** A socket that is neither bound nor connected; `options` are applied immediately. */
+  /** Creates a socket with the given options. */
   constructor(options?: SocketOptions<Router>) {
     super(SocketType.Router, options)
   }
 
   /**
-   * Connects to an address, as {@link Socket.connect}; `options.routingId` names the peer.
+   * Like {@link Socket.connect}, but `options.routingId` can assign the peer's routing id.
    *
-   * @throws {@link CzmqError} As {@link Socket.connect}; `EADDRINUSE` when there is or was a peer of that id.
+   * @throws {@link CzmqError} As {@link Socket.connect}; `EADDRINUSE` if the id is or was in use.
    */
   override connect(address: string, options?: RouterConnectOptions): void {
     nameNextPeer(this, address, options)
@@ -67,22 +71,22 @@ export class Router extends Socket {
 }
 export interface Router extends Readable, Writable, RoutingIdOptions, ProbeRouterOption {
   /**
-   * Whether sending fails with `EHOSTUNREACH` if the peer is unknown, and waits if its queue is full; `false` (the default)
-   * drops the message. Takes effect immediately.
+   * Whether sending fails with `EHOSTUNREACH` if the peer is unknown, and waits if its queue is full; `false`
+   * (the default) drops the message. Takes effect immediately.
    *
    * C: `ZMQ_ROUTER_MANDATORY`
    */
   mandatory: boolean
   /**
-   * Whether a new peer takes over a routing id that is in use; `false` (the default) refuses the new peer. Takes effect
-   * immediately.
+   * Whether a new peer takes over a routing id that is in use; `false` (the default) refuses the new peer.
+   * Takes effect immediately.
    *
    * C: `ZMQ_ROUTER_HANDOVER`
    */
   handover: boolean
   /**
-   * Which events are received as an id and an empty frame, as a bit mask: 1 for connect, 2 for disconnect; 0 by default.
-   * Draft.
+   * Which events are received as an id and an empty frame, as a bit mask: 1 for connect, 2 for disconnect; 0
+   * by default. Draft.
    *
    * C: `ZMQ_ROUTER_NOTIFY`
    */
@@ -111,20 +115,23 @@ defineOptions(
   ['notify', 'routerNotify'],
 )
 
-/** How {@link Stream.connect} connects. */
+/** The options of {@link Stream.connect}. */
 export interface StreamConnectOptions extends RouterConnectOptions {}
 
-/** Communicates with plain TCP peers, without ZMTP. Each message has two frames: the id of the connection, and data. */
+/**
+ * Communicates with plain TCP peers, without ZMTP. Each message has two frames: the id of the connection, and
+ * data.
+ */
 export class Stream extends Socket {
-  /** A socket that is neither bound nor connected; `options` are applied immediately. */
+  /** Creates a socket with the given options. */
   constructor(options?: SocketOptions<Stream>) {
     super(SocketType.Stream, options)
   }
 
   /**
-   * Connects to an address, as {@link Socket.connect}; `options.routingId` names the connection.
+   * Like {@link Socket.connect}, but `options.routingId` can assign the connection's id.
    *
-   * @throws {@link CzmqError} As {@link Socket.connect}; `EADDRINUSE` when there was a connection of that id.
+   * @throws {@link CzmqError} As {@link Socket.connect}; `EADDRINUSE` if the id is or was in use.
    */
   override connect(address: string, options?: StreamConnectOptions): void {
     nameNextPeer(this, address, options)
@@ -142,7 +149,10 @@ export interface Stream extends Readable<[Message, Message]>, Writable<[MessageL
 Object.assign(Stream.prototype, readable, writable)
 defineOptions(Stream.prototype, ...readableOptionNames, ...writableOptionNames, ['notify', 'streamNotify'])
 
-/** The address is checked before, because libzmq keeps the name for whatever it connects to next. */
+/**
+ * Sets the routing id for the next connection. Checks the address first, because after a failed call libzmq
+ * would give the id to a later connection.
+ */
 function nameNextPeer(socket: Router | Stream, address: string, options: RouterConnectOptions = {}): void {
   if (typeof options !== 'object' || options === null) throw invalidType('options', 'an object', options)
   const { routingId } = options

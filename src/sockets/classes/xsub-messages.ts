@@ -6,11 +6,12 @@ import { internals } from '../base/socket.ts'
 import type { MessageLike } from '../io/sender.ts'
 
 /**
- * Looks at each message that an XSUB socket sends. Subscriptions are checked, because libzmq repeats them for each new peer.
+ * Inspects each message that an XSUB socket sends. Subscriptions are validated, because libzmq resends them
+ * to each new peer.
  *
- * libzmq closes XSUB sockets at once (`linger` is 0), because their subscriptions need not be delivered any more. Messages for
- * the publisher need it: with the first one the socket gets the linger that all other sockets have, unless the program has
- * chosen one.
+ * libzmq gives XSUB sockets a `linger` of 0, because subscriptions need not be delivered after close. Other
+ * messages should be. So on the first such message, the socket gets the usual default linger, unless the
+ * program has set one.
  */
 export function inspectMessages(socket: Socket, chosenLinger: number | undefined): void {
   const { core, sender } = internals(socket)
@@ -22,12 +23,12 @@ export function inspectMessages(socket: Socket, chosenLinger: number | undefined
     if (size !== null) refuseGarbledTopic(size)
     if (size !== null || hasLinger) return
     hasLinger = true
-    // The program can have set it by the socket's handle
+    // The program may have set linger through the handle
     if (readInteger(pointer, LINGER) === 0) writeInteger(pointer, LINGER, linger)
   }
 }
 
-/** The size of the topic, if a first frame begins or ends a subscription: with a byte 1 or 0. */
+/** Returns the topic's size if the frame subscribes (first byte 1) or unsubscribes (0); otherwise null. */
 function topicSize(frame: MessageLike | undefined): number | null {
   if (typeof frame === 'string')
     return frame[0] === '\0' || frame[0] === '\x01' ? Buffer.byteLength(frame) - 1 : null

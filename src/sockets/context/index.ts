@@ -36,7 +36,9 @@ export interface ContextOptions {
  * (`fs.nr_open`). libzmq allocates memory for all sockets at once, and aborts if the number is close to 2^31.
  */
 const MOST_SOCKETS = 2 ** 20
-/** Start-up options that can be read. Setting one to its current value is allowed at any time. */
+/**
+ * The start-up options that libzmq can read back. Setting one to its current value is allowed at any time.
+ */
 const READABLE = [zmq.IO_THREADS, zmq.MAX_SOCKETS]
 
 let contextAround: (make: () => Zctx) => Context
@@ -44,9 +46,9 @@ let contextAround: (make: () => Zctx) => Context
 const contexts = new WeakMap<AnyHandle, Context>()
 
 /**
- * A ZeroMQ context, which owns sockets and their I/O threads. Most programs use the default {@link context}, which all threads
- * of the process share. A context that you create belongs to the thread that created it. `inproc://` endpoints can only be
- * reached within one context.
+ * A ZeroMQ context, which owns sockets and their I/O threads. Most programs use the default {@link context},
+ * which all threads of the process share. A context that you create belongs to the thread that created it.
+ * `inproc://` endpoints can only be reached within one context.
  */
 export class Context {
   #make = own
@@ -87,48 +89,54 @@ export class Context {
     return this.#handle
   }
 
-  /** Whether process exit waits for the unsent messages of sockets that have no `linger` of their own. Default: true. */
+  /**
+   * Whether process exit waits for the unsent messages of sockets that have no `linger` of their own.
+   * Default: true.
+   */
   get blocky(): boolean {
     return this.#get(zmq.BLOCKY) !== 0
   }
 
-  /** Sets it. */
+  /** Sets whether process exit waits for unsent messages. */
   set blocky(value: boolean) {
     this.#set(zmq.BLOCKY, flag('blocky', value))
   }
 
   /**
-   * The number of I/O threads; use about one per GB/s. Default: 1. Once a socket exists, the setter throws `EBUSY`. If only
-   * other threads have created sockets in the shared context, the new value has no effect.
+   * The number of I/O threads; use about one per GB/s. Default: 1. Once a socket exists, the setter throws
+   * `EBUSY`. If only other threads have created sockets in the shared context, the new value has no effect.
    */
   get ioThreads(): number {
     return this.#get(zmq.IO_THREADS)
   }
 
-  /** Sets it. */
+  /** Sets the number of I/O threads. */
   set ioThreads(value: number) {
     this.#set(zmq.IO_THREADS, integer('ioThreads', value, 0))
   }
 
   /**
-   * The default `maxMessageSize` of new sockets: the largest frame in bytes that a peer may send. It does not apply to
-   * `inproc://`. Default: 2147483647, which means no limit.
+   * The default `maxMessageSize` of new sockets: the largest frame in bytes that a peer may send. It does not
+   * apply to `inproc://`. Default: 2147483647, which means no limit.
    */
   get maxMessageSize(): number {
     return this.#get(zmq.MAX_MSGSZ)
   }
 
-  /** Sets it. */
+  /** Sets the default `maxMessageSize` of new sockets. */
   set maxMessageSize(value: number) {
     this.#set(zmq.MAX_MSGSZ, integer('maxMessageSize', value, 0))
   }
 
-  /** The maximum number of sockets, up to 1048576. Default: 1023. Set it before the first socket, like {@link ioThreads}. */
+  /**
+   * The maximum number of sockets, up to 1048576. Default: 1023. Set it before the first socket, like
+   * {@link ioThreads}.
+   */
   get maxSockets(): number {
     return this.#get(zmq.MAX_SOCKETS)
   }
 
-  /** Sets it. */
+  /** Sets the maximum number of sockets. */
   set maxSockets(value: number) {
     this.#set(zmq.MAX_SOCKETS, integer('maxSockets', value, 1))
   }
@@ -138,24 +146,25 @@ export class Context {
     return this.#get(zmq.IPV6) !== 0
   }
 
-  /** Sets it. */
+  /** Sets the default `ipv6` of new sockets. */
   set ipv6(value: boolean) {
     this.#set(zmq.IPV6, flag('ipv6', value))
   }
 
   /**
-   * The scheduling priority of the I/O threads. Set it before the first socket. It is 1 to 99 with a real-time
-   * {@link threadSchedulingPolicy}; with other policies, any number requests the lowest nice value. Linux requires the
-   * capability `CAP_SYS_NICE` or a sufficient limit (`ulimit -r`, `ulimit -e`); otherwise, creating the first socket throws
-   * `EPERM`.
+   * The scheduling priority of the I/O threads. Set it before the first socket. It is 1 to 99 with a
+   * real-time {@link threadSchedulingPolicy}; with other policies, any number requests the lowest nice value.
+   * Linux requires the capability `CAP_SYS_NICE` or a sufficient limit (`ulimit -r`, `ulimit -e`); otherwise,
+   * creating the first socket throws `EPERM`.
    */
   set threadPriority(value: number) {
     this.#set(zmq.THREAD_PRIORITY, integer('threadPriority', value, 0))
   }
 
   /**
-   * The scheduling policy of the I/O threads, as the system's number. Set it before the first socket. On Linux, 0 is the
-   * normal policy; 1 (`SCHED_FIFO`) and 2 (`SCHED_RR`) are real-time policies and need a {@link threadPriority}.
+   * The scheduling policy of the I/O threads, as the system's number. Set it before the first socket. On
+   * Linux, 0 is the normal policy; 1 (`SCHED_FIFO`) and 2 (`SCHED_RR`) are real-time policies and need a
+   * {@link threadPriority}.
    */
   set threadSchedulingPolicy(value: number) {
     this.#set(zmq.THREAD_SCHED_POLICY, integer('threadSchedulingPolicy', value, 0))
@@ -166,40 +175,40 @@ export class Context {
     return this.#get(zmq.SOCKET_LIMIT)
   }
 
-  /** Whether it was closed. */
+  /** Whether the context was closed. */
   get closed(): boolean {
     return this.handle.destroyed
   }
 
   /**
-   * Closes the sockets and terminates the context, which can block while messages linger. So finish important work first.
-   * Further calls do nothing, as does closing the shared context.
+   * Closes the sockets and terminates the context. This can block while messages linger, so finish important
+   * work first. Further calls do nothing, and neither does closing the shared context.
    */
   close(): void {
     if (this !== context) this.handle.destroy()
   }
 
-  /** {@link close}, for `using`. */
+  /** Calls {@link close}, for `using`. */
   [Symbol.dispose](): void {
     this.close()
   }
 
-  /** An option by its number in C, for classes that define properties of their own. */
+  /** Reads a boolean option by its libzmq number. For subclasses that define their own properties. */
   protected getBoolOption(option: number): boolean {
     return this.#get(integer('option', option)) !== 0
   }
 
-  /** Sets it. */
+  /** Sets a boolean option by its libzmq number. */
   protected setBoolOption(option: number, value: boolean): void {
     this.#set(integer('option', option), flag('value', value))
   }
 
-  /** An option by its number in C, for classes that define properties of their own. */
+  /** Reads a signed 32-bit option by its libzmq number. For subclasses that define their own properties. */
   protected getInt32Option(option: number): number {
     return this.#get(integer('option', option))
   }
 
-  /** Sets it. */
+  /** Sets a signed 32-bit option by its libzmq number. */
   protected setInt32Option(option: number, value: number): void {
     this.#set(integer('option', option), integer('value', value))
   }
@@ -226,8 +235,8 @@ export class Context {
 }
 
 /**
- * Gets the method `socket` from `by-type.ts`, which imports all classes of sockets. Extending `Context` itself from there makes
- * TypeScript 7 lose its `[Symbol.dispose]`.
+ * `by-type.ts`, which imports all socket classes, adds the method `socket` to this interface. If it extended
+ * `Context` directly, TypeScript 7 would lose the class's `[Symbol.dispose]`.
  */
 // biome-ignore lint/suspicious/noEmptyInterface: another module adds the member
 export interface SocketFactory {}
@@ -255,7 +264,7 @@ function shared(): Zctx {
 /** The default context of sockets, shared by all threads of the process. */
 export const context: Context = contextAround(shared)
 
-/** The context that a socket of the namespaces belongs to. */
+/** Returns the context that a `zsocket` belongs to. */
 export function contextOf(socket: Zsocket): Context {
   const { owner } = socket
   if (!isHandle(zctxKind, owner)) throw invalidValue('handle', 'has a context that is not known')
@@ -264,7 +273,7 @@ export function contextOf(socket: Zsocket): Context {
   return context
 }
 
-/** The context that a socket's options name. */
+/** Checks the `context` option of a socket, and returns it or the default context. */
 export function contextFrom(value: unknown): Context {
   if (value === undefined) return context
   if (!(value instanceof Context)) throw invalidType('options.context', 'a Context', value)

@@ -24,7 +24,7 @@ const PINNED = 4
 interface Cell {
   address: BigUint64Array
   users: Int32Array
-  /** Whether it was this thread that made the memory. */
+  /** Whether this thread created the shared memory. */
   mine: boolean
 }
 

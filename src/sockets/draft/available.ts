@@ -3,8 +3,8 @@ import { C } from '../../raw/index.ts'
 import { SocketType } from '../socket-types.ts'
 
 /**
- * The number of a draft type that the loaded library has. A libzmq without drafts makes such sockets all the same, and
- * ends the process when a Gather and a Scatter shake hands.
+ * Returns the number of a draft socket type, or throws if libzmq was built without drafts. Such a libzmq
+ * would still create the socket, but aborts the process during the handshake between a Gather and a Scatter.
  *
  * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL`
  */

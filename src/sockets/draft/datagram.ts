@@ -17,8 +17,9 @@ import { bindUdp, peerAddress, udpEndpoint } from './udp.ts'
 type Datagrams = [address: MessageLike, data: MessageLike]
 
 /**
- * Communicates with plain UDP peers. Each message is an address and at most 8192 bytes of data. The socket can bind, but not
- * connect. It supports only IPv4, because libzmq aborts the process when it receives IPv6 datagrams. Draft.
+ * Communicates with plain UDP peers. Each message is an address and at most 8192 bytes of data. The socket
+ * can bind, but not connect. It supports only IPv4, because libzmq aborts the process when it receives IPv6
+ * datagrams. Draft.
  *
  * @example
  * ```ts
@@ -29,21 +30,21 @@ type Datagrams = [address: MessageLike, data: MessageLike]
  */
 export class Datagram extends Socket {
   /**
-   * A socket that is not bound; `options` are applied immediately.
+   * Creates a socket with the given options.
    *
-   * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` when the loaded library has no drafts.
+   * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` if libzmq was built without drafts.
    */
   constructor(options?: SocketOptions<Datagram>) {
     super(available('Datagram'), options)
   }
 
   /**
-   * Binds the socket to its only address, such as `udp://127.0.0.1:5555`; `*` as port takes a free one. The address may be
-   * `*`, the name of an interface, or a multicast group, with an interface and `;` before it.
+   * Binds the socket to its only address, such as `udp://127.0.0.1:5555`. The port `*` selects a free port.
+   * The host may also be `*`, an interface name, or a multicast group written as `interface;group`.
    *
    * @returns The actual endpoint.
-   * @throws {@link CzmqError} `EADDRINUSE`, `EADDRNOTAVAIL`, `ENODEV`, `EACCES`, `EBUSY` when it is bound already,
-   *   `ENOTSUP` when {@link ipv6} is set, `EBADF` when the socket is closed.
+   * @throws {@link CzmqError} `EADDRINUSE`, `EADDRNOTAVAIL`, `ENODEV`, `EACCES`, `EBUSY` when it is bound
+   *   already, `ENOTSUP` when {@link ipv6} is set, `EBADF` when the socket is closed.
    */
   override bindSync(address: string): string {
     const checked = endpoint('address', address)

@@ -17,15 +17,15 @@ import { available } from './available.ts'
 import { type LabelledReadable, type LabelledWritable, labelledReadable, labelledWritable } from './labels.ts'
 import { bindUdp, udpEndpoint } from './udp.ts'
 
-/** The draft types that send and receive by groups. */
+/** The draft socket types that address messages to groups. */
 
-/** Which group a message is for. */
+/** The group to send a message to. */
 export interface RadioGroupOptions {
   /** The name of the group: 1 to 255 bytes without a zero byte. */
   group: Buffer | string
 }
 
-/** Which group a message was sent to. */
+/** The group that a received message was sent to. */
 export interface DishGroupOptions {
   /** The name of the group. */
   group: Buffer
@@ -44,15 +44,16 @@ function write(options: RadioGroupOptions | undefined): Uint8Array {
   return groupOf('options.group', options.group)
 }
 
-/** The largest command that a Dish sends: `LEAVE` and a group. */
+/** The size of the largest command that a Dish sends: `LEAVE` and a group. */
 const LARGEST_COMMAND = 6 + MAX_GROUP_BYTES
 
 /**
- * Sends each message to the {@link Dish} sockets that have joined its group; slow peers miss messages, unless {@link noDrop}
- * is set. Draft.
+ * Sends each message to the {@link Dish} sockets that have joined its group; slow peers miss messages, unless
+ * {@link noDrop} is set. Draft.
  *
- * libzmq aborts the process when a peer joins a group whose name is too long. So {@link maxMessageSize}, which limits what
- * peers send, is 261 bytes by default; with CURVE, where every peer is known, set it to 1024.
+ * libzmq aborts the process when a peer joins a group whose name is too long. So {@link maxMessageSize},
+ * which limits what peers send, is 261 bytes by default; with CURVE, where every peer is known, set it to
+ * 1024.
  *
  * @example
  * ```ts
@@ -65,9 +66,9 @@ const LARGEST_COMMAND = 6 + MAX_GROUP_BYTES
  */
 export class Radio extends Socket {
   /**
-   * A socket that is neither bound nor connected; `options` are applied immediately.
+   * Creates a socket with the given options.
    *
-   * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` when the loaded library has no drafts.
+   * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` if libzmq was built without drafts.
    */
   constructor(options?: SocketOptions<Radio>) {
     super(available('Radio'), options)
@@ -77,8 +78,8 @@ export class Radio extends Socket {
   }
 
   /**
-   * Connects to an address. `udp://` needs the library of a native package; from then on, sending fails with `EMSGSIZE` if
-   * message and group together have more than 8191 bytes.
+   * Connects to an address. `udp://` needs the library of a native package; from then on, sending fails with
+   * `EMSGSIZE` if message and group together have more than 8191 bytes.
    */
   override connect(address: string): void {
     super.connect(address)
@@ -89,18 +90,18 @@ export interface Radio extends LabelledWritable<RadioGroupOptions>, NoDropOption
 Object.assign(Radio.prototype, labelledWritable('group', write))
 defineOptions(Radio.prototype, ...writableOptionNames, 'noDrop')
 
-/** Receives what {@link Radio} sockets send to the groups that it has joined. Draft. */
+/** Receives the messages that {@link Radio} sockets send to the groups that it has joined. Draft. */
 export class Dish extends Socket {
   /**
-   * A socket that is neither bound nor connected, without a group; `options` are applied immediately.
+   * Creates a socket with the given options. It has not joined any group yet.
    *
-   * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` when the loaded library has no drafts.
+   * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` if libzmq was built without drafts.
    */
   constructor(options?: SocketOptions<Dish>) {
     super(available('Dish'), options)
   }
 
-  /** Listens on an address, or throws. `udp://` needs the library of a native package. */
+  /** Like {@link Socket.bindSync}. `udp://` needs the library of a native package. */
   override bindSync(address: string): string {
     if (!endpoint('address', address).startsWith('udp://') || !isPatched()) return super.bindSync(address)
     const real = udpEndpoint(address)
@@ -113,7 +114,8 @@ export class Dish extends Socket {
    *
    * C: `zmq_join`
    * @param groups - Each 1 to 255 bytes without a zero byte.
-   * @throws {@link CzmqError} `EINVAL` for a group that it is in already, `EBADF` when the socket is closed.
+   * @throws {@link CzmqError} `EINVAL` for a group that was already joined, `EBADF` when the socket is
+   *   closed.
    */
   join(...groups: (Buffer | string)[]): void {
     changeGroups(this, 'join', groups)
@@ -123,7 +125,7 @@ export class Dish extends Socket {
    * Leaves groups. Their queued messages are discarded.
    *
    * C: `zmq_leave`
-   * @throws {@link CzmqError} `EINVAL` for a group that it is not in, `EBADF` when the socket is closed.
+   * @throws {@link CzmqError} `EINVAL` for a group that was not joined, `EBADF` when the socket is closed.
    */
   leave(...groups: (Buffer | string)[]): void {
     changeGroups(this, 'leave', groups)
@@ -136,7 +138,7 @@ Object.assign(
 )
 defineOptions(Dish.prototype, ...readableOptionNames)
 
-/** All are checked before the first is given to libzmq. */
+/** Joins or leaves groups. Checks all names before passing any to libzmq. */
 function changeGroups(socket: Dish, action: 'join' | 'leave', groups: (Buffer | string)[]): void {
   const checked = groups.map((each, index) => groupOf(`groups[${index}]`, each))
   const pointer = open(socket)
@@ -146,10 +148,10 @@ function changeGroups(socket: Dish, action: 'join' | 'leave', groups: (Buffer | 
   core.servePending()
 }
 
-/** One byte of a datagram of libzmq is the size of the group. */
+/** libzmq's datagrams have at most 8192 bytes, one of which holds the length of the group name. */
 const LARGEST_PAYLOAD = 8191
 
-/** libzmq would drop it. */
+/** Throws if a message is too large for a datagram, because libzmq would drop it silently. */
 function refuseLargeDatagram(message: MessageLike | MessageLike[]): void {
   let size = 0
   for (const frame of [message].flat())

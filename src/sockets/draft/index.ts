@@ -1,4 +1,6 @@
-/** The classes of the types of sockets that are drafts in libzmq. Where it was built without them, none can be made. */
+/**
+ * The classes of libzmq's draft socket types. Their constructors throw if libzmq was built without drafts.
+ */
 export { Datagram } from './datagram.ts'
 export { Dish, type DishGroupOptions, Radio, type RadioGroupOptions } from './groups.ts'
 export { Peer, Server, type ServerRoutingOptions } from './routed.ts'

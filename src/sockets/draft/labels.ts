@@ -7,11 +7,15 @@ import { sendEach } from '../mixins/send-many.ts'
 import { type Writable, writable } from '../mixins/writable.ts'
 
 /**
- * Sending and receiving where a message has a label: to the program it is an option and an object behind the frame, to the
- * socket a frame before or after it.
+ * Sends and receives messages that have a label: a routing id or a group. The program passes the label as an
+ * option, and receives it as an object after the content. Internally it is an extra frame, which is sent
+ * before the content and received after it.
  */
 
-/** The methods of sockets that receive labelled messages. `receiveInto` and `receiveJson` cannot return a label. */
+/**
+ * The methods of sockets that receive labelled messages. `receiveInto` and `receiveJson` cannot return a
+ * label.
+ */
 export type LabelledReadable<M extends object[]> = Omit<Readable<M>, 'receiveInto' | 'receiveJson'>
 
 /** The methods of sockets that send labelled messages. */
@@ -19,7 +23,9 @@ export type LabelledWritable<O extends object> = Writable<MessageLike, [O]>
 
 type Labelled<O> = (WaitOptions & O) | undefined
 
-/** The prototypes' part of {@link LabelledReadable}; `read` makes what the program gets of the label. */
+/**
+ * Returns the methods of {@link LabelledReadable} for a prototype. `read` converts the label for the program.
+ */
 export function labelledReadable<L extends object>(read: (label: Buffer) => L) {
   type M = [Buffer, L]
   const told = ([content, label]: ReceivedMessage): M => [content as Buffer, read(label as Buffer)]
@@ -46,7 +52,7 @@ export function labelledReadable<L extends object>(read: (label: Buffer) => L) {
   }
 }
 
-/** An iteration whose items are told in another form. */
+/** An async iterator that applies a function to each item of another one. */
 class Told<Item, Form> implements AsyncIterableIterator<Form, undefined> {
   readonly #items: AsyncIterator<Item, undefined>
   readonly #told: (item: Item) => Form
@@ -74,8 +80,8 @@ class Told<Item, Form> implements AsyncIterableIterator<Form, undefined> {
 const END: IteratorReturnResult<undefined> = { value: undefined, done: true }
 
 /**
- * The prototypes' part of {@link LabelledWritable}; `write` makes the label of the options, where it is called `name`, or
- * throws.
+ * Returns the methods of {@link LabelledWritable} for a prototype. `write` encodes the option `name` as a
+ * label, and throws if it is invalid.
  */
 export function labelledWritable<O>(name: keyof O & string, write: (options: Labelled<O>) => Uint8Array) {
   async function send(this: Socket, message: MessageLike, options?: Labelled<O>): Promise<void> {
@@ -99,7 +105,7 @@ export function labelledWritable<O>(name: keyof O & string, write: (options: Lab
   }
 }
 
-/** The options that every call has. */
+/** Returns the options without the label. */
 function without<O>(label: keyof O & string, options: Labelled<O>): WaitOptions {
   const { [label]: _, ...others } = { ...options } as Record<string, unknown>
   return others

@@ -16,9 +16,9 @@ import { readableOptionNames, writableOptionNames } from '../options/directions.
 import { available } from './available.ts'
 import { type LabelledReadable, type LabelledWritable, labelledReadable, labelledWritable } from './labels.ts'
 
-/** The draft types that know each peer by a number. */
+/** The draft socket types that identify each peer by a number. */
 
-/** Which peer a message is from or for. */
+/** The peer that a message is received from or sent to. */
 export interface ServerRoutingOptions {
   /** The routing id of the peer, from 1 to 4294967295. It changes when the peer reconnects. */
   routingId: number
@@ -39,8 +39,8 @@ function write(options: ServerRoutingOptions | undefined): Uint8Array {
 }
 
 /**
- * Replies to clients, which it identifies by numeric routing ids. Sending to an unknown or disconnected client fails with
- * `EHOSTUNREACH`. Draft.
+ * Replies to clients, which it identifies by numeric routing ids. Sending to an unknown or disconnected
+ * client fails with `EHOSTUNREACH`. Draft.
  *
  * @example
  * ```ts
@@ -51,9 +51,9 @@ function write(options: ServerRoutingOptions | undefined): Uint8Array {
  */
 export class Server extends Socket {
   /**
-   * A socket that is neither bound nor connected; `options` are applied immediately.
+   * Creates a socket with the given options.
    *
-   * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` when the loaded library has no drafts.
+   * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` if libzmq was built without drafts.
    */
   constructor(options?: SocketOptions<Server>) {
     super(available('Server'), options)
@@ -65,24 +65,27 @@ export interface Server
 Object.assign(Server.prototype, labelledReadable(read), labelledWritable('routingId', write))
 defineOptions(Server.prototype, ...readableOptionNames, ...writableOptionNames)
 
-/** Exchanges messages with other Peer sockets, which it identifies by numeric routing ids, like {@link Server}. Draft. */
+/**
+ * Exchanges messages with other Peer sockets, which it identifies by numeric routing ids, like
+ * {@link Server}. Draft.
+ */
 export class Peer extends Socket {
   /**
-   * A socket that is neither bound nor connected; `options` are applied immediately.
+   * Creates a socket with the given options.
    *
-   * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` when the loaded library has no drafts.
+   * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` if libzmq was built without drafts.
    */
   constructor(options?: SocketOptions<Peer>) {
     super(available('Peer'), options)
   }
 
   /**
-   * Connects to an address, as {@link Socket.connect}.
+   * Like {@link Socket.connect}, but returns the peer's routing id.
    *
    * C: `zmq_connect_peer`
    * @returns The routing id of the peer.
-   * @throws {@link CzmqError} As {@link Socket.connect}; `ENOTSUP` when {@link immediate} is set, because then there is no
-   *   routing id yet.
+   * @throws {@link CzmqError} As {@link Socket.connect}; `ENOTSUP` when {@link immediate} is set, because
+   *   then there is no routing id yet.
    */
   override connect(address: string): number {
     const checked = endpoint('address', address)

@@ -7,14 +7,14 @@ import type { ConflateOption } from '../options/directions.ts'
 import { readableOptionNames, writableOptionNames } from '../options/directions.ts'
 import { available } from './available.ts'
 
-/** The draft types whose messages are one frame, and nothing else. */
+/** The draft socket types whose messages are a single frame without a label. */
 
 /** Sends round-robin to one or more {@link Server} sockets, and receives from all of them. Draft. */
 export class Client extends Socket {
   /**
-   * A socket that is neither bound nor connected; `options` are applied immediately.
+   * Creates a socket with the given options.
    *
-   * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` when the loaded library has no drafts.
+   * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` if libzmq was built without drafts.
    */
   constructor(options?: SocketOptions<Client>) {
     super(available('Client'), options)
@@ -27,9 +27,9 @@ defineOptions(Client.prototype, ...readableOptionNames, ...writableOptionNames)
 /** Receives messages from all connected {@link Scatter} sockets, fair-queued. Draft. */
 export class Gather extends Socket {
   /**
-   * A socket that is neither bound nor connected; `options` are applied immediately.
+   * Creates a socket with the given options.
    *
-   * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` when the loaded library has no drafts.
+   * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` if libzmq was built without drafts.
    */
   constructor(options?: SocketOptions<Gather>) {
     super(available('Gather'), options)
@@ -39,12 +39,15 @@ export interface Gather extends Readable<[Message]>, ConflateOption {}
 Object.assign(Gather.prototype, readable)
 defineOptions(Gather.prototype, ...readableOptionNames, 'conflate')
 
-/** Sends messages round-robin to the connected {@link Gather} sockets. Sending waits while there is no peer. Draft. */
+/**
+ * Sends messages round-robin to the connected {@link Gather} sockets. Sending waits while there is no peer.
+ * Draft.
+ */
 export class Scatter extends Socket {
   /**
-   * A socket that is neither bound nor connected; `options` are applied immediately.
+   * Creates a socket with the given options.
    *
-   * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` when the loaded library has no drafts.
+   * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` if libzmq was built without drafts.
    */
   constructor(options?: SocketOptions<Scatter>) {
     super(available('Scatter'), options)
@@ -57,9 +60,9 @@ defineOptions(Scatter.prototype, ...writableOptionNames, 'conflate')
 /** Exchanges single-frame messages with exactly one peer of the same type. Draft. */
 export class Channel extends Socket {
   /**
-   * A socket that is neither bound nor connected; `options` are applied immediately.
+   * Creates a socket with the given options.
    *
-   * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` when the loaded library has no drafts.
+   * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` if libzmq was built without drafts.
    */
   constructor(options?: SocketOptions<Channel>) {
     super(available('Channel'), options)

@@ -8,16 +8,16 @@ import { countUdpSockets } from '../../raw/system/udp.ts'
 /** Addresses of UDP sockets and their peers. */
 
 const ANY = '0.0.0.0'
-/** So long a socket may take to be bound; longer only if somebody else has just taken its port. */
+/** The maximum wait for libzmq to bind. It is reached only if another socket has just taken the port. */
 const LONGEST_BINDING = 5000
-/** Node's own `isIPv4` would load its network code at start. */
+/** Used instead of `net.isIPv4`, which would load Node's network code at start-up. */
 const IPV4 = /^(?:(?:25[0-5]|2[0-4]\d|1?\d?\d)\.){3}(?:25[0-5]|2[0-4]\d|1?\d?\d)$/
 
 /**
- * The endpoint that a socket can be bound to, with a real port in place of `*`.
+ * Checks that an endpoint can be bound, and returns it with a free port in place of `*`.
  *
- * @param endpoint - `udp://address:port`; the address may be `*`, the name of an interface, or a multicast group, with
- *   an interface and `;` before it.
+ * @param endpoint - `udp://address:port`. The address may also be `*`, an interface name, or a multicast
+ *   group written as `interface;group`.
  * @throws TypeError `ERR_INVALID_ARG_VALUE`
  * @throws {@link CzmqError} `EADDRINUSE`, `EADDRNOTAVAIL`, `EACCES`, `EMFILE`
  */
@@ -26,7 +26,8 @@ export function udpEndpoint(endpoint: string): string {
   if (place === '') throw invalidValue('address', "must be like 'udp://127.0.0.1:5555'")
   const address = place.slice(place.indexOf(';') + 1)
   const shared = isMulticast(address) && wanted !== '*'
-  // If that is impossible, libzmq would try forever. It shares any port, but only one socket gets what is sent there
+  // Test the port here. libzmq retries a failed bind forever, and it shares a port that is in use, although
+  // only one of the sockets then receives its datagrams
   const port = tryPort(localAddress(address), wanted === '*' ? 0 : Number(wanted), {
     type: 'datagram',
     reuseAddress: shared,
@@ -36,10 +37,10 @@ export function udpEndpoint(endpoint: string): string {
 }
 
 /**
- * Has libzmq bind a socket, and waits until that is done: it answers before, and a datagram that comes in between is lost.
- * Where the system does not tell, it does not wait.
+ * Calls `bind`, and blocks until libzmq has really bound the socket. `zmq_bind` returns earlier, and
+ * datagrams that arrive in between are lost. Does not wait if the system cannot list its UDP sockets.
  *
- * @param endpoint - As {@link udpEndpoint} answers it.
+ * @param endpoint - The result of {@link udpEndpoint}.
  */
 export function bindUdp(endpoint: string, bind: () => void): void {
   const [, place = '', port = ''] = /^udp:\/\/(.+):(\d+)$/.exec(endpoint) ?? []
@@ -53,7 +54,7 @@ export function bindUdp(endpoint: string, bind: () => void): void {
     Atomics.wait(nothing, 0, 0, 1)
 }
 
-/** What libzmq would bind. Of a name that is no interface's it says so itself. */
+/** Returns the IP address that libzmq would bind. An unknown interface name is left for libzmq to report. */
 function localAddress(address: string): string {
   if (isMulticast(address)) return ANY
   if (IPV4.test(address)) return address
@@ -66,8 +67,8 @@ function isMulticast(address: string): boolean {
 }
 
 /**
- * The address of a peer, as `address:port`; as it is received it has a NUL at the end. libzmq drops messages to any
- * other.
+ * Checks that a peer's address has the form `address:port`, because libzmq drops messages to any other.
+ * Removes the trailing NUL that received addresses have.
  */
 export function peerAddress(name: string, value: unknown): Uint8Array | string {
   if (typeof value !== 'string' && !Buffer.isBuffer(value) && !(value instanceof Uint8Array))

@@ -35,14 +35,14 @@ export type {
 /** A listener for events of one type. */
 export type Listener<E extends EventType> = (event: EventOfType<E>) => void
 
-/** The part of an {@link Observer} that listeners are added to. */
+/** The methods of an {@link Observer} that add and remove listeners. */
 export interface EventSubscriber {
   /**
-   * Calls `listener` for each event of a type, until {@link off}. Once a listener has been added, `receive` can no longer be
-   * used.
+   * Calls `listener` for each event of a type, until {@link off}. Once a listener has been added, `receive`
+   * can no longer be used.
    */
   on<E extends EventType>(type: E, listener: Listener<E>): EventSubscriber
-  /** {@link on}, for one event only. */
+  /** Like {@link on}, but for one event only. */
   once<E extends EventType>(type: E, listener: Listener<E>): EventSubscriber
   /** Removes a listener. */
   off<E extends EventType>(type: E, listener: Listener<E>): EventSubscriber
@@ -62,8 +62,8 @@ export function setKeepsAlive(observer: Observer, value: boolean): void {
 declare module '../base/socket.ts' {
   interface Observable {
     /**
-     * The events of the socket, such as connects and disconnects. From the first use of this property, they are queued until
-     * you read them.
+     * The events of the socket, such as connects and disconnects. From the first use of this property, they
+     * are queued until you read them.
      */
     readonly events: Observer
   }
@@ -76,8 +76,9 @@ export function observerOf(socket: Socket): Observer {
 }
 
 /**
- * Reports the events of a socket: `socket.events`. From the first use of that property, events are queued until you receive or
- * listen to them. Waiting for events keeps the process alive until the socket is closed and its last event has arrived.
+ * Reports the events of a socket: `socket.events`. From the first use of that property, events are queued
+ * until you receive or listen to them. Waiting for events keeps the process alive until the socket is closed
+ * and its last event has arrived.
  *
  * @example
  * ```ts
@@ -98,7 +99,7 @@ export class Observer implements EventSubscriber {
   #rest: Event[] = []
   /** The number of active iterations. */
   #iterations = 0
-  /** Events of `bind` to skip: those from before the observer was created. */
+  /** The number of `bind` events to skip, because their calls finished before the observer was created. */
   #finishedBinds: number
   #hasReceived = false
   #emits = false
@@ -106,7 +107,8 @@ export class Observer implements EventSubscriber {
   #silence = new AbortController()
 
   /**
-   * Observes a socket, as `socket.events` does. Any previous observer is closed, because libzmq allows only one per socket.
+   * Observes a socket, as `socket.events` does. Any previous observer is closed, because libzmq allows only
+   * one per socket.
    *
    * @throws {@link CzmqError} `EBADF` when the socket is closed, `EMFILE`.
    */
@@ -129,7 +131,10 @@ export class Observer implements EventSubscriber {
     observed.set(this, socket)
   }
 
-  /** The exit hook holds this listener, so it must not keep the observer, and with it the socket. */
+  /**
+   * Returns the listener for the socket's destruction. The exit hook retains it, so it refers to the observer
+   * weakly; otherwise the socket could not be garbage-collected.
+   */
   static #closingStep(reference: WeakRef<Observer>): () => void {
     return () => {
       const observer = reference.deref()
@@ -139,7 +144,7 @@ export class Observer implements EventSubscriber {
 
   #beforeSocketCloses(): void {
     const socket = observed.get(this)
-    // libzmq keeps an inproc socket, and so its last event, until its peers are used or its endpoint is bound
+    // libzmq delays an inproc socket's last event until its peers are used or its endpoint is bound
     if (!this.#isRead) this.#keepRest()
     else if (socket && internals(socket).usesInproc && this.#isCurrent) stopMonitor(this.#source)
   }
@@ -149,12 +154,14 @@ export class Observer implements EventSubscriber {
     return this.#source.pair === this.#core.pointer
   }
 
-  /** Whether there are no more events: it was closed, or the last one was received. */
+  /** Whether there are no more events, because the observer was closed or the last event was received. */
   get closed(): boolean {
     return this.#core.closed && this.#rest.length === 0
   }
 
-  /** Stops observing: pending calls reject with `EAGAIN`, iterations end, and listeners are no longer called. */
+  /**
+   * Stops observing: pending calls reject with `EAGAIN`, iterations end, and listeners are no longer called.
+   */
   close(): void {
     this.#rest = []
     this.#closeCore()
@@ -167,7 +174,7 @@ export class Observer implements EventSubscriber {
     this.#core.close()
   }
 
-  /** {@link close}, for `using`. */
+  /** Calls {@link close}, for `using`. */
   [Symbol.dispose](): void {
     this.close()
   }
@@ -175,8 +182,8 @@ export class Observer implements EventSubscriber {
   /**
    * Receives the next event. Any number of calls may wait.
    *
-   * @throws {@link CzmqError} (rejects with) `EBUSY` when there were listeners, `EBADF` when it is closed, `EAGAIN` on timeout
-   *   or if it is closed during the call; or with the signal's reason.
+   * @throws {@link CzmqError} (rejects with) `EBUSY` if a listener was ever added, `EBADF` if it is closed,
+   *   `EAGAIN` on timeout or if it is closed during the call; or with the signal's reason.
    */
   async receive(options?: WaitOptions): Promise<Event> {
     if (this.#emits)
@@ -219,8 +226,9 @@ export class Observer implements EventSubscriber {
   }
 
   /**
-   * Calls `listener` for each event of a type. Once a listener has been added, `receive` can no longer be used. Events are
-   * queued while there are no listeners. An error that a listener throws is an uncaught exception.
+   * Calls `listener` for each event of a type. Once a listener has been added, `receive` can no longer be
+   * used. Events are queued while there are no listeners. An error that a listener throws is an uncaught
+   * exception.
    *
    * @throws TypeError `ERR_INVALID_ARG_VALUE` for a type that does not exist, `ERR_INVALID_ARG_TYPE`.
    */
@@ -230,7 +238,7 @@ export class Observer implements EventSubscriber {
     return this
   }
 
-  /** {@link on}, for one event only. */
+  /** Like {@link on}, but for one event only. */
   once<E extends EventType>(type: E, listener: Listener<E>): this {
     const bound: Listener<E> = inCallersContext(listener, () => this.#emitter.off(type, bound))
     this.#emitter.on(eventType(type), bound)
@@ -284,7 +292,10 @@ export class Observer implements EventSubscriber {
     }
   }
 
-  /** An error of a listener becomes an uncaught exception, and does not stop later events. */
+  /**
+   * Emits an event. If a listener throws, the error becomes an uncaught exception, and later events are still
+   * emitted.
+   */
   #emit(event: Event): void {
     if (event.type === 'handshake' || this.#emitter.listenerCount(event.type) === 0)
       warnIfRejected(this.#source, event)
@@ -297,7 +308,10 @@ export class Observer implements EventSubscriber {
     }
   }
 
-  /** Called when the socket is closed while nothing reads its events. Keeps those that have arrived, and ends them. */
+  /**
+   * Saves the queued events and adds an `end` event. Called if the socket is closed while nothing reads its
+   * events.
+   */
   #keepRest(): void {
     this.#takeRest()
     if (this.#rest.at(-1)?.type !== 'end') this.#rest.push({ type: 'end' })
@@ -316,7 +330,7 @@ export class Observer implements EventSubscriber {
     }
   }
 
-  /** What `console.log` shows. */
+  /** Returns the text that `console.log` shows. */
   [Symbol.for('nodejs.util.inspect.custom')](): string {
     return `Observer { ${this.closed ? 'closed' : 'open'} }`
   }
@@ -333,7 +347,10 @@ function eventType(type: unknown): EventType {
   return type as EventType
 }
 
-/** Binds a listener to the current `AsyncLocalStorage` context. An EventEmitter finds the original by `listener`. */
+/**
+ * Binds a listener to the current `AsyncLocalStorage` context. An EventEmitter finds the original by
+ * `listener`.
+ */
 function inCallersContext<E extends EventType>(listener: Listener<E>, before?: () => void): Listener<E> {
   if (typeof listener !== 'function') throw invalidType('listener', 'a function', listener)
   const caller = new AsyncResource('czmq.events')

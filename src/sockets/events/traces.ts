@@ -2,8 +2,8 @@ import type { CzmqError } from '../../common/errors.ts'
 import type { Socket } from '../base/socket.ts'
 
 /**
- * Channels of `node:diagnostics_channel`, for programs that trace sockets. Each event is published in its own microtask, so a
- * subscriber never runs in the middle of a socket operation, and may use the socket freely.
+ * Channels of `node:diagnostics_channel`, for programs that trace sockets. Each event is published in its own
+ * microtask, so a subscriber never runs in the middle of a socket operation, and may use the socket freely.
  */
 
 /** The data of `czmq:socket:create` and `czmq:socket:close`. All other channels have these fields, too. */
@@ -12,13 +12,13 @@ export interface SocketTrace {
   readonly socket: Socket | null
   /** A number that is unique among the sockets of this thread. */
   readonly id: number
-  /** The name of its type: `'Push'`, … */
+  /** The name of the socket's type, such as `'Push'`. */
   readonly type: string
 }
 
 /** The data of `czmq:socket:connect`, `czmq:socket:unbind` and `czmq:socket:disconnect`. */
 export interface AddressTrace extends SocketTrace {
-  /** As the program gave it. */
+  /** The address that the program passed. */
   readonly address: string
 }
 
@@ -36,13 +36,13 @@ export interface PeerTrace extends SocketTrace {
 
 /** The data of `czmq:socket:send`. */
 export interface SendTrace extends SocketTrace {
-  /** Its frames: copies. A draft socket has its routing id or group among them. */
+  /** Copies of the frames. For a draft socket, they include the routing id or group. */
   readonly message: readonly (Uint8Array | string)[]
 }
 
 /** The data of `czmq:socket:receive`. */
 export interface ReceiveTrace extends SocketTrace {
-  /** Its frames, the same that the program gets. A draft socket has its routing id or group among them. */
+  /** The same frames that the program receives. For a draft socket, they include the routing id or group. */
   readonly message: readonly Uint8Array[]
 }
 
@@ -53,9 +53,9 @@ export interface ErrorTrace extends SocketTrace {
 }
 
 /**
- * The data of each channel. A message counts as sent when libzmq accepts it, and as received when the program gets it.
- * Messages that a {@link Proxy} forwards count as neither. Only errors of libzmq are published, not invalid arguments,
- * timeouts or aborts.
+ * The data of each channel. A message counts as sent when libzmq accepts it, and as received when the program
+ * gets it. Messages that a {@link Proxy} forwards count as neither. Only errors of libzmq are published, not
+ * invalid arguments, timeouts or aborts.
  *
  * @example
  * ```ts
@@ -82,9 +82,9 @@ export interface SocketChannels {
   /** `disconnect` was called on a socket. */
   'czmq:socket:disconnect': AddressTrace
   /**
-   * A bound socket has accepted a connection. This event and the next two are published only for sockets that bind or connect
-   * while one of the three channels has a subscriber. If the program observes the socket ({@link Socket.events}), they are
-   * published when it reads the events.
+   * A bound socket has accepted a connection. This event and the next two are published only for sockets that
+   * bind or connect while one of the three channels has a subscriber. If the program observes the socket
+   * ({@link Socket.events}), they are published when it reads the events.
    */
   'czmq:socket:accept': PeerTrace
   /** An outgoing connection was established or re-established. */

@@ -45,8 +45,9 @@ export interface WaitQueue {
 }
 
 /**
- * Who owns the C socket. Closing a `borrowed` one ends only the asynchronous calls. A `monitor` must not be
- * closed before the socket that it observes, so the cleanup of a terminated worker leaves it open.
+ * The ownership of the C socket. Closing a `borrowed` socket ends only the asynchronous calls. A `monitor`
+ * must not be closed before the socket that it observes, so the cleanup of a terminated worker leaves it
+ * open.
  */
 export type Ownership = 'owned' | 'borrowed' | 'monitor'
 

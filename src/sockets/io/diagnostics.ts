@@ -1,4 +1,5 @@
-// The channels of `node:diagnostics_channel` that sockets publish to. `SocketChannels` describes them for users.
+// The channels of `node:diagnostics_channel` that sockets publish to. `SocketChannels` describes them for
+// users.
 
 import { type Channel, channel } from 'node:diagnostics_channel'
 import type { CzmqError } from '../../common/errors.ts'

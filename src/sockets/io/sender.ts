@@ -17,10 +17,13 @@ import {
   type WaitOptions,
 } from './waiting.ts'
 
-/** What a frame can be made of. Text becomes UTF-8, a number its decimal text, `null` an empty frame. */
+/**
+ * A value that can be sent as a frame. A string is sent as UTF-8, a number as decimal text, and `null` as an
+ * empty frame.
+ */
 export type MessageLike = ArrayBufferView | ArrayBuffer | SharedArrayBuffer | string | number | null
 
-/** In a constant, because it is checked for every message. */
+/** Cached in a constant, because it is checked for every message. */
 const sendChannel = channels.send
 
 interface PendingSend {

@@ -4,11 +4,14 @@ import { clearTimeout, setTimeout } from '../../common/timers.ts'
 
 const { EAGAIN } = constants.errno
 
-/** How long to wait, on every call that waits. */
+/** The options of every call that can wait. */
 export interface WaitOptions {
   /** Aborts the wait: the call rejects with the signal's reason, and nothing is sent or received. */
   signal?: AbortSignal | undefined
-  /** The longest time to wait in milliseconds; the call then rejects with `EAGAIN`. 0 does not wait, -1 waits indefinitely. */
+  /**
+   * The longest time to wait in milliseconds; the call then rejects with `EAGAIN`. 0 does not wait, -1 waits
+   * indefinitely.
+   */
   timeout?: number | undefined
 }
 

@@ -21,7 +21,7 @@ export function checkPlain(name: string, socket: Socket): void {
     throw invalidType(name, 'a socket whose messages are only frames', socket)
 }
 
-/** Checks that a socket appends no metadata, for code that also receives past its inbox. */
+/** Checks that a socket does not append metadata frames. For code that also receives directly from libzmq. */
 export function checkNoMetadataFrames(name: string, receiver: Receiver): void {
   if (receiver.metadataFrames.length > 0) throw invalidValue(name, 'must not have the option metadataFrames')
 }

@@ -14,7 +14,7 @@ export type SettableNames<T> = {
       : never
 }[keyof T]
 
-/** What the constructor of a socket class takes: its context, and each property that can be set. */
+/** The options of a socket's constructor: its context, and any property that can be set. */
 export type SocketOptions<S extends Socket> = {
   [Name in SettableNames<S>]?: S[Name] | (string extends S[Name] ? Uint8Array : never) | undefined
 } & {

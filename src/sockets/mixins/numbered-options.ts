@@ -6,8 +6,8 @@ import type { OptionValue } from '../options/access.ts'
 import { classProperties, generalProperties, type OptionProperty } from '../options/table.ts'
 
 /**
- * Socket options by their number in C, for classes that define their own properties. An option in the tables
- * is checked and applied like its property; libzmq checks all others.
+ * Access to socket options by their libzmq number, for subclasses that define their own properties. An option
+ * in the tables is checked and applied like its property; libzmq checks all others.
  */
 
 type Named = [name: string, property: OptionProperty]

@@ -21,7 +21,7 @@ export const ownOptions = {
     set(this: Socket, value: unknown): void {
       const names = propertyNames(value)
       const { receiver, endpointCount } = opened(this)
-      // Messages that were read ahead would have other frames than later ones
+      // Messages that were already read ahead would lack the new frames
       if (endpointCount > 0 || receiver.hasMessage)
         throw new CzmqError('EBUSY', 'EBUSY: set metadataFrames before the socket is bound or connected')
       receiver.metadataFrames = names

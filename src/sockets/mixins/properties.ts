@@ -19,7 +19,7 @@ import { numberedOptions } from './numbered-options.ts'
 import { ownOptions } from './own-options.ts'
 import { subscriptionsChanged } from './subscriptions.ts'
 
-/** Socket options as properties: defined on the prototypes of the classes that have them. */
+/** Defines socket options as properties on the prototypes of the socket classes. */
 
 const remembered = new WeakMap<Socket, Map<OptionProperty, OptionValue>>()
 
@@ -69,7 +69,9 @@ function current(socket: Socket, name: string, property: OptionProperty): Option
   return remembered.get(socket)?.get(property) ?? initialValue(property)
 }
 
-/** Like {@link current}, but retries waiting calls, because reading `ZMQ_EVENTS` may consume their event. */
+/**
+ * Like {@link readOption}, but retries waiting calls, because reading `ZMQ_EVENTS` may consume their event.
+ */
 function readAndMarkUsed(socket: Socket, name: string, property: OptionProperty): OptionValue {
   const value = current(socket, name, property)
   internals(socket).core.markUsed(null)
@@ -99,10 +101,13 @@ function assign(socket: Socket, name: string, property: OptionProperty, value: u
   if (!property.appliesImmediately && internals(socket).endpointCount > 0) warnOfLateOption(socket, name)
 }
 
-/** The options that a program changes on purpose before a further `bind` or `connect`. */
+/** The options that programs often change between two calls of `bind` or `connect`. */
 const KEY_OPTIONS = ['curvePublicKey', 'curveSecretKey', 'curveServerKey']
 
-/** Warns at once, as zeromq.js does; for a key, only if no `bind` or `connect` follows. */
+/**
+ * Warns that an option applies only to later connections. Like zeromq.js, it warns at once; for a key, it
+ * warns only if no `bind` or `connect` follows.
+ */
 function warnOfLateOption(socket: Socket, name: string): void {
   const state = internals(socket)
   const { attachCalls } = state

@@ -7,28 +7,29 @@ import type { Receiver } from '../io/receiver.ts'
 import { checkWaitOptions, closedError, keepAbortListener, type WaitOptions } from '../io/waiting.ts'
 import type { ReadableOptions } from '../options/directions.ts'
 
-/** A frame as it is received. */
+/** A received frame. */
 export type Message = Buffer
 
 /** The methods of sockets that can receive. */
 export interface Readable<M extends object[] = Message[]> extends ReadableOptions {
   /**
-   * Receives a message. Concurrent calls are served in order. If a `Request` or `Reply` must send next, the call also waits
-   * for that.
+   * Receives a message. Concurrent calls are served in order. If a `Request` or `Reply` must send next, the
+   * call also waits for that.
    *
    * @returns The frames. Small frames share memory, so copy those that you keep for a long time.
-   * @throws {@link CzmqError} (rejects with) `EAGAIN` on timeout or if the socket is closed during the call, `EBADF` if it was
-   *   already closed, `ETERM`, `EFSM` with `timeout: 0` if the socket must send next; or with the signal's reason.
+   * @throws {@link CzmqError} (rejects with) `EAGAIN` on timeout or if the socket is closed during the call,
+   *   `EBADF` if it was already closed, `ETERM`, `EFSM` with `timeout: 0` if the socket must send next; or
+   *   with the signal's reason.
    */
   receive(options?: WaitOptions): Promise<M>
   /**
    * Returns a queued message, or `null` if there is none or another call is waiting for it.
    *
-   * @throws {@link CzmqError} `EFSM` if the socket must send next; else as {@link Readable.receive}.
+   * @throws {@link CzmqError} `EFSM` if the socket must send next; otherwise as {@link Readable.receive}.
    */
   tryReceive(): M | null
   /**
-   * Waits for a message, and returns all queued messages, at most `most`.
+   * Waits for a message, and returns the queued messages, up to the limit `most`.
    *
    * @throws {@link CzmqError} (rejects) as {@link Readable.receive}.
    */
@@ -37,26 +38,30 @@ export interface Readable<M extends object[] = Message[]> extends ReadableOption
    * Receives a single-frame message into the caller's buffer.
    *
    * @returns The size of the frame in bytes.
-   * @throws {@link CzmqError} (rejects with) `EMSGSIZE` when it does not fit or has more frames; these are in the
-   *   error's `frames`. Else as {@link Readable.receive}.
+   * @throws {@link CzmqError} (rejects with) `EMSGSIZE` if the message does not fit or has several frames; it
+   *   is in the error's `frames`. Otherwise as {@link Readable.receive}.
    */
   receiveInto(buffer: Uint8Array, options?: WaitOptions): Promise<number>
   /**
    * Receives a message whose last frame is JSON, and parses that.
    *
-   * @throws {@link CzmqError} (rejects with) `ERR_CZMQ_JSON` when it is not JSON; the message is in the error's
-   *   `frames`. Else as {@link Readable.receive}.
+   * @throws {@link CzmqError} (rejects with) `ERR_CZMQ_JSON` when it is not JSON; the message is in the
+   *   error's `frames`. Otherwise as {@link Readable.receive}.
    */
   receiveJson<T>(options?: WaitOptions): Promise<T>
-  /** Yields batches of at most `most` queued messages, until the socket is closed. The options apply to each batch. */
+  /**
+   * Yields the queued messages in batches of up to `most`, until the socket is closed. The options apply to
+   * each batch.
+   */
   batches(most?: number, options?: WaitOptions): AsyncIterableIterator<M[]>
   /**
-   * Calls `deliver` with batches of at most 256 messages, until the socket is closed. This is the fastest way to receive and
-   * reply, because it needs no promise per message. Other receiving calls wait until it has ended.
+   * Calls `deliver` with batches of at most 256 messages, until the socket is closed. This is the fastest way
+   * to receive and reply, because it needs no promise per message. Other receiving calls wait until it has
+   * ended.
    *
    * @returns Resolves when the socket is closed.
-   * @throws {@link CzmqError} (rejects) as {@link Readable.receive}; or with what `deliver` throws, or the signal's reason: that
-   *   ends it, and the socket stays open.
+   * @throws {@link CzmqError} (rejects) as {@link Readable.receive}; or with an error from `deliver`, or the
+   *   signal's reason. The socket stays open.
    * @example
    * ```ts
    * const server = new Router()
@@ -168,7 +173,10 @@ abstract class Iteration<Item> implements AsyncIterableIterator<Item, undefined>
 
   abstract next(): Promise<IteratorResult<Item, undefined>>
 
-  /** Calls `receive` with that signal. The iteration ends if it was left, or if the socket was closed. */
+  /**
+   * Calls `receive` with the iteration's signal. The iteration ends if it was left, or if the socket was
+   * closed.
+   */
   protected async wait(
     receive: (signal: AbortSignal) => Promise<Item>,
   ): Promise<IteratorResult<Item, undefined>> {

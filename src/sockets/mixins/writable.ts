@@ -8,19 +8,19 @@ import { sendEach } from './send-many.ts'
 
 export type { MessageLike } from '../io/sender.ts'
 
-/** What {@link Writable.send} takes besides the message: {@link WaitOptions}, and what the type of socket needs. */
+/** The options of {@link Writable.send}: {@link WaitOptions}, and any that the socket type requires. */
 export type SendOptions<O extends object[]> = O extends [infer Needed]
   ? [options: Needed & WaitOptions]
   : [options?: WaitOptions]
 
-/** What {@link Writable.sendJson} takes besides the value; messages that need an option have no other frames. */
+/** The options of {@link Writable.sendJson}. Socket types that require an option do not allow `frames`. */
 export type JsonOptions<O extends object[]> = O extends [infer Needed]
   ? [options: Needed & WaitOptions]
   : [options?: JsonSendOptions]
 
 /** The options of {@link Writable.sendJson}. */
 export interface JsonSendOptions extends WaitOptions {
-  /** Frames before the JSON. */
+  /** Frames to send before the JSON frame. */
   frames?: MessageLike[]
 }
 
@@ -30,12 +30,12 @@ export interface Writable<
   O extends object[] = [],
 > extends WritableOptions {
   /**
-   * Sends a message: a frame, or an array of frames. At the high-water mark it waits, behind earlier calls. The message is
-   * copied, so you can reuse its memory as soon as the call has returned.
+   * Sends a message: a frame, or an array of frames. At the high-water mark it waits; waiting calls are
+   * served in order. The message is copied, so you can reuse its memory as soon as the call has returned.
    *
-   * @throws {@link CzmqError} (rejects with) `EAGAIN` after a timeout or if the socket was closed while the call waited,
-   *   `EBADF` if it was closed before, `EHOSTUNREACH`, `EFSM` if this socket must receive first, `ETERM`; or the signal's
-   *   reason. In all these cases, nothing was sent.
+   * @throws {@link CzmqError} (rejects with) `EAGAIN` after a timeout or if the socket was closed while the
+   *   call waited, `EBADF` if it was closed before, `EHOSTUNREACH`, `EFSM` if this socket must receive first,
+   *   `ETERM`; or the signal's reason. In all these cases, nothing was sent.
    */
   send(message: M, ...options: SendOptions<O>): Promise<void>
   /**
@@ -46,14 +46,16 @@ export interface Writable<
    */
   trySend(message: M, ...options: O): boolean
   /**
-   * Sends messages in order. `timeout` applies to each message; with an async iterable it starts when the message is requested.
-   * A timeout, the signal or `close` also ends the call while it waits for the iterable, and calls the iterator's `return`.
+   * Sends messages in order. `timeout` applies to each message; with an async iterable it starts when the
+   * message is requested. A timeout, the signal or `close` also ends the call while it waits for the
+   * iterable, and calls the iterator's `return`.
    *
    * @returns A promise that resolves when all messages were sent.
-   * @throws {@link CzmqError} (rejects) as {@link Writable.send}, for the first message that failed. Later ones are not sent.
+   * @throws {@link CzmqError} (rejects) as {@link Writable.send}, for the first message that failed. Later
+   *   ones are not sent.
    */
   sendMany(messages: Iterable<M> | AsyncIterable<M>, ...options: SendOptions<O>): Promise<void>
-  /** Sends a value as JSON, in one frame; `frames` go before it. Otherwise like {@link Writable.send}. */
+  /** Sends a value as one frame of JSON, after any `options.frames`. Otherwise like {@link Writable.send}. */
   sendJson(value: unknown, ...options: JsonOptions<O>): Promise<void>
 }
 

@@ -52,8 +52,8 @@ export function decodeEvent(frames: readonly Buffer[]): Event {
 }
 
 /**
- * Like {@link decodeEvent}, but restores the status 300 that the authenticator sends to an unpatched libzmq as an invalid
- * reply. See `CLOSING_DELIMITER` in `src/zap-agent/agent.ts`.
+ * Like {@link decodeEvent}, but restores the status 300 that the authenticator sends to an unpatched libzmq
+ * as an invalid reply. See `CLOSING_DELIMITER` in `src/zap-agent/agent.ts`.
  */
 export function interpretEvent(frames: readonly Buffer[]): Event {
   const event = decodeEvent(frames)

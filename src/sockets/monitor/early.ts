@@ -10,8 +10,9 @@ import { monitor } from './index.ts'
 import { hasPeerSubscribers, isWatched, watchPeers } from './peer-traces.ts'
 
 /**
- * libzmq connects on its own thread, often before the program's next statement reads `events`. So `bind` and `connect` start
- * a monitor that keeps the events until the end of the event loop iteration, in case an observer is created.
+ * libzmq connects on its own thread, often before the program's next statement reads `events`. So `bind` and
+ * `connect` start a monitor that keeps the events until the end of the event loop iteration, in case an
+ * observer is created.
  */
 
 /** A monitor that no observer has taken yet. */
@@ -30,14 +31,17 @@ const DEFAULT_MAX_SOCKETS = 1023
 
 const monitors = new Map<Core, EarlyMonitor>()
 
-/** Keeps the events of a socket that has no observer. Without a free descriptor, the socket works all the same. */
+/**
+ * Starts an early monitor for a socket that has no observer. If no descriptor is free, the socket works
+ * without one.
+ */
 export function monitorEarly(core: Core, context: Context): void {
   if (monitors.has(core) || isWatched(core)) return
   const hasRoom =
     monitors.size < MOST_MONITORS &&
     liveHandles() <= MOST_HANDLES &&
     context.maxSockets >= DEFAULT_MAX_SOCKETS
-  // Code that has the handle may have a monitor of its own
+  // Code that has the handle may have started its own monitor
   if (!hasPeerSubscribers() && (!hasRoom || core.isHandleShared)) return
   try {
     keep(core, monitor(core.handle))
@@ -66,7 +70,10 @@ export function noteBind(core: Core): void {
   if (found) found.finishedBinds++
 }
 
-/** Binds for an asynchronous call: an observer that is created before that call has resolved gets the event. */
+/**
+ * Runs the `bind` of an asynchronous call. An observer that is created before the call resolves still gets
+ * the event.
+ */
 export function whileBindIsPending(core: Core, bind: () => string): string {
   const before = monitors.get(core)?.finishedBinds ?? 0
   try {

@@ -6,11 +6,11 @@ export type Expand<T> = T extends infer Shape ? { [Key in keyof Shape]: Shape[Ke
 
 /** An error of the system or of libzmq: `code` is its errno name. */
 export type ErrnoError = CzmqError & {
-  /** The number of the error, as the system or libzmq has it. */
+  /** The error number of the system or of libzmq. */
   errno: number
 }
 
-/** Authentication rejected a peer. */
+/** The error for a peer that failed authentication. */
 export interface AuthError extends Error {
   /** The authenticator's status code: a temporary error, a rejection, or an internal error (RFC 27). */
   status: 300 | 400 | 500
@@ -49,26 +49,26 @@ export interface ProtoError extends Error {
 
 /** The endpoint that an event is about. */
 export interface EventAddress {
-  /** For example `'tcp://127.0.0.1:5555'`. */
+  /** The endpoint, for example `'tcp://127.0.0.1:5555'`. */
   address: string
 }
 
-/** When libzmq tries again. */
+/** The data of a `connect:retry` event. */
 export interface EventInterval {
-  /** In milliseconds. */
+  /** The delay until the next attempt, in milliseconds. */
   interval: number
 }
 
-/** What went wrong. */
+/** The data of an error event. */
 export interface EventError<E = ErrnoError> {
-  /** It is not thrown. */
+  /** The error. It is only reported here, not thrown. */
   error: E
 }
 
 /** An event of type `T` with the properties of `D`. */
 export type EventFor<T extends string, D = object> = Expand<
   {
-    /** What happened. */
+    /** The type of the event. */
     type: T
   } & D
 >
@@ -78,14 +78,14 @@ export type Event =
   /** A peer has connected to an endpoint that the socket is bound to. */
   | EventFor<'accept', EventAddress>
   | EventFor<'accept:error', EventAddress & EventError>
-  /** The socket listens. */
+  /** The socket has started to listen. */
   | EventFor<'bind', EventAddress>
   | EventFor<'bind:error', EventAddress & EventError>
   /** The socket has connected to a peer. */
   | EventFor<'connect', EventAddress>
   /** The connection is being made. */
   | EventFor<'connect:delay', EventAddress>
-  /** The connection could not be made; it is tried again. */
+  /** The connection failed, and will be retried. */
   | EventFor<'connect:retry', EventAddress & EventInterval>
   /** A listener or a connection was closed from this side. */
   | EventFor<'close', EventAddress>
@@ -110,7 +110,7 @@ export type EventOfType<E extends EventType = EventType> = Expand<
   Extract<
     Event,
     {
-      /** What happened. */
+      /** The type of the event. */
       type: E
     }
   >

@@ -10,7 +10,10 @@ import { adopt, type Kind } from '../../handles/handle.ts'
 import { type Zsocket, zsocketKind } from '../../handles/socket-kinds.ts'
 import type { Event } from './events.ts'
 
-/** Starts libzmq's monitor for a socket, and returns the PAIR socket that receives the events (see {@link decodeEvent}). */
+/**
+ * Starts libzmq's monitor for a socket, and returns the PAIR socket that receives the events (see
+ * {@link decodeEvent}).
+ */
 export function monitor(socket: Zsocket): Zsocket {
   if (socket.destroyed) throw new CzmqError('EBADF', 'EBADF: the socket is closed', { errno: 9 })
   const source = sourceOf(socket)
@@ -29,14 +32,14 @@ function pairKind(source: Source): Kind<'zsocket'> {
   return { ...zsocketKind, release: (pair) => endOwnMonitor(source, pair, ALL_EVENTS) }
 }
 
-/** Call it for each event that an observer takes. */
+/** Updates a socket's handshake state. Call it for each event that an observer receives. */
 export function trackHandshake(source: Source, { type }: Event): void {
   if (type === 'handshake' || type === 'connect:retry' || type === 'bind') markHandshake(source, 'settled')
   else if (type === 'connect' || type === 'connect:delay') markHandshake(source, 'pending')
   else if (type === 'handshake:error:auth') markHandshake(source, 'rejected')
 }
 
-/** Call it for each event that is taken from a monitor and that the program does not get. Warns of a rejection. */
+/** Warns if an event is a rejection. Call it for each monitor event that the program will not see. */
 export function warnIfRejected(source: Source, event: Event): void {
   if (event.type === 'handshake') rejectionsOf(source)?.delete(event.address)
   if (event.type === 'handshake:error:auth') rejectionsOf(source)?.add(event.address, event.error.status)

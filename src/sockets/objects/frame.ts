@@ -4,8 +4,9 @@ import { type Zframe, zframeKind } from '../../handles/message-kinds.ts'
 import * as zframe from '../../zframe/index.ts'
 
 /**
- * A frame as an object, with the functions of `zframe` as methods. Like a `zframe`, it is not garbage-collected: add it to a
- * message, send it, destroy it, or declare it with `using`. A frame in a {@link Message} is destroyed with the message.
+ * A frame as an object, with the functions of `zframe` as methods. Like a `zframe`, it is not
+ * garbage-collected: add it to a message, send it, destroy it, or declare it with `using`. A frame in a
+ * {@link Message} is destroyed with the message.
  *
  * @example
  * ```ts
@@ -18,10 +19,11 @@ export class Frame {
   readonly handle: Zframe
 
   /**
-   * Creates a fresh frame (the caller owns it) with a copy of bytes or of a string in UTF-8, or an empty frame. Given the
-   * handle of a frame, wraps it without taking ownership.
+   * Creates a frame with a copy of the bytes or the UTF-8 string, or an empty frame. The caller owns it.
+   * Given the handle of a frame, wraps it without taking ownership.
    *
-   * @throws TypeError `ERR_INVALID_ARG_TYPE`; {@link CzmqError} `ERR_CZMQ_DESTROYED`, `ERR_CZMQ_TAKEN`, `ENOMEM`.
+   * @throws TypeError `ERR_INVALID_ARG_TYPE`; {@link CzmqError} `ERR_CZMQ_DESTROYED`, `ERR_CZMQ_TAKEN`,
+   *   `ENOMEM`.
    */
   constructor(content: Uint8Array | string | Zframe = '') {
     this.handle = handleFor(content)
@@ -32,7 +34,7 @@ export class Frame {
     return zframe.size(this.handle)
   }
 
-  /** The content, copied. */
+  /** A copy of the content. */
   get data(): Buffer {
     return zframe.data(this.handle)
   }
@@ -43,10 +45,10 @@ export class Frame {
   }
 
   /**
-   * Returns a connection property of a received frame, such as `'Peer-Address'`, `'Socket-Type'` or `'User-Id'`, or `null` if
-   * it is not set. You can trust only the address and the properties that an {@link Authenticator} has set, which always
-   * include `'User-Id'`. All others are the peer's own claims. The routing id frame of a ROUTER may have no metadata; use that
-   * of the {@link Message}.
+   * Returns a connection property of a received frame, such as `'Peer-Address'`, `'Socket-Type'` or
+   * `'User-Id'`, or `null` if it is not set. You can trust only the address and the properties that an
+   * {@link Authenticator} has set, which always include `'User-Id'`. All others are the peer's own claims.
+   * The routing id frame of a ROUTER may have no metadata; use that of the {@link Message}.
    *
    * C: `zframe_meta`
    */
@@ -54,7 +56,7 @@ export class Frame {
     return zframe.meta(this.handle, property)
   }
 
-  /** A copy. Fresh. */
+  /** Returns a copy, which the caller owns. */
   dup(): Frame {
     return new Frame(zframe.dup(this.handle))
   }
@@ -70,12 +72,12 @@ export class Frame {
     zframe.reset(this.handle, data)
   }
 
-  /** The content as a string; bytes that are not UTF-8 become U+FFFD. */
+  /** Returns the content as a string. Bytes that are not valid UTF-8 become U+FFFD. */
   toString(): string {
     return zframe.strdup(this.handle)
   }
 
-  /** The bytes. */
+  /** Iterates over the bytes. */
   [Symbol.iterator](): IterableIterator<number> {
     return this.data.values()
   }
@@ -85,7 +87,7 @@ export class Frame {
     zframe.destroy(this.handle)
   }
 
-  /** {@link destroy}, for `using`. */
+  /** Calls {@link destroy}, for `using`. */
   [Symbol.dispose](): void {
     this.destroy()
   }

@@ -1,5 +1,5 @@
 /**
- * The types of CZMQ as objects: messages, frames and the reactor.
+ * CZMQ's types as objects: messages, frames and the reactor.
  *
  * @example
  * ```ts

@@ -14,7 +14,7 @@ export interface LoopEntry {
 /** A handler of a loop. Its promise is awaited before it is called again. If it throws, the loop ends. */
 export type Handler<Argument> = (argument: Argument) => unknown
 
-/** One reader or timer. */
+/** A reader or timer. */
 abstract class Entry implements LoopEntry {
   readonly #loop: Running
   ended = false
@@ -24,9 +24,9 @@ abstract class Entry implements LoopEntry {
     this.#loop = loop
   }
 
-  /** Waits for the next time. */
+  /** Starts waiting for the next message or expiry. */
   abstract arm(): void
-  /** Waits no more. */
+  /** Stops waiting. */
   abstract disarm(): void
   /** Calls the handler. */
   protected abstract call(): unknown
@@ -38,7 +38,7 @@ abstract class Entry implements LoopEntry {
     this.#loop.remove(this)
   }
 
-  /** Its time has come. */
+  /** Calls the handler, unless it is still running, and then waits again. */
   protected async fire(): Promise<void> {
     if (!this.idle) return
     this.#busy = true
@@ -52,13 +52,13 @@ abstract class Entry implements LoopEntry {
     if (this.#loop.running && !this.ended) this.arm()
   }
 
-  /** Whether no handler of it runs. */
+  /** Whether the handler is not running. */
   get idle(): boolean {
     return !this.#busy
   }
 }
 
-/** What entries know of their loop. */
+/** The part of a loop that its entries use. */
 interface Running {
   readonly running: boolean
   remove(entry: Entry): void
@@ -112,7 +112,7 @@ class Timer extends Entry {
     this.#handler = handler
   }
 
-  /** A time that has passed meanwhile is not made up for. */
+  /** Schedules the next call. Intervals that were missed are skipped. */
   arm(): void {
     const now = performance.now()
     this.#due = Math.max(now, (this.#due || now) + this.#delay)
@@ -132,8 +132,8 @@ class Timer extends Entry {
 }
 
 /**
- * A reactor on Node's event loop. It calls handlers when sockets have messages and when timers expire, until it is stopped or
- * has nothing left to wait for. Borrows its sockets, and removes those that are closed.
+ * A reactor on Node's event loop. It calls handlers when sockets have messages and when timers expire, until
+ * it is stopped or has nothing left to wait for. Borrows its sockets, and removes those that are closed.
  *
  * @example
  * ```ts
@@ -145,11 +145,11 @@ class Timer extends Entry {
  */
 export class Loop {
   readonly #entries = new Set<Entry>()
-  /** Settles the call of {@link run}; null when there is none. */
+  /** Settles the pending call of {@link run}; null if the loop is not running. */
   #run: Waiter<void> | null = null
   readonly #access: Running
 
-  /** A loop that does nothing until {@link run}. */
+  /** Creates a loop, which does nothing until {@link run} is called. */
   constructor() {
     const isRunning = () => this.running
     this.#access = {
@@ -161,14 +161,14 @@ export class Loop {
     }
   }
 
-  /** Whether it runs. */
+  /** Whether the loop is running. */
   get running(): boolean {
     return this.#run !== null
   }
 
   /**
-   * Calls a handler whenever a socket has a message, which the handler takes, until the entry is ended or the socket
-   * closed.
+   * Calls a handler whenever a socket has a message, until the entry is ended or the socket is closed. The
+   * handler must receive the message.
    *
    * C: `zloop_reader`
    * @throws TypeError `ERR_INVALID_ARG_TYPE`.
@@ -179,7 +179,8 @@ export class Loop {
   }
 
   /**
-   * Calls a handler every `delay` milliseconds, `times` times in total; 0 repeats forever. The timer starts with {@link run}.
+   * Calls a handler every `delay` milliseconds, `times` times in total; 0 repeats forever. The timer starts
+   * with {@link run}.
    *
    * C: `zloop_timer`
    * @throws TypeError `ERR_INVALID_ARG_TYPE`, RangeError `ERR_OUT_OF_RANGE`.
@@ -201,7 +202,9 @@ export class Loop {
     if (this.#entries.size === 0) this.stop()
   }
 
-  /** After the run there is nobody whom it could be told. */
+  /**
+   * Rejects the call of {@link run}. If that has already settled, the error becomes an uncaught exception.
+   */
   #fail(error: unknown): void {
     const run = this.#halt()
     if (run) run.reject(error)
@@ -212,11 +215,12 @@ export class Loop {
   }
 
   /**
-   * Calls the handlers until {@link stop}, or until there is neither a reader nor a timer any more. It can run again.
+   * Calls the handlers until {@link stop} is called, or no reader or timer is left. A stopped loop can run
+   * again.
    *
    * C: `zloop_start`
-   * @throws (rejects) What a handler throws; {@link CzmqError} `EBUSY` if it is already running, `EAGAIN` on timeout; or the
-   *   signal's reason.
+   * @throws (rejects) Any error that a handler throws; {@link CzmqError} `EBUSY` if the loop is already
+   *   running, `EAGAIN` on timeout; or the signal's reason.
    */
   async run(options?: WaitOptions): Promise<void> {
     const timeout = checkWaitOptions(options, -1)
@@ -237,7 +241,7 @@ export class Loop {
     }
   }
 
-  /** Ends {@link run}; a handler that runs is not interrupted. Without a run it does nothing. */
+  /** Ends {@link run}, without interrupting a running handler. Does nothing if the loop is not running. */
   stop(): void {
     this.#halt()?.resolve()
   }

@@ -15,12 +15,16 @@ import {
 } from '../mixins/checks.ts'
 import { Frame } from './frame.ts'
 
-/** What a frame of a {@link Message} can be made of: a {@link Frame}, which is taken, or content, which is copied. */
+/**
+ * A part of a {@link Message}: a {@link Frame}, which the message takes ownership of, or content, which is
+ * copied.
+ */
 export type Part = Frame | Uint8Array | string
 
 /**
- * A message as an object, with the functions of `zmsg` as methods. Like a `zmsg`, it is not garbage-collected: send it,
- * destroy it, or declare it with `using`. It owns its frames; callers borrow them.
+ * A message as an object, with the functions of `zmsg` as methods. Like a `zmsg`, it is not
+ * garbage-collected: send it, destroy it, or declare it with `using`. It owns its frames; callers borrow
+ * them.
  *
  * @example
  * ```ts
@@ -34,8 +38,8 @@ export class Message {
   readonly handle: Zmsg
 
   /**
-   * Creates a fresh message (the caller owns it) from these frames. Given the handle of a message, wraps it without taking
-   * ownership.
+   * Creates a message from these frames. The caller owns it. Given the handle of a message, wraps it without
+   * taking ownership.
    *
    * @throws TypeError `ERR_INVALID_ARG_TYPE`; {@link CzmqError} `ERR_CZMQ_DESTROYED`, `ERR_CZMQ_TAKEN`,
    *   `ERR_CZMQ_BORROWED` for a frame of another message, `ENOMEM`.
@@ -57,9 +61,11 @@ export class Message {
   }
 
   /**
-   * Receives a message with its {@link metadata}, in the same queue as calls of `receive`. Fresh. It takes 3 to 5 µs, about
-   * three times as long as `receive`. The first call turns off the socket's read-ahead, which makes `receive` equally slow.
-   * Messages that were already read ahead have no metadata.
+   * Receives a message with its {@link metadata}, in the same queue as calls of `receive`. The caller owns
+   * the message.
+   *
+   * This takes 3 to 5 µs, about three times as long as `receive`. The first call turns off the socket's
+   * read-ahead, which makes `receive` equally slow. Messages that were already read ahead have no metadata.
    *
    * C: `zmsg_recv`
    * @throws {@link CzmqError} (rejects) As `receive`.
@@ -75,7 +81,7 @@ export class Message {
   }
 
   /**
-   * Reads a message from a file that {@link save} wrote. Fresh.
+   * Reads a message from a file that {@link save} wrote. The caller owns the message.
    *
    * C: `zmsg_load`
    * @throws {@link CzmqError} As `zmsg.load`.
@@ -85,8 +91,8 @@ export class Message {
   }
 
   /**
-   * Sends the current frames as one message, or nothing if there are none. Takes the message on success. If the call rejects,
-   * the message is unchanged.
+   * Sends the frames as one message, or nothing if there are none. On success, the message is destroyed. If
+   * the call rejects, the message is unchanged.
    *
    * C: `zmsg_send`
    * @throws {@link CzmqError} (rejects) As `send`; `ERR_CZMQ_TAKEN`, `ERR_CZMQ_DESTROYED`.
@@ -116,7 +122,7 @@ export class Message {
     return zmsg.contentSize(this.handle)
   }
 
-  /** The frames, from the first. Borrowed. */
+  /** The frames, in order. The message still owns them. */
   get frames(): Frame[] {
     return zmsg.frames(this.handle).map((each) => new Frame(each))
   }
@@ -126,15 +132,16 @@ export class Message {
     return this.frames.map((each) => each.data)
   }
 
-  /** The frames, from the first. Borrowed. */
+  /** Iterates over the frames. The message still owns them. */
   [Symbol.iterator](): IterableIterator<Frame> {
     return this.frames.values()
   }
 
   /**
-   * Returns a connection property of a received message, such as `'Peer-Address'`, `'Socket-Type'` or `'User-Id'`, or `null`
-   * if it is not set. {@link Frame.metadata} explains which properties you can trust. All frames are searched, because the
-   * routing id frame of a ROUTER has no metadata if the socket was polled before the message was received.
+   * Returns a connection property of a received message, such as `'Peer-Address'`, `'Socket-Type'` or
+   * `'User-Id'`, or `null` if it is not set. {@link Frame.metadata} explains which properties you can trust.
+   * All frames are searched, because the routing id frame of a ROUTER has no metadata if the socket was
+   * polled before the message was received.
    *
    * C: `zframe_meta`
    */
@@ -147,10 +154,11 @@ export class Message {
   }
 
   /**
-   * Puts a frame before all others. Takes a {@link Frame}; copies content.
+   * Inserts a frame at the front. Takes ownership of a {@link Frame}, and copies other content.
    *
    * C: `zmsg_push`
-   * @throws TypeError `ERR_INVALID_ARG_TYPE`; {@link CzmqError} `ERR_CZMQ_BORROWED` for a frame of a message, `ENOMEM`.
+   * @throws TypeError `ERR_INVALID_ARG_TYPE`; {@link CzmqError} `ERR_CZMQ_BORROWED` for a frame of a message,
+   *   `ENOMEM`.
    */
   push(part: Part): void {
     if (part instanceof Frame) zmsg.push(this.handle, part.handle)
@@ -159,7 +167,7 @@ export class Message {
   }
 
   /**
-   * Puts a frame after all others. Takes a {@link Frame}; copies content.
+   * Appends a frame. Takes ownership of a {@link Frame}, and copies other content.
    *
    * C: `zmsg_append`
    * @throws TypeError, {@link CzmqError} As {@link push}.
@@ -170,19 +178,21 @@ export class Message {
     else zmsg.addmem(this.handle, part)
   }
 
-  /** Takes the first frame out; `null` when there is none. Fresh. C: `zmsg_pop` */
+  /** Removes and returns the first frame, or `null` if there is none. The caller owns it. C: `zmsg_pop` */
   pop(): Frame | null {
     const frame = zmsg.pop(this.handle)
     return frame && new Frame(frame)
   }
 
-  /** Removes a frame from this message and returns it; `null` if it is not in the message. Fresh. C: `zmsg_remove` */
+  /**
+   * Removes and returns a frame, or `null` if it is not in this message. The caller owns it. C: `zmsg_remove`
+   */
   remove(frame: Frame): Frame | null {
     if (!(frame instanceof Frame)) throw invalidType('frame', 'a Frame', frame)
     return zmsg.remove(this.handle, frame.handle) && frame
   }
 
-  /** A copy. Fresh. C: `zmsg_dup` */
+  /** Returns a copy, which the caller owns. C: `zmsg_dup` */
   dup(): Message {
     return new Message(zmsg.dup(this.handle))
   }
@@ -198,7 +208,7 @@ export class Message {
     zmsg.destroy(this.handle)
   }
 
-  /** {@link destroy}, for `using`. */
+  /** Calls {@link destroy}, for `using`. */
   [Symbol.dispose](): void {
     this.destroy()
   }
@@ -208,7 +218,7 @@ function isIterable(value: unknown): value is Iterable<unknown> {
   return typeof value === 'object' && value !== null && Symbol.iterator in value
 }
 
-/** The next message; what the socket had taken already comes first. */
+/** Returns the next message, if any. Messages that were read ahead are returned first. */
 function takeFrom({ core, receiver }: Internals): Zmsg | undefined {
   if (receiver.hasMessage) return createMessage(receiver.take() ?? [])
   const message = zmsg.recvNowait(core.handle) ?? undefined

@@ -11,7 +11,7 @@ import type { SocketOption } from '../../raw/io/socket-options.ts'
 import type { Pointer } from '../../raw/types.ts'
 import type { OptionProperty } from './table.ts'
 
-/** What the value of an option can be in JavaScript. */
+/** The JavaScript value of an option. */
 export type OptionValue = number | boolean | string | Buffer | null
 
 const UNSET_KEY = '0'.repeat(KEY_TEXT_SIZE - 1)
@@ -118,7 +118,7 @@ function numberOf({ number }: SocketOption): number {
   return number ?? -1
 }
 
-/** The error of the call that has just failed. */
+/** Returns the error for the call that has just failed. */
 function optionError(syscall: string, name: string, { optional }: SocketOption): CzmqError {
   const { code, message, errno = 0 } = failure(syscall)
   if (code !== 'EINVAL' || !optional) return new CzmqError(code, `${message} of ${name}`, { errno, syscall })

@@ -1,6 +1,8 @@
 import { invalidType, invalidValue } from '../../common/errors.ts'
 
-/** Sets properties that the object has; a misspelt one is refused. */
+/**
+ * Assigns options to an object's setters. Throws for an option that has no setter, such as a misspelt one.
+ */
 export function setOptions(
   target: object,
   options: unknown,

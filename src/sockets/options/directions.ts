@@ -7,21 +7,23 @@ export interface ReadableOptions {
    */
   receiveBufferSize: number
   /**
-   * The maximum number of queued incoming messages per peer, 1000 by default; 0 means no limit. Takes effect immediately.
+   * The maximum number of queued incoming messages per peer, 1000 by default; 0 means no limit. Takes effect
+   * immediately.
    *
    * C: `ZMQ_RCVHWM`
    */
   receiveHighWaterMark: number
   /**
-   * The timeout in milliseconds of calls that do not set their own; 0 does not wait, -1 (the default) waits indefinitely.
-   * Takes effect immediately.
+   * The timeout in milliseconds of calls that do not set their own; 0 does not wait, -1 (the default) waits
+   * indefinitely. Takes effect immediately.
    *
    * C: `ZMQ_RCVTIMEO`
    */
   receiveTimeout: number
   /**
-   * How many microseconds a receiving call busy-waits for its message before the thread sleeps, at most 10000; 0 (the default)
-   * turns that off. It shortens round trips, and costs CPU time. Takes effect with the next wait.
+   * How many microseconds a receiving call busy-waits for its message before the thread sleeps, at most
+   * 10000; 0 (the default) turns that off. It shortens round trips, and costs CPU time. Takes effect with the
+   * next wait.
    *
    * C: none
    */
@@ -43,31 +45,32 @@ export interface WritableOptions {
    */
   sendBufferSize: number
   /**
-   * The maximum number of queued outgoing messages per peer, 1000 by default (0 for XSubscriber); 0 means no limit. Takes
-   * effect immediately.
+   * The maximum number of queued outgoing messages per peer, 1000 by default (0 for XSubscriber); 0 means no
+   * limit. Takes effect immediately.
    *
    * C: `ZMQ_SNDHWM`
    */
   sendHighWaterMark: number
   /**
-   * The timeout in milliseconds of calls that do not set their own; 0 does not wait, -1 (the default) waits indefinitely.
-   * Takes effect immediately.
+   * The timeout in milliseconds of calls that do not set their own; 0 does not wait, -1 (the default) waits
+   * indefinitely. Takes effect immediately.
    *
    * C: `ZMQ_SNDTIMEO`
    */
   sendTimeout: number
 }
 
-/** The options of sockets that their peers may know by an id. */
+/** The options of sockets that can have a routing id. */
 export interface RoutingIdOptions {
   /**
-   * The id by which a Router identifies this socket: at most 255 bytes, not beginning with a zero byte. With `null` (the
-   * default), the Router generates one. It cannot be unset. To read a binary id, use {@link routingIdBytes}.
+   * The id by which a Router identifies this socket: at most 255 bytes, not beginning with a zero byte. With
+   * `null` (the default), the Router generates one. It cannot be unset. To read a binary id, use
+   * {@link routingIdBytes}.
    *
    * C: `ZMQ_ROUTING_ID`
    */
   get routingId(): string | null
-  /** Sets it; see the getter. */
+  /** The setter also accepts bytes. */
   set routingId(value: string | Uint8Array | null)
   /**
    * A copy of the routing id as bytes.
@@ -75,15 +78,16 @@ export interface RoutingIdOptions {
    * C: `ZMQ_ROUTING_ID`
    */
   get routingIdBytes(): Buffer | null
-  /** Sets it; see the getter. */
+  /** Sets the routing id from bytes. */
   set routingIdBytes(value: Uint8Array | null)
 }
 
 /** An option of sockets that can discard all messages except the last. */
 export interface ConflateOption {
   /**
-   * Whether only the last message is kept, which must have one frame; `false` by default. Sending more frames is refused. If a
-   * peer sends more frames, the receiving process aborts: `!_more (fq.cpp:112)` in libzmq 4.3.4.
+   * Whether only the last message is kept, which must have one frame; `false` by default. Sending more frames
+   * is refused. If a peer sends more frames, the receiving process aborts: `!_more (fq.cpp:112)` in libzmq
+   * 4.3.4.
    *
    * C: `ZMQ_CONFLATE`
    */
@@ -93,7 +97,8 @@ export interface ConflateOption {
 /** An option of sockets that can introduce themselves to a Router. */
 export interface ProbeRouterOption {
   /**
-   * Whether an empty message goes to each new peer, which must be a Router; `false` by default. Takes effect immediately.
+   * Whether an empty message is sent to each new peer, which must be a Router; `false` by default. Takes
+   * effect immediately.
    *
    * C: `ZMQ_PROBE_ROUTER`
    */
@@ -103,8 +108,8 @@ export interface ProbeRouterOption {
 /** An option of sockets that match subscriptions. */
 export interface InvertMatchingOption {
   /**
-   * Whether subscriptions select the messages that do not match their prefix. Set it on both peers; `false` by default. Takes
-   * effect immediately.
+   * Whether subscriptions select the messages that do not match their prefix. Set it on both peers; `false`
+   * by default. Takes effect immediately.
    *
    * C: `ZMQ_INVERT_MATCHING`
    */
@@ -114,17 +119,18 @@ export interface InvertMatchingOption {
 /** An option of sockets that publish. */
 export interface NoDropOption {
   /**
-   * Whether sending waits at the high-water mark; `false` (the default) drops messages. Takes effect immediately.
+   * Whether sending waits at the high-water mark; `false` (the default) drops messages. Takes effect
+   * immediately.
    *
    * C: `ZMQ_XPUB_NODROP`
    */
   noDrop: boolean
 }
 
-/** An option of sockets that know subscriptions. */
+/** An option of sockets that track subscriptions. */
 export interface TopicsCountOption {
   /**
-   * How many prefixes are subscribed to. Draft, libzmq 4.3.5.
+   * The number of subscribed prefixes. Draft, libzmq 4.3.5.
    *
    * C: `ZMQ_TOPICS_COUNT`
    */

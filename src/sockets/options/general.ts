@@ -2,14 +2,14 @@ import type { SecurityOptions } from './security.ts'
 import type { TransportOptions } from './transport.ts'
 
 /**
- * The options of every socket. They are checked when they are set. Unless an option takes effect immediately, it applies from
- * the next bind or connect.
+ * The options of every socket. They are checked when they are set. Unless an option takes effect immediately,
+ * it applies from the next bind or connect.
  */
 export interface GeneralOptions extends SecurityOptions, TransportOptions {
   /**
-   * How long messages are kept for sending when the socket is closed, in milliseconds, -1 (the default) without a limit. Takes
-   * effect immediately. For `Subscriber` and `Dish` the default is 0, and for an `XSubscriber` until it has sent a message
-   * that is not a subscription.
+   * How long unsent messages are kept after the socket is closed, in milliseconds; -1 (the default) means no
+   * limit. Takes effect immediately. The default is 0 for `Subscriber` and `Dish`, and for an `XSubscriber`
+   * until it sends a message that is not a subscription.
    *
    * C: `ZMQ_LINGER`
    */
@@ -20,7 +20,7 @@ export interface GeneralOptions extends SecurityOptions, TransportOptions {
    * C: `ZMQ_AFFINITY`
    */
   get affinity(): number
-  /** Sets it; see the getter. */
+  /** The setter also accepts a bigint. */
   set affinity(value: number | bigint)
   /**
    * How many connections may wait to be accepted; 100 by default.
@@ -35,10 +35,10 @@ export interface GeneralOptions extends SecurityOptions, TransportOptions {
    */
   immediate: boolean
   /**
-   * The largest frame in bytes that a peer may send without being disconnected; -1 (the default) means no limit. The overhead
-   * of CURVE does not count. The handshake must also fit: at most 41 bytes without a mechanism, and 259 for a CURVE server;
-   * `bind` and `connect` refuse less. Add to that the peer's `routingId`, its `metadata` and, with PLAIN, its user name and
-   * password.
+   * The largest frame in bytes that a peer may send without being disconnected; -1 (the default) means no
+   * limit. CURVE's overhead is not counted. The handshake must also fit, so `bind` and `connect` refuse a
+   * limit below its size: at most 41 bytes without a mechanism, and 259 for a CURVE server. Also leave room
+   * for the peer's `routingId`, its `metadata` and, with PLAIN, its user name and password.
    *
    * C: `ZMQ_MAXMSGSIZE`
    */
@@ -50,15 +50,15 @@ export interface GeneralOptions extends SecurityOptions, TransportOptions {
    */
   reconnectInterval: number
   /**
-   * The maximum delay before reconnecting, in milliseconds. The delay doubles with each attempt up to this value; 0 (the
-   * default) keeps it constant.
+   * The maximum delay before reconnecting, in milliseconds. The delay doubles with each attempt up to this
+   * value; 0 (the default) keeps it constant.
    *
    * C: `ZMQ_RECONNECT_IVL_MAX`
    */
   reconnectMaxInterval: number
   /**
-   * When to stop reconnecting, as a bit mask: 1 connection refused, 2 handshake failed, 4 after disconnect; 0 (the default)
-   * never stops. Draft.
+   * When to stop reconnecting, as a bit mask: 1 connection refused, 2 handshake failed, 4 after disconnect; 0
+   * (the default) never stops. Draft.
    *
    * C: `ZMQ_RECONNECT_STOP`
    */
@@ -82,21 +82,23 @@ export interface GeneralOptions extends SecurityOptions, TransportOptions {
    */
   heartbeatInterval: number
   /**
-   * How long the peer waits for the next ping before it disconnects, in milliseconds in steps of 100, from 100 to 65535, and
-   * longer than {@link heartbeatInterval}; 0 (the default) means no limit.
+   * How long the peer waits for the next ping before it disconnects, in milliseconds; 0 (the default) means
+   * no limit. Other values range from 100 to 65535 in steps of 100, and must exceed
+   * {@link heartbeatInterval}.
    *
    * C: `ZMQ_HEARTBEAT_TTL`
    */
   heartbeatTimeToLive: number
   /**
-   * How long to wait for the reply to a ping, in milliseconds; 0 means no limit, -1 (the default) is the interval of the
-   * pings.
+   * How long to wait for the reply to a ping, in milliseconds; 0 means no limit, and -1 (the default) uses
+   * the ping interval.
    *
    * C: `ZMQ_HEARTBEAT_TIMEOUT`
    */
   heartbeatTimeout: number
   /**
-   * Adds a property that peers can read, as `'X-key:value'`. Reading returns the last one set; `null` by default.
+   * Adds a property that peers can read, as `'X-key:value'`. Reading returns the last one set; `null` by
+   * default.
    *
    * C: `ZMQ_METADATA`
    */
@@ -104,26 +106,26 @@ export interface GeneralOptions extends SecurityOptions, TransportOptions {
   /** The setter also accepts bytes. */
   set metadata(value: string | Uint8Array | null)
   /**
-   * The message that a new peer receives first, copied; `null` by default. Draft.
+   * The message that a new peer receives first; `null` by default. The value is copied. Draft.
    *
    * C: `ZMQ_HELLO_MSG`
    */
   helloMessage: Buffer | null
   /**
-   * The message received when a peer disconnects, copied; `null` by default. Draft.
+   * The message received when a peer disconnects; `null` by default. The value is copied. Draft.
    *
    * C: `ZMQ_DISCONNECT_MSG`
    */
   disconnectMessage: Buffer | null
   /**
-   * The message received when a connection is interrupted, copied; `null` by default. Draft.
+   * The message received when a connection is interrupted; `null` by default. The value is copied. Draft.
    *
    * C: `ZMQ_HICCUP_MSG`
    */
   hiccupMessage: Buffer | null
   /**
-   * The priority of the packets of connections made from now on, 0 by default. Linux requires a privilege for more than 6:
-   * without it the option throws `EPERM`. Draft.
+   * The packet priority of new connections, 0 by default. On Linux, a value above 6 throws `EPERM` unless the
+   * process is privileged. Draft.
    *
    * C: `ZMQ_PRIORITY`
    */

@@ -4,7 +4,8 @@ export type PrincipalNameType = 'hostBased' | 'userName' | 'krb5Principal'
 /** Options of authentication and encryption. */
 export interface SecurityOptions {
   /**
-   * Whether this socket is a PLAIN server; `false` by default. `false` leaves another mechanism as it is.
+   * Whether this socket is a PLAIN server; `false` by default. Setting `false` does not disable another
+   * mechanism.
    *
    * C: `ZMQ_PLAIN_SERVER`
    */
@@ -26,7 +27,8 @@ export interface SecurityOptions {
   /** The setter also accepts bytes. */
   set plainPassword(value: string | Uint8Array | null)
   /**
-   * Whether this socket is a CURVE server; `false` by default. `false` leaves another mechanism as it is.
+   * Whether this socket is a CURVE server; `false` by default. Setting `false` does not disable another
+   * mechanism.
    *
    * C: `ZMQ_CURVE_SERVER`
    */
@@ -56,7 +58,8 @@ export interface SecurityOptions {
   /** The setter also accepts bytes. */
   set curveServerKey(value: string | Uint8Array | null)
   /**
-   * Whether this socket is a GSSAPI server; `false` by default. `false` leaves another mechanism as it is.
+   * Whether this socket is a GSSAPI server; `false` by default. Setting `false` does not disable another
+   * mechanism.
    *
    * C: `ZMQ_GSSAPI_SERVER`
    */
@@ -96,7 +99,8 @@ export interface SecurityOptions {
    */
   gssapiServicePrincipalNameType: PrincipalNameType
   /**
-   * The ZAP domain that is passed to the authenticator, up to 255 bytes; `null` by default; it cannot be unset.
+   * The ZAP domain that is passed to the authenticator, up to 255 bytes; `null` by default; it cannot be
+   * unset.
    *
    * C: `ZMQ_ZAP_DOMAIN`
    */
@@ -104,8 +108,8 @@ export interface SecurityOptions {
   /** The setter also accepts bytes. */
   set zapDomain(value: string | Uint8Array | null)
   /**
-   * Whether clients are rejected when no authenticator decides; `false` by default. It needs a {@link zapDomain}: `bind` and
-   * `connect` refuse a server without one.
+   * Whether clients are rejected if there is no authenticator; `false` by default. It needs a
+   * {@link zapDomain}: `bind` and `connect` refuse a server without one.
    *
    * C: `ZMQ_ZAP_ENFORCE_DOMAIN`
    */

@@ -19,7 +19,8 @@ export interface TransportOptions {
    */
   tcpKeepaliveCount: number
   /**
-   * How long a connection is idle before it is probed, in seconds from 1 to 32767; -1 (the default) uses the system's setting.
+   * How long a connection is idle before it is probed, in seconds from 1 to 32767; -1 (the default) uses the
+   * system's setting.
    *
    * C: `ZMQ_TCP_KEEPALIVE_IDLE`
    */
@@ -31,9 +32,9 @@ export interface TransportOptions {
    */
   tcpKeepaliveInterval: number
   /**
-   * Adds to the addresses that may connect: `'192.0.2.1'`, or a range like `'192.0.2.0/24'` or `'2001:db8::/32'`; `null` (the
-   * default) means any. A range means the same with and without {@link ipv6}; `'::/0'` includes IPv4 addresses. Reading
-   * returns the last one set.
+   * Adds an address that may connect, such as `'192.0.2.1'`, or a range such as `'192.0.2.0/24'` or
+   * `'2001:db8::/32'`; `null` (the default) allows any. A range means the same with and without {@link ipv6};
+   * `'::/0'` includes IPv4 addresses. Reading returns the last one set.
    *
    * C: `ZMQ_TCP_ACCEPT_FILTER`
    */
@@ -41,7 +42,7 @@ export interface TransportOptions {
   /** The setter also accepts bytes. */
   set tcpAcceptFilter(value: string | Uint8Array | null)
   /**
-   * How long TCP tries to send again, in milliseconds; 0 (the default) uses the system's setting.
+   * How long TCP retransmits unacknowledged data, in milliseconds; 0 (the default) uses the system's setting.
    *
    * C: `ZMQ_TCP_MAXRT`
    */
@@ -61,7 +62,7 @@ export interface TransportOptions {
   /** The setter also accepts bytes. */
   set socksProxy(value: string | Uint8Array | null)
   /**
-   * The user at the SOCKS5 proxy; `null` (the default) does not authenticate. Draft.
+   * The user name for the SOCKS5 proxy; `null` (the default) disables authentication. Draft.
    *
    * C: `ZMQ_SOCKS_USERNAME`
    */
@@ -69,7 +70,7 @@ export interface TransportOptions {
   /** The setter also accepts bytes. */
   set socksUsername(value: string | Uint8Array | null)
   /**
-   * The password at the SOCKS5 proxy; `null` by default. Draft.
+   * The password for the SOCKS5 proxy; `null` by default. Draft.
    *
    * C: `ZMQ_SOCKS_PASSWORD`
    */
@@ -77,7 +78,8 @@ export interface TransportOptions {
   /** The setter also accepts bytes. */
   set socksPassword(value: string | Uint8Array | null)
   /**
-   * The network device that the socket is tied to, 1 to 16 bytes; `null` (the default) means any.
+   * The name of the network interface that the socket is restricted to, 1 to 16 bytes; `null` (the default)
+   * means any.
    *
    * C: `ZMQ_BINDTODEVICE`
    */
@@ -91,13 +93,13 @@ export interface TransportOptions {
    */
   loopbackFastPath: boolean
   /**
-   * The rate of multicast: kilobits per second up to 2147483, 100 by default.
+   * The multicast data rate in kilobits per second, up to 2147483; 100 by default.
    *
    * C: `ZMQ_RATE`
    */
   rate: number
   /**
-   * How long a multicast receiver may be away without losing data, in milliseconds, 10000 by default.
+   * How long a multicast receiver may be absent without losing data, in milliseconds, 10000 by default.
    *
    * C: `ZMQ_RECOVERY_IVL`
    */
@@ -139,19 +141,20 @@ export interface TransportOptions {
    */
   vmciConnectTimeout: number
   /**
-   * How much is received from the network in one step, in bytes, 8192 by default. Draft.
+   * The maximum number of bytes per read from the network, 8192 by default. Draft.
    *
    * C: `ZMQ_IN_BATCH_SIZE`
    */
   inBatchSize: number
   /**
-   * How much is sent to the network in one step, in bytes, 8192 by default. Draft.
+   * The maximum number of bytes per write to the network, 8192 by default. Draft.
    *
    * C: `ZMQ_OUT_BATCH_SIZE`
    */
   outBatchSize: number
   /**
-   * How long the system polls the network device for data, in microseconds; 0 (the default) disables it. Draft.
+   * How long the system polls the network device for data, in microseconds; 0 (the default) disables it.
+   * Draft.
    *
    * C: `ZMQ_BUSY_POLL`
    */

@@ -13,9 +13,9 @@ import type { Receiver } from '../io/receiver.ts'
 
 /** The traffic through a proxy in one direction. */
 export interface Traffic {
-  /** Whole messages, whatever the number of their frames. */
+  /** The number of messages. A multipart message counts once. */
   messages: number
-  /** The sizes of their frames. */
+  /** The total size of their frames in bytes. */
   bytes: number
 }
 
@@ -27,7 +27,7 @@ function newMessage(): Message {
   return message
 }
 
-/** Receives a frame: its size, or -1 when there is none. */
+/** Receives a frame. Returns its size, or -1 if none is available. */
 function receive(message: Message, from: Core): number {
   const size = C.zmq_msg_recv(message, from.pointer, DONTWAIT)
   if (size >= 0) return size
@@ -38,7 +38,7 @@ function receive(message: Message, from: Core): number {
   throw failureOf(errno, 'zmq_msg_recv')
 }
 
-/** Sends a frame; false when the socket can take no more. */
+/** Sends a frame. Returns false if sending would block. */
 function send(message: Message, to: Core, flags: number): boolean {
   if (C.zmq_msg_send(message, to.pointer, flags) >= 0) return true
   const errno = lastErrno()
@@ -70,7 +70,7 @@ export class Forwarder {
   readonly #from: Core
   readonly #to: Core
   readonly #capture: Core | null
-  /** Messages that the socket took from libzmq before the proxy began. */
+  /** Messages that the socket had read ahead before the proxy started. */
   readonly #prefetched: ReceivedMessage[]
   /** The frame being forwarded. */
   readonly #message = newMessage()
@@ -85,7 +85,7 @@ export class Forwarder {
     this.#prefetched = takePrefetched(from.receiver)
   }
 
-  /** Frees its memory. */
+  /** Frees the forwarder's native memory. */
   destroy(): void {
     for (const message of [this.#message, this.#captureCopy]) {
       C.zmq_msg_close(message)

@@ -28,9 +28,9 @@ export interface ProxyTraffic {
 
 /** The traffic through a proxy since {@link Proxy.run}. */
 export interface ProxyStatistics {
-  /** Through {@link Proxy.frontEnd}. */
+  /** The traffic through {@link Proxy.frontEnd}. */
   frontEnd: ProxyTraffic
-  /** Through {@link Proxy.backEnd}. */
+  /** The traffic through {@link Proxy.backEnd}. */
   backEnd: ProxyTraffic
 }
 
@@ -43,8 +43,9 @@ const CAPTURE_SOCKET_TYPES: readonly number[] = [
 ]
 
 /**
- * Forwards messages between two sockets, in both directions if their types allow it. It runs on the event loop of the thread
- * that created it, without blocking other work. While it waits for messages, it keeps the process alive.
+ * Forwards messages between two sockets, in both directions if their types allow it. It runs on the event
+ * loop of the thread that created it, without blocking other work. While it waits for messages, it keeps the
+ * process alive.
  *
  * @example
  * ```ts
@@ -64,10 +65,11 @@ export class Proxy<F extends Socket = Socket, B extends Socket = Socket> {
   #loop: ProxyLoop | null = null
 
   /**
-   * A proxy that does nothing until {@link run}. Takes the front-end and the back-end: it closes them when it ends.
+   * Creates a proxy, which does nothing until {@link run} is called. It takes ownership of both sockets, and
+   * closes them when it ends.
    *
-   * @throws TypeError `ERR_INVALID_ARG_TYPE` for a value that is not a socket, `ERR_INVALID_ARG_VALUE` for a capture socket of
-   *   a type that cannot send without addressing a peer or awaiting a reply.
+   * @throws TypeError `ERR_INVALID_ARG_TYPE` for a value that is not a socket, `ERR_INVALID_ARG_VALUE` for a
+   *   capture socket of a type that cannot send without addressing a peer or awaiting a reply.
    */
   constructor(frontEnd: F, backEnd: B, options: ProxyOptions = {}) {
     const front = internalsOf('frontEnd', frontEnd)
@@ -88,12 +90,12 @@ export class Proxy<F extends Socket = Socket, B extends Socket = Socket> {
     return this.#backEnd
   }
 
-  /** The socket that gets copies of the messages; null when there is none. */
+  /** The socket that is sent copies of the messages, or null. */
   get capture(): Socket | null {
     return this.#capture
   }
 
-  /** The traffic counters. They keep changing, so copy them if you want to compare them later. */
+  /** A snapshot of the traffic counters. */
   get statistics(): ProxyStatistics {
     const none = { messages: 0, bytes: 0 }
     const { forth, back } = this.#loop?.traffic ?? { forth: none, back: none }
@@ -104,11 +106,12 @@ export class Proxy<F extends Socket = Socket, B extends Socket = Socket> {
   }
 
   /**
-   * Forwards messages until {@link terminate} is called or one of the sockets is closed, and then closes both. Messages that
-   * other code receives from the sockets in the meantime are not forwarded.
+   * Forwards messages until {@link terminate} is called or one of the sockets is closed, and then closes
+   * both. Messages that other code receives from the sockets in the meantime are not forwarded.
    *
-   * @throws {@link CzmqError} (rejects with) `EINVAL` when a socket is closed, or neither bound nor connected, `EBUSY` if it
-   *   is already running, `ENOTSUP` when a socket conflates, `EHOSTUNREACH` when a router refuses a message, `ETERM`.
+   * @throws {@link CzmqError} (rejects with) `EINVAL` when a socket is closed, or neither bound nor
+   *   connected, `EBUSY` if it is already running, `ENOTSUP` when a socket conflates, `EHOSTUNREACH` when a
+   *   router refuses a message, `ETERM`.
    */
   async run(): Promise<void> {
     if (this.#loop && !this.#loop.ended)

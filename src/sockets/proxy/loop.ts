@@ -45,7 +45,7 @@ export class ProxyLoop implements WaitQueue {
     return { forth: this.#toBackEnd.traffic, back: (this.#toFrontEnd ?? this.#toBackEnd).traffic }
   }
 
-  /** Whether it waits for messages. */
+  /** Whether the proxy is waiting for messages. */
   get waiting(): boolean {
     return !this.#ended && !this.#paused
   }
@@ -70,8 +70,8 @@ export class ProxyLoop implements WaitQueue {
   }
 
   /**
-   * Forwards until no direction is ready, or two rounds in a row move nothing. One such round may be chance:
-   * a socket can stop being ready.
+   * Forwards until neither direction is ready, or two rounds in a row move nothing. A single empty round
+   * proves nothing, because a socket can stop being ready after it was checked.
    */
   #forwardAll(): void {
     for (let idle = 0; idle < 2; ) {
@@ -107,7 +107,7 @@ export class ProxyLoop implements WaitQueue {
     this.serve()
   }
 
-  /** One of the sockets was closed. */
+  /** Stops the proxy and closes both ends. Also called when one of the sockets is closed. */
   end(): void {
     this.#finish()
   }

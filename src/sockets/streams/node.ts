@@ -14,9 +14,9 @@ import { checkStreamOptions, type StreamOptions } from './options.ts'
 const HIGH_WATER_MARK = 16
 
 /**
- * A Node stream of the messages that a socket receives, each an array of Buffers. It takes them as fast as it is read,
- * keeps the process alive while it waits, and ends when the socket is closed. Borrows the socket; messages that the
- * stream holds when it is destroyed are lost.
+ * Returns a Node stream of the messages that a socket receives, each an array of Buffers. The stream receives
+ * only as fast as it is read, keeps the process alive while it waits, and ends when the socket is closed. It
+ * borrows the socket. Destroying the stream discards the messages that it has buffered.
  *
  * @throws TypeError `ERR_INVALID_ARG_TYPE`, RangeError `ERR_OUT_OF_RANGE`.
  * @example
@@ -31,9 +31,9 @@ export function toReadable(socket: ReadableSocket, options?: StreamOptions): Rea
 }
 
 /**
- * A Node stream whose chunks a socket sends: each is a message, which is a frame or an array of frames. It takes the
- * next one when the socket has accepted the one before. Borrows the socket; a message that waits when the stream is
- * destroyed is not sent.
+ * Returns a Node stream that sends each chunk as a message: a frame or an array of frames. A chunk is sent
+ * once the socket has accepted the previous one. The stream borrows the socket. Destroying the stream cancels
+ * a pending send.
  *
  * @throws TypeError `ERR_INVALID_ARG_TYPE`, RangeError `ERR_OUT_OF_RANGE`.
  */
@@ -44,7 +44,8 @@ export function toWritable(socket: WritableSocket, options?: StreamOptions): Wri
 }
 
 /**
- * A Node stream in both directions: {@link toReadable} and {@link toWritable} in one. Borrows the socket.
+ * Returns a duplex Node stream that combines {@link toReadable} and {@link toWritable}. It borrows the
+ * socket.
  *
  * @throws TypeError `ERR_INVALID_ARG_TYPE`, RangeError `ERR_OUT_OF_RANGE`.
  */
@@ -57,7 +58,10 @@ export function toDuplex(socket: ReadableSocket & WritableSocket, options?: Stre
 
 type Done = (error?: Error | null) => void
 
-/** What all directions have. The signal ends what waits when the stream is destroyed. */
+/**
+ * Returns the options that all three streams share, and a signal that is aborted when the stream is
+ * destroyed.
+ */
 function parts(socket: Socket, options: StreamOptions | undefined) {
   checkPlain('socket', socket)
   const { highWaterMark, autoClose } = checkStreamOptions(options, HIGH_WATER_MARK)

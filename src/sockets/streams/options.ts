@@ -1,11 +1,16 @@
 import { integer } from '../../common/arguments.ts'
 import { invalidType } from '../../common/errors.ts'
 
-/** How a socket becomes a stream. */
+/** The options of the functions that wrap a socket in a stream. */
 export interface StreamOptions {
-  /** The number of messages that the stream buffers in each direction. Default: 16 for a Node stream, 1 for a web stream. */
+  /**
+   * The number of messages that the stream buffers in each direction. Default: 16 for a Node stream, 1 for a
+   * web stream.
+   */
   highWaterMark?: number | undefined
-  /** Whether the socket is closed when the stream has ended or failed, was destroyed or cancelled. Default: false. */
+  /**
+   * Whether to close the socket when the stream ends, fails, or is destroyed or cancelled. Default: false.
+   */
   autoClose?: boolean | undefined
 }
 

@@ -14,9 +14,9 @@ import { checkStreamOptions, type StreamOptions } from './options.ts'
 const HIGH_WATER_MARK = 1
 
 /**
- * A web stream of the messages that a socket receives, each an array of Buffers. It takes them as fast as it is read,
- * keeps the process alive while it waits, and ends when the socket is closed. Borrows the socket; a message that the
- * stream holds when it is cancelled is lost.
+ * Returns a web stream of the messages that a socket receives, each an array of Buffers. The stream receives
+ * only as fast as it is read, keeps the process alive while it waits, and ends when the socket is closed. It
+ * borrows the socket. Cancelling the stream discards the messages that it has buffered.
  *
  * @throws TypeError `ERR_INVALID_ARG_TYPE`, RangeError `ERR_OUT_OF_RANGE`.
  * @example
@@ -40,7 +40,7 @@ export function readableStream(socket: ReadableSocket, options?: StreamOptions):
           controller.enqueue(await receiver.receive({ signal: ending.signal }))
         } catch (error) {
           if (socket.closed) return controller.close()
-          // A stream that has failed is not cancelled any more
+          // `cancel` is not called for an errored stream
           end()
           throw error
         }
@@ -55,9 +55,9 @@ export function readableStream(socket: ReadableSocket, options?: StreamOptions):
 }
 
 /**
- * A web stream whose chunks a socket sends: each is a message, which is a frame or an array of frames. It takes the
- * next one when the socket has accepted the one before. Borrows the socket; a message that waits when the stream is
- * aborted is not sent.
+ * Returns a web stream that sends each chunk as a message: a frame or an array of frames. A chunk is sent
+ * once the socket has accepted the previous one. The stream borrows the socket. Aborting the stream cancels a
+ * pending send.
  *
  * @throws TypeError `ERR_INVALID_ARG_TYPE`, RangeError `ERR_OUT_OF_RANGE`.
  */
@@ -76,7 +76,7 @@ export function writableStream(
     {
       write(message, controller) {
         const sending = sender.send(message, { signal: signalOf(controller) })
-        // A stream that has failed is neither closed nor aborted any more
+        // Neither `close` nor `abort` is called for an errored stream
         if (autoClose) sending.catch(end)
         return sending
       },
@@ -87,7 +87,7 @@ export function writableStream(
   )
 }
 
-/** What aborts a write that waits; the types of Node 20 do not know of it. */
+/** Returns the signal that aborts a pending write. Node 20's types do not declare it. */
 function signalOf(controller: object): AbortSignal | undefined {
   const signal: unknown = Reflect.get(controller, 'signal')
   return signal instanceof AbortSignal ? signal : undefined

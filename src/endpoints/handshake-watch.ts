@@ -32,7 +32,7 @@ import { emitRejection, RejectionReader, Rejections } from './rejections.ts'
 export type HandshakeState = 'pending' | 'settled' | 'rejected'
 
 /** The state of a socket whose handshakes need to be watched. */
-interface Subject {
+interface WatchedSocket {
   readonly source: Source
   readonly attachment: Attachment
   readonly rejections: Rejections
@@ -57,9 +57,9 @@ const DEFAULT_MAX_SOCKETS = 1023
  */
 const WARNING_DELAY_MS = { blocking: 1000, asynchronous: 2 ** 31 - 1 }
 
-const subjects = new WeakMap<Source, Subject>()
+const statesBySource = new WeakMap<Source, WatchedSocket>()
 /** The open sockets that are being watched, oldest first. */
-const watched = new Set<Subject>()
+const watched = new Set<WatchedSocket>()
 let isListening = false
 
 /**
@@ -73,21 +73,21 @@ export function watchHandshakes(
 ): void {
   if (!readInteger(socket, MECHANISM) || !isOwnedSocket(handle)) return
   const source = sourceOf(handle)
-  const known = subjects.get(source)
+  const known = statesBySource.get(source)
   if (address.startsWith('inproc:')) {
-    if (known) onInproc(known)
+    if (known) noteInproc(known)
     return
   }
   const role = isServer(socket) ? WATCH_ROLE.connectingServer : WATCH_ROLE.client
   if (role === WATCH_ROLE.connectingServer && action === 'bind') return
-  const subject = known ?? newSubject(source, role, WARNING_DELAY_MS[isAsync ? 'asynchronous' : 'blocking'])
-  subject.role = role
+  const entry = known ?? createEntry(source, role, WARNING_DELAY_MS[isAsync ? 'asynchronous' : 'blocking'])
+  entry.role = role
   if (role === WATCH_ROLE.connectingServer) noteConnectingServer()
-  if (source.pair === null && !watched.has(subject)) startWatch(subject)
+  if (source.pair === null && !watched.has(entry)) startWatch(entry)
 }
 
-function newSubject(source: Source, role: WatchRole, warningDelay: number): Subject {
-  const subject: Subject = {
+function createEntry(source: Source, role: WatchRole, warningDelay: number): WatchedSocket {
+  const entry: WatchedSocket = {
     source,
     attachment: attachmentOf(source.socket),
     rejections: new Rejections(),
@@ -98,62 +98,61 @@ function newSubject(source: Source, role: WatchRole, warningDelay: number): Subj
     lastLinger: 0,
     reader: null,
   }
-  subjects.set(source, subject)
+  statesBySource.set(source, entry)
   source.beforeClose = () => {
-    if (subject.role === WATCH_ROLE.client && subject.handshake === 'rejected') {
-      if (hasOnePeer(subject.attachment)) writeInteger(source.socket, LINGER, 0)
-      else subject.handshake = 'pending'
+    if (entry.role === WATCH_ROLE.client && entry.handshake === 'rejected') {
+      if (hasOnePeer(entry.attachment)) writeInteger(source.socket, LINGER, 0)
+      else entry.handshake = 'pending'
     }
-    subject.lastLinger = readInteger(source.socket, LINGER) ?? 0
-    if (subject.lastLinger !== 0) subject.reader?.awaitHandshakes()
-    endWatch(subject)
-    if (source.pair !== null && subject.handshake === 'pending' && subject.lastLinger !== 0)
-      delayClose(subject)
+    entry.lastLinger = readInteger(source.socket, LINGER) ?? 0
+    if (entry.lastLinger !== 0) entry.reader?.awaitHandshakes()
+    endWatch(entry)
+    if (source.pair !== null && entry.handshake === 'pending' && entry.lastLinger !== 0) delayClose(entry)
   }
-  return subject
+  return entry
 }
 
 /**
  * Makes the addon delay closing a socket during a handshake, when the program's own monitor gets the events.
  */
-function delayClose({ source, attachment, role }: Subject): void {
+function delayClose({ source, attachment, role }: WatchedSocket): void {
   attachment.isWatched = true
   addon()?.watchEvents(0n, source.socket, source.context, role, 0)
 }
 
 /** Records the handshake state that the program's own monitor has reported. */
 export function markHandshake(source: Source, state: HandshakeState): void {
-  const subject = subjects.get(source)
-  if (subject) subject.handshake = state
+  const entry = statesBySource.get(source)
+  if (entry) entry.handshake = state
 }
 
 /**
  * Records that a socket uses `inproc://`. After it is closed, such a socket may live until its context ends,
  * so the context must not wait for the watch.
  */
-function onInproc(subject: Subject): void {
-  if (subject.attachment.usesInproc) return
-  subject.attachment.usesInproc = true
-  if (watched.has(subject)) startWatch(subject)
+function noteInproc(entry: WatchedSocket): void {
+  if (entry.attachment.usesInproc) return
+  entry.attachment.usesInproc = true
+  if (watched.has(entry)) startWatch(entry)
 }
 
-function startWatch(subject: Subject): void {
-  const { source } = subject
-  endWatch(subject)
+function startWatch(entry: WatchedSocket): void {
+  const { source } = entry
+  endWatch(entry)
   // Code that has the raw pointer may have started its own monitor
-  if (source.status.isPointerShared || !canWatch(subject)) return
+  if (source.status.isPointerShared || !canWatch(entry)) return
   let pair: Pointer | null = null
   try {
     pair = openPair(source)
     startMonitor(source, pair, ALL_EVENTS)
-    takePair(subject, pair)
+    takePair(entry, pair)
   } catch {
     // EMFILE, or the context is ending
     if (pair) closePair(source, pair)
   }
 }
 
-function canWatch({ source, role, isHandled, lastLinger }: Subject): boolean {
+function canWatch({ source, role, isHandled, lastLinger }: WatchedSocket): boolean {
   if (!addon() && (!isMainThread || role !== WATCH_ROLE.client || isClosed(source))) return false
   if (isHandled && (isClosed(source) ? lastLinger : readInteger(source.socket, LINGER)) === 0) return false
   if (isClosed(source)) return true
@@ -165,12 +164,12 @@ function socketsInUse(): number {
   return liveHandles('zsocket') + liveHandles('zsock') + 2 * watched.size
 }
 
-function takePair(subject: Subject, pair: Pointer): void {
-  const { source, attachment, role, warningDelay } = subject
+function takePair(entry: WatchedSocket, pair: Pointer): void {
+  const { source, attachment, role, warningDelay } = entry
   const found = addon()
-  if (!isClosed(source)) watched.add(subject)
+  if (!isClosed(source)) watched.add(entry)
   if (!found) {
-    subject.reader = new RejectionReader(pair, subject.rejections)
+    entry.reader = new RejectionReader(pair, entry.rejections)
     return
   }
   listenForWarnings(found)
@@ -190,11 +189,11 @@ function listenForWarnings(found: Addon): void {
 }
 
 /** Ends the JavaScript side of a watch. The addon ends its side when the monitor stops. */
-function endWatch(subject: Subject): void {
-  const { reader, source } = subject
-  watched.delete(subject)
+function endWatch(entry: WatchedSocket): void {
+  const { reader, source } = entry
+  watched.delete(entry)
   if (!reader) return
-  subject.reader = null
+  entry.reader = null
   reader.end()
   if (source.pair === reader.pair) stopMonitor(source)
   closePair(source, reader.pair)
@@ -212,8 +211,8 @@ export function releaseWatchIfCrowded(): void {
 
 /** Starts a monitor that the program reads. It replaces the socket's watch. */
 export function startOwnMonitor(source: Source, pair: Pointer, events: number): void {
-  const subject = subjects.get(source)
-  if (subject) endWatch(subject)
+  const entry = statesBySource.get(source)
+  if (entry) endWatch(entry)
   startMonitor(source, pair, events)
 }
 
@@ -222,23 +221,23 @@ export function startOwnMonitor(source: Source, pair: Pointer, events: number): 
  * if necessary. If the monitor reports all events, the watch takes it over, including its unread events.
  */
 export function endOwnMonitor(source: Source, pair: Pointer, events: number): void {
-  const subject = source.pair === pair ? subjects.get(source) : undefined
-  if (subject && events === ALL_EVENTS && canWatch(subject)) {
-    takePair(subject, pair)
+  const entry = source.pair === pair ? statesBySource.get(source) : undefined
+  if (entry && events === ALL_EVENTS && canWatch(entry)) {
+    takePair(entry, pair)
     return
   }
   closePair(source, pair)
-  if (subject && !isClosed(source)) startWatch(subject)
+  if (entry && !isClosed(source)) startWatch(entry)
 }
 
 /** Records that the program reads a socket's rejections from its events. */
 export function markHandled(source: Source): void {
-  const subject = subjects.get(source)
-  if (subject) subject.isHandled = true
+  const entry = statesBySource.get(source)
+  if (entry) entry.isHandled = true
 }
 
 /** Returns the rejection tracker of a watched client, or null for any other socket. */
 export function rejectionsOf(source: Source): Rejections | null {
-  const subject = subjects.get(source)
-  return subject?.role === WATCH_ROLE.client ? subject.rejections : null
+  const entry = statesBySource.get(source)
+  return entry?.role === WATCH_ROLE.client ? entry.rejections : null
 }

@@ -24,8 +24,8 @@ export function hasHostName(address: string): boolean {
 export function withNumericHost(socket: Pointer, address: string): string {
   if (!hasHostName(address) || isPatched()) return address
   const host = hostOf(address)
-  const ofIpv6 = readInteger(socket, IPV6) === 1 ? addressOfHost(host, 6) : null
-  return withHost(address, ofIpv6 ?? addressOfHost(host, 4))
+  const ipv6Address = readInteger(socket, IPV6) === 1 ? addressOfHost(host, 6) : null
+  return withHost(address, ipv6Address ?? addressOfHost(host, 4))
 }
 
 /** Like {@link withNumericHost}, but does not block. The address must have a host name. */

@@ -45,8 +45,8 @@ export interface Source {
 export const ALL_EVENTS = 0xffff
 
 /** Distinguishes the threads that share a context. `crypto` would take several milliseconds to load. */
-const INSTANCE = `${threadId}.${Math.random()}`
-let started = 0
+const THREAD_TAG = `${threadId}.${Math.random()}`
+let monitorCount = 0
 
 const sources = new WeakMap<AnyHandle, Source>()
 
@@ -62,8 +62,8 @@ export function sourceOf(handle: AnyHandle): Source {
   const context = contextOf(handle)
   const source: Source = { socket, context, status: statusOf(handle), pair: null, beforeClose: null }
   sources.set(handle, source)
-  if (isOwnedSocket(handle)) attachmentOf(socket).beforeClose = closingStep(source)
-  else onDestroy(handle, closingStep(source))
+  if (isOwnedSocket(handle)) attachmentOf(socket).beforeClose = createCloseListener(source)
+  else onDestroy(handle, createCloseListener(source))
   return source
 }
 
@@ -79,7 +79,7 @@ function contextOf({ kind, owner }: AnyHandle): Pointer {
   return context
 }
 
-function closingStep(source: Source): () => void {
+function createCloseListener(source: Source): () => void {
   return () => {
     source.beforeClose?.()
     if (!addon()) stopMonitor(source)
@@ -94,13 +94,13 @@ export function isClosed({ status }: Source): boolean {
  * Whether the PAIR must be opened through CZMQ. CZMQ then counts it, and does not wait at exit if a
  * terminated worker has left it open.
  */
-function isCounted({ context }: Source): boolean {
+function isCountedByCzmq({ context }: Source): boolean {
   return !addon() && context === globalContext()
 }
 
 /** Opens a PAIR for a socket's events. It has no high-water mark, so sending an event never blocks. */
 export function openPair(source: Source): Pointer {
-  const pair = isCounted(source) ? openCzmqSocket(PAIR) : openMonitorPair(source.context)
+  const pair = isCountedByCzmq(source) ? openCzmqSocket(PAIR) : openMonitorPair(source.context)
   if (!pair) throw failure('zmq_socket')
   for (const option of [RCVHWM, LINGER]) writeInteger(pair, option, 0)
   return pair
@@ -110,7 +110,7 @@ export function openPair(source: Source): Pointer {
  * Starts a monitor, and stops any previous one. The PAIR connects first, so that every event has a receiver.
  */
 export function startMonitor(source: Source, pair: Pointer, events: number): void {
-  const address = `inproc://czmq.events.${INSTANCE}.${++started}`
+  const address = `inproc://czmq.events.${THREAD_TAG}.${++monitorCount}`
   if (C.zmq_connect(pair, address) === -1) throw failure('zmq_connect', { address })
   C.zmq_socket_monitor(source.socket, null, 0)
   source.pair = null
@@ -133,6 +133,6 @@ export function closePair(source: Source, pair: Pointer): void {
     return
   }
   if (source.pair === pair) stopMonitor(source)
-  if (isCounted(source)) closeCzmqSocket(pair)
+  if (isCountedByCzmq(source)) closeCzmqSocket(pair)
   else closeSocket(pair)
 }

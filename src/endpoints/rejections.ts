@@ -11,13 +11,13 @@ import type { Pointer } from '../raw/types.ts'
  * addon.
  */
 
-const CODE = 'CZMQ_REJECTED'
+const WARNING_CODE = 'CZMQ_REJECTED'
 const READ_INTERVAL_MS = 500
 /** The time that libzmq may need to act on an event. */
 const SETTLING_TIME_MS = 100
 const MAX_CLOSE_DELAY_MS = 400
 const LITTLE_ENDIAN = new Uint8Array(Uint16Array.of(1).buffer)[0] === 1
-const FAILURES: readonly number[] = [
+const FAILURE_EVENTS: readonly number[] = [
   zmq.EVENT_HANDSHAKE_FAILED_AUTH,
   zmq.EVENT_HANDSHAKE_FAILED_PROTOCOL,
   zmq.EVENT_HANDSHAKE_FAILED_NO_DETAIL,
@@ -26,13 +26,13 @@ const MECHANISM_MISMATCH = 0x11000002
 
 /** Emits the warning. If the thread exits before Node has printed it, it is written to stderr. */
 export function emitRejection(text: string): void {
-  const hook = { end: () => void writeSync(2, `czmq: [${CODE}] ${text}\n`) }
+  const hook = { end: () => void writeSync(2, `czmq: [${WARNING_CODE}] ${text}\n`) }
   if (isExiting()) {
     hook.end()
     return
   }
   addExitHook(hook)
-  process.emitWarning(text, { type: 'CzmqWarning', code: CODE })
+  process.emitWarning(text, { type: 'CzmqWarning', code: WARNING_CODE })
   process.nextTick(removeExitHook, hook)
 }
 
@@ -101,7 +101,7 @@ export class RejectionReader {
   }
 
   #onEvent(event: number, value: number, address: string): void {
-    const isFailure = FAILURES.includes(event)
+    const isFailure = FAILURE_EVENTS.includes(event)
     const isSuccess = event === zmq.EVENT_HANDSHAKE_SUCCEEDED
     if (event === zmq.EVENT_CONNECTED) this.#handshakes++
     else if ((isFailure || isSuccess) && this.#handshakes > 0) this.#handshakes--

@@ -24,18 +24,18 @@ const releasedEndpoints = new Map<string, ReleasedEndpoint>()
  * Records that a socket is about to stop listening on an endpoint, written as in libzmq's `last_endpoint`.
  */
 export function markReleased(endpoint: string): void {
-  const place = resourceOf(endpoint)
-  if (place === null) return
+  const resource = resourceOf(endpoint)
+  if (resource === null) return
   removeExpired()
-  releasedEndpoints.delete(place)
-  releasedEndpoints.set(place, { endpoint, releasedAt: monotonicTime() })
+  releasedEndpoints.delete(resource)
+  releasedEndpoints.set(resource, { endpoint, releasedAt: monotonicTime() })
 }
 
 function removeExpired(): void {
   const oldest = monotonicTime() - MAX_WAIT_MS
-  for (const [place, { releasedAt }] of releasedEndpoints) {
+  for (const [resource, { releasedAt }] of releasedEndpoints) {
     if (releasedAt > oldest) return
-    releasedEndpoints.delete(place)
+    releasedEndpoints.delete(resource)
   }
 }
 
@@ -51,8 +51,8 @@ function resourceOf(endpoint: string): string | null {
 /** If this thread has just released the address, blocks until it can be bound again, for at most a second. */
 export function waitUntilFreeSync(address: string): void {
   if (!isStillBound(address)) return
-  const nothing = new Int32Array(new SharedArrayBuffer(4))
-  while (isStillBound(address)) Atomics.wait(nothing, 0, 0, CHECK_INTERVAL_MS)
+  const sleepCell = new Int32Array(new SharedArrayBuffer(4))
+  while (isStillBound(address)) Atomics.wait(sleepCell, 0, 0, CHECK_INTERVAL_MS)
 }
 
 /** Like {@link waitUntilFreeSync}, but does not block. Returns null if there is nothing to wait for. */
@@ -67,11 +67,11 @@ async function pollUntilFree(address: string): Promise<void> {
 function isStillBound(address: string): boolean {
   if (releasedEndpoints.size === 0) return false
   removeExpired()
-  const place = resourceOf(address)
-  const found = place === null ? undefined : releasedEndpoints.get(place)
-  if (place === null || !found) return false
+  const resource = resourceOf(address)
+  const found = resource === null ? undefined : releasedEndpoints.get(resource)
+  if (resource === null || !found) return false
   if (!isListenerClosed(found.endpoint)) return true
-  releasedEndpoints.delete(place)
+  releasedEndpoints.delete(resource)
   return false
 }
 

@@ -11,8 +11,8 @@ export function addonBackend(): IoBackend | null {
       kind: 'addon',
       watch: (descriptor, onReady) => new AddonWatcher(found, descriptor, onReady),
       yieldCore: found.yieldCore,
-      drain: (socket, into, most) => {
-        const count = found.drain(socket, into.slab, into.offset, into.sizes, into.large, most)
+      drain: (socket, into, limit) => {
+        const count = found.drain(socket, into.slab, into.offset, into.sizes, into.large, limit)
         if (into.large.length > 0) freeLater(found)
         return count
       },

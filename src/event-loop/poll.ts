@@ -17,7 +17,7 @@ import type { IoBackend, Watcher } from './watcher.ts'
  */
 
 /** The interval at which unreferenced descriptors are checked. */
-const IDLE_INTERVAL = 50
+const IDLE_INTERVAL_MS = 50
 
 interface WatcherState {
   readonly descriptor: number
@@ -96,7 +96,7 @@ function updateWatcher(self: WatcherState): void {
 
 function addStarted(self: WatcherState): void {
   startedWatchers.add(self)
-  idleTimer ??= setInterval(pollIdle, IDLE_INTERVAL).unref()
+  idleTimer ??= setInterval(pollIdle, IDLE_INTERVAL_MS).unref()
 }
 
 function removeStarted(self: WatcherState): void {

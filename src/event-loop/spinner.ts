@@ -6,7 +6,7 @@ export const MAX_SPIN_MICROSECONDS = 10_000
  * The initial credit, also after a pause, as a number of failed waits. Several are needed, because the peer
  * may be pausing, too.
  */
-const ATTEMPTS = 3
+const INITIAL_ATTEMPTS = 3
 /** The additional credit that can be saved up, so that an occasional lost time slice causes no pause. */
 const MAX_SAVED_MS = 10
 /** A pause lasts `PAUSE_FACTOR` times as long as the wait that caused it, up to `MAX_PAUSE_MS`. */
@@ -51,7 +51,7 @@ export class Spinner {
   constructor(microseconds: number, target: SpinTarget) {
     this.#limit = microseconds / 1000
     this.#target = target
-    this.#credit = ATTEMPTS * this.#limit
+    this.#credit = INITIAL_ATTEMPTS * this.#limit
   }
 
   /** Begins a wait, unless one is under way or spinning is paused. */
@@ -74,14 +74,14 @@ export class Spinner {
 
   #recordHit(): void {
     this.#wait = null
-    this.#credit = Math.min(this.#credit + this.#limit / 3, ATTEMPTS * this.#limit + MAX_SAVED_MS)
+    this.#credit = Math.min(this.#credit + this.#limit / 3, INITIAL_ATTEMPTS * this.#limit + MAX_SAVED_MS)
   }
 
   #recordMiss({ start, spun }: Wait): void {
     this.#wait = null
     if (spun > 0) this.#credit -= Math.max(spun, this.#limit)
     if (this.#credit >= this.#limit / 2) return
-    this.#credit = ATTEMPTS * this.#limit
+    this.#credit = INITIAL_ATTEMPTS * this.#limit
     this.#pause = { since: start, until: monotonicTime() + MAX_PAUSE_MS }
   }
 

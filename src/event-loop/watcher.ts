@@ -58,10 +58,10 @@ export interface IoBackend {
   /** Lets other threads run. Returns false, without doing so, if the event loop is known to have events. */
   yieldCore: () => boolean
   /**
-   * Receives up to `most` available messages. Returns the number of frames, or -errno. It may stop in the
+   * Receives up to `limit` available messages. Returns the number of frames, or -errno. It may stop in the
    * middle of a message; the next call continues.
    */
-  drain: (socket: Pointer, into: Frames, most: number) => number
+  drain: (socket: Pointer, into: Frames, limit: number) => number
   /**
    * Receives one frame into `target`. Returns its size if it fits and is the last of its message; otherwise
    * the frame, or -errno. Sets `more[0]` to {@link FRAME_MORE} or 0.

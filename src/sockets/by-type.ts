@@ -1,4 +1,4 @@
-import { type ConcreteClass, classOf, setClassOf } from './base/class-table.ts'
+import { type ConcreteClass, classOf, registerSocketClass } from './base/class-table.ts'
 import * as classes from './classes/index.ts'
 import { Context } from './context/index.ts'
 import * as draft from './draft/index.ts'
@@ -56,10 +56,10 @@ export type SocketByType = {
   [Name in keyof typeof SocketType as (typeof SocketType)[Name]]: InstanceType<SocketClasses[Name]>
 }
 
-const found: Partial<Record<string, ConcreteClass>> = { ...classes, ...draft } satisfies SocketClasses
+const classesByName: Partial<Record<string, ConcreteClass>> = { ...classes, ...draft } satisfies SocketClasses
 for (const [name, type] of Object.entries(SocketType)) {
-  const socketClass = found[name]
-  if (socketClass) setClassOf(type, socketClass)
+  const socketClass = classesByName[name]
+  if (socketClass) registerSocketClass(type, socketClass)
 }
 
 declare module './context/index.ts' {

@@ -38,7 +38,7 @@ export function poll<S extends ReadableSocket>(
   sockets: Iterable<S>,
   options?: WaitOptions,
 ): AsyncIterableIterator<PollEvent<S>, undefined> {
-  return new Poll(readableSockets(sockets), options)
+  return new Poll(checkSockets(sockets), options)
 }
 
 /**
@@ -52,7 +52,7 @@ export async function pollOnce<S extends ReadableSocket>(
   sockets: Iterable<S>,
   options?: WaitOptions,
 ): Promise<S[]> {
-  const checked = readableSockets(sockets)
+  const checked = checkSockets(sockets)
   const iteration = new Poll(checked, options)
   try {
     for (;;) {
@@ -66,7 +66,7 @@ export async function pollOnce<S extends ReadableSocket>(
 }
 
 /** Checks the sockets to poll, and returns them as an array. */
-function readableSockets<S extends ReadableSocket>(sockets: Iterable<S>): S[] {
+function checkSockets<S extends ReadableSocket>(sockets: Iterable<S>): S[] {
   if (typeof sockets !== 'object' || sockets === null || !(Symbol.iterator in sockets))
     throw invalidType('sockets', 'an iterable of sockets', sockets)
   const list = new Set<S>()
@@ -88,14 +88,14 @@ class Poll<S extends ReadableSocket> implements AsyncIterableIterator<PollEvent<
   readonly #candidates = new Queue<Member<S>>()
   /** The sockets that are being watched. Each becomes a candidate again when it is readable or closed. */
   readonly #watching = new Set<Member<S>>()
-  #parking = false
+  #isUnwatchScheduled = false
 
   constructor(sockets: S[], options: WaitOptions | undefined) {
     this.#options = options
-    for (const socket of sockets) this.#candidates.push(this.#member(socket))
+    for (const socket of sockets) this.#candidates.push(this.#createMember(socket))
   }
 
-  #member(socket: S): Member<S> {
+  #createMember(socket: S): Member<S> {
     const member: Member<S> = {
       socket,
       readiness: readinessOf(internals(socket)),
@@ -116,14 +116,14 @@ class Poll<S extends ReadableSocket> implements AsyncIterableIterator<PollEvent<
     if (this.#waiters.size > 0) {
       waiter.armTimeoutAndSignal(timeout, this.#options?.signal, () => {
         this.#waiters.remove(waiter)
-        this.#parkLater()
+        this.#scheduleUnwatch()
       })
     }
     return waiter.promise
   }
 
   async return(): Promise<IteratorReturnResult<undefined>> {
-    this.#park()
+    this.#unwatchAll()
     this.#candidates.drain()
     this.#serve()
     return { value: undefined, done: true }
@@ -140,7 +140,7 @@ class Poll<S extends ReadableSocket> implements AsyncIterableIterator<PollEvent<
       else if (this.#watching.size > 0) return
       else this.#waiters.shift()?.resolve({ value: undefined, done: true })
     }
-    this.#parkLater()
+    this.#scheduleUnwatch()
   }
 
   /**
@@ -168,16 +168,16 @@ class Poll<S extends ReadableSocket> implements AsyncIterableIterator<PollEvent<
    * Stops watching in the next event loop iteration if no call waits by then, so that the process can exit.
    * Stopping at once would slow down a loop that calls `next` again.
    */
-  #parkLater(): void {
-    if (this.#parking || this.#watching.size === 0) return
-    this.#parking = true
+  #scheduleUnwatch(): void {
+    if (this.#isUnwatchScheduled || this.#watching.size === 0) return
+    this.#isUnwatchScheduled = true
     setImmediate(() => {
-      this.#parking = false
-      if (this.#waiters.size === 0) this.#park()
+      this.#isUnwatchScheduled = false
+      if (this.#waiters.size === 0) this.#unwatchAll()
     })
   }
 
-  #park(): void {
+  #unwatchAll(): void {
     const members = [...this.#watching]
     this.#watching.clear()
     for (const each of members) {

@@ -11,7 +11,7 @@ export type ConcreteClass = new (options?: object) => object
 const classes = new Map<unknown, ConcreteClass>()
 
 /** Registers the class of a socket type. */
-export function setClassOf(type: number, socketClass: ConcreteClass): void {
+export function registerSocketClass(type: number, socketClass: ConcreteClass): void {
   classes.set(type, socketClass)
 }
 

@@ -7,7 +7,7 @@ import * as zmq from '../../raw/generated/constants.ts'
 import { writeBytes } from '../../raw/io/socket-option-access.ts'
 import { Socket } from '../base/socket.ts'
 import type { SocketOptions } from '../mixins/constructor-options.ts'
-import { defineOptions, open, setOption } from '../mixins/properties.ts'
+import { defineOptions, requireOpenPointer, setOption } from '../mixins/properties.ts'
 import { type Readable, readable } from '../mixins/readable.ts'
 import { subscriptionsChanged } from '../mixins/subscriptions.ts'
 import { type Writable, writable } from '../mixins/writable.ts'
@@ -98,7 +98,7 @@ function changeSubscriptions(
   const wanted = prefixes.length === 0 ? [''] : prefixes
   const checked = wanted.map((each, index) => copyOf(bytesOrText(`prefixes[${index}]`, each)))
   for (const [index, each] of checked.entries()) refuseLongSubscription(`prefixes[${index}]`, each)
-  const pointer = open(socket)
+  const pointer = requireOpenPointer(socket)
   if (socket instanceof XPublisher && !socket.manual && !socket.manualLastValue)
     throw new CzmqError('EINVAL', 'An XPublisher manages subscriptions itself; set manual to true first')
   for (const each of checked) {

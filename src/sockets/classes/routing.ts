@@ -3,7 +3,7 @@ import { invalidType } from '../../common/errors.ts'
 import { setRoutingId } from '../../guards/socket-options.ts'
 import { internals, Socket } from '../base/socket.ts'
 import type { SocketOptions } from '../mixins/constructor-options.ts'
-import { defineOptions, open } from '../mixins/properties.ts'
+import { defineOptions, requireOpenPointer } from '../mixins/properties.ts'
 import { type Message, type Readable, readable } from '../mixins/readable.ts'
 import { type MessageLike, type Writable, writable } from '../mixins/writable.ts'
 import {
@@ -65,7 +65,7 @@ export class Router extends Socket {
    * @throws {@link CzmqError} As {@link Socket.connect}; `EADDRINUSE` if the id is or was in use.
    */
   override connect(address: string, options?: RouterConnectOptions): void {
-    nameNextPeer(this, address, options)
+    setNextRoutingId(this, address, options)
     super.connect(address)
   }
 }
@@ -134,7 +134,7 @@ export class Stream extends Socket {
    * @throws {@link CzmqError} As {@link Socket.connect}; `EADDRINUSE` if the id is or was in use.
    */
   override connect(address: string, options?: StreamConnectOptions): void {
-    nameNextPeer(this, address, options)
+    setNextRoutingId(this, address, options)
     super.connect(address)
   }
 }
@@ -153,11 +153,15 @@ defineOptions(Stream.prototype, ...readableOptionNames, ...writableOptionNames, 
  * Sets the routing id for the next connection. Checks the address first, because after a failed call libzmq
  * would give the id to a later connection.
  */
-function nameNextPeer(socket: Router | Stream, address: string, options: RouterConnectOptions = {}): void {
+function setNextRoutingId(
+  socket: Router | Stream,
+  address: string,
+  options: RouterConnectOptions = {},
+): void {
   if (typeof options !== 'object' || options === null) throw invalidType('options', 'an object', options)
   const { routingId } = options
   endpoint('address', address)
-  const pointer = open(socket)
+  const pointer = requireOpenPointer(socket)
   if (routingId === undefined) return
   const { core } = internals(socket)
   try {

@@ -35,13 +35,13 @@ export interface ContextOptions {
  * The limit for `maxSockets`. Each socket has a descriptor, and by default Linux allows no more than this
  * (`fs.nr_open`). libzmq allocates memory for all sockets at once, and aborts if the number is close to 2^31.
  */
-const MOST_SOCKETS = 2 ** 20
+const MAX_SOCKET_COUNT = 2 ** 20
 /**
  * The start-up options that libzmq can read back. Setting one to its current value is allowed at any time.
  */
-const READABLE = [zmq.IO_THREADS, zmq.MAX_SOCKETS]
+const READABLE_STARTUP_OPTIONS = [zmq.IO_THREADS, zmq.MAX_SOCKETS]
 
-let contextAround: (make: () => Zctx) => Context
+let wrapContext: (make: () => Zctx) => Context
 /** The context of each handle. */
 const contexts = new WeakMap<AnyHandle, Context>()
 
@@ -51,13 +51,13 @@ const contexts = new WeakMap<AnyHandle, Context>()
  * `inproc://` endpoints can only be reached within one context.
  */
 export class Context {
-  #make = own
+  #createHandle = createOwnHandle
   #handle: Zctx | undefined
 
   static {
-    contextAround = (make) => {
+    wrapContext = (make) => {
       const made = new Context()
-      made.#make = make
+      made.#createHandle = make
       return made
     }
   }
@@ -84,7 +84,7 @@ export class Context {
   /** The handle, for use with the namespaces. */
   get handle(): Zctx {
     if (this.#handle) return this.#handle
-    this.#handle = this.#make()
+    this.#handle = this.#createHandle()
     contexts.set(this.#handle, this)
     return this.#handle
   }
@@ -226,8 +226,8 @@ export class Context {
   }
 
   #set(option: number, value: number): void {
-    if (option === zmq.MAX_SOCKETS) integer('maxSockets', value, 1, MOST_SOCKETS)
-    if (READABLE.includes(option) && this.#get(option) === value) return
+    if (option === zmq.MAX_SOCKETS) integer('maxSockets', value, 1, MAX_SOCKET_COUNT)
+    if (READABLE_STARTUP_OPTIONS.includes(option) && this.#get(option) === value) return
     refuseLateSetting(this.handle, option)
     noteScheduling(this.handle, option, value)
     if (C.zmq_ctx_set(this.#underlying, option, value) === -1) throw failure('zmq_ctx_set')
@@ -243,7 +243,7 @@ export interface SocketFactory {}
 
 export interface Context extends SocketFactory {}
 
-function own(): Zctx {
+function createOwnHandle(): Zctx {
   const made = newContext()
   if (!made) throw failure('zmq_ctx_new')
   return adopt(zctxKind, made)
@@ -253,7 +253,7 @@ function own(): Zctx {
  * Returns a handle for the shared context. It is destroyed when the thread exits, so that later code cannot
  * use it.
  */
-function shared(): Zctx {
+function borrowSharedHandle(): Zctx {
   const handle: Zctx = borrow(
     zctxKind,
     sharedZctx(() => handle.destroy()),
@@ -262,13 +262,13 @@ function shared(): Zctx {
 }
 
 /** The default context of sockets, shared by all threads of the process. */
-export const context: Context = contextAround(shared)
+export const context: Context = wrapContext(borrowSharedHandle)
 
 /** Returns the context that a `zsocket` belongs to. */
 export function contextOf(socket: Zsocket): Context {
   const { owner } = socket
   if (!isHandle(zctxKind, owner)) throw invalidValue('handle', 'has a context that is not known')
-  const context = contexts.get(owner) ?? contextAround(() => owner)
+  const context = contexts.get(owner) ?? wrapContext(() => owner)
   contexts.set(owner, context)
   return context
 }

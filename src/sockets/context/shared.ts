@@ -15,62 +15,62 @@ import type { Pointer } from '../../raw/types.ts'
  * does has its own context.
  */
 
-const KEY = 'czmq:shared-context'
+const ENVIRONMENT_KEY = 'czmq:shared-context'
 /** The index of the 32-bit counter of threads that use the context. The counters follow the address. */
-const USERS = 2
+const USERS_INDEX = 2
 /** The index of the counter of sockets that must stay open if their worker is terminated. */
-const PINNED = 4
+const PINNED_INDEX = 4
 
-interface Cell {
+interface SharedState {
   address: BigUint64Array
   users: Int32Array
   /** Whether this thread created the shared memory. */
-  mine: boolean
+  isCreator: boolean
 }
 
-const cell = find()
+const sharedState = inheritOrCreateState()
 /** Whether this thread has used the context. */
-let used = false
-if (cell.mine) {
-  addExitHook({ end: () => used || leaveUnused() })
+let isUsed = false
+if (sharedState.isCreator) {
+  addExitHook({ end: () => isUsed || releaseUnusedContext() })
   // A nested worker may create the context, and this thread may be terminated
-  trackSharedContext(cell.address)
+  trackSharedContext(sharedState.address)
 }
 
-function find(): Cell {
-  const inherited = getEnvironmentData(KEY)
+function inheritOrCreateState(): SharedState {
+  const inherited = getEnvironmentData(ENVIRONMENT_KEY)
   const memory = inherited instanceof SharedArrayBuffer ? inherited : new SharedArrayBuffer(24)
-  if (memory !== inherited) setEnvironmentData(KEY, memory as never)
+  if (memory !== inherited) setEnvironmentData(ENVIRONMENT_KEY, memory as never)
   return {
     address: new BigUint64Array(memory, 0, 1),
     users: new Int32Array(memory),
-    mine: memory !== inherited,
+    isCreator: memory !== inherited,
   }
 }
 
-/** Returns this thread's `zctx_t` for the shared context. `ended` is called when the thread exits. */
-export function sharedZctx(ended: () => void): Pointer<'zctx_t'> {
-  const underlying = knownAddress() ?? makeContext()
-  used = true
-  Atomics.add(cell.users, USERS, 1)
+/** Returns this thread's `zctx_t` for the shared context. `onExit` is called when the thread exits. */
+export function sharedZctx(onExit: () => void): Pointer<'zctx_t'> {
+  const underlying = knownAddress() ?? createContext()
+  isUsed = true
+  Atomics.add(sharedState.users, USERS_INDEX, 1)
   addExitHook({
     end: () => {
-      ended()
-      leave(underlying)
+      onExit()
+      releaseContext(underlying)
     },
   })
   return wrapSharedContext(underlying)
 }
 
 function knownAddress(): Pointer<'void'> | null {
-  const known = Atomics.load(cell.address, 0)
+  const known = Atomics.load(sharedState.address, 0)
   return known === 0n ? null : (known as unknown as Pointer<'void'>)
 }
 
-function makeContext(): Pointer<'void'> {
+function createContext(): Pointer<'void'> {
   const made = C.zmq_ctx_new() as Pointer<'void'> | null
   if (!made) throw failure('zmq_ctx_new')
-  const winner = Atomics.compareExchange(cell.address, 0, 0n, made)
+  const winner = Atomics.compareExchange(sharedState.address, 0, 0n, made)
   if (winner === 0n) return made
   C.zmq_ctx_term(made)
   return winner as unknown as Pointer<'void'>
@@ -80,9 +80,9 @@ function makeContext(): Pointer<'void'> {
  * At exit, waits for the messages of a context that only workers used. With the addon, a worker's context
  * ends with the worker.
  */
-function leaveUnused(): void {
+function releaseUnusedContext(): void {
   const underlying = knownAddress()
-  if (!underlying || Atomics.load(cell.users, PINNED) > 0) return
+  if (!underlying || Atomics.load(sharedState.users, PINNED_INDEX) > 0) return
   if (isMainThread || !hasWorkerCleanup()) terminateAtExit(underlying)
 }
 
@@ -90,10 +90,10 @@ function leaveUnused(): void {
  * Counts a socket that stays open if its worker is terminated, because closing it would stop the context's
  * I/O. Process exit then does not wait for messages. Returns a function to call when the socket is closed.
  */
-export function pinned(): () => void {
+export function pinSocket(): () => void {
   if (isMainThread || hasWorkerCleanup()) return () => undefined
-  Atomics.add(cell.users, PINNED, 1)
-  return () => void Atomics.sub(cell.users, PINNED, 1)
+  Atomics.add(sharedState.users, PINNED_INDEX, 1)
+  return () => void Atomics.sub(sharedState.users, PINNED_INDEX, 1)
 }
 
 /**
@@ -101,10 +101,10 @@ export function pinned(): () => void {
  * the others, so it ensures that lingering messages are delivered. It waits for them itself, or leaves that
  * to process exit if workers still have sockets.
  */
-function leave(underlying: Pointer<'void'>): void {
-  const others = Atomics.sub(cell.users, USERS, 1) - 1
-  if (!cell.mine || hasWorkerCleanup()) return
-  if (Atomics.load(cell.users, PINNED) > 0) return
+function releaseContext(underlying: Pointer<'void'>): void {
+  const others = Atomics.sub(sharedState.users, USERS_INDEX, 1) - 1
+  if (!sharedState.isCreator || hasWorkerCleanup()) return
+  if (Atomics.load(sharedState.users, PINNED_INDEX) > 0) return
   if (others === 0) waitAtExit(underlying, null)
   else if (isMainThread) terminateAtExit(underlying)
 }

@@ -8,7 +8,9 @@ import { SocketType } from '../socket-types.ts'
  *
  * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL`
  */
-export function available<Name extends keyof typeof SocketType>(name: Name): (typeof SocketType)[Name] {
+export function requireDraftType<Name extends keyof typeof SocketType>(
+  name: Name,
+): (typeof SocketType)[Name] {
   if (C.zmq_has('draft') === 1) return SocketType[name]
   throw new CzmqError(
     'ERR_CZMQ_SYMBOL',

@@ -6,15 +6,15 @@ import { readInteger } from '../../raw/io/socket-option-access.ts'
 import { internals, Socket } from '../base/socket.ts'
 import type { WaitOptions } from '../io/waiting.ts'
 import type { SocketOptions } from '../mixins/constructor-options.ts'
-import { defineOptions, open } from '../mixins/properties.ts'
+import { defineOptions, requireOpenPointer } from '../mixins/properties.ts'
 import { type Message, type Readable, readable } from '../mixins/readable.ts'
 import { sendEach } from '../mixins/send-many.ts'
 import { type MessageLike, type Writable, writable } from '../mixins/writable.ts'
 import { readableOptionNames, writableOptionNames } from '../options/directions.ts'
-import { available } from './available.ts'
-import { bindUdp, peerAddress, udpEndpoint } from './udp.ts'
+import { requireDraftType } from './available.ts'
+import { bindUdp, checkPeerAddress, resolveUdpEndpoint } from './udp.ts'
 
-type Datagrams = [address: MessageLike, data: MessageLike]
+type DatagramMessage = [address: MessageLike, data: MessageLike]
 
 /**
  * Communicates with plain UDP peers. Each message is an address and at most 8192 bytes of data. The socket
@@ -35,7 +35,7 @@ export class Datagram extends Socket {
    * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` if libzmq was built without drafts.
    */
   constructor(options?: SocketOptions<Datagram>) {
-    super(available('Datagram'), options)
+    super(requireDraftType('Datagram'), options)
   }
 
   /**
@@ -48,12 +48,12 @@ export class Datagram extends Socket {
    */
   override bindSync(address: string): string {
     const checked = endpoint('address', address)
-    const pointer = open(this)
+    const pointer = requireOpenPointer(this)
     if (internals(this).endpointCount > 0)
       throw new CzmqError('EBUSY', 'The Datagram is bound already', { address })
     if (readInteger(pointer, IPV6) !== 0)
       throw new CzmqError('ENOTSUP', 'libzmq aborts the process when it receives IPv6 datagrams', { address })
-    const real = udpEndpoint(checked)
+    const real = resolveUdpEndpoint(checked)
     bindUdp(real, () => super.bindSync(real))
     return real
   }
@@ -81,20 +81,20 @@ export class Datagram extends Socket {
 }
 export interface Datagram extends Readable<[Message, Message]>, Writable<[MessageLike, MessageLike]> {}
 
-function checked(message: unknown): Datagrams {
+function checkDatagram(message: unknown): DatagramMessage {
   if (!Array.isArray(message)) throw invalidType('message', 'an address and data', message)
   if (message.length !== 2)
     throw invalidValue('message', `must be an address and data, not ${message.length} frames`)
-  return [peerAddress('message[0]', message[0]), message[1] as MessageLike]
+  return [checkPeerAddress('message[0]', message[0]), message[1] as MessageLike]
 }
 
-async function send(this: Socket, message: Datagrams, options?: WaitOptions): Promise<void> {
-  await writable.send.call(this, checked(message), options)
+async function send(this: Socket, message: DatagramMessage, options?: WaitOptions): Promise<void> {
+  await writable.send.call(this, checkDatagram(message), options)
 }
 
 async function sendMany(
   this: Socket,
-  messages: Iterable<Datagrams> | AsyncIterable<Datagrams>,
+  messages: Iterable<DatagramMessage> | AsyncIterable<DatagramMessage>,
   options?: WaitOptions,
 ): Promise<void> {
   await sendEach(this, messages, (message) => send.call(this, message, options), options)
@@ -105,12 +105,12 @@ async function sendJson(
   value: unknown,
   options?: WaitOptions & { frames?: MessageLike[] },
 ): Promise<void> {
-  const [address] = checked([...(options?.frames ?? []), ''])
+  const [address] = checkDatagram([...(options?.frames ?? []), ''])
   await writable.sendJson.call(this, value, { ...options, frames: [address] })
 }
 
-function trySend(this: Socket, message: Datagrams): boolean {
-  return writable.trySend.call(this, checked(message))
+function trySend(this: Socket, message: DatagramMessage): boolean {
+  return writable.trySend.call(this, checkDatagram(message))
 }
 
 Object.assign(Datagram.prototype, readable, { send, sendMany, sendJson, trySend })

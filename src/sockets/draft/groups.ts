@@ -10,12 +10,12 @@ import { isPatched } from '../../raw/io/libzmq-build.ts'
 import { internals, Socket } from '../base/socket.ts'
 import type { MessageLike } from '../io/sender.ts'
 import type { SocketOptions } from '../mixins/constructor-options.ts'
-import { defineOptions, open } from '../mixins/properties.ts'
+import { defineOptions, requireOpenPointer } from '../mixins/properties.ts'
 import type { Message } from '../mixins/readable.ts'
 import { type NoDropOption, readableOptionNames, writableOptionNames } from '../options/directions.ts'
-import { available } from './available.ts'
+import { requireDraftType } from './available.ts'
 import { type LabelledReadable, type LabelledWritable, labelledReadable, labelledWritable } from './labels.ts'
-import { bindUdp, udpEndpoint } from './udp.ts'
+import { bindUdp, resolveUdpEndpoint } from './udp.ts'
 
 /** The draft socket types that address messages to groups. */
 
@@ -31,21 +31,21 @@ export interface DishGroupOptions {
   group: Buffer
 }
 
-function groupOf(name: string, value: unknown): Uint8Array {
+function encodeGroup(name: string, value: unknown): Uint8Array {
   const group = copyOf(bytesOrText(name, value))
   if (group.length === 0 || group.length > MAX_GROUP_BYTES || group.includes(0))
     throw invalidValue(name, `must have 1 to ${MAX_GROUP_BYTES} bytes, none of them zero`)
   return group
 }
 
-function write(options: RadioGroupOptions | undefined): Uint8Array {
+function encodeLabel(options: RadioGroupOptions | undefined): Uint8Array {
   if (typeof options !== 'object' || options === null)
     throw invalidType('options', 'an object with a group', options)
-  return groupOf('options.group', options.group)
+  return encodeGroup('options.group', options.group)
 }
 
 /** The size of the largest command that a Dish sends: `LEAVE` and a group. */
-const LARGEST_COMMAND = 6 + MAX_GROUP_BYTES
+const MAX_COMMAND_BYTES = 6 + MAX_GROUP_BYTES
 
 /**
  * Sends each message to the {@link Dish} sockets that have joined its group; slow peers miss messages, unless
@@ -71,10 +71,10 @@ export class Radio extends Socket {
    * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` if libzmq was built without drafts.
    */
   constructor(options?: SocketOptions<Radio>) {
-    super(available('Radio'), options)
+    super(requireDraftType('Radio'), options)
     if (isHandle(zsocketKind, options) || options?.maxMessageSize !== undefined) return
-    const ofContext = this.maxMessageSize
-    if (ofContext < 0 || ofContext > LARGEST_COMMAND) this.maxMessageSize = LARGEST_COMMAND
+    const contextLimit = this.maxMessageSize
+    if (contextLimit < 0 || contextLimit > MAX_COMMAND_BYTES) this.maxMessageSize = MAX_COMMAND_BYTES
   }
 
   /**
@@ -87,7 +87,7 @@ export class Radio extends Socket {
   }
 }
 export interface Radio extends LabelledWritable<RadioGroupOptions>, NoDropOption {}
-Object.assign(Radio.prototype, labelledWritable('group', write))
+Object.assign(Radio.prototype, labelledWritable('group', encodeLabel))
 defineOptions(Radio.prototype, ...writableOptionNames, 'noDrop')
 
 /** Receives the messages that {@link Radio} sockets send to the groups that it has joined. Draft. */
@@ -98,13 +98,13 @@ export class Dish extends Socket {
    * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` if libzmq was built without drafts.
    */
   constructor(options?: SocketOptions<Dish>) {
-    super(available('Dish'), options)
+    super(requireDraftType('Dish'), options)
   }
 
   /** Like {@link Socket.bindSync}. `udp://` needs the library of a native package. */
   override bindSync(address: string): string {
     if (!endpoint('address', address).startsWith('udp://') || !isPatched()) return super.bindSync(address)
-    const real = udpEndpoint(address)
+    const real = resolveUdpEndpoint(address)
     bindUdp(real, () => super.bindSync(real))
     return real
   }
@@ -140,8 +140,8 @@ defineOptions(Dish.prototype, ...readableOptionNames)
 
 /** Joins or leaves groups. Checks all names before passing any to libzmq. */
 function changeGroups(socket: Dish, action: 'join' | 'leave', groups: (Buffer | string)[]): void {
-  const checked = groups.map((each, index) => groupOf(`groups[${index}]`, each))
-  const pointer = open(socket)
+  const checked = groups.map((each, index) => encodeGroup(`groups[${index}]`, each))
+  const pointer = requireOpenPointer(socket)
   for (const each of checked) if (changeGroup(pointer, each, action) === -1) throw failure(`zmq_${action}`)
   const { core, receiver } = internals(socket)
   if (action === 'leave') receiver.filter(([, group]) => !checked.some((each) => group?.equals(each)))
@@ -149,16 +149,16 @@ function changeGroups(socket: Dish, action: 'join' | 'leave', groups: (Buffer | 
 }
 
 /** libzmq's datagrams have at most 8192 bytes, one of which holds the length of the group name. */
-const LARGEST_PAYLOAD = 8191
+const MAX_PAYLOAD_BYTES = 8191
 
 /** Throws if a message is too large for a datagram, because libzmq would drop it silently. */
 function refuseLargeDatagram(message: MessageLike | MessageLike[]): void {
   let size = 0
   for (const frame of [message].flat())
     size += typeof frame === 'object' ? (frame?.byteLength ?? 0) : Buffer.byteLength(String(frame))
-  if (size <= LARGEST_PAYLOAD) return
+  if (size <= MAX_PAYLOAD_BYTES) return
   throw new CzmqError(
     'EMSGSIZE',
-    `Over UDP, message and group have at most ${LARGEST_PAYLOAD} bytes; these have ${size}`,
+    `Over UDP, message and group have at most ${MAX_PAYLOAD_BYTES} bytes; these have ${size}`,
   )
 }

@@ -28,43 +28,43 @@ type Labelled<O> = (WaitOptions & O) | undefined
  */
 export function labelledReadable<L extends object>(read: (label: Buffer) => L) {
   type M = [Buffer, L]
-  const told = ([content, label]: ReceivedMessage): M => [content as Buffer, read(label as Buffer)]
+  const convert = ([content, label]: ReceivedMessage): M => [content as Buffer, read(label as Buffer)]
   return {
     receive(this: Socket, options?: WaitOptions): Promise<M> {
-      return readable.receive.call(this, options).then(told)
+      return readable.receive.call(this, options).then(convert)
     },
     tryReceive(this: Socket): M | null {
       const message = readable.tryReceive.call(this)
-      return message && told(message)
+      return message && convert(message)
     },
     async receiveMany(this: Socket, most: number, options?: WaitOptions): Promise<M[]> {
-      return (await readable.receiveMany.call(this, most, options)).map(told)
+      return (await readable.receiveMany.call(this, most, options)).map(convert)
     },
     batches(this: Socket, most?: number, options?: WaitOptions): AsyncIterableIterator<M[], undefined> {
-      return new Told(readable.batches.call(this, most, options), (batch) => batch.map(told))
+      return new MappedIterator(readable.batches.call(this, most, options), (batch) => batch.map(convert))
     },
     consume(this: Socket, deliver: (messages: M[]) => void, options?: ConsumeOptions): Promise<void> {
-      return readable.consume.call(this, (messages) => deliver(messages.map(told)), options)
+      return readable.consume.call(this, (messages) => deliver(messages.map(convert)), options)
     },
     [Symbol.asyncIterator](this: Socket) {
-      return new Told(readable[Symbol.asyncIterator].call(this), told)
+      return new MappedIterator(readable[Symbol.asyncIterator].call(this), convert)
     },
   }
 }
 
 /** An async iterator that applies a function to each item of another one. */
-class Told<Item, Form> implements AsyncIterableIterator<Form, undefined> {
+class MappedIterator<Item, Form> implements AsyncIterableIterator<Form, undefined> {
   readonly #items: AsyncIterator<Item, undefined>
-  readonly #told: (item: Item) => Form
+  readonly #convert: (item: Item) => Form
 
-  constructor(items: AsyncIterator<Item, undefined>, told: (item: Item) => Form) {
+  constructor(items: AsyncIterator<Item, undefined>, convert: (item: Item) => Form) {
     this.#items = items
-    this.#told = told
+    this.#convert = convert
   }
 
   async next(): Promise<IteratorResult<Form, undefined>> {
     const { value, done } = await this.#items.next()
-    return done || value === undefined ? END : { value: this.#told(value), done: false }
+    return done || value === undefined ? END : { value: this.#convert(value), done: false }
   }
 
   async return(): Promise<IteratorReturnResult<undefined>> {
@@ -85,7 +85,7 @@ const END: IteratorReturnResult<undefined> = { value: undefined, done: true }
  */
 export function labelledWritable<O>(name: keyof O & string, write: (options: Labelled<O>) => Uint8Array) {
   async function send(this: Socket, message: MessageLike, options?: Labelled<O>): Promise<void> {
-    await writable.send.call(this, [write(options), message], without(name, options))
+    await writable.send.call(this, [write(options), message], omitLabel(name, options))
   }
   return {
     send,
@@ -97,16 +97,16 @@ export function labelledWritable<O>(name: keyof O & string, write: (options: Lab
       messages: Iterable<MessageLike> | AsyncIterable<MessageLike>,
       options?: Labelled<O>,
     ): Promise<void> {
-      await sendEach(this, messages, (message) => send.call(this, message, options), without(name, options))
+      await sendEach(this, messages, (message) => send.call(this, message, options), omitLabel(name, options))
     },
     async sendJson(this: Socket, value: unknown, options?: Labelled<O>): Promise<void> {
-      await writable.sendJson.call(this, value, { ...without(name, options), frames: [write(options)] })
+      await writable.sendJson.call(this, value, { ...omitLabel(name, options), frames: [write(options)] })
     },
   }
 }
 
 /** Returns the options without the label. */
-function without<O>(label: keyof O & string, options: Labelled<O>): WaitOptions {
+function omitLabel<O>(label: keyof O & string, options: Labelled<O>): WaitOptions {
   const { [label]: _, ...others } = { ...options } as Record<string, unknown>
   return others
 }

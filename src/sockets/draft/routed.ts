@@ -10,10 +10,10 @@ import { noteEndpoint } from '../../raw/threads/attachments.ts'
 import { internals, Socket } from '../base/socket.ts'
 import { channels } from '../io/diagnostics.ts'
 import type { SocketOptions } from '../mixins/constructor-options.ts'
-import { defineOptions, open } from '../mixins/properties.ts'
+import { defineOptions, requireOpenPointer } from '../mixins/properties.ts'
 import type { Message } from '../mixins/readable.ts'
 import { readableOptionNames, writableOptionNames } from '../options/directions.ts'
-import { available } from './available.ts'
+import { requireDraftType } from './available.ts'
 import { type LabelledReadable, type LabelledWritable, labelledReadable, labelledWritable } from './labels.ts'
 
 /** The draft socket types that identify each peer by a number. */
@@ -24,17 +24,17 @@ export interface ServerRoutingOptions {
   routingId: number
 }
 
-const HIGHEST_ID = 2 ** 32 - 1
+const MAX_ROUTING_ID = 2 ** 32 - 1
 
-function read(label: Buffer): ServerRoutingOptions {
+function decodeLabel(label: Buffer): ServerRoutingOptions {
   return { routingId: label.readUInt32LE() }
 }
 
-function write(options: ServerRoutingOptions | undefined): Uint8Array {
+function encodeLabel(options: ServerRoutingOptions | undefined): Uint8Array {
   if (typeof options !== 'object' || options === null)
     throw invalidType('options', 'an object with a routingId', options)
   const label = Buffer.alloc(4)
-  label.writeUInt32LE(integer('options.routingId', options.routingId, 1, HIGHEST_ID))
+  label.writeUInt32LE(integer('options.routingId', options.routingId, 1, MAX_ROUTING_ID))
   return label
 }
 
@@ -56,13 +56,13 @@ export class Server extends Socket {
    * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` if libzmq was built without drafts.
    */
   constructor(options?: SocketOptions<Server>) {
-    super(available('Server'), options)
+    super(requireDraftType('Server'), options)
   }
 }
 export interface Server
   extends LabelledReadable<[Message, ServerRoutingOptions]>,
     LabelledWritable<ServerRoutingOptions> {}
-Object.assign(Server.prototype, labelledReadable(read), labelledWritable('routingId', write))
+Object.assign(Server.prototype, labelledReadable(decodeLabel), labelledWritable('routingId', encodeLabel))
 defineOptions(Server.prototype, ...readableOptionNames, ...writableOptionNames)
 
 /**
@@ -76,7 +76,7 @@ export class Peer extends Socket {
    * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` if libzmq was built without drafts.
    */
   constructor(options?: SocketOptions<Peer>) {
-    super(available('Peer'), options)
+    super(requireDraftType('Peer'), options)
   }
 
   /**
@@ -89,7 +89,7 @@ export class Peer extends Socket {
    */
   override connect(address: string): number {
     const checked = endpoint('address', address)
-    const pointer = open(this)
+    const pointer = requireOpenPointer(this)
     refuseConnect(pointer, checked)
     if (this.immediate)
       throw new CzmqError(
@@ -110,5 +110,5 @@ export class Peer extends Socket {
 export interface Peer
   extends LabelledReadable<[Message, ServerRoutingOptions]>,
     LabelledWritable<ServerRoutingOptions> {}
-Object.assign(Peer.prototype, labelledReadable(read), labelledWritable('routingId', write))
+Object.assign(Peer.prototype, labelledReadable(decodeLabel), labelledWritable('routingId', encodeLabel))
 defineOptions(Peer.prototype, ...readableOptionNames, ...writableOptionNames)

@@ -5,7 +5,7 @@ import { type Message, type Readable, readable } from '../mixins/readable.ts'
 import { type MessageLike, type Writable, writable } from '../mixins/writable.ts'
 import type { ConflateOption } from '../options/directions.ts'
 import { readableOptionNames, writableOptionNames } from '../options/directions.ts'
-import { available } from './available.ts'
+import { requireDraftType } from './available.ts'
 
 /** The draft socket types whose messages are a single frame without a label. */
 
@@ -17,7 +17,7 @@ export class Client extends Socket {
    * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` if libzmq was built without drafts.
    */
   constructor(options?: SocketOptions<Client>) {
-    super(available('Client'), options)
+    super(requireDraftType('Client'), options)
   }
 }
 export interface Client extends Readable<[Message]>, Writable<MessageLike> {}
@@ -32,7 +32,7 @@ export class Gather extends Socket {
    * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` if libzmq was built without drafts.
    */
   constructor(options?: SocketOptions<Gather>) {
-    super(available('Gather'), options)
+    super(requireDraftType('Gather'), options)
   }
 }
 export interface Gather extends Readable<[Message]>, ConflateOption {}
@@ -50,7 +50,7 @@ export class Scatter extends Socket {
    * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` if libzmq was built without drafts.
    */
   constructor(options?: SocketOptions<Scatter>) {
-    super(available('Scatter'), options)
+    super(requireDraftType('Scatter'), options)
   }
 }
 export interface Scatter extends Writable<MessageLike>, ConflateOption {}
@@ -65,7 +65,7 @@ export class Channel extends Socket {
    * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` if libzmq was built without drafts.
    */
   constructor(options?: SocketOptions<Channel>) {
-    super(available('Channel'), options)
+    super(requireDraftType('Channel'), options)
   }
 }
 export interface Channel extends Readable<[Message]>, Writable<MessageLike> {}

@@ -7,9 +7,9 @@ import { countUdpSockets } from '../../raw/system/udp.ts'
 
 /** Addresses of UDP sockets and their peers. */
 
-const ANY = '0.0.0.0'
+const ANY_ADDRESS = '0.0.0.0'
 /** The maximum wait for libzmq to bind. It is reached only if another socket has just taken the port. */
-const LONGEST_BINDING = 5000
+const MAX_BIND_WAIT_MS = 5000
 /** Used instead of `net.isIPv4`, which would load Node's network code at start-up. */
 const IPV4 = /^(?:(?:25[0-5]|2[0-4]\d|1?\d?\d)\.){3}(?:25[0-5]|2[0-4]\d|1?\d?\d)$/
 
@@ -21,10 +21,10 @@ const IPV4 = /^(?:(?:25[0-5]|2[0-4]\d|1?\d?\d)\.){3}(?:25[0-5]|2[0-4]\d|1?\d?\d)
  * @throws TypeError `ERR_INVALID_ARG_VALUE`
  * @throws {@link CzmqError} `EADDRINUSE`, `EADDRNOTAVAIL`, `EACCES`, `EMFILE`
  */
-export function udpEndpoint(endpoint: string): string {
-  const [, place = '', wanted = ''] = /^udp:\/\/(.+):(\d+|\*)$/.exec(endpoint) ?? []
-  if (place === '') throw invalidValue('address', "must be like 'udp://127.0.0.1:5555'")
-  const address = place.slice(place.indexOf(';') + 1)
+export function resolveUdpEndpoint(endpoint: string): string {
+  const [, host = '', wanted = ''] = /^udp:\/\/(.+):(\d+|\*)$/.exec(endpoint) ?? []
+  if (host === '') throw invalidValue('address', "must be like 'udp://127.0.0.1:5555'")
+  const address = host.slice(host.indexOf(';') + 1)
   const shared = isMulticast(address) && wanted !== '*'
   // Test the port here. libzmq retries a failed bind forever, and it shares a port that is in use, although
   // only one of the sockets then receives its datagrams
@@ -33,32 +33,32 @@ export function udpEndpoint(endpoint: string): string {
     reuseAddress: shared,
   })
   if (port < 0) throw failureOf(-port, 'bind', { address: endpoint })
-  return `udp://${place}:${port}`
+  return `udp://${host}:${port}`
 }
 
 /**
  * Calls `bind`, and blocks until libzmq has really bound the socket. `zmq_bind` returns earlier, and
  * datagrams that arrive in between are lost. Does not wait if the system cannot list its UDP sockets.
  *
- * @param endpoint - The result of {@link udpEndpoint}.
+ * @param endpoint - The result of {@link resolveUdpEndpoint}.
  */
 export function bindUdp(endpoint: string, bind: () => void): void {
-  const [, place = '', port = ''] = /^udp:\/\/(.+):(\d+)$/.exec(endpoint) ?? []
-  const address = localAddress(place.slice(place.indexOf(';') + 1))
+  const [, host = '', port = ''] = /^udp:\/\/(.+):(\d+)$/.exec(endpoint) ?? []
+  const address = localAddress(host.slice(host.indexOf(';') + 1))
   const before = countUdpSockets(address, Number(port))
   bind()
   if (before === null) return
-  const until = monotonicTime() + LONGEST_BINDING
-  const nothing = new Int32Array(new SharedArrayBuffer(4))
+  const until = monotonicTime() + MAX_BIND_WAIT_MS
+  const sleepCell = new Int32Array(new SharedArrayBuffer(4))
   while (countUdpSockets(address, Number(port)) === before && monotonicTime() < until)
-    Atomics.wait(nothing, 0, 0, 1)
+    Atomics.wait(sleepCell, 0, 0, 1)
 }
 
 /** Returns the IP address that libzmq would bind. An unknown interface name is left for libzmq to report. */
 function localAddress(address: string): string {
-  if (isMulticast(address)) return ANY
+  if (isMulticast(address)) return ANY_ADDRESS
   if (IPV4.test(address)) return address
-  return networkInterfaces()[address]?.find(({ family }) => family === 'IPv4')?.address ?? ANY
+  return networkInterfaces()[address]?.find(({ family }) => family === 'IPv4')?.address ?? ANY_ADDRESS
 }
 
 function isMulticast(address: string): boolean {
@@ -70,7 +70,7 @@ function isMulticast(address: string): boolean {
  * Checks that a peer's address has the form `address:port`, because libzmq drops messages to any other.
  * Removes the trailing NUL that received addresses have.
  */
-export function peerAddress(name: string, value: unknown): Uint8Array | string {
+export function checkPeerAddress(name: string, value: unknown): Uint8Array | string {
   if (typeof value !== 'string' && !Buffer.isBuffer(value) && !(value instanceof Uint8Array))
     throw invalidType(name, 'a string or a Uint8Array', value)
   const text = Buffer.from(value).toString('latin1').replace(/\0$/, '')

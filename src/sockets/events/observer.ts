@@ -8,7 +8,7 @@ import { onDestroy } from '../../handles/handle.ts'
 import type { Zsocket } from '../../handles/socket-kinds.ts'
 import type { Socket } from '../base/socket.ts'
 import { internals, isSocket } from '../base/socket.ts'
-import { pinned } from '../context/shared.ts'
+import { pinSocket } from '../context/shared.ts'
 import { Core } from '../io/core.ts'
 import { Receiver } from '../io/receiver.ts'
 import { checkWaitOptions, type WaitOptions } from '../io/waiting.ts'
@@ -50,7 +50,7 @@ export interface EventSubscriber {
 
 const registry = new FinalizationRegistry<Core>((core) => core.close())
 /** Keeps a socket alive while its observer is referenced or has waiting calls. */
-const observed = new WeakMap<Observer, Socket>()
+const observedSockets = new WeakMap<Observer, Socket>()
 const cores = new WeakMap<Observer, Core>()
 
 /** Sets whether waiting for the events of an observer keeps the process alive. */
@@ -96,15 +96,15 @@ export class Observer implements EventSubscriber {
   readonly #receiver: Receiver
   readonly #emitter = new EventEmitter()
   /** The unread events of a closed socket. */
-  #rest: Event[] = []
+  #unreadEvents: Event[] = []
   /** The number of active iterations. */
   #iterations = 0
   /** The number of `bind` events to skip, because their calls finished before the observer was created. */
   #finishedBinds: number
   #hasReceived = false
-  #emits = false
-  #pumping = false
-  #silence = new AbortController()
+  #isEmitter = false
+  #isPumping = false
+  #stopListening = new AbortController()
 
   /**
    * Observes a socket, as `socket.events` does. Any previous observer is closed, because libzmq allows only
@@ -118,24 +118,24 @@ export class Observer implements EventSubscriber {
     const early = takeEarlyMonitor(parts.core)
     const pair = early?.pair ?? monitor(handle)
     this.#finishedBinds = early?.finishedBinds ?? 0
-    onDestroy(pair, pinned())
+    onDestroy(pair, pinSocket())
     this.#core = new Core(pair, 'monitor')
     this.#receiver = new Receiver(this.#core)
     this.#core.setOwner(this)
     registry.register(this, this.#core, this.#core)
     this.#observedCore = parts.core
     this.#source = sourceOf(handle)
-    onDestroy(pair, onDestroy(handle, Observer.#closingStep(new WeakRef(this))))
+    onDestroy(pair, onDestroy(handle, Observer.#createCloseListener(new WeakRef(this))))
     parts.observer = this
     cores.set(this, this.#core)
-    observed.set(this, socket)
+    observedSockets.set(this, socket)
   }
 
   /**
    * Returns the listener for the socket's destruction. The exit hook retains it, so it refers to the observer
    * weakly; otherwise the socket could not be garbage-collected.
    */
-  static #closingStep(reference: WeakRef<Observer>): () => void {
+  static #createCloseListener(reference: WeakRef<Observer>): () => void {
     return () => {
       const observer = reference.deref()
       if (observer) observer.#beforeSocketCloses()
@@ -143,9 +143,9 @@ export class Observer implements EventSubscriber {
   }
 
   #beforeSocketCloses(): void {
-    const socket = observed.get(this)
+    const socket = observedSockets.get(this)
     // libzmq delays an inproc socket's last event until its peers are used or its endpoint is bound
-    if (!this.#isRead) this.#keepRest()
+    if (!this.#hasReader) this.#saveUnreadEvents()
     else if (socket && internals(socket).usesInproc && this.#isCurrent) stopMonitor(this.#source)
   }
 
@@ -156,14 +156,14 @@ export class Observer implements EventSubscriber {
 
   /** Whether there are no more events, because the observer was closed or the last event was received. */
   get closed(): boolean {
-    return this.#core.closed && this.#rest.length === 0
+    return this.#core.closed && this.#unreadEvents.length === 0
   }
 
   /**
    * Stops observing: pending calls reject with `EAGAIN`, iterations end, and listeners are no longer called.
    */
   close(): void {
-    this.#rest = []
+    this.#unreadEvents = []
     this.#closeCore()
   }
 
@@ -186,7 +186,7 @@ export class Observer implements EventSubscriber {
    *   `EAGAIN` on timeout or if it is closed during the call; or with the signal's reason.
    */
   async receive(options?: WaitOptions): Promise<Event> {
-    if (this.#emits)
+    if (this.#isEmitter)
       throw new CzmqError('EBUSY', 'Observer is in event emitter mode: its listeners get the events')
     this.#hasReceived = true
     return this.#next(options)
@@ -194,7 +194,7 @@ export class Observer implements EventSubscriber {
 
   async #next(options?: WaitOptions): Promise<Event> {
     checkWaitOptions(options, -1)
-    const kept = this.#rest.shift()
+    const kept = this.#unreadEvents.shift()
     if (kept) return kept
     if (this.#core.closed) throw new CzmqError('EBADF', 'EBADF: the observer is closed', { errno: 9 })
     const event = interpretEvent(await this.#receiver.receive(options))
@@ -233,23 +233,23 @@ export class Observer implements EventSubscriber {
    * @throws TypeError `ERR_INVALID_ARG_VALUE` for a type that does not exist, `ERR_INVALID_ARG_TYPE`.
    */
   on<E extends EventType>(type: E, listener: Listener<E>): this {
-    this.#emitter.on(eventType(type), inCallersContext(listener))
+    this.#emitter.on(checkEventType(type), bindAsyncContext(listener))
     this.#listen()
     return this
   }
 
   /** Like {@link on}, but for one event only. */
   once<E extends EventType>(type: E, listener: Listener<E>): this {
-    const bound: Listener<E> = inCallersContext(listener, () => this.#emitter.off(type, bound))
-    this.#emitter.on(eventType(type), bound)
+    const bound: Listener<E> = bindAsyncContext(listener, () => this.#emitter.off(type, bound))
+    this.#emitter.on(checkEventType(type), bound)
     this.#listen()
     return this
   }
 
   /** Removes a listener. */
   off<E extends EventType>(type: E, listener: Listener<E>): this {
-    this.#emitter.off(eventType(type), listener)
-    if (!this.#hasListeners) this.#silence.abort()
+    this.#emitter.off(checkEventType(type), listener)
+    if (!this.#hasListeners) this.#stopListening.abort()
     return this
   }
 
@@ -261,14 +261,14 @@ export class Observer implements EventSubscriber {
     return this.#emitter.eventNames().length > 0
   }
 
-  get #isRead(): boolean {
+  get #hasReader(): boolean {
     return this.#hasListeners || this.#iterations > 0 || this.#receiver.waiting
   }
 
   #listen(): void {
-    this.#emits = true
-    if (this.#pumping) return
-    this.#pumping = true
+    this.#isEmitter = true
+    if (this.#isPumping) return
+    this.#isPumping = true
     void this.#pump()
   }
 
@@ -278,13 +278,13 @@ export class Observer implements EventSubscriber {
    */
   async #pump(): Promise<void> {
     await Promise.resolve()
-    while (this.#hasListeners && !this.closed) await this.#step()
-    this.#pumping = false
+    while (this.#hasListeners && !this.closed) await this.#emitNext()
+    this.#isPumping = false
   }
 
-  async #step(): Promise<void> {
-    if (this.#silence.signal.aborted) this.#silence = new AbortController()
-    const { signal } = this.#silence
+  async #emitNext(): Promise<void> {
+    if (this.#stopListening.signal.aborted) this.#stopListening = new AbortController()
+    const { signal } = this.#stopListening
     try {
       this.#emit(await this.#next({ signal }))
     } catch {
@@ -312,18 +312,18 @@ export class Observer implements EventSubscriber {
    * Saves the queued events and adds an `end` event. Called if the socket is closed while nothing reads its
    * events.
    */
-  #keepRest(): void {
-    this.#takeRest()
-    if (this.#rest.at(-1)?.type !== 'end') this.#rest.push({ type: 'end' })
+  #saveUnreadEvents(): void {
+    this.#drainEvents()
+    if (this.#unreadEvents.at(-1)?.type !== 'end') this.#unreadEvents.push({ type: 'end' })
     this.#closeCore()
   }
 
-  #takeRest(): void {
+  #drainEvents(): void {
     try {
       for (let frames = this.#receiver.take(); frames; frames = this.#receiver.take()) {
         const event = interpretEvent(frames)
         if (!this.#hasReceived) warnIfRejected(this.#source, event)
-        if (!this.#isStale(event)) this.#rest.push(event)
+        if (!this.#isStale(event)) this.#unreadEvents.push(event)
       }
     } catch {
       // The context was terminated, so there are no more events
@@ -341,7 +341,7 @@ function handleOf(socket: unknown): Zsocket {
   return internals(socket).core.handle
 }
 
-function eventType(type: unknown): EventType {
+function checkEventType(type: unknown): EventType {
   if (typeof type !== 'string') throw invalidType('type', 'a string', type)
   if (!eventTypes.has(type)) throw invalidValue('type', 'is not an event type')
   return type as EventType
@@ -351,7 +351,7 @@ function eventType(type: unknown): EventType {
  * Binds a listener to the current `AsyncLocalStorage` context. An EventEmitter finds the original by
  * `listener`.
  */
-function inCallersContext<E extends EventType>(listener: Listener<E>, before?: () => void): Listener<E> {
+function bindAsyncContext<E extends EventType>(listener: Listener<E>, before?: () => void): Listener<E> {
   if (typeof listener !== 'function') throw invalidType('listener', 'a function', listener)
   const caller = new AsyncResource('czmq.events')
   function bound(this: unknown, event: EventOfType<E>): void {

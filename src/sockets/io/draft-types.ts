@@ -26,5 +26,5 @@ export function labelledBackend(backend: IoBackend, label: Label | null): IoBack
   const sender = (socket: Parameters<IoBackend['sender']>[0]) => labelledSender(socket, label)
   const sending = { ...backend, sender, partsSender: undefined }
   if (label === 'address') return sending
-  return { ...sending, drain: (socket, into, most) => drainLabelled(socket, label, into, most) }
+  return { ...sending, drain: (socket, into, limit) => drainLabelled(socket, label, into, limit) }
 }

@@ -88,7 +88,7 @@ export abstract class Inbox implements WaitQueue {
   prefetchLimit = MAX_PREFETCH
   /** The connection properties that are appended to each message. */
   metadataFrames = NO_METADATA
-  #shared = false
+  #isReadAheadDisabled = false
   /** Whether the last drain emptied libzmq's queue, rather than stopping at a limit. */
   #isDrained = false
 
@@ -139,11 +139,11 @@ export abstract class Inbox implements WaitQueue {
   }
 
   /**
-   * Appends available messages, up to `most` in all. An error is left to the next call, so that no message is
-   * lost.
+   * Appends available messages, up to `limit` in all. An error is left to the next call, so that no message
+   * is lost.
    */
-  takeMore(messages: ReceivedMessage[], most: number): ReceivedMessage[] {
-    while (messages.length < most && this.mayHaveMore && !this.#core.closed && this.#core.takeBudget()) {
+  takeMore(messages: ReceivedMessage[], limit: number): ReceivedMessage[] {
+    while (messages.length < limit && this.mayHaveMore && !this.#core.closed && this.#core.takeBudget()) {
       const message = this.#takeIgnoringErrors()
       if (message === undefined) break
       messages.push(message)
@@ -203,8 +203,8 @@ export abstract class Inbox implements WaitQueue {
    * message.
    */
   disableReadAhead(): void {
-    if (this.#shared) return
-    this.#shared = true
+    if (this.#isReadAheadDisabled) return
+    this.#isReadAheadDisabled = true
     this.drainPartialMessage()
   }
 
@@ -215,11 +215,11 @@ export abstract class Inbox implements WaitQueue {
     // Left by a drain that threw, perhaps of another socket
     if (frames.large.length > 0) frames.large = []
     const { backend, pointer } = this.#core
-    const most = this.#shared ? 1 : this.prefetchLimit
+    const limit = this.#isReadAheadDisabled ? 1 : this.prefetchLimit
     const count =
       this.metadataFrames.length === 0
-        ? backend.drain(pointer, frames, most)
-        : drainFrames(pointer, frames, most, this.metadataFrames)
+        ? backend.drain(pointer, frames, limit)
+        : drainFrames(pointer, frames, limit, this.metadataFrames)
     this.#core.markUsed(this)
     if (count < 0) return this.#throwUnlessEmpty(-count) ?? false
     if (!this.hasMessage) this.#clear()
@@ -287,7 +287,7 @@ export abstract class Inbox implements WaitQueue {
       count + MAX_METADATA_FRAMES < sizes.length &&
       slab.length - offset >= MAX_SMALL_FRAME_SIZE &&
       nextLarge === 0
-    this.#isDrained = hadSpace && this.#messages.length < (this.#shared ? 1 : this.prefetchLimit)
+    this.#isDrained = hadSpace && this.#messages.length < (this.#isReadAheadDisabled ? 1 : this.prefetchLimit)
     if (nextLarge > 0) this.#chargeLarge()
     if (this.#frames === sharedFrames) this.#useAllowance(used)
   }

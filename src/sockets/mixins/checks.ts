@@ -15,7 +15,7 @@ export type WritableSocket = Socket & {
 }
 
 /** Checks that a socket's messages are only frames, without a routing id or a group. */
-export function checkPlain(name: string, socket: Socket): void {
+export function checkUnlabelled(name: string, socket: Socket): void {
   const { label } = internals(socket).core
   if (label === 'routingId' || label === 'group')
     throw invalidType(name, 'a socket whose messages are only frames', socket)

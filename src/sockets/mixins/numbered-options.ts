@@ -10,20 +10,22 @@ import { classProperties, generalProperties, type OptionProperty } from '../opti
  * in the tables is checked and applied like its property; libzmq checks all others.
  */
 
-type Named = [name: string, property: OptionProperty]
+type NamedProperty = [name: string, property: OptionProperty]
 type Kind = 'flag' | 'int' | 'int64' | 'uint64' | 'bytes'
 
 /** Reads and writes an option of a socket. */
 export interface OptionAccess {
-  readonly get: (socket: Socket, ...named: Named) => OptionValue
+  readonly get: (socket: Socket, ...named: NamedProperty) => OptionValue
   readonly set: (socket: Socket, name: string, property: OptionProperty, value: unknown) => void
 }
 
-let known: Map<number, Named> | undefined
+let propertiesByNumber: Map<number, NamedProperty> | undefined
 
-function byNumber(): Map<number, Named> {
-  const found = new Map<number, Named>()
-  const others = Object.entries(socketOptions).map(([name, option]): Named => [name, propertyOf(option)])
+function indexProperties(): Map<number, NamedProperty> {
+  const found = new Map<number, NamedProperty>()
+  const others = Object.entries(socketOptions).map(
+    ([name, option]): NamedProperty => [name, propertyOf(option)],
+  )
   for (const named of [
     ...Object.entries<OptionProperty>({ ...classProperties, ...generalProperties }),
     ...others,
@@ -40,13 +42,13 @@ function propertyOf(option: SocketOption): OptionProperty {
     : { option }
 }
 
-function find(option: unknown, type: Kind): Named {
+function findProperty(option: unknown, type: Kind): NamedProperty {
   const number = integer('option', option, 0)
   if (number === socketOptions.connect_rid.number)
     throw invalidValue('option', 'must be passed to connect, as { routingId }')
-  known ??= byNumber()
+  propertiesByNumber ??= indexProperties()
   return (
-    known.get(number) ?? [
+    propertiesByNumber.get(number) ?? [
       `option ${number}`,
       { option: { number, type, access: 'rw' }, appliesImmediately: true },
     ]
@@ -54,7 +56,7 @@ function find(option: unknown, type: Kind): Named {
 }
 
 /** Converts a value from its form in C to the form that the property takes. */
-function valueFor({ option, valueNames }: OptionProperty, value: unknown): unknown {
+function toPropertyValue({ option, valueNames }: OptionProperty, value: unknown): unknown {
   if (value === null && (option === socketOptions.subscribe || option === socketOptions.unsubscribe))
     return ''
   if (valueNames && typeof value === 'number') return valueNames[value]
@@ -66,21 +68,21 @@ function valueFor({ option, valueNames }: OptionProperty, value: unknown): unkno
 export function numberedOptions({ get, set }: OptionAccess) {
   const setter = (type: Kind) =>
     function (this: Socket, option: number, value: unknown): void {
-      const [name, property] = find(option, type)
-      set(this, name, property, valueFor(property, value))
+      const [name, property] = findProperty(option, type)
+      set(this, name, property, toPropertyValue(property, value))
     }
   const numberGetter = (type: Kind) =>
     function (this: Socket, option: number): number {
-      const [name, property] = find(option, type)
+      const [name, property] = findProperty(option, type)
       const value = get(this, name, property)
       return property.valueNames ? property.valueNames.indexOf(value as string | null) : Number(value)
     }
   return {
     getBoolOption(this: Socket, option: number): boolean {
-      return Boolean(get(this, ...find(option, 'flag')))
+      return Boolean(get(this, ...findProperty(option, 'flag')))
     },
     getStringOption(this: Socket, option: number): string | null {
-      const value = get(this, ...find(option, 'bytes'))
+      const value = get(this, ...findProperty(option, 'bytes'))
       return value === null ? null : String(value)
     },
     getInt32Option: numberGetter('int'),

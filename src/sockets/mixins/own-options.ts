@@ -8,19 +8,19 @@ import { type Internals, internals, type Socket } from '../base/socket.ts'
 export const ownOptions = {
   spin: {
     get(this: Socket): number {
-      return opened(this).receiver.spin
+      return requireOpen(this).receiver.spin
     },
     set(this: Socket, value: unknown): void {
-      opened(this).receiver.spin = integer('spin', value, 0, MAX_SPIN_MICROSECONDS)
+      requireOpen(this).receiver.spin = integer('spin', value, 0, MAX_SPIN_MICROSECONDS)
     },
   },
   metadataFrames: {
     get(this: Socket): string[] {
-      return [...opened(this).receiver.metadataFrames]
+      return [...requireOpen(this).receiver.metadataFrames]
     },
     set(this: Socket, value: unknown): void {
-      const names = propertyNames(value)
-      const { receiver, endpointCount } = opened(this)
+      const names = checkPropertyNames(value)
+      const { receiver, endpointCount } = requireOpen(this)
       // Messages that were already read ahead would lack the new frames
       if (endpointCount > 0 || receiver.hasMessage)
         throw new CzmqError('EBUSY', 'EBUSY: set metadataFrames before the socket is bound or connected')
@@ -29,13 +29,13 @@ export const ownOptions = {
   },
 } satisfies PropertyDescriptorMap
 
-function opened(socket: Socket): Internals {
+function requireOpen(socket: Socket): Internals {
   const parts = internals(socket)
   parts.core.checkOpen()
   return parts
 }
 
-function propertyNames(value: unknown): string[] {
+function checkPropertyNames(value: unknown): string[] {
   if (!Array.isArray(value)) throw invalidType('metadataFrames', 'an array of strings', value)
   if (value.length > MAX_METADATA_FRAMES)
     throw invalidValue('metadataFrames', `must have at most ${MAX_METADATA_FRAMES} names`)

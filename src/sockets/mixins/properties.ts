@@ -21,7 +21,7 @@ import { subscriptionsChanged } from './subscriptions.ts'
 
 /** Defines socket options as properties on the prototypes of the socket classes. */
 
-const remembered = new WeakMap<Socket, Map<OptionProperty, OptionValue>>()
+const writeOnlyValues = new WeakMap<Socket, Map<OptionProperty, OptionValue>>()
 
 /** Defines option properties. Each has its name in the table, or another name if given as `[name, entry]`. */
 export function defineOptions(
@@ -54,7 +54,7 @@ Object.defineProperty(Socket.prototype, 'events', {
 
 function define(prototype: Socket, name: string, property: OptionProperty): void {
   const get = function (this: Socket): OptionValue {
-    return current(this, name, property)
+    return readOption(this, name, property)
   }
   const set = function (this: Socket, value: unknown): void {
     assign(this, name, property, value)
@@ -63,17 +63,17 @@ function define(prototype: Socket, name: string, property: OptionProperty): void
   Object.defineProperty(prototype, name, { configurable: true, get, ...(access === 'r' ? {} : { set }) })
 }
 
-function current(socket: Socket, name: string, property: OptionProperty): OptionValue {
-  const pointer = open(socket)
+function readOption(socket: Socket, name: string, property: OptionProperty): OptionValue {
+  const pointer = requireOpenPointer(socket)
   if (!isWriteOnly(property.option)) return read(pointer, name, property)
-  return remembered.get(socket)?.get(property) ?? initialValue(property)
+  return writeOnlyValues.get(socket)?.get(property) ?? initialValue(property)
 }
 
 /**
  * Like {@link readOption}, but retries waiting calls, because reading `ZMQ_EVENTS` may consume their event.
  */
 function readAndMarkUsed(socket: Socket, name: string, property: OptionProperty): OptionValue {
-  const value = current(socket, name, property)
+  const value = readOption(socket, name, property)
   internals(socket).core.markUsed(null)
   return value
 }
@@ -89,13 +89,13 @@ export function setOption(
 }
 
 function assign(socket: Socket, name: string, property: OptionProperty, value: unknown): void {
-  const pointer = open(socket)
+  const pointer = requireOpenPointer(socket)
   if (value === null && isNullable(property)) {
-    if (current(socket, name, property) === null) return
+    if (readOption(socket, name, property) === null) return
     unset(pointer, name, property)
-    remember(socket, property, null)
-  } else remember(socket, property, write(pointer, name, property, value))
-  adapt(socket, property)
+    rememberValue(socket, property, null)
+  } else rememberValue(socket, property, write(pointer, name, property, value))
+  applyToQueues(socket, property)
   if (typeof value === 'string' || value instanceof Uint8Array)
     subscriptionsChanged(socket, property.option.number, [value])
   if (!property.appliesImmediately && internals(socket).endpointCount > 0) warnOfLateOption(socket, name)
@@ -119,21 +119,21 @@ function warnOfLateOption(socket: Socket, name: string): void {
   else warn()
 }
 
-function remember(socket: Socket, property: OptionProperty, value: OptionValue): void {
+function rememberValue(socket: Socket, property: OptionProperty, value: OptionValue): void {
   if (!isWriteOnly(property.option)) return
-  const values = remembered.get(socket) ?? new Map<OptionProperty, OptionValue>()
-  remembered.set(socket, values.set(property, value))
+  const values = writeOnlyValues.get(socket) ?? new Map<OptionProperty, OptionValue>()
+  writeOnlyValues.set(socket, values.set(property, value))
 }
 
 /** Applies a changed option to the socket's sender and receiver. */
-function adapt(socket: Socket, property: OptionProperty): void {
+function applyToQueues(socket: Socket, property: OptionProperty): void {
   const { sender, receiver } = internals(socket)
-  if (property === classProperties.sendTimeout) sender.timeout = Number(current(socket, '', property))
+  if (property === classProperties.sendTimeout) sender.timeout = Number(readOption(socket, '', property))
   else if (property === classProperties.receiveTimeout)
-    receiver.timeout = Number(current(socket, '', property))
+    receiver.timeout = Number(readOption(socket, '', property))
   else if (property === classProperties.conflate) sender.conflateChanged()
   else if (property === generalProperties.linger) sender.onMessage = null
-  if (property === classProperties.receiveHighWaterMark || ONE_BY_ONE.includes(property))
+  if (property === classProperties.receiveHighWaterMark || NO_READ_AHEAD_OPTIONS.includes(property))
     limitPrefetch(socket)
 }
 
@@ -141,7 +141,7 @@ function adapt(socket: Socket, property: OptionProperty): void {
  * Options that turn read-ahead off. With `conflate`, only the last message counts. In manual mode, libzmq
  * applies a subscription to the peer whose message was received last.
  */
-const ONE_BY_ONE: readonly OptionProperty[] = [
+const NO_READ_AHEAD_OPTIONS: readonly OptionProperty[] = [
   classProperties.conflate,
   classProperties.manual,
   classProperties.manualLastValue,
@@ -149,14 +149,15 @@ const ONE_BY_ONE: readonly OptionProperty[] = [
 
 /** Limits read-ahead: to one message for REQ, REP and the options above, otherwise to the high-water mark. */
 export function limitPrefetch(socket: Socket): void {
-  const options = remembered.get(socket)
-  const single = socket.type === REQ || socket.type === REP || ONE_BY_ONE.some((each) => options?.get(each))
-  const mark = current(socket, 'receiveHighWaterMark', classProperties.receiveHighWaterMark)
+  const options = writeOnlyValues.get(socket)
+  const single =
+    socket.type === REQ || socket.type === REP || NO_READ_AHEAD_OPTIONS.some((each) => options?.get(each))
+  const mark = readOption(socket, 'receiveHighWaterMark', classProperties.receiveHighWaterMark)
   internals(socket).receiver.prefetchLimit = single ? 1 : Math.min(MAX_PREFETCH, Number(mark) || MAX_PREFETCH)
 }
 
 /** Returns the libzmq socket; throws if it is closed. */
-export function open(socket: Socket): Pointer {
+export function requireOpenPointer(socket: Socket): Pointer {
   const { core } = internals(socket)
   if (core.closed) throw closedError()
   return core.pointer

@@ -79,7 +79,7 @@ export interface Readable<M extends object[] = Message[]> extends ReadableOption
 export type ConsumeOptions = Pick<WaitOptions, 'signal'>
 
 type Done = IteratorReturnResult<undefined>
-const MOST = 1_000_000
+const MAX_BATCH_SIZE = 1_000_000
 const END: Promise<Done> = Promise.resolve({ value: undefined, done: true })
 
 function receive(this: Socket, options?: WaitOptions): Promise<ReceivedMessage> {
@@ -105,7 +105,7 @@ function takeNow(receiver: Receiver): ReceivedMessage | undefined {
 }
 
 async function receiveMany(this: Socket, most: number, options?: WaitOptions): Promise<ReceivedMessage[]> {
-  const limit = integer('most', most, 1, MOST)
+  const limit = integer('most', most, 1, MAX_BATCH_SIZE)
   const messages = [await receive.call(this, options)]
   const { receiver } = internals(this)
   return receiver.waiting ? messages : receiver.takeMore(messages, limit)
@@ -126,19 +126,19 @@ async function consume(
 }
 
 async function receiveInto(this: Socket, buffer: Uint8Array, options?: WaitOptions): Promise<number> {
-  const room = bytes('buffer', buffer)
+  const target = bytes('buffer', buffer)
   const { core, receiver } = internals(this)
   if (core.closed) throw closedError()
-  const received = await receiver.receiveWith(() => receiver.takeInto(room), options)
-  return typeof received === 'number' ? received : copyInto(room, received)
+  const received = await receiver.receiveWith(() => receiver.takeInto(target), options)
+  return typeof received === 'number' ? received : copyInto(target, received)
 }
 
-function copyInto(room: Uint8Array, frames: ReceivedMessage): number {
+function copyInto(target: Uint8Array, frames: ReceivedMessage): number {
   const [frame] = frames
-  if (!frame || frames.length > 1 || frame.length > sizeOf(room)) {
+  if (!frame || frames.length > 1 || frame.length > sizeOf(target)) {
     throw new CzmqError('EMSGSIZE', 'EMSGSIZE: the message does not fit into the buffer', { frames })
   }
-  return frame.copy(room)
+  return frame.copy(target)
 }
 
 async function receiveJson<T>(this: Socket, options?: WaitOptions): Promise<T> {
@@ -157,8 +157,8 @@ async function receiveJson<T>(this: Socket, options?: WaitOptions): Promise<T> {
 abstract class Iteration<Item> implements AsyncIterableIterator<Item, undefined> {
   protected readonly internals: Internals
   protected readonly socket: Socket
-  readonly #given: AbortSignal | undefined
-  #leaving: AbortController | undefined
+  readonly #callerSignal: AbortSignal | undefined
+  #returnController: AbortController | undefined
   /**
    * Aborted when the iteration is left, or by the caller's signal. All items share it, because a signal
    * retains those derived from it.
@@ -168,7 +168,7 @@ abstract class Iteration<Item> implements AsyncIterableIterator<Item, undefined>
   constructor(socket: Socket, signal?: AbortSignal) {
     this.socket = socket
     this.internals = internals(socket)
-    this.#given = signal
+    this.#callerSignal = signal
   }
 
   abstract next(): Promise<IteratorResult<Item, undefined>>
@@ -180,9 +180,9 @@ abstract class Iteration<Item> implements AsyncIterableIterator<Item, undefined>
   protected async wait(
     receive: (signal: AbortSignal) => Promise<Item>,
   ): Promise<IteratorResult<Item, undefined>> {
-    this.#leaving ??= newLeaving()
-    const { signal: left } = this.#leaving
-    this.#signal ??= this.#given ? AbortSignal.any([this.#given, left]) : left
+    this.#returnController ??= createReturnController()
+    const { signal: left } = this.#returnController
+    this.#signal ??= this.#callerSignal ? AbortSignal.any([this.#callerSignal, left]) : left
     try {
       return { value: await receive(this.#signal), done: false }
     } catch (error) {
@@ -192,8 +192,8 @@ abstract class Iteration<Item> implements AsyncIterableIterator<Item, undefined>
   }
 
   return(): Promise<Done> {
-    this.#leaving?.abort()
-    this.#leaving = undefined
+    this.#returnController?.abort()
+    this.#returnController = undefined
     this.#signal = undefined
     return END
   }
@@ -203,13 +203,13 @@ abstract class Iteration<Item> implements AsyncIterableIterator<Item, undefined>
   }
 }
 
-function newLeaving(): AbortController {
-  const leaving = new AbortController()
-  keepAbortListener(leaving.signal)
-  return leaving
+function createReturnController(): AbortController {
+  const controller = new AbortController()
+  keepAbortListener(controller.signal)
+  return controller
 }
 
-class Messages extends Iteration<ReceivedMessage> {
+class MessageIteration extends Iteration<ReceivedMessage> {
   /** The fast path creates only one promise per message. */
   next(): Promise<IteratorResult<ReceivedMessage, undefined>> {
     const { core, receiver } = this.internals
@@ -224,25 +224,25 @@ class Messages extends Iteration<ReceivedMessage> {
   }
 }
 
-class Batches extends Iteration<ReceivedMessage[]> {
-  readonly #most: number
+class BatchIteration extends Iteration<ReceivedMessage[]> {
+  readonly #limit: number
   readonly #options: WaitOptions
 
   constructor(socket: Socket, most: number, { signal, ...options }: WaitOptions) {
     super(socket, signal)
-    this.#most = most
+    this.#limit = most
     this.#options = options
   }
 
   next(): Promise<IteratorResult<ReceivedMessage[], undefined>> {
     if (this.internals.core.closed) return END
-    return this.wait((signal) => receiveMany.call(this.socket, this.#most, { ...this.#options, signal }))
+    return this.wait((signal) => receiveMany.call(this.socket, this.#limit, { ...this.#options, signal }))
   }
 }
 
-function batches(this: Socket, most = 256, options: WaitOptions = {}): Batches {
+function batches(this: Socket, most = 256, options: WaitOptions = {}): BatchIteration {
   checkWaitOptions(options, -1)
-  return new Batches(this, integer('most', most, 1, MOST), options)
+  return new BatchIteration(this, integer('most', most, 1, MAX_BATCH_SIZE), options)
 }
 
 /** The methods of {@link Readable}, for the prototypes. */
@@ -255,6 +255,6 @@ export const readable = {
   batches,
   consume,
   [Symbol.asyncIterator](this: Socket) {
-    return new Messages(this)
+    return new MessageIteration(this)
   },
 }

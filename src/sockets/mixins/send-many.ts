@@ -30,10 +30,10 @@ export async function sendEach<M>(
 /** Checks that a value is iterable. A string is refused: it is one message, not a list of characters. */
 function checkMessages(value: unknown): void {
   if (typeof value === 'object' && value !== null) {
-    const { [Symbol.asyncIterator]: later, [Symbol.iterator]: now } = value as Partial<
+    const { [Symbol.asyncIterator]: asyncIterator, [Symbol.iterator]: iterator } = value as Partial<
       AsyncIterable<unknown> & Iterable<unknown>
     >
-    if (typeof (later ?? now) === 'function') return
+    if (typeof (asyncIterator ?? iterator) === 'function') return
   }
   throw invalidType('messages', 'an iterable or an async iterable', value)
 }
@@ -57,7 +57,7 @@ async function sendAsyncIterator<M>(
   let isOver = false
   const sendAll = async (timeout: number): Promise<void> => {
     for (;;) {
-      const { done, value } = await next(messages, timeout)
+      const { done, value } = await nextWithTimeout(messages, timeout)
       if (done || isOver) return
       await send(value)
     }
@@ -83,12 +83,12 @@ async function sendAsyncIterator<M>(
 }
 
 /** Resolves to the iterator's next result, or rejects after the timeout. */
-function next<M>(messages: AsyncIterator<M>, timeout: number): Promise<IteratorResult<M>> {
-  const coming = messages.next()
-  if (timeout < 0) return coming
+function nextWithTimeout<M>(messages: AsyncIterator<M>, timeout: number): Promise<IteratorResult<M>> {
+  const pending = messages.next()
+  if (timeout < 0) return pending
   const waiter = new Waiter<IteratorResult<M>>()
   waiter.armTimeoutAndSignal(timeout, undefined, () => undefined)
-  Promise.resolve(coming).then(
+  Promise.resolve(pending).then(
     (result) => waiter.resolve(result),
     (error: unknown) => waiter.reject(error),
   )

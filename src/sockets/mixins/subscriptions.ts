@@ -33,10 +33,11 @@ export function subscriptionsChanged(
   }
   const { core, receiver } = internals(socket)
   // Code that has the handle may have added subscriptions that are unknown here
-  if (option === UNSUBSCRIBE && !core.isHandleShared) receiver.filter(wantedBy(socket, counts))
+  if (option === UNSUBSCRIBE && !core.isHandleShared)
+    receiver.filter(createSubscriptionFilter(socket, counts))
 }
 
-function wantedBy(
+function createSubscriptionFilter(
   socket: Socket & { invertMatching?: boolean },
   counts: Counts,
 ): (message: ReceivedMessage) => boolean {

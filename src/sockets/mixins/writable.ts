@@ -79,17 +79,17 @@ async function sendMany(
 }
 
 /** V8's error messages for values that are too large for a string, or nested too deeply. */
-const TOO_MUCH = ['Invalid string length', 'Maximum call stack size exceeded']
+const SIZE_ERROR_MESSAGES = ['Invalid string length', 'Maximum call stack size exceeded']
 
-function jsonOf(value: unknown): string {
+function toJson(value: unknown): string {
   try {
     const text = JSON.stringify(value) as string | undefined
     if (text !== undefined) return text
   } catch (error) {
     // A circular reference, a bigint, or too large a value. Other errors come from the value's own methods
-    const isTooMuch = error instanceof RangeError && TOO_MUCH.includes(error.message)
-    if (!(error instanceof TypeError || isTooMuch) || 'code' in error) throw error
-    const problem = isTooMuch ? 'is too large for JSON, or nested too deeply' : 'has no JSON'
+    const isTooLarge = error instanceof RangeError && SIZE_ERROR_MESSAGES.includes(error.message)
+    if (!(error instanceof TypeError || isTooLarge) || 'code' in error) throw error
+    const problem = isTooLarge ? 'is too large for JSON, or nested too deeply' : 'has no JSON'
     throw Object.assign(invalidValue('value', problem), { cause: error })
   }
   throw invalidValue('value', 'has no JSON')
@@ -103,7 +103,7 @@ async function sendJson(
   if (typeof options !== 'object' || options === null) throw invalidType('options', 'an object', options)
   const { frames = [], ...wait } = options
   if (!Array.isArray(frames)) throw invalidType('options.frames', 'an array', frames)
-  await send.call(this, [...frames, jsonOf(value)], wait)
+  await send.call(this, [...frames, toJson(value)], wait)
 }
 
 /** The methods of {@link Writable}, for the prototypes. */

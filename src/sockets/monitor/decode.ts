@@ -12,7 +12,7 @@ import {
 } from './events.ts'
 
 /** The event types, by their number in libzmq. */
-const TYPES = new Map<number, EventType>([
+const TYPES_BY_NUMBER = new Map<number, EventType>([
   [zmq.EVENT_CONNECTED, 'connect'],
   [zmq.EVENT_CONNECT_DELAYED, 'connect:delay'],
   [zmq.EVENT_CONNECT_RETRIED, 'connect:retry'],
@@ -41,14 +41,14 @@ const AUTH_MESSAGES = {
 }
 
 /** The names of all events. */
-export const eventTypes: ReadonlySet<unknown> = new Set<EventType>([...TYPES.values(), 'unknown'])
+export const eventTypes: ReadonlySet<unknown> = new Set<EventType>([...TYPES_BY_NUMBER.values(), 'unknown'])
 
 /** Decodes the two frames of a monitor event. */
 export function decodeEvent(frames: readonly Buffer[]): Event {
   const [first, address] = frames
   const header = decodeEventHeader(first)
   if (!header) return { type: 'unknown' }
-  return eventOf(TYPES.get(header.event) ?? 'unknown', header.value, address?.toString() ?? '')
+  return createEvent(TYPES_BY_NUMBER.get(header.event) ?? 'unknown', header.value, address?.toString() ?? '')
 }
 
 /**
@@ -59,10 +59,10 @@ export function interpretEvent(frames: readonly Buffer[]): Event {
   const event = decodeEvent(frames)
   const isInvalidReply =
     event.type === 'handshake:error:protocol' && event.error.code === 'ERR_ZAP_UNSPECIFIED'
-  return isInvalidReply && areRolesWatched() ? eventOf('handshake:error:auth', 300, event.address) : event
+  return isInvalidReply && areRolesWatched() ? createEvent('handshake:error:auth', 300, event.address) : event
 }
 
-function eventOf(type: EventType, value: number, address: string): Event {
+function createEvent(type: EventType, value: number, address: string): Event {
   switch (type) {
     case 'end':
     case 'unknown':

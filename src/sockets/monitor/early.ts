@@ -3,7 +3,7 @@ import { queueMicrotask } from '../../common/timers.ts'
 import { liveHandles, onDestroy } from '../../handles/handle.ts'
 import type { Zsocket } from '../../handles/socket-kinds.ts'
 import type { Context } from '../context/index.ts'
-import { pinned } from '../context/shared.ts'
+import { pinSocket } from '../context/shared.ts'
 import type { Core } from '../io/core.ts'
 import { atEndOfIteration, cancelAtEndOfIteration } from '../io/deferred-watching.ts'
 import { monitor } from './index.ts'
@@ -25,8 +25,8 @@ export interface EarlyMonitor {
 }
 
 /** The maximum number of early monitors. It is low, because each takes two sockets of the context. */
-const MOST_MONITORS = isMainThread ? 64 : 8
-const MOST_HANDLES = 512
+const MAX_EARLY_MONITORS = isMainThread ? 64 : 8
+const MAX_LIVE_HANDLES = 512
 const DEFAULT_MAX_SOCKETS = 1023
 
 const monitors = new Map<Core, EarlyMonitor>()
@@ -38,22 +38,22 @@ const monitors = new Map<Core, EarlyMonitor>()
 export function monitorEarly(core: Core, context: Context): void {
   if (monitors.has(core) || isWatched(core)) return
   const hasRoom =
-    monitors.size < MOST_MONITORS &&
-    liveHandles() <= MOST_HANDLES &&
+    monitors.size < MAX_EARLY_MONITORS &&
+    liveHandles() <= MAX_LIVE_HANDLES &&
     context.maxSockets >= DEFAULT_MAX_SOCKETS
   // Code that has the handle may have started its own monitor
   if (!hasPeerSubscribers() && (!hasRoom || core.isHandleShared)) return
   try {
-    keep(core, monitor(core.handle))
+    registerEarlyMonitor(core, monitor(core.handle))
   } catch {
     // EMFILE
   }
 }
 
-function keep(core: Core, pair: Zsocket): void {
+function registerEarlyMonitor(core: Core, pair: Zsocket): void {
   const end = (): void => endEarlyMonitor(core)
   const forget = onDestroy(core.handle, () => takeEarlyMonitor(core)?.pair.destroy())
-  const unpin = pinned()
+  const unpin = pinSocket()
   const release = (): void => {
     monitors.delete(core)
     cancelAtEndOfIteration(end)

@@ -1,7 +1,7 @@
 import { sourceOf } from '../../endpoints/monitors.ts'
 import { onDestroy, socketOf } from '../../handles/handle.ts'
 import type { Zsocket } from '../../handles/socket-kinds.ts'
-import { pinned } from '../context/shared.ts'
+import { pinSocket } from '../context/shared.ts'
 import type { Core } from '../io/core.ts'
 import { channels } from '../io/diagnostics.ts'
 import type { Event } from './events.ts'
@@ -49,7 +49,7 @@ export function isWatched(core: Core): boolean {
 }
 
 function watch(core: Core, pair: Zsocket): void {
-  onDestroy(pair, pinned())
+  onDestroy(pair, pinSocket())
   const pointer = socketOf(pair, 'pair')
   const source = sourceOf(core.handle)
   const read = (): void => {

@@ -16,11 +16,11 @@ export type Handler<Argument> = (argument: Argument) => unknown
 
 /** A reader or timer. */
 abstract class Entry implements LoopEntry {
-  readonly #loop: Running
+  readonly #loop: LoopControl
   ended = false
   #busy = false
 
-  constructor(loop: Running) {
+  constructor(loop: LoopControl) {
     this.#loop = loop
   }
 
@@ -59,7 +59,7 @@ abstract class Entry implements LoopEntry {
 }
 
 /** The part of a loop that its entries use. */
-interface Running {
+interface LoopControl {
   readonly running: boolean
   remove(entry: Entry): void
   fail(error: unknown): void
@@ -70,7 +70,7 @@ class Reader<S extends ReadableSocket> extends Entry {
   readonly #socket: S
   readonly #handler: Handler<S>
 
-  constructor(loop: Running, socket: S, handler: Handler<S>) {
+  constructor(loop: LoopControl, socket: S, handler: Handler<S>) {
     super(loop)
     this.#readiness = readinessOf(internals(socket))
     this.#socket = socket
@@ -101,14 +101,14 @@ class Reader<S extends ReadableSocket> extends Entry {
 class Timer extends Entry {
   readonly #delay: number
   readonly #handler: Handler<LoopEntry>
-  #left: number
+  #remainingCalls: number
   #due = 0
   #timeout: NodeJS.Timeout | undefined
 
-  constructor(loop: Running, delay: number, times: number, handler: Handler<LoopEntry>) {
+  constructor(loop: LoopControl, delay: number, times: number, handler: Handler<LoopEntry>) {
     super(loop)
     this.#delay = delay
-    this.#left = times === 0 ? Number.POSITIVE_INFINITY : times
+    this.#remainingCalls = times === 0 ? Number.POSITIVE_INFINITY : times
     this.#handler = handler
   }
 
@@ -125,9 +125,9 @@ class Timer extends Entry {
   }
 
   protected async call(): Promise<void> {
-    this.#left--
+    this.#remainingCalls--
     await this.#handler(this)
-    if (this.#left === 0) this.end()
+    if (this.#remainingCalls === 0) this.end()
   }
 }
 
@@ -147,12 +147,12 @@ export class Loop {
   readonly #entries = new Set<Entry>()
   /** Settles the pending call of {@link run}; null if the loop is not running. */
   #run: Waiter<void> | null = null
-  readonly #access: Running
+  readonly #control: LoopControl
 
   /** Creates a loop, which does nothing until {@link run} is called. */
   constructor() {
     const isRunning = () => this.running
-    this.#access = {
+    this.#control = {
       get running() {
         return isRunning()
       },
@@ -175,7 +175,7 @@ export class Loop {
    */
   reader<S extends ReadableSocket>(socket: S, handler: Handler<S>): LoopEntry {
     checkReadable('socket', socket)
-    return this.#add(new Reader(this.#access, socket, checkHandler(handler)))
+    return this.#add(new Reader(this.#control, socket, checkHandler(handler)))
   }
 
   /**
@@ -188,7 +188,7 @@ export class Loop {
   timer(delay: number, times: number, handler: Handler<LoopEntry>): LoopEntry {
     integer('delay', delay, 0)
     integer('times', times, 0)
-    return this.#add(new Timer(this.#access, delay, times, checkHandler(handler)))
+    return this.#add(new Timer(this.#control, delay, times, checkHandler(handler)))
   }
 
   #add(entry: Entry): LoopEntry {

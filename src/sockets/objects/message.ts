@@ -7,8 +7,8 @@ import { type Internals, internals } from '../base/socket.ts'
 import { closedError, type WaitOptions } from '../io/waiting.ts'
 import {
   checkNoMetadataFrames,
-  checkPlain,
   checkReadable,
+  checkUnlabelled,
   checkWritable,
   type ReadableSocket,
   type WritableSocket,
@@ -73,11 +73,11 @@ export class Message {
   static async recv(socket: ReadableSocket, options?: WaitOptions): Promise<Message> {
     checkReadable('socket', socket)
     checkNoMetadataFrames('socket', internals(socket).receiver)
-    checkPlain('socket', socket)
+    checkUnlabelled('socket', socket)
     const parts = internals(socket)
     if (parts.core.closed) throw closedError()
     parts.receiver.disableReadAhead()
-    return new Message(await parts.receiver.receiveWith(() => takeFrom(parts), options))
+    return new Message(await parts.receiver.receiveWith(() => takeMessage(parts), options))
   }
 
   /**
@@ -99,7 +99,7 @@ export class Message {
    */
   async send(socket: WritableSocket, options?: WaitOptions): Promise<void> {
     checkWritable('socket', socket)
-    checkPlain('socket', socket)
+    checkUnlabelled('socket', socket)
     ownedPointerOf(zmsgKind, this.handle)
     const { core, sender } = internals(socket)
     if (core.closed) throw closedError()
@@ -219,7 +219,7 @@ function isIterable(value: unknown): value is Iterable<unknown> {
 }
 
 /** Returns the next message, if any. Messages that were read ahead are returned first. */
-function takeFrom({ core, receiver }: Internals): Zmsg | undefined {
+function takeMessage({ core, receiver }: Internals): Zmsg | undefined {
   if (receiver.hasMessage) return createMessage(receiver.take() ?? [])
   const message = zmsg.recvNowait(core.handle) ?? undefined
   core.markUsed(receiver)

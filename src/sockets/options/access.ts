@@ -71,19 +71,19 @@ export function write(pointer: Pointer, name: string, property: OptionProperty, 
   return option.type === 'frame' ? Buffer.from(encoded) : decodeValue(option, value, encoded)
 }
 
-const KEY_SIZE = 32
+const KEY_BYTES = 32
 
 /** Converts the other forms that zeromq.js accepts: bytes instead of a string, and a key as 32 bytes. */
 function coerceValue(name: string, { type }: SocketOption, value: unknown): unknown {
   if (!types.isUint8Array(value) || (type !== 'text' && type !== 'key')) return value
   const bytes = Buffer.from(copyOf(value))
-  if (type === 'key' && bytes.length === KEY_SIZE) return z85Of(bytes)
+  if (type === 'key' && bytes.length === KEY_BYTES) return encodeZ85(bytes)
   if (!isUtf8(bytes)) throw invalidValue(name, 'must be text in UTF-8')
   // C programs save a key with its NUL, and editors with a line break
   return type === 'key' ? bytes.toString().replace(/(?:\0|\r?\n)$/, '') : bytes.toString()
 }
 
-function z85Of(key: Uint8Array): string {
+function encodeZ85(key: Uint8Array): string {
   const text = Buffer.alloc(KEY_TEXT_SIZE)
   C.zmq_z85_encode(text, key, key.length)
   return text.toString('latin1', 0, KEY_TEXT_SIZE - 1)

@@ -74,7 +74,7 @@ export class Proxy<F extends Socket = Socket, B extends Socket = Socket> {
   constructor(frontEnd: F, backEnd: B, options: ProxyOptions = {}) {
     const front = internalsOf('frontEnd', frontEnd)
     const back = internalsOf('backEnd', backEnd)
-    this.#capture = captureOf(options, frontEnd, backEnd)
+    this.#capture = checkCapture(options, frontEnd, backEnd)
     this.#sockets = { front, back, capture: this.#capture && internals(this.#capture) }
     this.#frontEnd = frontEnd
     this.#backEnd = backEnd
@@ -167,7 +167,7 @@ function internalsOf(name: string, value: unknown): Internals {
   return parts
 }
 
-function captureOf(options: unknown, ...ends: Socket[]): Socket | null {
+function checkCapture(options: unknown, ...ends: Socket[]): Socket | null {
   if (typeof options !== 'object' || options === null) throw invalidType('options', 'an object', options)
   const { capture } = options as ProxyOptions
   if (capture === undefined) return null

@@ -77,7 +77,7 @@ export class ProxyLoop implements WaitQueue {
     for (let idle = 0; idle < 2; ) {
       const ready = this.#readyForwarders
       if (ready.length === 0) return
-      idle = ready.filter((lane) => lane.forward()).length > 0 ? 0 : idle + 1
+      idle = ready.filter((forwarder) => forwarder.forward()).length > 0 ? 0 : idle + 1
     }
   }
 
@@ -94,7 +94,7 @@ export class ProxyLoop implements WaitQueue {
     if ((front & POLLIN || this.#toBackEnd.hasPending) && back & POLLOUT) ready.push(this.#toBackEnd)
     if (this.#toFrontEnd && (back & POLLIN || this.#toFrontEnd.hasPending) && front & POLLOUT)
       ready.push(this.#toFrontEnd)
-    return ready.filter((lane) => lane.hasBudget)
+    return ready.filter((forwarder) => forwarder.hasBudget)
   }
 
   pause(): void {

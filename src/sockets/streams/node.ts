@@ -2,8 +2,8 @@ import { Duplex, Readable, Writable } from 'node:stream'
 import type { Socket } from '../base/socket.ts'
 import { internals } from '../base/socket.ts'
 import {
-  checkPlain,
   checkReadable,
+  checkUnlabelled,
   checkWritable,
   type ReadableSocket,
   type WritableSocket,
@@ -11,7 +11,7 @@ import {
 import type { MessageLike } from '../mixins/writable.ts'
 import { checkStreamOptions, type StreamOptions } from './options.ts'
 
-const HIGH_WATER_MARK = 16
+const DEFAULT_HIGH_WATER_MARK = 16
 
 /**
  * Returns a Node stream of the messages that a socket receives, each an array of Buffers. The stream receives
@@ -26,8 +26,8 @@ const HIGH_WATER_MARK = 16
  */
 export function toReadable(socket: ReadableSocket, options?: StreamOptions): Readable {
   checkReadable('socket', socket)
-  const { signal, common } = parts(socket, options)
-  return new Readable({ ...common, ...reading(socket, signal) })
+  const { signal, common } = createCommonOptions(socket, options)
+  return new Readable({ ...common, ...createReadMethod(socket, signal) })
 }
 
 /**
@@ -39,8 +39,8 @@ export function toReadable(socket: ReadableSocket, options?: StreamOptions): Rea
  */
 export function toWritable(socket: WritableSocket, options?: StreamOptions): Writable {
   checkWritable('socket', socket)
-  const { signal, common } = parts(socket, options)
-  return new Writable({ ...common, ...writing(socket, signal) })
+  const { signal, common } = createCommonOptions(socket, options)
+  return new Writable({ ...common, ...createWriteMethod(socket, signal) })
 }
 
 /**
@@ -52,8 +52,8 @@ export function toWritable(socket: WritableSocket, options?: StreamOptions): Wri
 export function toDuplex(socket: ReadableSocket & WritableSocket, options?: StreamOptions): Duplex {
   checkReadable('socket', socket)
   checkWritable('socket', socket)
-  const { signal, common } = parts(socket, options)
-  return new Duplex({ ...common, ...reading(socket, signal), ...writing(socket, signal) })
+  const { signal, common } = createCommonOptions(socket, options)
+  return new Duplex({ ...common, ...createReadMethod(socket, signal), ...createWriteMethod(socket, signal) })
 }
 
 type Done = (error?: Error | null) => void
@@ -62,19 +62,19 @@ type Done = (error?: Error | null) => void
  * Returns the options that all three streams share, and a signal that is aborted when the stream is
  * destroyed.
  */
-function parts(socket: Socket, options: StreamOptions | undefined) {
-  checkPlain('socket', socket)
-  const { highWaterMark, autoClose } = checkStreamOptions(options, HIGH_WATER_MARK)
-  const ending = new AbortController()
+function createCommonOptions(socket: Socket, options: StreamOptions | undefined) {
+  checkUnlabelled('socket', socket)
+  const { highWaterMark, autoClose } = checkStreamOptions(options, DEFAULT_HIGH_WATER_MARK)
+  const abortController = new AbortController()
   const destroy = (error: Error | null, done: Done): void => {
-    ending.abort()
+    abortController.abort()
     if (autoClose) socket.close()
     done(error)
   }
-  return { signal: ending.signal, common: { objectMode: true, highWaterMark, destroy } }
+  return { signal: abortController.signal, common: { objectMode: true, highWaterMark, destroy } }
 }
 
-function reading(socket: Socket, signal: AbortSignal) {
+function createReadMethod(socket: Socket, signal: AbortSignal) {
   const { receiver } = internals(socket)
   return {
     read(this: Readable): void {
@@ -89,7 +89,7 @@ function reading(socket: Socket, signal: AbortSignal) {
   }
 }
 
-function writing(socket: Socket, signal: AbortSignal) {
+function createWriteMethod(socket: Socket, signal: AbortSignal) {
   const { sender } = internals(socket)
   return {
     write(message: MessageLike | MessageLike[], _encoding: BufferEncoding, done: Done): void {

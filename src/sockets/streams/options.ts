@@ -17,10 +17,10 @@ export interface StreamOptions {
 /** Checks the options of a stream. */
 export function checkStreamOptions(
   options: StreamOptions = {},
-  standard: number,
+  defaultHighWaterMark: number,
 ): { highWaterMark: number; autoClose: boolean } {
   if (typeof options !== 'object' || options === null) throw invalidType('options', 'an object', options)
-  const { highWaterMark = standard, autoClose = false } = options
+  const { highWaterMark = defaultHighWaterMark, autoClose = false } = options
   integer('options.highWaterMark', highWaterMark, 0)
   if (typeof autoClose !== 'boolean') throw invalidType('options.autoClose', 'a boolean', autoClose)
   return { highWaterMark, autoClose }

@@ -1,8 +1,8 @@
 import type { ReadableStream, WritableStream } from 'node:stream/web'
 import { internals } from '../base/socket.ts'
 import {
-  checkPlain,
   checkReadable,
+  checkUnlabelled,
   checkWritable,
   type ReadableSocket,
   type WritableSocket,
@@ -11,7 +11,7 @@ import type { Message } from '../mixins/readable.ts'
 import type { MessageLike } from '../mixins/writable.ts'
 import { checkStreamOptions, type StreamOptions } from './options.ts'
 
-const HIGH_WATER_MARK = 1
+const DEFAULT_HIGH_WATER_MARK = 1
 
 /**
  * Returns a web stream of the messages that a socket receives, each an array of Buffers. The stream receives
@@ -26,10 +26,10 @@ const HIGH_WATER_MARK = 1
  */
 export function readableStream(socket: ReadableSocket, options?: StreamOptions): ReadableStream<Message[]> {
   checkReadable('socket', socket)
-  checkPlain('socket', socket)
-  const { highWaterMark, autoClose } = checkStreamOptions(options, HIGH_WATER_MARK)
+  checkUnlabelled('socket', socket)
+  const { highWaterMark, autoClose } = checkStreamOptions(options, DEFAULT_HIGH_WATER_MARK)
   const { receiver } = internals(socket)
-  const ending = new AbortController()
+  const abortController = new AbortController()
   const end = (): void => {
     if (autoClose) socket.close()
   }
@@ -37,7 +37,7 @@ export function readableStream(socket: ReadableSocket, options?: StreamOptions):
     {
       async pull(controller) {
         try {
-          controller.enqueue(await receiver.receive({ signal: ending.signal }))
+          controller.enqueue(await receiver.receive({ signal: abortController.signal }))
         } catch (error) {
           if (socket.closed) return controller.close()
           // `cancel` is not called for an errored stream
@@ -46,7 +46,7 @@ export function readableStream(socket: ReadableSocket, options?: StreamOptions):
         }
       },
       cancel() {
-        ending.abort()
+        abortController.abort()
         end()
       },
     },
@@ -66,8 +66,8 @@ export function writableStream(
   options?: StreamOptions,
 ): WritableStream<MessageLike | MessageLike[]> {
   checkWritable('socket', socket)
-  checkPlain('socket', socket)
-  const { highWaterMark, autoClose } = checkStreamOptions(options, HIGH_WATER_MARK)
+  checkUnlabelled('socket', socket)
+  const { highWaterMark, autoClose } = checkStreamOptions(options, DEFAULT_HIGH_WATER_MARK)
   const { sender } = internals(socket)
   const end = (): void => {
     if (autoClose) socket.close()

@@ -75,7 +75,7 @@ export function isOwnedSocket(handle: AnyHandle): boolean {
 function contextOf({ kind, owner }: AnyHandle): Pointer {
   if (owner === null && kind !== 'zsocket') return globalContext()
   const context = owner?.kind === 'zctx' ? C.zctx_underlying(cast<'zctx_t'>(owner.pointer)) : null
-  if (!context) throw invalidValue('socket', 'has a context that is not known')
+  if (!context) throw invalidValue('socket', 'belongs to an unknown context')
   return context
 }
 

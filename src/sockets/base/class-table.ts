@@ -22,7 +22,6 @@ export function registerSocketClass(type: number, socketClass: ConcreteClass): v
  */
 export function classOf(type: unknown): ConcreteClass {
   const found = classes.get(type)
-  if (!found)
-    throw new CzmqError('ERR_CZMQ_SOCKET_TYPE', 'There is no class of asynchronous sockets for this type')
+  if (!found) throw new CzmqError('ERR_CZMQ_SOCKET_TYPE', 'This socket type has no asynchronous socket class')
   return found
 }

@@ -51,12 +51,12 @@ function openSocketOf(handle: Zsocket): object | null {
 /** Returns the handle if a new socket of this type may borrow it; otherwise throws. */
 export function checkBorrowed(handle: Zsocket, type: number): Zsocket {
   if (typeOf(handle) !== type) throw wrongTypeError()
-  if (openSocketOf(handle)) throw invalidValue('handle', 'has an asynchronous socket already')
+  if (openSocketOf(handle)) throw invalidValue('handle', 'is already wrapped by an asynchronous socket')
   return handle
 }
 
 function wrongTypeError(): CzmqError {
-  return new CzmqError('ERR_CZMQ_SOCKET_TYPE', 'The handle is a socket of another type')
+  return new CzmqError('ERR_CZMQ_SOCKET_TYPE', "The handle's socket type does not match this class")
 }
 
 /** Returns the socket's receive and send timeouts. */

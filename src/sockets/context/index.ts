@@ -215,7 +215,7 @@ export class Context {
 
   get #underlying(): Pointer {
     const underlying = C.zctx_underlying(this.handle.pointer as Pointer<'zctx_t'>)
-    if (!underlying) throw new CzmqError('ETERM', 'The context has ended')
+    if (!underlying) throw new CzmqError('ETERM', 'The context was terminated')
     return underlying
   }
 
@@ -267,7 +267,7 @@ export const context: Context = wrapContext(borrowSharedHandle)
 /** Returns the context that a `zsocket` belongs to. */
 export function contextOf(socket: Zsocket): Context {
   const { owner } = socket
-  if (!isHandle(zctxKind, owner)) throw invalidValue('handle', 'has a context that is not known')
+  if (!isHandle(zctxKind, owner)) throw invalidValue('handle', 'belongs to an unknown context')
   const context = contexts.get(owner) ?? wrapContext(() => owner)
   contexts.set(owner, context)
   return context

@@ -50,7 +50,9 @@ export class Datagram extends Socket {
     const checked = endpoint('address', address)
     const pointer = requireOpenPointer(this)
     if (internals(this).endpointCount > 0)
-      throw new CzmqError('EBUSY', 'The Datagram is bound already', { address })
+      throw new CzmqError('EBUSY', 'The Datagram is already bound, and can have only one address', {
+        address,
+      })
     if (readInteger(pointer, IPV6) !== 0)
       throw new CzmqError('ENOTSUP', 'libzmq aborts the process when it receives IPv6 datagrams', { address })
     const real = resolveUdpEndpoint(checked)

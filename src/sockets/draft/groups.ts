@@ -159,6 +159,6 @@ function refuseLargeDatagram(message: MessageLike | MessageLike[]): void {
   if (size <= MAX_PAYLOAD_BYTES) return
   throw new CzmqError(
     'EMSGSIZE',
-    `Over UDP, message and group have at most ${MAX_PAYLOAD_BYTES} bytes; these have ${size}`,
+    `The message and its group have ${size} bytes, but the limit over UDP is ${MAX_PAYLOAD_BYTES}`,
   )
 }

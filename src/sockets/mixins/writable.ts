@@ -89,10 +89,10 @@ function toJson(value: unknown): string {
     // A circular reference, a bigint, or too large a value. Other errors come from the value's own methods
     const isTooLarge = error instanceof RangeError && SIZE_ERROR_MESSAGES.includes(error.message)
     if (!(error instanceof TypeError || isTooLarge) || 'code' in error) throw error
-    const problem = isTooLarge ? 'is too large for JSON, or nested too deeply' : 'has no JSON'
+    const problem = isTooLarge ? 'is too large for JSON, or nested too deeply' : 'cannot be converted to JSON'
     throw Object.assign(invalidValue('value', problem), { cause: error })
   }
-  throw invalidValue('value', 'has no JSON')
+  throw invalidValue('value', 'cannot be converted to JSON')
 }
 
 async function sendJson(

@@ -35,7 +35,7 @@ const PROTOCOL_CODES = new Map<number, ProtoError['code']>(
 )
 
 const AUTH_MESSAGES = {
-  300: 'The authenticator could not decide',
+  300: 'The authenticator reported a temporary error',
   400: 'The authenticator refused the peer',
   500: 'The authenticator failed',
 }

@@ -18,7 +18,7 @@ interface Service {
   wait(): Promise<{ save(): void }>
 }
 
-describe('a call that waits in a daemon before it starts', () => {
+describe('a call that is queued in a daemon', () => {
   const { context, daemon } = opened()
   let [saved, waiting, gate] = [0, 0, deferred()]
   beforeEach(() => {
@@ -64,8 +64,8 @@ describe('a call that waits in a daemon before it starts', () => {
     ],
     'the handshake': [() => serving(plainly, { handshake: wait })],
     'its instance': [() => serving(creating('single'))],
-    'an instance of its own': [() => serving(creating('percall'))],
-    'its schema': [
+    'a per-call instance': [() => serving(creating('percall'))],
+    'schema validation': [
       () =>
         serving((each) =>
           each.provide('test.late', service, { methods: { save: { schema: { args: [slowSchema] } } } }),
@@ -75,12 +75,12 @@ describe('a call that waits in a daemon before it starts', () => {
       () => serving(plainly),
       (proxy) => batchSettled(proxy, (each) => [each.wait(), each.save()]),
     ],
-    'the result that it is made on': [() => serving(plainly), (proxy) => proxy.wait().save()],
+    'the result that it is pipelined on': [() => serving(plainly), (proxy) => proxy.wait().save()],
   }
 
   for (const [what, [start, make = (proxy: Remote<Service>) => proxy.save(1)]] of Object.entries(CASES))
     for (const end of ['has timed out', 'was cancelled'])
-      it(`is not made if it ${end} while it waited for ${what}`, async () => {
+      it(`is not executed if it ${end} while it waited for ${what}`, async () => {
         const started = await start()
         const proxy = context().connect<Service>(started.address, 'test.late')
         const makeWith = (options: CallOptions): PromiseLike<unknown> => make(call(proxy, options))

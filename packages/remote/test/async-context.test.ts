@@ -16,7 +16,7 @@ async function all<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
 }
 
 for (const { name, options } of TRANSPORTS)
-  describe(`the stores of AsyncLocalStorage (${name})`, () => {
+  describe(`AsyncLocalStorage (${name})`, () => {
     const { context, daemon } = opened()
     after(() => store.disable())
 
@@ -26,7 +26,7 @@ for (const { name, options } of TRANSPORTS)
       return { service, proxy: com.connect<T>(service.address, 'test.stores') }
     }
 
-    it('are those of its call in a function that concurrent calls have passed', async () => {
+    it('gives the callback of each concurrent call the store of its own caller', async () => {
       const gate = deferred()
       let waiting = 0
       const { proxy } = await serve({
@@ -42,7 +42,7 @@ for (const { name, options } of TRANSPORTS)
       )
     })
 
-    it('are those of the subscriber in a listener that another request causes to be called', async () => {
+    it('gives a listener the store of its subscriber, not of the emitter', async () => {
       const listeners: { hear: Ask }[] = []
       const { proxy } = await serve({
         on: (listener: { hear: Ask }) => void listeners.push(listener),
@@ -52,7 +52,7 @@ for (const { name, options } of TRANSPORTS)
       assert.deepEqual(await store.run('emitter', () => proxy.emit()), TENANTS)
     })
 
-    it('are kept by a callback of a call that is made again, and of a one-way call', async () => {
+    it('keeps the store in the callback of a retried call and of a one-way call', async () => {
       const heard = deferred<string>()
       let attempts = 0
       const { proxy } = await serve({
@@ -67,7 +67,7 @@ for (const { name, options } of TRANSPORTS)
       assert.equal(await heard.promise, 'bob')
     })
 
-    it('are those of the caller in a generator that it passes', async () => {
+    it('gives a generator argument the store of the caller', async () => {
       const { proxy } = await serve({
         distinct: async (items: AsyncIterable<string>) => [...new Set(await all(items))],
       })
@@ -78,7 +78,7 @@ for (const { name, options } of TRANSPORTS)
         assert.deepEqual(await store.run(each, () => proxy.distinct(items())), [each])
     })
 
-    it('are those of the hooks in a stream, its end, and a function that a method returns', async () => {
+    it('keeps the store that a hook sets in a stream, its cleanup and a returned function', async () => {
       const closed = deferred<string>()
       const { service, proxy } = await serve({
         *rows() {
@@ -100,7 +100,7 @@ for (const { name, options } of TRANSPORTS)
       assert.equal(await (await proxy.later()).ask(), 'later')
     })
 
-    it('are those of its own call in each stream of a batch', async () => {
+    it('gives each stream of a batch the store of its own call', async () => {
       function* rows(): Generator<string> {
         yield read()
       }
@@ -110,7 +110,7 @@ for (const { name, options } of TRANSPORTS)
       assert.deepEqual(await Promise.all(streams.map(all)), [['one'], ['two']])
     })
 
-    it('are empty in the methods of a daemon that a request has started', async () => {
+    it('does not leak the store in which a daemon was started into its methods', async () => {
       const { proxy } = await store.run('ada', () => serve({ read }))
       assert.equal(await store.run('bob', () => proxy.read()), 'none')
     })

@@ -15,7 +15,7 @@ describe('the backlog of a daemon', () => {
     return { backlog: new Backlog((each) => handled.push(each)), handled }
   }
 
-  it('does not hold back one-way calls while more is read', () => {
+  it('handles one-way calls immediately while more messages are being read', () => {
     const { backlog, handled } = start()
     const casts = [1, 2, 3].map((index) => message('CAST', { args: [index] }))
     for (const each of casts) backlog.add([each], true, 100)
@@ -37,15 +37,15 @@ describe('the backlog of a daemon', () => {
     return count
   }
 
-  it('handles one-way calls for 50 ms at once, in steps of 16, and the rest in later iterations', async () => {
+  it('handles one-way calls in groups of 16 for 50 ms, then yields to the event loop', async () => {
     assert.equal(await firstSlice('CAST'), 64)
   })
 
-  it('handles calls for 10 ms at once, and the rest in later iterations', async () => {
+  it('handles calls for 10 ms, then yields to the event loop', async () => {
     assert.equal(await firstSlice('CALL'), 11)
   })
 
-  it('holds back a call while more is read, and keeps the order of what follows it', () => {
+  it('defers a call while more messages are being read, and keeps later messages in order', () => {
     const { backlog, handled } = start()
     const messages = [message('CALL', { id: 1 }), message('CAST', {})]
     for (const each of messages) backlog.add([each], true, 0)

@@ -6,7 +6,7 @@ import { deferred, opened } from './helpers/opened.ts'
 /** What a call answers that waited for itself is Timeout, or ConnectionLost after this time. */
 const LONG = { grace: 60_000 }
 
-describe('a daemon that is ended by its own method', () => {
+describe('a daemon that is closed by its own method', () => {
   const { daemon: start, context, also } = opened()
   let daemon: Daemon
 
@@ -28,12 +28,12 @@ describe('a daemon that is ended by its own method', () => {
     daemon.provide('com.foo.control', service)
   })
 
-  it('answers that call, and then ends', async () => {
+  it('replies to that call before it closes', async () => {
     assert.equal(await connect().stop(), 'stopped')
     await daemon.close()
   })
 
-  it('answers several, and those that have made them, but waits for all others', async () => {
+  it('replies to several closing calls and their callers, after all other calls finish', async () => {
     const [gate, together] = [deferred(), deferred()]
     let stopping = 0
     let isDone = false
@@ -59,13 +59,13 @@ describe('a daemon that is ended by its own method', () => {
     assert.deepEqual(await answers, [undefined, true, true, true])
   })
 
-  it('sends the rest of a stream that has ended it', async () => {
+  it('sends the rest of the stream that closed it', async () => {
     const items: string[] = []
     for await (const each of connect().stopped()) items.push(each)
     assert.deepEqual(items, ['stopping', 'stopped'])
   })
 
-  it('answers clients of ZeroJSON 1.0, too', async () => {
+  it('also replies to ZeroJSON 1.0 clients', async () => {
     const request = also(new Request({ linger: 0 }))
     request.connect(daemon.address)
     await request.send(['CALL', '{"interface":"com.foo.control","method":"stop","args":[]}'])
@@ -73,7 +73,7 @@ describe('a daemon that is ended by its own method', () => {
     assert.equal(JSON.parse(String(answer)).result, 'stopped')
   })
 
-  it('answers although another call never ends', async () => {
+  it('replies even if another call never ends', async () => {
     daemon = await start({ grace: 50 })
     const begun = deferred()
     daemon.provide('com.foo.control', service)
@@ -88,7 +88,7 @@ describe('a daemon that is ended by its own method', () => {
     assert.equal(await connect().stop(), 'stopped')
   })
 
-  it('ends although an instance that it disposes of ends it, too', async () => {
+  it('closes even if the disposal of an instance calls close() again', async () => {
     @provides('com.foo.owner')
     class Owner {
       @method hello(): string {
@@ -104,7 +104,7 @@ describe('a daemon that is ended by its own method', () => {
     await daemon.close()
   })
 
-  it('can be that of a nameserver', async () => {
+  it('can belong to a nameserver', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', ...LONG }))
     const control = {
       stop: async () => {

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict'
 import { Busy, ConfigurationError } from '../src/index.ts'
 import { opened } from './helpers/opened.ts'
 
-describe('the metrics of errors and of work', () => {
+describe('error and work metrics', () => {
   const { daemon } = opened()
 
-  it('have the class and code of each error, and nothing that may be a message', async () => {
+  it('record the class and code of each error, but never its message', async () => {
     const made = await daemon({ metrics: true })
     const cause = Object.assign(new Error('a secret'), { code: 'ECONNREFUSED' })
     const errors = [
@@ -23,7 +23,7 @@ describe('the metrics of errors and of work', () => {
     )
   })
 
-  it('have a bounded number of labels, and lose no count', async () => {
+  it('limit the number of labels without losing counts', async () => {
     const made = await daemon({ metrics: true })
     for (let index = 0; index < 300; index++) {
       made.workMetrics('com.foo.jobs', 'mail').failed(1, { name: 'Error', code: `E${index}` })
@@ -38,7 +38,7 @@ describe('the metrics of errors and of work', () => {
     assert.deepEqual([others.length, last?.method, last?.calls, last?.seconds], [100, '(other)', 402, 201])
   })
 
-  it('need the option metrics', async () => {
+  it('require the option metrics', async () => {
     const made = await daemon({})
     assert.throws(() => made.workMetrics('com.foo.jobs', 'mail'), ConfigurationError)
   })

@@ -53,7 +53,7 @@ interface Worker {
 const SERVICE = join(import.meta.dirname, 'helpers/service.ts')
 const HEARTBEAT = { interval: 200, timeout: 2000 }
 
-describe('when a service fails', function () {
+describe('when a service', function () {
   this.timeout(180_000)
   const { context, also } = opened()
 
@@ -61,7 +61,7 @@ describe('when a service fails', function () {
   const client = (options: ContextOptions = {}): Context =>
     context({ heartbeat: HEARTBEAT, patience: 300, ...options })
 
-  it('killed: calls in flight are lost at once, and others go to its successor', async () => {
+  it('is killed, calls in flight fail at once, and new calls go to its successor', async () => {
     const first = program(await freeAddress())
     const address = await first.says()
     const com = client({ connectTimeout: 100_000 })
@@ -89,7 +89,7 @@ describe('when a service fails', function () {
     }, ConnectionLost)
   })
 
-  it('stopped: it is noticed by its heartbeat; a busy one is not taken for dead', async () => {
+  it('is suspended, the heartbeat detects it without mistaking a busy service for dead', async () => {
     const peer = program()
     const worker = client().connect<Worker>(await peer.says(), 'com.foo.worker')
     assert.equal(await worker.busy(2500), 'done')
@@ -101,7 +101,7 @@ describe('when a service fails', function () {
     assert.equal(await call(worker, { timeout: 60_000 }).pid(), peer.process.pid)
   })
 
-  it('told to end: it ends in good order, and its nameserver knows', async () => {
+  it('receives SIGTERM, it shuts down gracefully and unregisters', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     const peers = [program(await freeAddress(), names.address), program(await freeAddress(), names.address)]
     for (const each of peers) await each.says()
@@ -118,7 +118,7 @@ describe('when a service fails', function () {
     assert.equal((await com.lookup('com.foo.worker')).length, 1)
   })
 
-  it('killed, and another one provides the same: idempotent calls go there', async () => {
+  it('is killed, idempotent calls fail over to another instance', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     const peers = [program(await freeAddress(), names.address), program(await freeAddress(), names.address)]
     for (const each of peers) await each.says()
@@ -133,7 +133,7 @@ describe('when a service fails', function () {
   })
 })
 
-describe('when one of several services is not there', function () {
+describe('when one of several services is down', function () {
   this.timeout(180_000)
   const { daemon: start, context, also } = opened()
 
@@ -148,7 +148,7 @@ describe('when one of several services is not there', function () {
   }
   const threeOf = (cart: Remote<Cart>): Promise<number[]> => Promise.all([cart.add(), cart.add(), cart.add()])
 
-  it('a session stays with one of the others, whoever was asked first', async () => {
+  it('a session sticks to a live service, whichever service was tried first', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 100 }))
     for (const service of ['/one', '/two']) {
       const daemon = await start({ nameserver: names.address, service })
@@ -164,7 +164,7 @@ describe('when one of several services is not there', function () {
     }
   })
 
-  it('a session stays with one also when nobody has answered while they were looked for', async () => {
+  it('a session sticks to one service even if all of them refused the first call', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 100 }))
     let isOpen = false
     const handshake = (): void => {
@@ -182,7 +182,7 @@ describe('when one of several services is not there', function () {
     assert.deepEqual(await threeOf(cart), [1, 2, 3])
   })
 
-  it('others answer its calls at once, although the nameserver still has it', async () => {
+  it('the others take its calls at once, although it is still registered', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     const daemon = await start({ nameserver: names.address })
     daemon.provide('com.foo.desk', { who: () => 'the other' })
@@ -204,11 +204,11 @@ async function stopped(worker: Remote<Worker>, name: string, giveUp: () => Promi
   } while (!(await worker.stopped()).includes(name))
 }
 
-describe('both ends are told', function () {
+describe('the client and the service', function () {
   this.timeout(180_000)
   const { context, also } = opened()
 
-  it('what has become of a call, with the nameserver and two services in processes of their own', async () => {
+  it('both learn the outcome of each call, with a nameserver and two services in separate processes', async () => {
     const names = also(typescript(join(import.meta.dirname, 'helpers/nameserver.ts'), [await freeAddress()]))
     const nameserver = await names.says()
     const com = context({ nameserver, heartbeat: HEARTBEAT, timeout: 60_000, cache: 0 })
@@ -333,7 +333,7 @@ describe('when a connection breaks', function () {
     worker = com.connect(through, 'com.foo.worker')
   })
 
-  it('a call that runs is answered after it, and is not made twice', async () => {
+  it('a running call gets its reply after reconnecting, and is not executed twice', async () => {
     const running = worker.gated()
     await until(() => calls === 1)
     forwarder.cut()
@@ -345,7 +345,7 @@ describe('when a connection breaks', function () {
     assert.equal(daemon.statistics.sessions, 1)
   })
 
-  it('nor is one that says which answers have come, as every 64th does', async () => {
+  it('a call that carries an acknowledgement (every 64th) is not executed twice', async () => {
     while (calls < 63) await worker.count()
     const running = worker.gated()
     await until(() => calls === 64)
@@ -357,7 +357,7 @@ describe('when a connection breaks', function () {
     assert.equal(await worker.count(), 65)
   })
 
-  it('nor is one for which nobody waits, whether it runs still or not', async () => {
+  it('a one-way call is not executed twice, whether it is still running or not', async () => {
     await worker.count()
     for (const isHeld of [false, true]) {
       const told = worker.tell(isHeld)
@@ -371,7 +371,7 @@ describe('when a connection breaks', function () {
     assert.equal(calls, 3)
   })
 
-  it('nor is one whose answer was too large to be kept: that is told', async () => {
+  it('a call whose reply was too large to cache fails with Gone, and is not executed twice', async () => {
     const answer = worker.large()
     await until(() => calls === 1)
     forwarder.restore()
@@ -379,7 +379,7 @@ describe('when a connection breaks', function () {
     assert.equal(await worker.count(), 2)
   })
 
-  it('a call that was made meanwhile waits for the next one', async () => {
+  it('a new call waits for the reconnection', async () => {
     assert.equal(await worker.count(), 1)
     forwarder.cut()
     const waiting = worker.count()
@@ -387,7 +387,7 @@ describe('when a connection breaks', function () {
     assert.equal(await waiting, 2)
   })
 
-  it('a stream goes on where it was', async () => {
+  it('a stream resumes where it stopped', async () => {
     const seen: number[] = []
     for await (const each of worker.numbers(3000)) {
       seen.push(each)
@@ -402,7 +402,7 @@ describe('when a connection breaks', function () {
     )
   })
 
-  it('a stream that is left meanwhile is ended, and so is a call that is given up', async () => {
+  it('streams and calls that are cancelled during the outage end in the service', async () => {
     const stream = await worker.numbers(3000)
     await stream.next()
     const giveUp = new AbortController()
@@ -425,7 +425,7 @@ describe('when a connection breaks', function () {
     gate.resolve()
   })
 
-  it('what was given up or released just before, too, is ended', async () => {
+  it('cancellations and releases that were lost in transit are sent again', async () => {
     class Lender {
       @method lend(): object {
         return expose({ use: () => 1 })
@@ -461,7 +461,7 @@ describe('when a connection breaks', function () {
     gate.resolve()
   })
 
-  it('and does not come back, calls are lost', async () => {
+  it('and is not restored, calls fail with ConnectionLost', async () => {
     const com = context({ heartbeat: HEARTBEAT, patience: 100 })
     const other = com.connect<{ gated(): Promise<number> }>(
       await also(new Forwarder(daemon.address)).start(),
@@ -506,16 +506,16 @@ describe('when a client', function () {
     assert.deepEqual(events.sort(), ['aborted', 'released', 'released', 'stream ended', 'stream ended'])
   }
 
-  it('is killed, all that it held is released', ends('SIGKILL'))
-  it('is stopped, all that it held is released', ends('SIGSTOP'))
+  it('is killed, all its resources are released', ends('SIGKILL'))
+  it('is suspended, all its resources are released', ends('SIGSTOP'))
 })
 
-describe('when a daemon ends', function () {
+describe('when a daemon shuts down', function () {
   this.timeout(180_000)
   const { daemon: start, context, also } = opened()
   const folder = freshFolder()
 
-  it('new calls are refused, and those that run are finished', async () => {
+  it('new calls are refused, and running calls finish', async () => {
     const daemon = await start({ grace: 5000 })
     const gate = deferred()
     daemon.provide('com.foo.gate', { wait: () => gate.promise.then(() => 'finished') })
@@ -529,7 +529,7 @@ describe('when a daemon ends', function () {
     await closing
   })
 
-  it('what goes one way and what streams is finished, too', async () => {
+  it('one-way calls and streams finish too', async () => {
     const daemon = await start({ grace: 20_000 })
     const gate = deferred()
     let finished = 0
@@ -563,7 +563,7 @@ describe('when a daemon ends', function () {
     assert.equal(finished, 5)
   })
 
-  it('takes Infinity for what it says, as does a client that waits for a connection', async () => {
+  it('an infinite grace period is honoured, as are infinite client timeouts', async () => {
     const forEver = Number.POSITIVE_INFINITY
     const daemon = await start({ grace: forEver })
     const gate = deferred()
@@ -589,7 +589,7 @@ describe('when a daemon ends', function () {
     await closing
   })
 
-  it('what has no end is told to come to one', async () => {
+  it('endless calls and streams are notified through the signal current().ending', async () => {
     const daemon = await start({ grace: 1_000_000 })
     let late = (): AbortSignal => assert.fail()
     daemon.provide('com.foo.news', {
@@ -629,7 +629,7 @@ describe('when a daemon ends', function () {
     ])
   })
 
-  it('batches go to another one, as calls do; none waits when its own client has ended', async () => {
+  it('batches fail over to another daemon, and fail at once if their own context is closed', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 100 }))
     const gate = deferred()
     const daemons: Daemon[] = []
@@ -658,7 +658,7 @@ describe('when a daemon ends', function () {
     await assert.rejects(ping(who, { timeout: Number.POSITIVE_INFINITY }), ServiceNotAvailable)
   })
 
-  it('calls that do not end are lost when its grace is over', async () => {
+  it('unfinished calls fail with ConnectionLost after the grace period', async () => {
     const daemon = await start({ grace: 50 })
     daemon.provide('com.foo.gate', { wait: () => new Promise<void>(() => undefined) })
     const proxy = context().connect<{ wait(): Promise<void> }>(daemon.address, 'com.foo.gate')
@@ -673,7 +673,7 @@ describe('clients', function () {
   this.timeout(180_000)
   const { daemon: start, context, also } = opened()
 
-  it('that say twice what they do not use any more release it once', async () => {
+  it('release an object only once if they send the same release twice', async () => {
     const daemon = await start()
     const shared = expose({ use: () => 1 })
     daemon.provide('com.foo.lender', { lend: () => shared })
@@ -700,7 +700,7 @@ describe('clients', function () {
     assert.equal((await ask('CALL', { id: 4, ...use })).code, 10)
   })
 
-  it('without a session are told so', async () => {
+  it('get a session-expired error if they call without a session', async () => {
     const daemon = await start()
     const stranger = also(new Dealer({ linger: 0 }))
     stranger.connect(daemon.address)
@@ -711,7 +711,7 @@ describe('clients', function () {
     assert.equal(new SessionExpired('').code, 6)
   })
 
-  it('that read little get little, whatever items are made of', async () => {
+  it('limit the prefetching of a stream with large items by reading slowly', async () => {
     const daemon = await start()
     let made = 0
     const large = { text: 'x'.repeat(2 ** 20) }

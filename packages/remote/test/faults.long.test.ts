@@ -50,7 +50,7 @@ function measured(what: string, client: number, service: number): void {
     console.log(`      ${what}: the client's memory grows by ${here} MiB, the service's by ${there} MiB`)
 }
 
-describe('whatever happens', function () {
+describe('fault tolerance', function () {
   this.timeout(LONG ? 600_000 : 180_000)
   const { daemon: start, context, also } = opened()
   let folder = ''
@@ -67,7 +67,7 @@ describe('whatever happens', function () {
   const client = (options: ContextOptions = {}): Context => context({ heartbeat: HEARTBEAT, ...options })
   const done = (): string[] => readFileSync(journal, 'utf8').split('\n').slice(0, -1)
 
-  it('10 000 calls in flight are all settled when their service is killed', async () => {
+  it('settles all 10,000 calls in flight when their service is killed', async () => {
     const peer = worker()
     const address = await peer.says()
     const faults = client({ patience: 100 }).connect<Faults>(address, 'com.foo.faults')
@@ -82,7 +82,7 @@ describe('whatever happens', function () {
     assert(reasons.every((each) => each instanceof ConnectionLost && each.delivered === 'unknown'))
   })
 
-  it('a call is made once at most, and one that is answered was made', async () => {
+  it('executes a call at most once, and exactly once if it gets a reply', async () => {
     const peers = [worker(await freeAddress())]
     const address = await (peers[0] as Program).says()
     const forwarder = also(new Forwarder(address))
@@ -126,7 +126,7 @@ describe('whatever happens', function () {
     assert(wrong.length < outcomes.length / 2, `${wrong.length} calls were lost`)
   })
 
-  it('a network that is cut is noticed on both sides; what waits goes on when it is mended', async function () {
+  it('detects a network partition on both sides, and resumes waiting calls afterwards', async function () {
     const network = Network.make()
     if (!network) return skipWithout(this, 'network namespaces')
     also(network)
@@ -152,7 +152,7 @@ describe('whatever happens', function () {
     assert.deepEqual(done().sort(), ['four', 'one', 'three', 'two'])
   })
 
-  it('a large attachment is in memory once at either end', async () => {
+  it('keeps only one copy of a large attachment in memory on each side', async () => {
     const size = LONG ? 2 ** 30 : 3 * 2 ** 26
     const peer = worker(`ipc://${folder}/endpoint`)
     const com = client({ timeout: 300_000 })
@@ -168,7 +168,7 @@ describe('whatever happens', function () {
     assert(sending < 0.5 * size, 'it is copied where it is sent')
   })
 
-  it('calls that one service is too busy for are made by another', async () => {
+  it('retries calls on another service if the first one is busy', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     const gate = deferred()
     const counts = [0, 0]
@@ -191,7 +191,7 @@ describe('whatever happens', function () {
     assert.deepEqual(counts, [3, 3])
   })
 
-  it('a call that has begun is not made by another because a call inside of it was refused', async () => {
+  it('does not retry a started call on another service if a nested call was refused', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     const full = await start()
     full.provide('com.foo.store', {
@@ -221,7 +221,7 @@ describe('whatever happens', function () {
     assert.equal(paid, 2)
   })
 
-  it('what is called of a result that is to come is called where that is, and fails as it does', async () => {
+  it('sends a pipelined call to the service that has the result, and propagates its failure', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     const daemons: Daemon[] = []
     for (const which of [0, 1]) {
@@ -256,7 +256,7 @@ describe('whatever happens', function () {
     assert.deepEqual(await both(), [1, 1])
   })
 
-  it('a service that was killed and restarted on another port is found there', async () => {
+  it('finds a killed service after it restarts on another port', async () => {
     const [root, service] = [Certificate.generate(), Certificate.generate()]
     await service.save(join(folder, 'service'))
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', certificate: root }))
@@ -279,7 +279,7 @@ describe('whatever happens', function () {
     assert.deepEqual(done(), ['before', 'lost', 'after'])
   })
 
-  it('a client that computes is not taken for dead', async () => {
+  it('does not mistake a client with a blocked event loop for dead', async () => {
     const peer = worker()
     const faults = client({ patience: 0 }).connect<Faults>(await peer.says(), 'com.foo.faults')
     const flying = faults.slowly('once', 2000)
@@ -289,7 +289,7 @@ describe('whatever happens', function () {
     assert.deepEqual(done(), ['once'])
   })
 
-  it('clients that come and go, also without a goodbye, leave nothing behind at any end', async () => {
+  it('leaks nothing when clients connect and disconnect, cleanly or not', async () => {
     const names = also(typescript(join(import.meta.dirname, 'helpers/nameserver.ts'), ['tcp://127.0.0.1:*']))
     const nameserver = await names.says()
     const address = await worker(undefined, { nameserver, linger: 100 }).says()
@@ -335,7 +335,7 @@ describe('whatever happens', function () {
   })
 
   for (const secure of [false, true])
-    it(`a call whose time is over before it is begun is not made${secure ? ', nor with CURVE' : ''}`, async () => {
+    it(`does not execute a call that timed out before it started${secure ? ', with CURVE' : ''}`, async () => {
       const certificate = Certificate.generate()
       if (secure) await certificate.save(join(folder, 'own'))
       const peer = worker(undefined, secure ? { certificate: join(folder, 'own') } : {})
@@ -350,7 +350,7 @@ describe('whatever happens', function () {
       assert.deepEqual(done(), ['busy', 'in time'])
     })
 
-  it('a call whose time is over tells so, and others are not held up', async () => {
+  it('rejects expired calls with Timeout, without delaying other calls', async () => {
     const peer = worker()
     const faults = client().connect<Faults>(await peer.says(), 'com.foo.faults')
     await ping(faults)
@@ -361,7 +361,7 @@ describe('whatever happens', function () {
   })
 })
 
-describe('what nobody should do, in processes of their own', function () {
+describe('misbehaving peers in separate processes', function () {
   this.timeout(180_000)
   const programs: Program[] = []
   let com: Context
@@ -387,7 +387,7 @@ describe('what nobody should do, in processes of their own', function () {
     for (const each of programs) await each.close()
   })
 
-  it('clients that send garbage, and read nothing, end nothing, fill no memory and delay no other client', async () => {
+  it('clients that send garbage and never read cause no crash, memory growth or delay for others', async () => {
     const before = await faults.peak()
     const client = begin('helpers/garbage.ts', address)
     const [said] = await Promise.all([
@@ -407,7 +407,7 @@ describe('what nobody should do, in processes of their own', function () {
     await client.close()
   })
 
-  it('a client that does not read on has little made, and holds up nobody', async () => {
+  it('a client that stops reading a stream pauses its producer, and blocks no other client', async () => {
     other.tell('patient leave left 0')
     assert.equal(await other.says(), 'left ok')
     for (let each = 0; each < 50; each++) await ping(faults)
@@ -416,12 +416,12 @@ describe('what nobody should do, in processes of their own', function () {
     await assert.rejects(async () => call(faults, { timeout: 0 }).made(), Timeout)
   })
 
-  it('a call is answered although its proxy was collected, and what it had is released', async () => {
+  it('a call completes and releases its resources even if its proxy is garbage-collected', async () => {
     other.tell('patient forget forgotten 200')
     assert.equal(await other.says(), 'forgotten ok')
   })
 
-  it('a daemon that sends garbage ends no client; its calls are settled', async () => {
+  it('a daemon that sends garbage does not crash the client, and all calls settle', async () => {
     using router = new Router({ linger: 0 })
     const garbage = await router.bind('tcp://127.0.0.1:*')
     const serving = answerGarbage(router)

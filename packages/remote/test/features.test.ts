@@ -75,13 +75,13 @@ describe('arguments and results with schemas', () => {
     return com.connect<{ order(name: string, price?: number): unknown }>(daemon.address, 'com.foo.shop')
   }
 
-  it('are used as the schema makes them, or refused with all that is wrong', async () => {
+  it('are transformed by the schema, or rejected if they are invalid', async () => {
     const { order } = await shop()
     assert.deepEqual(await order('  book '), ['book', 1])
     await assert.rejects(async () => order('book', 13), { code: 1, message: /returned an invalid result/ })
   })
 
-  it('leave the default of an argument to the method, unless they have one', async () => {
+  it('use the default of the method for a missing argument, unless the schema has a default', async () => {
     const daemon = await start()
     const euro: Schema<string> = {
       '~standard': {
@@ -106,7 +106,7 @@ describe('arguments and results with schemas', () => {
   })
 })
 
-describe('versions of interfaces', () => {
+describe('interface versions', () => {
   const { daemon: start, context } = opened()
 
   @provides('com.foo.old', { version: '1.4' })
@@ -116,7 +116,7 @@ describe('versions of interfaces', () => {
     }
   }
 
-  it('are asked for: the same major number, and no less', async () => {
+  it('match if the major version is the same and the service is at least as new', async () => {
     const daemon = await start()
     daemon.provide(Old)
     daemon.provide('com.foo.none', { who: () => 'none' })
@@ -135,10 +135,10 @@ describe('versions of interfaces', () => {
   })
 })
 
-describe('calls by the name of the method', () => {
+describe('calls by method name', () => {
   const { daemon: start, context } = opened()
 
-  it('have arguments by position or by name, and read and set attributes', async () => {
+  it('take arguments by position or by name, and read and set attributes', async () => {
     @provides('com.foo.counter')
     class Counter {
       @method accessor count = 1
@@ -159,10 +159,10 @@ describe('calls by the name of the method', () => {
   })
 })
 
-describe('a method that others call back', () => {
+describe('a method decorated with @callback', () => {
   const { daemon: start, context } = opened()
 
-  it('tells its owner what it throws, besides the caller', async () => {
+  it('reports its errors to both the local handler and the caller', async () => {
     const seen: unknown[] = []
     class Listener {
       @callback((error) => seen.push(error)) heard(text: string): string {
@@ -186,7 +186,7 @@ describe('a method that others call back', () => {
   })
 })
 
-describe('people, who have tokens', () => {
+describe('token authentication', () => {
   const { daemon: start, context } = opened()
   let people: TokenAuthenticator
   let validated: number
@@ -226,7 +226,7 @@ describe('people, who have tokens', () => {
     com = context()
   })
 
-  it('come in with one that the authenticator has given them, and nobody else does', async () => {
+  it('accepts only tokens that the authenticator has issued', async () => {
     const proxy = com.connect<Hall>(daemon.address, 'com.foo.hall')
     await assert.rejects(proxy.who(), { name: 'AccessDenied', message: /needs a token/ })
     await assert.rejects(com.authenticate('ada', 'guess', daemon.address), AccessDenied)
@@ -241,7 +241,7 @@ describe('people, who have tokens', () => {
     await assert.rejects(proxy.who(), { name: 'AccessDenied' })
   })
 
-  it('are not asked for one where the interface says so, and always where it says that', async () => {
+  it('can be waived or required for each interface', async () => {
     assert.equal(await com.connect<Hall>(daemon.address, 'com.foo.lobby').who(), 'nobody')
     const open = await start({ authentication: { validate: (token) => people.validate(token) } })
     open.provide('com.foo.hall', { who: () => current().user?.name ?? 'nobody' })
@@ -256,7 +256,7 @@ describe('people, who have tokens', () => {
     })
   })
 
-  it('are forgotten when their token is taken back, or too old', async () => {
+  it('rejects revoked and expired tokens', async () => {
     const short = new TokenAuthenticator({ verify: (name) => ({ name, roles: [] }), lifetime: 0 })
     const { token: old } = await short.authenticate('ada', '')
     assert.throws(() => short.validate(old), AccessDenied)
@@ -267,7 +267,7 @@ describe('people, who have tokens', () => {
     await assert.rejects(people.authenticate(1 as never, 1), AccessDenied)
   })
 
-  it('can have services act for them', async () => {
+  it('lets a service delegate the token of its caller', async () => {
     const delegating = context({ delegate: true })
     const front = await start({ authentication: { validate: (token) => people.validate(token) } })
     front.provide(
@@ -290,7 +290,7 @@ describe('people, who have tokens', () => {
     await assert.rejects(async () => other.ask(daemon.address), { name: 'AccessDenied' })
   })
 
-  it('get a token over ZeroJSON 1.0, too', async () => {
+  it('also works with ZeroJSON 1.0', async () => {
     const options = { version: '1.0' } as const
     await com.authenticate('ada', "ada's", daemon.address)
     assert.equal(await com.connect<Hall>(daemon.address, 'com.foo.hall', options).who(), 'ada')
@@ -315,7 +315,7 @@ describe('traces', () => {
     return { address: outer.address, com }
   }
 
-  it('go along with calls, and with calls that these make', async () => {
+  it('are propagated with calls and nested calls', async () => {
     const { address, com } = await chain()
     const outer = com.connect<{ trace(): Promise<unknown[][]> }>(address, 'com.foo.outer')
     const [inner, first] = await call(outer, { trace }).trace()
@@ -326,7 +326,7 @@ describe('traces', () => {
     assert.equal((await call(outer, { trace: nonsense }).trace())[0]?.[0], undefined)
   })
 
-  it('are told on channels, where a tracer can set them', async () => {
+  it('are published on diagnostics channels, where a tracer can set them', async () => {
     const { address, com } = await chain()
     const seen: string[] = []
     const calls = tracingChannel<unknown, CallEvent>('czmq:remote:call')
@@ -367,10 +367,10 @@ describe('traces', () => {
   })
 })
 
-describe('what a daemon counts and writes down', () => {
+describe('daemon metrics and logs', () => {
   const { daemon: start, context } = opened()
 
-  it('is how often methods were called, how they ended and how long they took', async () => {
+  it('record the number, outcome and duration of calls for each method', async () => {
     const { promise, resolve } = deferred<string>()
     const daemon = await start({ metrics: true })
     daemon.provide('com.foo.stock', {
@@ -414,7 +414,7 @@ describe('what a daemon counts and writes down', () => {
     assert.deepEqual((await start()).metrics(), [])
   })
 
-  it('is every call, with the id that all calls of one have, if it is told to', async () => {
+  it('include each call and its correlation id if callLog is installed', async () => {
     const entries: CallLogEntry[] = []
     const daemon = await start()
     daemon.use(callLog((entry) => entries.push(entry)))
@@ -433,7 +433,7 @@ describe('what a daemon counts and writes down', () => {
   })
 })
 
-describe('the services to try things out with', () => {
+describe('the demo services', () => {
   const { daemon: start, context } = opened()
 
   it('echo, fail, stream, wait and call back', async () => {

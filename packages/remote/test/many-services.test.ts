@@ -37,7 +37,7 @@ describe('many services with the same interface', () => {
     return called
   }
 
-  it('are not all called by one client, and other clients call others', async () => {
+  it('are split into subsets, so that different clients call different services', async () => {
     const located = await Promise.all(
       [1, 2].map(() =>
         context({ nameserver: names.address }).locate<Who>('com.foo.who', { balance: 'roundRobin' }),
@@ -48,7 +48,7 @@ describe('many services with the same interface', () => {
     assert.notDeepEqual([...one].sort(), [...other].sort())
   })
 
-  it('are called by all clients alike for the same key', async () => {
+  it('map a sticky key to the same service for all clients', async () => {
     const balance = { sticky: 'ada' }
     const located = await Promise.all(
       [1, 2].map(() => context({ nameserver: names.address }).locate<Who>('com.foo.who', { balance })),
@@ -57,7 +57,7 @@ describe('many services with the same interface', () => {
     assert.equal(one, other)
   })
 
-  it('are called by those connections that there are when the process can open no more', async () => {
+  it('are called over the existing connections when file descriptors run out', async () => {
     const limited = ['-c', 'ulimit -n 256; exec "$0" --import tsx "$@"', process.execPath]
     const client = also(
       new Program('sh', [...limited, join(import.meta.dirname, 'helpers/few-files.ts'), names.address]),

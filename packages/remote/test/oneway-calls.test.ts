@@ -16,7 +16,7 @@ describe('one-way calls', () => {
   const { daemon: start, context } = opened()
   const warnings = deliveryWarnings()
 
-  it('that waited for a connection are all made, however long they then wait at the daemon', async () => {
+  it('that waited for a connection are all executed, however long the daemon queues them', async () => {
     const daemon = await start()
     const written: object[] = []
     const entries = Array.from({ length: 10 }, (_, index) => ({ index, ttl: 7 }))
@@ -35,7 +35,7 @@ describe('one-way calls', () => {
     assert.deepEqual([written, warnings], [entries, []])
   })
 
-  it('can make calls of their own after their sender has left', async () => {
+  it('can make nested calls after their sender has disconnected', async () => {
     const [daemon, com, sender] = [await start(), context(), context()]
     const outcomes: Promise<unknown>[] = []
     const log = com.connect<Log>(daemon.address, 'com.foo.log')
@@ -53,7 +53,7 @@ describe('one-way calls', () => {
     assert.deepEqual(await Promise.all(outcomes), ['written', 'written'])
   })
 
-  it('that wait for a connection outlive the call in which they were made', async () => {
+  it('that wait for a connection outlive the call that made them', async () => {
     const [front, address] = [await start(), await freeAddress()]
     const com = context()
     const [begun, ended] = [deferred(), deferred()]

@@ -66,7 +66,7 @@ for (const { name, options } of TRANSPORTS)
       ['large', 12, new Uint8Array(400_000)],
       ['many', 600, 1],
     ] as const)
-      it(`makes no call that has timed out meanwhile: ${what}`, async () => {
+      it(`skips calls that timed out in its queue (${what} calls)`, async () => {
         const tap = also(new Tap())
         const { busy, hold } = await start(tap)
         const release = await hold()
@@ -78,7 +78,7 @@ for (const { name, options } of TRANSPORTS)
         assert.equal(await busy.saved(), 0)
       })
 
-    it('counts deadlines from arrival, also if the caller is too busy to cancel', async () => {
+    it('measures deadlines from arrival, even if the caller is too busy to cancel', async () => {
       const { busy, gate } = await start()
       const calls = Promise.allSettled(Array.from({ length: 600 }, () => call(busy, { timeout: 300 }).work()))
       oneway(busy).open()
@@ -87,7 +87,7 @@ for (const { name, options } of TRANSPORTS)
       assert.ok((await busy.saved()) < 600)
     })
 
-    it('refuses what it cannot do in time, and starts the rest well before their deadlines', async () => {
+    it('sheds calls that it cannot finish in time, and starts the rest well before their deadlines', async () => {
       const { busy } = await start()
       const calls: Promise<string>[] = []
       for (const start = performance.now(); calls.length < 3000; await sleep(5))
@@ -108,7 +108,7 @@ for (const { name, options } of TRANSPORTS)
       assert.ok(early.length > 0.8 * made.length, `${early.length} of ${made.length}`)
     })
 
-    it('answers the second request of a REQ that has asked again with the same identity', async () => {
+    it('replies to the second request of a REQ socket that retries with the same routing id', async () => {
       const { address, hold } = await start()
       const release = await hold()
       const ask = async (text: string): Promise<Request> => {

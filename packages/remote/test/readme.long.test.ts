@@ -26,7 +26,7 @@ describe('the manual of @czmq/remote', function () {
   const run = (name: string, ...args: string[]): Program =>
     also(typescript(join(ROOT, `examples/${name}.ts`), args))
 
-  it('shows all examples as they are, and nothing else', () => {
+  it('includes every example verbatim, and no other TypeScript blocks', () => {
     const files = readdirSync(join(ROOT, 'examples')).flatMap((each) => /^.*(?=\.ts$)/.exec(each) ?? [])
     assert.deepEqual(shown.map(({ name }) => name).sort(), files.sort())
     assert.equal(manual.split('```ts').length - 1, shown.length)
@@ -39,11 +39,11 @@ describe('the manual of @czmq/remote', function () {
     assert.equal(/<!-- shop.module.ts -->\n```typescript\n(.*?)```/s.exec(manual)?.[1], module)
   })
 
-  it('begins with programs that need no compiler: they have no decorators', () => {
+  it('starts with examples that have no decorators, and so need no compiler', () => {
     for (const { name, text } of shown.slice(0, 3)) assert.doesNotMatch(text, /^\s*@\w/m, name)
   })
 
-  it('names tests that there are for whatever may fail', () => {
+  it('names an existing test for each documented failure', () => {
     const readRows = (path: string, heading: string): string[] => {
       const text = readFileSync(join(ROOT, path), 'utf8')
       return text.slice(text.indexOf(heading)).match(/^\| (?!What happens).*/gm) ?? []
@@ -88,13 +88,13 @@ describe('the manual of @czmq/remote', function () {
     assert.equal(await names.exit(), 0)
   }
 
-  it('shows a nameserver, a service and a client that find each other', () =>
+  it('has working examples of a nameserver, a service and a client', () =>
     threeTerminals(run('nameserver', 'tcp://127.0.0.1:*'), (address) => ({
       service: [address],
       client: [address],
     })))
 
-  it('shows requests by curl', async function () {
+  it('has working curl examples', async function () {
     const [, block = ''] = /<!-- curl -->\n(.*?)<!--/s.exec(manual) ?? []
     const requests = [...block.matchAll(/^curl (.*)\n```\n\n```text\n(.*)$/gm)]
     assert(requests.length > 0)
@@ -113,14 +113,14 @@ describe('the manual of @czmq/remote', function () {
     }
   })
 
-  it('shows what classes inherit, and a class without decorators', async () => {
+  it('has a working example of inheritance and of a class without decorators', async () => {
     const program = run('classes')
     for (const line of ['a book and a pen, wrapped', 'noon in Berlin (24 h)'])
       assert.equal(await program.says(), line)
     assert.equal(await program.exit(), 0)
   })
 
-  it('shows the same with certificates', async () => {
+  it('has working examples of a nameserver, a service and a client with certificates', async () => {
     const [, block = ''] = /<!-- secured -->\n(.*?)<!--/s.exec(manual) ?? []
     const file = (name: string = ''): string => join(folder(), name)
     const keys: string[] = []
@@ -144,7 +144,7 @@ describe('the manual of @czmq/remote', function () {
     }))
   })
 
-  it('shows progress, errors, people, checks, the gateway, traces, tests and nameservers', async () => {
+  it('has working examples of progress, errors, users, schemas, the gateway, tracing, tests and nameservers', async () => {
     const names = [
       'progress',
       'errors',
@@ -186,20 +186,20 @@ describe('the manual of @czmq/remote', function () {
     assert.equal(await program.exit(), 0)
   })
 
-  it('shows a service that offers a table', async () => {
+  it('has a working example of a dashboard table', async () => {
     const program = run('tables')
     assert.equal(await program.says(), 'the table is offered')
     assert.equal(await program.exit(), 0)
   })
 
-  it('shows a trace with the right parents in the SDK of OpenTelemetry', async () => {
+  it('shows the trace that the OpenTelemetry example prints', async () => {
     const [, printed = ''] = /innermost spans:\n\n```text\n(.*?)\n```/s.exec(manual) ?? []
     const program = run('opentelemetry')
     for (const line of printed.split('\n')) assert.equal(await program.says(), line)
     assert.equal(await program.exit(), 0)
   })
 
-  it('shows how all of that is secured', async () => {
+  it('has a working example of security', async () => {
     const program = run('secure')
     assert.equal(await program.says(), 'hello Ada')
     assert.equal(await program.exit(), 0)

@@ -14,13 +14,13 @@ interface Ledger {
   book(entry: number): Promise<number>
 }
 
-describe('three instances that are restarted in turn under constant calls', function () {
+describe('rolling restarts of three instances under constant load', function () {
   this.timeout(180_000)
   const { also, context, daemon } = opened()
 
   for (const isSecured of [false, true])
     for (const way of ['through a nameserver', 'behind a TCP forwarder'])
-      it(`lose no call and make none twice, ${way}, ${isSecured ? 'with' : 'without'} CURVE`, async () => {
+      it(`neither lose nor duplicate calls, ${way}, ${isSecured ? 'with' : 'without'} CURVE`, async () => {
         const certificate = isSecured ? Certificate.generate() : undefined
         const key = certificate ? `#${certificate.publicKey}` : ''
         const names =

@@ -37,7 +37,7 @@ const STREAMS: Record<string, () => AsyncIterable<number> | Iterable<number>> = 
   'a web stream': () => Readable.toWeb(Readable.from(numbers())) as AsyncIterable<number>,
 }
 
-describe('a call that is made again', () => {
+describe('a retried call', () => {
   const { also, context, daemon } = opened()
 
   /** The proxy is connected to the old daemon, and its next connection leads to the new one. */
@@ -63,7 +63,7 @@ describe('a call that is made again', () => {
   }
 
   for (const [what, make] of Object.entries(STREAMS))
-    it(`sends all of ${what} that a daemon has refused`, async () => {
+    it(`sends all items of ${what} after a daemon refused the call`, async () => {
       const { old, proxy } = await start()
       const result = proxy.upload(make())
       void old.close()
@@ -71,14 +71,14 @@ describe('a call that is made again', () => {
     })
 
   for (const [what, make] of Object.entries(STREAMS))
-    it(`sends all of ${what} in a call on the result of a refused call`, async () => {
+    it(`sends all items of ${what} in a call pipelined on a refused call`, async () => {
       const { old, proxy } = await start()
       const result = proxy.open().upload(make())
       void old.close()
       assert.deepEqual(await result, ['new', [1, 2]])
     })
 
-  it('keeps its stream however often it is refused, and ends it after the last attempt', async () => {
+  it('keeps its stream across refusals, and closes it after the last attempt', async () => {
     const [service, gate] = [await daemon({ maxInFlight: 1 }), deferred()]
     service.provide('test.retry', { ...serviceNamed('one'), wait: () => gate.promise })
     const proxy = context().connect<Service & { wait(): void }>(service.address, 'test.retry')
@@ -92,7 +92,7 @@ describe('a call that is made again', () => {
     assert.deepEqual(await patient, ['one', [1, 2]])
   })
 
-  it('is not repeated after a part of its stream was read, although it is idempotent', async () => {
+  it('is not repeated after part of its stream was read, even if it is idempotent', async () => {
     const { forwarder, proxy } = await start()
     async function* cutting(): AsyncGenerator<number> {
       yield 1
@@ -115,7 +115,7 @@ describe('a call that is made again', () => {
     ])
   })
 
-  it('has only the time left that it has not waited for a connection', async () => {
+  it('deducts the time spent waiting for a connection from its timeout', async () => {
     const { forwarder, proxy, crash } = await start()
     const replace = await crash()
     const result = call(proxy, { timeout: 60_000 }).caller()
@@ -126,7 +126,7 @@ describe('a call that is made again', () => {
     assert.ok((await result).remaining <= 60_001 - waited)
   })
 
-  it('inherits the token, deadline and trace of the call that makes it', async () => {
+  it('inherits the token, deadline and trace of the enclosing call', async () => {
     const com = context({ delegate: true })
     com.token = 'of the service'
     const { old, proxy } = await start(com)
@@ -145,7 +145,7 @@ describe('a call that is made again', () => {
     assert.ok(remaining <= 30_000)
   })
 
-  it('runs the function annotated with the stores of its caller', async () => {
+  it('runs the `annotated` callback in the async context of its caller', async () => {
     const { old, proxy } = await start()
     const storage = new AsyncLocalStorage<string>()
     const seen: unknown[] = []
@@ -194,7 +194,7 @@ describe('a one-way call that waits for a connection', () => {
     assert.deepEqual(await reconnect(), ['notes', [1, 2]])
   })
 
-  it('sends the bytes that its Buffer had when it was made', async () => {
+  it('sends the bytes that its Buffer held at the time of the call', async () => {
     const { notes, reconnect } = await start()
     const bytes = Buffer.alloc(4000, 1)
     notes.bytes(bytes)
@@ -233,7 +233,7 @@ describe('calls that wait for a lookup', () => {
     }
   })
 
-  it('share one listener of their signal, as watches do', async () => {
+  it('share one abort listener with each other and with watches', async () => {
     const { com, proxy } = await start()
     const { signal } = new AbortController()
     const calls = [1, 2, 3].map((each) => call(proxy, { signal }).note(each))

@@ -14,7 +14,7 @@ describe('security', () => {
   const ada = Certificate.generate()
   const who = { who: () => current().caller.key }
 
-  it('refuses to listen where other machines reach it without CURVE, unless told to', async () => {
+  it('refuses to listen on a public address without CURVE, unless insecure is set', async () => {
     for (const address of ['tcp://*:*', 'tcp://0.0.0.0:*', 'tcp://eth0:*', 'tcp://[::]:*'])
       await assert.rejects(Daemon.start({ address }), (error) => {
         assert(error instanceof ConfigurationError)
@@ -27,7 +27,7 @@ describe('security', () => {
     assert.match(secure.address, /^tcp:\/\/0\.0\.0\.0:\d+$/)
   })
 
-  it('wants a certificate where only some may come in, who could not be told from others', async () => {
+  it('requires a certificate if access is restricted by client key', async () => {
     const isRefused = { name: 'ConfigurationError', message: /certificate/ }
     const address = 'tcp://0.0.0.0:*'
     for (const clients of [[ada], [], '/some/directory'])
@@ -42,7 +42,7 @@ describe('security', () => {
     await start({ clients: '*', rules: [{ ...denied, allow: 'call' }] })
   })
 
-  it('wants a certificate where the nameserver has one: clients would expect the key of a service', async () => {
+  it('requires a certificate for a daemon whose nameserver has one', async () => {
     const nameserver = ['tcp://127.0.0.1:1', `tcp://127.0.0.1:2#${service.publicKey}`]
     await assert.rejects(start({ nameserver }), {
       name: 'ConfigurationError',
@@ -50,12 +50,12 @@ describe('security', () => {
     })
   })
 
-  it('wants to know where clients reach what listens everywhere', async () => {
+  it('requires advertise to register a wildcard address', async () => {
     const options = { address: 'tcp://0.0.0.0:*', insecure: true, nameserver: 'tcp://127.0.0.1:1' }
     await assert.rejects(Daemon.start(options), /Set advertise to an address that they can reach/)
   })
 
-  it('knows which addresses are local', () => {
+  it('recognises local addresses', () => {
     for (const each of [
       'tcp://127.0.0.1:1',
       'tcp://127.1.2.3:*',
@@ -77,7 +77,7 @@ describe('security', () => {
     assert.deepEqual(splitKey(`tcp://10.0.0.2:2012#${key}`), { endpoint: 'tcp://10.0.0.2:2012', key })
   })
 
-  it('tells methods the public key of the caller', async () => {
+  it('gives methods the public key of the caller', async () => {
     const daemon = await start({ certificate: service, clients: [ada] })
     daemon.provide('com.foo.who', who)
     const com = context({ certificate: ada })
@@ -88,7 +88,7 @@ describe('security', () => {
     assert.equal(await where.where(), '127.0.0.1')
   })
 
-  it('knows each of many callers whose messages come at once', async () => {
+  it('identifies each of many concurrent callers', async () => {
     const everybody = Array.from({ length: 20 }, () => Certificate.generate())
     const daemon = await start({ certificate: service, clients: everybody })
     daemon.provide('com.foo.who', who)
@@ -108,7 +108,7 @@ describe('security', () => {
     )
   })
 
-  it('hears nobody without a key where it has a certificate', async () => {
+  it('rejects callers without a key if the daemon has a certificate', async () => {
     const sockets = also(new Context())
     const daemon = await start({ address: 'inproc://keys', certificate: service, context: sockets })
     daemon.provide('com.foo.who', who)
@@ -122,7 +122,7 @@ describe('security', () => {
     assert.equal(daemon.statistics.sessions, 0)
   })
 
-  it('takes nobody for another who has chosen the same id', async () => {
+  it('does not give a session to another key that reuses its routing id', async () => {
     const daemon = await start({ certificate: service })
     daemon.provide('com.foo.who', who)
     const eve = Certificate.generate()
@@ -158,7 +158,7 @@ describe('security', () => {
     assert.equal(welcome.session_id, 'a'.repeat(32))
   })
 
-  it('rejects unknown clients, and clients that expect another service', async () => {
+  it('rejects unknown clients, and clients that expect a different server key', async () => {
     const daemon = await start({ certificate: service, clients: [ada] })
     daemon.provide('com.foo.who', who)
     const theirs = context().connect<Who>(`${daemon.address}#${service.publicKey}`, 'com.foo.who')
@@ -184,7 +184,7 @@ describe('security', () => {
     assert.equal(daemon.statistics.sessions, 0)
   })
 
-  it('needs one key only: the nameserver knows those of the services', async () => {
+  it('needs only the key of the nameserver, which supplies the keys of services', async () => {
     const root = Certificate.generate()
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', certificate: root }))
     const nameserver = `${names.address}#${root.publicKey}`
@@ -201,7 +201,7 @@ describe('security', () => {
     await assert.rejects(async () => com.nameserver().unregister('/com/foo/who'), AccessDenied)
   })
 
-  it('believes no nameserver elsewhere without a key where there is a certificate', async () => {
+  it('requires a key for a remote nameserver if a certificate is used', async () => {
     for (const nameserver of ['tcp://10.255.0.1:2012', 'lan']) {
       assert.throws(() => context({ nameserver, certificate: ada }), ConfigurationError)
       await assert.rejects(start({ nameserver, certificate: service }), ConfigurationError)
@@ -214,7 +214,7 @@ describe('security', () => {
     }
   })
 
-  it('tells no stacks where other machines can call', async () => {
+  it('sends no stack traces from a daemon on a public address', async () => {
     const daemon = await start({ address: 'tcp://0.0.0.0:*', certificate: service })
     daemon.provide('com.foo.fails', {
       fail: () => {
@@ -228,7 +228,7 @@ describe('security', () => {
     assert.deepEqual([error.type, error.message, error.remoteStack], ['TypeError', 'wrong', undefined])
   })
 
-  it('tells no stacks of clients to services on other machines', async () => {
+  it('sends no client stack traces to services on other machines', async () => {
     const daemon = await start()
     daemon.provide('com.foo.asks', {
       ask: async (callback: () => unknown) => {

@@ -12,7 +12,7 @@ interface Who {
 describe('the test bed', () => {
   const who = (name: string): Who => ({ who: () => name })
 
-  it('has a daemon, a nameserver and a client in one process, and leaves nothing behind', async () => {
+  it('runs a daemon, a nameserver and a client in one process, and leaks no handles', async () => {
     const before = liveHandles()
     {
       await using bed = await TestBed.start()
@@ -25,7 +25,7 @@ describe('the test bed', () => {
     assert.equal(liveHandles(), before)
   })
 
-  it('leaves nothing behind when it cannot be started', async () => {
+  it('leaks no handles if it fails to start', async () => {
     const before = liveHandles()
     await assert.rejects(TestBed.start({ daemon: { address: 'tcp://0.0.0.0:*', advertise: 'tcp://a:1' } }), {
       name: 'ConfigurationError',
@@ -33,7 +33,7 @@ describe('the test bed', () => {
     assert.equal(liveHandles(), before)
   })
 
-  it('lets time pass for leases', async () => {
+  it('advances time so that leases expire', async () => {
     await using bed = await TestBed.start({ daemon: { lease: 10_000 } })
     bed.daemon.provide('com.foo.who', who('one'))
     await bed.locate('com.foo.who')
@@ -43,7 +43,7 @@ describe('the test bed', () => {
     await assert.rejects(bed.locate('com.foo.who'), ServiceNotFound)
   })
 
-  it('names what was probably meant', async () => {
+  it('suggests the closest name for a misspelt interface', async () => {
     await using bed = await TestBed.start()
     bed.daemon.provide('com.foo.stock', who('one'))
     await bed.locate('com.foo.stock')
@@ -52,7 +52,7 @@ describe('the test bed', () => {
     })
   })
 
-  it('can have more daemons: calls with a key stay with one, as long as that is there', async () => {
+  it('starts more daemons, and sticky calls stay with one while it is running', async () => {
     await using bed = await TestBed.start()
     const daemons = [bed.daemon, await bed.start(), await bed.start()]
     for (const [index, each] of daemons.entries()) each.provide('com.foo.who', who(String(index)))
@@ -71,7 +71,7 @@ describe('the test bed', () => {
       else assert.notEqual(await ask(key), '1')
   })
 
-  it('can have a service far away: latency chooses the one that answers sooner', async () => {
+  it('balances by latency to the faster of two services', async () => {
     const forwarder = new Forwarder()
     forwarder.through = () => mapChunks((chunk) => sleep(30, chunk))
     try {

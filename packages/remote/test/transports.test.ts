@@ -60,19 +60,19 @@ for (const { name, options } of TRANSPORTS)
       return `tcp://127.0.0.1:${(server.address() as AddressInfo).port}`
     }
 
-    it('is shown to the program', async () => {
+    it('is reported by the daemon and the context', async () => {
       const { service } = await serve('one', { heartbeat: { timeout: 8000 } })
       assert.deepEqual([service.transport, context(options).transportTo(service.address)], [name, name])
     })
 
-    withPaths('names the reason why it cannot connect', async () => {
+    withPaths('reports why it cannot connect', async () => {
       assert.match((await failureAt(`ipc://${folder()}/missing`)).message, /No service responds at .*ENOENT/)
       const { message } = await failureAt(await plainServer((socket) => socket.destroy()))
       assert.match(message, /a forwarder without a service/)
       assert.doesNotMatch(message, /key/)
     })
 
-    it('does not count calls as sent to a web server, or to itself', async () => {
+    it('does not treat calls as delivered if it connects to a web server or to itself', async () => {
       const page = `HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\n\r\n${'Bad request. '.repeat(9)}`
       const web = await plainServer((socket) => socket.once('data', () => socket.end(page)))
       // A connection to itself returns whatever is sent
@@ -108,7 +108,7 @@ for (const { name, options } of TRANSPORTS)
       assert.equal(readFileSync(`${folder()}/file`, 'utf8'), 'a novel')
     })
 
-    it('makes new calls at the successor behind the same address while a daemon drains', async () => {
+    it('sends new calls to the successor at the same address while a daemon drains', async () => {
       const [old, next] = [await serve('old'), await serve('new')]
       const forwarder = also(new Forwarder())
       forwarder.backends = [old.service.address, old.service.address, next.service.address]
@@ -128,7 +128,7 @@ for (const { name, options } of TRANSPORTS)
       await closing
     })
 
-    it('reaches the healthy one of two backends that a balancer uses in turn', async () => {
+    it('reaches the healthy one of two backends behind a round-robin balancer', async () => {
       const { service } = await serve('healthy')
       const forwarder = also(new Forwarder())
       forwarder.backends = [await plainServer((socket) => socket.destroy()), service.address]
@@ -149,7 +149,7 @@ for (const { name, options } of TRANSPORTS)
       assert.equal(await waiting, 'new')
     })
 
-    it('delivers one-way calls before a context closes, the first and large ones, too', async () => {
+    it('delivers one-way calls before a context closes, including first and large calls', async () => {
       const { address: nameserver } = also(
         await Nameserver.start({ address: 'tcp://127.0.0.1:*', ...options }),
       )
@@ -232,7 +232,7 @@ describe('a client', () => {
     assert.equal(await proxy.key(), await proxy.key())
   })
 
-  it('keeps a one-way call of an object by reference until the connection is restored', async () => {
+  it('queues a one-way call on a remote object until the connection is restored', async () => {
     const [service, forwarder] = [await daemon(), also(new Forwarder())]
     const notes: unknown[] = []
     service.provide('test.notes', {
@@ -251,7 +251,7 @@ describe('a client', () => {
     assert.deepEqual(notes, [1, 2])
   })
 
-  withPaths('of ZeroJSON 1.0 names the reason why it cannot connect', async () => {
+  withPaths('reports why it cannot connect with ZeroJSON 1.0', async () => {
     const proxy = context().connect<Who>(`ipc://${folder()}/missing`, 'test.who', { version: '1.0' })
     let message = ''
     // A busy machine may need longer for the probe than the call waits

@@ -3,10 +3,10 @@ import { until } from '../../../../test/helpers/until.ts'
 import { batch, batchSettled, oneway, RemoteError } from '../../src/index.ts'
 import { deferred, opened } from '../helpers/opened.ts'
 
-describe('errors of a batch', () => {
+describe('errors in a batch', () => {
   const { daemon: start, context } = opened()
 
-  it('have their data, as those of other calls', async () => {
+  it('carry their data, like errors of single calls', async () => {
     const daemon = await start()
     const fail = (data: unknown): never => {
       throw new RemoteError('refused', { code: 1001, data })
@@ -32,10 +32,10 @@ describe('errors of a batch', () => {
   })
 })
 
-describe('batches that go one way', () => {
+describe('one-way batches', () => {
   const { daemon: start, context } = opened()
 
-  it('are over when the service has them, as are one-way calls in others', async () => {
+  it('resolve without waiting for their methods, as do one-way calls in a normal batch', async () => {
     const daemon = await start()
     const gate = deferred()
     const notes: string[] = []

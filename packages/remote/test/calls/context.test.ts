@@ -6,7 +6,7 @@ import { happened, Stock } from '../helpers/stock.ts'
 describe('the context of a call', () => {
   const { daemon: start, context } = opened()
 
-  it('has the session, annotations, and the id of all calls that belong together', async () => {
+  it('provides the session, the annotations and a correlation id that nested calls share', async () => {
     const daemon = await start()
     const com = context()
     daemon.provide('com.foo.inner', { id: () => current().correlationId, left: () => current().remaining })
@@ -71,7 +71,7 @@ describe('the context of a call', () => {
     )
   })
 
-  it('releases what is tracked when the session ends', async () => {
+  it('closes tracked resources when the session ends', async () => {
     const daemon = await start()
     const released = deferred()
     daemon.provide('com.foo.tracker', { track: () => current().track({ close: released.resolve }) })
@@ -81,7 +81,7 @@ describe('the context of a call', () => {
     await released.promise
   })
 
-  it('ends the session of its caller, who begins anew', async () => {
+  it('starts a new session for the caller after endSession()', async () => {
     const daemon = await start()
     const ended: string[] = []
     class Account {
@@ -119,7 +119,7 @@ describe('the context of a call', () => {
 describe('hooks', () => {
   const { daemon: start, context } = opened()
 
-  it('are around calls on both sides, the first outermost', async () => {
+  it('wrap calls on the client and the daemon, with the first hook outermost', async () => {
     const daemon = await start()
     const order: string[] = []
     daemon.use(async ({ interface: name, method }, next) => {

@@ -14,7 +14,7 @@ describe('errors of registered classes', () => {
     }
   }
 
-  it('arrive as what they are where the class is known, and else as all others', async () => {
+  it('arrive as instances of their class if the client has registered it, and as RemoteError otherwise', async () => {
     const daemon = await start()
     daemon.provide('com.foo.shop', {
       sell: () => {

@@ -24,14 +24,14 @@ interface Drawer {
 /** Makes `inproc://` names unique, because a name stays in use for a moment after its socket has closed. */
 let inprocs = 0
 
-describe('instances', () => {
+describe('instances of a service class', () => {
   const { daemon: start, context } = opened()
 
   beforeEach(() => {
     happened.length = 0
   })
 
-  it('serve one session, and end with it', async () => {
+  it('are created per session by default', async () => {
     const daemon = await start()
     daemon.provide(Stock)
     const [one, other] = [context(), context()].map((each) =>
@@ -40,7 +40,7 @@ describe('instances', () => {
     assert.deepEqual([await one?.count(), await one?.count(), await other?.count()], [1, 2, 1])
   })
 
-  it('of a session are gone with it, which is told once', async () => {
+  it('are lost with their session, and each proxy gets SessionExpired once', async () => {
     const address = `inproc://instances-${++inprocs}`
     const [first, com] = [await start({ address }), context()]
     first.provide(Stock)
@@ -54,7 +54,7 @@ describe('instances', () => {
     assert.deepEqual([await one?.count(), await other?.count()], [1, 2])
   })
 
-  it('are disposed of when the client says goodbye', async () => {
+  it('are disposed of when the client closes', async () => {
     const daemon = await start()
     daemon.provide(Stock)
     const com = context()
@@ -63,7 +63,7 @@ describe('instances', () => {
     await until(() => happened.includes('disposed') && daemon.statistics.sessions === 0)
   })
 
-  it('serve one call', async () => {
+  it("are created and disposed of for each call in 'percall' mode", async () => {
     const daemon = await start()
     daemon.provide(Stock, { instance: 'percall' })
     const stock = context().connect<Stock>(daemon.address, 'com.foo.stock')
@@ -71,7 +71,7 @@ describe('instances', () => {
     assert.deepEqual(happened, ['disposed', 'disposed'])
   })
 
-  it('serve one call for as long as a stream, or an object by reference, lives on them', async () => {
+  it("stay alive in 'percall' mode while a returned stream or reference is in use", async () => {
     class Desk {
       open = true
       @method async *items(): AsyncGenerator<boolean> {
@@ -122,7 +122,7 @@ describe('instances', () => {
     await until(() => happened.length === 11)
   })
 
-  it('serve one call, whose caller is told when they cannot be disposed of, whatever it has answered', async () => {
+  it("fail the call in 'percall' mode if disposal throws, whatever the method returned", async () => {
     class Transaction {
       @method number(): number {
         return 1
@@ -141,7 +141,7 @@ describe('instances', () => {
     await assert.rejects(async () => transaction.object(), /the commit has failed/)
   })
 
-  it('serve all, and are disposed of with the daemon', async () => {
+  it("are shared by all clients in 'single' mode, and disposed of when the daemon closes", async () => {
     const daemon = await start()
     daemon.provide(Stock, { instance: 'single' })
     const counts = []
@@ -156,7 +156,7 @@ describe('instances', () => {
 describe('plain objects', () => {
   const { daemon: start, context } = opened()
 
-  it('are called by position or by name, checked where arguments are declared', async () => {
+  it('accept arguments by position or by name, and check declared arguments', async () => {
     const daemon = await start()
     const add = (a: number, b: number): number => a + b
     daemon.provide('com.foo.adder', { add, _hidden: () => 0 }, { methods: { add: { args: ['a', 'b'] } } })
@@ -170,7 +170,7 @@ describe('plain objects', () => {
     assert.equal(loose._hidden, undefined)
   })
 
-  it('refuse what exposes nothing, bad names, and the same name twice', async () => {
+  it('are rejected if they have no methods, or an invalid or duplicate name', async () => {
     const daemon = await start()
     assert.throws(() => daemon.provide('com.foo.nothing', { value: 1 }), /no functions to expose/)
     assert.throws(() => daemon.provide('com foo', { run: () => 1 }), /not a valid interface name/)
@@ -185,7 +185,7 @@ describe('plain objects', () => {
     assert.throws(() => daemon.provide('com.foo.bare', new Bare()), /An instance of Bare exposes nothing/)
   })
 
-  it('travel by reference when they are exposed', async () => {
+  it('are passed by reference after expose()', async () => {
     const daemon = await start()
     const counter = (): { next: () => number } => {
       let count = 0

@@ -25,7 +25,7 @@ interface Untyped {
 describe('limits', () => {
   const { daemon: start, context } = opened()
 
-  it('refuse calls beyond maxInFlight', async () => {
+  it('reject calls beyond maxInFlight', async () => {
     const daemon = await start({ maxInFlight: 2 })
     const gate = deferred()
     daemon.provide('com.foo.gate', { wait: () => gate.promise })
@@ -37,7 +37,7 @@ describe('limits', () => {
     await Promise.all(running)
   })
 
-  it('are told with a time after which callers try again by themselves', async () => {
+  it('are reported with a delay, after which the client retries automatically', async () => {
     const daemon = await start({ maxInFlight: 1 })
     const gate = deferred()
     let tried = 0
@@ -73,7 +73,7 @@ describe('limits', () => {
     assert.equal(tried, 5)
   })
 
-  it('hold for calls without an answer, which are counted, and for clients of 1.0', async () => {
+  it('also apply to one-way calls and ZeroJSON 1.0 clients', async () => {
     const daemon = await start({ maxInFlight: 2 })
     const gate = deferred()
     let begun = 0
@@ -109,7 +109,7 @@ describe('limits', () => {
     await proxy.wait()
   })
 
-  it('hold for a connection, whoever it says is behind it', async () => {
+  it('apply per connection, even if several clients share it through a proxy', async () => {
     const daemon = await start({ maxInFlight: 3 })
     const gate = deferred()
     daemon.provide('com.foo.gate', { wait: () => gate.promise })
@@ -154,7 +154,7 @@ describe('limits', () => {
     assert.deepEqual(await answer(), { client: 'client 4', code: 0, refused: undefined })
   })
 
-  it('have calls wait for who does not read what is answered, and make them afterwards', async () => {
+  it('defer the calls of a client that does not read its replies, and run them once it reads', async () => {
     const daemon = await start({ maxUnread: 1e6 })
     let made = 0
     const page = (): string => {
@@ -205,7 +205,7 @@ describe('limits', () => {
     assert.equal(daemon.statistics.running, 0)
   })
 
-  it('of what a client gave wait until it has read, and are refused when that is too much', async () => {
+  it('queue callbacks to a client that does not read, and reject them with Busy when the queue is full', async () => {
     const daemon = await start({ maxUnread: 1e6 })
     interface Listener {
       tell(text: string): string
@@ -247,7 +247,7 @@ describe('limits', () => {
     assert.equal(await last, 'heard')
   })
 
-  it('say where nobody answers', async () => {
+  it('reject calls after connectTimeout, each with the stack of its caller', async () => {
     const com = context({ connectTimeout: 100 })
     const stacks: string[] = []
     const nobody = com.connect<{ run(): void }>('tcp://127.0.0.1:1', 'com.foo.nobody')
@@ -268,7 +268,7 @@ describe('limits', () => {
     assert.match(stacks[1] ?? '', /at async other /)
   })
 
-  it('leave nothing behind of calls that nobody answers', async () => {
+  it('leak no timers when calls cannot connect', async () => {
     const com = context({ connectTimeout: 1 })
     const nobody = com.connect<{ run(): void }>('tcp://127.0.0.1:1', 'com.foo.nobody')
     const timers: WeakRef<object>[] = []
@@ -283,7 +283,7 @@ describe('limits', () => {
     await collectUntil(() => timers.filter((each) => each.deref() !== undefined).length < 10)
   })
 
-  it('are for values, too: what cannot travel is refused on this side', async () => {
+  it('reject values that cannot be serialised before they are sent', async () => {
     const daemon = await start()
     daemon.provide(Stock)
     const loose = context().connect<Untyped>(daemon.address, 'com.foo.stock')

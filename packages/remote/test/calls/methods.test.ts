@@ -47,13 +47,13 @@ for (const transport of ['tcp://127.0.0.1:*', 'inproc://calls'] as const) {
       stock = com.connect<Stock>(daemon.address, 'com.foo.stock')
     })
 
-    it('answer what the method returns, with defaults for arguments', async () => {
+    it('resolve to the return value of the method, and apply default arguments', async () => {
       assert.equal(await stock.price('ZMQ'), 'ZMQ in EUR')
       assert.equal(await stock.price('ZMQ', 'USD'), 'ZMQ in USD')
     })
 
     if (transport.startsWith('tcp'))
-      it('are carried out in their order, 10 000 of them in flight', async () => {
+      it('run in order with 10,000 in flight', async () => {
         const patient = call(stock, { timeout: 60_000 })
         const counts = await Promise.all(Array.from({ length: 10_000 }, () => patient.count()))
         assert.deepEqual(
@@ -72,7 +72,7 @@ for (const transport of ['tcp://127.0.0.1:*', 'inproc://calls'] as const) {
       assert.deepEqual(await stock.echo(many), many)
     })
 
-    it('stream what a generator yields', async () => {
+    it('stream the items of a generator', async () => {
       const seen: number[] = []
       for await (const each of stock.quotes(5000)) seen.push(each)
       assert.deepEqual(
@@ -82,19 +82,19 @@ for (const transport of ['tcp://127.0.0.1:*', 'inproc://calls'] as const) {
       assert.deepEqual(happened, ['quotes ended'])
     })
 
-    it('end a generator whose reader has left', async () => {
+    it('close the generator when the reader stops early', async () => {
       for await (const each of stock.quotes(Number.POSITIVE_INFINITY)) if (each === 10) break
       await until(() => happened.includes('quotes ended'))
     })
 
-    it('take streams as arguments', async () => {
+    it('accept streams as arguments', async () => {
       async function* numbers(): AsyncGenerator<number> {
         for (let each = 1; each <= 1000; each++) yield each
       }
       assert.equal(await stock.sum(numbers()), 500_500)
     })
 
-    it('call back over the same connection', async () => {
+    it('invoke callbacks over the same connection', async () => {
       assert.equal(await stock.subscribe((quote) => quote * 6), 42)
       await assert.rejects(
         async () =>
@@ -105,7 +105,7 @@ for (const transport of ['tcp://127.0.0.1:*', 'inproc://calls'] as const) {
       )
     })
 
-    it('answer objects by reference, which can be called before they have arrived', async () => {
+    it('return objects by reference, and support promise pipelining on them', async () => {
       assert.equal(await stock.order('A').total(), 'total of A')
       const early = stock.order('C')
       for (let each = 0; each < 130; each++) assert.equal(await early.total(), 'total of C')
@@ -117,7 +117,7 @@ for (const transport of ['tcp://127.0.0.1:*', 'inproc://calls'] as const) {
       await assert.rejects(async () => order.total(), Gone)
     })
 
-    it('tell of errors: type, message, stack, cause, code and data', async () => {
+    it('reject with the type, message, stack, cause, code and data of the remote error', async () => {
       const error: unknown = await stock.fail().then(null, (each: unknown) => each)
       assert(error instanceof RemoteError)
       assert.deepEqual([error.type, error.message, error.code], ['TypeError', 'this is wrong', 1])
@@ -131,7 +131,7 @@ for (const transport of ['tcp://127.0.0.1:*', 'inproc://calls'] as const) {
       })
     })
 
-    it('say in the stack of an error who has made the call', async () => {
+    it('include the caller in the stack of an error', async () => {
       const asks = async (): Promise<void> => {
         await stock.fail()
       }
@@ -142,7 +142,7 @@ for (const transport of ['tcp://127.0.0.1:*', 'inproc://calls'] as const) {
       )
     })
 
-    it('name what was probably meant', async () => {
+    it('suggest the closest name for a misspelt method or interface', async () => {
       const loose = stock as unknown as Untyped
       await assert.rejects(async () => loose.prise?.(), {
         name: 'MethodNotFound',
@@ -159,7 +159,7 @@ for (const transport of ['tcp://127.0.0.1:*', 'inproc://calls'] as const) {
       await assert.rejects(async () => loose.open?.(), /'open' of .* is an attribute/)
     })
 
-    it('reach nothing that is not exposed', async () => {
+    it('cannot reach members that are not exposed', async () => {
       const loose = stock as unknown as Untyped
       for (const name of ['hidden', 'hasOwnProperty', '__defineGetter__', 'a.b', '', '#open'])
         await assert.rejects(
@@ -181,7 +181,7 @@ for (const transport of ['tcp://127.0.0.1:*', 'inproc://calls'] as const) {
       assert.throws(() => Reflect.set(stock, 'open', 6), TypeError)
     })
 
-    it('end in time, and the method is told', async () => {
+    it("time out, and abort the method's signal", async () => {
       await ping(stock)
       const isTold = (): boolean => happened.includes('aborted')
       await timedOut((timeout) => call(stock, { timeout }).untilAborted(), isTold)
@@ -201,7 +201,7 @@ for (const transport of ['tcp://127.0.0.1:*', 'inproc://calls'] as const) {
       }
     })
 
-    it('are cancelled, and the method is told', async () => {
+    it("can be cancelled, which aborts the method's signal", async () => {
       const stop = new AbortController()
       const running = call(stock, { signal: stop.signal }).untilAborted()
       await ping(stock)
@@ -214,14 +214,14 @@ for (const transport of ['tcp://127.0.0.1:*', 'inproc://calls'] as const) {
       await assert.rejects(async () => call(stock, { signal: stop.signal }).price('A'), Cancelled)
     })
 
-    it('go one way', async () => {
+    it('can be one-way', async () => {
       await stock.log('waited for its arrival')
       oneway(stock).log('not waited for')
       await until(() => happened.includes('not waited for'))
       assert.equal(happened[0], 'waited for its arrival')
     })
 
-    it('go many in one message', async () => {
+    it('can be batched in one message', async () => {
       const [a, b, size] = await batch(stock, (each) => [
         each.price('A'),
         each.count(),
@@ -237,7 +237,7 @@ for (const transport of ['tcp://127.0.0.1:*', 'inproc://calls'] as const) {
       assert.deepEqual([settled[0]?.status, settled[1]], ['rejected', { status: 'fulfilled', value: 4 }])
     })
 
-    it('answer a batch by the list that it returns, not by the order of its calls', async () => {
+    it('return batch results in the order of the returned array, not of the calls', async () => {
       const list = await batch(stock, (each) => {
         each.count()
         const [a, b] = [each.price('A'), each.price('B')]
@@ -253,7 +253,7 @@ for (const transport of ['tcp://127.0.0.1:*', 'inproc://calls'] as const) {
       assert.deepEqual([settled.length, settled[1]?.status], [2, 'rejected'])
     })
 
-    it('are not made by a batch that lists something else', async () => {
+    it('are not sent if a batch returns anything but an array of its calls', async () => {
       const before = await stock.count()
       const others = [undefined, 'text', { result: 1 }, stock.price('A')]
       for (const other of others)
@@ -268,7 +268,7 @@ for (const transport of ['tcp://127.0.0.1:*', 'inproc://calls'] as const) {
       assert.equal(await stock.count(), before + 1)
     })
 
-    it('introspect', async () => {
+    it('support introspection', async () => {
       const { name, methods, attributes } = await introspect(stock)
       assert.equal(name, 'com.foo.stock')
       assert.deepEqual(attributes, ['open'])
@@ -277,7 +277,7 @@ for (const transport of ['tcp://127.0.0.1:*', 'inproc://calls'] as const) {
       assert.deepEqual([methods.price?.idempotent, methods.log?.oneway], [true, true])
     })
 
-    it('are never taken for a promise', async () => {
+    it('use a proxy that is not thenable, and can be stringified and inspected', async () => {
       assert.equal(await Promise.resolve(stock), stock)
       assert.equal(JSON.stringify({ stock }), '{"stock":{}}')
       assert.equal(inspect(stock), `Remote { com.foo.stock at ${daemon.address} }`)
@@ -288,7 +288,7 @@ for (const transport of ['tcp://127.0.0.1:*', 'inproc://calls'] as const) {
 describe('calls over ipc', () => {
   const { daemon: start, context } = opened()
 
-  it('are calls', async () => {
+  it('return results and carry large buffers', async () => {
     const daemon = await start({ address: 'ipc://*' })
     daemon.provide(Stock)
     const stock = context().connect<Stock>(daemon.address, 'com.foo.stock')
@@ -300,7 +300,7 @@ describe('calls over ipc', () => {
 describe('calls over IPv6', () => {
   const { daemon: start, context } = opened()
 
-  it('are calls, also where a daemon has addresses of both kinds', async function () {
+  it('work with a daemon that listens on both IPv4 and IPv6', async function () {
     const { lo = [] } = networkInterfaces()
     if (!lo.some((each) => each.family === 'IPv6')) return skipWithout(this, 'IPv6')
     const daemon = await start({ address: ['tcp://127.0.0.1:*', 'tcp://[::1]:*'] })

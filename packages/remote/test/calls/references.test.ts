@@ -14,10 +14,10 @@ import {
 } from '../../src/index.ts'
 import { deferred, opened } from '../helpers/opened.ts'
 
-describe('what goes by reference', () => {
+describe('values passed by reference', () => {
   const { daemon: start, context } = opened()
 
-  it('is released when the call is not made; and made of its JSON only for who may call', async () => {
+  it('are released if the call is rejected, and its arguments are not decoded', async () => {
     const gate = deferred()
     const rules: Rule<'call'>[] = [{ deny: 'call', names: ['*.never'] }, { allow: 'call' }]
     const daemon = await start({ maxInFlight: 1, rules })
@@ -57,7 +57,7 @@ describe('what goes by reference', () => {
     }
   })
 
-  it('is released when nobody refers to it any more', async () => {
+  it('are released when they are no longer referenced', async () => {
     const daemon = await start()
     let ended = 0
     const list: WeakRef<object>[] = []
@@ -93,10 +93,10 @@ describe('what goes by reference', () => {
   })
 })
 
-describe('answers', () => {
+describe('cached replies', () => {
   const { daemon: start, context } = opened()
 
-  it('are not kept for who has them, also when it makes no further call, and waits for another one', async () => {
+  it('are dropped after delivery, even if the client only waits for an earlier call', async () => {
     const daemon = await start()
     const gate = deferred()
     let answered: WeakRef<object> | undefined
@@ -127,7 +127,7 @@ describe('listeners', () => {
     assert.deepEqual(unheard.splice(0), [])
   })
 
-  it('that have gone, or fail, do no harm to who wants no answer', async () => {
+  it('cause no unhandled rejection if they throw or disconnect and the result is ignored', async () => {
     const daemon = await start()
     interface Listener {
       hear(text: string): void
@@ -166,7 +166,7 @@ describe('listeners', () => {
     await setImmediate()
   })
 
-  it('nor do those that are called of what a listener answers', async () => {
+  it('cause no unhandled rejection in pipelined calls on their results', async () => {
     const daemon = await start()
     interface Step {
       next(): Step

@@ -10,7 +10,7 @@ import { opened } from '../helpers/opened.ts'
 describe('a stream of jobs', () => {
   const { daemon: start, context } = opened()
 
-  it('gives each when it is asked for, and makes as many ahead as its reader says', async () => {
+  it('produces items on demand, and prefetches as many as the option ahead allows', async () => {
     const daemon = await start()
     let made = 0
     async function* jobs(): AsyncGenerator<number> {
@@ -43,11 +43,11 @@ describe('a stream of jobs', () => {
   })
 })
 
-describe('files that are answered', () => {
+describe('a returned file stream', () => {
   const { daemon: start, context } = opened()
   const folder = freshFolder()
 
-  it('are streams: one that is not there fails its reader, and one that nobody reads is closed', async () => {
+  it('fails the read if the file is missing, and is closed if it is never read', async () => {
     const path = join(folder(), 'file')
     writeFileSync(path, 'x'.repeat(200_000))
     const daemon = await start()
@@ -81,7 +81,7 @@ describe('files that are answered', () => {
 describe('streams that fail', () => {
   const { daemon: start, context } = opened()
 
-  it('tell why: what the generator throws, what cannot travel, and what is not there any more', async () => {
+  it('report a generator error, an item that cannot be serialised, or a closed daemon', async () => {
     const daemon = await start({ grace: 10 })
     daemon.provide('com.foo.streams', {
       *thrown() {

@@ -100,7 +100,7 @@ describe('the command czmq-remote', () => {
     assert.equal(liveHandles(), 0)
   })
 
-  it('has names for services, and answers about them', async () => {
+  it('runs a nameserver, and manages its names with nsc', async () => {
     const names = await begin('ns', '-a', 'tcp://127.0.0.1:*', '--store', join(folder, 'names')).address()
     const nsc = (...args: string[]): string[] => ['nsc', ...args, '-n', names]
     assert.equal(await says(nsc('list')), '')
@@ -162,7 +162,7 @@ describe('the command czmq-remote', () => {
     assert.match(readFileSync(join(folder, 'names'), 'utf8'), /"\/a"/)
   })
 
-  it('runs what modules provide, and calls it', async () => {
+  it('serves the interfaces of a module, and calls them', async () => {
     const names = await begin('ns', '-a', 'tcp://127.0.0.1:*').address()
     // In a process of its own: here the module would get a second copy of the library, and so it would in a bundle
     const args = ['--import', 'tsx', MAIN, 'run', MODULE, '-n', names, '-s', '/com/foo/1']
@@ -210,7 +210,7 @@ describe('the command czmq-remote', () => {
     await fails(1, /not there/, 'run', './not there.js')
   })
 
-  it('runs services before there is a nameserver, and ends them', async () => {
+  it('starts and stops services before the nameserver is running', async () => {
     const address = `ipc://${join(folder, 'names')}`
     // So soon connecting is given up
     const early = ['echo', '-n', address, '--lease', '300']
@@ -222,7 +222,7 @@ describe('the command czmq-remote', () => {
     assert.match(await one.address(), /^tcp:/)
   })
 
-  it('has a service to try things out with, at an address', async () => {
+  it('runs an echo service that can be called by address', async () => {
     await fails(2, /stacks must be off, on or variables/, 'echo', '--stacks', 'all')
     const echo = begin('echo', '--shutdown', '--verbose', '--stacks', 'variables')
     const at = ['--at', await echo.address()]
@@ -288,7 +288,7 @@ describe('the command czmq-remote', () => {
     )
   })
 
-  it('has a gateway for HTTP', async () => {
+  it('runs an HTTP gateway', async () => {
     const names = await begin('ns', '-a', 'tcp://127.0.0.1:*').address()
     await begin('echo', '-n', names).address()
     const gateway = begin('http', '-n', names, '--http-names', 'org\\.czmq\\..*')
@@ -300,7 +300,7 @@ describe('the command czmq-remote', () => {
     await fails(2, /--http-names: Invalid regular/, 'http', '-n', names, '--http-names', '(')
   })
 
-  it('finishes requests that the gateway serves when it is told to end', async () => {
+  it('finishes pending gateway requests on shutdown', async () => {
     const names = await begin('ns', '-a', 'tcp://127.0.0.1:*').address()
     await using daemon = await Daemon.start({ address: 'tcp://127.0.0.1:*', nameserver: names })
     const [begun, finish] = [deferred(), deferred()]
@@ -326,7 +326,7 @@ describe('the command czmq-remote', () => {
     assert.equal(await gateway.exit(), 0)
   })
 
-  it('asks for tokens, and has rules, as settings say', async () => {
+  it('enforces the authentication and access rules of a settings file', async () => {
     const people = new TokenAuthenticator({ verify: (name) => ({ name, roles: ['guest'] }) })
     const { token } = await people.authenticate('ada', '')
     await using authenticator = await Daemon.start({ address: 'tcp://127.0.0.1:*' })
@@ -355,7 +355,7 @@ describe('the command czmq-remote', () => {
     await fails(1, /must either allow or deny/, 'ns', '--rules', '[{}]', '-a', 'tcp://127.0.0.1:*')
   })
 
-  it('takes durations with and without a unit, and shows defaults', async () => {
+  it('accepts durations with and without a unit, and shows defaults', async () => {
     const file = join(folder, 'settings.json')
     writeFileSync(file, '{ "lease": "1m", "connectTimeout": 7 }')
     const shown = await says(['config', '--config', file, '--timeout', '2s'], { CZMQ_REMOTE_GRACE: '1.5s' })
@@ -373,14 +373,14 @@ describe('the command czmq-remote', () => {
     )
   })
 
-  it('says so if a service registers nowhere', async () => {
+  it('reports that a service is not registered with a nameserver', async () => {
     const echo = begin('echo')
     await until(() =>
       /is not registered with a nameserver.*--nameserver or CZMQ_REMOTE_NAMESERVER/.test(echo.err),
     )
   })
 
-  it('uses a secret key on a mount with the option that its error names, and aligns lists on a terminal', async () => {
+  it('accepts a world-readable secret key with --allow-exposed, and aligns lists on a terminal', async () => {
     const file = join(folder, 'names')
     await says(['keygen', file])
     chmodSync(`${file}_secret`, 0o444)
@@ -402,7 +402,7 @@ describe('the command czmq-remote', () => {
     assert.equal(headings.indexOf('ADDRESS'), row.indexOf('tcp:'))
   })
 
-  it('makes certificates, and overwrites none', async () => {
+  it('generates certificates, and never overwrites one', async () => {
     const file = join(folder, 'ada')
     assert.match(await says(['keygen', file, '--meta', 'name=Ada']), /^\S{40}\n$/)
     assert.equal(statSync(`${file}_secret`).mode & 0o777, 0o600)
@@ -415,7 +415,7 @@ describe('the command czmq-remote', () => {
     assert.match(await says(['nsc', 'stat', '-n', `${names}#${key}`]), /"services":0/)
   })
 
-  it('says which settings count: flags, then the environment, then the file', async () => {
+  it('shows the effective settings: flags override the environment, which overrides the file', async () => {
     const file = join(folder, 'settings.json')
     writeFileSync(
       file,
@@ -475,7 +475,7 @@ describe('the command czmq-remote', () => {
     await wrong({ CZMQ_REMOTE_CONFIG: file }, /must contain a JSON object/)
   })
 
-  it('reads settings as people save them, and shows nothing of what it cannot read', async () => {
+  it('reads settings with a BOM, CRLF or UTF-16, and does not print the content of an invalid file', async () => {
     const file = join(folder, 'settings.json')
     const text = '{\r\n  "service": "/Zürich",\r\n  "insecure": true\r\n}\r\n'
     const utf16 = Buffer.from(`\ufeff${text}`, 'utf16le')
@@ -496,7 +496,7 @@ describe('the command czmq-remote', () => {
     }
   })
 
-  it('shows control and direction characters of services as escapes', async () => {
+  it('escapes control and bidirectional characters in the output of services', async () => {
     const hostile = '\r\u001b[2K\u001b]0;title\u0007\u009b32m\u202eall is well'
     await using daemon = await Daemon.start({ address: 'tcp://127.0.0.1:*' })
     const fail = (): never => {
@@ -513,7 +513,7 @@ describe('the command czmq-remote', () => {
     assert.equal(JSON.parse(answered.out), hostile)
   })
 
-  it('does what its page shows', async () => {
+  it('prints the output shown in docs/shell.md', async () => {
     const page = readFileSync(join(import.meta.dirname, '../../docs/shell.md'), 'utf8')
     const commands = [...page.matchAll(/^```sh\nczmq-remote (.*)\n```\n\n```text\n([^`]*)```$/gm)]
     assert(commands.length > 5)
@@ -533,7 +533,7 @@ describe('the command czmq-remote', () => {
     }
   })
 
-  it('helps, and tells wrong usage', async () => {
+  it('prints help, and reports usage errors', async () => {
     assert.match(await says(['--help']), /Usage: czmq-remote .*Exit codes: 0 for success, 1 for a failure/s)
     assert.match(await says(['nsc', 'register', '--help']), /Usage: czmq-remote nsc register .*Example:/s)
     assert.equal(await says(['--version']), '0.2.0\n')
@@ -547,7 +547,7 @@ describe('the command czmq-remote', () => {
     await fails(2, /--legacy needs --at/, 'call', 'a.b', 'c', '--legacy')
   })
 
-  it('ends in good order when it is told to, and quietly when nobody reads', async () => {
+  it('shuts down gracefully on SIGTERM, and exits quietly when stdout is closed', async () => {
     const echo = main('echo', '-a', 'tcp://127.0.0.1:*')
     const at = (await echo.says()).replace('echo is at ', '')
     const slow = run(['call', 'org.czmq.echo', 'slow', '300', '--at', at])

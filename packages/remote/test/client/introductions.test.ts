@@ -54,7 +54,7 @@ class Keeper {
 
 type KeeperApi = Keeper['methods']
 
-describe('a proxy that is passed on', () => {
+describe('a proxy that is passed to another peer', () => {
   const { daemon: start, context, also } = opened()
 
   const stock = async (options: object = {}): Promise<Daemon> => {
@@ -70,7 +70,7 @@ describe('a proxy that is passed on', () => {
   const meet = (com: Context, other: Daemon, key: string = ''): Remote<KeeperApi> =>
     com.connect<KeeperApi>(`${other.address}${key}`, 'com.foo.keeper')
 
-  it('connects to the service itself: who has passed it on may leave', async () => {
+  it('connects directly to the service, so its sender can disconnect', async () => {
     const [one, other] = [await stock(), await keeper()]
     const [giver, asker] = [context(), context()]
     await meet(giver, other).keep(giver.connect<Stock>(one.address, 'com.foo.stock'))
@@ -87,7 +87,7 @@ describe('a proxy that is passed on', () => {
     await until(async () => /No service responds at/.test(await keeps.price('ZMQ').catch(String)))
   })
 
-  it('asks the same nameserver when it was located', async () => {
+  it('uses the same nameserver if it was created by locate()', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 100 }))
     const [one, other] = [await stock({ nameserver: names.address }), await keeper()]
     await one.registered
@@ -97,7 +97,7 @@ describe('a proxy that is passed on', () => {
     assert.equal(await meet(com, other).uri(), `name:com.foo.stock@${names.address}`)
   })
 
-  it('has the key of the service, which must let the new one in', async () => {
+  it('carries the key of the service, which must also authorise the recipient', async () => {
     const [a, b, c] = [Certificate.generate(), Certificate.generate(), Certificate.generate()]
     const [open, closed, other] = [
       await stock({ certificate: a, clients: [b, c] }),
@@ -119,7 +119,7 @@ describe('a proxy that is passed on', () => {
     })
   })
 
-  it('has nobody connect to what is known on its machine alone for those who are elsewhere', async () => {
+  it('cannot point to a local address if a remote peer sends it', async () => {
     const one = await stock()
     const [{ address: outside } = { address: undefined }] = Object.values(networkInterfaces())
       .flatMap((each) => each ?? [])
@@ -164,7 +164,7 @@ describe('a proxy that is passed on', () => {
     assert.equal(one.statistics.sessions, 1)
   })
 
-  it('nor because a nameserver elsewhere says so, which they have named', async () => {
+  it('cannot reach a local address through a remote nameserver', async () => {
     const [{ address } = { address: undefined }] = Object.values(networkInterfaces())
       .flatMap((each) => each ?? [])
       .filter(({ internal, family }) => !internal && family === 'IPv4')
@@ -184,7 +184,7 @@ describe('a proxy that is passed on', () => {
     await assert.rejects(named.locate('com.foo.stock', { service: '/inside' }), { name: 'AccessDenied' })
   })
 
-  it('is called through who has passed it on where there is no other way', async () => {
+  it('forwards calls through its sender if the service is not directly reachable', async () => {
     const [inside, other] = [await stock({ address: 'inproc://passed-on' }), await keeper()]
     const com = context()
     const keeps = meet(com, other)
@@ -194,7 +194,7 @@ describe('a proxy that is passed on', () => {
     assert.equal(await keeps.stock().price('A'), 'A in EUR')
   })
 
-  it('may be one of an object or a function, as long as who has passed it on is there', async () => {
+  it('can refer to an object or a function while its sender is connected', async () => {
     const [one, other] = [await stock(), await keeper()]
     const [giver, asker] = [context(), context()]
     const given = meet(giver, other)
@@ -224,7 +224,7 @@ describe('a proxy that is passed on', () => {
     )
   })
 
-  it('is remembered as long as somebody has it: who names many services fills no memory', async () => {
+  it('does not leak memory when many services are named', async () => {
     const one = await stock()
     const com = context()
     const early = com.connect<Stock>(one.address, 'com.foo.stock')
@@ -242,7 +242,7 @@ describe('a proxy that is passed on', () => {
     await assert.rejects(async () => early.price('ZMQ'), { message: /closed/ })
   })
 
-  it('can be provided by another daemon, which then stands before the service', async () => {
+  it('can be provided by another daemon, which forwards calls to the service', async () => {
     const [one, front] = [await stock(), await start()]
     const inside = context()
     const behind = inside.connect<Stock>(one.address, 'com.foo.stock')
@@ -279,7 +279,7 @@ describe('a proxy that is passed on', () => {
     assert.equal(front.unprovide(behind), true)
     await assert.rejects(async () => proxy.price('A'), { name: 'Moved' })
   })
-  it('has streams made as far ahead as who reads them says, and annotations go through both ways', async () => {
+  it('forwards the prefetch limit of streams, and annotations in both directions', async () => {
     const [one, front] = [await start(), await start()]
     let made = 0
     one.provide('com.foo.queue', {

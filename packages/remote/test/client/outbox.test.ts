@@ -62,7 +62,7 @@ describe('a one-way call that cannot be delivered', () => {
     assert.match(String(warnings[0]), pattern)
   }
 
-  it('causes one warning, however many there are', async () => {
+  it('causes only one warning for several calls', async () => {
     const proxy = context({ connectTimeout: 20 }).connect<Notes>(await freeAddress(), 'test.notes')
     for (const each of [1, 2, 3]) oneway(proxy).note(each)
     await assert.rejects(ping(proxy, { timeout: 60_000 }), { name: 'ServiceNotAvailable' })
@@ -117,7 +117,7 @@ describe('a one-way call that cannot be delivered', () => {
     await warned(/no credentials/)
   })
 
-  it("has a peer's reason as one short line in the warning of close()", async () => {
+  it("includes the peer's reason as one short line in the warning from close()", async () => {
     const handshake = (): never => {
       throw new AccessDenied('a\n'.repeat(10_000))
     }
@@ -128,7 +128,7 @@ describe('a one-way call that cannot be delivered', () => {
   })
 
   for (const when of ['before', 'after'])
-    it(`causes a warning of the daemon if its method does not exist, ${when} connecting`, async () => {
+    it(`causes a warning in the daemon if its method does not exist, ${when} connecting`, async () => {
       const proxy = context().connect<Notes>((await serve()).address, 'test.notes')
       if (when === 'after') await ping(proxy)
       oneway(proxy).fail()
@@ -136,7 +136,7 @@ describe('a one-way call that cannot be delivered', () => {
       await warned(/^A one-way call was not executed: "MethodNotFound: Method 'nose'/)
     })
 
-  it('causes no warning of the daemon if its caller gets the error', async () => {
+  it('causes no warning in the daemon if its caller gets the error', async () => {
     const proxy = context().connect<Notes>((await serve()).address, 'test.notes')
     await assert.rejects(invoke(proxy, 'nose'), { name: 'MethodNotFound' })
     await setImmediate()
@@ -154,7 +154,7 @@ describe('a one-way call that cannot be delivered', () => {
     assert.deepEqual(service.metrics().find((each) => each.method === 'wait')?.errors, { 9: 2 })
   })
 
-  it('causes a warning of a service whose client has too much to read', async () => {
+  it('causes a warning in a service whose client has too much unread data', async () => {
     const service = await daemon({ maxUnread: 1000 })
     service.provide('test.news', {
       tell: (listener: (text: string) => void) => {
@@ -165,7 +165,7 @@ describe('a one-way call that cannot be delivered', () => {
     await warned(/^A one-way call may not have arrived: "Busy: Too much data/)
   })
 
-  describe('of an object by reference', () => {
+  describe('on an object passed by reference', () => {
     it('causes a warning if the connection is not restored in time', async () => {
       const { book } = await cutOff()
       oneway(call(book, { timeout: 20 })).note(1)
@@ -200,14 +200,14 @@ describe('a one-way call that cannot be delivered', () => {
       await warned(/"TypeError: .*BigInt/)
     })
 
-    it('causes a warning if it times out behind another call', async () => {
+    it('causes a warning if it times out while queued behind another call', async () => {
       const proxy = await connect()
       proxy.wait().catch(() => undefined)
       oneway(call(proxy, { timeout: 20 })).fail()
       await warned(/^A one-way call may not have arrived/)
     })
 
-    it('is told from one whose method fails', async () => {
+    it('causes no warning if it arrives and its method throws', async () => {
       const proxy = await connect()
       oneway(proxy).fail()
       await ping(proxy)

@@ -6,7 +6,7 @@ import { opened } from '../helpers/opened.ts'
 describe('a proxy', () => {
   const { context, daemon } = opened()
 
-  it('is printed in every usual way without a call', async () => {
+  it('can be formatted and inspected without making a call', async () => {
     const service = await daemon({ metrics: true })
     service.provide('test.echo', { echo: (value: unknown) => value })
     const proxy = context().connect<{ echo(value: unknown): unknown }>(service.address, 'test.echo')

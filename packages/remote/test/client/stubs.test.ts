@@ -4,7 +4,7 @@ import { until } from '../../../../test/helpers/until.ts'
 import { call, current, isProxy, oneway, ping, release, uriOf } from '../../src/index.ts'
 import { deferred, opened } from '../helpers/opened.ts'
 
-describe('functions that were passed', () => {
+describe('callbacks', () => {
   const { daemon: start, context } = opened()
 
   /** What a service does with a function of its client's. */
@@ -18,7 +18,7 @@ describe('functions that were passed', () => {
     return call(news, { timeout }) as never
   }
 
-  it('have the time that is left of the call, unless somebody says otherwise, and their own after it', async () => {
+  it('inherit the remaining time of their call by default, and use their own timeout after it ends', async () => {
     const late = deferred()
     const lefts: unknown[] = []
     const left = (): number => current().remaining
@@ -36,7 +36,7 @@ describe('functions that were passed', () => {
     assert(lefts.every((each) => Number(each) <= 5000))
   })
 
-  it('are called as other proxies are: with options, one way, and until they are released', async () => {
+  it('support call options, one-way calls and release(), like other proxies', async () => {
     const heard: string[] = []
     const news = await serve(async (tell) => {
       oneway(tell)('one way')
@@ -52,7 +52,7 @@ describe('functions that were passed', () => {
     assert.deepEqual(heard, ['one way', 'with both', 'as always'])
   })
 
-  it('are there as long as what was made of them by options', async () => {
+  it('stay alive while a proxy derived with call() or oneway() is referenced', async () => {
     const kept: ((text: string) => unknown)[] = []
     const news = await serve(async (tell) =>
       kept.push(kept.length === 0 ? oneway(tell) : call(tell, { timeout: 60_000 })),

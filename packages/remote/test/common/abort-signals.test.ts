@@ -3,7 +3,7 @@ import { getEventListeners } from 'node:events'
 import { call } from '../../src/index.ts'
 import { opened } from '../helpers/opened.ts'
 
-describe('the signal of calls', () => {
+describe('an AbortSignal shared by calls', () => {
   const { daemon: start, context } = opened()
 
   // Node keeps a signal of AbortSignal.any alive for as long as it has a listener

@@ -16,8 +16,8 @@ function distanceByTable(one: string, other: string): number {
   return row[other.length] ?? 0
 }
 
-describe('the distance between two texts', () => {
-  it('is what its definition says, also for texts that need several integers', () => {
+describe('the edit distance', () => {
+  it('matches a reference implementation, also for strings longer than 32 characters', () => {
     const text = fc.string({ unit: fc.constantFrom('a', 'b', 'c', '.'), maxLength: 100 })
     const pairs = fc.property(text, text, text, (one, other, third) => {
       const distance = distanceTo(one)

@@ -5,7 +5,7 @@ import { PyroGateway } from '../../src/pyro.ts'
 import { TestBed } from '../../src/testing.ts'
 
 describe('a class that is created asynchronously', () => {
-  it('names its factory when it is called with new', () => {
+  it('throws an error that names its factory method if it is called with new', () => {
     for (const Class of [Daemon, Nameserver, HttpGateway, PyroGateway, TestBed, JournalStore, EtcdStore])
       assert.throws(() => Reflect.construct(Class, [{ address: 'tcp://127.0.0.1:*' }]), {
         code: 'ERR_ILLEGAL_CONSTRUCTOR',

@@ -7,8 +7,8 @@ interface Item {
   id: number
 }
 
-describe('a table of numbered things', () => {
-  it('has what a Map has, whoever stays for long', () => {
+describe('NumberedTable', () => {
+  it('behaves like a Map, also with long-lived entries', () => {
     const random = new Random(7)
     const table = new NumberedTable<Item>()
     const map = new Map<number, Item>()
@@ -30,7 +30,7 @@ describe('a table of numbered things', () => {
     assert.equal(table.delete(2 ** 32 + 401), false)
   })
 
-  it('has the last one with a number', () => {
+  it('replaces an entry that has the same id', () => {
     const table = new NumberedTable<Item & { text: string }>()
     table.set({ id: 3, text: 'first' })
     table.set({ id: 3, text: 'second' })
@@ -39,8 +39,8 @@ describe('a table of numbered things', () => {
   })
 })
 
-describe('kept replies', () => {
-  it('are there until they are acknowledged', () => {
+describe('ResponseCache', () => {
+  it('keeps replies until they are acknowledged', () => {
     const replies = new ResponseCache()
     const memory = Buffer.from('one')
     replies.store(1, ['', 'OK', '{}', memory])
@@ -52,7 +52,7 @@ describe('kept replies', () => {
     assert.deepEqual(replies.find(2), ['', 'OK', '{}'])
   })
 
-  it('are lost, and not unknown, when there were too many or one is too large', () => {
+  it('reports evicted and oversized replies as lost rather than unknown', () => {
     const replies = new ResponseCache()
     for (let id = 1; id <= 25_001; id++) replies.store(id, ['', 'OK', '{}'])
     assert.equal(replies.find(1), 'lost')

@@ -21,7 +21,7 @@ import { opened } from '../helpers/opened.ts'
 const TEXT = '5000' as unknown as number
 const ADDRESS = 'tcp://127.0.0.1:*'
 
-describe('options of a wrong type', () => {
+describe('options of the wrong type', () => {
   const { daemon: start, context, also } = opened()
 
   const isRefused = async (name: string, make: () => unknown): Promise<void> => {
@@ -35,14 +35,14 @@ describe('options of a wrong type', () => {
     )
   }
 
-  it('are refused with their name, what they must be, and the value', async () => {
+  it('are rejected with the option name, the expected type and the value', async () => {
     await assert.rejects(async () => new Context({ timeout: TEXT }), {
       message:
         "The option 'timeout' must be a number of milliseconds, but it is the string '5000': convert it with Number()",
     })
   })
 
-  it('are refused wherever there are options', async () => {
+  it('are rejected by every function that takes options', async () => {
     const names = also(await Nameserver.start({ address: ADDRESS }))
     const com = context({ nameserver: names.address })
     const proxy = com.connect<{ add(): void }>((await start()).address, 'com.foo.adder')
@@ -79,7 +79,7 @@ describe('options of a wrong type', () => {
     await isRefused('timeout', () => HttpGateway.start({ context: com, timeout: TEXT }))
   })
 
-  it('are not shown when they may be secret', async () => {
+  it('are not printed in the error if they may be secret', async () => {
     const com = context()
     const options = { token: ['swordfish'] as never }
     assert.throws(
@@ -93,7 +93,7 @@ describe('options of a wrong type', () => {
     )
   })
 
-  it('that there are not are named by a warning where nothing is lost by them', async () => {
+  it('cause only a warning for an unknown name that is safe to ignore', async () => {
     const warned = once(process, 'warning')
     context().connect('tcp://127.0.0.1:1', 'com.foo', { vershun: '2.0' } as object)
     const [warning] = await warned
@@ -104,7 +104,7 @@ describe('options of a wrong type', () => {
 describe('options that are null', () => {
   const { also } = opened()
 
-  it('are as if they were not given', async () => {
+  it('are treated as omitted', async () => {
     const none = (...names: string[]): object => Object.fromEntries(names.map((each) => [each, null]))
     const names = also(await Nameserver.start({ address: ADDRESS, ...none('store', 'peers', 'announce') }))
     const options = none(
@@ -129,7 +129,7 @@ describe('options that are null', () => {
     assert.equal(await invoke(found, 'add', [2], none('timeout', 'oneway')), 3)
   })
 
-  it('do not free an interface from what its class says', async () => {
+  it('do not override the authentication that a class requires', async () => {
     class Secret {
       one(): number {
         return 1
@@ -145,7 +145,7 @@ describe('options that are null', () => {
 })
 
 describe('an address', () => {
-  it('is looked at before who can reach it', async () => {
+  it('is checked for syntax before it is checked for network exposure', async () => {
     const wrong: [string, RegExp][] = [
       ['127.0.0.1:2013', /write tcp:\/\/127\.0\.0\.1:2013$/],
       ['localhost:*', /write tcp:\/\/localhost:\*$/],

@@ -17,11 +17,11 @@ const values: [code: string, value: unknown][] = [
   ['class Days extends Date {}; new Days(5)', new Date(5)],
 ]
 
-describe('a value of another realm', () => {
+describe('a value from another realm', () => {
   const { daemon: start, context } = opened()
   const ofRealm = (code: string): unknown => runInNewContext(code) as unknown
 
-  it('travels both ways, as a value of this realm does', async () => {
+  it('is sent and received like a value from this realm', async () => {
     const daemon = await start()
     daemon.provide('com.foo.rules', { run: ofRealm, echo: (value: unknown) => value })
     const rules = context().connect<{ run(code: string): unknown; echo(value: unknown): unknown }>(
@@ -35,7 +35,7 @@ describe('a value of another realm', () => {
     }
   })
 
-  it('is an error where it was thrown or returned as one', async () => {
+  it('is recognised as an error when an error is thrown or returned', async () => {
     const daemon = await start({ metrics: true })
     const service = ofRealm(`({
       answer: () => new RangeError('too far', { cause: new Error('why') }),
@@ -51,16 +51,16 @@ describe('a value of another realm', () => {
     assert.deepEqual(daemon.metrics().find(({ method }) => method === 'fail')?.errors, { 1: 1 })
   })
 
-  it('becomes the same plain JSON', () => {
+  it('converts to the same plain JSON', () => {
     for (const [code, value] of values) assert.equal(toPlainJson(ofRealm(code)), toPlainJson(value), code)
     assert.equal(toPlainJson(ofRealm('new Error("why")')), '{"name":"Error","message":"why"}')
   })
 
-  it('is refused where an instance of a class of this realm is', () => {
+  it('is rejected if it is an instance of an unregistered class', () => {
     assert.throws(() => seal(ofRealm('class Point {}; new Point()')), /An instance of Point cannot be sent/)
   })
 
-  it('travels as a registered class says, although it is a kind of Map', () => {
+  it('is encoded by its registered type, even if it extends Map', () => {
     class Prices extends Map<string, number> {}
     registerType({
       name: 'prices',

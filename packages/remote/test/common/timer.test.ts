@@ -30,7 +30,7 @@ describe('a timer', () => {
     globalThis.setTimeout = real
   })
 
-  it('lets long times pass in steps, and never ends one without an end', () => {
+  it('splits long delays into steps, and never fires for Infinity', () => {
     for (const time of [0, 5, 2 ** 31 - 1, 2 ** 31, 100 * DAY]) {
       let done = false
       waited = []
@@ -44,7 +44,7 @@ describe('a timer', () => {
     for (let step = 0; step < 100; step++) fire()
   })
 
-  it('is not busy with records that last for months', async () => {
+  it('does not spin for records that expire in months', async () => {
     const store = new MemoryStore()
     await store.put(record('a', { expires: Date.now() + 100 * DAY }))
     fire()

@@ -5,8 +5,8 @@ import { InterfaceLocator } from '../../src/gateway/services.ts'
 import { ServiceNotFound } from '../../src/index.ts'
 import { TestBed } from '../../src/testing.ts'
 
-describe('the interfaces that a gateway has looked for', () => {
-  it('are remembered for a while, and so is what nobody provides', async () => {
+describe('the interface cache of a gateway', () => {
+  it('caches both found and missing interfaces for a limited time', async () => {
     await using bed = await TestBed.start()
     await bed.daemon.registered
     const services = new InterfaceLocator(bed.context, undefined)
@@ -35,7 +35,7 @@ describe('the interfaces that a gateway has looked for', () => {
     assert.equal(asked, before)
   })
 
-  it('are not too many', () => {
+  it('has a bounded size', () => {
     const recent = new ExpiringCache<number>({ maxSize: 3, ttlMs: 60_000 })
     for (let each = 0; each < 100; each++) recent.set(`name ${each}`, each)
     assert.deepEqual([recent.size, recent.get('name 96'), recent.get('name 97')], [3, undefined, 97])

@@ -15,10 +15,10 @@ function unfinished(gateway: HttpGateway, length: number = 10): Socket {
   return socket
 }
 
-describe('bodies of requests to the gateway', () => {
+describe('request bodies in the HTTP gateway', () => {
   const { start } = gatewayTo({ size: (bytes: Uint8Array) => bytes.length, one: () => 1 })
 
-  it('are refused when they are too large, and the client sees that', async () => {
+  it('are rejected with a 413 that the client can read if they are too large', async () => {
     const gateway = await start({ maxBody: 1000 })
     const url = `${gateway.url}call/com.foo.x/size`
     for (let round = 0; round < 10; round++) {
@@ -37,7 +37,7 @@ describe('bodies of requests to the gateway', () => {
     assert.equal((await responseOf(socket)).status, 413)
   })
 
-  it('are refused when they become too large by decompression', async () => {
+  it('are rejected if they are too large after decompression', async () => {
     const gateway = await start({ maxBody: 100_000 })
     const size = async (length: number): Promise<number> => {
       const headers = { ...BINARY, 'content-encoding': 'gzip' }
@@ -47,7 +47,7 @@ describe('bodies of requests to the gateway', () => {
     assert.deepEqual([await size(100_000), await size(100_001), await size(50_000_000)], [200, 413, 413])
   })
 
-  it('keep nobody out while they arrive, and are given up after a time', async () => {
+  it('do not block other requests while incomplete, and time out with 408', async () => {
     const gateway = await start({ maxConcurrent: 2, timeout: 1000 })
     const held = Array.from({ length: 10 }, () => unfinished(gateway))
     await Promise.all(held.map((each) => once(each, 'connect')))
@@ -59,7 +59,7 @@ describe('bodies of requests to the gateway', () => {
     }
   })
 
-  it('are given up when they arrive a byte at a time', async () => {
+  it('time out if they arrive one byte at a time', async () => {
     const socket = unfinished(await start({ timeout: 500 }), 1_000_000)
     const timer = setInterval(() => socket.write('x'), 50)
     const [data] = (await once(socket, 'data')) as [Buffer]
@@ -68,7 +68,7 @@ describe('bodies of requests to the gateway', () => {
     assert.match(String(data), /^HTTP\/1.1 408 /)
   })
 
-  it('take no more memory together than requests that are served may have', async () => {
+  it('share a memory budget of maxBody times maxConcurrent', async () => {
     const gateway = await start({ maxBody: 10_000, maxConcurrent: 2 })
     const held = Array.from({ length: 3 }, () => unfinished(gateway, 10_000))
     let refused = ''

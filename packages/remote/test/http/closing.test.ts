@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { deferred } from '../helpers/opened.ts'
 import { connectTo, gatewayTo, responseOf } from './gateway.ts'
 
-describe('a gateway that is closed', () => {
+describe('a closing gateway', () => {
   let begun = deferred()
   let finish = deferred()
   beforeEach(() => {
@@ -24,7 +24,7 @@ describe('a gateway that is closed', () => {
     },
   })
 
-  it('finishes the requests that it serves, and accepts no others', async () => {
+  it('finishes pending requests, and accepts no new ones', async () => {
     for (const [method, expected] of [
       ['slow', '"done"'],
       ['some', '1\n2\n'],
@@ -42,7 +42,7 @@ describe('a gateway that is closed', () => {
     }
   })
 
-  it('receives a body that is on its way', async () => {
+  it('receives a body that is still in transit', async () => {
     const gateway = await start({ grace: 60_000 })
     const socket = connectTo(gateway)
     const head =
@@ -56,7 +56,7 @@ describe('a gateway that is closed', () => {
     await closed
   })
 
-  it('cuts off what is not finished within the grace period', async () => {
+  it('aborts responses that do not finish within the grace period', async () => {
     const gateway = await start({ grace: 50 })
     const response = await fetch(`${gateway.url}call/com.foo.x/some`)
     const text = response.text()

@@ -19,7 +19,7 @@ import { TestBed } from '../../src/testing.ts'
 import { freeAddress } from '../helpers/address.ts'
 import { deferred } from '../helpers/opened.ts'
 
-describe('the data of the dashboard', () => {
+describe('the dashboard API', () => {
   let bed: TestBed
   let gateway: HttpGateway
   beforeEach(async () => {
@@ -55,7 +55,7 @@ describe('the data of the dashboard', () => {
   }
   const offering = (name: string): Partial<DaemonOptions> => ({ data: { [TABLES]: name } })
 
-  it('has what fails first, with its errors by class, and nothing of the calls themselves', async () => {
+  it('lists failing instances first, with errors by class and without call data', async () => {
     await start('/a/10', { 'com.foo.a': { run: () => 1 } }, { metadata: ['Fast'] })
     await start('/a/9', { 'com.foo.a': { run: () => 1 } }, { metrics: false })
     const { address } = await start('/z', { 'com.foo.z': { run: fail } })
@@ -103,7 +103,7 @@ describe('the data of the dashboard', () => {
     )
   })
 
-  it('reads the metrics of an older daemon, which takes no listener', async () => {
+  it('reads the metrics of an early 0.1.0 daemon, which does not accept a listener', async () => {
     const methods = [
       {
         interface: 'com.foo.a',
@@ -127,7 +127,7 @@ describe('the data of the dashboard', () => {
     assert.deepEqual([(await rows())[0]?.figures?.calls, refused], [7, 1])
   })
 
-  it('does not take another BadRequest for an older daemon', async () => {
+  it('does not mistake an unrelated BadRequest for an early 0.1.0 daemon', async () => {
     const given: number[] = []
     const read = (...args: unknown[]): unknown => {
       if (given.push(args.length) === 1) throw new BadRequest('Not now')
@@ -139,7 +139,7 @@ describe('the data of the dashboard', () => {
     assert.deepEqual(given.slice(0, 2), [1, 1])
   })
 
-  it('does not show an empty list while the records of the nameserver are late', async () => {
+  it("responds with 503, not an empty list, until the nameserver's records arrive", async () => {
     await start('/a', { 'com.foo.a': { run: () => 1 } })
     const late = deferred()
     bed.context.use((each, next) => (each.method === 'follow' ? late.promise.then(next) : next()))
@@ -163,7 +163,7 @@ describe('the data of the dashboard', () => {
     })
   })
 
-  it('has no nameserver, and is not healthy, if the nameserver rejects its key', async () => {
+  it('reports no nameserver and fails the health check if the nameserver rejects its key', async () => {
     const [certificate, known] = [Certificate.generate(), Certificate.generate()]
     await using names = await Nameserver.start({
       address: 'tcp://127.0.0.1:*',
@@ -176,7 +176,7 @@ describe('the data of the dashboard', () => {
     assert.equal((await get('summary')).summary.hasNameserver, false)
   })
 
-  it('does not wait for a silent instance, and shows one that has left', async () => {
+  it('does not wait for an unresponsive instance, and shows an instance that has shut down', async () => {
     const silent = await start('/a', { 'com.foo.a': { run: () => 1 } })
     silent.use(() => new Promise(() => {}))
     const other = await start('/b', { 'com.foo.a': { run: () => 1 } })
@@ -188,7 +188,7 @@ describe('the data of the dashboard', () => {
     await until(async () => (await states()).endsWith(',gone'))
   })
 
-  it('has rows for nameservers, and knows since when one is down', async () => {
+  it('lists nameservers, and records when one went down', async () => {
     await using first = await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 0 })
     const other = await Nameserver.start({ address: await freeAddress(), grace: 0 })
     await using context = new Context({ nameserver: [first.address, other.address] })
@@ -227,7 +227,7 @@ describe('the data of the dashboard', () => {
     )
   })
 
-  it('obeys the key, names and the rules of services', async () => {
+  it('enforces the gateway key, the name filter and the rules of services', async () => {
     const tables = (): unknown => [{ title: 'Hidden', rows: [] }]
     const both = await start(
       '/both',
@@ -262,7 +262,7 @@ describe('the data of the dashboard', () => {
       assert.equal((await fetch(gateway.url + path)).status, 401, path)
   })
 
-  it('joins the tables of instances, problems first, a page at a time', async () => {
+  it('merges and paginates the tables of instances, with problems first', async () => {
     const many = Array.from({ length: 60 }, (_, id) => ({ id, size: 1n }))
     const one = [{ title: 'Jobs', rows: many, units: { size: 'bytes' } }]
     const other = [{ title: 'Jobs', rows: [{ id: 'x', facts: { os: ['a', 'b'] }, problem: 'stuck' }] }]
@@ -285,7 +285,7 @@ describe('the data of the dashboard', () => {
     assert.equal((await rows())[0]?.note, '1 problem in Jobs')
   })
 
-  it('says what is wrong with tables and metrics', async () => {
+  it('reports invalid tables and metrics', async () => {
     const long = [{ title: 'Long', rows: new Array(20_001).fill({}) }]
     await start('/a', { 'com.foo.a': { tables: () => [{ title: 'x', rows: [1] }] } }, offering('com.foo.a'))
     await start('/b', { 'com.foo.a': { tables: () => long } }, offering('com.foo.a'))

@@ -37,7 +37,7 @@ describe('server-sent events of the gateway', () => {
     },
   })
 
-  it('tell a browser to stop when the stream has ended or failed', async () => {
+  it('stop a browser from reconnecting after the stream has ended or failed', async () => {
     const { url } = await start()
     for (const [method, last] of [
       ['ends', 'null'],
@@ -49,7 +49,7 @@ describe('server-sent events of the gateway', () => {
     }
   })
 
-  it('let a browser begin again when the stream has broken, as soon as there is a service', async () => {
+  it('let a browser restart a broken stream as soon as a service is available', async () => {
     const { url } = await start()
     const object = {
       follow: async function* () {
@@ -75,7 +75,7 @@ describe('server-sent events of the gateway', () => {
     assert.match(String(data[1]), /ConnectionLost/)
   })
 
-  it('are sent anew to a client that does not repeat the id', async () => {
+  it('are sent again to a client that does not send Last-Event-ID', async () => {
     const { url } = await start()
     const headers = { 'last-event-id': 'end' }
     assert.equal(await (await fetch(`${url}call/com.foo.x/ends`, { headers })).text(), '1\n', 'lines')

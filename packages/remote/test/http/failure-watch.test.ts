@@ -25,7 +25,7 @@ describe('the listener of org.czmq.metrics.read', () => {
     await metrics.read()
   }
 
-  it('is called once, when 5% of the calls after it have failed', async () => {
+  it('is called once, when 5% of the subsequent calls have failed', async () => {
     await fail()
     await listen('first')
     await Promise.all(Array.from({ length: 30 }, () => service.pass()))
@@ -37,14 +37,14 @@ describe('the listener of org.czmq.metrics.read', () => {
     assert.deepEqual(notified, ['first'])
   })
 
-  it('replaces the earlier one of its session', async () => {
+  it('replaces the previous listener of its session', async () => {
     await listen('first')
     await listen('second')
     await fail()
     assert.deepEqual(notified, ['second'])
   })
 
-  it('causes a warning if it fails, but only one a minute', async () => {
+  it('causes at most one warning a minute if it throws', async () => {
     for (const name of ['first', 'second']) {
       await metrics.read(() => {
         notified.push(name)
@@ -69,7 +69,7 @@ describe('the listener of org.czmq.metrics.read', () => {
     assert.deepEqual(warnings, [])
   })
 
-  it('causes no warning if its reader leaves', async () => {
+  it('causes no warning if its reader disconnects', async () => {
     const other = context()
     const [called, left] = [deferred(), deferred()]
     made.provide('com.foo.b', { track: () => current().track({ close: left.resolve }) })
@@ -86,7 +86,7 @@ describe('the listener of org.czmq.metrics.read', () => {
     assert.deepEqual(warnings, [])
   })
 
-  it('must be a function, and is not called for failed calls of the metrics', async () => {
+  it('must be a function, and ignores failed calls to the metrics interface', async () => {
     await listen('first')
     await assert.rejects(async () => metrics.read('text'), BadRequest)
     await metrics.read()

@@ -88,7 +88,7 @@ class Shop {
   }
 }
 
-describe('the gateway for HTTP', () => {
+describe('the HTTP gateway', () => {
   let bed: TestBed
   let gateway: HttpGateway
 
@@ -130,7 +130,7 @@ describe('the gateway for HTTP', () => {
     await bed.close()
   })
 
-  it('calls with arguments in the query or in the body, by name or by position', async () => {
+  it('takes arguments from the query or the body, by name or by position', async () => {
     assert.deepEqual(await ask('call/com.foo.shop/price?symbol=ZMQ&count=2'), { status: 200, value: '2 ZMQ' })
     assert.deepEqual(await post('call/com.foo.shop/price', { symbol: 'ZMQ' }), {
       status: 200,
@@ -148,7 +148,7 @@ describe('the gateway for HTTP', () => {
       assert.deepEqual(await ask(`call/com.foo.shop/price?symbol=${id}`), { status: 200, value: `1 ${id}` })
   })
 
-  it('has GET for attributes and what is idempotent, and POST for what may have effects', async () => {
+  it('allows GET for attributes and idempotent methods, and requires POST for other methods', async () => {
     const answer = await fetch(`${gateway.url}call/com.foo.shop/sell?count=2`)
     assert.deepEqual([answer.status, answer.headers.get('allow')], [405, 'POST, OPTIONS'])
     assert.match(String(((await answer.json()) as { error: string }).error), /use POST, .*'sell' idempotent/)
@@ -159,13 +159,13 @@ describe('the gateway for HTTP', () => {
     assert.equal((await ask('call/com.foo.shop/introspect')).status, 200)
   })
 
-  it('shows the same interfaces each time', async () => {
+  it('gives stable results for a name filter with the flags g and y', async () => {
     await start({ names: /^com\.foo/gy })
     for (let each = 0; each < 3; each++)
       assert.equal((await ask('call/com.foo.shop/price?symbol=1')).status, 200)
   })
 
-  it('answers JSON for what JSON has no word for, and bytes as bytes', async () => {
+  it('converts BigInt, Map, Set and Date to JSON, and returns bytes unchanged', async () => {
     assert.deepEqual((await ask('call/com.foo.shop/all')).value, {
       big: '12',
       map: [['a', 1]],
@@ -185,7 +185,7 @@ describe('the gateway for HTTP', () => {
     assert.equal((await ask('call/com.foo.shop/object')).status, 501)
   })
 
-  it('tells failures by their status, their code and what was meant', async () => {
+  it('reports failures with an HTTP status, an error code and a suggested name', async () => {
     const failure = async (path: string, status: number, expected: object): Promise<void> => {
       const answer = await ask(path)
       assert.equal(answer.status, status, path)
@@ -224,7 +224,7 @@ describe('the gateway for HTTP', () => {
     await failure('call/com.foo.shop/wait', 504, { code: 7 })
   })
 
-  it('streams lines, or events for who asks for them, and says how they ended', async () => {
+  it('streams NDJSON, or server-sent events on request, and reports how the stream ended', async () => {
     const lines = await fetch(`${gateway.url}call/org.czmq.echo/generator?count=3`)
     assert.match(lines.headers.get('content-type') ?? '', /x-ndjson/)
     assert.equal(await lines.text(), '0\n1\n2\n')
@@ -238,7 +238,7 @@ describe('the gateway for HTTP', () => {
     assert.equal(await brokenEvents.text(), `data: 1\n\nid: end\nevent: failure\ndata: ${failure}\n\n`)
   })
 
-  it('ends streams and calls whose reader has gone, and waits for slow readers', async () => {
+  it('cancels streams and calls when the client disconnects, and applies backpressure', async () => {
     const abort = new AbortController()
     const answer = await fetch(`${gateway.url}call/com.foo.shop/endless`, { signal: abort.signal })
     const reader = answer.body?.getReader()
@@ -257,7 +257,7 @@ describe('the gateway for HTTP', () => {
     await until(() => happened.includes('stopped'))
   })
 
-  it('ends streams whose reader has gone before the next item', async () => {
+  it('cancels an idle stream when the client disconnects', async () => {
     const reader = new AbortController()
     const body = (
       await fetch(`${gateway.url}call/com.foo.shop/seldom`, { signal: reader.signal })
@@ -267,7 +267,7 @@ describe('the gateway for HTTP', () => {
     await until(() => happened.includes('seldom ended'))
   })
 
-  it('shows services, their methods and their metrics', async () => {
+  it('lists services, their methods and their metrics', async () => {
     const { value } = await ask('services')
     const names = (value as { interface: string }[]).map((each) => each.interface)
     assert.deepEqual(names, ['com.foo.shop', 'org.czmq.echo', 'org.czmq.metrics'])
@@ -286,7 +286,7 @@ describe('the gateway for HTTP', () => {
     assert.equal((await ask('call/org.czmq.echo/echo?value=1')).status, 404)
   })
 
-  it('passes ids, traces and tokens on, and makes one-way calls', async () => {
+  it('forwards correlation ids, traces and tokens, and makes one-way calls', async () => {
     const traceparent = '00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01'
     const headers = { 'x-correlation-id': 'mine', traceparent, 'x-czmq-token': 'secret' }
     const answer = await fetch(`${gateway.url}call/com.foo.shop/context`, { headers })
@@ -297,7 +297,7 @@ describe('the gateway for HTTP', () => {
     await until(() => happened.includes('waiting'))
   })
 
-  it('says that there is no nameserver, and goes on with what it knows', async () => {
+  it('reports an unavailable nameserver, and keeps serving known services', async () => {
     await using own = await TestBed.start({ context: { connectTimeout: 1000, timeout: 3000 } })
     own.daemon.provide(Demo)
     await own.daemon.registered
@@ -309,7 +309,7 @@ describe('the gateway for HTTP', () => {
     assert.equal((await ask('call/org.pycom.demo/echo?x=1')).status, 200)
   })
 
-  it('limits bodies and how much is done at once', async () => {
+  it('limits body size and concurrent requests', async () => {
     const url = await start({ maxBody: 100, maxConcurrent: 2 })
     const body = JSON.stringify(['x'.repeat(200)])
     const large = await fetch(`${url}call/com.foo.shop/price`, { method: 'POST', body })
@@ -327,7 +327,7 @@ describe('the gateway for HTTP', () => {
     assert.equal((await ask('services')).status, 200)
   })
 
-  it('wants a key where it has one, and one where others can reach it', async () => {
+  it('checks its key, and requires one on a public address', async () => {
     const slip = HttpGateway.start({ context: bed.context, keys: KEY } as never)
     await assert.rejects(slip, {
       name: 'ConfigurationError',
@@ -356,7 +356,7 @@ describe('the gateway for HTTP', () => {
     return answer
   }
 
-  it('is not used by pages from elsewhere, unless told to', async () => {
+  it('rejects cross-origin requests unless cors allows them', async () => {
     assert.equal((await raw({ origin: 'https://evil.example' })).statusCode, 403)
     assert.equal((await raw({ 'sec-fetch-site': 'cross-site' })).statusCode, 403)
     assert.equal((await raw({ host: 'evil.example' })).statusCode, 421)
@@ -374,7 +374,7 @@ describe('the gateway for HTTP', () => {
     assert.deepEqual([evil.statusCode, evil.headers['access-control-allow-origin']], [403, undefined])
   })
 
-  it('has a page in which nothing of the services is code', async () => {
+  it('serves a page with a strict CSP and no service data in its HTML', async () => {
     const page = await fetch(gateway.url)
     const policy = page.headers.get('content-security-policy') ?? ''
     assert.match(policy, /default-src 'none'; script-src 'sha256-[^']+'; style-src 'sha256-/)
@@ -388,7 +388,7 @@ describe('the gateway for HTTP', () => {
     assert(policy.includes(`script-src 'sha256-${digest}'`), 'which the policy lets run')
   })
 
-  it('survives what is no request, and ends with what it serves', async () => {
+  it('survives a malformed request, and ends open streams when it closes', async () => {
     const socket = connect(Number(new URL(gateway.url).port), '127.0.0.1')
     socket.on('error', () => undefined)
     socket.end('GET http://[ HTTP/1.1\r\nhost: localhost\r\n\r\n')

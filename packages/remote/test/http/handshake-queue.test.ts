@@ -11,7 +11,7 @@ import { deferred, opened } from '../helpers/opened.ts'
 describe("the gateway's CURVE handshakes", () => {
   const { also, context } = opened()
 
-  it('take turns, and delay no instance without a key', async () => {
+  it('are limited in concurrency, and do not delay instances without a key', async () => {
     const queue = new HandshakeQueue()
     const replies = Array.from({ length: MAX_CONCURRENT_HANDSHAKES + 2 }, () => deferred<number>())
     let begun = 0
@@ -29,7 +29,7 @@ describe("the gateway's CURVE handshakes", () => {
     assert.deepEqual(await Promise.all(results), [...replies.keys()])
   })
 
-  it('are paced for the dashboard and for /metrics, and go on if instances are silent', async () => {
+  it('are paced for the dashboard and /metrics, and continue if instances do not respond', async () => {
     const nameserver = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 0 })).address
     const client = context({ nameserver })
     const times: number[] = []

@@ -15,7 +15,7 @@ describe('the dashboard with many instances', function () {
   this.timeout(120_000)
   const { also, context, daemon } = opened()
 
-  it('marks a killed instance and a failing one long before their turn', async () => {
+  it('marks a killed instance and a failing one long before their next poll', async () => {
     const nameserver = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 0 })).address
     const client = context({ nameserver })
     const program = join(import.meta.dirname, 'killed-service.ts')
@@ -42,7 +42,7 @@ describe('the dashboard with many instances', function () {
     assert(performance.now() - begin < 18_000)
   })
 
-  it('takes no instance for silent because the gateway itself was busy', async () => {
+  it('does not mark an instance as unresponsive because the gateway itself was busy', async () => {
     const nameserver = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 0 })).address
     const client = context({ nameserver })
     const made = await daemon({ nameserver, service: '/a', metrics: true, grace: 0 })
@@ -67,7 +67,7 @@ describe('the command czmq-remote http', function () {
   this.timeout(120_000)
   const { also, context, daemon } = opened()
 
-  it('reaches more instances with CURVE than the default sockets of libzmq allow, and takes none for silent', async () => {
+  it("reaches all CURVE instances, even beyond libzmq's default socket limit", async () => {
     // Each address takes a connection, and each connection three sockets
     const count = 360
     const certificate = Certificate.generate()

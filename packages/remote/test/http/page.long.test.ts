@@ -51,7 +51,7 @@ describeWith('chromium', hasBrowser, 'the dashboard in a browser', function () {
   }
   const submit = (): Promise<void> => page.locator('button[type=submit]').click()
 
-  it('marks a failing instance and a killed one within 5 s, and says when the gateway is gone', async () => {
+  it('marks a failing instance and a killed one within 5 s, and reports a lost gateway', async () => {
     const program = join(import.meta.dirname, 'killed-service.ts')
     const killed = also(typescript(program, [await freeAddress(), nameserver, '/killed']))
     await start('/a-good', { run: () => 1 }, { metrics: false })
@@ -83,7 +83,7 @@ describeWith('chromium', hasBrowser, 'the dashboard in a browser', function () {
     await shows(page, '[role=alert]', /The gateway does not respond/)
   })
 
-  it('shows what an unnamed instance provides, groups by interface, and has legends that agree with the tiles', async () => {
+  it('shows the interfaces of an unnamed instance, groups by interface, and keeps legends and tiles consistent', async () => {
     const unnamed = await daemon({ nameserver, metrics: true, grace: 0 })
     const work = unnamed.workMetrics('com.foo.x', 'job')
     unnamed.provide('com.foo.x', { run: () => 1 })
@@ -107,7 +107,7 @@ describeWith('chromium', hasBrowser, 'the dashboard in a browser', function () {
     await shows(page, '.u-legend', /In flight5$/)
   })
 
-  it('keeps names, tags, tables and results as text', async () => {
+  it('renders names, tags, tables and results as text, not HTML', async () => {
     const hostile = '"><img src=x onerror=alert(1)></script>&amp;#?\u2069\u202e'
     const tables = () => [{ title: hostile, rows: [{ [hostile]: { [hostile]: hostile }, problem: hostile }] }]
     await start(`/${hostile}`, { tables }, { metadata: [hostile], data: { [TABLES]: 'com.foo.x' } })
@@ -175,7 +175,7 @@ describeWith('chromium', hasBrowser, 'the dashboard in a browser', function () {
     assert.deepEqual([...readFileSync(received)], [10, 13, 255, 0])
   })
 
-  it('shows the end of an endless stream, and stops it', async () => {
+  it('shows the latest items of an endless stream, and stops it', async () => {
     let hasEnded = false
     await start('/1', {
       async *endless() {
@@ -196,7 +196,7 @@ describeWith('chromium', hasBrowser, 'the dashboard in a browser', function () {
     await until(() => hasEnded)
   })
 
-  it('asks services once for all viewers, and only while there are some', async () => {
+  it('polls services once for all viewers, and only while a viewer is connected', async () => {
     const watched = await start('/1', { run: () => 1 })
     const reads = (): number => watched.metrics().find((each) => each.interface === METRICS)?.calls ?? 0
     const begin = performance.now()
@@ -209,7 +209,7 @@ describeWith('chromium', hasBrowser, 'the dashboard in a browser', function () {
     await shows(page, 'tbody', /^Up\/1/)
   })
 
-  it('is part of a program that bundles the gateway', async () => {
+  it('is included when the gateway is bundled', async () => {
     const entryPoints = [join(import.meta.dirname, '../../dist/http.js')]
     const { outputFiles } = await build({
       entryPoints,
@@ -222,7 +222,7 @@ describeWith('chromium', hasBrowser, 'the dashboard in a browser', function () {
     assert.match(outputFiles[0]?.text ?? '', /Copy as curl/)
   })
 
-  it('shows busy engines and a device with a problem in the example, without violations of accessibility', async () => {
+  it("shows the example's busy engines and faulty device without accessibility violations", async () => {
     const example = also(typescript(join(import.meta.dirname, '../../examples/dashboard/main.ts')))
     const url = (await example.says()).replace('The dashboard is at ', '')
     const views: [fragment: string, selector: string, pattern: RegExp][] = [

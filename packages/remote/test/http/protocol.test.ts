@@ -5,7 +5,7 @@ import { connectTo, gatewayTo, raw, responseOf } from './gateway.ts'
 
 const HOST = 'Host: localhost'
 
-describe('the gateway, as HTTP says', () => {
+describe("the gateway's HTTP handling", () => {
   const { start } = gatewayTo({
     echo: (value: unknown) => value,
     size: (bytes: Uint8Array) => bytes.length,
@@ -27,7 +27,7 @@ describe('the gateway, as HTTP says', () => {
     return { status: response.status, value: await response.json(), headers: response.headers }
   }
 
-  it('answers HEAD as it answers GET, without content', async () => {
+  it('responds to HEAD like GET, without a body', async () => {
     for (const path of ['', 'services', 'call/com.foo.x/echo?value=hello', 'call/com.foo.x/count']) {
       const [head, get] = await Promise.all(
         ['HEAD', 'GET'].map((method) => fetch(`${gateway.url}${path}`, { method })),
@@ -42,7 +42,7 @@ describe('the gateway, as HTTP says', () => {
     assert.equal(metrics.status, 200)
   })
 
-  it('reads targets that are paths or URLs', async () => {
+  it('accepts paths and absolute URLs as request targets', async () => {
     const statuses = {
       '/services': 200,
       '/serv%69ces': 200,
@@ -63,7 +63,7 @@ describe('the gateway, as HTTP says', () => {
     assert.equal(status, 200)
   })
 
-  it('knows its own host, however it is written', async () => {
+  it('recognises its own host in any spelling', async () => {
     const own = ['LOCALHOST:80', 'localhost.', '127.0.0.1.:8080', '[::1]', '[0:0:0:0:0:0:0:1]:1', '127.1']
     const others = ['127.0.0.1.example', 'localhost.example:80', '[::2]', '10.0.0.1', '0.0.0.0']
     for (const host of own)
@@ -78,7 +78,7 @@ describe('the gateway, as HTTP says', () => {
     assert.equal((await raw(gateway, 'GET /services HTTP/1.1', ...page)).status, 200)
   })
 
-  it('takes origins as browsers send them, and refuses to start with others', async () => {
+  it('normalises the origins in cors, and refuses to start with invalid ones', async () => {
     gateway = await start({ cors: ['HTTPS://Good.example:443/', 'chrome-extension://abc'] })
     for (const origin of ['https://good.example', 'chrome-extension://abc'])
       assert.equal((await raw(gateway, 'GET /services HTTP/1.1', HOST, `Origin: ${origin}`)).status, 200)
@@ -89,7 +89,7 @@ describe('the gateway, as HTTP says', () => {
       })
   })
 
-  it('names the methods that there are', async () => {
+  it('lists the supported methods in the Allow header', async () => {
     const allowed = async (method: string, path: string): Promise<[number, string | null]> => {
       const response = await fetch(`${gateway.url}${path}`, { method })
       return [response.status, response.headers.get('allow')]
@@ -102,13 +102,13 @@ describe('the gateway, as HTTP says', () => {
     assert.deepEqual([unknown.status, JSON.parse(unknown.body).error], [501, 'The method is unknown'])
   })
 
-  it('says why it cannot read a request', async () => {
+  it('explains why a request is malformed', async () => {
     const { status, body } = await raw(gateway, 'GET /call/com.foo.x/echo?value=é HTTP/1.1', HOST)
     assert.equal(status, 400)
     assert.match(JSON.parse(body).error, /must be percent-encoded/)
   })
 
-  it('removes content codings, and names those that it knows', async () => {
+  it('decompresses request bodies, and lists the encodings that it supports', async () => {
     const text = JSON.stringify({ value: 'hello' })
     const encoded: [string, Uint8Array][] = [
       ['gzip', gzipSync(text)],
@@ -130,7 +130,7 @@ describe('the gateway, as HTTP says', () => {
     assert.equal((await post(gzipSync(text).subarray(0, 20), { 'content-encoding': 'gzip' })).status, 400)
   })
 
-  it('reads bodies by their media type and charset, and without a byte order mark', async () => {
+  it('decodes bodies by media type and charset, and strips a byte order mark', async () => {
     const text = '{"value":"größe"}'
     const utf16 = Buffer.from(`\ufeff${text}`, 'utf16le')
     const bodies: [string, string | Uint8Array][] = [
@@ -158,7 +158,7 @@ describe('the gateway, as HTTP says', () => {
     assert.match(String(xml.headers.get('accept')), /^application\/json, /)
   })
 
-  it('refuses a query that is not UTF-8, and takes the one of a POST without a body', async () => {
+  it('rejects a query that is not UTF-8, and uses the query of a POST without a body', async () => {
     const echo = `${gateway.url}call/com.foo.x/echo`
     assert.equal((await fetch(`${echo}?value=%E9`)).status, 400)
     assert.equal(await (await fetch(`${echo}?value=100%+%25+a%3Db=c`)).json(), '100% % a=b=c')
@@ -169,7 +169,7 @@ describe('the gateway, as HTTP says', () => {
     }
   })
 
-  it('sends a stream in the form that the client prefers', async () => {
+  it('chooses the stream format from the Accept header', async () => {
     const typeFor = async (accept: string): Promise<string | undefined> => {
       const response = await fetch(`${gateway.url}call/com.foo.x/count`, { headers: { accept } })
       await response.text()
@@ -190,7 +190,7 @@ describe('the gateway, as HTTP says', () => {
       assert.equal(await typeFor(accept), 'application/x-ndjson', accept)
   })
 
-  it('asks for a body only when it wants it', async () => {
+  it('sends 100 Continue only if it will read the body', async () => {
     const send = async (path: string, length: number): Promise<string> => {
       const socket = connectTo(gateway)
       const head = [`POST ${path} HTTP/1.1`, HOST, 'Expect: 100-continue', `Content-Length: ${length}`]
@@ -206,7 +206,7 @@ describe('the gateway, as HTTP says', () => {
     assert.match(await send('/nowhere', 14), /^HTTP\/1.1 404 /)
   })
 
-  it('answers clients that close their side after the request', async () => {
+  it('responds to clients that half-close after the request', async () => {
     const socket = connectTo(gateway)
     socket.end(`GET /call/com.foo.x/echo?value=hi HTTP/1.1\r\n${HOST}\r\n\r\n`)
     assert.equal((await responseOf(socket)).body, '"hi"')

@@ -9,7 +9,7 @@ describe('a gateway behind a reverse proxy', () => {
   })
   const key = 'a key of sufficient length'
 
-  it('accepts its own page although Host was replaced, but only if it has a key', async () => {
+  it('accepts same-origin requests with a rewritten Host header only if it has a key', async () => {
     const statusOf = async (options: { key?: string }, site: string, given = key): Promise<number> => {
       const from = ['Host: 127.0.0.1', 'Origin: https://ops.example', `Sec-Fetch-Site: ${site}`]
       return (await raw(await start(options), 'GET /services HTTP/1.1', ...from, `X-Czmq-Key: ${given}`))
@@ -26,7 +26,7 @@ describe('a gateway behind a reverse proxy', () => {
     assert.deepEqual([response.headers.get('x-accel-buffering'), await response.text()], ['no', '1\n'])
   })
 
-  it('answers 404, and not 500, for a name that no interface can have', async () => {
+  it('responds with 404, not 500, to an invalid interface name', async () => {
     const { url } = await start()
     for (const name of ['com.foo%20x', 'com%2Fx', 'com..x'])
       assert.equal((await fetch(`${url}call/${name}/items`)).status, 404, name)

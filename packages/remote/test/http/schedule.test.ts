@@ -15,13 +15,13 @@ function requests(count: number, wanted: number = 0): number[] {
   return all.map(({ asked }) => asked)
 }
 
-describe('the schedule of the dashboard', () => {
-  it('asks each instance once a second, but only 50 a second', () => {
+describe("the dashboard's polling schedule", () => {
+  it('polls each instance once a second, up to 50 instances a second', () => {
     assert.deepEqual(new Set(requests(50)), new Set([20]))
     assert.deepEqual(new Set(requests(1000)), new Set([1]))
   })
 
-  it('asks wanted instances out of turn, within the same limit, and leaves room for the others', () => {
+  it('polls prioritised instances early, within the same limit and without starving the others', () => {
     assert.deepEqual(requests(1000, 2).slice(0, 3), [20, 20, 1])
     const counts = requests(200, 100)
     assert.equal(
@@ -31,7 +31,7 @@ describe('the schedule of the dashboard', () => {
     assert(Math.min(...counts) > 0)
   })
 
-  it('asks new instances in addition, and none whose reply is awaited', () => {
+  it('polls new instances on top of the limit, and skips those with a pending request', () => {
     const all = [NEVER, ...new Array<number>(100).fill(-NEVER), ...new Array<number>(100).fill(0)]
     const due = selectBatch(
       all.map((polledAt) => ({ polledAt, pollDueAt: NEVER })),

@@ -6,8 +6,8 @@ import { TopErrorTracker } from '../../src/http/dashboard/top-error.ts'
 /** All calls take 0.5 to 1 ms. */
 const counts = (calls: number, failed = 0): Counts => ({ calls, failed, inFlight: 0, buckets: [0, calls] })
 
-describe('the figures of the dashboard', () => {
-  it('are those of the last ten seconds, or of the latest calls, or since the start', () => {
+describe("the dashboard's statistics", () => {
+  it('cover the last ten seconds, or else the latest calls, or else all calls since the start', () => {
     const series = new Series()
     const at = (second: number, calls: number, failed: number): unknown[] => {
       const { rate, errors, period } = series.add(second * 1000, counts(calls, failed))
@@ -22,7 +22,7 @@ describe('the figures of the dashboard', () => {
     assert.deepEqual(at(401, 2, 2), [null, 1, 'start'], 'the counters have restarted')
   })
 
-  it('have five minutes of history, with gaps', () => {
+  it('keep five minutes of history, including gaps', () => {
     const series = new Series()
     for (let second = 0; second <= 900; second++) {
       if (second === 800) series.interrupt(second * 1000)
@@ -44,7 +44,7 @@ describe('the figures of the dashboard', () => {
 })
 
 describe('the most frequent error of an instance', () => {
-  it('is that of the last ten seconds, not of the last reading or of all time', () => {
+  it('is taken from the last ten seconds, not from the last sample or the total', () => {
     const main = new TopErrorTracker()
     const read = (seconds: number, ...counts: number[]): string => {
       const errorClasses = counts.map((count, index) => ({ name: 'Error', code: `E${index}`, count }))

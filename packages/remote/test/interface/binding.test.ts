@@ -117,7 +117,7 @@ describe('the arguments of a call', () => {
     }
   })
 
-  it('can be partly in the query, beside any body', async () => {
+  it('can be split between the query and any kind of body', async () => {
     const bytes = new Uint8Array(5)
     for (const method of ['store', 'attach']) {
       assert.equal(await post(`${method}?name=logo.png`, bytes), '5 bytes as logo.png')
@@ -135,13 +135,13 @@ describe('the arguments of a call', () => {
       assert.match(JSON.stringify(await post('search?query=b', body)), /got the argument 'query' twice/)
   })
 
-  it('do not include unknown fields of a query beside a body, which the response names', async () => {
+  it('ignore unknown query fields if there is a body, and list them in a response header', async () => {
     const response = await send('store?_=123&nmae=x&%ff%0a=%', new Uint8Array(1))
     assert.equal(await response.json(), '1 bytes as unnamed')
     assert.equal(response.headers.get('x-czmq-ignored'), '_, nmae, %EF%BF%BD%0A')
   })
 
-  it('are refused if one is missing or wrong', async () => {
+  it('are rejected if one is missing or invalid', async () => {
     for (const args of [[], {}])
       await assert.rejects(invoke(proxy, 'search', args), /requires argument 'query'/)
     await assert.rejects(invoke(proxy, 'store', {}), /list it as 'bytes\?' in the option args/)
@@ -152,7 +152,7 @@ describe('the arguments of a call', () => {
       await assert.rejects(invoke(proxy, 'book', [new Date(), seats]), /1: not a bigint/)
   })
 
-  it('count as required if their schema fails or never replies for undefined', async () => {
+  it('count as required if their schema rejects or hangs on undefined', async () => {
     const silent = schemaOf({}, () => new Promise(() => undefined))
     const failing = schemaOf({}, () => Promise.reject(new Error('no value')))
     const args = [silent, failing]
@@ -165,7 +165,7 @@ describe('the arguments of a call', () => {
     assert.deepEqual(run?.required_arguments, ['a', 'b'])
   })
 
-  it('are described as they are bound', async () => {
+  it('are described by introspection and OpenAPI the same way as they are bound', async () => {
     const { search, middle, tag } = (await introspect(proxy)).methods
     assert.deepEqual([search?.required_arguments, search?.optional_arguments], [['query'], ['limit', 'page']])
     assert.deepEqual([middle?.schema?.arguments.required, tag?.rest], [['query'], 'others'])

@@ -17,7 +17,7 @@ function aborted(): Promise<unknown> {
   return new Promise((resolve) => current().signal.addEventListener('abort', resolve))
 }
 
-describe('what outlives its call', () => {
+describe('work that outlives its call', () => {
   const { daemon: start, context, also } = opened()
   let daemon: Daemon
   let stock: Remote<{ price(): number }>
@@ -28,7 +28,7 @@ describe('what outlives its call', () => {
     stock = context().connect(daemon.address, 'com.foo.stock')
   })
 
-  it('makes calls of its own, whether its caller was answered or has given up', async () => {
+  it('can make calls after the original call has returned or was cancelled', async () => {
     const gate = deferred()
     const prices: Promise<number>[] = []
     const contexts: CallContext[] = []
@@ -53,7 +53,7 @@ describe('what outlives its call', () => {
     assert.equal(contexts[0]?.signal.aborted, false)
   })
 
-  it('makes calls also after a stream was left in which it began', async () => {
+  it('can make calls after the stream that started it was closed', async () => {
     const gate = deferred()
     const prices: Promise<number>[] = []
     const left = deferred()
@@ -73,7 +73,7 @@ describe('what outlives its call', () => {
     assert.equal(await prices[0], 42)
   })
 
-  it('is all of what nobody waits for: that has no deadline', async () => {
+  it('has no deadline in a one-way call', async () => {
     const ran: [remaining: number, isAborted: boolean][] = []
     const run = (): void => void ran.push([current().remaining, current().signal.aborted])
     daemon.provide('com.foo.jobs', { run, told: run }, { methods: { told: { oneway: true } } })
@@ -88,7 +88,7 @@ describe('what outlives its call', () => {
     )
   })
 
-  it('is a daemon that a call has started: it stays registered', async () => {
+  it('keeps a daemon registered if a cancelled call started it', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 1000 }))
     const started = deferred<Daemon>()
     const supervisor = {
@@ -112,7 +112,7 @@ describe('what outlives its call', () => {
     await until(async () => (await com.lookup('com.foo.worker')).some((each) => each.service === service))
   })
 
-  it('is what others wait for, too: a name that is looked up, and what is said to be part of no call', async () => {
+  it('is not cancelled with the first caller if it is a shared lookup or runs in outsideCalls()', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 1000 }))
     const listed = await start({ nameserver: names.address })
     listed.provide('com.foo.listed', { price: () => 43 })

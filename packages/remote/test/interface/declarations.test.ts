@@ -36,7 +36,7 @@ function logged<This, Args extends unknown[], Result>(
   }
 }
 
-describe('a class that extends another one', () => {
+describe('a subclass of a service class', () => {
   const { daemon: start, context } = opened()
   let daemon: Daemon
 
@@ -51,7 +51,7 @@ describe('a class that extends another one', () => {
     }
   }
 
-  it('asks for tokens as that does, whatever it is called and however it is provided', async () => {
+  it('inherits the authentication requirement, however it is named or provided', async () => {
     @provides('com.foo.savings')
     class Savings extends Accounts {
       @method interest(): number {
@@ -73,7 +73,7 @@ describe('a class that extends another one', () => {
       )
   })
 
-  it('says otherwise where it says something', async () => {
+  it('can override inherited settings', async () => {
     @provides('com.foo.open', { authentication: 'never', version: '2.0' })
     class Open extends Accounts {}
     daemon.provide(Open)
@@ -83,13 +83,13 @@ describe('a class that extends another one', () => {
     assert.deepEqual({ version, data }, { version: '2.0', data: { owner: 'ada' } })
   })
 
-  it('has the name of the interface, too', async () => {
+  it('inherits the interface name', async () => {
     class Better extends Accounts {}
     daemon.provide(Better, { authentication: 'never' })
     assert.deepEqual(daemon.interfaces, ['com.foo.accounts'])
   })
 
-  it('has an instance for each session where that has', async () => {
+  it('inherits the per-session instance mode', async () => {
     @behavior({ instance: 'session' })
     class Basket {
       readonly #items: string[] = []
@@ -108,7 +108,7 @@ describe('a class that extends another one', () => {
     assert.deepEqual(await bob?.add('pen'), ['pen'])
   })
 
-  it('overrides a method without losing what was said about it', async () => {
+  it('keeps the declared options of a method that it overrides', async () => {
     const seen: unknown[] = []
     class Till {
       @method({ schema: { args: [positive] }, doc: 'Takes money', onError: (error) => seen.push(error) })
@@ -158,7 +158,7 @@ describe('a class that extends another one', () => {
     assert.deepEqual((await introspect(best)).methods.sum?.optional_arguments, ['other'])
   })
 
-  it('can be read, but not set, where it says so of an attribute', async () => {
+  it('can make an inherited attribute read-only', async () => {
     class Settings {
       @method accessor limit = 1
     }
@@ -192,7 +192,7 @@ function inheritedWithoutClass(base: new () => object): new () => object {
   return Old as unknown as new () => object
 }
 
-describe('what makes the instances of a class', () => {
+describe('the factory of a service class', () => {
   const { daemon: start, context } = opened()
 
   @behavior({ create: (Class) => new Class('made') })
@@ -206,7 +206,7 @@ describe('what makes the instances of a class', () => {
     }
   }
 
-  it('makes those of classes that extend it, and is given them', async () => {
+  it('is inherited by subclasses, and receives the subclass', async () => {
     class Admins extends Users {
       @method override from(): string {
         return `admins, ${super.from()}`
@@ -217,7 +217,7 @@ describe('what makes the instances of a class', () => {
     assert.equal(await context().connect<Users>(daemon.address, 'com.foo.admins').from(), 'admins, made')
   })
 
-  it('may make an instance of its own class, but not for one that does something else', async () => {
+  it('may return a base class instance, unless the subclass overrides a method', async () => {
     @behavior({ create: async () => new Fixed('fixed') })
     class Fixed extends Users {}
     class Same extends Fixed {}
@@ -241,7 +241,7 @@ describe('what makes the instances of a class', () => {
 describe('a decorator above or below @method', () => {
   const { daemon: start, context } = opened()
 
-  it('does not hide the method, nor what is said about it', async () => {
+  it('preserves the method and its options', async () => {
     @provides('com.foo.stock')
     class Stock {
       @method @logged below(one: number): number {
@@ -263,7 +263,7 @@ describe('a decorator above or below @method', () => {
     await assert.rejects(async () => stock.far(-1), { message: /too low/ })
   })
 
-  it('does not hide it where TypeScript has compiled the class, nor if the class was replaced', async () => {
+  it('preserves the method in code compiled by TypeScript, even if the class is replaced', async () => {
     const source = `
       const replaced = (Class) => class extends Class {}
       class Stock { @logged @method price() { return 42 } }

@@ -80,7 +80,7 @@ describe('with experimentalDecorators', () => {
     for (const name of ['=fixed', '=hidden']) await assert.rejects(invoke(proxy, name, [3]), /cannot be set/)
   })
 
-  it('fields and static methods are refused', () => {
+  it('fields and static methods are rejected', () => {
     class Stock {
       count = 0
       static make(): void {}
@@ -89,7 +89,7 @@ describe('with experimentalDecorators', () => {
     assert.throws(() => decorate(Stock, 'make', method), /make cannot be exposed/)
   })
 
-  it('a service warns of a method with the name of a lifecycle hook', async () => {
+  it('a service warns about a method that is named like a lifecycle hook', async () => {
     const warned = once(process, 'warning')
     expose({ onModuleInit: () => 1 })
     assert.match(String((await warned)[0]), /invoke\(proxy, 'onModuleInit'\)/)

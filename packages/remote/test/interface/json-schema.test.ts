@@ -37,7 +37,7 @@ const date: Schema = {
 
 const TREE = { $ref: '#/$defs/node', $defs: { node: { type: 'object' } } }
 
-describe('what methods take and answer', () => {
+describe('the schemas of arguments and results', () => {
   const { daemon: start, context, also } = opened()
   let names: Nameserver
   let daemon: Daemon
@@ -64,7 +64,7 @@ describe('what methods take and answer', () => {
     com = context({ nameserver: names.address })
   })
 
-  it('is told as JSON Schema, where there are schemas that can say it', async () => {
+  it('are published as JSON Schema if they support it', async () => {
     const { methods, data } = await introspect(com.connect(daemon.address, 'com.foo.stock'))
     assert.deepEqual(data, { owner: 'ada' })
     assert.equal(methods.plain?.schema, null)
@@ -84,7 +84,7 @@ describe('what methods take and answer', () => {
     })
   })
 
-  it('decides whether a text that looks like a number is one: for the gateway and the command', async () => {
+  it('decide whether the gateway and the CLI parse a numeric string as a number', async () => {
     const gateway = also(await HttpGateway.start({ context: com }))
     const answer = await fetch(`${gateway.url}call/com.foo.stock/price?symbol=42&when=1`)
     assert.equal(await answer.json(), 'string 42 in EUR 1 null')
@@ -109,7 +109,7 @@ describe('what methods take and answer', () => {
     )
   })
 
-  it('is written for people as TypeScript would', () => {
+  it('are formatted as TypeScript types', () => {
     const texts: [unknown, string][] = [
       [{ type: 'integer' }, 'number'],
       [{ type: ['string', 'null'] }, 'string | null'],

@@ -3,7 +3,7 @@ import { runInThisContext } from 'node:vm'
 import fc from 'fast-check'
 import { readFunctionArguments } from '../../src/interface/signature.ts'
 
-describe('the arguments of a function', () => {
+describe('the parameters of a function', () => {
   /** As text, because what runs the tests takes comments out. */
   const functions: [source: string, args: string][] = [
     ['(a, b) => a', 'a b'],
@@ -25,13 +25,13 @@ describe('the arguments of a function', () => {
     ['(a, b = { in: 4 }.in / 2, c = 1 /* ) */) => a', 'a b? c?'],
   ]
   for (const [source, args] of functions)
-    it(`are told of ${source.replaceAll('\n', ' ')}`, () => {
+    it(`are parsed from ${source.replaceAll('\n', ' ')}`, () => {
       const found = readFunctionArguments(runInThisContext(`(${source})`) as () => void)
       const told = found?.map(({ name, optional }) => `${name}${optional ? '?' : ''}`)
       assert.equal(told?.join(' '), args)
     })
 
-  it('are not told of what is bound, or native', () => {
+  it('are unknown for bound and native functions', () => {
     assert.equal(readFunctionArguments(((a: number) => a).bind(null)), null)
     assert.equal(readFunctionArguments(Math.max), null)
   })
@@ -86,8 +86,8 @@ const HEADS = {
   method: (list: string) => `({ async *['m(' + \`)\${"("}\`](${list}) {} })`,
 }
 
-describe('the arguments of any function', () => {
-  it('are found whatever their defaults, comments and names have in them', () => {
+describe('the parameters of a generated function', () => {
+  it('are parsed whatever their defaults, comments and names contain', () => {
     const parameters = fc.uniqueArray(fc.tuple(fc.constantFrom(...NAMES), parameter), {
       selector: ([name]) => name,
       maxLength: 5,

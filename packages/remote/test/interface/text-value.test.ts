@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { parseTextValue, parseTextValues } from '../../src/interface/text-value.ts'
 
-describe('the value that a text stands for', () => {
-  it('is that of its JSON, unless a number would be written in another way', () => {
+describe('parsing a value from a string', () => {
+  it('uses JSON, unless a number would not round-trip', () => {
     const values = {
       42: 42,
       '-1.5': -1.5,
@@ -17,7 +17,7 @@ describe('the value that a text stands for', () => {
       assert.equal(parseTextValue(text), text)
   })
 
-  it('is what the method expects', () => {
+  it('follows the type that the method expects', () => {
     const nullable = { type: ['string', 'null'] }
     assert.deepEqual([parseTextValue('42', nullable), parseTextValue('null', nullable)], ['42', null])
     const either = { anyOf: [{ type: 'integer' }, { type: 'null' }] }
@@ -29,7 +29,7 @@ describe('the value that a text stands for', () => {
     assert.equal(parseTextValue('true', { type: 'string' }), 'true')
   })
 
-  it('is a list of all texts with the same name, or where a list is expected', () => {
+  it('returns an array for a repeated name, or if the schema expects one', () => {
     assert.deepEqual(parseTextValues(['a', '2', '2e3']), ['a', 2, '2e3'])
     const texts = { type: 'array', items: { type: 'string' } }
     assert.deepEqual(parseTextValues(['1', '2'], texts), ['1', '2'])

@@ -22,7 +22,7 @@ describe('W3C Trace Context', () => {
     assert.deepEqual(readTraceContext({ traceparent: `01-${IDS}-02` }), { traceparent: `00-${IDS}-00` })
   })
 
-  it('ignores a traceparent that is invalid, and the tracestate with it', () => {
+  it('ignores an invalid traceparent and its tracestate', () => {
     const invalid = [
       undefined,
       1,
@@ -46,7 +46,7 @@ describe('W3C Trace Context', () => {
     for (const none of ['', undefined, 7]) assert.equal(stateOf(none), undefined)
   })
 
-  it('removes whole entries of a longer one: first those of more than 128 characters, then the last', () => {
+  it('shortens a longer tracestate by dropping entries over 128 characters first, then the last ones', () => {
     const short = entries(10, 60)
     assert.equal(stateOf(short.join()), short.slice(0, 8).join())
     const [long = '', other = ''] = entries(2, 200, 'long')
@@ -56,7 +56,7 @@ describe('W3C Trace Context', () => {
     assert.equal(stateOf(entries(1, 600).join()), undefined)
   })
 
-  it('forwards the whole entries of baggage that fit, and that can be in a header', () => {
+  it('forwards only the baggage entries that fit the limits and are valid in a header', () => {
     const baggageOf = (baggage: unknown): string | undefined =>
       readTraceContext({ traceparent, baggage })?.baggage
     assert.equal(baggageOf('a=1;x, b=%20,c=\n'), 'a=1;x, b=%20')
@@ -65,7 +65,7 @@ describe('W3C Trace Context', () => {
     for (const none of ['', 7, entries(1, 8193).join()]) assert.equal(baggageOf(none), undefined)
   })
 
-  it('keeps the first 32 of more entries', () => {
+  it('keeps only the first 32 tracestate entries', () => {
     const many = entries(40, 5)
     assert.equal(stateOf(many.join(', ')), many.slice(0, 32).join())
   })

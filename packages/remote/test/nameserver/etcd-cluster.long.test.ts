@@ -23,7 +23,7 @@ describeEtcd('names in etcd', function (etcd) {
     return etcd().ask('kv/range', { key, range_end }) as Promise<Range>
   }
 
-  it('are renewed without writing anything, whichever nameserver is asked', async () => {
+  it('are renewed without a write, through any nameserver', async () => {
     const [one, other] = [await etcd().fresh(), await etcd().open()]
     await register(one, 'a')
     await until(() => other.get('a') !== undefined)
@@ -44,7 +44,7 @@ describeEtcd('names in etcd', function (etcd) {
     for (const each of [one, other]) await each.close()
   })
 
-  it('last for a day with nameservers that wait for a write within each lease', async () => {
+  it('are stored with a one-day lease, for nameservers that expect a write on each renewal', async () => {
     const store = await etcd().fresh()
     await register(store, 'a')
     const { lease } = JSON.parse(atob((await all()).kvs[0]?.value ?? '')) as NameRecord
@@ -52,7 +52,7 @@ describeEtcd('names in etcd', function (etcd) {
     await store.close()
   })
 
-  it('can be given away again after etcd was restored from a backup, or emptied', async () => {
+  it('can be registered again after etcd is restored from a backup or wiped', async () => {
     const own = await Etcd.make()
     const stores = [await own.fresh(), await own.open()]
     const [one, other] = stores
@@ -82,7 +82,7 @@ describeEtcd('names in etcd', function (etcd) {
     await own.close()
   })
 
-  it('are refused with ENOSPC when etcd is full, and those that are there are renewed', async () => {
+  it('are rejected with ENOSPC when etcd is full, but existing ones are still renewed', async () => {
     const own = await Etcd.make('--quota-backend-bytes', '200000')
     const store = await own.fresh()
     await register(store, 'a')
@@ -96,7 +96,7 @@ describeEtcd('names in etcd', function (etcd) {
     await own.close()
   })
 
-  it('cannot be kept in an etcd without its JSON API, and the error says which setting it needs', async () => {
+  it("cannot be stored without etcd's JSON API, and the error names the required setting", async () => {
     const own = await Etcd.make()
     await own.kill()
     const names = own.flags.flatMap((each, index) => (index % 2 === 0 ? [each.slice(2)] : []))
@@ -121,7 +121,7 @@ describeEtcd('names in etcd', function (etcd) {
     const open = (...list: Etcd[]): Promise<EtcdStore> =>
       EtcdStore.open({ endpoints: list.map((each) => each.endpoint), timeout: 3000 })
 
-    it('are followed at another member when one is silent', async () => {
+    it('are watched through another member when one stops responding', async () => {
       const [silent, ...others] = members
       assert(silent)
       const [store, other] = [await open(silent, ...others), await open(...others)]

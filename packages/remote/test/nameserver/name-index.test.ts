@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { Random } from '../../../../test/helpers/random.ts'
 import { NameIndex } from '../../src/nameserver/name-index.ts'
 
-describe('an index of names', () => {
-  it('finds what a look at all services finds, whatever has changed', () => {
+describe('NameIndex', () => {
+  it('gives the same results as a full scan after random changes', () => {
     const random = new Random(3)
     const index = new NameIndex()
     const all = new Map<string, string[]>()

@@ -58,7 +58,7 @@ describe('a nameserver', () => {
     return daemon
   }
 
-  it('does not wait for clients that have just left while they watched names', async () => {
+  it('closes without waiting for watchers that have just disconnected', async () => {
     for (let round = 0; round < 5; round++) {
       const address = `ipc://${folder()}/names`
       const own = also(await Nameserver.start({ address, grace: 600_000 }))
@@ -71,7 +71,7 @@ describe('a nameserver', () => {
     }
   })
 
-  it('tells where services are', async () => {
+  it('returns the addresses of services', async () => {
     const daemon = await service('/com/foo/who/1', { metadata: ['fast', 'gpu'] })
     const who = await com.locate<Who>('com.foo.who')
     assert.equal(await who.who(), '/com/foo/who/1')
@@ -84,7 +84,7 @@ describe('a nameserver', () => {
     assert.equal((await com.nameserver().stat()).services, 1)
   })
 
-  it('lists by prefix, expression and interface, and finds by tags', async () => {
+  it('lists by prefix, regular expression and interface, and finds by tags', async () => {
     await service('/com/foo/who/1', { metadata: ['fast', 'gpu'] })
     await service('/com/foo/who/2', { metadata: ['fast'] })
     const nameserver = com.nameserver()
@@ -102,7 +102,7 @@ describe('a nameserver', () => {
     assert.equal(await (await com.locate<Who>('com.foo.who', { tags: ['gpu'] })).who(), '/com/foo/who/1')
   })
 
-  it('forgets all services that are meant, if that is said of some', async () => {
+  it('removes all services that match a filter, and rejects an empty filter', async () => {
     for (const each of ['/a/1', '/a/2', '/b/1', '/b/2'])
       await com.nameserver().register('tcp://127.0.0.1:1', ['x'], each)
     const nameserver = com.nameserver()
@@ -120,7 +120,7 @@ describe('a nameserver', () => {
     )
   })
 
-  it('has data of services, which can be changed there, and are told to who watches', async () => {
+  it('stores and updates the data of services, and notifies watchers', async () => {
     const data = { zone: 'eu', weight: 3, limits: [1, null, { deep: true }] }
     const daemon = await service('/com/foo/who/1', { data })
     const find = async (): Promise<unknown> => (await com.lookup('com.foo.who'))[0]?.data
@@ -163,7 +163,7 @@ describe('a nameserver', () => {
     assert.equal((await com.list()).length, 1)
   })
 
-  it('looks only at the records that have a name, an interface or a tag, however many there are', async () => {
+  it('looks up names, interfaces and tags without scanning all records', async () => {
     const store = new MemoryStore()
     const all = store.list.bind(store)
     const rules: Rule<NameAction>[] = [{ deny: 'lookup', names: ['com.foo.hidden'] }, { allow: '*' }]
@@ -200,7 +200,7 @@ describe('a nameserver', () => {
     store.list = all
   })
 
-  it('knows which name was probably meant, among those that the caller may know', async () => {
+  it('suggests a similar name, but only one that the caller may look up', async () => {
     const rules: Rule<NameAction>[] = [{ deny: 'lookup', names: ['*hidden*'] }, { allow: '*' }]
     const some = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', rules }))
     const com = context({ nameserver: some.address })
@@ -217,14 +217,14 @@ describe('a nameserver', () => {
     )
   })
 
-  it('says when nobody provides an interface, and can be asked to wait', async () => {
+  it('reports that no service provides an interface, or waits for one with lookupDelay', async () => {
     await assert.rejects(com.locate('com.foo.who'), ServiceNotFound)
     const waiting = com.locate<Who>('com.foo.who', { lookupDelay: 60_000 })
     await service('/com/foo/who/1')
     assert.equal(await (await waiting).who(), '/com/foo/who/1')
   })
 
-  it('forgets who ends, at once, and who does not renew', async () => {
+  it('removes a service when it closes or its lease expires', async () => {
     const daemon = await service('/com/foo/who/1')
     await daemon.close()
     assert.equal(await com.nameserver().count(), 0)
@@ -238,7 +238,7 @@ describe('a nameserver', () => {
     await assert.rejects(com.locate('com.foo.mute'), ServiceNotFound)
   })
 
-  it('keeps who renews', async () => {
+  it('keeps a service that renews its lease', async () => {
     const name = '/com/foo/who/1'
     const expiry = async (): Promise<number> =>
       (await com.nameserver().lookup(name))[0]?.expires ?? assert.fail('the name has expired')
@@ -262,7 +262,7 @@ describe('a nameserver', () => {
     }
   })
 
-  it('that was replaced by one that knows nothing is told again at once', async () => {
+  it('gets services to register again at once after it restarts empty', async () => {
     const address = `ipc://${join(folder(), 'names')}`
     const first = also(await Nameserver.start({ address }))
     await service('/com/foo/who/1', { nameserver: address, lease: 3_600_000 })
@@ -272,7 +272,7 @@ describe('a nameserver', () => {
     assert.equal(await who.who(), '/com/foo/who/1')
   })
 
-  it('refuses a name that another has, under the name of choice', async () => {
+  it('rejects a taken name with AccessDenied, or with NameTaken if safe is set', async () => {
     await service('/com/foo/who/1')
     const nameserver = com.nameserver()
     const take = (options: object) => async () =>
@@ -282,7 +282,7 @@ describe('a nameserver', () => {
     assert.equal(await nameserver.unregister('/com/foo/who/1', 'another boot'), false)
   })
 
-  it('gives a name that is exclusive to one process, also where several have the same key', async () => {
+  it('gives an exclusive name to only one process, even if several share a key', async () => {
     const [root, shared] = [Certificate.generate(), Certificate.generate()]
     const secured = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', certificate: root }))
     const nameserver = `${secured.address}#${root.publicKey}`
@@ -298,7 +298,7 @@ describe('a nameserver', () => {
     await take('one')
   })
 
-  it('gives a name to another when nobody is there any more who had it', async () => {
+  it('reassigns a name if its previous owner is unreachable', async () => {
     const killed = 'tcp://127.0.0.1:1'
     await com.nameserver().register(killed, ['com.foo.who'], '/com/foo/who/1', { boot: 'killed' })
     const { address } = await service('/com/foo/who/1')
@@ -308,7 +308,7 @@ describe('a nameserver', () => {
     await assert.rejects(async () => com.nameserver().register(killed, ['com.foo.x'], '/x'), AccessDenied)
   })
 
-  it('refuses expressions that could take for ever, and names without end', async () => {
+  it('rejects unsafe regular expressions and overlong names', async () => {
     const nameserver = com.nameserver()
     for (const regex of ['(a)\\1', '(?=a)', '('.repeat(3), 'x'.repeat(201), '(a{99}){99}'])
       await assert.rejects(async () => nameserver.list({ regex }), { name: 'BadRequest' }, regex)
@@ -318,14 +318,14 @@ describe('a nameserver', () => {
     await assert.rejects(async () => nameserver.register('tcp://127.0.0.1:1', [1] as never, 'a'), { code: 4 })
   })
 
-  it('keeps no name for longer than a day, and no place that is no address', async () => {
+  it('caps leases at one day, and rejects invalid addresses', async () => {
     const nameserver = com.nameserver()
     await nameserver.register('tcp://127.0.0.1:1', ['com.foo.x'], '/x', { lease: 1e9 })
     assert.equal((await nameserver.lookup('/x'))[0]?.lease, 86_400_000)
     await assert.rejects(async () => nameserver.register('127.0.0.1:1', ['com.foo.x'], '/y'), BadRequest)
   })
 
-  it('is watched', async () => {
+  it('streams changes to watchers', async () => {
     const seen: string[] = []
     const watching = (async () => {
       for await (const { type, record } of com.nameserver().watch({ prefix: '/com' })) {
@@ -341,7 +341,7 @@ describe('a nameserver', () => {
     assert.deepEqual(seen, ['registered /com/foo/who/1', 'changed /com/foo/who/1', 'gone /com/foo/who/1'])
   })
 
-  it('is followed from where one was, or from the beginning when that is not known any more', async () => {
+  it('resumes follow() from a position, or from the start if the position is unknown', async () => {
     const nameserver = com.nameserver()
     const register = (name: string) => nameserver.register('tcp://127.0.0.1:1', ['com.foo.x'], name)
     const following = async (count: number, after?: string): Promise<NameNews[]> => {
@@ -379,7 +379,7 @@ describe('a nameserver', () => {
       assert.deepEqual(told(await following(1, each)), [['/a/1', '/a/3']], each)
   })
 
-  it('lets calls be shared out among services, those with fewer calls in flight first', async () => {
+  it('lets clients balance calls across services, preferring those with fewer calls in flight', async () => {
     const daemons = [await service('/com/foo/who/1'), await service('/com/foo/who/2')]
     const turns = await com.locate<Who>('com.foo.who', { balance: 'roundRobin' })
     const answers = []
@@ -397,7 +397,7 @@ describe('a nameserver', () => {
     await busy
   })
 
-  it('has calls go to services again that were restarted, there or elsewhere', async () => {
+  it('lets clients reach restarted services, at the same address or a new one', async () => {
     const address = `ipc://${join(folder(), 'who')}`
     const [one, other] = [await service('/com/foo/who/1', { address }), await service('/com/foo/who/2')]
     const who = await com.locate<Who>('com.foo.who', { balance: 'roundRobin' })
@@ -417,7 +417,7 @@ describe('a nameserver', () => {
     assert.equal(await busy.who(), '/com/foo/who/3')
   })
 
-  it('is not needed by who is connected, and calls go to another service when one ends', async () => {
+  it('is not needed by connected clients, which fail over when a service closes', async () => {
     const one = await service('/com/foo/who/1')
     const two = await service('/com/foo/who/2')
     const who = await com.locate<Who>('com.foo.who', { balance: 'roundRobin' })
@@ -432,7 +432,7 @@ describe('a nameserver', () => {
     assert.equal(two.statistics.malformed, 0)
   })
 
-  it('that has ended is not waited for, neither by who asks nor by who ends', async () => {
+  it('does not delay lookups or shutdowns after it has closed', async () => {
     const other = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 100 }))
     const nameserver = [names.address, other.address]
     const daemons = []
@@ -458,7 +458,7 @@ describe('a nameserver', () => {
     assert.equal((await both.lookup('com.foo.who')).length, 0)
   })
 
-  it('that refuses is asked again soon, and a warning says why', async () => {
+  it('is retried soon if it refuses a registration, and a warning gives the reason', async () => {
     await com.nameserver().register(names.address, ['x'], '/com/foo/who/1')
     const warned = once(process, 'warning')
     const daemon = await start({ service: '/com/foo/who/1', nameserver: names.address, grace: 100 })
@@ -475,7 +475,7 @@ describe('a nameserver', () => {
     assert.equal(await who.who(), 'ada')
   })
 
-  it('that comes later is waited for, until the service ends', async () => {
+  it('may start after its services, which keep retrying until they close', async () => {
     const warnings: Error[] = []
     const note = (warning: Error): number => warnings.push(warning)
     process.on('warning', note)
@@ -497,7 +497,7 @@ describe('a nameserver', () => {
     assert(warnings.every((each) => each.name === 'RegistrationWarning'))
   })
 
-  it('that was never reached does not hold up a shutdown', async () => {
+  it('does not delay a shutdown if it was never reached', async () => {
     const daemon = await start({ nameserver: [await freeAddress(), names.address] })
     daemon.provide('com.foo.who', { who: () => 'ada' })
     await until(async () => (await com.lookup('com.foo.who')).length > 0)
@@ -506,7 +506,7 @@ describe('a nameserver', () => {
     await until(async () => (await com.lookup('com.foo.who')).length === 0, { timeout: 5000 })
   })
 
-  it('may tell several addresses of a service: one that answers is used', async () => {
+  it('may return several addresses for a service, and the client uses one that responds', async () => {
     const stale = join(folder(), 'stale')
     writeFileSync(stale, '')
     for (const dead of [
@@ -527,7 +527,7 @@ describe('a nameserver', () => {
     }
   })
 
-  it('is not asked for the text of a proxy; what cannot be sent is nobody’s rejection', async () => {
+  it('is not queried to print a proxy, and an unsendable one-way call causes no unhandled rejection', async () => {
     const rejections: unknown[] = []
     const note = (reason: unknown): number => rejections.push(reason)
     process.on('unhandledRejection', note)
@@ -546,7 +546,7 @@ describe('a nameserver', () => {
     assert.deepEqual(rejections, [])
   })
 
-  it('is one of several: the next one is asked', async () => {
+  it('is skipped for the next one in the list if it is down', async () => {
     await service('/com/foo/who/1')
     const patient = context({ nameserver: ['tcp://127.0.0.1:1', names.address], connectTimeout: 2000 })
     assert.equal(await (await patient.locate<Who>('com.foo.who')).who(), '/com/foo/who/1')

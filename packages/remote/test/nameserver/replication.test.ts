@@ -39,8 +39,8 @@ async function repeatUntil<T>(
   return result as T
 }
 
-describe('versions of names', () => {
-  it('are in one order, whichever nameserver compares them', () => {
+describe('record versions', () => {
+  it('have the same total order on every nameserver', () => {
     const versions = [1, 2].flatMap((epoch) =>
       [0, 1].flatMap((count) => ['a', 'b'].map((origin) => ({ epoch, count, origin }))),
     )
@@ -55,7 +55,7 @@ describe('versions of names', () => {
   })
 })
 
-describe('what nameservers tell each other', () => {
+describe('replication between nameservers', () => {
   const draft = (boot: string, more: object = {}) => {
     const { version: _, ...rest } = record('a', { boot, ...more })
     return rest
@@ -65,7 +65,7 @@ describe('what nameservers tell each other', () => {
     for (const each of from.entries()) await to.merge(each)
   }
 
-  it('comes to the same in whichever order it is told', async () => {
+  it('converges regardless of the order of updates', async () => {
     const [one, two, three] = [make(), make(), make()]
     await one.put('a', () => draft('first'))
     await tell(one, two)
@@ -80,7 +80,7 @@ describe('what nameservers tell each other', () => {
     assert.deepEqual(one.get('a')?.version, three.get('a')?.version)
   })
 
-  it('ends names for all, also for one that has heard of the name only', async () => {
+  it('propagates deletions, also to a nameserver that has seen only the registration', async () => {
     const [one, two, three] = [make(), make(), make()]
     await one.put('a', () => draft('first'))
     await tell(one, two)
@@ -97,7 +97,7 @@ describe('what nameservers tell each other', () => {
     assert.equal(one.get('a')?.boot, 'again')
   })
 
-  it('says how long a lease lasts, not until when: clocks differ', async () => {
+  it('sends the remaining lease time, not the expiry time, because clocks differ', async () => {
     const [one, two] = [make(), make()]
     await one.put('a', () => draft('first'))
     const [entry] = one.entries()
@@ -109,10 +109,10 @@ describe('what nameservers tell each other', () => {
   })
 })
 
-describe('a nameserver that ends', () => {
+describe('a closing nameserver', () => {
   const { context, also } = opened()
 
-  it('waits for nobody who watches it, nor for its peers', async () => {
+  it('does not wait for its watchers or peers', async () => {
     const grace = 1_000_000
     const names = await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace })
     const peer = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', peers: [names.address] }))
@@ -127,7 +127,7 @@ describe('a nameserver that ends', () => {
   })
 })
 
-describe('nameservers that are each other’s peers', () => {
+describe('peered nameservers', () => {
   const { daemon, context, also } = opened()
   const folder = freshFolder()
   const at = (name: string): string => `ipc://${folder()}/${name}`
@@ -146,7 +146,7 @@ describe('nameservers that are each other’s peers', () => {
   const names = async (com: Context, name: string): Promise<string[]> =>
     (await ask(com, name).list()).map((each) => each.service).sort()
 
-  it('know what one of them was told: names, renewals, tags, and what has ended', async () => {
+  it('replicate registrations, renewals, tags and removals', async () => {
     await Promise.all([start('a', ['b', 'c']), start('b', ['a', 'c']), start('c', ['a', 'b'])])
     const com = context()
     const register = (lease: number) =>
@@ -181,7 +181,7 @@ describe('nameservers that are each other’s peers', () => {
     assert.equal((await ask(com, 'a').stat()).heard, 2)
   })
 
-  it('refuse at once what another has accepted', async () => {
+  it('reject a name that is already registered at a peer', async () => {
     const [one] = [await start('a', ['b']), await start('b', ['a'])]
     await until(() => one.peers.heard === 1)
     const com = context()
@@ -196,7 +196,7 @@ describe('nameservers that are each other’s peers', () => {
     )
   })
 
-  it('have one opinion after they were apart: who took the name last has it', async () => {
+  it('converge after a partition, and the latest registration wins', async () => {
     const com = context()
     const left = await start('a', ['b'])
     await ask(com, 'a').register('tcp://127.0.0.1:1', ['com.foo.x'], '/x', { boot: 'left' })
@@ -225,7 +225,7 @@ describe('nameservers that are each other’s peers', () => {
     }
   })
 
-  it('tells who begins before it answers what the others know', async () => {
+  it('load the records of their peers at startup, before they reply', async () => {
     const com = context()
     await start('a', [])
     await batch(ask(com, 'a'), (a) =>
@@ -235,7 +235,7 @@ describe('nameservers that are each other’s peers', () => {
     assert.equal((await names(com, 'b')).length, 1200)
   })
 
-  it('with CURVE believe, and tell, only those that were named with their keys', async () => {
+  it('replicate with CURVE only to and from peers whose keys are configured', async () => {
     const [one, two, mallory] = [Certificate.generate(), Certificate.generate(), Certificate.generate()]
     const curve = (name: string, key: string): string => `${at(name)}#${key}`
     await assert.rejects(start('x', ['y'], { certificate: one }), ConfigurationError)
@@ -268,7 +268,7 @@ describe('nameservers that are each other’s peers', () => {
     )
   })
 
-  it('are watched as one: a client goes on with the next, and is told only what is new', async () => {
+  it('let a watcher fail over to the next one without duplicate events', async () => {
     const one = await start('a', ['b'])
     const two = await start('b', ['a'])
     await until(() => one.peers.heard === 1 && two.peers.heard === 1)
@@ -298,7 +298,7 @@ describe('nameservers that are each other’s peers', () => {
     assert.deepEqual(new Set(seen.slice(2)), new Set(['registered /com/3', 'gone /com/1']))
   })
 
-  it('survive kill −9, a restart, and that all of them are gone, in processes of their own', async () => {
+  it('survive kill −9, a restart and a total outage, in separate processes', async () => {
     const program = (name: string, others: string) => {
       const made = typescript(join(import.meta.dirname, '../helpers/nameserver.ts'), [at(name), at(others)])
       return also(made)

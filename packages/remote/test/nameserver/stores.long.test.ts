@@ -43,7 +43,7 @@ function behaves(open: () => Promise<Store>): void {
   })
   afterEach(() => store.close())
 
-  it('tells changes until it is told to stop', async () => {
+  it('reports changes until the watcher is stopped', async () => {
     const changes: NameChange['type'][] = []
     const stop = store.watch(({ type }) => changes.push(type))
     assert.equal(await store.put(record('a')), true)
@@ -57,7 +57,7 @@ function behaves(open: () => Promise<Store>): void {
     assert.deepEqual(changes, ['registered', 'changed', 'gone'])
   })
 
-  it('changes only what is still as it was', async () => {
+  it('writes conditionally only if the record is unchanged', async () => {
     const [first, second] = [1, 2].map((count) => record('a', { version: { epoch: 1, count, origin: '' } }))
     assert(first && second)
     assert.equal(await store.put(first, null), true)
@@ -71,7 +71,7 @@ function behaves(open: () => Promise<Store>): void {
     assert.deepEqual(store.list(), [])
   })
 
-  it('lets one of many have a name that is free', async () => {
+  it('gives a free name to exactly one of many concurrent writers', async () => {
     const attempts = Array.from({ length: 20 }, (_, each) =>
       store.put(record('a', { boot: String(each), version: { epoch: each, count: 0, origin: '' } }), null),
     )
@@ -80,13 +80,13 @@ function behaves(open: () => Promise<Store>): void {
     assert.equal(store.get('a')?.boot, String(results.indexOf(true)))
   })
 
-  it('keeps many names, of any characters', async () => {
+  it('stores many names with arbitrary characters', async () => {
     const names = Array.from({ length: 200 }, (_, each) => `/com/foo/${each}/\n"\u{1f600}\\\u2028`)
     await Promise.all(names.map((each) => store.put(record(each))))
     assert.deepEqual(new Set(store.list().map((each) => each.service)), new Set(names))
   })
 
-  it('forgets what has expired, and tells that', async () => {
+  it('removes expired records, and notifies watchers', async () => {
     const gone: string[] = []
     store.watch(({ type, record: { service } }) => type === 'gone' && gone.push(service))
     await store.put(record('late', { expires: Date.now() + 60_000 }))
@@ -101,26 +101,25 @@ function behaves(open: () => Promise<Store>): void {
     assert.equal(await store.put(record('soon'), null), true)
   })
 
-  it('can be closed again', async () => {
+  it('can be closed twice', async () => {
     await store.close()
     await store.close()
   })
 }
 
-describe('the store in memory', () => {
+describe('MemoryStore', () => {
   behaves(async () => new MemoryStore())
 })
 
-describe('the store in a journal', function () {
+describe('JournalStore', function () {
   this.timeout(180_000)
   const folder = freshFolder()
   const path = (): string => join(folder(), 'names')
-  describe('as every store', () => behaves(() => JournalStore.open(path())))
+  describe('as a Store', () => behaves(() => JournalStore.open(path())))
 
-  describe('as every store, on its disk now and then', () =>
-    behaves(() => JournalStore.open(path(), { sync: 5 })))
+  describe('as a Store, with periodic sync', () => behaves(() => JournalStore.open(path(), { sync: 5 })))
 
-  it('has everything again when it is opened again', async () => {
+  it('restores its records when it is reopened', async () => {
     const first = await JournalStore.open(path())
     await first.put(record('a', { metadata: ['x'] }))
     await first.put(record('b'))
@@ -135,7 +134,7 @@ describe('the store in a journal', function () {
     await second.close()
   })
 
-  it('has all but the last line when that was torn off anywhere', async () => {
+  it('loses only the last line if that line is truncated', async () => {
     const first = await JournalStore.open(path())
     await first.put(record('a'))
     const before = readFileSync(path()).length
@@ -155,7 +154,7 @@ describe('the store in a journal', function () {
     }
   })
 
-  it('begins anew when not even the first line was written', async () => {
+  it('starts a new journal if the header line is incomplete', async () => {
     writeFileSync(path(), 'czmq-na')
     const store = await JournalStore.open(path())
     await store.put(record('a'))
@@ -163,7 +162,7 @@ describe('the store in a journal', function () {
     assert.match(readFileSync(path(), 'utf8'), /^czmq-names 1\n[\da-f]{8} \{/)
   })
 
-  it('passes over a line that was damaged, and says so', async () => {
+  it('skips and counts damaged lines', async () => {
     const first = await JournalStore.open(path())
     for (const each of ['a', 'b', 'c']) await first.put(record(each))
     await first.close()
@@ -174,14 +173,14 @@ describe('the store in a journal', function () {
     await store.close()
   })
 
-  it('refuses a file that is not a journal by its first bytes, whatever its size', async () => {
+  it('rejects a huge file that is not a journal by its first bytes', async () => {
     writeFileSync(path(), 'a film')
     // More than Node can read at once
     truncateSync(path(), 3 * 2 ** 30)
     await assert.rejects(JournalStore.open(path()), { name: 'StoreError', reason: 'EBADMSG' })
   })
 
-  it('leaves alone what is no journal', async () => {
+  it('does not modify a file that is not a journal', async () => {
     writeFileSync(path(), 'the only copy of a novel')
     await assert.rejects(JournalStore.open(path()), { name: 'StoreError', reason: 'EBADMSG' })
     assert.equal(readFileSync(path(), 'utf8'), 'the only copy of a novel')
@@ -190,7 +189,7 @@ describe('the store in a journal', function () {
     assert.deepEqual(readdirSync(folder()), ['names'])
   })
 
-  it('is for one at a time, by whichever path', async () => {
+  it('is locked against a second open, through any path', async () => {
     const store = await JournalStore.open(path())
     symlinkSync(path(), join(folder(), 'other'))
     for (const each of [path(), join(folder(), 'other'), `${folder()}/./names`])
@@ -199,7 +198,7 @@ describe('the store in a journal', function () {
     await (await JournalStore.open(path())).close()
   })
 
-  it('is kept small', async () => {
+  it('compacts its journal', async () => {
     const store = await JournalStore.open(path(), { slack: 20, sync: 'never' })
     for (let each = 0; each < 500; each++) await store.put(record(`${each % 3}`, { boot: String(each) }))
     const lines = readFileSync(path(), 'utf8').split('\n').length
@@ -217,7 +216,7 @@ describe('the store in a journal', function () {
     assert(!existsSync(`${path()}.new`))
   })
 
-  it('survives kill −9 with everything that was acknowledged, and the lock does not', async () => {
+  it('keeps all acknowledged writes after kill −9, and recovers the lock', async () => {
     const child = typescript(join(import.meta.dirname, '../helpers/journal.ts'), [path()])
     const acknowledged: string[] = []
     while (acknowledged.length < 300) acknowledged.push(await child.says())
@@ -233,7 +232,7 @@ describe('the store in a journal', function () {
     await store.close()
   })
 
-  it('can be opened when its lock is of an earlier boot, whichever process has that number now', async () => {
+  it('ignores a lock from an earlier boot, even if its pid is in use', async () => {
     const store = await JournalStore.open(path())
     const lock = readFileSync(`${path()}.lock`, 'utf8')
     await store.close()
@@ -246,7 +245,7 @@ describe('the store in a journal', function () {
     await assert.rejects(JournalStore.open(path()), { reason: 'ELOCKED' })
   })
 
-  it('writes nothing any more when somebody has taken its lock', async () => {
+  it('stops writing after another process has taken its lock', async () => {
     const store = await JournalStore.open(path())
     await store.put(record('a'))
     writeFileSync(`${path()}.lock.new`, '1 - other')
@@ -257,7 +256,7 @@ describe('the store in a journal', function () {
     assert(existsSync(`${path()}.lock`))
   })
 
-  it('says when the disk is full, has lost nothing then, and goes on when there is room', async function () {
+  it('reports a full disk without losing data, and resumes when space is free', async function () {
     const script = `mkdir ${folder()}/disk && mount -t tmpfs -o size=64k tmpfs ${folder()}/disk && exec "$@"`
     const isRoot = spawnSync('unshare', ['-m', 'sh', '-c', script, 'sh', 'true']).status === 0
     if (!isRoot) skipWithout(this, 'root')
@@ -284,11 +283,11 @@ describe('the store in a journal', function () {
   })
 })
 
-describeEtcd('the store in etcd', function (etcd) {
+describeEtcd('EtcdStore', function (etcd) {
   this.timeout(180_000)
-  describe('as every store', () => behaves(() => etcd().fresh()))
+  describe('as a Store', () => behaves(() => etcd().fresh()))
 
-  it('gives a name to one of many who ask different nameservers', async () => {
+  it('gives a name to exactly one of several nameservers that compete for it', async () => {
     const stores = [await etcd().fresh(), await etcd().open(), await etcd().open()]
     const results = await Promise.all(
       stores.map((each, index) => each.put(record('a', { boot: String(index) }), null)),
@@ -298,7 +297,7 @@ describeEtcd('the store in etcd', function (etcd) {
     for (const each of stores) await each.close()
   })
 
-  it('tells all of changes, and ends what nobody renews, also when its nameserver has gone', async () => {
+  it('notifies all watchers, and expires a record even after its nameserver has closed', async () => {
     const [one, other] = [await etcd().fresh(), await etcd().open()]
     const seen: string[] = []
     other.watch(({ type, record: { service } }) => seen.push(`${type} ${service}`))
@@ -314,7 +313,7 @@ describeEtcd('the store in etcd', function (etcd) {
     for (const each of [other, later]) await each.close()
   })
 
-  it('answers from what it knows while etcd is away, says so to who writes, and goes on when it is back', async () => {
+  it('serves cached reads and rejects writes while etcd is down, then recovers', async () => {
     const [one, other] = [await etcd().fresh(), await etcd().open()]
     await one.put(record('a'))
     await until(() => other.get('a') !== undefined)
@@ -329,7 +328,7 @@ describeEtcd('the store in etcd', function (etcd) {
     for (const each of [one, other]) await each.close()
   })
 
-  it('reads everything anew when etcd does not keep the changes any more', async () => {
+  it('reloads all records after etcd has compacted its history', async () => {
     const store = await etcd().fresh()
     await store.put(record('a'))
     await store.put(record('b'))
@@ -346,7 +345,7 @@ describeEtcd('the store in etcd', function (etcd) {
     await store.close()
   })
 
-  it('passes over what others have put there', async () => {
+  it('ignores invalid values under its prefix', async () => {
     const store = await etcd().fresh()
     const put = (name: string, text: string) =>
       etcd().ask('kv/put', { key: base64(etcd().prefix + name), value: base64(text) })
@@ -358,7 +357,7 @@ describeEtcd('the store in etcd', function (etcd) {
     await store.close()
   })
 
-  it('serves two nameservers, either of which can be asked', async () => {
+  it('can be shared by two nameservers', async () => {
     const servers = [
       await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 100, store: await etcd().fresh() }),
       await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 100, store: await etcd().open() }),

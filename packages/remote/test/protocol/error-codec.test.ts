@@ -69,7 +69,7 @@ const failures = {
   },
 }
 
-describe('errors that have no text, or fail themselves when they are told', () => {
+describe('errors that cannot be converted to a string or serialised', () => {
   const { daemon: start, context } = opened()
   let address: string
   let proxy: Remote<typeof failures>
@@ -95,7 +95,7 @@ describe('errors that have no text, or fail themselves when they are told', () =
     ['circular', /^round$/],
   ]
 
-  it('are answers like any other, also in a batch', async () => {
+  it('still reject the call, also in a batch', async () => {
     for (const [name, message] of told)
       await assert.rejects(async () => proxy[name](WITHOUT_TEXT), { name: 'RemoteError', message })
     // The whole answer of a batch is one value, which this one would spoil
@@ -104,7 +104,7 @@ describe('errors that have no text, or fail themselves when they are told', () =
     assert(settled.every((each) => each.status === 'rejected'))
   })
 
-  it('end the stream that has thrown them', async () => {
+  it('end the stream that throws them', async () => {
     const daemon = await start()
     daemon.provide('com.foo.counter', {
       async *count(): AsyncGenerator<number> {
@@ -120,14 +120,14 @@ describe('errors that have no text, or fail themselves when they are told', () =
     assert.deepEqual(seen, [1])
   })
 
-  it('refuse clients that connect as others do', async () => {
+  it('reject the client if the handshake throws them', async () => {
     const daemon = await start({ handshake: failures.fleeting })
     daemon.provide('com.foo.failures', failures)
     const refused = context().connect<typeof failures>(daemon.address, 'com.foo.failures')
     await assert.rejects(async () => refused.circular(), /cannot be sent/)
   })
 
-  it('are answered to peers of ZeroJSON 1.0, too', async () => {
+  it('are also reported to ZeroJSON 1.0 peers', async () => {
     const request = new Request({ linger: 0 })
     request.connect(address)
     try {

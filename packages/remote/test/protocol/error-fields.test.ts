@@ -49,7 +49,7 @@ const service = {
   },
 }
 
-describe('what an error has besides its message', () => {
+describe('the custom properties of an error', () => {
   const { daemon: start, context } = opened()
   let proxy: Remote<typeof service>
 
@@ -65,7 +65,7 @@ describe('what an error has besides its message', () => {
       (error: RemoteError) => error,
     )
 
-  it('arrives in fields, and under its own name where that is free', async () => {
+  it('arrive in fields, and on the error itself if the name is not taken', async () => {
     const found = await failure('status')
     assert.deepEqual(found.fields, { status: 404, details: { id: 7, at: new Date(0) } })
     assert.equal(found.status, 404)
@@ -78,7 +78,7 @@ describe('what an error has besides its message', () => {
     assert.deepEqual((await failure('elsewhere')).fields, { status: 400 })
   })
 
-  it('can be collections and dates, also those of another realm', async () => {
+  it('can be collections and dates, also from another realm', async () => {
     const values = new Map<string, unknown>([
       ['name', new Set(['short'])],
       ['pattern', '/a+/'],
@@ -87,7 +87,7 @@ describe('what an error has besides its message', () => {
     assert.deepEqual((await failure('collections')).fields, { at: new Date(1), fields: values })
   })
 
-  it('arrives of an object that is no error, too, whose message says what it was', async () => {
+  it('arrive for a thrown plain object, which the message describes', async () => {
     const { message, fields, type } = await failure('object')
     assert.match(message, /status: 404, reason: 'missing'/)
     assert.deepEqual([fields, type], [{ status: 404, reason: 'missing' }, 'object'])
@@ -95,13 +95,13 @@ describe('what an error has besides its message', () => {
     assert.deepEqual([described.message, described.code, described.data], ['not here', 4040, [1]])
   })
 
-  it('arrives of an AggregateError: its errors, with what they have', async () => {
+  it('arrive for the inner errors of an AggregateError', async () => {
     const { errors } = (await failure('aggregate')).fields as { errors: [Error & { code: string }, string] }
     assert.deepEqual([errors[0].message, errors[0].code, errors[1]], ['one', 'E1', 'two'])
     assert.equal((await failure('circular')).fields.code, 'ROUND')
   })
 
-  it('arrives in a value, in a batch and at the end of a stream', async () => {
+  it('arrive in a return value, in a batch and at the end of a stream', async () => {
     const settled = (await proxy.settled()) as PromiseRejectedResult[]
     const reasons = settled.map(({ reason }) => reason)
     assert.deepEqual([reasons[0].code, reasons[1].errors[0].code], ['ENOENT', 'E1'])
@@ -115,14 +115,14 @@ describe('what an error has besides its message', () => {
     )
   })
 
-  it('is passed on by a service that got it from another', async () => {
+  it('are forwarded by a service that rethrows a remote error', async () => {
     const relay = await start()
     relay.provide('com.foo.relay', { ask: () => proxy.fail('remote') })
     const asked = context().connect<{ ask(): void }>(relay.address, 'com.foo.relay')
     await assert.rejects(async () => asked.ask(), { code: 1234, fields: { status: 409 } })
   })
 
-  it('tells neither secrets nor stacks', async () => {
+  it('contain neither secrets nor stacks', async () => {
     const { fields } = await failure('secrets')
     assert.doesNotMatch(JSON.stringify(fields), /swordfish|\.ts:/)
     assert.equal(fields.password, '(hidden)')

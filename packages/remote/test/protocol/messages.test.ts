@@ -4,14 +4,14 @@ import { COMMANDS, parseCommand, quoteName, unpack } from '../../src/protocol/me
 import { toAddressKey } from '../../src/server/client-sessions.ts'
 
 describe('frames', () => {
-  it('are commands when they are these bytes and no others', () => {
+  it('are parsed as commands only on an exact match', () => {
     for (const each of COMMANDS) assert.equal(parseCommand(Buffer.from(each)), each)
     for (const each of ['', 'call', 'CAL', 'CALLS', '\0CALL', 'CALL\0', '\0\0OK', 'CANCELL', 'ÿÿÿÿ'])
       assert.equal(parseCommand(Buffer.from(each, 'latin1')), undefined, JSON.stringify(each))
     assert.throws(() => unpack([Buffer.from('\0CALL'), Buffer.from('{}')]), BadRequest)
   })
 
-  it('have names as JSON has them, also when there were very many', () => {
+  it('quote names like JSON.stringify, also after thousands of different names', () => {
     const names = [
       'add',
       'say "hi"',
@@ -23,7 +23,7 @@ describe('frames', () => {
     for (const each of [...names, ...names]) assert.equal(quoteName(each), JSON.stringify(each))
   })
 
-  it('tell clients apart, whatever ids they choose', () => {
+  it('distinguish clients, whatever routing ids they choose', () => {
     const empty = Buffer.alloc(0)
     const addresses = [
       [Buffer.from([0, 1, 2, 3, 4]), empty],

@@ -13,8 +13,8 @@ function parsed(json: string): unknown {
   }
 }
 
-describe('small JSON', () => {
-  it('is read as JSON.parse reads it, or left to that', () => {
+describe('the fast path for small JSON', () => {
+  it('parses like JSON.parse, or falls back to it', () => {
     fc.assert(
       fc.property(fc.json(), (json) => {
         const value = read(json)
@@ -24,7 +24,7 @@ describe('small JSON', () => {
     )
   })
 
-  it('that is damaged is not taken for a value', () => {
+  it('does not accept damaged JSON that JSON.parse rejects', () => {
     const plain =
       '{"id":12,"interface":"com.foo","method":"add","ttl":5000,"args":[1,-2,"three",true,null,{}]}'
     fc.assert(
@@ -39,7 +39,7 @@ describe('small JSON', () => {
     )
   })
 
-  it('is read without JSON.parse where it is a header of a call or an answer', () => {
+  it('parses the headers of calls and replies without JSON.parse', () => {
     const call = {
       id: 9_007_199_254_740,
       interface: 'com.foo.stock',
@@ -51,7 +51,7 @@ describe('small JSON', () => {
       assert.deepStrictEqual(read(JSON.stringify(header)), header)
   })
 
-  it('leaves alone what would mean something else', () => {
+  it('falls back for input that it could misread', () => {
     for (const json of [
       '01',
       '-0',
@@ -76,7 +76,7 @@ describe('small JSON', () => {
       assert.equal(read(json), undefined, json)
   })
 
-  it('is written as JSON.stringify writes it', () => {
+  it('serialises like JSON.stringify', () => {
     const json = fc.jsonValue().filter((value) => !JSON.stringify(value).includes('-0'))
     fc.assert(fc.property(json, (value) => assert.equal(stringifyJson(value), JSON.stringify(value))))
     fc.assert(

@@ -31,7 +31,7 @@ describe('values', () => {
     assert.deepEqual(travel(values.slice(0, 2)), values.slice(0, 2))
   })
 
-  it('arrive as they were, of whatever they are made', () => {
+  it('round-trip for any combination of supported types', () => {
     const leaf = fc.oneof(
       fc.string(),
       fc.double(),
@@ -61,7 +61,7 @@ describe('values', () => {
     )
   })
 
-  it('have each attachment once: a short message cannot take any amount of memory', () => {
+  it('may use each attachment only once, which prevents memory amplification', () => {
     const attachments = [Buffer.alloc(8), Buffer.alloc(8)]
     const decode = (json: string): unknown => new Decoder(attachments, NONE).decode(JSON.parse(json))
     assert.throws(
@@ -76,13 +76,13 @@ describe('values', () => {
     assert.throws(() => decode('{"$":"sealed","v":[1,1]}'), BadRequest)
   })
 
-  it('of errors keep name, message and cause', () => {
+  it('keep the name, message and cause of an error', () => {
     const error = travel(new RangeError('out', { cause: 'why' })) as Error
     assert(error instanceof Error)
     assert.deepEqual([error.name, error.message, error.cause], ['RangeError', 'out', 'why'])
   })
 
-  it('of every view arrive as the same view', () => {
+  it('keep the type of typed arrays, ArrayBuffer, DataView and Buffer', () => {
     for (const view of [Int8Array.of(-1), Uint16Array.of(65535), Float32Array.of(1.5), BigInt64Array.of(-1n)])
       assert.deepStrictEqual(travel(view), view)
     assert.deepStrictEqual(travel(Uint8Array.of(1, 2).buffer), Uint8Array.of(1, 2).buffer)
@@ -113,7 +113,7 @@ describe('values', () => {
     assert.throws(() => travel(new Point(5)), /An instance of Point cannot be sent/)
   })
 
-  it('that no honest peer sends are refused, and touch nothing', () => {
+  it('are rejected if they are malicious, and do not pollute prototypes', () => {
     const deep = `${'['.repeat(200)}${']'.repeat(200)}`
     const hostile = [
       '{"__proto__":{"polluted":1}}',

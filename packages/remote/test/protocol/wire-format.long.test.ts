@@ -49,15 +49,15 @@ function runPython(...args: string[]): Promise<{ stdout: string; stderr: string 
   return promisify(execFile)(PYTHON ?? '', ['-B', ...args], { env: { ...process.env, PYTHONPATH: EXAMPLES } })
 }
 
-describe('the page on the wire format', () => {
-  it('has all commands and error codes', () => {
+describe('the wire format documentation', () => {
+  it('lists all commands and error codes', () => {
     const page = readFileSync(join(EXAMPLES, '../docs/wire-format.md'), 'utf8')
     for (const each of COMMANDS) assert.match(page, new RegExp(`[\`←] ?${each}\\b`))
     for (const [name, code] of Object.entries(CODES))
       assert.ok(page.includes(`| ${code} | \`${name}\` |`), name)
   })
 
-  describeWith('pyzmq', PYTHON !== null, 'is enough for a client in Python', () => {
+  describeWith('pyzmq', PYTHON !== null, 'is sufficient to write a Python client', () => {
     const { also, daemon } = opened()
 
     for (const isSecure of [false, true])

@@ -78,7 +78,7 @@ describeWithPyro('a PyroClient that calls Pyro5', () => {
     assert.deepEqual(parts.slice(0, 2), ['one', 'two'])
   })
 
-  it("reads NumPy's floats and strings, and names other text that serpent writes", async () => {
+  it("reads NumPy's floats and strings, and reports unknown text from serpent", async () => {
     const lab = client().proxy<Lab>(uri)
     await python().run("def shown(text): return type('Shown', (float,), {'__repr__': lambda _: text})()")
     const texts = ['np.float64(1.5)', 'np.float64(-inf)', 'np.float64(1e-07)', "np.str_('a)')"]
@@ -87,7 +87,7 @@ describeWithPyro('a PyroClient that calls Pyro5', () => {
     await assert.rejects(lab.run("shown('Metres(3)')"), /serpent has written 'Metres'.*json or msgpack/)
   })
 
-  it('calls a method named introspect, and has a message for an exception without arguments', async () => {
+  it('calls a method named introspect, and gives a message to an exception without arguments', async () => {
     await python().run(`@api.expose
 class Odd:
     def introspect(self): return 'mine'
@@ -101,7 +101,7 @@ class Odd:
       assert.deepEqual(Object.keys((await introspect(each)).methods).sort(), ['fail', 'introspect'])
   })
 
-  it('says why a daemon with the serializer marshal cannot call back', async () => {
+  it('explains why a daemon that uses marshal cannot call back', async () => {
     await python().run("api.config.SERIALIZER = 'marshal'")
     try {
       const called = client()
@@ -200,7 +200,7 @@ class Odd:
         for (const each of refused) await assert.rejects(lab.echo(each), TypeError)
       })
 
-      it('has the values that only some serializers have', async () => {
+      it('handles types that only some serializers support', async () => {
         const bytes = Buffer.from(Array.from({ length: 256 }, (_, index) => index))
         const shown = await lab.show(tuple(1), new Set([[2]]))
         assert.equal(shown, serializer === 'serpent' ? '((1,), {(2,)})' : '([1], [[2]])')
@@ -246,7 +246,7 @@ class Odd:
         )
       })
 
-      it('reads streams, and closes those that it leaves', async () => {
+      it('reads streams, and closes them when the reader stops early', async () => {
         assert.deepEqual(await all(lab.items(3)), [0, 1, 2])
         for await (const each of lab.items(1000)) if (each === 1) break
         await happened('items 1000')
@@ -299,7 +299,7 @@ class Odd:
     assert.deepEqual(await client().proxy<Lab>(uri).echo(new Point()), decode({ x: 2 }))
   })
 
-  it('has a session for each proxy, which a release, a timeout or a cancellation ends', async () => {
+  it('uses one session per proxy, which ends on release, timeout or cancellation', async () => {
     const pyro = client()
     const [lab, other] = [pyro.proxy<Lab>(uri), pyro.proxy<Lab>(uri)]
     assert.deepEqual([await lab.count(), await call(lab, {}).count(), await other.count()], [1, 2, 1])
@@ -317,7 +317,7 @@ class Odd:
     assert.equal(await next, 1)
   })
 
-  it('releases a connection after the calls that were made before', async () => {
+  it('releases a connection only after earlier calls finish', async () => {
     const lab = client().proxy<Lab>(uri)
     const before = [lab.count(), lab.count()]
     release(lab)
@@ -335,7 +335,7 @@ class Odd:
     })
   })
 
-  it('keeps no results of a proxy that is never idle', async () => {
+  it('does not retain results while a proxy stays busy', async () => {
     const lab = client().proxy<Lab>(uri)
     await python().run('events.clear()')
     const result = lab.echo([1]).then((value) => new WeakRef(value as object))
@@ -349,7 +349,7 @@ class Odd:
     assert.equal(isKept, false)
   })
 
-  it('sends waiting one-way calls when it is closed, and fails the others', async () => {
+  it('sends queued one-way calls when it closes, and rejects other calls', async () => {
     const pyro = client()
     const [lab, busy] = [pyro.proxy<Lab>(uri), pyro.proxy<Lab>(uri)]
     await ping(lab)
@@ -365,13 +365,13 @@ class Odd:
     assert.throws(() => pyro.proxy(uri), { name: 'ConfigurationError' })
   })
 
-  it('warns of a one-way call that cannot be sent', async () => {
+  it('warns about a one-way call that cannot be sent', async () => {
     oneway(client().proxy<Lab>(uri)).ad()
     await until(() => warnings.length > 0)
     assert.match(String(warnings[0]), /^A one-way call may not have arrived: "MethodNotFound/)
   })
 
-  it('gives its handshake only to the daemon that it was told to call', async () => {
+  it('sends its handshake only to the daemon that the user specified', async () => {
     const guarded = await python().run('notes.clear(); serve(Lab, Guarded)')
     await assert.rejects(client().proxy<Lab>(guarded).count(), {
       name: 'AccessDenied',
@@ -413,7 +413,7 @@ class Odd:
     await assert.rejects(lab.count(), { name: 'ServiceNotFound' })
   })
 
-  it('makes proxies that a daemon can provide and return', async () => {
+  it('creates proxies that a daemon can provide and return', async () => {
     const python = client().proxy<Lab>(uri)
     const front = await daemon()
     front.provide('com.lab', python)

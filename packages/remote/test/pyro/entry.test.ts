@@ -15,8 +15,8 @@ function loadedBy(...entries: string[]): string[] {
   return sources.filter((each) => each.includes('/pyro/'))
 }
 
-describe('the code for Pyro', () => {
-  it('is loaded only by its own entry', () => {
+describe('the Pyro modules', () => {
+  it('are loaded only by the Pyro entry point', () => {
     assert(loadedBy('pyro.js').length > 10)
     assert.deepEqual(loadedBy('index.js', 'http.js', 'testing.js', 'cli/main.js'), [])
   })

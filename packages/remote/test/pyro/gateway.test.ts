@@ -242,7 +242,7 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
       })
     })
 
-  it('has a session for each proxy, and ends it after the one-way calls', async () => {
+  it('uses one session per proxy, and ends it after its one-way calls finish', async () => {
     await start()
     await expect('other = proxy(uri); shop.count(), shop.count(), other.count()', '(1, 2, 1)')
     await python().run(
@@ -256,14 +256,14 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
     await happened('disposed at 1')
   })
 
-  it('does not wait for any call that is sent one-way', async () => {
+  it('does not wait for a normal method that is called with the one-way flag', async () => {
     await start()
     await expect("shop._pyroInvoke('wait', [], {}, flags=Pyro5.protocol.FLAGS_ONEWAY); shop.count()", '1')
     await happened('waiting')
   })
 
   for (const target of ['shop', 'shop.desk()'])
-    it(`loses no one-way call of ${target} while the service has no room`, async () => {
+    it(`loses no one-way call on ${target} while the service is at maxInFlight`, async () => {
       await start({}, { maxInFlight: 1 })
       await python().run(`p = ${target}; p.queue('first'); p.queue('second'); p._pyroRelease()`)
       await happened('first')
@@ -273,7 +273,7 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
       await happened('second')
     })
 
-  it('counts a connection until its calls are over', async () => {
+  it('counts a connection towards the limit until its calls finish', async () => {
     await start({ maxConnections: 1 }, { maxInFlight: 1 })
     const isAccepted = async (): Promise<boolean> => (await python().run('shop._pyroBind()')) === 'True'
     await python().run("shop.queue('first'); shop.queue('second'); shop._pyroRelease()")
@@ -302,7 +302,7 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
     )
   })
 
-  it('hands out the address of advertise', async () => {
+  it('uses the advertised address in the URIs that it returns', async () => {
     const gateway = await start()
     const other = also(
       await PyroGateway.start({ context: com, grace: 0, advertise: `localhost:${gateway.port}` }),
@@ -314,12 +314,12 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
     )
   })
 
-  it('mixes arguments in their order, also if an optional one comes first', async () => {
+  it('combines positional and keyword arguments, even if an optional one comes first', async () => {
     await start()
     await expect("proxy(uri.replace('shop', 'secret')).list(7, 8, c=9)", '[7, 8, 9]')
   })
 
-  it('is a nameserver for the interfaces that it shows', async () => {
+  it('acts as a Pyro nameserver for the interfaces that it exposes', async () => {
     const gateway = await start({ names: /shop/ })
     await python().run("api.config.NS_HOST, api.config.NS_PORT = '127.0.0.1', port")
     await expect(
@@ -354,7 +354,7 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
     await expect("shop._pyroInvoke('list', [], {}, objectId='com.foo.secret')", /^SecurityError/)
   })
 
-  it('lets nobody past its key', async () => {
+  it('rejects callers without its key', async () => {
     const key = 'a key of some length'
     await start({ key })
     for (const each of ["'hello'", "{'key': 'wrong'}"])
@@ -379,7 +379,7 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
     await expect('shop.tell(proxy(uri))', /^SecurityError.*key is missing/)
   })
 
-  it('lets nobody past the tokens and rules of a service', async () => {
+  it('enforces the tokens and rules of a service', async () => {
     const validate = (token: string): { name: string; roles: string[] } | null =>
       token === 'forged' ? null : { name: token, roles: [] }
     const rules = [

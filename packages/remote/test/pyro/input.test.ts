@@ -57,7 +57,7 @@ function valuesFor({ name }: Serializer): fc.Arbitrary<unknown> {
 describeWithPyro('the values that real serializers write', () => {
   const python = sharedPython()
   for (const serializer of Object.values(SERIALIZERS))
-    it(`are read back equal from ${serializer.name}`, async () => {
+    it(`round-trip through ${serializer.name}`, async () => {
       const values = fc.sample(valuesFor(serializer), RUNS)
       const load = `s = Pyro5.serializers.serializers['${serializer.name}']; v = s.loads(bytes.fromhex('${write(serializer, values).toString('hex')}'))`
       const forms =
@@ -72,9 +72,9 @@ describeWithPyro('the values that real serializers write', () => {
     })
 })
 
-describe("the readers of Pyro's data", () => {
+describe('the Pyro parsers', () => {
   for (const serializer of Object.values(SERIALIZERS))
-    it(`read or refuse damaged and cut-off ${serializer.name}`, () => {
+    it(`parse or cleanly reject damaged and truncated ${serializer.name}`, () => {
       const property = fc.property(valuesFor(serializer), fc.nat(), fc.nat(255), (value, at, byte) => {
         const data = write(serializer, [value])
         assert.throws(() => read(serializer, data.subarray(0, at % data.length)), BadRequest)
@@ -88,7 +88,7 @@ describe("the readers of Pyro's data", () => {
       fc.assert(property, RUNS)
     })
 
-  it('evaluate nothing', () => {
+  it('never evaluate expressions', () => {
     for (const each of [
       "__import__('os')",
       '1+1',
@@ -103,7 +103,7 @@ describe("the readers of Pyro's data", () => {
     assert.deepEqual(read(serpent, "{'__proto__':{'a':1}}"), new Map([['__proto__', { a: 1 }]]))
   })
 
-  it('refuse what is beyond the limits before they have built it', () => {
+  it('reject values beyond the limits before building them', () => {
     assert.throws(() => read(serpent, '['.repeat(1e6)), /100 levels/)
     assert.throws(() => read(serpent, '9'.repeat(1e6)), /4300 digits/)
     assert.throws(() => read(msgpack, Buffer.alloc(9000, 0xdd)), /100 levels/)
@@ -115,7 +115,7 @@ describe("the readers of Pyro's data", () => {
     assert.throws(() => serpent.read(Buffer.from('[[],[],[]]'), builder), { name: 'TooLarge' })
   })
 
-  it('take little memory for short lists, and for keys that look like indexes', () => {
+  it('use little memory for short lists, and for keys that look like indexes', () => {
     const item = [{ 1000: 0 }, [0, 0], [0, 0], [0, 0], [0, 0]]
     const items = new Array<unknown>(2000).fill(item)
     const [text, bytes] = [write(serpent, items), write(msgpack, items)]
@@ -135,7 +135,7 @@ describe("the readers of Pyro's data", () => {
     assert.throws(() => reader.next(), /more than 1000/)
   })
 
-  it('find messages however their bytes arrive, and skip those that are too large', () => {
+  it('reassemble messages from any chunking, and skip oversized ones', () => {
     const property = fc.property(
       fc.array(fc.string({ maxLength: 30, size: 'max' })),
       fc.integer({ min: 1, max: 99 }),
@@ -160,14 +160,14 @@ describe("the readers of Pyro's data", () => {
   })
 })
 
-describe('the addresses and settings for Pyro', () => {
+describe('Pyro addresses and options', () => {
   const { also, context } = opened()
   const start = async (): Promise<PyroGateway> => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     return also(await PyroGateway.start({ context: context({ nameserver: names.address }) }))
   }
 
-  it('are checked', async () => {
+  it('are validated', async () => {
     const wrong = { name: 'ConfigurationError' }
     for (const each of [
       'PYRO:a',
@@ -200,7 +200,7 @@ describe('the addresses and settings for Pyro', () => {
       await assert.rejects(PyroGateway.start({ context: com, ...each }), wrong)
   })
 
-  it('cannot lead to this machine if a peer on another one names them', async () => {
+  it('cannot point to localhost if a remote peer sends them', async () => {
     const { port } = await start()
     const refused = { name: 'AccessDenied', message: /advertise localhost/ }
     assert.throws(() => checkNotLoopback({ path: 'socket' }), refused)

@@ -61,7 +61,7 @@ describeWithPyro('the limits of a PyroGateway', () => {
 
   afterEach(() => python().run('api.config.reset()'))
 
-  it('refuse a large call while others that are still arriving have the memory', async () => {
+  it('reject a large call while incomplete calls use up the memory budget', async () => {
     const gateway = await start({ maxMessageSize: 100_000 })
     const begun = message(TYPE.CALL, ' '.repeat(100_000)).subarray(0, 100)
     const sockets = await Promise.all(
@@ -91,7 +91,7 @@ describeWithPyro('the limits of a PyroGateway', () => {
     await until(() => socket.destroyed)
   })
 
-  it('count the values of a call that runs, and what is decompressed', async () => {
+  it('count the decoded and decompressed arguments of a running call towards the memory budget', async () => {
     await start({ maxMessageSize: 200_000 })
     await python().run(`api.config.COMPRESSION = True; api.config.SERIALIZER = 'msgpack'
 holder = threading.Thread(target=lambda: proxy(uri).hold([[]] * 60_000)); holder.start()`)
@@ -101,13 +101,13 @@ holder = threading.Thread(target=lambda: proxy(uri).hold([[]] * 60_000)); holder
     await expect("holder.join(); desk.size('x' * 90_000)", '90000')
   })
 
-  it('give a caller without the key no memory for large calls', async () => {
+  it('reject large calls from a caller without the key', async () => {
     await start({ key: 'a key of some length' })
     for (const each of ["'x' * 70_000", '[[]] * 2000'])
       await expect(`api.locate_ns('127.0.0.1', port).lookup(${each})`, /^MessageTooLargeError.*65536 bytes/)
   })
 
-  it('end the oldest of more than 1,000 connections without the key, which keep no caller out', async () => {
+  it('close the oldest of more than 1,000 unauthenticated connections, so that callers can still connect', async () => {
     const key = 'a key of some length'
     const gateway = await start({ key, maxConnections: 1 })
     const sockets: Socket[] = []
@@ -139,7 +139,7 @@ holder = threading.Thread(target=lambda: proxy(uri).hold([[]] * 60_000)); holder
     )
   })
 
-  it("leave threads of Python's daemon free, however many callbacks a service keeps", async () => {
+  it('do not exhaust the threads of a Python daemon, however many callbacks a service keeps', async () => {
     await start()
     await expect(
       `api.config.THREADPOOL_SIZE = 30; own = started(api.Daemon('127.0.0.1')); listeners = [Listener() for _ in range(60)]
@@ -194,7 +194,7 @@ describe("the limits of Pyro's sessions and connections", () => {
     }
   })
 
-  it('end the oldest of more than 1,000 sessions that wait for their references to be used', async () => {
+  it('end the oldest of more than 1,000 idle sessions that hold references', async () => {
     const sessions = newSessions()
     for (let each = 0; each <= 1000; each++) {
       const access = new GatewaySession(sessions, greeting).attach(caller, open)
@@ -205,7 +205,7 @@ describe("the limits of Pyro's sessions and connections", () => {
     assert.deepEqual([...sessions.references.values()][0]?.value, { each: 1 })
   })
 
-  it('stop reading while a message is handled, and then reply to all that wait', async () => {
+  it('pause reading while a message is handled, and then reply to all queued messages', async () => {
     const server = also(createServer().listen(0, '127.0.0.1'))
     await once(server, 'listening')
     const client = connect((server.address() as AddressInfo).port, '127.0.0.1')

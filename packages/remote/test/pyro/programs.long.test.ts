@@ -22,7 +22,7 @@ describeWithPyro('programs with Pyro5', () => {
   const node = (file: string, ...args: string[]): Program => also(typescript(join(ROOT, file), args))
   const page = readFileSync(join(ROOT, 'docs/python.md'), 'utf8')
 
-  it('are shown as they are', () => {
+  it('appear verbatim in the documentation', () => {
     for (const each of ['examples/laser.py', 'examples/stock_client.py'])
       assert(
         page.includes(`<!-- ${each} -->\n\`\`\`python\n${readFileSync(join(ROOT, each), 'utf8')}\`\`\``),
@@ -30,7 +30,7 @@ describeWithPyro('programs with Pyro5', () => {
       )
   })
 
-  it('call Python, as a program and as a command', async () => {
+  it('call Python from a program and from the CLI', async () => {
     const uri = await also(new Program(PYTHON, [join(ROOT, 'examples/laser.py'), '0'])).says()
     const program = node('examples/calls-python.ts', uri)
     for (const line of ['moved to 3.0, fast: True', '0', '0.5']) assert.equal(await program.says(), line)
@@ -40,7 +40,7 @@ describeWithPyro('programs with Pyro5', () => {
     assert.equal(await command.exit(), 0)
   })
 
-  it('call a service through the command, whose names nsc lists', async () => {
+  it("call a service through the CLI's gateway, and list its names with nsc", async () => {
     const { address } = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     assert.equal(await node('examples/service.ts', address).says(), 'the service is ready')
     const gateway = node('src/cli/main.ts', 'pyro', '--nameserver', address, '--pyro-port', '0')
@@ -73,7 +73,7 @@ describeWithPyro('programs with Pyro5', () => {
     await assert.rejects(lab.count(), { name: 'ServiceNotAvailable' })
   })
 
-  it('name Pyro4 in both directions', async () => {
+  it('report that Pyro4 is unsupported, in both directions', async () => {
     const python = also(new Python())
     const uri = await python.run("import Pyro4; started(Pyro4.Daemon('127.0.0.1')).uriFor('Pyro.Daemon')")
     await assert.rejects(also(new PyroClient(PATIENT)).proxy<Lab>(uri).count(), {
@@ -84,7 +84,7 @@ describeWithPyro('programs with Pyro5', () => {
     await python.expect(`Pyro4.Proxy('${gateway.uri('any')}').count()`, /rejected: This is a Pyro5 daemon/)
   })
 
-  it('are not kept out by a connection without a handshake, which ends by itself', async () => {
+  it('are not blocked by a connection without a handshake, which times out', async () => {
     const { address: nameserver } = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     const { port } = also(await PyroGateway.start({ context: context({ nameserver }), maxConnections: 1 }))
     const silent = connect(port, '127.0.0.1').resume()

@@ -37,7 +37,7 @@ describe('a handshake', () => {
   const connect = (daemon: Daemon, com: Context): ReturnType<typeof com.connect<Room>> =>
     com.connect<Room>(daemon.address, 'com.foo.room')
 
-  it('tells each end something of the other, once for a session', async () => {
+  it('exchanges data in both directions, once per session', async () => {
     const heard: unknown[] = []
     const daemon = await room(async (data) => {
       heard.push(data)
@@ -61,7 +61,7 @@ describe('a handshake', () => {
     assert.deepEqual(heard, expected)
   })
 
-  it('keeps out whom the service does not want, and tells why', async () => {
+  it('lets the service reject a client with a reason', async () => {
     const daemon = await room((data) => {
       if (data !== 'please') throw new RemoteError('say please', { code: 1400, data: { said: data } })
     })
@@ -78,7 +78,7 @@ describe('a handshake', () => {
     await assert.rejects(async () => old.count(), { code: 5, message: /requires a handshake/ })
   })
 
-  it('fails a call inside the process with the error of its data, and leaves no timer', async () => {
+  it('fails an in-process call if its data function throws, and leaks no timer', async () => {
     const daemon = await start({ address: 'inproc://admission' })
     const data = (): never => {
       throw new Error('no credentials')
@@ -92,7 +92,7 @@ describe('a handshake', () => {
     assert.equal(added, 0)
   })
 
-  it('has calls wait until it is done, in their order', async () => {
+  it('queues calls in order until it completes', async () => {
     const { promise, resolve } = deferred()
     const daemon = await room(() => promise)
     const proxy = connect(daemon, context())
@@ -105,7 +105,7 @@ describe('a handshake', () => {
     assert.deepEqual(await Promise.all(counts), [1, 2, 3])
   })
 
-  it('is not done again when a connection breaks and comes back', async () => {
+  it('is not repeated after a reconnection', async () => {
     const said: unknown[] = []
     const daemon = await room((data) => void said.push(data))
     const forwarder = also(new Forwarder(daemon.address))
@@ -118,7 +118,7 @@ describe('a handshake', () => {
     assert.deepEqual(said, [1])
   })
 
-  it('lets a client refuse the service, which gets no call then', async () => {
+  it('lets a client reject the service before any call is sent', async () => {
     const daemon = await room(() => 'version 1')
     const check = (answer: unknown): void => {
       if (answer !== 'version 2') throw new AccessDenied(`${answer} is too old`)
@@ -130,7 +130,7 @@ describe('a handshake', () => {
     assert.equal(calls, 0)
   })
 
-  it('has no more messages wait than calls may be in flight', async () => {
+  it('queues at most maxInFlight messages', async () => {
     const { promise, resolve } = deferred()
     const daemon = await start({ handshake: () => promise, maxInFlight: 10 })
     const stranger = also(new Dealer({ linger: 0 }))
@@ -145,7 +145,7 @@ describe('a handshake', () => {
     resolve()
   })
 
-  it('is not passed by a service that says it was there before', async () => {
+  it('cannot be skipped by a service that falsely claims to resume a session', async () => {
     const router = also(new Router({ linger: 0 }))
     const address = await router.bind('tcp://127.0.0.1:*')
     const seen: string[] = []

@@ -36,7 +36,7 @@ describe('names and roles in certificates', () => {
       context({ certificate }).connect<Who>(`${made.address}#${service.publicKey}`, 'com.foo.who')
   }
 
-  it('tell methods and rules who calls', async () => {
+  it('identify the caller to methods and rules', async () => {
     const bob = Certificate.generate({ metadata: { name: 'Bob' } })
     const as = await asked({
       clients: new Map([ada, bob].map((each) => [each.publicKey, each])).values(),
@@ -46,13 +46,13 @@ describe('names and roles in certificates', () => {
     await assert.rejects(async () => as(bob).who(), AccessDenied)
   })
 
-  it('count only as the service has them, not the client', async () => {
+  it("are taken from the service's copy of the certificate, not the client's", async () => {
     const { publicKey } = ada
     for (const clients of ['*' as const, [publicKey], [{ publicKey, metadata: [['email', 'a@b'] as const] }]])
       assert.equal(await (await asked({ clients }))(ada).who(), null)
   })
 
-  it('are read from a directory, also of who has come later', async () => {
+  it('are read from a directory, including certificates that are added later', async () => {
     const clients = new CertificateStore(folder())
     await clients.add(ada)
     const as = await asked({ clients: folder() })
@@ -62,7 +62,7 @@ describe('names and roles in certificates', () => {
     assert.deepEqual(await as(bob).who(), { name: '', roles: ['guest'] })
   })
 
-  it('are awaited while their directory is missing', async () => {
+  it('make calls wait while their directory is missing', async () => {
     const clients = join(folder(), 'clients')
     await new CertificateStore(clients).add(ada)
     const as = await asked({ clients })
@@ -74,7 +74,7 @@ describe('names and roles in certificates', () => {
     assert.deepEqual(await calling, user)
   })
 
-  it('are known to the handshake, and a token says more', async () => {
+  it('are available in the handshake, and a token takes precedence', async () => {
     const comers: unknown[] = []
     const as = await asked({
       clients: [ada],
@@ -87,7 +87,7 @@ describe('names and roles in certificates', () => {
     assert.deepEqual(await call(com, { token: 'Eve' }).who(), { name: 'Eve', roles: [] })
   })
 
-  it('count in the rules of a nameserver that knows its clients', async () => {
+  it('apply to the rules of a nameserver with the option clients', async () => {
     const options = {
       address: 'tcp://127.0.0.1:*',
       certificate: service,

@@ -30,7 +30,7 @@ class Users {
   }
 }
 
-describe('instances that take a while to be made', () => {
+describe('instances from an asynchronous factory', () => {
   const { daemon: start, context } = opened()
   let gate = deferred()
   let made = 0
@@ -54,7 +54,7 @@ describe('instances that take a while to be made', () => {
     daemon = await start()
   })
 
-  it('are waited for by all calls that come meanwhile, and made anew when that has failed', async () => {
+  it('are awaited by all concurrent calls, and created again after a failure', async () => {
     daemon.provide('com.foo.users', Users, { create })
     const users = connect()
     const first = [users.find('Ada'), connect().find('Bob')]
@@ -68,7 +68,7 @@ describe('instances that take a while to be made', () => {
     assert.equal(Users.ended, 1)
   })
 
-  it('are disposed of when they are made for nobody any more', async () => {
+  it('are disposed of if their session ended during creation', async () => {
     made = 1
     daemon.provide('com.foo.users', Users, { create, instance: 'session' })
     const com = context()
@@ -83,7 +83,7 @@ describe('instances that take a while to be made', () => {
     await until(() => Users.ended === 1)
   })
 
-  it('are made for each call where that is asked for', async () => {
+  it("are created for each call in 'percall' mode", async () => {
     gate.resolve()
     made = 1
     const percall = async (): Promise<Users> => new Users(`database ${++made}`)
@@ -135,7 +135,7 @@ describe('a class without decorators', () => {
     daemon = await start()
   })
 
-  it('has what the option methods names, with an instance for each session', async () => {
+  it('exposes the members listed in the option methods, with one instance per session', async () => {
     const methods = { price: { idempotent: true }, itself: {}, limit: {} }
     daemon.provide('com.foo.stock', Stock, { instance: 'session', methods })
     Stock.made.length = 0
@@ -154,7 +154,7 @@ describe('a class without decorators', () => {
     assert.deepEqual([price?.idempotent, price?.optional_arguments], [true, ['currency']])
   })
 
-  it('has it where an instance is provided, whose other functions stay hidden', async () => {
+  it('exposes only the listed members if an instance is provided', async () => {
     const made = Object.assign(new Stock('one'), { secret: () => 'secret' })
     daemon.provide('com.foo.stock', made, { methods: { price: {}, watched: {} } })
     const stock = connect() as Remote<Stock & { secret(): string }>
@@ -164,7 +164,7 @@ describe('a class without decorators', () => {
       await assert.rejects(async () => each(), { name: 'MethodNotFound' })
   })
 
-  it('exposes by one interface nothing that only another one names', async () => {
+  it('does not expose members through one interface that only another interface lists', async () => {
     const made = new Stock('one')
     const create = (): Stock => made
     const all = { methods: { price: {}, hidden: {}, itself: {} } }
@@ -185,13 +185,13 @@ describe('a class without decorators', () => {
     assert.throws(() => daemon.provide('com.foo.others', made), { message: /exposes nothing/ })
   })
 
-  it('has instances that travel by reference, once they are exposed', async () => {
+  it('has instances that are passed by reference after expose()', async () => {
     daemon.provide('com.foo.stocks', { open: (name: string) => expose(new Stock(name), { price: {} }) })
     const stocks = context().connect<{ open(name: string): Stock }>(daemon.address, 'com.foo.stocks')
     assert.equal(await stocks.open('new').price('A'), 'new: A in EUR')
   })
 
-  it('is refused when methods names what it does not have, or what nobody may call', () => {
+  it('is rejected if the option methods lists a missing or forbidden member', () => {
     const refused: [methods: object, why: RegExp][] = [
       [{ prcie: {} }, /Stock has no method 'prcie'.*did you mean 'price'/],
       [{ toString: {} }, /Stock has no method 'toString'/],
@@ -210,7 +210,7 @@ describe('a class without decorators', () => {
 describe('an exposed object', () => {
   const { daemon: start, context } = opened()
 
-  it('may have options for methods that it does not have, which a warning names', async () => {
+  it('causes a warning if it has options for an unknown method', async () => {
     const daemon = await start()
     const warned = once(process, 'warning')
     daemon.provide('com.foo.adder', { add: () => 1 }, { methods: { addd: {}, _hidden: {} } as object })
@@ -218,7 +218,7 @@ describe('an exposed object', () => {
     assert.equal(await context().connect<{ add(): number }>(daemon.address, 'com.foo.adder').add(), 1)
   })
 
-  it('keeps what was said about it before, unless it is said anew', async () => {
+  it('keeps its earlier method options unless they are overridden', async () => {
     const adder = expose({ add: (a: number) => a }, { add: { doc: 'Adds', idempotent: true } })
     const daemon = await start()
     daemon.provide('com.foo.adder', adder, { methods: { add: { idempotent: false } } })
@@ -227,10 +227,10 @@ describe('an exposed object', () => {
   })
 })
 
-describe('what cannot be provided', () => {
+describe('provide()', () => {
   const { daemon: start } = opened()
 
-  it('is refused with what to do instead', async () => {
+  it('rejects an invalid target, and suggests a fix', async () => {
     const daemon = await start()
     const add = (a: number, b: number): number => a + b
     const refused: [target: unknown, why: RegExp][] = [
@@ -250,7 +250,7 @@ describe('what cannot be provided', () => {
       })
   })
 
-  it('is refused with an option that would mean nothing', async () => {
+  it('rejects unknown options and invalid option values', async () => {
     const daemon = await start()
     const refused: [options: object, why: RegExp][] = [
       [{ authentication: 'require' }, /authentication is "require", but must be one of 'required', 'never'/],

@@ -23,7 +23,7 @@ const asker = (key: string | null, name?: string, roles: string[] = []) => ({
 })
 
 describe('rules', () => {
-  it('count in their order; without any everything is allowed, else what none is about is denied', () => {
+  it('apply in order, and deny unmatched requests unless no rules are configured', () => {
     const actions = ['register', 'lookup'] as const
     assert(new Rules({}, actions).allows('register', 'x', asker(null)))
     assert(!new Rules({ rules: [] }, actions).allows('register', 'x', asker(null)))
@@ -53,7 +53,7 @@ describe('rules', () => {
     assert(!allowed('register', 'x', asker(null, 'ada', ['ops'])))
   })
 
-  it('that are none are refused, so that nobody comes in by a slip', () => {
+  it('are rejected if they are invalid, so that a typo cannot grant access', () => {
     for (const rule of [
       null,
       {},
@@ -68,7 +68,7 @@ describe('rules', () => {
     assert.throws(() => new Rules({ otherwise: 'maybe' as never }, ['register']), ConfigurationError)
   })
 
-  it('know patterns, and are not held up by them', () => {
+  it('match glob patterns without catastrophic backtracking', () => {
     for (const [pattern, text, matches] of [
       ['', '', true],
       ['*', '', true],
@@ -85,8 +85,8 @@ describe('rules', () => {
   })
 })
 
-describe('expressions', () => {
-  it('match what those of JavaScript match', async () => {
+describe('LinearRegExp', () => {
+  it('matches the same strings as RegExp', async () => {
     const texts = [
       '',
       'a',
@@ -153,7 +153,7 @@ describe('expressions', () => {
         )
   })
 
-  it('are refused when they are wrong, or not known here', async () => {
+  it('rejects invalid and unsupported syntax', async () => {
     for (const source of [
       '(',
       ')',
@@ -176,7 +176,7 @@ describe('expressions', () => {
     await assert.rejects(compileAnchored('a)|(b'), BadRequest)
   })
 
-  it('take time in proportion to the text', async () => {
+  it('runs in linear time', async () => {
     const text = `${'a'.repeat(250)}!`
     for (const source of [
       '^(a+)+$',
@@ -198,7 +198,7 @@ describe('expressions', () => {
   })
 })
 
-describe('who may do what', () => {
+describe('access control', () => {
   const { daemon, context, also } = opened()
   const [root, stock, ada, admin] = Array.from({ length: 4 }, () => Certificate.generate())
   if (!root || !stock || !ada || !admin) throw new Error('no certificates')
@@ -214,7 +214,7 @@ describe('who may do what', () => {
     return { nameserver, as: (certificate: Certificate) => context({ nameserver, certificate }) }
   }
 
-  it('a nameserver says: who may register, see and manage names, and those of interfaces', async () => {
+  it('restricts who may register, look up and manage names and interfaces at a nameserver', async () => {
     const { as } = await secured({
       rules: [
         { allow: '*', keys: [admin.publicKey] },
@@ -250,7 +250,7 @@ describe('who may do what', () => {
     assert.equal(await as(admin).nameserver().unregister('/com/secret'), true)
   })
 
-  it('a name is its owner’s key’s: nobody else registers it again, and its owner moves it', async () => {
+  it("lets only the owner's key register a name again or move it", async () => {
     const { as } = await secured({})
     const register = (who: Certificate, address: string) =>
       as(who).nameserver().register(address, ['com.stock'], '/com/stock')
@@ -261,7 +261,7 @@ describe('who may do what', () => {
     await assert.rejects(async () => as(admin).nameserver().unregister('/com/stock'), AccessDenied)
   })
 
-  it('a daemon says who may call which method', async () => {
+  it('restricts who may call each method of a daemon', async () => {
     const made = await daemon({
       certificate: stock,
       rules: [
@@ -285,7 +285,7 @@ describe('who may do what', () => {
     await assert.rejects(async () => api(root).price(), AccessDenied)
   })
 
-  it('users and roles count, as an authenticator says', async () => {
+  it('uses the users and roles from an authenticator', async () => {
     const people = new TokenAuthenticator({
       verify: (name, password) =>
         password === 'x' ? { name, roles: name === 'bob' ? ['trader'] : [] } : null,
@@ -311,7 +311,7 @@ describe('who may do what', () => {
     await assert.rejects(async () => (await api(null)).price(), AccessDenied)
   })
 
-  it('rules that are none keep it from starting, and leave nothing behind', async () => {
+  it('refuses to start with invalid rules, and leaks nothing', async () => {
     const rules = [{ allow: 'cal' as never }]
     await assert.rejects(Daemon.start({ address: 'tcp://127.0.0.1:*', rules }), ConfigurationError)
     for (const each of [rules, [{ deny: 'lookup' as const, users: ['eve'] }]])
@@ -322,8 +322,8 @@ describe('who may do what', () => {
   })
 })
 
-describe('options that there are not', () => {
-  it('are refused, so that nothing is open by a slip', async () => {
+describe('unknown options', () => {
+  it('are rejected, so that a typo cannot disable security', async () => {
     const address = 'inproc://misspelt'
     const start = (options: object): Promise<unknown> => Daemon.start({ address, ...options })
     await assert.rejects(start({ rule: [] }), {

@@ -4,10 +4,10 @@ import { Forwarder, mapChunks } from '../../../../test/helpers/forwarder.ts'
 import { oneway, ping } from '../../src/index.ts'
 import { deferred, opened } from '../helpers/opened.ts'
 
-describe('a daemon that drains over a slow line', () => {
+describe('a draining daemon on a slow connection', () => {
   const { also, context, daemon } = opened()
 
-  it('waits for a one-way call whose parts arrive for more than a second', async () => {
+  it('waits for a one-way call that takes more than a second to arrive', async () => {
     const service = await daemon({ grace: 60_000 })
     const stored: number[] = []
     const store = ({ length }: Uint8Array): void => void stored.push(length)

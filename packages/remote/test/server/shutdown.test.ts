@@ -14,7 +14,7 @@ interface Shop {
   edit(editor: (order: Order) => unknown): unknown
 }
 
-describe('a daemon that drains', () => {
+describe('a draining daemon', () => {
   const { context, daemon } = opened()
 
   async function start() {
@@ -46,12 +46,12 @@ describe('a daemon that drains', () => {
     }
   }
 
-  it('makes a call that was sent on the result of an earlier one', async () => {
+  it('executes a call that is pipelined on an earlier call', async () => {
     const { shop } = await start()
     assert.equal(await shop.closeAndOrder().total(), 42)
   })
 
-  it('makes calls of the objects that a running call has passed to its caller', async () => {
+  it('executes calls on objects that a running call has passed to its caller', async () => {
     const { service, shop } = await start()
     const total = await shop.edit((order) => {
       void service.close()
@@ -60,7 +60,7 @@ describe('a daemon that drains', () => {
     assert.equal(total, 42)
   })
 
-  it('makes calls of the objects that a running stream yields', async () => {
+  it('executes calls on objects that a running stream yields', async () => {
     const { service, gate, shop } = await start()
     const totals: number[] = []
     for await (const order of shop.orders()) {
@@ -70,7 +70,7 @@ describe('a daemon that drains', () => {
     assert.deepEqual(totals, [42, 42])
   })
 
-  it('refuses calls of objects if only a call that closes it and later one-way calls run', async () => {
+  it('refuses calls on objects if only the closing call and later one-way calls are running', async () => {
     const { gate, draining, shop } = await start()
     const order = await shop.order()
     const stopped = shop.stop()
@@ -84,7 +84,7 @@ describe('a daemon that drains', () => {
     await stopped
   })
 
-  it('refuses calls of objects if no earlier call of their session runs', async () => {
+  it('refuses calls on objects if their session has no earlier call running', async () => {
     const { service, shop } = await start()
     const order = await shop.order()
     void service.close()

@@ -71,7 +71,7 @@ class Shop {
   }
 }
 
-describe('variables', () => {
+describe('local variables in stack traces', () => {
   const { also } = opened()
   // As it is built: variables are told of functions whose scripts are not below the package's folder, and tests are bundled with the sources
   const start = async (options: Partial<DaemonOptions>): Promise<Daemon> =>
@@ -90,7 +90,7 @@ describe('variables', () => {
     return error.remoteStack ?? ''
   }
 
-  it('are in the stacks of errors if that is asked for, but for secrets, whatever they are called elsewhere', async () => {
+  it('are included on request, with secrets hidden under any variable name', async () => {
     const stack = await stackOf(await bankOf({ stacks: 'variables' }))
     const [, ...lines] = stack.slice(stack.indexOf('\n  variables:')).trim().split('\n')
     assert.equal(lines.length, 2, stack)
@@ -115,7 +115,7 @@ describe('variables', () => {
       assert(!stack.includes(secret), `${secret} is told`)
   })
 
-  it('do not tell copies and parts of secrets, nor who uses a URL', async () => {
+  it('hide copies and parts of secrets, and the credentials in URLs', async () => {
     const daemon = await start({ stacks: 'variables' })
     daemon.provide('com.foo.shop', Shop)
     const shop = context().connect<Shop>(daemon.address, 'com.foo.shop')
@@ -135,7 +135,7 @@ describe('variables', () => {
     )
   })
 
-  it('are told by nobody else, and not afterwards', async () => {
+  it('are not captured for other daemons, or after the daemon closes', async () => {
     const daemon = await start({ stacks: 'variables' })
     assert.doesNotMatch(await stackOf(await bankOf({})), /variables:/)
     assert.equal(await stackOf(await bankOf({ stacks: false })), '')
@@ -155,7 +155,7 @@ describe('variables', () => {
     )
   })
 
-  it('do not keep what is printed, neither meanwhile nor afterwards', async () => {
+  it('do not keep logged values from being garbage-collected', async () => {
     const daemon = await start({ stacks: 'variables' })
     const print = (): WeakRef<object>[] =>
       Array.from({ length: 20 }, () => {
@@ -177,7 +177,7 @@ describe('variables', () => {
     await until(areFreed(last))
   })
 
-  it('are asked for by their name', async () => {
+  it("are enabled only by the option value 'variables'", async () => {
     await assert.rejects(Daemon.start({ address: 'inproc://x', stacks: 'all' as never }), ConfigurationError)
     await assert.rejects(Daemon.start({ address: 'nowhere', stacks: 'variables' }))
   })

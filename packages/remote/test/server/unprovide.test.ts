@@ -17,7 +17,7 @@ interface Who {
   who(): string
 }
 
-describe('an interface that is taken back', () => {
+describe('a withdrawn interface', () => {
   const { daemon: start, context, also } = opened()
   const happened: string[] = []
 
@@ -49,7 +49,7 @@ describe('an interface that is taken back', () => {
     return daemon
   }
 
-  it('is not at the nameserver any more; callers go to others, and are told when there are none', async () => {
+  it('is unregistered, and callers fail over or get an error if no provider is left', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 100 }))
     const [one, two] = [await named(names, '/one'), await named(names, '/two')]
     const com = context({ nameserver: names.address })
@@ -76,7 +76,7 @@ describe('an interface that is taken back', () => {
     assert.equal(await direct.who(), 'again')
   })
 
-  it('finishes what runs and streams, and then disposes of the instances that it has made', async () => {
+  it('finishes running calls and streams, and then disposes of its instances', async () => {
     const { promise, resolve } = deferred()
     Desk.gate = promise
     const daemon = await start()
@@ -95,7 +95,7 @@ describe('an interface that is taken back', () => {
     await until(() => happened.includes('disposed'))
   })
 
-  it('is none to clients of 1.0, as there never was', async () => {
+  it('is reported to ZeroJSON 1.0 clients as unsupported', async () => {
     const daemon = await start()
     const target = { who: () => 'x' }
     daemon.provide('com.foo.who', target)
@@ -106,7 +106,7 @@ describe('an interface that is taken back', () => {
   })
 })
 
-describe('an interface that is provided while clients are there', () => {
+describe('an interface that is provided after clients have connected', () => {
   const { daemon: start, context, also } = opened()
 
   @behavior({ instance: 'session' })
@@ -126,7 +126,7 @@ describe('an interface that is provided while clients are there', () => {
     return daemon
   }
 
-  it('keeps a session with one service, although others provide it, too', async () => {
+  it('keeps a session on one service, even if others also provide it', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 100 }))
     const com = context({ nameserver: names.address })
     const both = [await counting(names, com), await counting(names, com)]

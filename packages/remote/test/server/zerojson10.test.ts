@@ -105,7 +105,7 @@ describe('ZeroJSON 1.0, frame by frame', () => {
     ['an unknown command', ['FOO', '{}'], '{"code":4,"error":"Unknown command: FOO"}'],
     ['too many parts', ['CALL', '{}', 'a', 'b'], '{"code":4,"error":"Expected 2-3 parts, got 4"}'],
     [
-      'a field too few',
+      'a missing field',
       ['CALL', call({ interface: 'org.pycom.demo' })],
       '{"code":4,"error":"Field method is required"}',
     ],
@@ -116,15 +116,15 @@ describe('ZeroJSON 1.0, frame by frame', () => {
     ],
     ['any exception', ['CALL', demo('fail')], '{"code":1,"error":"Unknown error during request"}'],
     ['an error with a code', ['CALL', demo('user')], '{"code":100500,"error":"user text"}'],
-    ['no JSON', ['CALL', '{'], '{"code":4,"error":"The header is not JSON in UTF-8"}'],
+    ['invalid JSON', ['CALL', '{'], '{"code":4,"error":"The header is not JSON in UTF-8"}'],
     [
-      'no UTF-8',
+      'invalid UTF-8',
       ['CALL', Buffer.from([0x22, 0xff, 0x22])],
       '{"code":4,"error":"The header is not JSON in UTF-8"}',
     ],
-    ['no object', ['CALL', '[]'], '{"code":4,"error":"The header is not a JSON object"}'],
+    ['a JSON array', ['CALL', '[]'], '{"code":4,"error":"The header is not a JSON object"}'],
     [
-      'an argument too few',
+      'a missing argument',
       ['CALL', demo('echo', {})],
       `{"code":4,"error":"Method 'echo' requires argument 'x'"}`,
     ],
@@ -141,11 +141,11 @@ describe('ZeroJSON 1.0, frame by frame', () => {
     ],
   ]
   for (const [title, frames, answer] of golden)
-    it(`answers ${title} as PyCOM does`, async () => {
+    it(`replies to ${title} as PyCOM does`, async () => {
       assert.deepEqual(await ask(...frames), ['OK', answer])
     })
 
-  it('refuses arguments that would change what an object is, and those without end', async () => {
+  it('rejects arguments that pollute prototypes or are nested too deeply', async () => {
     for (const [args, error] of [
       ['{"x":{"__proto__":{"isAdmin":true}}}', 'The key "__proto__" is refused'],
       [
@@ -159,7 +159,7 @@ describe('ZeroJSON 1.0, frame by frame', () => {
     }
   })
 
-  it('gives interfaces with sessions an id', async () => {
+  it('returns a session id for interfaces with sessions', async () => {
     const [, json = ''] = await ask('CALL', call({ interface: 'a.b', method: 'count', args: null }))
     const { session_id } = JSON.parse(json) as { session_id: string }
     assert.match(session_id, /^[\da-f]{32}$/)
@@ -175,7 +175,7 @@ describe('ZeroJSON 1.0, frame by frame', () => {
     ])
   })
 
-  it('goes on answering who reads, however much that is', async () => {
+  it('keeps replying to a client that reads, even if replies exceed maxUnread', async () => {
     const small = await start({ maxUnread: 1000 })
     small.provide(Demo)
     const reader = also(new Request({ linger: 0 }))
@@ -186,7 +186,7 @@ describe('ZeroJSON 1.0, frame by frame', () => {
     }
   })
 
-  it('has calls wait for who has not read the answers to others, and answers all of them', async () => {
+  it('defers calls while a client has unread replies, and eventually replies to all', async () => {
     const small = await start({ maxUnread: 1e6 })
     let made = 0
     const page = (): string => {
@@ -204,7 +204,7 @@ describe('ZeroJSON 1.0, frame by frame', () => {
     assert.equal(made, 40)
   })
 
-  it('forgets the sessions that were not used for longest when there are too many', () => {
+  it('evicts the least recently used sessions when there are too many', () => {
     const caller = { key: null, token: null, address: null }
     const sessions = new SessionTable10(60_000, 2)
     const [one, two] = [sessions.create(caller), sessions.create(caller)]
@@ -214,7 +214,7 @@ describe('ZeroJSON 1.0, frame by frame', () => {
     assert.throws(() => sessions.find(two.id, caller), SessionExpired)
   })
 
-  it('answers clients behind a proxy: by all frames up to the empty one', async () => {
+  it('replies to clients behind a proxy with the full routing envelope', async () => {
     const dealer = also(new Dealer({ linger: 0 }))
     dealer.connect(daemon.address)
     await dealer.send(['hop', 'another', '', 'CALL', demo('answer')])
@@ -223,11 +223,11 @@ describe('ZeroJSON 1.0, frame by frame', () => {
   })
 })
 
-describe('the address for peers of ZeroJSON 1.0', () => {
+describe('the address for ZeroJSON 1.0 peers', () => {
   const { daemon: start, context, also } = opened()
   const folder = freshFolder()
 
-  it('is told with the host that is advertised and its own port, as it is by ipc, or as it is said', async () => {
+  it('is the advertised host with the legacy port, the IPC path, or legacyAdvertise', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     const old = context().connect<NameserverApi>(names.address, NAMESERVER, { version: '1.0' })
     let count = 0
@@ -248,10 +248,10 @@ describe('the address for peers of ZeroJSON 1.0', () => {
   })
 })
 
-describe('calls of a service of ZeroJSON 1.0', () => {
+describe('calls to a ZeroJSON 1.0 service', () => {
   const { context, also } = opened()
 
-  it('end in their time, and when they are cancelled, also while they wait for others', async () => {
+  it('time out and can be cancelled, even while queued behind other calls', async () => {
     const silent = also(new Router({ linger: 0 }))
     const address = await silent.bind('tcp://127.0.0.1:*')
     const proxy = context().connect<{ first(): void; next(): void }>(address, 'org.pycom.silent', {
@@ -290,7 +290,7 @@ describeWith('Python with the package zmq', interpreter !== null, withPython, ()
     return JSON.parse(await client.says()) as string[]
   }
 
-  it('is called: results, errors, sessions, attachments, introspection', async () => {
+  it('works as a server, with results, errors, sessions, attachments and introspection', async () => {
     const server = peer('server')
     interface Peer {
       echo(x: unknown): unknown
@@ -314,7 +314,7 @@ describeWith('Python with the package zmq', interpreter !== null, withPython, ()
     )
   })
 
-  it('calls: results, errors, sessions, attachments', async () => {
+  it('works as a client, with results, errors, sessions and attachments', async () => {
     const daemon = await start()
     daemon.provide(Demo)
     daemon.provide(Counter)
@@ -339,7 +339,7 @@ describeWith('Python with the package zmq', interpreter !== null, withPython, ()
     assert.equal((JSON.parse(second) as { result: number }).result, 2)
   })
 
-  it('registers at our nameserver, finds and is found there', async () => {
+  it('registers at our nameserver, finds services there and can be found', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     const server = peer('server')
     const address = await server.says()
@@ -375,7 +375,7 @@ describeWith('Python with the package zmq', interpreter !== null, withPython, ()
     assert.deepEqual(await proxy.echo(1), { x: 1 })
   })
 
-  it('may end: calls fail in their time', async () => {
+  it('makes calls fail within their timeout after its server exits', async () => {
     const server = peer('server', await freeAddress())
     const address = await server.says()
     await server.close()

@@ -11,7 +11,7 @@ interface Stock {
   wrapped(): void
 }
 
-describe('callLog, where callers are told no stacks', () => {
+describe('callLog, when stack traces are not sent to callers', () => {
   const { daemon: start, context } = opened()
   let entries: CallLogEntry[]
   let proxy: Remote<Stock>
@@ -33,20 +33,20 @@ describe('callLog, where callers are told no stacks', () => {
     proxy = context().connect(daemon.address, 'com.foo.stock')
   })
 
-  it('has the stack of what has failed in a method, and of its causes', async () => {
+  it("logs the stack of a method's error and of its causes", async () => {
     await assert.rejects(async () => proxy.price({}), { remoteStack: undefined })
     assert.match(entries[0]?.stack ?? '', HERE)
     await assert.rejects(async () => proxy.wrapped())
     assert.match(entries[1]?.stack ?? '', /outside.*caused by: Error: inside/s)
   })
 
-  it('has that of a call for whose answer nobody waits', async () => {
+  it('logs the stack of a failed one-way call', async () => {
     await invoke(proxy, 'price', [{}], { oneway: true })
     await until(() => entries.length > 0)
     assert.match(entries[0]?.stack ?? '', HERE)
   })
 
-  it('has a further entry for a stream that fails when the call has ended', async () => {
+  it('logs a second entry for a stream that fails after its call has returned', async () => {
     await assert.rejects(async () => {
       for await (const _ of proxy.prices()) void _
     }, /no more prices/)

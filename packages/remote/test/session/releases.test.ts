@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { ReleaseSender } from '../../src/session/references/releases.ts'
 import { deferred } from '../helpers/opened.ts'
 
-describe('what is said to be used no more', () => {
+describe('release messages', () => {
   const sent: string[] = []
   let isConnected = true
   let nextId = 1
@@ -31,7 +31,7 @@ describe('what is said to be used no more', () => {
     answer = deferred()
   })
 
-  it('is said again until something is answered that was sent later', () => {
+  it('are resent until a later call gets a reply', () => {
     const releases = made()
     releases.send(['a'])
     nextId = 2
@@ -47,7 +47,7 @@ describe('what is said to be used no more', () => {
     assert.deepEqual(again(releases), [])
   })
 
-  it('does not pile up where nobody calls: the other side is asked, once at a time', async () => {
+  it('do not pile up on an idle connection, which requests one confirmation at a time', async () => {
     const releases = made()
     for (let each = 0; each < 100; each++) releases.send([`${each}`])
     assert.equal(asked, 1)

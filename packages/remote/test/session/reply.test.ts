@@ -5,10 +5,10 @@ interface Numbers {
   each(of: 'generator' | 'list' | 'set' | 'text'): Iterable<number>
 }
 
-describe('an answer that can be iterated', () => {
+describe('an iterable result', () => {
   const { daemon: start, context } = opened()
 
-  it('is read as a stream before it has arrived, whether it is a generator or a list', async () => {
+  it('can be iterated before it arrives, whether it is a generator or a collection', async () => {
     const values = {
       *generator() {
         yield* [1, 2]

@@ -46,7 +46,7 @@ describe('a sealed value', () => {
   })
   afterEach(() => void unregisterType('picture'))
 
-  it('passes through others unread, with its attachments, both ways', async () => {
+  it('passes through intermediaries undecoded, with its attachments, in both directions', async () => {
     const [worker, broker] = [await start(), await start()]
     worker.provide('com.foo.resize', {
       run: (job: Sealed<Job>) => {
@@ -71,7 +71,7 @@ describe('a sealed value', () => {
     assert.notEqual(answer.open(), answer.open())
   })
 
-  it('has nothing by reference in it, and no mistakes of who has sealed it', async () => {
+  it('cannot contain references, and is rejected on opening if it is malformed', async () => {
     const daemon = await start()
     daemon.provide('com.foo.box', { open: (box: Sealed<unknown>) => box.open(), pass: (box: unknown) => box })
     const box = context().connect<{ open(box: Sealed<unknown>): unknown }>(daemon.address, 'com.foo.box')
@@ -110,7 +110,7 @@ describe('a sealed value', () => {
     assert.match(await ask('pass', [0], '{'), /"code":0/, 'who passes it on does not care')
   })
 
-  it('is the value itself for who can have but JSON', async () => {
+  it('converts to the plain JSON of its content', async () => {
     const sealed = seal({ at: new Date(0), bytes: new Uint8Array([1, 2]), list: [1n] })
     assert.equal(toPlainJson([sealed]), '[{"at":"1970-01-01T00:00:00.000Z","bytes":"AQI=","list":["1"]}]')
     const bytes = new Uint8Array([1, 2])
@@ -129,7 +129,7 @@ describe('a sealed value', () => {
     assert.deepEqual(await old.bytes(), Buffer.from(bytes))
   })
 
-  it('is opened as it was sealed, whatever was done to what was opened before', () => {
+  it('is not affected by changes to a previously opened copy', () => {
     const original = { small: Buffer.alloc(1), large: new Uint8Array(2 ** 16), buffer: Buffer.alloc(2 ** 16) }
     const sealed = seal(original)
     for (const each of Object.values(sealed.open())) each.fill(7)

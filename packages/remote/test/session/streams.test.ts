@@ -37,7 +37,7 @@ describe('streams', () => {
     return com.connect<Api>(daemon.address, 'com.foo.streams')
   }
 
-  it('have each item as it was when it was yielded', async () => {
+  it('send a snapshot of each item, taken when it is yielded', async () => {
     const streams = connect({
       async *progress() {
         const progress = { done: 0 }
@@ -60,7 +60,7 @@ describe('streams', () => {
     assert.equal(Buffer.concat(blocks).toString('hex'), '01010202030304040505')
   })
 
-  it('tell with what a generator has failed, bytes as well', async () => {
+  it('report the error of a generator, including binary data', async () => {
     const data = { sum: Buffer.from('abcd') }
     const streams = connect({
       *read() {
@@ -71,7 +71,7 @@ describe('streams', () => {
     await assert.rejects(collect(streams.read()), { message: 'the checksum is wrong', data })
   })
 
-  it('end with what a generator returns, also when another service passes them on', async () => {
+  it('end with the return value of the generator, also when another service forwards them', async () => {
     const streams = connect({
       async *load() {
         yield 'half'
@@ -111,7 +111,7 @@ describe('streams', () => {
     assert.equal(await streams.tell(sent()), 'from the client')
   })
 
-  it('do not send what a generator returns to a reader that does not ask for it', async () => {
+  it('send the return value of a generator only if the reader asks for it', async () => {
     const ends: string[] = []
     const events = {
       correlationId: '',
@@ -134,7 +134,7 @@ describe('streams', () => {
     assert.deepEqual(ends, ['{"id":1,"seq":0}', '{"id":1,"seq":0,"result":42}'])
   })
 
-  it('end a generator that yields what cannot travel', async () => {
+  it('close a generator that yields a value that cannot be serialised', async () => {
     let ended = 0
     const streams = connect({
       *read() {
@@ -152,7 +152,7 @@ describe('streams', () => {
     await until(() => ended === 1)
   })
 
-  it('end with the signal of their call, at both ends, whenever it comes', async () => {
+  it('end on both sides when the signal of their call is aborted', async () => {
     const ended = deferred()
     let begun = 0
     const streams = connect({
@@ -181,7 +181,7 @@ describe('streams', () => {
     assert.equal(begun, 1)
   })
 
-  describe('with an item that cannot be read', () => {
+  describe('with an item that cannot be decoded', () => {
     class Point {}
     let ended: number
 
@@ -218,7 +218,7 @@ describe('streams', () => {
     })
   })
 
-  describe('whose messages are not what was asked for', () => {
+  describe('with unexpected messages', () => {
     let sent: string[]
     let inflow: Inflow
     const decode = (json: unknown): unknown => json
@@ -234,7 +234,7 @@ describe('streams', () => {
       inflow = new Inflow(1, port, { onStart: () => undefined, onEnd: () => undefined })
     })
 
-    it('do not end as if nothing were missing', async () => {
+    it('fail if items are missing', async () => {
       const first = inflow.next()
       inflow.receiveItems({ seq: 0 }, ['a'], decode)
       assert.equal((await first).value, 'a')
@@ -242,14 +242,14 @@ describe('streams', () => {
       assert.throws(() => inflow.receiveItems({ seq: 2 }, ['c'], decode), /missing/)
     })
 
-    it('take no more items than they have room for', () => {
+    it('reject more items than were requested', () => {
       void inflow.next()
       const items = (length: number): unknown[] => Array.from({ length }, () => 0)
       inflow.receiveItems({ seq: 0 }, items(256), decode)
       assert.throws(() => inflow.receiveItems({ seq: 256 }, items(1024), decode), /than were requested/)
     })
 
-    it('wait for what is missing when the connection was lost', async () => {
+    it('wait for missing items after a reconnection', async () => {
       const all = collect(inflow)
       inflow.receiveItems({ seq: 0 }, ['a'], decode)
       inflow.resume()

@@ -24,7 +24,7 @@ describe('a subscriber of czmq:remote:call', () => {
     channel.asyncEnd.unsubscribe(end)
   })
 
-  it('gives every kind of call its trace, and learns the address', async () => {
+  it('can set the trace of every kind of call, and sees the address', async () => {
     const daemon = await start()
     const seen: unknown[] = []
     const note = (): void => void seen.push(current().trace)

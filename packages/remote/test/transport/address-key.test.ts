@@ -14,7 +14,7 @@ describe('the key in an address', () => {
   const { daemon: start, context, also } = opened()
   const folder = freshFolder()
 
-  it('can have white space around it, or be the path of a certificate or of a key', async () => {
+  it('can be surrounded by whitespace, or be the path of a certificate or key file', async () => {
     const certificate = Certificate.generate()
     const [path, alone] = [join(folder(), 'names'), join(folder(), 'names.key')]
     await certificate.save(path)
@@ -32,7 +32,7 @@ describe('the key in an address', () => {
     assert.equal(await context().proxy<{ run(): 1 }>(`name:com.foo.x@${names.address}#${path}`).run(), 1)
   })
 
-  it('is reported as damaged, and not shown, wherever an address is given', async () => {
+  it('is reported without being printed if it is invalid, wherever an address is accepted', async () => {
     writeFileSync(join(folder(), 'other'), 'not a certificate')
     const cases = [
       [KEY.slice(0, 37), /not 40 characters of Z85: it has 37/],
@@ -61,7 +61,7 @@ describe('the key in an address', () => {
     }
   })
 
-  it('is not looked for in the name of a local socket', () => {
+  it('is not parsed from an inproc name', () => {
     assert.equal(uriOf(context().connect('inproc://a#1', 'com.foo.x')), 'com.foo.x@inproc://a#1')
   })
 

@@ -29,7 +29,7 @@ describe('a connector', () => {
   const { context, daemon } = opened()
   const folder = freshFolder()
 
-  withFifos('says so if the lookup of a host name has not finished, and connects when it has', async () => {
+  withFifos('reports a pending host name lookup, and connects when it finishes', async () => {
     const service = await daemon()
     service.provide('test.one', { one: () => 1 })
     const address = service.address.replace('127.0.0.1', 'localhost')

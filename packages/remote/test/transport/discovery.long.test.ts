@@ -49,7 +49,7 @@ describe('discovery', () => {
     return String((await beacon.receive({ timeout: 20_000 })).data)
   }
 
-  it('lets clients and services find a nameserver, and find it again when it is elsewhere', async () => {
+  it('lets clients and services find a nameserver, and find it again after it moves', async () => {
     const first = await start()
     const service = await daemon({ nameserver: 'lan', discovery: place, service: '/x', lease: 3000 })
     service.provide('com.foo.x', { run: () => 1 })
@@ -68,7 +68,7 @@ describe('discovery', () => {
     }
   })
 
-  it('needs the key where there is CURVE, and tells nobody what it is', async () => {
+  it('requires the key of a CURVE nameserver, and never broadcasts it', async () => {
     await start({ certificate: root })
     assert(!(await overheard()).includes(root.publicKey))
     assert.deepEqual(await client(`lan#${root.publicKey}`).list(), [])
@@ -83,7 +83,7 @@ describe('discovery', () => {
       })
   })
 
-  it('believes no announcement: who has it must prove the key', async () => {
+  it('ignores a forged announcement whose sender cannot prove the key', async () => {
     const honest = await start({ certificate: root })
     const evil = await start({ certificate: mallory, announce: false })
     const open = await start({ announce: false })
@@ -98,7 +98,7 @@ describe('discovery', () => {
     assert.deepEqual(com.nameservers, [`${back.address}#${root.publicKey}`])
   })
 
-  it('passes over announcements that are none', async () => {
+  it('ignores malformed announcements', async () => {
     await start()
     for (const each of [
       'czmq-names 1 ',
@@ -112,19 +112,19 @@ describe('discovery', () => {
     assert.deepEqual(await client('lan').list(), [])
   })
 
-  it('announces only what can be reached', async () => {
+  it('announces only reachable addresses', async () => {
     await assert.rejects(start({ address: 'inproc://names' }), ConfigurationError)
     await start({ address: 'tcp://0.0.0.0:*', insecure: true })
     assert.match(await overheard(), /^czmq-names 1 - tcp:\/\/0\.0\.0\.0:\d+$/)
     assert.deepEqual(await client('lan').list(), [])
   })
 
-  it('is asked for first', () => {
+  it('must have run before nameserver() is called', () => {
     assert.throws(() => client('lan').nameserver(), ConfigurationError)
   })
 })
 
-describe('nameservers in a network that is cut', () => {
+describe('nameservers in a partitioned network', () => {
   let network: Network | null = null
   const programs: Program[] = []
   before(function () {
@@ -158,7 +158,7 @@ describe('nameservers in a network that is cut', () => {
         assert(Date.now() < end, `${is}, not ${wanted}`)
   }
 
-  it('go on by themselves, and have one opinion when it is whole again', async () => {
+  it('keep working independently, and converge when the partition heals', async () => {
     const [one, two] = [start('a', '10.213.0.2'), start('b', '10.213.0.1')]
     await Promise.all([one.says(), two.says()])
     await tell(one, 'register /both first')

@@ -42,7 +42,7 @@ describe('messages with many attachments', function () {
   const { daemon: start, context } = opened()
   const attachments = (count: number): Uint8Array[] => Array.from({ length: count }, () => new Uint8Array(1))
 
-  it('are refused when there are too many, at either end', async () => {
+  it('are rejected on both sides above the limit', async () => {
     const daemon = await start()
     daemon.provide('com.foo.store', { count: (all: Uint8Array[]) => all.length, make: attachments })
     const store = context().connect<{ count(all: Uint8Array[]): number; make(count: number): Uint8Array[] }>(
@@ -54,7 +54,7 @@ describe('messages with many attachments', function () {
     await assert.rejects(async () => store.make(MAX_ATTACHMENTS + 1), TooLarge)
   })
 
-  it('do not have too many because items of a stream go together', async () => {
+  it('do not exceed the limit when stream items are grouped', async () => {
     const daemon = await start()
     const make = function* (): Generator<Uint8Array[]> {
       for (let item = 0; item < 64; item++) yield attachments(MAX_ATTACHMENTS / 50)
@@ -71,7 +71,7 @@ describe('large frames', function () {
   this.timeout(180_000)
   const { daemon: start, context, also } = opened()
 
-  it('begin the time of their call anew with each part, there and back', async () => {
+  it("restart the call's timeout with each part, in both directions", async () => {
     const daemon = await start()
     daemon.provide('com.foo.store', { turn: (bytes: Uint8Array) => bytes })
     const { address, forwarder } = await startSlowForwarder(daemon.address)
@@ -83,7 +83,7 @@ describe('large frames', function () {
     assert(performance.now() - begin > 5000)
   })
 
-  it('of values are refused beyond 64 MiB of JSON, unless the daemon says otherwise', async () => {
+  it('are rejected above 64 MiB of JSON by default', async () => {
     const daemon = await start()
     daemon.provide('com.foo.text', { size: ({ length }: string) => length })
     const text = context().connect<{ size(text: string): number }>(daemon.address, 'com.foo.text')
@@ -91,7 +91,7 @@ describe('large frames', function () {
     await assert.rejects(async () => text.size('x'.repeat(65 * MEGABYTE)), { name: 'TooLarge', message })
   })
 
-  it('go in parts, and arrive as they were', () => {
+  it('are split into parts and reassembled intact', () => {
     const cases: [text: number, attachments: number[]][] = [
       [10, [MEGABYTE]],
       [10, [MEGABYTE + 1]],
@@ -134,7 +134,7 @@ describe('large frames', function () {
 
   const large = [Buffer.alloc(3 * MEGABYTE)]
 
-  it('have others go between their parts, but for those that mean something only after them', () => {
+  it('let other messages overtake them, except messages that depend on them', () => {
     const call = pack('CALL', { id: 9, interface: 'a.b', method: 'm' })
     const free = [
       call,
@@ -165,7 +165,7 @@ describe('large frames', function () {
     for (const message of ordered) assert.deepEqual(order(message, free), [[], free])
   })
 
-  it('are as they were when they were answered, whatever becomes of the memory', () => {
+  it('are not affected by changes to the buffer after the reply is queued', () => {
     const messages: Frame[][] = []
     const outgoing = new FragmentSender(
       (frames) => messages.push(frames.map((each) => Buffer.from(each as string))) > 0,
@@ -177,7 +177,7 @@ describe('large frames', function () {
     assert(received(messages)?.attachments[0]?.equals(Buffer.alloc(3 * MEGABYTE, 1)))
   })
 
-  it('that were not sent to their end when the connection was lost were not sent', () => {
+  it('count as unsent if the connection is lost before their last part', () => {
     const unsent: number[] = []
     const outgoing = new FragmentSender(
       () => true,
@@ -190,7 +190,7 @@ describe('large frames', function () {
     assert.deepEqual(unsent, [5, 7])
   })
 
-  it('are sent to their end when something else is given up that has the same number, or none', () => {
+  it('are sent completely if an unrelated call or stream is cancelled', () => {
     const cases = [
       [pack('CAST', { interface: 'a.b', method: 'm' }, large), { stream: 5 }],
       // Either end counts its calls from 1: this answers one of the other's
@@ -206,7 +206,7 @@ describe('large frames', function () {
     }
   })
 
-  it('that do not fit together, or are too large, are refused with their message', () => {
+  it('fail their message if their parts are inconsistent or too large', () => {
     const part = (header: object, size: number = 1): Frame[] => pack('PART', header, [Buffer.alloc(size)])
     const call = (parts: unknown): Frame[] => pack('CALL', { id: 1, parts }, [Buffer.alloc(0)])
     const first = { first: true, at: 0, size: 2 }
@@ -230,7 +230,7 @@ describe('large frames', function () {
     assert.equal(received([part(first), part(first, 2), call([0])])?.attachments[0]?.length, 2)
   })
 
-  it('are refused where less is allowed, and nothing else is: neither what has them beside it, nor the connection', async () => {
+  it('are rejected above maxMessageSize, without affecting other calls or the connection', async () => {
     const daemon = await start({ maxMessageSize: 1000 })
     const gate = deferred()
     daemon.provide('com.foo.store', {
@@ -268,7 +268,7 @@ describe('large frames', function () {
     await assert.rejects(async () => old.size(Buffer.alloc(1001)), TooLarge)
   })
 
-  it('keep no connection from giving signs of life, however slow it is', async () => {
+  it('do not block heartbeats, however slow the connection is', async () => {
     const daemon = await start({ heartbeat: HEARTBEAT, maxMessageSize: 8 * MEGABYTE, grace: 90_000 })
     let calls = 0
     daemon.provide('com.foo.store', {
@@ -307,7 +307,7 @@ describe('large frames', function () {
     }
   })
 
-  it('of ZeroJSON 1.0 have an address where nobody waits for signs of life meanwhile', async () => {
+  it('from ZeroJSON 1.0 clients use a separate address without a heartbeat timeout', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     const daemon = await start({
       heartbeat: HEARTBEAT,

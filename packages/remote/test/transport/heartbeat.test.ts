@@ -15,11 +15,11 @@ import { TRANSPORTS } from '../helpers/transports.ts'
 
 describe('the heartbeat of a socket', () => {
   for (const [what, heartbeat, timeToLive] of [
-    ['the interval and the timeout together', { interval: 1000, timeout: 3000 }, 4000],
-    ['longer than an interval above the timeout', { interval: 4000, timeout: 2000 }, 6000],
-    ['never too short to be sent', { interval: 10, timeout: 30 }, 100],
-    ['without limit if it is too long to be sent', { interval: 1000, timeout: 3_600_000 }, 0],
-    ['without limit if there is no timeout', { interval: 1000, timeout: 0 }, 0],
+    ['the sum of the interval and the timeout', { interval: 1000, timeout: 3000 }, 4000],
+    ['longer than the interval, even if the timeout is shorter', { interval: 4000, timeout: 2000 }, 6000],
+    ['at least 100 ms', { interval: 10, timeout: 30 }, 100],
+    ['unlimited if it exceeds the protocol maximum', { interval: 1000, timeout: 3_600_000 }, 0],
+    ['unlimited if there is no timeout', { interval: 1000, timeout: 0 }, 0],
   ] as const) {
     it(`gives peers a time to live that is ${what}`, () => {
       using socket = new Dealer(toHeartbeatOptions(heartbeat))
@@ -41,7 +41,7 @@ describe('the option heartbeat', () => {
     [{ timeout: Number.POSITIVE_INFINITY }, { interval: 1000, timeout: 0 }],
     [{ interval: Number.POSITIVE_INFINITY }, { interval: 0, timeout: 3000 }],
   ] as const)
-    it(`is completed by the defaults: ${Object.entries(given)}`, async () => {
+    it(`fills in missing fields with defaults: ${Object.entries(given)}`, async () => {
       assert.deepEqual(resolveHeartbeat(given), complete)
       const service = await daemon({ heartbeat: given })
       service.provide('test.one', { get: () => 1 })
@@ -49,7 +49,7 @@ describe('the option heartbeat', () => {
       assert.equal(await proxy.get(), 1)
     })
 
-  it('is refused with a negative time', () => {
+  it('is rejected with a negative time', () => {
     assert.throws(
       () => context({ heartbeat: { timeout: -1 } }),
       /'heartbeat.timeout' must be .* not negative/,
@@ -57,10 +57,10 @@ describe('the option heartbeat', () => {
   })
 })
 
-describe("a client's request for rare heartbeats", () => {
+describe("a client's request for less frequent heartbeats", () => {
   const { also, daemon } = opened()
 
-  it('is limited, and ignored unless it is a positive number', () => {
+  it('is clamped, and ignored unless it is a positive number', () => {
     const asked = [5000, 0.5, 1e9, -1, '5000', null, undefined].map(parseRequestedInterval)
     assert.deepEqual(asked, [5000, 1, 10_000, 0, 0, 0, 0])
   })
@@ -70,7 +70,7 @@ describe("a client's request for rare heartbeats", () => {
     [6000, 2000],
     [300, 1000],
   ] as const)
-    it(`is for ${interval} ms from a daemon that registers with a lease of ${lease} ms`, async () => {
+    it(`asks for ${interval} ms when a daemon registers with a lease of ${lease} ms`, async () => {
       using nameserver = new Router({ linger: 0 })
       const service = await daemon({ nameserver: await nameserver.bind('tcp://127.0.0.1:*'), lease })
       service.provide('test.one', { get: () => 1 })
@@ -96,7 +96,7 @@ describe("a client's request for rare heartbeats", () => {
     bytes.toString('latin1').split('session_id')[1]?.split(form).length ?? 0
 
   for (const { name, options } of TRANSPORTS)
-    it(`slows those of a daemon for this client only (${name})`, async () => {
+    it(`slows the daemon's heartbeats for that client only (${name})`, async () => {
       const form = name === 'direct' ? '\x04\x07\x04PING' : '\x01\x04PING'
       const { address } = await daemon({ ...options, heartbeat: { interval: 50, timeout: 60_000 } })
       const slow = await client(address, { heartbeat: 10_000 })
@@ -107,7 +107,7 @@ describe("a client's request for rare heartbeats", () => {
     })
 
   for (const { name, options } of TRANSPORTS)
-    it(`does not keep the session of a client that has fallen silent (${name})`, async () => {
+    it(`does not keep the session of an unresponsive client alive (${name})`, async () => {
       const service = await daemon({ ...options, heartbeat: { interval: 50, timeout: 500 }, linger: 0 })
       const peer = await client(service.address, { heartbeat: 200 })
       await until(() => peer.bytes.includes('session_id') && service.statistics.sessions === 0)

@@ -40,7 +40,7 @@ for (const { name } of TRANSPORTS)
       assert.equal(await run('127.0.0.5 many.test\n127.0.0.6 many.test\n', body), 'tcp://127.0.0.6:2013')
     })
 
-    it('looks a name up again while its old address is silent', async () => {
+    it('resolves a name again while its old address does not respond', async () => {
       const body = `await serve('tcp://127.0.0.6:2013')
         const move = () => writeFileSync('/etc/hosts', '127.0.0.6 moved.test\\n')
         await new Promise((resolve) => require('node:net').createServer(move).listen(2013, '127.0.0.5', resolve))
@@ -48,7 +48,7 @@ for (const { name } of TRANSPORTS)
       assert.equal(await run('127.0.0.5 moved.test\n', body), 'tcp://127.0.0.6:2013')
     })
 
-    it('leaves a port of the ephemeral range free for the service that it waits for', async () => {
+    it('does not connect to itself while it waits for a service on an ephemeral port', async () => {
       const body = `for (let round = 0; round < 40; round++) {
           const com = new Context({ connectTimeout: 30, ...options })
           await com.connect('tcp://127.0.0.1:40004', 'test.where').where().catch(() => {})

@@ -5,10 +5,10 @@ import { DEFAULT_HEARTBEAT } from '../../src/transport/heartbeat.ts'
 import { LibzmqServerSocket } from '../../src/transport/libzmq/server.ts'
 import { opened } from '../helpers/opened.ts'
 
-describe("a daemon's socket of libzmq", () => {
+describe("a daemon's libzmq socket", () => {
   const { also } = opened()
 
-  it('warns with the cause when an error ends its receiving', async () => {
+  it('warns with the cause when an error stops it from receiving', async () => {
     const socket = also(
       await LibzmqServerSocket.listen({
         addresses: ['tcp://127.0.0.1:*'],

@@ -36,7 +36,7 @@ describe('the option spin', () => {
 
   for (const { name, options } of TRANSPORTS)
     for (const end of ['daemon', 'context'] as const)
-      it(`reaches the sockets of a ${end} (${name})`, async () => {
+      it(`is applied to the sockets of a ${end} (${name})`, async () => {
         const spinners: unknown[] = []
         const { uptime } = process
         mock.method(process, 'uptime', () => {
@@ -50,7 +50,7 @@ describe('the option spin', () => {
         assert.notEqual(spinners.length, 0)
       })
 
-  it('is a whole number up to 10000', async () => {
+  it('must be a whole number from 0 to 10000', async () => {
     const message = /'spin' must be a whole number of microseconds from 0 to 10000/
     for (const spin of [-1, 0.5, 10_001]) {
       assert.throws(() => context({ spin }), message)

@@ -36,7 +36,7 @@ describe('URIs', () => {
     return daemon
   }
 
-  it('stand for an address, an interface, a service, or tags', async () => {
+  it('identify an address, an interface, a service or tags', async () => {
     const one = await service('/a/1', ['fast', 'gpu'], ['com.a'])
     await service('/b/1', ['fast'], ['com.a', 'com.b'])
     const com = context({ nameserver: names.address })
@@ -56,7 +56,7 @@ describe('URIs', () => {
     assert.equal(await context().proxy<Who>(`name:com.b@${names.address}`).who(), 'com.b of /b/1')
   })
 
-  it('stand for services that share an address, and for one that has registered its name alone', async () => {
+  it('resolve services that share an address, and a service registered without interfaces', async () => {
     const one = await service('/a/1', [], ['com.a'])
     const com = context({ nameserver: names.address })
     await com.nameserver().register(one.address, ['com.a'], '/a/2')
@@ -71,7 +71,7 @@ describe('URIs', () => {
     })
   })
 
-  it('are told by daemons, with what is advertised and their key', async () => {
+  it('from a daemon contain its advertised address and its key', async () => {
     const [certificate, own] = [Certificate.generate(), Certificate.generate()]
     const daemon = await start({ certificate, advertise: ['tcp://localhost:*', 'tcp://10.0.0.1:5'] })
     const adder = { add: (a: number, b: number) => a + b }
@@ -85,7 +85,7 @@ describe('URIs', () => {
     assert.equal(plain.uriOf('com.foo.adder'), `com.foo.adder@${plain.address}`)
   })
 
-  it('have the port of the TCP address, also if it is not the first', async () => {
+  it('use the port of the TCP address, even if it is not the first address', async () => {
     const { address: nameserver } = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     const options = { nameserver, advertise: 'tcp://127.0.0.1:*' }
     const daemon = await start({ ...options, address: ['inproc://adder7', 'tcp://127.0.0.1:*'] })
@@ -100,7 +100,7 @@ describe('URIs', () => {
     await assert.rejects(start({ nameserver, ...legacy }), refusal)
   })
 
-  it('have no address to which nobody can connect', async () => {
+  it('never contain a wildcard address', async () => {
     const wide = 'tcp://0.0.0.0:*'
     const [lost, found, told] = [
       await start({ address: wide, insecure: true }),
@@ -116,7 +116,7 @@ describe('URIs', () => {
     assert.match(told.uriOf('com.foo.adder'), /^com\.foo\.adder@tcp:\/\/localhost:\d+$/)
   })
 
-  it('are looked up by the first call, and again when nobody was found', async () => {
+  it('are resolved by the first call, and again if no service was found', async () => {
     const proxy = context({ nameserver: names.address }).proxy<Who>('name:com.late')
     await service('/x/1', [], ['com.lane'])
     await assert.rejects(proxy.who(), (error) => {
@@ -128,7 +128,7 @@ describe('URIs', () => {
     assert((await ping(proxy)) >= 0)
   })
 
-  it('are those of proxies, also with keys', async () => {
+  it('are returned by uriOf() for proxies, including keys', async () => {
     const [root, own] = [Certificate.generate(), Certificate.generate()]
     const daemon = await start({ certificate: own, clients: [root] })
     daemon.provide('com.a', { who: () => 'with a key', self: () => expose({ one: () => 1 }) })
@@ -144,7 +144,7 @@ describe('URIs', () => {
     assert.throws(() => uriOf(object), { name: 'TypeError', message: /Only proxies of interfaces/ })
   })
 
-  it('mean what they were made of, whatever names and keys are', () => {
+  it('round-trip for any names and keys', () => {
     for (let each = 0; each < 100; each++) {
       const { publicKey } = Certificate.generate()
       assert.deepEqual(parseUri(formatAddressUri('com.a', 'tcp://[::1]:1', publicKey)), {
@@ -174,7 +174,7 @@ describe('URIs', () => {
     for (const each of wrong) assert.throws(() => context().proxy(each), ConfigurationError, each)
   })
 
-  it('are looked up for no longer than a call has time', async () => {
+  it('are resolved within the timeout of the call', async () => {
     const deaf: Server = createServer().listen(0, '127.0.0.1')
     await once(deaf, 'listening')
     const { port } = deaf.address() as AddressInfo

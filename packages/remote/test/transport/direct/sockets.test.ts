@@ -134,7 +134,7 @@ suite('direct sockets', () => {
       assert.deepEqual(messages, MESSAGES.map(asBuffers))
     })
 
-    it(`send what is queued or held back while JavaScript is busy, over ${transport}`, async () => {
+    it(`send queued and buffered messages while JavaScript is busy, over ${transport}`, async () => {
       const router = also(new Router(LIBZMQ))
       const { socket, ready } = client(await router.bind(local()))
       await ready()
@@ -168,7 +168,7 @@ suite('direct sockets', () => {
   }
 
   for (const { name, version, opening } of OPENINGS)
-    it(`send a peer of ZMTP ${name} the same bytes as libzmq does`, async () => {
+    it(`send the same bytes as libzmq to a ZMTP ${name} peer`, async () => {
       const sent = Buffer.concat(
         encodeParts(['', 'x'.repeat(253), 'y'.repeat(254), 'z'.repeat(256)], version),
       )
@@ -183,7 +183,7 @@ suite('direct sockets', () => {
       assert.deepEqual(replies[0], replies[1])
     })
 
-  it('connect to a peer of ZMTP 2.0 at the second attempt', async () => {
+  it('connect to a ZMTP 2.0 peer at the second attempt', async () => {
     const start = '\xff\0\0\0\0\0\0\0\x01\x7f'
     const { peers, address } = await plainServer(bytesOf(`${start}\x01\x06\0\0`))
     const { socket, ready } = client(address)
@@ -193,7 +193,7 @@ suite('direct sockets', () => {
     assert.deepEqual(peers[1]?.bytes, bytesOf(`${start}\x03\x05\0\0\0\x02hi`))
   })
 
-  it("reply to libzmq's heartbeats while JavaScript is busy from the handshake on", async () => {
+  it("reply to libzmq's heartbeats even if JavaScript is blocked from the start", async () => {
     const dealer = also(new Dealer({ ...LIBZMQ, ...toHeartbeatOptions(QUICK), reconnectInterval: -1 }))
     const [ours, theirs] = [await echoServer(), await echoServer(TCP, { context: shared, heartbeat: QUICK })]
     dealer.connect(ours)
@@ -216,7 +216,7 @@ suite('direct sockets', () => {
     assert.ok(peer.bytes.includes(encodeCommand('PING', '\0\x03')))
   })
 
-  it('disconnect a peer that stops before its first PING, while output waits for it', async () => {
+  it('disconnect a peer that hangs before its first PING while output is queued for it', async () => {
     const { peers, address } = await plainServer(ROUTER.opening)
     const { socket, events, ready } = client(address, { interval: 1000, timeout: 1200 })
     await ready()
@@ -225,7 +225,7 @@ suite('direct sockets', () => {
     await until(() => events.includes('lost'))
   })
 
-  it('receive large messages while the tests of a program fake setImmediate', async () => {
+  it('receive large messages while setImmediate is mocked', async () => {
     const { socket, messages, ready } = client(await echoServer())
     await ready()
     const real = globalThis.setImmediate
@@ -238,7 +238,7 @@ suite('direct sockets', () => {
     }
   })
 
-  it("repeat the context of each PING, and disconnect after the peer's time to live", async () => {
+  it("echo the context of each PING, and disconnect after the peer's time to live", async () => {
     const peer = plainPeer(
       await echoServer(),
       DEALER.opening,
@@ -257,7 +257,7 @@ suite('direct sockets', () => {
     await until(() => peer.socket.closed)
   })
 
-  it('leave a routing id to the peer that had it first', async () => {
+  it('disconnect a second peer that uses an existing routing id', async () => {
     const address = await echoServer()
     const first = plainPeer(address, bytesOf('\x03\0me\x04\0one'))
     await until(() => first.bytes.includes('one'))
@@ -277,7 +277,7 @@ suite('direct sockets', () => {
     assert.equal(String(messages), 'bye')
   })
 
-  it('receive what a closed peer has left with its system while JavaScript was busy', async () => {
+  it('receive all data that a peer wrote before closing while JavaScript was busy', async () => {
     const { peers, address } = await plainServer(ROUTER.opening)
     const { messages, events, ready } = client(address)
     await ready()
@@ -301,10 +301,10 @@ suite('direct sockets', () => {
     await ready()
   })
 
-  it('look up the name of a host', () =>
+  it('resolve host names', () =>
     echoServer().then((address) => client(`tcp://localhost:${portOf(address)}`).ready()))
 
-  it('reject with the error of czmq if a port is taken', async () => {
+  it('reject with a CzmqError if the port is in use', async () => {
     await assert.rejects(daemon({ address: await echoServer() }), { name: 'CzmqError', code: 'EADDRINUSE' })
   })
 

@@ -103,7 +103,10 @@ describe('a call that is queued in a daemon', () => {
         assert.equal(saved, 0)
       })
 
-  /** During the handshake, the daemon replies to no PING. Then the round trip of another client shows that it has read its sockets. */
+  /**
+   * Waits until the daemon has read its sockets. A session that is held in its handshake gets no reply to
+   * PING, so another client makes the round trip instead.
+   */
   async function allRead({ address }: Daemon, proxy: object, isHeld: boolean): Promise<void> {
     if (!isHeld) await ping(proxy)
     else

@@ -22,7 +22,7 @@ describe('the backlog of a daemon', () => {
     assert.deepEqual(handled, casts)
   })
 
-  /** How many messages of one read are handled before the event loop continues, if each takes a millisecond. */
+  /** Returns how many messages of one read are handled before the backlog yields, if each takes 1 ms. */
   async function firstSlice(command: string): Promise<number> {
     const messages = Array.from({ length: 100 }, (_, id) => message(command, { id }))
     const handled: IncomingMessage[] = []

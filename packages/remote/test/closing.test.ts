@@ -3,7 +3,10 @@ import { Request } from 'czmq'
 import { type Daemon, method, Nameserver, provides, type Remote } from '../src/index.ts'
 import { deferred, opened } from './helpers/opened.ts'
 
-/** What a call answers that waited for itself is Timeout, or ConnectionLost after this time. */
+/**
+ * A long grace period. A call that waits for itself fails with Timeout, or with ConnectionLost after this
+ * time.
+ */
 const LONG = { grace: 60_000 }
 
 describe('a daemon that is closed by its own method', () => {

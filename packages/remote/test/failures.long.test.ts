@@ -157,7 +157,7 @@ describe('when one of several services is down', function () {
     }
     const admin = context({ nameserver: names.address })
     await admin.nameserver().register('tcp://127.0.0.1:1', ['com.foo.cart'], '/crashed')
-    // Each is the first for one of them
+    // With three clients, each service is tried first once
     for (const _ of [1, 2, 3]) {
       const com = context({ nameserver: names.address, balance: 'roundRobin' })
       assert.deepEqual(await threeOf(await com.locate<Cart>('com.foo.cart')), [1, 2, 3])
@@ -187,7 +187,7 @@ describe('when one of several services is down', function () {
     const daemon = await start({ nameserver: names.address })
     daemon.provide('com.foo.desk', { who: () => 'the other' })
     await daemon.registered
-    // As it is by default the time for a call is over when nobody could be reached
+    // As with the defaults, the call times out no later than the connection attempt
     const com = context({ nameserver: names.address, timeout: 60_000, connectTimeout: 60_000 })
     await com.nameserver().register('tcp://127.0.0.1:1', ['com.foo.desk'], '/com/foo/gone')
     const desk = await com.locate<{ who(): string }>('com.foo.desk', { balance: 'roundRobin' })
@@ -195,11 +195,14 @@ describe('when one of several services is down', function () {
   })
 })
 
-/** Has a call given up until the method was told: on a busy machine it may not have begun by then. */
+/**
+ * Repeats `giveUp` until the method has seen the abort. On a busy machine, a call can be abandoned before its
+ * method starts.
+ */
 async function stopped(worker: Remote<Worker>, name: string, giveUp: () => Promise<void>): Promise<void> {
   do {
     await giveUp()
-    // What was given up ends in the turn in which that has come
+    // An abandoned call ends in the event loop iteration that receives its cancellation
     await ping(worker)
   } while (!(await worker.stopped()).includes(name))
 }
@@ -227,7 +230,7 @@ describe('the client and the service', function () {
     const late = stopped(first, 'late', () =>
       assert.rejects(async () => call(first, { timeout: 2000 }).run('late'), Timeout),
     )
-    // A call that is not part of another has 5000 ms
+    // Without an inherited deadline, the nested call would have 5000 ms
     assert((await call(first, { timeout: 4000 }).ask(second)) <= 4000)
     await stopped(first, 'left', async () => {
       const leaving = new AbortController()
@@ -241,12 +244,12 @@ describe('the client and the service', function () {
     const end = new AbortController()
     const full = Array.from({ length: 4 }, () => call(located, { signal: end.signal }).run('full'))
     const ended = Promise.allSettled(full)
-    // Those that one has refused are with the other when both have answered twice
+    // After two round trips to each service, the calls that one refused have reached the other
     for (const each of [first, second, first, second]) await ping(each)
     await assert.rejects(async () => located.pid(), Busy)
     end.abort()
     await ended
-    // Calls that were given up end in the turn in which that has come
+    // Abandoned calls end in the event loop iteration that receives their cancellation
     for (const each of [first, second]) await ping(each)
 
     const done = new AbortController()
@@ -362,7 +365,7 @@ describe('when a connection breaks', function () {
     for (const isHeld of [false, true]) {
       const told = worker.tell(isHeld)
       await until(() => calls === (isHeld ? 3 : 2))
-      // The cable is in this process: the answer cannot have passed before it was cut
+      // The forwarder runs in this process, so the reply cannot have passed before the connection was cut
       forwarder.restore()
       await told
     }
@@ -409,7 +412,7 @@ describe('when a connection breaks', function () {
     const running = call(worker, { signal: giveUp.signal }).forever()
     await until(() => calls === 1)
     forwarder.cut()
-    // What is sent before anybody has noticed is told by its time-out
+    // A ping that is sent before the client notices the outage fails with Timeout
     const isConnected = (): Promise<boolean> =>
       ping(worker, { timeout: 20 }).then(
         () => true,
@@ -449,7 +452,7 @@ describe('when a connection breaks', function () {
     const giveUp = new AbortController()
     const running = call(other, { signal: giveUp.signal }).forever()
     await until(() => calls === 1)
-    // Nobody has noticed yet, so all this is sent, and lost
+    // The client has not noticed the outage yet, so all these messages are sent and lost
     forwarder.cut()
     release(lent)
     giveUp.abort()
@@ -576,7 +579,7 @@ describe('when a daemon shuts down', function () {
     const closing = daemon.close()
     const address = `ipc://${folder()}/later`
     const early = com.connect<{ wait(): Promise<string> }>(address, 'com.foo.gate').wait()
-    // A time that is over makes sure that no shorter one is left
+    // Once this timeout has expired, any shorter timer would have fired too
     const hasty = context({ connectTimeout: 50 }).connect<{ wait(): Promise<string> }>(
       address,
       'com.foo.gate',

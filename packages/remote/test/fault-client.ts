@@ -1,5 +1,6 @@
-// A client in a process of its own: `fault-client.ts ADDRESS`. Does what it is told by lines `patient|impatient METHOD TOKEN
-// NUMBER`, and says how it ended: `TOKEN ok`, or `TOKEN` and the name of the error.
+// A client in a child process. Usage: `fault-client.ts ADDRESS`.
+// Reads commands of the form `patient|impatient METHOD TOKEN NUMBER` from stdin. For each command, prints
+// `TOKEN ok`, or `TOKEN` and the name of the error.
 
 import { createInterface } from 'node:readline'
 import { collectGarbage } from '../../../test/helpers/gc.ts'
@@ -14,7 +15,7 @@ const clients = new Map([
   ['patient', clientOf(60_000)],
   ['impatient', clientOf(100)],
 ])
-/** Whose readers have stopped in the middle. */
+/** The streams that were left partly read. */
 const unread: AsyncIterator<unknown>[] = []
 
 type Task = (proxy: Remote<Faults>, token: string, number: number) => Promise<unknown>
@@ -33,7 +34,10 @@ const tasks: Record<string, Task> = {
     await stream.next()
     unread.push(stream)
   },
-  /** Calls by a proxy to which nobody refers when it is answered, and uses an object to which nobody refers then. */
+  /**
+   * Makes a call through a proxy that is garbage-collected before the reply arrives. Also drops a remote
+   * object, and waits until the service releases it.
+   */
   async forget(proxy, token, milliseconds) {
     const answer = connect().slowly(token, milliseconds)
     await (async () => (await proxy.lend()).use())()
@@ -41,11 +45,11 @@ const tasks: Record<string, Task> = {
     await answer
     do {
       collectGarbage()
-      // The service keeps what it has answered until some later answers are acknowledged
+      // The service caches replies until later ones are acknowledged
       for (let each = 0; each < 200; each++) await proxy.made()
     } while ((await proxy.lent()) > 0)
   },
-  /** Calls a daemon at TOKEN that answers garbage, each time with a new connection. */
+  /** Calls a daemon that replies with garbage, on a new connection each time. TOKEN is its address. */
   async any(_, garbage, rounds) {
     for (let round = 0; round < rounds; round++) {
       await using com = new Context({ timeout: 200, patience: 50, connectTimeout: 1000 })

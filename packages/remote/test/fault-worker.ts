@@ -1,5 +1,7 @@
-// A daemon in a process of its own: `fault-worker.ts ADDRESS JOURNAL [OPTIONS]`, of which the last are those of a daemon as JSON. Writes
-// down what it does, so that it can be counted when it was killed. Says its address; ends in good order on SIGTERM.
+// A daemon in a child process. Usage: `fault-worker.ts ADDRESS JOURNAL [OPTIONS]`, with daemon options as
+// JSON.
+// Logs its calls to JOURNAL, so that they can be counted after it is killed. Prints its address, and shuts
+// down gracefully on SIGTERM.
 
 import { once } from 'node:events'
 import { appendFileSync, existsSync, readFileSync } from 'node:fs'
@@ -8,31 +10,33 @@ import { Daemon, type DaemonOptions, expose } from '../src/index.ts'
 import { block } from './helpers/block.ts'
 import { type Memory, memory } from './helpers/memory.ts'
 
-/** What clients of it call. */
+/** The interface that this daemon provides. */
 export interface Faults {
-  /** Does something that must not be done twice; answers who has done it. */
+  /** Logs `token`, which must not happen twice, and returns the process id. */
   mark(token: string): number
-  /** {@link mark} for whose answer nobody waits. */
+  /** A one-way version of {@link mark}. */
   tell(token: string): void
-  /** {@link mark} that takes its time. */
+  /** A version of {@link mark} that takes `milliseconds`. */
   slowly(token: string, milliseconds: number): Promise<number>
-  /** {@link mark} that returns after SIGUSR2. */
+  /** A version of {@link mark} that returns after SIGUSR2. */
   held(token: string): Promise<number>
   never(): Promise<void>
-  /** Holds up the event loop until there is a file, and then as long as what was sent before may take to come. */
+  /**
+   * Blocks the event loop until `path` exists, and then for 500 ms more, so that earlier messages can arrive.
+   */
   busy(path: string): void
   size(bytes: Uint8Array): number
-  /** Bytes of a text. */
+  /** Returns a string of `size` bytes. */
   page(size: number): string
-  /** The most bytes that the process ever had in memory. */
+  /** Returns the peak resident memory of the process, in bytes. */
   peak(): number
   memory(): Promise<Memory>
   /** Waits for SIGUSR2 before the tick `heldAt`. */
   ticks(count: number, heldAt?: number): AsyncGenerator<number>
-  /** Bytes without end; how many there were is told by {@link made}. */
+  /** Yields buffers indefinitely. {@link made} returns their number. */
   pages(): AsyncGenerator<Uint8Array>
   made(): number
-  /** An object by reference; how many are still there is told by {@link lent}. */
+  /** Returns an object by reference. {@link lent} returns how many of these objects are still alive. */
   lend(): { use(): number }
   lent(): number
   statistics(): Daemon['statistics']

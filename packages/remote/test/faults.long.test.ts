@@ -32,18 +32,18 @@ import { Network } from './helpers/network.ts'
 import { deferred, opened } from './helpers/opened.ts'
 import { Program, typescript } from './helpers/programs.ts'
 
-/** `npm run test:remote-faults` does more of everything. */
+/** Whether to run the larger versions of the tests, as `npm run test:remote-faults` does. */
 const LONG = process.env.REMOTE_FAULTS === 'long'
 const WORKER = join(import.meta.dirname, 'fault-worker.ts')
 const HEARTBEAT = { interval: 200, timeout: 2000 }
-/** The answer to a call for which nobody waits: it may not have been made yet. */
+/** The outcome of a one-way call, which may not have been executed yet. */
 const TOLD = 'told'
 const RUNNER = join(import.meta.dirname, '../../../scripts/test/program.mjs')
 
 const peakOf = (pid: number | undefined): number =>
   1024 * Number(/VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1])
 
-/** For the figures in the documentation. */
+/** Prints memory growth for the documentation. */
 function measured(what: string, client: number, service: number): void {
   const [here, there] = [client, service].map((each) => Math.round(each / 2 ** 20))
   if (LONG)
@@ -163,7 +163,7 @@ describe('fault tolerance', function () {
     assert.equal(await faults.size(bytes), size)
     const [sending, taking] = [peakOf(process.pid) - mine, (await faults.peak()) - theirs]
     measured(`an attachment of ${size / 2 ** 20} MiB`, sending, taking)
-    // Parts that were copied are there until memory is collected
+    // Copied parts stay in memory until they are garbage-collected
     assert(taking < 1.5 * size, 'it is in memory twice where it comes')
     assert(sending < 0.5 * size, 'it is copied where it is sent')
   })
@@ -205,7 +205,7 @@ describe('fault tolerance', function () {
       const store = client().connect<{ take(): void }>(full.address, 'com.foo.store')
       const pay = async (isByUs: boolean): Promise<void> => {
         paid++
-        // As other libraries do, to which the number means something else
+        // Simulate another library, in which code 13 has a different meaning
         if (!isByUs) throw Object.assign(new Error('internal'), { code: 13 })
         await store.take()
       }
@@ -312,7 +312,8 @@ describe('fault tolerance', function () {
       await left
       forwarder.restore()
     }
-    // V8 forgets the code of functions that were not used for some collections: here there are many, of all the tests
+    // V8 discards the bytecode of functions that stay unused for several collections. Discard that of earlier
+    // tests now
     for (let each = 0; each < 12; each++) collectGarbage()
     const held: Record<string, Memory[]> = { client: [], daemon: [], nameserver: [] }
     for (let round = 0; round < (LONG ? 200 : 9); round++) {
@@ -324,11 +325,11 @@ describe('fault tolerance', function () {
       held.client?.push(await memory())
     }
     for (const [who, samples] of Object.entries(held)) {
-      // What is compiled and cached at first does not count
+      // Ignore the warm-up, in which code is compiled and caches fill
       const later = samples.slice(samples.length / 4)
       const grown = (what: keyof Memory): number => growth(later.map((each) => each[what]))
       const all = [grown('heap'), grown('external'), grown('descriptors')] as const
-      // A connection takes 18 kB at either end, and 5 descriptors
+      // A leaked connection would take 18 kB on each side, and 5 descriptors
       const most = LONG ? 2000 : 20_000
       assert(all[0] < most && all[1] < most && all[2] < 0.5, `${who} grows by ${all} each time`)
     }
@@ -397,7 +398,7 @@ describe('misbehaving peers in separate processes', function () {
       })(),
     ])
     assert.equal(said, 'done')
-    // Most of the 4500 calls outside of sessions wait, or are thrown away: answers would be 330 MB
+    // Most of the 4500 calls without a session are deferred or dropped. Their replies would take 330 MB
     await until(async () => {
       const { malformed, running } = await faults.statistics()
       return malformed + running >= 3000

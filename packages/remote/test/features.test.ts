@@ -27,7 +27,7 @@ import {
 } from '../src/index.ts'
 import { deferred, opened } from './helpers/opened.ts'
 
-/** A schema of the standard, as libraries make them. */
+/** Creates a Standard Schema, as validation libraries do. */
 function schema<Value>(text: string, check: (value: unknown) => value is Value): Schema<Value> {
   return {
     '~standard': {

@@ -18,7 +18,7 @@ describe('many services with the same interface', () => {
 
   beforeEach(async () => {
     names = also(await Nameserver.start({ address: `ipc://${folder()}/names`, grace: 0 }))
-    // All register by one connection, and each listens for itself
+    // All services register over one connection, but each listens at its own address
     daemons = await Promise.all(
       Array.from({ length: MANY }, (_, index) =>
         start({ address: `ipc://${join(folder(), String(index))}` }),

@@ -21,7 +21,7 @@ describe('one-way calls', () => {
     const written: object[] = []
     const entries = Array.from({ length: 10 }, (_, index) => ({ index, ttl: 7 }))
     await withStoppedClock(async (advance) => {
-      // Each call takes longer than the timeout, for the clock and for timers
+      // Each call takes longer than the timeout, on both the stopped clock and the real one
       const write = (entry: object): void => {
         written.push(entry)
         block(11)

@@ -13,13 +13,15 @@ interface Busy {
   echo(text: string): string
   save(data: Uint8Array | number): number
   work(index?: number): number
-  /** For each call of `work` that was made: its index, and the milliseconds that were left at its start. */
+  /**
+   * Returns the index of each executed `work` call, and the milliseconds that it had left when it started.
+   */
   starts(): [index: number, remaining: number][]
   open(): void
   saved(): number
 }
 
-/** A daemon in a thread of its own. `hold` blocks it until the gate is opened, and `open` opens the gate. */
+/** A daemon in a worker thread. `hold` blocks it until the gate is opened, and `open` opens the gate. */
 const PROGRAM = `const { parentPort, workerData: { gate, transport } } = require('node:worker_threads')
   const options = transport === 'libzmq' ? { context: require('czmq').context } : {}
   const { current, Daemon } = require('@czmq/remote')
@@ -102,7 +104,7 @@ for (const { name, options } of TRANSPORTS)
           )
       const outcomes = await Promise.all(calls)
       assert.ok(outcomes.includes('Busy') && outcomes.includes('done'))
-      // The last calls are made however late, because nothing else waits
+      // Ignore the last calls, which are executed however late they are, because no other calls are waiting
       const made = (await busy.starts()).filter(([index]) => index < 2000)
       const early = made.filter(([, remaining]) => remaining > 1000)
       assert.ok(early.length > 0.8 * made.length, `${early.length} of ${made.length}`)

@@ -69,7 +69,10 @@ describe('the manual of @czmq/remote', function () {
     }
   })
 
-  /** Three programs; the arguments of the others come of where the nameserver is. */
+  /**
+   * Runs the nameserver, service and client examples. `others` builds the arguments of the last two from the
+   * nameserver's address.
+   */
   const threeTerminals = async (
     names: Program,
     others: (address: string) => { service: string[]; client: string[] },
@@ -131,7 +134,7 @@ describe('the manual of @czmq/remote', function () {
       assert.equal(await execute(['keygen', file(name)], { ...streams, signal }), 0)
       keys.push(String(stdout.read()).trim())
     }
-    /** What follows the name of an example, with the address and the key that there are. */
+    /** Returns the arguments of an example in the manual, with the actual address and key filled in. */
     const argsOf = (name: string, address: string): string[] => {
       const line = new RegExp(`^npx tsx examples/${name}\\.ts '?(\\S+?)'? (\\S+)$`, 'm')
       const [, place = '', certificate] = line.exec(block) ?? []
@@ -156,7 +159,7 @@ describe('the manual of @czmq/remote', function () {
       'broker',
       'nameservers',
     ]
-    // One process for all of them
+    // Run all examples in one process
     const program = also(typescript(join(import.meta.dirname, 'helpers/in-turn.ts'), names))
     const expected = [
       '1 of 3',

@@ -40,7 +40,7 @@ const STREAMS: Record<string, () => AsyncIterable<number> | Iterable<number>> = 
 describe('a retried call', () => {
   const { also, context, daemon } = opened()
 
-  /** The proxy is connected to the old daemon, and its next connection leads to the new one. */
+  /** Creates a proxy that is connected to the old daemon, and that will reconnect to the new one. */
   async function start(com: Context = context({ patience: 60_000 })) {
     const [old, next] = [await daemon(), await daemon()]
     old.provide('test.retry', serviceNamed('old'))
@@ -50,7 +50,10 @@ describe('a retried call', () => {
     const proxy = com.connect<Service>(await forwarder.start(), 'test.retry')
     await ping(proxy)
     forwarder.backends = [next.address]
-    /** Ends the connection without a word, as a crash does. Resolves to a function that lets the client reach the new daemon. */
+    /**
+     * Resets the connection, as a crash does. Resolves to a function that lets the client reach the new
+     * daemon.
+     */
     const crash = async (): Promise<() => void> => {
       forwarder.backends = []
       forwarder.reset()

@@ -143,7 +143,7 @@ describe('security', () => {
     const first = await dealer(ada)
     const welcome = await answerTo(first, 'HELLO', { version: '2.0', session_id: 'a'.repeat(32) })
     first.close()
-    // Until libzmq has let go of the id nobody else can have it, and is sent away
+    // Until libzmq has released the routing id, it rejects other peers that use the same id
     let answer: Record<string, unknown> | undefined
     for (const end = Date.now() + 60_000; answer === undefined; assert(Date.now() < end)) {
       using second = await dealer(eve)
@@ -162,7 +162,7 @@ describe('security', () => {
     const daemon = await start({ certificate: service, clients: [ada] })
     daemon.provide('com.foo.who', who)
     const theirs = context().connect<Who>(`${daemon.address}#${service.publicKey}`, 'com.foo.who')
-    // Also when they ask again
+    // A second attempt is rejected too
     for (const _ of [1, 2]) await assert.rejects(async () => theirs.who(), AccessDenied)
     const wrongKey = Certificate.generate().publicKey
     const mistaken = context({ connectTimeout: 300, certificate: ada })
@@ -175,7 +175,7 @@ describe('security', () => {
         throw error
       }
     }
-    // On a busy machine the time may be over before anybody has turned it away
+    // On a busy machine, the attempt may time out before the daemon rejects it
     while (!/connection was accepted\. Check the public key/.test(await reason()));
     await assert.rejects(async () => context().connect<Who>(daemon.address, 'com.foo.who').who(), {
       name: 'ServiceNotAvailable',
@@ -240,7 +240,7 @@ describe('security', () => {
     const fail = (): never => {
       throw new TypeError('wrong')
     }
-    // By an address that does not say that it is this machine
+    // The second address is not recognisable as local
     const addresses = [daemon.address, daemon.address.replace('127.0.0.1', '0.0.0.0')]
     const asked = addresses.map((each) =>
       context().connect<{ ask(callback: () => void): unknown }>(each, 'com.foo.asks').ask(fail),

@@ -82,7 +82,7 @@ describe('the test bed', () => {
       forwarder.backends = [far.address]
       far.provide('com.foo.who', who('far'))
       const proxy = await bed.locate<Who>('com.foo.who')
-      // Chance alone would need a million attempts
+      // With random choice, 20 in a row would take about a million attempts
       for (let inARow = 0, end = Date.now() + 60_000; inARow < 20; ) {
         inARow = (await proxy.who()) === 'near' ? inARow + 1 : 0
         assert(Date.now() < end, 'calls go on being shared out evenly')

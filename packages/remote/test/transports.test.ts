@@ -44,7 +44,10 @@ for (const { name, options } of TRANSPORTS)
     const connect = (address: string, more: Parameters<typeof context>[0] = {}) =>
       context({ ...options, ...more }).connect<Who>(address, 'test.who')
 
-    /** The error of a call, once an attempt has failed: a busy machine may need longer for that than the call waits. */
+    /**
+     * Returns the error of a call after a connection attempt has failed. Retries with longer timeouts,
+     * because the attempt may outlast the call on a busy machine.
+     */
     async function failureAt(address: string): Promise<RemoteError> {
       for (let connectTimeout = 60; ; connectTimeout *= 2) {
         const error = await connect(address, { connectTimeout })

@@ -35,7 +35,7 @@ describe('the context of a call', () => {
     }>(daemon.address, 'com.foo.outer')
     const [own, nested] = await outer.ids()
     assert.equal(own, nested)
-    // Less than a call of its own would have
+    // The nested call inherits the deadline, which is shorter than its own timeout
     assert((await call(outer, { timeout: 60_000 }).left()) <= 60_000)
     assert.deepEqual(await call(outer, { annotations: { note: [1n] } }).note(), [1n])
     const bytes = { annotations: { note: [Buffer.from('note')] } }

@@ -58,12 +58,12 @@ describe('limits', () => {
       async () => call(proxy, { retries: 0 }).wait(),
       (error) => error instanceof Busy && error.retry === 100,
     )
-    // By now the other one was refused, too
+    // By now the second call has been refused too
     gate.resolve()
     await Promise.all([running, next])
     await assert.rejects(async () => proxy.full(1), Busy)
     assert.equal(tried, 3)
-    // Nobody waits longer than for the call, nor for one that is given up
+    // A call does not wait for a retry beyond its timeout, or after it is cancelled
     await assert.rejects(async () => proxy.full(1e6), Busy)
     const leaving = new AbortController()
     const left = call(proxy, { timeout: 60_000, signal: leaving.signal }).full(30_000)
@@ -99,7 +99,7 @@ describe('limits', () => {
       await old.send(['', 'CALL', '{"interface":"com.foo.gate","method":"wait","args":[]}'])
     const [, command, json] = await old.receive()
     assert.deepEqual([String(command), JSON.parse(String(json)).code], ['FAIL', 9])
-    // The refusal can be told before the method of the call before it has begun
+    // The refusal can arrive before the method of the previous call has started
     await until(() => begun === 4)
     assert.equal(daemon.statistics.running, 4)
     gate.resolve()
@@ -138,10 +138,10 @@ describe('limits', () => {
     ] as const)
       await ask(client, 'CALL', { id, ...wait })
     assert.deepEqual(await answer(), { client: 'client 3', code: 9, refused: undefined })
-    // Nor do clients of 1.0 come on top of them
+    // ZeroJSON 1.0 clients count towards the same limit
     await ask(5, 'CALL', wait)
     assert.deepEqual(await answer(), { client: 'client 5', code: 9, refused: undefined })
-    // Another connection is another's
+    // Another connection has its own limit
     const other = context().connect<{ wait(): Promise<void> }>(daemon.address, 'com.foo.gate')
     const waiting = other.wait()
     await ping(other)
@@ -180,13 +180,13 @@ describe('limits', () => {
       await say('CALL', { id, interface: 'com.foo.book', method: 'page', args: [] })
     await until(() => made + daemon.statistics.running === 100)
     assert(made <= 11, `${made} answers wait for who reads none`)
-    // What goes one way does not wait behind them, however it is called
+    // One-way methods are not deferred, whether they are sent as CALL or CAST
     const note = { interface: 'com.foo.book', method: 'note' }
     await say('CALL', { id: 101, ...note, args: ['called'] })
     await say('CAST', { ...note, args: ['cast'] })
     await until(() => notes.length === 2)
     assert.deepEqual([notes, made <= 11], [['called', 'cast'], true])
-    // Others are served, however much they ask for at once
+    // Other clients are still served, however much they request at once
     const honest = context().connect<Book>(daemon.address, 'com.foo.book')
     const answers = await Promise.all(Array.from({ length: 50 }, async () => honest.page()))
     assert.equal(answers.join('').length, 50 * 100_000)
@@ -241,7 +241,7 @@ describe('limits', () => {
     }
     for (let index = 0; index < 100 - refused.size; index++) assert.equal(await heard(), index)
     await Promise.all(told)
-    // Then there is room again
+    // The queue has room again
     const last = patient.tell('100')
     assert.equal(await heard(), 100)
     assert.equal(await last, 'heard')

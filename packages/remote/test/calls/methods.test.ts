@@ -29,7 +29,7 @@ interface Untyped {
   [name: string]: (...args: unknown[]) => unknown
 }
 
-/** The name of an endpoint inside the process is free again some time after it was closed. */
+/** Makes `inproc://` names unique, because a name stays in use for a moment after its socket has closed. */
 let inprocs = 0
 
 for (const transport of ['tcp://127.0.0.1:*', 'inproc://calls'] as const) {

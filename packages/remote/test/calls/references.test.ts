@@ -86,7 +86,7 @@ describe('values passed by reference', () => {
       }
       await proxy.unread(stream)
     })()
-    // An answer is kept until the caller has acknowledged a later one
+    // A reply is cached until the caller has acknowledged a later one
     await batch(proxy, (each) => Array.from({ length: 2 }, () => each.unread([] as never)))
     for (let each = 0; each < 200; each++) await proxy.unread([] as never)
     await collectUntil(() => list.every((each) => each.deref() === undefined) && ended === 1)
@@ -135,7 +135,7 @@ describe('listeners', () => {
     type Tell = (text: string) => void
     let late: Tell = assert.fail
     daemon.provide('com.foo.news', {
-      // What these answer nobody can see by their types
+      // The types do not show that these callbacks return promises
       listen: (tell: Tell, listener: Listener) => {
         for (const text of ['bad', 'last']) {
           tell(text)

@@ -25,7 +25,7 @@ describe('a stream of jobs', () => {
       [one, 3],
     ] as const) {
       assert.equal((await reader.next()).value, expected)
-      // What would be made ahead is made by then
+      // After this round trip, any prefetched items would have been produced
       await ping(queue)
       assert.equal(made, expected)
     }
@@ -56,7 +56,7 @@ describe('a returned file stream', () => {
       read: async (from: string) => {
         const stream = createReadStream(from)
         made.push(stream)
-        // It fails, or is opened, before anybody can read it
+        // Let the stream open or fail before the client can read it
         await once(stream, 'open').catch(() => undefined)
         return stream
       },

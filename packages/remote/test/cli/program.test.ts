@@ -14,7 +14,7 @@ import { Program, typescript } from '../helpers/programs.ts'
 const MAIN = join(import.meta.dirname, '../../src/cli/main.ts')
 const MODULE = join(import.meta.dirname, 'modules/stock.ts')
 
-/** How long calls may take: the machine may be busy with other things. */
+/** Generous timeouts, because the machine may be under load. */
 const PATIENT = { CZMQ_REMOTE_TIMEOUT: '90000', CZMQ_REMOTE_CONNECT_TIMEOUT: '30000' }
 
 interface Ran {
@@ -23,7 +23,7 @@ interface Ran {
   err: string
 }
 
-/** A command in this process. */
+/** A command that runs in this process. */
 class Running {
   readonly #stop = new AbortController()
   readonly ended: Promise<Ran>
@@ -48,7 +48,7 @@ class Running {
     this.ended = code.then((value) => ({ code: value, out: this.out, err: this.err }))
   }
 
-  /** The first line, and what is behind its last " at ". */
+  /** Waits for the first line of output, and returns the address after " at ". */
   async address(): Promise<string> {
     await until(() => this.out.includes('\n') || this.err !== '')
     return / at ([^\s:]+:\/\/[^\s,]*[^\s,:])/.exec(this.out)?.[1] ?? assert.fail(this.err)
@@ -164,7 +164,8 @@ describe('the command czmq-remote', () => {
 
   it('serves the interfaces of a module, and calls them', async () => {
     const names = await begin('ns', '-a', 'tcp://127.0.0.1:*').address()
-    // In a process of its own: here the module would get a second copy of the library, and so it would in a bundle
+    // Use a child process. In this process, bundled or not, the module would load a second copy of the
+    // library
     const args = ['--import', 'tsx', MAIN, 'run', MODULE, '-n', names, '-s', '/com/foo/1']
     const service = new Program(process.execPath, args)
     programs.push(service)
@@ -212,7 +213,7 @@ describe('the command czmq-remote', () => {
 
   it('starts and stops services before the nameserver is running', async () => {
     const address = `ipc://${join(folder, 'names')}`
-    // So soon connecting is given up
+    // A short lease also makes connection attempts time out quickly
     const early = ['echo', '-n', address, '--lease', '300']
     const warned = once(process, 'warning')
     const [one, two] = [begin(...early), begin(...early)]
@@ -438,7 +439,7 @@ describe('the command czmq-remote', () => {
         metadata: { value: ['a', 'b'], from: 'flag' },
       },
     )
-    // As Kubernetes sets them for Services named czmq-remote and czmq-remote-http
+    // Kubernetes sets these variables for Services named czmq-remote and czmq-remote-http
     const ofServices = {
       CZMQ_REMOTE_SERVICE_HOST: '10.0.0.11',
       CZMQ_REMOTE_SERVICE_PORT: '2012',
@@ -517,7 +518,7 @@ describe('the command czmq-remote', () => {
     const page = readFileSync(join(import.meta.dirname, '../../docs/shell.md'), 'utf8')
     const commands = [...page.matchAll(/^```sh\nczmq-remote (.*)\n```\n\n```text\n([^`]*)```$/gm)]
     assert(commands.length > 5)
-    // Where its page has the usual port the tests have a free one
+    // The page shows the default port, but the tests use a free one
     const ports = (output: string): string => output.replace(/:\d{4,5}\b/g, ':PORT')
     let names = 'tcp://127.0.0.1:*'
     for (const [, line = '', output = ''] of commands) {

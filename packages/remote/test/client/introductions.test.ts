@@ -23,7 +23,7 @@ import { Stock } from '../helpers/stock.ts'
 
 type Item = { total(): string }
 
-/** Keeps what it is given, and uses it later. */
+/** A service that stores the proxies it receives, and calls them later. */
 class Keeper {
   #stock: Remote<Stock> | undefined
   #item: Remote<Item> | undefined
@@ -79,11 +79,11 @@ describe('a proxy that is passed to another peer', () => {
     assert.equal(await keeps.uri(), `com.foo.stock@${one.address}`)
     assert.equal(await keeps.price('ZMQ'), 'ZMQ in EUR')
     assert.deepEqual(await keeps.quotes(), [0, 1, 2])
-    // And back again, to another one; it is called before it has arrived
+    // The proxy is passed on again, and is called before it has arrived
     assert.equal(await keeps.stock().price('A'), 'A in EUR')
     await one.close()
     await assert.rejects(async () => keeps.price('ZMQ'), { name: 'SessionExpired' })
-    // libzmq may still take connections for a moment
+    // libzmq may still accept connections for a moment
     await until(async () => /No service responds at/.test(await keeps.price('ZMQ').catch(String)))
   })
 
@@ -129,7 +129,7 @@ describe('a proxy that is passed to another peer', () => {
     const here = context().connect<KeeperApi>(`tcp://127.0.0.1:${port}`, 'com.foo.keeper')
     await here.keep(context().connect<Stock>(one.address, 'com.foo.stock'))
     assert.equal(await here.price('ZMQ'), 'ZMQ in EUR')
-    // A message through a proxy has one address more; from there anybody can be calling
+    // A message that passed through a proxy has an extra routing frame, and could be from any machine
     const callers: [string, string[]][] = [[`tcp://127.0.0.1:${port}`, ['behind a proxy']]]
     if (outside !== undefined) callers.push([`tcp://${outside}:${port}`, []])
     for (const [address, hops] of callers) {
@@ -155,7 +155,7 @@ describe('a proxy that is passed to another peer', () => {
         `name:com.foo.stock@${one.address}`,
       ])
         assert.equal(await names(uri), 5, uri)
-      // Another way to write 127.0.0.1, as any name can be
+      // 127.1 resolves to 127.0.0.1, as any host name could
       assert.equal(await names(`com.foo.stock@${one.address.replace('127.0.0.1', '127.1')}`), 0)
       const answer = await does('price', 'ZMQ')
       assert.match(String(answer.error), /leads to this machine/)
@@ -168,7 +168,7 @@ describe('a proxy that is passed to another peer', () => {
     const [{ address } = { address: undefined }] = Object.values(networkInterfaces())
       .flatMap((each) => each ?? [])
       .filter(({ internal, family }) => !internal && family === 'IPv4')
-    // A machine without a network has nobody elsewhere
+    // Without a network interface, there can be no remote peer
     if (address === undefined) return
     const open = { address: 'tcp://0.0.0.0:*', insecure: true }
     const outside = (each: { address: string }): string => each.address.replace('0.0.0.0', address)
@@ -202,7 +202,7 @@ describe('a proxy that is passed to another peer', () => {
     await given.keepFunction(async (text) => text.toUpperCase())
     const keeps = meet(asker, other)
     assert.equal(await keeps.total(), 'total of ZMQ')
-    // A function of the giver's, which the keeper has lent to another keeper
+    // The keeper passes the giver's function on to another keeper
     const third = await keeper()
     const far = await start()
     far.provide('com.foo.agent', {
@@ -272,7 +272,7 @@ describe('a proxy that is passed to another peer', () => {
       name: 'MethodNotFound',
       message: /did you mean 'price'/,
     })
-    // By ZeroJSON 1.0 at either end
+    // ZeroJSON 1.0 works on either side of the front daemon
     const old = outside.connect<Stock>(front.address, 'com.foo.front', { version: '1.0' })
     assert.equal(await old.price('ZMQ', 'USD'), 'ZMQ in USD')
     assert.equal(await outside.connect<Stock>(front.address, 'com.foo.old').price('A'), 'A in EUR')
@@ -301,7 +301,7 @@ describe('a proxy that is passed to another peer', () => {
     const jobs = await call(queue, { ahead: 0 }).jobs()
     for (const expected of [1, 2]) {
       assert.equal((await jobs.next()).value, expected)
-      // What would be made ahead is made by then
+      // After these round trips, any prefetched items would have been produced
       for (const each of [queue, behind]) await ping(each)
       assert.equal(made, expected)
     }

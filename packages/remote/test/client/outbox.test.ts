@@ -41,7 +41,7 @@ describe('a one-way call that cannot be delivered', () => {
     return { address: service.address, notes }
   }
 
-  /** An object by reference whose connection has broken. */
+  /** Creates a proxy for a remote object, and then breaks its connection. */
   async function cutOff(options: ContextOptions = {}) {
     const [{ address, notes }, forwarder] = [await serve(), also(new Forwarder())]
     forwarder.backends = [address]
@@ -54,7 +54,7 @@ describe('a one-way call that cannot be delivered', () => {
     return { com, book, notes, restore }
   }
 
-  /** Requires exactly one warning. */
+  /** Asserts that exactly one warning is emitted, and that it matches `pattern`. */
   async function warned(pattern: RegExp): Promise<void> {
     await until(() => warnings.length > 0)
     await setImmediate()

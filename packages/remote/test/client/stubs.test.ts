@@ -7,7 +7,7 @@ import { deferred, opened } from '../helpers/opened.ts'
 describe('callbacks', () => {
   const { daemon: start, context } = opened()
 
-  /** What a service does with a function of its client's. */
+  /** Starts a service whose method `given` passes the client's callback to `body`. */
   async function serve<Result>(
     body: (tell: (text: string) => unknown) => Result,
     timeout: number = 60_000,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import { distanceTo } from '../../src/common/edit-distance.ts'
 
-/** The same by its definition: the whole table. */
+/** The reference implementation, which computes the whole table. */
 function distanceByTable(one: string, other: string): number {
   let row = Array.from({ length: other.length + 1 }, (_, index) => index)
   for (let i = 1; i <= one.length; i++) {
@@ -21,7 +21,7 @@ describe('the edit distance', () => {
     const text = fc.string({ unit: fc.constantFrom('a', 'b', 'c', '.'), maxLength: 100 })
     const pairs = fc.property(text, text, text, (one, other, third) => {
       const distance = distanceTo(one)
-      // Nothing of the first comparison is left in the second
+      // The first comparison must leave no state that affects the second
       assert.equal(distance(other), distanceByTable(one, other))
       assert.equal(distance(third), distanceByTable(one, third))
     })

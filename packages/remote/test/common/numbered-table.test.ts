@@ -16,7 +16,7 @@ describe('NumberedTable', () => {
       const item = { id }
       table.set(item)
       map.set(id, item)
-      // Few at once, then hundreds, then few again; every 401st is never taken
+      // Keep few entries, then hundreds, then few again. Every 401st entry is never deleted
       while (map.size > (id > 2000 && id < 3000 ? 400 : 30)) {
         const ids = [...map.keys()].filter((each) => each % 401 !== 0)
         const gone = ids[random.below(ids.length)] ?? 0

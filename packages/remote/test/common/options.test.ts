@@ -17,7 +17,7 @@ import {
 } from '../../src/index.ts'
 import { opened } from '../helpers/opened.ts'
 
-/** As settings of the environment are. */
+/** A number as a string, as it is read from an environment variable. */
 const TEXT = '5000' as unknown as number
 const ADDRESS = 'tcp://127.0.0.1:*'
 

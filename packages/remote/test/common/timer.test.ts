@@ -7,11 +7,11 @@ const DAY = 24 * 3_600_000
 
 describe('a timer', () => {
   const real = globalThis.setTimeout
-  /** How long the timers were to wait that have fired, in milliseconds. */
+  /** The delays of the timers that have fired, in milliseconds. */
   let waited: number[]
   let fire: () => void
 
-  /** Timers fire when the test says so, for as long as Node's can be. */
+  /** Replaces `setTimeout` with timers that the test fires, and that enforce Node's maximum delay. */
   beforeEach(() => {
     waited = []
     fire = () => undefined

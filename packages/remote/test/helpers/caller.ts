@@ -1,4 +1,5 @@
-// A client in a process of its own: `caller.ts ADDRESS`. Takes what the daemon tracks, reads a stream, and then waits.
+// A client in a child process. Usage: `caller.ts ADDRESS`.
+// Acquires a resource that the daemon tracks, reads from a stream, and then waits.
 import { Context } from '../../src/index.ts'
 
 interface Tracker {

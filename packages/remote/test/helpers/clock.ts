@@ -1,8 +1,8 @@
 import { mock } from 'node:test'
 
 /**
- * Runs a function while the clock of deadlines advances only by `advance`, so that a stall of the process ends no call.
- * Timers still fire.
+ * Runs a function while the clock for deadlines advances only through `advance`, so that a stalled process
+ * cannot make a call time out. Timers still fire.
  */
 export async function withStoppedClock<T>(
   body: (advance: (milliseconds: number) => void) => Promise<T>,

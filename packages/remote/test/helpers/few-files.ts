@@ -1,4 +1,4 @@
-// A client in a process of its own that has opened as many files as it may have: `few-files.ts NAMESERVER`.
+// A client in a child process that uses up its file descriptors. Usage: `few-files.ts NAMESERVER`.
 import { closeSync, openSync } from 'node:fs'
 import { Context } from '../../src/index.ts'
 
@@ -10,7 +10,7 @@ const files: number[] = []
 try {
   for (;;) files.push(openSync('/dev/null', 'r'))
 } catch {
-  // That was the last one
+  // The descriptor limit has been reached
 }
 let answered = 0
 for (; answered < 200; answered++) called.add(await who.who())

@@ -1,5 +1,5 @@
-// A process that sends a daemon what no correct client sends, and reads nothing: `garbage.ts ADDRESS`. Says `done` when all that is
-// sent; then it stays, as long as nobody ends it.
+// Sends invalid messages to a daemon, and reads no replies. Usage: `garbage.ts ADDRESS`.
+// Prints `done` when everything is sent, and then runs until it is killed.
 
 import { Dealer } from 'czmq'
 import { Random } from '../../../../test/helpers/random.ts'
@@ -45,7 +45,7 @@ const VALUES = [
   '[[[[]]]]',
 ]
 
-/** Connects, and takes in next to nothing of what is answered. */
+/** Connects a socket that buffers almost none of the replies. */
 function deaf(): Dealer {
   const dealer = new Dealer({ linger: -1, receiveHighWaterMark: 1 })
   dealer.connect(address)
@@ -63,7 +63,7 @@ const inSession = deaf()
 await inSession.send(['', 'HELLO', '{"version":"2.0"}'])
 for (let each = 0; each < 5000; each++) await inSession.send(garbage())
 
-// What is wrong is repeated in the answer
+// The error reply repeats the long interface name
 const outside = deaf()
 const wrong = JSON.stringify({ interface: 'x'.repeat(20_000), method: 'm', args: {}, version: '1.0' })
 for (let each = 0; each < 1500; each++) await outside.send(['', 'CALL', wrong])

@@ -1,5 +1,5 @@
-// Uses a journal in a process of its own: `journal.ts PATH [fill]`. Says each name that is kept; with `fill` what happens
-// when the disk is full.
+// Writes to a journal in a child process. Usage: `journal.ts PATH [fill]`.
+// Prints each name that was stored. With `fill`, fills the disk and prints how the store behaves.
 import { rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { JournalStore, StoreError } from '../../src/index.ts'

@@ -3,14 +3,20 @@ import { setImmediate } from 'node:timers/promises'
 import { getHeapCodeStatistics } from 'node:v8'
 import { collectGarbage } from '../../../../test/helpers/gc.ts'
 
-/** What a process holds when nothing is left to collect; without the machine code that V8 makes of functions in the course of time. */
+/**
+ * The resources that a process holds after garbage collection, excluding the machine code that V8 compiles
+ * over time.
+ */
 export interface Memory {
   heap: number
   external: number
   descriptors: number
 }
 
-/** What is held when collecting finds nothing more: buffers of what was sent go some turns after whoever held them. */
+/**
+ * Collects garbage until memory use is stable, and returns it. Sent buffers are freed a few event loop
+ * iterations after their owners.
+ */
 export async function memory(): Promise<Memory> {
   let held = measure()
   for (let same = 0; same < 2; ) {
@@ -29,7 +35,10 @@ function measure(): Memory {
   return { heap: heapUsed - code - bytecode, external, descriptors: readdirSync('/proc/self/fd').length }
 }
 
-/** By how much it grows from one value to the next: the median of the slopes between all of them, which outliers do not change. */
+/**
+ * Returns the growth per sample as the median of the slopes between all pairs, which is robust against
+ * outliers.
+ */
 export function growth(values: readonly number[]): number {
   const slopes = values.flatMap((one, index) =>
     values.slice(index + 1).map((other, distance) => (other - one) / (distance + 1)),

@@ -1,6 +1,10 @@
-// A nameserver in a process of its own: `nameserver.ts ADDRESS [PEER…]`. Says its address; then it does what it is told:
-// `register SERVICE BOOT` with itself, `list` what it knows, `memory` that it has, how many peers are `heard`, `find PORT` another one
-// by its announcements. With ANNOUNCE=PORT it announces itself.
+// A nameserver in a child process. Usage: `nameserver.ts ADDRESS [PEER…]`. With ANNOUNCE=PORT, it announces
+// itself. Prints its address, and then reads commands from stdin:
+// - `register SERVICE BOOT` registers a service with this nameserver.
+// - `list` prints its records.
+// - `memory` prints its memory use.
+// - `heard` prints the number of peers that it has heard from.
+// - `find PORT` discovers a nameserver by its announcements.
 import { createInterface } from 'node:readline'
 import { Context, NAMESERVER, Nameserver, type NameserverApi } from '../../src/index.ts'
 import { memory } from './memory.ts'

@@ -3,7 +3,7 @@ import { randomInt } from 'node:crypto'
 
 const ip = (...args: string[]): void => void execFileSync('ip', args, { stdio: 'pipe' })
 
-/** The system takes a moment to see that a cable has two ends; before, there is no network for a beacon. */
+/** Waits until the link is up, which takes the kernel a moment. Until then, a beacon finds no network. */
 function untilRunning(host: string): void {
   const end = Date.now() + 10_000
   const state = (): string => execFileSync('ip', ['-n', host, 'link', 'show', 'cable'], { encoding: 'utf8' })
@@ -11,13 +11,15 @@ function untilRunning(host: string): void {
     if (Date.now() > end) throw new Error(`the cable of ${host} is not up`)
 }
 
-/** Two hosts and a cable between them, in network namespaces of their own. */
+/** Two hosts in separate network namespaces, connected by a virtual link. */
 export class Network {
-  /** Where the first host is reached. */
+  /** The IP address of the first host. */
   readonly address = '10.213.0.1'
   readonly #name = `remote${process.pid}x${randomInt(1e6)}`
 
-  /** Null where no namespaces can be made; fails for root where CI=true. */
+  /**
+   * Creates the network, or returns null if namespaces are unavailable. As root with CI=true, throws instead.
+   */
   static make(): Network | null {
     const made = new Network()
     try {
@@ -25,7 +27,7 @@ export class Network {
       return made
     } catch (error) {
       made.close()
-      // There it can be done, and a test that is skipped would show nothing
+      // Root in CI can create namespaces, so a skipped test would hide a failure
       if (process.env.CI === 'true' && process.getuid?.() === 0) throw error
       return null
     }
@@ -47,17 +49,17 @@ export class Network {
     return `${this.#name}${which}`
   }
 
-  /** A command in front of one that runs on a host. */
+  /** Returns the command prefix that runs a program on a host. */
   on(which: 'a' | 'b'): [file: string, ...args: string[]] {
     return ['ip', 'netns', 'exec', this.#host(which)]
   }
 
-  /** Lets programs reach others on their own host. */
+  /** Lets programs connect to other programs on the same host. */
   enableLoopback(): void {
     for (const each of [this.#host('a'), this.#host('b')]) ip('-n', each, 'link', 'set', 'lo', 'up')
   }
 
-  /** Nothing passes any more, and nobody is told. */
+  /** Takes the link down, without resetting any connection. */
   cut(): void {
     ip('-n', this.#host('a'), 'link', 'set', 'cable', 'down')
   }
@@ -71,7 +73,7 @@ export class Network {
       try {
         ip('netns', 'del', each)
       } catch {
-        // It was not made
+        // The namespace was never created
       }
     }
   }

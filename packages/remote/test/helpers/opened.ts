@@ -3,10 +3,13 @@ import { liveHandles } from 'czmq'
 import { Context, type ContextOptions, Daemon, type DaemonOptions } from '../../src/index.ts'
 import { freeAddress } from './address.ts'
 
-/** How long what has to come may take: the machine may be busy with other things. */
+/** Generous timeouts, because the machine may be under load. */
 const PATIENT = { timeout: 90_000, connectTimeout: 30_000 }
 
-/** Every test of the suite that calls this closes what it has opened, and leaves no socket behind. */
+/**
+ * Returns factories whose objects are closed after each test of the calling suite. Also checks that no socket
+ * leaks.
+ */
 export function opened(): {
   daemon: (options?: Partial<DaemonOptions>) => Promise<Daemon>
   context: (options?: ContextOptions) => Context
@@ -33,8 +36,8 @@ export function opened(): {
 }
 
 /**
- * Has a call end by its time-out when it has begun, which takes a busy machine some time: until then it is made again with
- * more of that. There may not even be a connection before.
+ * Makes a call time out after its method has started. On a busy machine, connecting and starting take a
+ * while, so the call is repeated with a doubled timeout until `hasBegun` returns true.
  */
 export async function timedOut(
   make: (timeout: number) => PromiseLike<unknown>,
@@ -44,7 +47,7 @@ export async function timedOut(
     await assert.rejects(async () => make(timeout), { name: /^(Timeout|ServiceNotAvailable)$/ })
 }
 
-/** A promise, and what settles it. */
+/** Returns a promise and its `resolve` function. */
 export function deferred<T = void>(): { promise: Promise<T>; resolve: (value: T) => void } {
   let resolve: (value: T) => void = () => undefined
   const promise = new Promise<T>((settle) => {

@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline'
 const RUNNER = join(import.meta.dirname, '../../../../scripts/test/program.mjs')
 const DEADLINE = 90_000
 
-/** A program in a process of its own, which says what it sees line by line. */
+/** A child process whose output is read line by line. */
 export class Program {
   readonly process: ChildProcess
   readonly #lines: AsyncIterator<string>
@@ -23,7 +23,7 @@ export class Program {
     this.#ended = once(this.process, 'exit')
   }
 
-  /** The next line. */
+  /** Resolves to the next line of output. */
   async says(): Promise<string> {
     let timer: NodeJS.Timeout | undefined
     const late = new Promise<never>((_, reject) => {
@@ -34,30 +34,30 @@ export class Program {
     return value
   }
 
-  /** Tells it a line. */
+  /** Writes a line to stdin. */
   tell(line: string): void {
     this.process.stdin?.write(`${line}\n`)
   }
 
-  /** Its exit code, once it has ended. */
+  /** Waits for the process to exit, and resolves to its exit code. */
   async exit(): Promise<number | null> {
     await this.#ended
     return this.process.exitCode
   }
 
-  /** Ends it at once. */
+  /** Kills the process. */
   async close(): Promise<void> {
     if (this.process.exitCode === null && this.process.signalCode === null) this.process.kill('SIGKILL')
     await this.#ended
   }
 }
 
-/** A program in TypeScript. */
+/** Starts a TypeScript program. */
 export function typescript(path: string, args: readonly string[] = [], cwd?: string): Program {
   return new Program(process.execPath, [RUNNER, path, ...args], cwd)
 }
 
-/** The Python that has the package zmq; null where there is none. */
+/** Returns a Python interpreter that has the package zmq, or null if none has it. */
 export function python(): string | null {
   const candidates = ['python3', '/usr/bin/python3']
   return candidates.find((each) => spawnSync(each, ['-c', 'import zmq']).status === 0) ?? null

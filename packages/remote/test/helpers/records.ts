@@ -1,6 +1,6 @@
 import type { NameRecord } from '../../src/index.ts'
 
-/** A record that lasts a minute. */
+/** Creates a record with a lease of one minute. */
 export function record(service: string, options: Partial<NameRecord> = {}): NameRecord {
   return {
     service,

@@ -1,5 +1,5 @@
-// A daemon in a process of its own: `service.ts ADDRESS [NAMESERVER [MOST]]`, of which MOST calls may be in flight. Says its
-// address; ends in good order on SIGTERM.
+// A daemon in a child process. Usage: `service.ts ADDRESS [NAMESERVER [MOST]]`, where MOST is `maxInFlight`.
+// Prints its address, and shuts down gracefully on SIGTERM.
 import { once } from 'node:events'
 import { behavior, current, Daemon, idempotent, method, provides, type Remote } from '../../src/index.ts'
 import { block } from './block.ts'
@@ -30,7 +30,7 @@ class Worker {
     return new Promise((resolve) => setTimeout(() => resolve(process.pid), milliseconds))
   }
 
-  /** Runs until its signal is aborted, and remembers that. */
+  /** Runs until its signal is aborted, and then records `name`. */
   @method async run(name: string): Promise<void> {
     const { signal } = current()
     if (!signal.aborted) await once(signal, 'abort')
@@ -47,7 +47,7 @@ class Worker {
     return current().remaining
   }
 
-  /** How long another one may take for a call that is part of this one. */
+  /** Returns the remaining time that `other` sees in a nested call. */
   @method ask(other: Remote<{ remaining(): number }>): Promise<number> {
     return Promise.resolve(other.remaining())
   }

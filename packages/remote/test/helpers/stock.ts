@@ -1,6 +1,6 @@
 import { behavior, current, idempotent, method, oneway, provides, RemoteError } from '../../src/index.ts'
 
-/** What travels by reference. */
+/** An object that is passed by reference. */
 export class Order {
   readonly #symbol: string
 
@@ -17,7 +17,7 @@ export class Order {
   }
 }
 
-/** What has happened in instances of {@link Stock}. */
+/** The events that instances of {@link Stock} have recorded. */
 export const happened: string[] = []
 
 @provides('com.foo.stock')

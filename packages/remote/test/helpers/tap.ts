@@ -12,7 +12,7 @@ function isDrained({ writableLength, localPort = 0, remotePort = 0 }: Socket): b
   return writableLength === 0 && emptyQueues.every((each) => new RegExp(each, 'i').test(table))
 }
 
-/** Forwards a client's connection, and finds out how much a daemon has read while its JavaScript is blocked. */
+/** Forwards a client's connection, and detects how much a daemon has read while its JavaScript is blocked. */
 export class Tap {
   readonly #forwarder = new Forwarder()
   /** The data that has been forwarded in each direction, as Latin-1. */

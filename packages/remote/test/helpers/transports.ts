@@ -5,7 +5,7 @@ import type { ContextOptions } from '../../src/index.ts'
 export const hasDirectSockets: boolean =
   process.platform === 'linux' && process.env.CZMQ_EVENT_LOOP !== 'poll' && library.addon !== null
 
-/** The transports of this process, with the options by which a context or a daemon gets each. */
+/** The available transports, each with the options that select it for a context or a daemon. */
 export const TRANSPORTS: readonly { name: 'direct' | 'libzmq'; options: Pick<ContextOptions, 'context'> }[] =
   [
     ...(hasDirectSockets ? [{ name: 'direct' as const, options: {} }] : []),

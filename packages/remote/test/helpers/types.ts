@@ -1,4 +1,4 @@
-// What compiles, and what must not: `tsc` is the test.
+// Type tests. `tsc` checks which of these lines compile and which do not.
 import {
   type Answer,
   assign,
@@ -15,7 +15,7 @@ import type { Order, Stock } from './stock.ts'
 type Same<A, B> = (<T>() => T extends A ? 1 : 2) extends <T>() => T extends B ? 1 : 2 ? true : false
 declare function is<T extends true>(): T
 
-/** What the compiler leaves unchecked. */
+/** An alias for `any`. */
 type Whatever = ReturnType<typeof JSON.parse>
 
 interface Tree {
@@ -90,7 +90,7 @@ export async function compiles(): Promise<void> {
   await everything.optional(1, 'a', 'b')
   const answer: Map<string, number> = (await everything.sealed(seal({ value: 1, children: [] }))).open()
   await everything.passedOn(seal({ value: 1 }))
-  // What a service hands over is remote for who is called back, too
+  // An object that a service passes to a callback is remote too
   await everything.visit(async (order, count) => (await order.total()).repeat(count))
   await everything.visit((_, count) => count.toFixed())
   const maybe: string = await everything.maybe(1)
@@ -98,7 +98,7 @@ export async function compiles(): Promise<void> {
   for await (const each of everything.values()) each.toFixed()
   for await (const each of everything.each()) each.toFixed()
   for await (const each of await everything.each()) each.toFixed()
-  // Each signature of a method counts, and so do its type parameters where it is asynchronous
+  // Overloads are preserved, and so are the type parameters of asynchronous methods
   const [got, gotToo]: [string, number] = [await everything.get('a'), await everything.get(1)]
   const [opened, name]: [string, string] = [
     await everything.open('a').total(),
@@ -122,65 +122,65 @@ export async function compiles(): Promise<void> {
 export async function doesNot(): Promise<void> {
   // @ts-expect-error: a wrong argument
   await everything.plain('1')
-  // @ts-expect-error: an argument too few
+  // @ts-expect-error: an argument is missing
   await everything.plain()
   // @ts-expect-error: no such method
   await everything.other()
-  // @ts-expect-error: symbols cannot travel
+  // @ts-expect-error: symbols cannot be sent
   await everything.symbol(Symbol('x'))
-  // @ts-expect-error: nor can weak maps
+  // @ts-expect-error: a WeakMap cannot be sent
   await everything.weak(new WeakMap())
-  // @ts-expect-error: a proxy of something else
+  // @ts-expect-error: the proxy has the wrong interface
   await everything.keep(everything, stock)
-  // @ts-expect-error: names with _ are not reached
+  // @ts-expect-error: names that start with _ are not exposed
   everything._private
-  // @ts-expect-error: a proxy is no promise
+  // @ts-expect-error: a proxy is not a promise
   everything.then
   // @ts-expect-error: attributes are set by assign()
   everything.size = 5
   // @ts-expect-error: an attribute must be awaited
   everything.size.toFixed()
-  // @ts-expect-error: symbols cannot travel inside of others either
+  // @ts-expect-error: nested symbols cannot be sent either
   await everything.secret({ inside: [Symbol('x')] })
   // @ts-expect-error: promises must be awaited first
   await everything.promised(Promise.resolve(1))
-  // @ts-expect-error: something else is sealed
+  // @ts-expect-error: the sealed value has the wrong type
   await everything.sealed(seal({ value: '1' }))
-  // @ts-expect-error: what is expected to be sealed
+  // @ts-expect-error: the argument must be sealed
   await everything.sealed({ value: 1, children: [] })
-  // @ts-expect-error: who passes on a sealed value does not know it
+  // @ts-expect-error: a sealed value is opaque until it is opened
   ;(await everything.sealed(seal({ value: 1, children: [] }))).has('x')
-  // @ts-expect-error: a result that cannot travel
+  // @ts-expect-error: the result cannot be sent
   await everything.untold()
-  // @ts-expect-error: a wrong argument of a callback
+  // @ts-expect-error: the callback has the wrong parameter type
   await everything.callback((quote: string) => quote.trim())
-  // @ts-expect-error: in a callback, too, what is remote answers promises
+  // @ts-expect-error: remote methods return promises in a callback too
   await everything.visit(async (order) => order.total().trim())
-  // @ts-expect-error: what cannot travel does not arrive inside of others
+  // @ts-expect-error: a nested WeakMap does not arrive
   ;(await everything.inside()).weak.get({})
-  // @ts-expect-error: nor do promises
+  // @ts-expect-error: a nested promise does not arrive
   ;(await everything.inside()).late.then()
-  // @ts-expect-error: a wrong type far inside
+  // @ts-expect-error: a deeply nested value has the wrong type
   await everything.nested({ a: [1, { b: new Map([[1, new Date()]]) }] })
-  // @ts-expect-error: no signature takes that
+  // @ts-expect-error: no overload matches
   await everything.get(true)
-  // @ts-expect-error: the other signature answers an object
+  // @ts-expect-error: this overload returns an object
   ;(await everything.open('a')).trim()
-  // @ts-expect-error: no signature takes that one way either
+  // @ts-expect-error: no overload matches the one-way call
   oneway(everything).get(true)
-  // @ts-expect-error: what answers is awaited, not used at once
+  // @ts-expect-error: the result must be awaited first
   everything.plain(1).x.toFixed()
-  // @ts-expect-error: a remote method answers a promise, not the number
+  // @ts-expect-error: a remote method returns a promise
   const total: string = everything.order().total()
-  // @ts-expect-error: who goes one way gets nothing
+  // @ts-expect-error: a one-way call has no result
   oneway(everything).plain(1).x
-  // @ts-expect-error: an attribute of another type
+  // @ts-expect-error: the attribute has a different type
   await assign(everything, 'size', 'large')
-  // @ts-expect-error: a method is no attribute
+  // @ts-expect-error: a method is not an attribute
   await assign(everything, 'plain', 5)
-  // @ts-expect-error: a batch answers a list
+  // @ts-expect-error: the batch callback must return an array
   await batch(stock, (each) => each.price('A'))
-  // @ts-expect-error: a batch makes no call of what is no method
+  // @ts-expect-error: a batch can call only methods
   await batch(everything, (each) => [each.size()])
   void total
   // @ts-expect-error: the option is misspelt

@@ -1,4 +1,4 @@
-/** The messages of the `DeliveryWarning`s that the process has emitted during the current test of the suite that calls this. */
+/** Returns a live list of the messages of each `DeliveryWarning` in the current test of the calling suite. */
 export function deliveryWarnings(): readonly string[] {
   const messages: string[] = []
   const note = ({ name, message }: Error): void => {

@@ -8,7 +8,7 @@ import { connectTo, gatewayTo, responseOf } from './gateway.ts'
 
 const BINARY = { 'content-type': 'application/octet-stream' }
 
-/** A request whose body has not arrived. */
+/** Sends the head of a request, but not its body. */
 function unfinished(gateway: HttpGateway, length: number = 10): Socket {
   const socket = connectTo(gateway)
   socket.write(`POST /call/com.foo.x/size HTTP/1.1\r\nHost: localhost\r\nContent-Length: ${length}\r\n\r\n`)
@@ -26,7 +26,7 @@ describe('request bodies in the HTTP gateway', () => {
       assert.equal(response.status, 413)
       assert.match(((await response.json()) as { error: string }).error, /more than 1000 bytes/)
     }
-    // A client that reads when it has sent everything, and does not say before how much that is
+    // This client sends no Content-Length, and reads only after it has sent everything
     const socket = connectTo(gateway)
     socket.write(
       'POST /call/com.foo.x/size HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n',

@@ -45,7 +45,7 @@ describe('the dashboard API', () => {
   }
   const get = async <Name extends keyof Views>(name: Name, query = ''): Promise<Reply<Name>> =>
     (await fetch(`${gateway.url}dashboard/${name}?${query}`)).json() as Promise<Reply<Name>>
-  /** The overview, once all instances have replied. */
+  /** Returns the rows of the overview, once all instances have replied. */
   const rows = async (query = ''): Promise<InstanceRow[]> => {
     await until(async () => (await get('summary')).summary.states.checking === 0)
     return (await get('instances', query)).view.rows

@@ -4,7 +4,10 @@ import { until } from '../../../../test/helpers/until.ts'
 import { current, type Daemon } from '../../src/index.ts'
 import { gatewayTo } from './gateway.ts'
 
-/** What a browser does with a stream of events: it connects again whenever the response ends, and stops at 204. */
+/**
+ * Reads server-sent events like a browser, which reconnects whenever the response ends and stops at status
+ * 204.
+ */
 async function browse(url: string, most: number): Promise<{ connections: number; data: string[] }> {
   const data: string[] = []
   let id = ''

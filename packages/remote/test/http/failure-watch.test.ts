@@ -19,7 +19,7 @@ describe('the listener of org.czmq.metrics.read', () => {
     notified = []
   })
   const listen = async (name: string): Promise<unknown> => metrics.read(() => void notified.push(name))
-  /** A notification would arrive before the reply of the second call. */
+  /** Makes a failing call and then a round trip, so that any notification has arrived. */
   const fail = async (): Promise<void> => {
     await assert.rejects(async () => service.fail())
     await metrics.read()

@@ -304,7 +304,7 @@ describe('the HTTP gateway', () => {
     await start({ context: own.context })
     assert.equal((await ask('call/org.pycom.demo/echo?x=1')).status, 200)
     await own.nameserver.close()
-    // Inside the process nobody is told that a connection has ended
+    // An in-process client is not notified when its connection ends
     assert([503, 504].includes((await ask('services')).status))
     assert.equal((await ask('call/org.pycom.demo/echo?x=1')).status, 200)
   })
@@ -348,7 +348,7 @@ describe('the HTTP gateway', () => {
     assert.equal(page.status, 200, 'the page has nothing in it')
   })
 
-  /** What no page can do by itself: any headers. */
+  /** Sends a request with arbitrary headers, including those that a web page cannot set. */
   const raw = async (headers: Record<string, string>, verb: string = 'GET'): Promise<IncomingMessage> => {
     const made = httpRequest(`${gateway.url}services`, { headers, method: verb }).end()
     const [answer] = (await once(made, 'response')) as [IncomingMessage]

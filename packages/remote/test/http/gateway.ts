@@ -2,14 +2,17 @@ import { connect, type Socket } from 'node:net'
 import { HttpGateway, type HttpGatewayOptions } from '../../src/http.ts'
 import { TestBed } from '../../src/testing.ts'
 
-/** A response as it was sent. */
+/** A raw HTTP response. */
 export interface RawResponse {
   readonly status: number
   readonly head: string
   readonly body: string
 }
 
-/** A gateway for the object `com.foo.x`, whose methods are idempotent; it is closed after the tests. */
+/**
+ * Sets up a gateway for the object `com.foo.x`, whose methods are idempotent. The gateway is closed after the
+ * tests.
+ */
 export function gatewayTo(object: Record<string, (...args: never[]) => unknown>): {
   bed: () => TestBed
   start: (options?: Partial<HttpGatewayOptions>) => Promise<HttpGateway>
@@ -37,21 +40,21 @@ export function gatewayTo(object: Record<string, (...args: never[]) => unknown>)
   return { bed: () => bed, start }
 }
 
-/** A connection that sends what it is given, as it is. */
+/** Opens a raw TCP connection to the gateway. */
 export function connectTo({ url }: HttpGateway): Socket {
   const socket = connect(Number(new URL(url).port), '127.0.0.1')
   socket.on('error', () => undefined)
   return socket
 }
 
-/** Sends a request as it is, without more after it, and reads until the connection ends. */
+/** Sends a single raw request, and reads until the connection closes. */
 export async function raw(gateway: HttpGateway, ...lines: string[]): Promise<RawResponse> {
   const socket = connectTo(gateway)
   socket.write(`${lines.join('\r\n')}\r\nConnection: close\r\n\r\n`)
   return responseOf(socket)
 }
 
-/** What a connection receives until it ends. */
+/** Reads a response until the connection closes. */
 export async function responseOf(socket: Socket): Promise<RawResponse> {
   let text = ''
   for await (const chunk of socket) text += String(chunk)

@@ -22,7 +22,7 @@ describe('the dashboard with many instances', function () {
     const killed = also(typescript(program, [await freeAddress(), nameserver, '/z/killed']))
     const failing = await daemon({ nameserver, service: '/z/failing', metrics: true, grace: 0 })
     failing.provide('com.foo.x', { run: () => Promise.reject(new Error('no')) })
-    // These are asked before the other two, and 1,000 instances take 20 s
+    // These instances are polled before the other two, and polling 1,000 instances takes 20 s
     for (let index = 0; index < 1000; index++)
       await client
         .nameserver()
@@ -53,7 +53,7 @@ describe('the dashboard with many instances', function () {
       if (!isFirst) return next()
       isFirst = false
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, PROBE_TIMEOUT_MS + 100)
-      // No reply can overtake the timeout
+      // Let the timeout fire before the reply is sent
       await setTimeout(0)
       return next()
     })
@@ -68,7 +68,7 @@ describe('the command czmq-remote http', function () {
   const { also, context, daemon } = opened()
 
   it("reaches all CURVE instances, even beyond libzmq's default socket limit", async () => {
-    // Each address takes a connection, and each connection three sockets
+    // Each address needs a connection, and each connection needs three sockets
     const count = 360
     const certificate = Certificate.generate()
     const { addresses } = await daemon({

@@ -95,7 +95,7 @@ describeWith('chromium', hasBrowser, 'the dashboard in a browser', function () {
     await shows(page, 'tbody a', /^com\.foo\.x$/)
     await page.locator('tbody a').click()
     await shows(page, '.u-legend', /In flight0$/)
-    // The page asks once more when it is paused, so the legend cannot catch up later
+    // The page polls only once more after it is paused, so the legend cannot catch up later
     work.addInFlight(5)
     await until(async () =>
       JSON.stringify(await (await fetch(page.url().replace('#/', 'dashboard/'))).json()).includes(

@@ -3,7 +3,7 @@ import { selectBatch, TICK_MS } from '../../src/http/dashboard/schedule.ts'
 
 const NEVER = Number.POSITIVE_INFINITY
 
-/** How often each instance is asked in 20 s. The first `wanted` of them always want to be asked at once. */
+/** Returns how often each instance is polled in 20 s. The first `wanted` instances are always due. */
 function requests(count: number, wanted: number = 0): number[] {
   const all = Array.from({ length: count }, (_, index) => ({
     polledAt: -1000,

@@ -3,7 +3,7 @@ import { type Counts, estimateP95 } from '../../src/http/dashboard/counts.ts'
 import { Series } from '../../src/http/dashboard/series.ts'
 import { TopErrorTracker } from '../../src/http/dashboard/top-error.ts'
 
-/** All calls take 0.5 to 1 ms. */
+/** Creates counts in which all calls take 0.5 to 1 ms. */
 const counts = (calls: number, failed = 0): Counts => ({ calls, failed, inFlight: 0, buckets: [0, calls] })
 
 describe("the dashboard's statistics", () => {

@@ -14,7 +14,7 @@ function schemaOf(json: JsonSchema, validate: Schema['~standard']['validate']): 
   }
 }
 
-/** With the field `expected`, as zod has it. */
+/** Creates a validator whose issues have the field `expected`, as in zod. */
 const typed =
   (expected: string, accepts: (value: unknown) => boolean) =>
   (value: unknown): SchemaResult<unknown> => {

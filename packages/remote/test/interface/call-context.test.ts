@@ -12,7 +12,7 @@ import {
 } from '../../src/index.ts'
 import { deferred, opened, timedOut } from '../helpers/opened.ts'
 
-/** When the caller of the call that runs has given up. */
+/** Resolves when the current call is aborted. */
 function aborted(): Promise<unknown> {
   return new Promise((resolve) => current().signal.addEventListener('abort', resolve))
 }

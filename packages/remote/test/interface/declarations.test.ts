@@ -26,7 +26,7 @@ const text: Schema<string> = {
   '~standard': { version: 1, vendor: 'the tests', validate: (value) => ({ value: String(value) }) },
 }
 
-/** As many decorators of other libraries: another function takes the place of the one that is decorated. */
+/** A decorator that replaces the method with a wrapper, as many third-party decorators do. */
 function logged<This, Args extends unknown[], Result>(
   body: (this: This, ...args: Args) => Result,
   _: ClassMethodDecoratorContext,
@@ -183,7 +183,7 @@ describe('a subclass of a service class', () => {
   })
 })
 
-/** As `util.inherits` does it: the functions do not know of each other, but their prototypes do. */
+/** Creates a subclass like `util.inherits`, which links the prototypes but not the constructors. */
 function inheritedWithoutClass(base: new () => object): new () => object {
   function Old(this: object): void {
     Object.setPrototypeOf(this, Old.prototype as object)

@@ -1,4 +1,4 @@
-// test/package/remote-tools has TypeScript itself apply these decorators, in NestJS.
+// test/package/remote-tools tests these decorators as compiled by TypeScript, in NestJS.
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import {

@@ -6,7 +6,7 @@ import { type Context, type Daemon, introspect, Nameserver, type Schema } from '
 import { formatType } from '../../src/interface/json-schema.ts'
 import { opened } from '../helpers/opened.ts'
 
-/** A schema as libraries make them that follow Standard JSON Schema, zod 4 for instance. */
+/** Creates a schema that implements Standard JSON Schema, as zod 4 does. */
 function of(json: Record<string, unknown>): Schema {
   const tell = ({ target }: { target: string }): Record<string, unknown> => {
     if (target !== 'draft-2020-12') throw new Error('not this one')
@@ -22,7 +22,7 @@ function of(json: Record<string, unknown>): Schema {
   }
 }
 
-/** What JSON Schema cannot say. */
+/** A schema that JSON Schema cannot express. */
 const date: Schema = {
   '~standard': {
     version: 1,

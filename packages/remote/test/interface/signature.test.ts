@@ -4,7 +4,7 @@ import fc from 'fast-check'
 import { readFunctionArguments } from '../../src/interface/signature.ts'
 
 describe('the parameters of a function', () => {
-  /** As text, because what runs the tests takes comments out. */
+  /** The functions are strings, because the test runner strips comments from code. */
   const functions: [source: string, args: string][] = [
     ['(a, b) => a', 'a b'],
     ['async one => one', 'one'],
@@ -14,12 +14,12 @@ describe('the parameters of a function', () => {
     ["(a, b = '\\'),', c) => a", 'a b? c'],
     ['(a, pattern = /[)/,]\\/\\(/, c) => a', 'a pattern? c'],
     ['(a, half = a / 2, b = (a) / 2, c) => a', 'a half? b? c'],
-    // biome-ignore lint/suspicious/noTemplateCurlyInString: it is one of the function's
+    // biome-ignore lint/suspicious/noTemplateCurlyInString: the placeholder is part of the source under test
     ['(a, text = `${a ? `(,` : "}"} // (`, c) => a', 'a text? c'],
     ["(a /* (, */, // ), it's\n b, c = 1 /* = */) => a", 'a b c?'],
     ['(a, call = (x, y) => x, { b, c } = {}, [d]) => a', 'a call? arg2? arg3'],
     ['(𝒂, b = "𝒂", c) => 1', '𝒂 b? c'],
-    // As esbuild and tsx write what is not ASCII
+    // esbuild and tsx escape non-ASCII identifiers like this
     ['(gr\\u00F6\\u00DFe, \\u{1d482}) => 1', 'größe 𝒂'],
     ['h\\u00F6he => 1', 'höhe'],
     ['(a, b = { in: 4 }.in / 2, c = 1 /* ) */) => a', 'a b? c?'],
@@ -37,7 +37,7 @@ describe('the parameters of a function', () => {
   })
 })
 
-/** Parameters as compilers may write them, with what they are. */
+/** Building blocks for parameter lists, as compilers may write them. */
 const NAMES = ['a', '$', '_b1', 'größe', '𝒂', 'async', 'of', 'ünï', 'constructor']
 const space = fc.constantFrom('', ' ', '\n', ' /* ), (, = ` */ ', " // it's ) {\n")
 const leaf = fc.constantFrom(
@@ -46,7 +46,7 @@ const leaf = fc.constantFrom(
   '"),("',
   "'\\\\\\'),'",
   '/[)/,=]\\/\\(/g',
-  // biome-ignore lint/suspicious/noTemplateCurlyInString: it is one of the function's
+  // biome-ignore lint/suspicious/noTemplateCurlyInString: the placeholder is part of the source under test
   '`),(${1}`',
   'null',
   '{}',

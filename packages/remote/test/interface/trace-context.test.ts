@@ -6,7 +6,7 @@ const traceparent = `00-${IDS}-01`
 const stateOf = (tracestate: unknown): string | undefined =>
   readTraceContext({ traceparent, tracestate })?.tracestate
 
-/** Entries of so many characters each, with a name of their own. */
+/** Creates `count` entries of `length` characters, each with a unique key. */
 const entries = (count: number, length: number, name: string = 'k'): string[] =>
   Array.from({ length: count }, (_, index) => `${name}${index}=`.padEnd(length, 'v'))
 

@@ -11,7 +11,7 @@ interface Range {
   kvs: { value: string; lease: string }[]
 }
 
-/** As a nameserver does it: what is there is compared, and it is tried again when that has changed. */
+/** Registers a service as a nameserver does, with a compare-and-swap that is retried on conflict. */
 async function register(store: Store, service: string, options: Partial<NameRecord> = {}): Promise<void> {
   await until(() => store.put(record(service, options), store.get(service) ?? null))
 }
@@ -33,7 +33,7 @@ describeEtcd('names in etcd', function (etcd) {
     assert.equal((await all()).header.revision, header.revision)
     assert.equal(one.get('a')?.version.count, 20)
 
-    // Whatever is new is written, and so is a record whose lease has ended before etcd was asked
+    // A changed record is written, and so is a record whose etcd lease has already ended
     await register(one, 'a', { lease: 90_000 })
     await until(() => other.get('a')?.lease === 90_000)
     await register(other, 'a', { metadata: ['x'] })
@@ -69,7 +69,7 @@ describeEtcd('names in etcd', function (etcd) {
       rmSync(own.folder, { recursive: true })
       if (isThere) cpSync(backup, own.folder, { recursive: true })
       await own.start()
-      // Services are found until their leases end, although etcd does not know them any more
+      // Services are found until their leases end, although etcd has lost them
       assert.deepEqual([one.get('late')?.service, other.get('early')?.service], ['late', 'early'])
       await register(one, 'late', { metadata: ['again'] })
       await register(other, 'early', { metadata: ['again'] })

@@ -150,7 +150,7 @@ describe('a nameserver', () => {
           name: 'BadRequest',
         },
       )
-    // A client of 1.0 can send what nobody could be told
+    // A ZeroJSON 1.0 client can send data that could not be sent on to other clients
     const old = com.connect<object>(String(com.nameservers[0]), NAMESERVER, { version: '1.0' })
     const about = { address: 'tcp://127.0.0.1:1', interfaces: [], service: '/x' }
     for (const each of ['{"__proto__":1}', '{"a":[{"constructor":{"prototype":1}}]}'])
@@ -391,7 +391,8 @@ describe('a nameserver', () => {
     const busy = Promise.allSettled(Array.from({ length: 100 }, () => least.wait()))
     const running = (): number[] => daemons.map((each) => each.statistics.running)
     await until(() => running().reduce((sum, each) => sum + each) === 100)
-    // By chance alone each would have fewer than 35 about once in 600 times; the fewer in flight decide three times of four
+    // With random choice, a service would get fewer than 35 calls about once in 600 runs. Here the number in
+    // flight decides three of four choices
     assert(Math.min(...running()) >= 35, String(running()))
     stop.abort()
     await busy
@@ -401,7 +402,7 @@ describe('a nameserver', () => {
     const address = `ipc://${join(folder(), 'who')}`
     const [one, other] = [await service('/com/foo/who/1', { address }), await service('/com/foo/who/2')]
     const who = await com.locate<Who>('com.foo.who', { balance: 'roundRobin' })
-    // Does not ask by itself who is there, and has no time to wait for who is not
+    // This client never refreshes its cache, and its calls time out before a connection attempt does
     const late = { nameserver: names.address, cache: 3_600_000, timeout: 50_000, connectTimeout: 60_000 }
     const busy = await context(late).locate<Who>('com.foo.who', { balance: 'roundRobin' })
     const areBoth = async (proxy: Remote<Who>): Promise<boolean> =>
@@ -445,7 +446,8 @@ describe('a nameserver', () => {
     assert.equal((await both.lookup('com.foo.who')).length, 3)
     const asked = performance.now() - start
     assert(asked < 30_000, `asked for ${asked} ms`)
-    // Who waits for it waits for half a second each time; other processes hold up some of them at most
+    // Waiting for the closed nameserver would add 500 ms to every shutdown, while load delays only some of
+    // them
     const ends: number[] = []
     while (ends.length < daemons.length || (Math.min(...ends) >= 400 && ends.length < 20)) {
       const daemon =
@@ -480,7 +482,7 @@ describe('a nameserver', () => {
     const note = (warning: Error): number => warnings.push(warning)
     process.on('warning', note)
     const address = `ipc://${join(folder(), 'later')}`
-    // Connecting is given up soon, too
+    // A short lease also makes connection attempts time out quickly
     const services = await Promise.all(
       [1, 2].map((each) => start({ service: `/com/foo/${each}`, nameserver: address, lease: 300 })),
     )
@@ -501,7 +503,7 @@ describe('a nameserver', () => {
     const daemon = await start({ nameserver: [await freeAddress(), names.address] })
     daemon.provide('com.foo.who', { who: () => 'ada' })
     await until(async () => (await com.lookup('com.foo.who')).length > 0)
-    // No attempt to connect times out meanwhile
+    // The clock is stopped, so that no connection attempt times out
     await withStoppedClock(() => daemon.close())
     await until(async () => (await com.lookup('com.foo.who')).length === 0, { timeout: 5000 })
   })
@@ -536,7 +538,7 @@ describe('a nameserver', () => {
     assert.equal(String(who), 'Remote { com.foo.who (located) }')
     const circle: unknown[] = []
     circle.push(circle)
-    // Whom to call is asked for first
+    // The one-way call has to wait for a lookup first
     await service('/com/foo/who/2')
     oneway(who).note(circle)
     await setImmediate()

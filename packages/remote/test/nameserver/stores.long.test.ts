@@ -35,7 +35,7 @@ const services = (store: Store): string[] =>
     .map((each) => each.service)
     .sort()
 
-/** What every store does. */
+/** Defines the tests that every store must pass. */
 function behaves(open: () => Promise<Store>): void {
   let store: Store
   beforeEach(async () => {
@@ -90,7 +90,7 @@ function behaves(open: () => Promise<Store>): void {
     const gone: string[] = []
     store.watch(({ type, record: { service } }) => type === 'gone' && gone.push(service))
     await store.put(record('late', { expires: Date.now() + 60_000 }))
-    // What has expired before the disk has it was never there
+    // A record that expires before it reaches the disk is never visible, so retry with longer leases
     for (let lease = 30; !store.get('soon'); lease *= 2)
       await store.put(record('soon', { expires: Date.now() + lease, lease }))
     await until(() => !store.get('soon') && gone.includes('soon'))
@@ -175,7 +175,7 @@ describe('JournalStore', function () {
 
   it('rejects a huge file that is not a journal by its first bytes', async () => {
     writeFileSync(path(), 'a film')
-    // More than Node can read at once
+    // The file is larger than Node can read at once
     truncateSync(path(), 3 * 2 ** 30)
     await assert.rejects(JournalStore.open(path()), { name: 'StoreError', reason: 'EBADMSG' })
   })
@@ -240,7 +240,7 @@ describe('JournalStore', function () {
     await assert.rejects(JournalStore.open(path()), { reason: 'ELOCKED' })
     writeFileSync(`${path()}.lock`, lock.replace(/[^ ]+$/, '6a3a4b8e-0000-4000-8000-000000000000'))
     await (await JournalStore.open(path())).close()
-    // Earlier versions write no boot
+    // Earlier builds write no boot id
     writeFileSync(`${path()}.lock`, lock.replace(/ [^ ]+$/, ''))
     await assert.rejects(JournalStore.open(path()), { reason: 'ELOCKED' })
   })

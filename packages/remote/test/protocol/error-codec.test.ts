@@ -3,7 +3,7 @@ import { Request } from 'czmq'
 import { batchSettled, callLog, type Remote, RemoteError } from '../../src/index.ts'
 import { opened } from '../helpers/opened.ts'
 
-/** What nobody can make a text of, and any peer can send. */
+/** A value that cannot be converted to a string, and that any peer can send. */
 const WITHOUT_TEXT = { toString: null, valueOf: null }
 
 function revoked(): object {
@@ -20,7 +20,7 @@ function unreadable(): Error {
   })
 }
 
-/** It can be read once, when it is looked at, but not again. */
+/** Returns an object whose field can be read only once. */
 function fleeting(): object {
   let isRead = false
   return {
@@ -98,7 +98,7 @@ describe('errors that cannot be converted to a string or serialised', () => {
   it('still reject the call, also in a batch', async () => {
     for (const [name, message] of told)
       await assert.rejects(async () => proxy[name](WITHOUT_TEXT), { name: 'RemoteError', message })
-    // The whole answer of a batch is one value, which this one would spoil
+    // The reply to a batch is encoded as one value, so this error would make the whole batch fail
     const others = told.filter(([name]) => name !== 'fleeting')
     const settled = await batchSettled(proxy, (each) => others.map(([name]) => each[name](WITHOUT_TEXT)))
     assert(settled.every((each) => each.status === 'rejected'))

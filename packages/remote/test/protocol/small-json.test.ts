@@ -4,7 +4,7 @@ import { readSmallJson, stringifyJson } from '../../src/protocol/small-json.ts'
 
 const read = (json: string): unknown => readSmallJson(Buffer.from(json))
 
-/** What JSON.parse makes of it; undefined when it is no JSON. */
+/** Returns the result of `JSON.parse`, or undefined for invalid JSON. */
 function parsed(json: string): unknown {
   try {
     return JSON.parse(json)

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path'
 
 const DIST = join(import.meta.dirname, '../../dist')
 
-/** The sources for Pyro in the files that are loaded with these. */
+/** Returns the Pyro source files that these entry points load. */
 function loadedBy(...entries: string[]): string[] {
   const files = new Set(entries.map((each) => join(DIST, each)))
   for (const file of files)

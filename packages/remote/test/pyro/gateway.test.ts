@@ -20,7 +20,7 @@ import { deferred, opened } from '../helpers/opened.ts'
 import { describeWithPyro, SERIALIZERS, sharedPython } from './python.ts'
 
 const events: unknown[] = []
-/** What `Shop.queue` waits for. */
+/** The gate that `Shop.queue` waits for. */
 let gate = deferred()
 
 class Desk {
@@ -118,7 +118,7 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
   let com: Context
   let service: Daemon
 
-  /** Python then has the names `uri`, `port`, and `shop` for a proxy. */
+  /** Starts a gateway, and defines `uri`, `port` and the proxy `shop` in Python. */
   async function start(
     options: Partial<PyroGatewayOptions> = {},
     own: Partial<DaemonOptions> = {},
@@ -267,7 +267,7 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
       await start({}, { maxInFlight: 1 })
       await python().run(`p = ${target}; p.queue('first'); p.queue('second'); p._pyroRelease()`)
       await happened('first')
-      // Longer than the two retries of other calls
+      // Wait longer than the two retries of a normal call would take
       await assert.rejects(until(() => events.includes('second'), { timeout: 400 }))
       gate.resolve()
       await happened('second')

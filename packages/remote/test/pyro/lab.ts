@@ -3,14 +3,14 @@ export interface Lab {
   add(a: number, b?: number | { b: number }): number
   echo(value: unknown): unknown
   show(...args: unknown[]): string
-  /** Runs Python code, which has the names `value` and `self`. */
+  /** Runs Python code, with `value` and `self` in scope. */
   run(code: string, value?: unknown): unknown
   count(): number
   wait(name: string): null
   items(to: number): AsyncIterable<number>
   note(text: string): void
   power: number
-  /** Python has no such method. */
+  /** A misspelt method that the Python class does not have. */
   ad(): void
 }
 

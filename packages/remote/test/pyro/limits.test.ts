@@ -29,7 +29,7 @@ describeWithPyro('the limits of a PyroGateway', () => {
   const kept: unknown[] = []
   let gate = deferred()
 
-  /** Python then has the names `uri`, `port`, and `desk` for a proxy. */
+  /** Starts a gateway, and defines `uri`, `port` and the proxy `desk` in Python. */
   async function start(options: Partial<PyroGatewayOptions> = {}): Promise<PyroGateway> {
     const { address: nameserver } = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     const service = await daemon({ nameserver })
@@ -50,7 +50,7 @@ describeWithPyro('the limits of a PyroGateway', () => {
     return gateway
   }
 
-  /** A connection that has sent these bytes, and has received a first reply. */
+  /** Connects, sends `parts`, and resolves to the socket after the first reply. */
   async function sent({ port }: PyroGateway, ...parts: Buffer[]): Promise<Socket> {
     const socket = connect(port, '127.0.0.1').on('error', () => undefined)
     also({ close: () => socket.destroy() })

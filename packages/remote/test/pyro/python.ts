@@ -7,7 +7,7 @@ import { Program } from '../helpers/programs.ts'
 
 const cache = process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache')
 
-/** A Python with Pyro5, Pyro4 and msgpack. `.ci/run` installs it. */
+/** The path of a Python interpreter with Pyro5, Pyro4 and msgpack. `.ci/run` installs it. */
 export const PYTHON: string = process.env.CZMQ_PYRO_PYTHON ?? join(cache, 'czmq/pyro5/bin/python')
 
 export const SERIALIZERS = ['serpent', 'json', 'msgpack'] as const
@@ -16,13 +16,13 @@ export function describeWithPyro(title: string, body: (this: Mocha.Suite) => voi
   describeWith('Pyro5', existsSync(PYTHON), title, body)
 }
 
-/** A process of `peer.py`, which runs code with the names of that file. */
+/** A `peer.py` process, which runs code in the scope of that file. */
 export class Python extends Program {
   constructor() {
     super(PYTHON, ['-B', join(import.meta.dirname, 'peer.py')])
   }
 
-  /** The `str` of the last expression, or `Class: message` of the exception. */
+  /** Runs code, and resolves to the `str` of its last expression, or to `Class: message` if it raises. */
   run(code: string): Promise<string> {
     this.tell(JSON.stringify(code))
     return this.says().then((line) => JSON.parse(line) as string)
@@ -35,7 +35,7 @@ export class Python extends Program {
   }
 }
 
-/** One process for the suite that calls this. */
+/** Starts one Python process for all tests of the calling suite. */
 export function sharedPython(): () => Python {
   let python: Python
   before(() => {

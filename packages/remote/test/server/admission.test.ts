@@ -69,7 +69,7 @@ describe('a handshake', () => {
     const com = context({ handshake: { data: () => says } })
     const said = { code: 1400, message: 'say please', data: { said: undefined } }
     await assert.rejects(async () => connect(daemon, com).count(), said)
-    // Who has no handshake sends calls at once
+    // A client without a handshake sends its calls immediately
     await assert.rejects(async () => connect(daemon, context()).count(), said)
     assert.deepEqual([calls, daemon.statistics.sessions], [0, 0])
     says = 'please'

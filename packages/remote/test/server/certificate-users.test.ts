@@ -26,7 +26,7 @@ describe('names and roles in certificates', () => {
   const ada = Certificate.generate({ metadata: { name: 'Ada', roles: 'trader, guest' } })
   const user = { name: 'Ada', roles: ['trader', 'guest'] }
 
-  /** Calls a service that knows these clients. */
+  /** Starts a service, and returns a function that connects to it with a given certificate. */
   const asked = async (
     options: Partial<DaemonOptions>,
   ): Promise<(certificate: Certificate) => Remote<Who>> => {

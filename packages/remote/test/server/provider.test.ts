@@ -38,7 +38,7 @@ describe('instances from an asynchronous factory', () => {
 
   const create = async (): Promise<Users> => {
     const number = ++made
-    // The time of who came first is not that of the others
+    // The factory must not inherit the deadline of the first caller, because other calls wait for it too
     assert.equal(current().remaining, Number.POSITIVE_INFINITY)
     await gate.promise
     if (number === 1) throw new Error('the database is away')
@@ -93,7 +93,7 @@ describe('instances from an asynchronous factory', () => {
   })
 })
 
-/** As in plain JavaScript, or of a library: nothing is decorated. */
+/** A class without decorators, as in plain JavaScript or a third-party library. */
 class Stock {
   static readonly made: Stock[] = []
   watched = 0

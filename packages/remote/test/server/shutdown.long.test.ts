@@ -14,7 +14,7 @@ describe('a draining daemon on a slow connection', () => {
     service.provide('test.shop', { store })
     const began = deferred()
     let slowUntil = 0
-    // Until then, 4 kB pass every 10 ms
+    // Until `slowUntil`, forward 4 kB every 10 ms
     const throttle = (chunk: Buffer): Promise<Buffer> => {
       if (chunk.length > 1000) began.resolve()
       return sleep(performance.now() < slowUntil ? chunk.length / 400 : 0, chunk)

@@ -52,7 +52,10 @@ class Bank {
   }
 }
 
-/** What it knows under names that tell, it has under others, too: none of these may be seen. */
+/**
+ * A service that copies its secrets to variables with harmless names. None of the copies may appear in a
+ * stack.
+ */
 class Shop {
   readonly #settings = { dsn: 'Server=db;Uid=sa;Pwd=Tr0ub4dor' }
 
@@ -73,7 +76,8 @@ class Shop {
 
 describe('local variables in stack traces', () => {
   const { also } = opened()
-  // As it is built: variables are told of functions whose scripts are not below the package's folder, and tests are bundled with the sources
+  // Use the built package. Variables are captured only for scripts outside the package's folder, and tests
+  // are bundled with the sources
   const start = async (options: Partial<DaemonOptions>): Promise<Daemon> =>
     also(await Daemon.start({ address: 'tcp://127.0.0.1:*', grace: 1000, ...options }))
   const context = (): Context => also(new Context({ timeout: 90_000, connectTimeout: 30_000 }))
@@ -160,7 +164,7 @@ describe('local variables in stack traces', () => {
     const print = (): WeakRef<object>[] =>
       Array.from({ length: 20 }, () => {
         const value = { rows: new Uint8Array(1000) }
-        // As console.log, but for the text in the output of the tests
+        // Like console.log, but without writing to the test output
         printed.log(value)
         return new WeakRef(value)
       })

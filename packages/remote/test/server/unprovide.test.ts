@@ -132,7 +132,7 @@ describe('an interface that is provided after clients have connected', () => {
     const both = [await counting(names, com), await counting(names, com)]
     const counter = await com.locate<Counter>('com.foo.counter', { balance: 'roundRobin' })
     assert.deepEqual([await counter.count(), await counter.count(), await counter.count()], [1, 2, 3])
-    // When that has ended a new session begins with who is there now
+    // After that service has closed, a new session starts with a service that is still running
     await Promise.all(both.map((each) => each.close()))
     await counting(names, com)
     await assert.rejects(async () => counter.count(), SessionExpired)

@@ -40,7 +40,7 @@ describe('release messages', () => {
     isConnected = true
     releases.confirmBefore(0)
     assert.deepEqual(again(releases), ['a', 'b'])
-    // The answer to a call that was sent before it was said again tells nothing
+    // A reply confirms nothing if its call was sent before the releases were resent
     releases.confirmBefore(1)
     assert.deepEqual(again(releases), ['a', 'b'])
     releases.confirmBefore(2)

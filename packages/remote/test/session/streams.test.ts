@@ -253,7 +253,7 @@ describe('streams', () => {
       const all = collect(inflow)
       inflow.receiveItems({ seq: 0 }, ['a'], decode)
       inflow.resume()
-      // Sent before the other end has heard what is missing
+      // These messages were sent before the peer learnt which items are missing
       inflow.receiveItems({ seq: 2 }, ['c'], decode)
       inflow.receiveEnd({ seq: 3 }, decode)
       inflow.receiveItems({ seq: 0 }, ['a', 'b'], decode)

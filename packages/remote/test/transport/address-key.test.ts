@@ -70,9 +70,9 @@ describe('the key in an address', () => {
     await Certificate.generate().save(path)
     const uri = `com.foo.x@inproc://a#${path}`
     assert.notEqual(uriOf(context().proxy(uri)), uri)
-    // The context that makes the proxies which peers send
+    // This kind of context creates the proxies that peers send
     assert.equal(uriOf(context({ reach: 'process' }).proxy(uri)), uri)
-    // A record of a nameserver, as the gateway connects to it
+    // The gateway connects to nameserver records in this way
     const record = { service: '/x', address: [`inproc://a#${path}`], key: null } as unknown as NameRecord
     assert.equal(uriOf(await connectToInstance(context(), record, 'com.foo.x')), uri)
   })

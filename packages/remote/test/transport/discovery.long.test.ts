@@ -36,13 +36,13 @@ describe('discovery', () => {
     nameserver: string,
     { wait = 20_000, ...options }: ContextOptions & { wait?: number } = {},
   ) => context({ nameserver, discovery: { ...place, timeout: wait }, ...options })
-  /** The beacon of somebody, who announces anything. */
+  /** Starts a beacon that announces arbitrary text. */
   const claim = (text: string): Beacon => {
     const beacon = also(new Beacon(place))
     beacon.publish(text, { interval: 20 })
     return beacon
   }
-  /** What a nameserver announces. */
+  /** Resolves to the next announcement of a nameserver. */
   const overheard = async (): Promise<string> => {
     using beacon = new Beacon(place)
     beacon.subscribe('czmq-names')

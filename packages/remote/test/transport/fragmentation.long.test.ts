@@ -9,7 +9,9 @@ import { FragmentSender } from '../../src/transport/fragment-sender.ts'
 import { deferred, opened } from '../helpers/opened.ts'
 
 const MEGABYTE = 2 ** 20
-/** Shorter than a large frame takes over the slow cable, and longer than a part of it. */
+/**
+ * The timeout is shorter than a large frame takes through the slow forwarder, but longer than one part takes.
+ */
 const HEARTBEAT = { interval: 200, timeout: 1600 }
 
 interface Store {
@@ -17,7 +19,7 @@ interface Store {
   make(size: number): Uint8Array
 }
 
-/** What the other side makes of messages, which it has in memory of its own. */
+/** Copies messages and reassembles them, as the receiver would. Returns the last packet. */
 function received(messages: readonly Frame[][], largest: number = -1): Packet | undefined {
   const parts = new FragmentReceiver(largest)
   let last: Packet | undefined
@@ -119,7 +121,9 @@ describe('large frames', function () {
     }
   })
 
-  /** What is sent at once, and what waits, of messages that follow a large one. */
+  /**
+   * Sends `others` after a large message. Returns those that were sent at once, and those that had to wait.
+   */
   function order(message: Frame[], others: readonly Frame[][]): Frame[][][] {
     let sent: Frame[][] = []
     const outgoing = new FragmentSender((frames) => frames[1] === 'PART' || sent.push(frames) > 0)
@@ -156,7 +160,7 @@ describe('large frames', function () {
     ]
     for (const [message, more] of cases)
       assert.deepEqual(order(message, [...behind, ...free, ...more]), [free, [...behind, ...more]])
-    // Their order is all that those have who wait for no answer
+    // Messages whose sender waits for no reply rely on their order, so they are never overtaken
     const ordered = [
       pack('CAST', { interface: 'a.b', method: 'm' }, large),
       pack('CALL', { id: 5, object: 3, method: '' }, large),
@@ -193,7 +197,7 @@ describe('large frames', function () {
   it('are sent completely if an unrelated call or stream is cancelled', () => {
     const cases = [
       [pack('CAST', { interface: 'a.b', method: 'm' }, large), { stream: 5 }],
-      // Either end counts its calls from 1: this answers one of the other's
+      // Each side numbers its calls from 1. This is a reply to the peer's call 1
       [pack('OK', { id: 1, code: 0 }, large), { id: 1 }],
     ] as const
     for (const [message, givenUp] of cases) {
@@ -296,7 +300,7 @@ describe('large frames', function () {
       await left
       assert.equal((await store.turn(new Uint8Array(3))).length, 3)
       assert.equal(calls, 2, 'what was given up while it was sent is not called')
-      // A daemon that ends sends what it has answered
+      // A closing daemon still sends the replies that it has queued
       const last = store.make(6 * MEGABYTE)
       await until(() => calls === 3)
       await daemon.close()
@@ -334,7 +338,7 @@ describe('large frames', function () {
       const store = com.connect<{ size(bytes: Uint8Array): number }>(address, 'com.foo.store', {
         version: '1.0',
       })
-      // Two seconds and more; one without a sign of life would end the connection
+      // This takes over two seconds. With a heartbeat timeout, the connection would be closed meanwhile
       assert.equal(await store.size(new Uint8Array(6 * MEGABYTE)), 6 * MEGABYTE)
       assert.equal(forwarder.connections, 1)
     } finally {

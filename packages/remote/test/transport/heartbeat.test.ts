@@ -78,7 +78,7 @@ describe("a client's request for less frequent heartbeats", () => {
       assert.deepEqual([command, header.heartbeat], ['HELLO', interval])
     })
 
-  /** A client that has sent HELLO and replies to nothing, with all the bytes that it has received. */
+  /** Connects a client that sends HELLO, never replies, and collects the bytes that it receives. */
   async function client(address: string, header: object): Promise<{ bytes: Buffer }> {
     const hello = pack('HELLO', { version: PROTOCOL_VERSION, ...header })
     const socket = connect(portOf(address), '127.0.0.1')
@@ -91,7 +91,7 @@ describe("a client's request for less frequent heartbeats", () => {
     return peer
   }
 
-  /** The number of heartbeats of ZMTP, or of the session's own PINGs, since the welcome. */
+  /** Counts the ZMTP heartbeats, or the session's own PINGs, since the welcome message. */
   const pings = ({ bytes }: { bytes: Buffer }, form: string): number =>
     bytes.toString('latin1').split('session_id')[1]?.split(form).length ?? 0
 

@@ -1,4 +1,4 @@
-// What `czmq-remote run` runs in the tests.
+// The module that the tests pass to `czmq-remote run`.
 import { AccessDenied, type DaemonOptions, method, provides } from '../../../src/index.ts'
 
 @provides('com.foo.stock', { version: '1.0' })

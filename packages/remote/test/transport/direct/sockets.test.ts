@@ -33,7 +33,7 @@ const TCP = 'tcp://127.0.0.1:*'
 const NONE = { interval: 0, timeout: 0 }
 const QUICK = { interval: 100, timeout: 1500 }
 const LIBZMQ = { linger: 0, sendHighWaterMark: 0, receiveHighWaterMark: 0 }
-/** More than the system's buffers take. */
+/** A frame that is larger than the kernel's socket buffers. */
 const LARGE = Buffer.alloc(12 * 2 ** 20, randomBytes(1021))
 const MESSAGES = [
   ...fc.sample(message, { seed: 37, numRuns: 300 }),
@@ -153,7 +153,7 @@ suite('direct sockets', () => {
       const server = also(await bindServerSocket({ addresses: [local()], ...options }))
       const received: Buffer[] = []
       void server.serve((messages) => received.push(...messages.flatMap(({ frames }) => frames.slice(1))))
-      // The program exits when the system has taken its message
+      // The program exits once the kernel has accepted its message
       const program = `const dealer = new (require('czmq').Dealer)({ linger: -1 })
         dealer.connect(process.argv[1])
         dealer.trySend(require('node:fs').readFileSync(0))`

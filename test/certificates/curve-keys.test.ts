@@ -6,7 +6,7 @@ import { zmq } from '../../src/index.ts'
 const bytes = fc.uint8Array({ minLength: 32, maxLength: 32 })
 
 describe('CURVE keys', () => {
-  it('are written and read as libzmq does', () => {
+  it('are encoded and decoded as in libzmq', () => {
     fc.assert(
       fc.property(bytes, (key) => {
         const text = encodeKey(key)
@@ -17,12 +17,12 @@ describe('CURVE keys', () => {
     )
   })
 
-  it('are taken from a view of larger memory', () => {
+  it('are encoded from a subarray of a larger buffer', () => {
     const memory = Uint8Array.from({ length: 64 }, (_, index) => index)
     assert.equal(encodeKey(memory.subarray(16, 48)), zmq.z85Encode(memory.slice(16, 48)))
   })
 
-  it('are 40 characters of Z85, and nothing else', () => {
+  it('must be exactly 40 characters of Z85', () => {
     assert.ok(isKey(NO_KEY))
     assert.deepEqual(decodeKey(NO_KEY), Buffer.alloc(32))
     const wrong = [

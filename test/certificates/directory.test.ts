@@ -26,12 +26,12 @@ describe('a directory of certificates', () => {
     return { keys: [...found.keys()], found, skipped }
   }
 
-  it('is empty as long as it does not exist', () => {
+  it('is empty if it does not exist', () => {
     rmSync(folder(), { recursive: true })
     assert.deepEqual(read(), { keys: [], found: new Map(), skipped: [] })
   })
 
-  itWithC('has what C has saved, with its metadata', () => {
+  itWithC('contains the certificates saved by C, with their metadata', () => {
     const joe = saveInC(join(folder(), 'joe.txt'), { name: 'Joe', 'x/y': "it's 100 % #1" })
     const eve = saveInC(join(folder(), 'eve'))
     const { found, skipped } = read()
@@ -42,7 +42,7 @@ describe('a directory of certificates', () => {
     assert.deepEqual(lookupInC(folder(), joe.publicKey).metadata, joe.metadata)
   })
 
-  it('has what is in folders below, but nothing hidden and no secret files', () => {
+  it('includes subdirectories, but no hidden or secret files', () => {
     mkdirSync(join(folder(), 'sub/deeper'), { recursive: true })
     mkdirSync(join(folder(), '.hidden'))
     put('sub/deeper/a', text(KEY_A))
@@ -52,7 +52,7 @@ describe('a directory of certificates', () => {
     assert.deepEqual(read().keys, [KEY_A])
   })
 
-  it('follows links to files, not to directories, which can be loops', () => {
+  it('follows links to files, but not to directories, which can form loops', () => {
     const elsewhere = join(folder(), '.data')
     mkdirSync(elsewhere)
     put('.data/a', text(KEY_A))
@@ -63,14 +63,14 @@ describe('a directory of certificates', () => {
     assert.deepEqual(read().skipped, ['loop: EISDIR'])
   })
 
-  itWithC('takes the first of two files with the same key, over which C ends the process', () => {
+  itWithC('uses the first of two files with the same key, where C aborts', () => {
     put('b', text(KEY_A, { from: 'b' }))
     put('a', text(KEY_A, { from: 'a' }))
     assert.equal(read().found.get(KEY_A)?.get('from'), 'a')
     assert.throws(() => lookupInC(folder(), KEY_A), { signal: 'SIGABRT' })
   })
 
-  it('skips and reports what is not a certificate', () => {
+  it('skips and reports files that are not certificates', () => {
     put('empty', '')
     put('short', text(KEY_A.slice(1)))
     put('no-z85', text('~'.repeat(40)))
@@ -90,14 +90,14 @@ describe('a directory of certificates', () => {
     )
   })
 
-  it('reports a directory that is none', () => {
+  it('reports ENOTDIR if its path is a file', () => {
     put('file', 'x')
     const codes: unknown[] = []
     readCertificates(join(folder(), 'file'), (_, error) => codes.push((error as { code?: string }).code))
     assert.deepEqual(codes, ['ENOTDIR'])
   })
 
-  it('is in another state whenever a file comes, changes or goes', () => {
+  it('gets a new fingerprint when a file is added, changed or removed', () => {
     const states = new Set<string>()
     const step = (change: () => void) => {
       change()
@@ -112,7 +112,7 @@ describe('a directory of certificates', () => {
     assert.equal(states.size, 5)
   })
 
-  it('stays in its state when nothing changes', async () => {
+  it('keeps its fingerprint when nothing changes', async () => {
     put('a', text(KEY_A))
     utimesSync(join(folder(), 'a'), 1, 1)
     const deadline = Date.now() + 60_000

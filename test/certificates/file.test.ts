@@ -40,7 +40,7 @@ describe('a certificate file', () => {
       })
     })
 
-  it('may have nothing but the public key of a server', () => {
+  it('may contain only the public key of a server', () => {
     for (const content of [KEY, `${KEY}\n`, `\ufeff${KEY}\r\n`, Buffer.from(`\ufeff${KEY}\n`, 'utf16le')]) {
       writeFileSync(path(), content)
       assert.equal(readPublicKey(path()).publicKey, KEY)

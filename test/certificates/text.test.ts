@@ -28,7 +28,7 @@ describe('the text of a certificate', () => {
     ['    a = 1\0 garbage', { a: '1' }],
   ]
   for (const [line, metadata] of accepted) {
-    it(`has ${JSON.stringify(metadata)} from ${JSON.stringify(line)}`, () => {
+    it(`yields ${JSON.stringify(metadata)} for ${JSON.stringify(line)}`, () => {
       assert.deepEqual(metadataIn(line), metadata)
     })
   }
@@ -53,14 +53,14 @@ describe('the text of a certificate', () => {
     })
   }
 
-  it('is refused with its line when it has a key in which a comment begins', () => {
+  it('is refused with a line number if an unquoted key contains #', () => {
     const text = Buffer.from(`curve\n    public-key = ${KEY.slice(0, -1)}#\n`)
     assert.throws(() => parseCertificate(text), {
       message: 'line 2 has a public-key that is not 40 characters of Z85 in quotes',
     })
   })
 
-  it('means what it means to C, whatever it is, unless it is refused', async () => {
+  it('is either parsed as in C or refused, for any input', async () => {
     const { stdout, stderr, code } = await runCode(DIFFERENTIAL)
     assert.equal(code, 0, stderr)
     const { same, refused: strict, different } = JSON.parse(stdout.slice(stdout.lastIndexOf('{')))

@@ -25,9 +25,9 @@ function withoutEnd(line: Buffer): Buffer {
   return line.subarray(0, -1)
 }
 
-describe('the formats of the command', () => {
+describe('the message formats of the command', () => {
   for (const options of [{ json: true }, { hex: true }, { hex: true, separator: '|' }]) {
-    it(`bring every message back: ${JSON.stringify(options)}`, () => {
+    it(`round-trip every message: ${JSON.stringify(options)}`, () => {
       const { decode, encode } = selectFormat(options)
       fc.assert(
         fc.property(message, (frames) => {
@@ -37,20 +37,20 @@ describe('the formats of the command', () => {
     })
   }
 
-  it('bring text back, frame by frame where a separator is named', () => {
+  it('round-trip text frames with a separator', () => {
     const { decode, encode } = selectFormat({ separator: '::' })
     const frames = ['a', '', 'b:c'].map((each) => Buffer.from(each))
     assert.equal(String(encode(frames)), 'a::::b:c\n')
     assert.deepEqual(decode(Buffer.from('a::::b:c')), frames)
   })
 
-  it('send a line as one frame where none is named', () => {
+  it('send a line as one frame without a separator', () => {
     const { decode, encode } = selectFormat({})
     assert.deepEqual(decode(Buffer.from('a\tb')), [Buffer.from('a\tb')])
     assert.equal(String(encode([Buffer.from('a'), Buffer.from('b')])), 'a\tb\n')
   })
 
-  it('name a peer that has no name by digits, and others by their name', () => {
+  it('show generated routing ids in hexadecimal, and others as text', () => {
     const { decode, encode } = selectFormat({ separator: ' ' }, true)
     const nameless = Buffer.from('00a1b2c3ff', 'hex')
     assert.equal(String(encode([nameless, Buffer.from('hello')])), '0x00a1b2c3ff hello\n')
@@ -58,13 +58,13 @@ describe('the formats of the command', () => {
     assert.deepEqual(decode(Buffer.from('ada hello')), [Buffer.from('ada'), Buffer.from('hello')])
   })
 
-  it('are bytes as they are if so wanted', () => {
+  it('pass bytes unchanged in raw mode', () => {
     const { decode, encode } = selectFormat({ raw: true })
     assert.deepEqual(encode([Buffer.from('a\n'), Buffer.from('b')]), Buffer.from('a\nb'))
     assert.deepEqual(decode(Buffer.from('a\n')), [Buffer.from('a\n')])
   })
 
-  it('show control characters of messages on a terminal, and keep them elsewhere', () => {
+  it('escape control characters on a terminal, and keep them elsewhere', () => {
     const frames = ['\u001b[2K', 'Zürich\u202e\r'].map((each) => Buffer.from(each))
     assert.equal(String(selectFormat({ terminal: true }).encode(frames)), '\\u001b[2K\tZürich\\u202e\\r\n')
     assert.equal(String(selectFormat({ terminal: false }).encode(frames)), '\u001b[2K\tZürich\u202e\r\n')
@@ -78,12 +78,12 @@ describe('the formats of the command', () => {
     )
   })
 
-  it('refuse JSON in a code page', () => {
+  it('refuse JSON that is not UTF-8', () => {
     const line = Buffer.from('["Zürich"]', 'latin1')
     assert.throws(() => selectFormat({ json: true }).decode(line), { message: /^not UTF-8/ })
   })
 
-  it('refuse what a router would send to nobody', () => {
+  it('refuse a message without a recipient for a router', () => {
     const problem = { message: /^the message has no recipient/ }
     assert.throws(() => selectFormat({}, true).decode(Buffer.from('no tab')), problem)
     assert.throws(() => selectFormat({ json: true }, true).decode(Buffer.from('["ada"]')), problem)
@@ -106,7 +106,7 @@ describe('the formats of the command', () => {
   }
 })
 
-describe('the lines of the input', () => {
+describe('input lines', () => {
   async function lines(chunks: readonly Uint8Array[]): Promise<Buffer[]> {
     async function* given() {
       yield* chunks
@@ -116,7 +116,7 @@ describe('the lines of the input', () => {
     return found
   }
 
-  it('are the same however the input is cut', async () => {
+  it('are the same however the input is split into chunks', async () => {
     const piece = fc.uint8Array({ maxLength: 12, max: 12 })
     await fc.assert(
       fc.asyncProperty(fc.array(piece), async (pieces) => {
@@ -132,8 +132,8 @@ describe('the lines of the input', () => {
   })
 })
 
-describe('the rate of messages', () => {
-  it('is kept after a time in which nothing came', async () => {
+describe('the rate limit', () => {
+  it('allows no burst after an idle period', async () => {
     const turn = createRateLimiter(20)
     await turn?.()
     await sleep(400)
@@ -143,7 +143,7 @@ describe('the rate of messages', () => {
     assert.ok(took >= 195, `5 messages in ${took} ms`)
   })
 
-  it('is kept where timers are coarse', async () => {
+  it('holds for intervals below the timer resolution', async () => {
     const turn = createRateLimiter(5000)
     const start = performance.now()
     for (let index = 0; index < 1000; index++) await turn?.()
@@ -152,8 +152,8 @@ describe('the rate of messages', () => {
   })
 })
 
-describe('the values of the command line', () => {
-  it('are what they say', () => {
+describe('command-line values', () => {
+  it('are parsed to the expected values', () => {
     assert.deepEqual(
       ['500', '500ms', '2s', '1.5m', '1h', '0'].map(parseTime),
       [500, 500, 2000, 90_000, 3_600_000, 0],
@@ -177,7 +177,7 @@ describe('the values of the command line', () => {
     ['endpoint', checkEndpoint, ['', 'tcp', 'tcp://', '5555', 'inproc://a', '@tcp://a:1']],
   ]
   for (const [name, parse, texts] of wrong) {
-    it(`are refused when they are wrong: ${name}`, () => {
+    it(`are refused if invalid: ${name}`, () => {
       for (const text of texts) assert.throws(() => parse(text), { code: 'commander.invalidArgument' }, text)
     })
   }

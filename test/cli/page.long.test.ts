@@ -33,7 +33,7 @@ describe('the page about the command line', function () {
   this.timeout(180_000)
   const folder = freshFolder()
 
-  it('has commands that print what it says', async () => {
+  it('shows the actual output of its commands', async () => {
     const all = steps()
     const ports = await freePorts(all.map(({ script }) => script).join(''))
     const real = (text: string) => text.replace(PORT, (port) => ports.get(port) ?? port)
@@ -52,7 +52,7 @@ describe('the command and a program in C', function () {
   const folder = freshFolder()
   afterEach(killLeft)
 
-  it('understand each other, with keys that either one has made', async () => {
+  it('interoperate with the command as the server, using keys from either side', async () => {
     const path = (name: string) => `${folder()}/${name}`
     await outcome('keygen', path('server'))
     await outcome('keygen', path('client'), '--meta', 'name=Ada')
@@ -64,7 +64,7 @@ describe('the command and a program in C', function () {
     assert.equal((await rep.ended()).stdout, 'question\n')
   })
 
-  it('understand each other the other way round', async () => {
+  it('interoperate with the command as the client', async () => {
     const path = (name: string) => `${folder()}/${name}`
     mkdirSync(path('clients'))
     await outcome('keygen', path('server'))

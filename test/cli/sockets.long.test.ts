@@ -26,7 +26,7 @@ describe('sockets in the shell', () => {
 
   const ipc = () => `ipc://${join(folder(), 'socket')}`
 
-  it('pass lines from push to pull in their order, and end', async () => {
+  it('pass lines from push to pull in order, and exit', async () => {
     const lines = Array.from({ length: 20_000 }, (_, index) => `line ${index}\n`).join('')
     // By tcp, because libzmq drops the last messages over ipc when the receiver is behind
     const pull = czmq('pull', ANY, '--count', '20000')
@@ -47,7 +47,7 @@ describe('sockets in the shell', () => {
   })
 
   for (const status of [400, 500] as const) {
-    it(`give up when the only server refuses the client for good, with status ${status}`, async () => {
+    it(`give up when the only server permanently refuses the client, with status ${status}`, async () => {
       const certificate = Certificate.generate()
       using server = new Reply({ linger: 0 })
       using authenticator = curveServer(server, { certificate, allow: '*' })
@@ -61,7 +61,7 @@ describe('sockets in the shell', () => {
     })
   }
 
-  it('pass lines that are no text, and a last one without an end', async () => {
+  it('pass binary lines, and a last line without a newline', async () => {
     const bytes = Buffer.from('ff00fe0a0d0a80', 'hex')
     const pull = czmq('pull', ipc(), '--count', '3', '--hex')
     await czmq('push', ipc()).input(bytes).ended()
@@ -84,7 +84,7 @@ describe('sockets in the shell', () => {
     )
   })
 
-  it('send files as messages, and write bytes as they are', async () => {
+  it('send files as messages, and write raw bytes', async () => {
     const [one, other] = [join(folder(), 'one'), join(folder(), 'other')]
     const contents = [randomBytes(300_000), Buffer.from('second\n')]
     writeFileSync(one, contents[0] ?? '')
@@ -102,14 +102,14 @@ describe('sockets in the shell', () => {
     assert.equal((await pull.ended()).stdout, 'a\nb')
   })
 
-  it('publish to whom they waited for', async () => {
+  it('publish once the subscribers of --wait have connected', async () => {
     const subscribers = ['n', 'news'].map((each) => czmq('sub', ipc(), '--subscribe', each, '--count', '2'))
     const sent = await czmq('pub', ipc(), '--wait', '2').input('other\nnews 1\nnews 2\n').ended()
     assert.equal(sent.code, 0, sent.stderr)
     for (const each of subscribers) assert.equal((await each.ended()).stdout, 'news 1\nnews 2\n')
   })
 
-  it('answer requests: with themselves, with the same, with lines of the input', async () => {
+  it('reply to requests with an echo, a fixed message or input lines', async () => {
     const answering = [
       { args: ['--echo'], input: '', answers: 'one\ntwo\n' },
       { args: ['--message', 'same'], input: '', answers: 'same\nsame\n' },
@@ -130,7 +130,7 @@ describe('sockets in the shell', () => {
     )
   })
 
-  it('converse: a dealer with a router, which names its peers', async () => {
+  it('exchange messages between a dealer and a router, which prints routing ids', async () => {
     const router = czmq('router', ANY, '--count', '2')
     const address = await router.endpoint()
     const named = czmq('send', '--type', 'dealer', '--identity', 'ada', address).input('hello\n')
@@ -152,13 +152,13 @@ describe('sockets in the shell', () => {
     assert.equal((await answering.ended()).signal, 'SIGTERM')
   })
 
-  it('say whom a router does not know', async () => {
+  it('fail with EHOSTUNREACH if a router does not know the recipient', async () => {
     const { code, stderr } = await outcome('send', '--type', 'router', ANY, '-m', 'nobody\thello')
     assert.equal(code, 1)
     assert.match(stderr, /\nczmq: EHOSTUNREACH: Host unreachable/)
   })
 
-  it('send the same again and again, no faster than allowed', async () => {
+  it('repeat messages no faster than --rate', async () => {
     using receiver = new Pull()
     const address = await receiver.bind('tcp://127.0.0.1:*')
     const start = performance.now()
@@ -170,7 +170,7 @@ describe('sockets in the shell', () => {
     assert.equal((await push.ended()).code, 0)
   })
 
-  it('print no more than is read', async () => {
+  it('stop receiving while stdout is not read', async () => {
     const pull = czmq('pull', ANY)
     const address = await pull.endpoint()
     pull.child.stdout.removeAllListeners('data').pause()
@@ -191,7 +191,7 @@ describe('sockets in the shell', () => {
     await pull.ended()
   })
 
-  it('read no more of the input than there is room for', async () => {
+  it('stop reading stdin while the socket is full', async () => {
     // Nobody receives, so what fits into the socket, the pipe and the process is all that is taken
     const line = `${'x'.repeat(1023)}\n`
     using receiver = new Pull({ receiveHighWaterMark: 1, linger: 0 })
@@ -215,7 +215,7 @@ describe('sockets in the shell', () => {
     await push.ended()
   })
 
-  it('take certificates, and tell a wrong key', async () => {
+  it('use certificates, and report a wrong key', async () => {
     const path = (name: string) => join(folder(), name)
     const { stdout, code } = await outcome('keygen', path('server'))
     assert.equal(code, 0)
@@ -240,7 +240,7 @@ describe('sockets in the shell', () => {
     assert.equal((await pull.ended()).stdout, 'a secret\n')
   })
 
-  it('tell every event live, and what is wrong with a key', async () => {
+  it('report each event as it happens, and explain a key error', async () => {
     const path = (name: string) => join(folder(), name)
     await Certificate.generate().save(path('server'))
     const server = czmq('pull', ANY, '--certificate', path('server'), '--allow', path('server'))
@@ -261,7 +261,7 @@ describe('sockets in the shell', () => {
     assert.equal((await text.ended()).signal, 'SIGINT')
   })
 
-  it('monitors take nothing from those who work', async () => {
+  it('monitor takes no messages away from workers', async () => {
     using socket = new Push()
     const address = await socket.bind('tcp://127.0.0.1:*')
     const monitor = czmq('monitor', address, '--type', 'push')
@@ -274,7 +274,7 @@ describe('sockets in the shell', () => {
     monitor.child.kill('SIGINT')
   })
 
-  it('keygen makes secret files for the owner alone and overwrites none', async () => {
+  it('keygen creates secret files with owner-only permissions, and overwrites none', async () => {
     const file = join(folder(), 'mine')
     writeFileSync(`${file}_secret`, 'precious')
     const { code, stderr, stdout } = await outcome('keygen', file)
@@ -287,7 +287,7 @@ describe('sockets in the shell', () => {
     assert.throws(() => readFileSync(file), { code: 'ENOENT' })
   })
 
-  it('a proxy passes requests to workers and ends by a signal', async () => {
+  it('proxy forwards requests to workers, and is stopped by a signal', async () => {
     const proxy = czmq('proxy', ANY, ANY)
     const [, front = ''] =
       /bound to (\S+)/.exec(await proxy.prints(/bound to .*\n.*bound to .*\n/, 'stderr')) ?? []
@@ -308,7 +308,7 @@ describe('sockets in the shell', () => {
     return Object.fromEntries(made) as Record<Name, Certificate>
   }
 
-  it('a proxy takes clients by their keys, and has one for the service behind it', async () => {
+  it('proxy authenticates clients by key, and uses CURVE to connect to the service', async () => {
     const path = (name: string) => join(folder(), name)
     const { own, ada, eve, service } = await certificates('own', 'ada', 'eve', 'service')
     using reply = new Reply()
@@ -335,7 +335,7 @@ describe('sockets in the shell', () => {
     assert.equal(String(await request.receive()), 'answer')
   })
 
-  it('a proxy has a key where messages come from, and takes workers and listeners by theirs', async () => {
+  it('proxy uses CURVE to connect to the source, and authenticates workers and listeners by key', async () => {
     const path = (name: string) => join(folder(), name)
     const { own, source, worker, listener } = await certificates('own', 'source', 'worker', 'listener')
     using push = new Push()
@@ -374,7 +374,7 @@ describe('sockets in the shell', () => {
     assert.equal(String(copy), 'work')
   })
 
-  it('beacons announce and hear', async () => {
+  it('beacon publishes and receives announcements', async () => {
     const port = String(await freePort('udp'))
     const heard = czmq(
       'beacon',
@@ -404,7 +404,7 @@ describe('sockets in the shell', () => {
     assert.equal((await speaks.ended()).signal, 'SIGINT')
   })
 
-  it('benchmarks measure against each other and against any peer', async () => {
+  it('bench runs against another bench, and against any peer', async () => {
     const receive = czmq('bench', 'receive', ANY, '--count', '2000', '--json')
     const sent = await outcome(
       'bench',

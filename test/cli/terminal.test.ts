@@ -76,7 +76,7 @@ describeWith('tmux', hasTmux, 'the command in a terminal', () => {
     terminal = new Terminal(folder())
   })
 
-  it('sends what is typed, and Ctrl-D ends it', async () => {
+  it('sends typed lines, and exits on Ctrl-D', async () => {
     using socket = new Pull()
     terminal.type(`czmq push ${await socket.bind('tcp://127.0.0.1:*')}; echo "ended $?"`)
     terminal.type('first line')
@@ -87,7 +87,7 @@ describeWith('tmux', hasTmux, 'the command in a terminal', () => {
     await terminal.shows(/^ended 0$/m)
   })
 
-  it('shows progress while the output is a file, and removes it; Ctrl-C ends it with 130', async () => {
+  it('shows and then clears progress if stdout is a file, and exits with 130 on Ctrl-C', async () => {
     terminal.type(`czmq pull @tcp://127.0.0.1:* --json > ${folder()}/out`)
     using socket = new Push()
     socket.connect(await terminal.shows(/bound to (\S+)/))
@@ -99,7 +99,7 @@ describeWith('tmux', hasTmux, 'the command in a terminal', () => {
     assert.doesNotMatch(terminal.screen(), /messages\/s/)
   })
 
-  it('shows no progress between the messages that it prints there, nor from the background', async () => {
+  it('shows no progress if it prints messages to the terminal or runs in the background', async () => {
     terminal.type(`czmq pull @tcp://127.0.0.1:* > ${folder()}/out &`)
     await terminal.shows(/bound to/)
     terminal.type('czmq pull @tcp://127.0.0.1:* --count 2; echo "ended $?"')

@@ -48,7 +48,7 @@ describe('the command czmq', function () {
   const folder = freshFolder()
   afterEach(killLeft)
 
-  it('tells its version, and what it works with', async () => {
+  it('prints its version, and those of its libraries', async () => {
     assert.match((await outcome('--version')).stdout, /^\d+\.\d+\.\d+\n$/)
     const { stdout, code } = await outcome('info', '--json')
     const { libczmq, capabilities, library: file } = JSON.parse(stdout)
@@ -70,7 +70,7 @@ describe('the command czmq', function () {
     }
   })
 
-  it('prints its help on stdout when asked for it, and ends with 0', async () => {
+  it('prints --help to stdout, and exits with 0', async () => {
     const { code, stdout, stderr } = await outcome('push', '--help')
     assert.deepEqual([code, stderr], [0, ''])
     assert.match(stdout, /^Usage: czmq push \[options\] \[endpoints\.\.\.\]\n/)
@@ -105,7 +105,7 @@ describe('the command czmq', function () {
     [[...PROXY, '--capture-allow', '*'], /--capture-allow and --capture-server-key need --capture/],
     [[...PROXY, '--front-allow', '*'], /^czmq: --front-allow needs --certificate/],
   ]
-  it('ends with 2 when it is used wrongly, and says how', async () => {
+  it('exits with 2 and an explanation on a usage error', async () => {
     for (const [args, says] of usage) {
       const { code, stderr } = await inProcess(...args)
       assert.equal(code, 2, stderr)
@@ -116,7 +116,7 @@ describe('the command czmq', function () {
     assert.match(stderr, /Did you mean push\?/)
   })
 
-  it('ends with 1 when something fails, and says what', async () => {
+  it('exits with 1 and the cause on a failure', async () => {
     using taken = new Pull()
     const address = await taken.bind('tcp://127.0.0.1:*')
     const nobody = `ipc://${join(folder(), 'nobody')}`
@@ -144,7 +144,7 @@ describe('the command czmq', function () {
     assert.deepEqual([lines.code, lines.stderr], [1, 'czmq: line 2: not JSON: oops\n'])
   })
 
-  it('sends lines as people save them, as text and as JSON', async () => {
+  it('sends text and JSON lines saved with CRLF, a byte order mark or UTF-16', async () => {
     const text = 'one\r\nZürich\r\n'
     const json = '["one"]\r\n["Zürich"]\r\n'
     const saved = (each: string): (string | Buffer)[] => [
@@ -166,7 +166,7 @@ describe('the command czmq', function () {
     }
   })
 
-  it('does not keep a script that was interrupted, and a shell sees 130 and 143', async () => {
+  it('exits on SIGINT and SIGTERM, so that a shell sees 130 and 143', async () => {
     const script = (signal: string) =>
       `czmq pull ${ANY} 2> ${folder()}/${signal} & until grep -q bound ${folder()}/${signal}; do :; done
       kill -${signal} $!; wait $!; echo $?`
@@ -182,7 +182,7 @@ describe('the command czmq', function () {
     )
   })
 
-  it('tells what it can without a library, and why there is none', async () => {
+  it('prints partial info and the cause if the library cannot be loaded', async () => {
     const [text, json] = (
       await shell('export CZMQ_LIBRARY=/nope; for o in "" --json; do czmq info $o 2>&1; echo "$? |"; done')
     )
@@ -192,7 +192,7 @@ describe('the command czmq', function () {
     assert.match(json ?? '', /^\{"czmq":.*"library":null\}\nwhy\n1 $/)
   })
 
-  it('ends quietly when nobody reads its help, and goes on when nobody reads stderr', async () => {
+  it('exits quietly if the pipe for its help is closed, and continues if stderr is closed', async () => {
     const endpoint = `ipc://${join(folder(), 'socket')}`
     const result = await shell(
       `exec 3> >(:); wait $!; czmq push --help 2>&1 >&3; echo "help $?"
@@ -201,7 +201,7 @@ describe('the command czmq', function () {
     assert.equal(result, 'help 0\nhello\npull 0\n')
   })
 
-  it('ends quietly when nobody reads any more', async () => {
+  it('exits quietly when the reader of stdout exits', async () => {
     const endpoint = `ipc://${join(folder(), 'socket')}`
     const result = await shell(
       `set -o pipefail; yes | czmq push ${endpoint} & czmq pull ${endpoint} 2> ${folder()}/err | head -n 2; echo $?
@@ -210,7 +210,7 @@ describe('the command czmq', function () {
     assert.equal(result, 'y\ny\n0\n')
   })
 
-  it('can be interrupted while its reader reads nothing', async () => {
+  it('can be interrupted while stdout is blocked', async () => {
     const push = czmq('pull', ANY)
     const address = await push.endpoint()
     push.child.stdout.removeAllListeners('data').pause()

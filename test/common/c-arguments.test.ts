@@ -72,7 +72,7 @@ function call(callable: unknown, ...args: unknown[]): unknown {
   return Reflect.apply(callable as Callable, undefined, args)
 }
 
-describe('the arguments that only the C function has', () => {
+describe('arguments that only the C function has', () => {
   const functions = functionsOfNamespaces()
 
   it('are used or refused by every function of the namespaces', () => {
@@ -82,7 +82,7 @@ describe('the arguments that only the C function has', () => {
     assert.deepEqual(ignoring, [])
   })
 
-  it('are refused with the form to use', () => {
+  it('are refused with a message that shows the correct call', () => {
     for (const [name, args] of Object.entries(REFUSED)) {
       const expected = { code: 'ERR_INVALID_ARG_VALUE', message: new RegExp(`Use .*${name}\\(`) }
       assert.throws(() => call(functions.get(name), ...args), expected, name)
@@ -100,7 +100,7 @@ describe('the arguments that only the C function has', () => {
     assert.deepEqual(zmsg.frames(message).map(zframe.strdup), ['12345678', '100%', 'no format'])
   })
 
-  it('are not confused with those of map and forEach', () => {
+  it('are not confused with the extra arguments of map and forEach', () => {
     const frames = [data, data, data].map(zframe.new)
     assert.deepEqual(frames.map(zframe.size), [8, 8, 8])
     frames.forEach(zframe.destroy)
@@ -184,7 +184,7 @@ describe('as in C', () => {
       assert.equal(destroy(...[context, null].slice(-destroy.length)), undefined)
   })
 
-  it('zsocket has the range of dynamic ports', () => {
+  it('zsocket exports the range of dynamic ports', () => {
     assert.deepEqual([zsocket.DYNFROM, zsocket.DYNTO], [0xc000, 0xffff])
   })
 })

@@ -36,10 +36,10 @@ function hostile(): { value: object; runs: () => number } {
   return { value, runs: () => runs }
 }
 
-describe('messages of errors', () => {
+describe('error messages', () => {
   afterEach(closeAll)
 
-  describe('name the class of what was given', () => {
+  describe('describe the received value', () => {
     const received = (value: unknown) => {
       try {
         zsys.info(value as string)
@@ -81,12 +81,12 @@ describe('messages of errors', () => {
     })
   })
 
-  describe('of addresses say what is wrong with them', () => {
+  describe('explain an invalid address', () => {
     const message = (call: () => void, code: string, reason: RegExp) =>
       assert.throws(call, { name: 'CzmqError', code, message: reason })
 
     // The resolver refuses an empty label without asking a server
-    it('a host name that is not known', () => {
+    it('an unknown host name', () => {
       const pull = open(new Pull())
       const reason =
         /tcp:\/\/no\.\.such:\*': this machine has no such interface or address, and the name does not/
@@ -102,19 +102,19 @@ describe('messages of errors', () => {
       message(() => push.bindSync('tcp://*'), 'EINVAL', /the endpoint has no port$/)
     })
 
-    it('* in the place of a peer', () => {
+    it('a wildcard passed to connect', () => {
       const push = open(new Push())
       for (const address of ['tcp://*:5555', 'tcp://127.0.0.1:*'])
         message(() => push.connect(address), 'EINVAL', /only bind takes \*; connect needs/)
     })
 
-    it('and nothing where nobody knows', () => {
+    it('without a guess if the cause is unknown', () => {
       const push = open(new Push())
       message(() => push.connect('tcp://no such:1'), 'EINVAL', /zmq_connect 'tcp:\/\/no such:1'$/)
     })
   })
 
-  describe('of sending and receiving say why a socket cannot', () => {
+  describe('explain why a socket cannot send or receive', () => {
     const cannot = (call: () => void, reason: string) =>
       assert.throws(call, { code: 'ENOTSUP', message: new RegExp(`: ${reason}$`) })
 
@@ -132,7 +132,7 @@ describe('messages of errors', () => {
       cannot(() => zframe.send(frame, pull), 'a PULL socket cannot send')
     })
 
-    it('because it is not its turn', async () => {
+    it('because it must alternate between the two', async () => {
       const [reply, request] = [open(new Reply()), open(new Request())]
       await connectBoth(reply, request, 'inproc')
       const not = (next: string) => ({
@@ -148,7 +148,7 @@ describe('messages of errors', () => {
       assert.throws(() => zstr.recv(reply.handle), not('send the reply first'))
     })
 
-    it('because it is no message', async () => {
+    it('because the argument is not a message', async () => {
       const push = open(new Push())
       const one =
         'must be a string, a number, null, a buffer or an array of these; sendJson sends other values'
@@ -161,7 +161,7 @@ describe('messages of errors', () => {
     })
   })
 
-  it('of constructors say what is wanted', () => {
+  it('of constructors name the expected argument', () => {
     assert.throws(() => zframe.new('x' as never), {
       code: 'ERR_INVALID_ARG_TYPE',
       message: /a Uint8Array; for a string, use zframe.from/,
@@ -177,7 +177,7 @@ describe('messages of errors', () => {
     const certificate = Certificate.generate()
     const missing = join(tmpdir(), `czmq-missing-${process.pid}`)
 
-    it('say what a misspelt key is not', () => {
+    it('say that a mistyped key is neither Z85 nor a file', () => {
       assert.throws(() => curveClient(open(new Push()), { serverKey: 'abc' }), {
         code: 'ENOENT',
         message: "ENOENT: options.serverKey is neither 40 characters of Z85 nor a certificate file: 'abc'",
@@ -191,7 +191,7 @@ describe('messages of errors', () => {
       })
     })
 
-    it('are none for a store whose directory does not exist yet', () => {
+    it('do not occur for a store whose directory does not exist yet', () => {
       using context = new Context()
       const store = new CertificateStore(missing)
       const server = open(new Pull({ context }))

@@ -4,8 +4,8 @@ import { parseJson } from '../../src/common/text.ts'
 
 const SEED = 20_260_103
 
-describe('JSON of users', () => {
-  it('is what JSON.parse reads', () => {
+describe('parseJson', () => {
+  it('parses like JSON.parse', () => {
     assert.deepEqual(parseJson('{"a": [1, "x", null]}'), { a: [1, 'x', null] })
   })
 
@@ -19,11 +19,11 @@ describe('JSON of users', () => {
     ['', 'line 1, column 1 is not JSON: expected a value; text needs double quotes'],
   ]
   for (const [text, message] of wrong)
-    it(`is refused where it goes wrong: ${JSON.stringify(text)}`, () => {
+    it(`reports the position of an error: ${JSON.stringify(text)}`, () => {
       assert.throws(() => parseJson(text), { name: 'SyntaxError', message })
     })
 
-  it('is refused with a place, whatever is wrong, and never quoted', () => {
+  it('reports a position for any damaged input, and never quotes the input', () => {
     const damaged = fc
       .tuple(
         fc.json(),

@@ -32,12 +32,12 @@ async function linesIn(bytes: Buffer, size: number): Promise<string[]> {
   return lines
 }
 
-describe('text of users', () => {
+describe('text from users', () => {
   for (const [how, bytes] of Object.entries(saved('Zürich\n\u{1f600} 4\n')))
     it(`is read from ${how}`, () => assert.equal(decodeText(bytes), 'Zürich\n\u{1f600} 4\n'))
 
   for (const [how, text] of Object.entries({ Windows: 'a\r\n\r\nb\r\n', 'classic Mac OS': 'a\r\rb\r' }))
-    it(`has lines that end as on ${how}`, () => assert.equal(decodeText(Buffer.from(text)), 'a\n\nb\n'))
+    it(`may have the line endings of ${how}`, () => assert.equal(decodeText(Buffer.from(text)), 'a\n\nb\n'))
 
   it('keeps a carriage return inside a line', () => {
     assert.equal(decodeText(Buffer.from('a\rb\nc\r')), 'a\rb\nc\r')
@@ -60,11 +60,11 @@ describe('text of users', () => {
       assert.throws(() => decodeText(bytes), { code: 'EILSEQ', message })
     })
 
-  it('keeps bytes that are not UTF-8 where the caller decides about them', () => {
+  it('keeps invalid UTF-8 when it is only normalised', () => {
     assert.deepEqual(normalizeText(Buffer.from('\xfc\r\n', 'latin1')), Buffer.from('\xfc\n', 'latin1'))
   })
 
-  it('is the same however it was saved, whole or in pieces', async () => {
+  it('decodes to the same lines in any encoding, whole or in chunks', async () => {
     const line = fc.string({ unit: 'grapheme', maxLength: 12 }).filter((each) => !/[\r\n\0\ufeff]/.test(each))
     const property = fc.asyncProperty(
       fc.array(line, { minLength: 1, maxLength: 6 }),
@@ -82,7 +82,7 @@ describe('text of users', () => {
 })
 
 describe('lines of a stream', () => {
-  it('come at once, though a byte order mark could still follow', async () => {
+  it('are yielded without waiting for more input to detect a byte order mark', async () => {
     const chunks = (async function* () {
       yield Buffer.from('a\n')
       assert.fail('the first line was complete')
@@ -97,7 +97,7 @@ describe('lines of a stream', () => {
     assert.deepEqual(lines, ['ff', 'ef', 'fe'])
   })
 
-  it('end with an error where UTF-16 ends', async () => {
+  it('fail with EILSEQ on truncated UTF-16', async () => {
     const next = linesOf(streamOf([0xff, 0xfe, 0x61])).next()
     await assert.rejects(next, { code: 'EILSEQ' })
   })
@@ -108,7 +108,7 @@ describe('lines of a stream', () => {
 })
 
 describe('a duration', () => {
-  it('is milliseconds, with or without a unit', () => {
+  it('is parsed to milliseconds, with or without a unit', () => {
     const texts = ['2000', '2000ms', '2s', '1.5m', '1h', '', 's', '-1', '2 s', '2d', '1e3']
     assert.deepEqual(texts.map(parseDuration), [2000, 2000, 2000, 90_000, 3_600_000, ...Array(6).fill(null)])
   })
@@ -120,7 +120,7 @@ describe('a duration', () => {
 })
 
 describe('text on a terminal', () => {
-  it('is aligned in columns, after it was escaped', () => {
+  it('is aligned in columns after escaping', () => {
     assert.deepEqual(alignColumns([['A', 'B'], ['x\n', 'y'], ['z']]), ['A    B', 'x\\n  y', 'z'])
   })
 
@@ -132,11 +132,11 @@ describe('text on a terminal', () => {
     )
   })
 
-  it('keeps its lines where it may have several', () => {
+  it('keeps its newlines with escapeLines', () => {
     assert.equal(escapeLines('a\r\n\u0007b'), 'a\\r\n\\u0007b')
   })
 
-  it('means the same as JSON', () => {
+  it('remains equivalent JSON after escaping', () => {
     const property = fc.property(fc.string({ unit: 'binary' }), (text) => {
       const shown = escapeControls(JSON.stringify(text))
       assert.equal(JSON.parse(shown), text)

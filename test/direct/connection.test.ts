@@ -58,7 +58,7 @@ suite('a direct connection', () => {
     }
   }
 
-  it('has sent all replies of its listener when the read is over', async () => {
+  it('sends all replies of its listener before the read returns', async () => {
     const isSent = await new Promise<boolean>((resolve, reject) => {
       const connect = serve({}, (_text, _waited, connection) => {
         let marker = connection.mark()
@@ -72,7 +72,7 @@ suite('a direct connection', () => {
     assert.equal(isSent, true)
   })
 
-  it('ends unless the peer finishes its handshake in time, or sends a valid message of ZMTP 1.0', async () => {
+  it('closes unless the peer finishes its handshake in time or sends a valid ZMTP 1.0 message', async () => {
     const connect = serve({ handshakeTimeout: 200 })
     const kept = [await connect(bytesOf('\x01\0\x06\0valid')), await connect(DEALER.opening)]
     const request = `GET /health HTTP/1.1\r\nHost: 127.0.0.1\r\nUser-Agent: ${'probe '.repeat(60)}\r\n\r\n`
@@ -119,7 +119,7 @@ suite('a direct connection', () => {
     assert.equal(nested, 0)
   })
 
-  it('is accepted without a pause after an error of another peer, but not after one of the process', () => {
+  it('distinguishes per-connection accept errors from process-wide ones', () => {
     const { ECONNABORTED, EPROTO, EMFILE, ENOMEM } = constants.errno
     assert.deepEqual([ECONNABORTED, EPROTO, EMFILE, ENOMEM].map(isPerConnectionError), [
       true,

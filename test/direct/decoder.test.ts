@@ -35,7 +35,7 @@ function decode(parts: Uint8Array[], sizes = [Number.POSITIVE_INFINITY], largest
   return { identity, messages, pings, fault: error?.kind }
 }
 
-describe('the decoder of ZMTP', () => {
+describe('the ZMTP decoder', () => {
   it('allocates a huge frame as it arrives, not when it is announced', () => {
     const frame = Buffer.alloc(30 * 2 ** 20, 'eleven byte')
     const bytes = Buffer.concat([DEALER.opening, ...encodeParts([frame], 3)])
@@ -46,7 +46,7 @@ describe('the decoder of ZMTP', () => {
     assert.ok(decoder.messages[0]?.[0]?.equals(frame))
   })
 
-  it("keeps large frames out of Node's pool of Buffers, whatever its size", () => {
+  it("keeps large frames out of Node's Buffer pool, for any pool size", () => {
     const { poolSize } = Buffer
     Buffer.poolSize = 65_536
     try {
@@ -57,7 +57,7 @@ describe('the decoder of ZMTP', () => {
     }
   })
 
-  it('returns the messages of every version, in whichever pieces they arrive', () => {
+  it('decodes messages of every protocol version, in any chunks', () => {
     fc.assert(
       fc.property(
         fc.constantFrom(...OPENINGS),
@@ -89,7 +89,7 @@ describe('the decoder of ZMTP', () => {
     )
   })
 
-  it('has the same result for damaged input in any pieces, and throws only its own error', () => {
+  it('decodes damaged input the same way in any chunks, and throws only its own error', () => {
     const damage = fc.array(fc.tuple(fc.nat(130), fc.nat(255)), { maxLength: 3 })
     fc.assert(
       fc.property(
@@ -112,7 +112,7 @@ describe('the decoder of ZMTP', () => {
     )
   })
 
-  it('finds a PING between two frames, and ends its time to live with the next', () => {
+  it('finds a PING between two frames, and cancels its TTL on the next frame', () => {
     const start = [DEALER.opening, bytesOf('\x01\x01a'), encodeCommand('PING', '\0\x1eabc')]
     assert.deepEqual(decode(start).pings, [{ timeToLive: 3000, context: 'abc' }])
     const { pings, messages } = decode([...start, bytesOf('\0\x01b')])
@@ -124,7 +124,7 @@ describe('the decoder of ZMTP', () => {
     assert.deepEqual([messages, fault], [[asBuffers(['abc'])], 'malformed'])
   })
 
-  it('keeps a limited number of frames of one message', () => {
+  it('limits the number of frames that it keeps per message', () => {
     const { messages } = decode([DEALER.opening, bytesOf(`${'\x01\0'.repeat(2 * MOST_FRAMES)}\0\0\0\0`)])
     assert.deepEqual(
       messages.map((each) => each.length),

@@ -69,7 +69,7 @@ describeNetwork('Beacon in a network', () => {
     }
   }
 
-  it('takes the first interface that is not the loopback', () => {
+  it('uses the first non-loopback interface by default', () => {
     assert.equal(beacon().hostname, '10.77.0.1')
     assert.equal(beacon({ interface: INTERFACE }).hostname, '10.77.0.1')
     assert.equal(beacon({ interface: '10.77.0.1' }).hostname, '10.77.0.1')
@@ -96,7 +96,7 @@ describeNetwork('Beacon in a network', () => {
     })
   }
 
-  it('meets beacons on all hosts', async () => {
+  it('discovers beacons on all hosts', async () => {
     const others = [neighbour(host(1)), neighbour(host(2))]
     const self = beacon()
     self.subscribe()
@@ -111,7 +111,7 @@ describeNetwork('Beacon in a network', () => {
     }
   })
 
-  it('hears only those of its interface', async () => {
+  it('receives only announcements on its own interface', async () => {
     const [here, loopback] = [beacon(), beacon({ interface: 'lo' })]
     for (const each of [here, loopback]) {
       each.subscribe()
@@ -143,7 +143,7 @@ describeNetwork('Beacon in a network', () => {
   })
 
   for (const group of ['239.1.2.3', 'ff02::77', 'ff15::77']) {
-    it(`meets others at the multicast group ${group}`, async () => {
+    it(`discovers other beacons in the multicast group ${group}`, async () => {
       const self = beacon({ group })
       neighbour(host(1), group)
       self.subscribe()
@@ -157,7 +157,7 @@ describeNetwork('Beacon in a network', () => {
     })
   }
 
-  it('meets zbeacon by IPv6 multicast, in both directions', async () => {
+  it('interoperates with zbeacon over IPv6 multicast, in both directions', async () => {
     zsys.setIpv6(true)
     const native = zbeacon.new(PORT)
     try {
@@ -176,7 +176,7 @@ describeNetwork('Beacon in a network', () => {
   })
 
   for (const group of [undefined, '239.1.2.3', 'ff02::77']) {
-    it(`goes on when its interface vanishes and comes again, ${group ?? 'with broadcast'}`, async () => {
+    it(`recovers when its interface is removed and restored, ${group ?? 'with broadcast'}`, async () => {
       const self = beacon({ group, interface: INTERFACE })
       const listener = beacon({ group, interface: INTERFACE })
       self.publish('mine', { interval: 20 })
@@ -197,16 +197,16 @@ describeNetwork('Beacon in a network', () => {
 
   const endings: Record<string, { stdout: string; code: number }> = {
     'announces and listens': { stdout: 'ready\n', code: 0 },
-    'waits for what comes': { stdout: 'ready\nfound\n', code: 0 },
-    'waits with a time': { stdout: 'ready\nEAGAIN\n', code: 0 },
+    'waits for an announcement': { stdout: 'ready\nfound\n', code: 0 },
+    'waits with a timeout': { stdout: 'ready\nEAGAIN\n', code: 0 },
     'calls process.exit': { stdout: 'ready\n', code: 7 },
     'is a worker': { stdout: 'ready\n', code: 0 },
     'is a terminated worker': { stdout: 'ready\n', code: 0 },
-    'drops it': { stdout: 'ready\ncollected\n', code: 0 },
+    'drops its beacon': { stdout: 'ready\ncollected\n', code: 0 },
   }
   for (const [situation, expected] of Object.entries(endings)) {
-    it(`lets a process end that ${situation}`, async () => {
-      if (situation === 'waits for what comes') peer = new Peer(host(1), PORT, 'from C', 'nothing')
+    it(`lets a process exit that ${situation}`, async () => {
+      if (situation === 'waits for an announcement') peer = new Peer(host(1), PORT, 'from C', 'nothing')
       const { stdout, code, signal, stderr } = await runChild('test/discovery/children/beacon.ts', {
         args: [situation],
         execArgv: ['--expose-gc'],

@@ -44,7 +44,7 @@ describe('Beacon', () => {
     assert.deepEqual(await client.receive(soon), { address: HERE, data: Buffer.of(0xca, 0xfe) })
   })
 
-  it('announces again and again, as often as it is told', async () => {
+  it('repeats its announcement at the given interval', async () => {
     const self = beacon()
     self.subscribe()
     const start = performance.now()
@@ -55,7 +55,7 @@ describe('Beacon', () => {
     assert.ok(elapsed > 4 * 49 && elapsed < 4000, `${elapsed} ms`)
   })
 
-  it('announces what it was told last, and nothing after silence', async () => {
+  it('announces the latest data, and nothing after silence()', async () => {
     const self = beacon()
     self.subscribe()
     self.publish('first', { interval: 10 })
@@ -73,7 +73,7 @@ describe('Beacon', () => {
     for (let count = 0; await received(); count++) assert.ok(count < 100, 'announcements go on')
   }
 
-  it('receives nothing before it subscribes and after it unsubscribes, else what begins with its prefix', async () => {
+  it('receives only while subscribed, and only announcements with its prefix', async () => {
     const [self, one, two] = [beacon(), beacon(), beacon()]
     one.publish('NODE/1', { interval: 10 })
     two.publish('RANDOM', { interval: 10 })
@@ -86,7 +86,7 @@ describe('Beacon', () => {
     await assertNothing(self)
   })
 
-  it('receives its own announcements unless there is to be no echo, and the same ones of others in any case', async () => {
+  it('drops its own announcements with noEcho, but not identical ones from others', async () => {
     const [self, other] = [beacon(), beacon()]
     assert.equal(self.noEcho, false)
     self.subscribe()
@@ -99,7 +99,7 @@ describe('Beacon', () => {
     assert.throws(() => Object.assign(self, { noEcho: 'yes' }), { code: 'ERR_INVALID_ARG_TYPE' })
   })
 
-  it('can be iterated, again and again, until it is closed', async () => {
+  it('can be iterated repeatedly until it is closed', async () => {
     const self = beacon()
     self.subscribe()
     self.publish('mine', { interval: 10 })
@@ -121,7 +121,7 @@ describe('Beacon', () => {
     for await (const _ of self) assert.fail('it is closed')
   })
 
-  it('lets go of an iterator while it waits', async () => {
+  it('lets an iterator return while next() is pending', async () => {
     const iterator = beacon()[Symbol.asyncIterator]()
     const pending = iterator.next()
     assert.deepEqual(await iterator.return?.(), { value: undefined, done: true })
@@ -129,7 +129,7 @@ describe('Beacon', () => {
     assert.deepEqual(await pending, { value: undefined, done: true })
   })
 
-  it('serves calls in their order', async () => {
+  it('resolves receive calls in order', async () => {
     const self = beacon()
     const results: number[] = []
     const calls = [1, 2, 3].map((each) => self.receive(soon).then(() => results.push(each)))
@@ -139,14 +139,14 @@ describe('Beacon', () => {
     assert.deepEqual(results, [1, 2, 3])
   })
 
-  it('gives up when the time is over, and at once with none', async () => {
+  it('rejects with EAGAIN after the timeout, and at once with a timeout of 0', async () => {
     const self = beacon()
     await assert.rejects(self.receive({ timeout: 10 }), { code: 'EAGAIN' })
     await assert.rejects(self.receive({ timeout: 0 }), { code: 'EAGAIN' })
     assert.equal(self.tryReceive(), null)
   })
 
-  it('gives up when a signal comes, and takes nothing then', async () => {
+  it('rejects an aborted receive without consuming an announcement', async () => {
     const self = beacon()
     const controller = new AbortController()
     const pending = self.receive({ signal: controller.signal })
@@ -159,7 +159,7 @@ describe('Beacon', () => {
     assert.equal(String((await self.receive(soon)).data), 'still there')
   })
 
-  it('ends what waits when it is closed, and refuses everything afterwards', async () => {
+  it('rejects pending calls on close, and all later calls', async () => {
     const self = beacon()
     const pending = self.receive()
     self.close()
@@ -192,7 +192,7 @@ describe('Beacon', () => {
     )
   })
 
-  it('announces 1 to 255 bytes, and a copy of them', async () => {
+  it('announces a copy of 1 to 255 bytes', async () => {
     const self = beacon()
     self.subscribe()
     const data = Buffer.alloc(255, 'x')
@@ -228,7 +228,7 @@ describe('Beacon', () => {
     })
   }
 
-  it('throws EADDRINUSE when a program has the port for itself', async () => {
+  it('throws EADDRINUSE if another socket has bound the port exclusively', async () => {
     const taker = createSocket('udp4')
     taker.bind(port)
     await once(taker, 'listening')
@@ -240,7 +240,7 @@ describe('Beacon', () => {
     taker.close()
   })
 
-  it('takes the interface by its address, and that of zsys if none is said', async () => {
+  it('selects the interface by address, and defaults to zsys.interface()', async () => {
     assert.equal(beacon({ interface: HERE }).hostname, HERE)
     const before = zsys.interface()
     zsys.setInterface(LOOPBACK)
@@ -248,14 +248,14 @@ describe('Beacon', () => {
     zsys.setInterface(before)
   })
 
-  it('meets others at an IPv4 multicast group', async () => {
+  it('discovers other beacons in an IPv4 multicast group', async () => {
     const [self, other] = [beacon({ group: '239.1.2.3' }), beacon({ group: '239.1.2.3' })]
     self.subscribe()
     other.publish('here', { interval: 50 })
     assert.deepEqual(await self.receive(soon), { address: HERE, data: Buffer.from('here') })
   })
 
-  it('is not harmed by hostile datagrams', async () => {
+  it('survives hostile datagrams', async () => {
     const self = beacon()
     self.subscribe()
     const attacker = createSocket('udp4')

@@ -20,7 +20,7 @@ describe('Gossip', () => {
     return made
   }
 
-  it('tells all nodes what one has published', async () => {
+  it('delivers a published tuple to all nodes', async () => {
     const base = node({ name: 'base' })
     const endpoint = await base.bind('tcp://127.0.0.1:*')
     assert.equal(endpoint, `tcp://127.0.0.1:${base.port}`)
@@ -33,7 +33,7 @@ describe('Gossip', () => {
     for (const each of nodes) assert.equal(each.status(), 1)
   })
 
-  it('is iterated until it is closed', async () => {
+  it('can be iterated until it is closed', async () => {
     const base = node()
     const found: string[] = []
     for (const key of ['a', 'b', 'c']) base.publish(key, key)
@@ -48,7 +48,7 @@ describe('Gossip', () => {
     assert.deepEqual(found, ['a', 'b', 'c'])
   })
 
-  it('ends calls that wait when it is closed', async () => {
+  it('rejects pending calls on close', async () => {
     const base = node()
     const waiting = base.receive()
     base.close()
@@ -61,7 +61,7 @@ describe('Gossip', () => {
     assert.equal(base.closed, true)
   })
 
-  it('gives up when the time is over, or the signal comes', async () => {
+  it('rejects a receive on timeout or abort', async () => {
     const base = node()
     await assert.rejects(base.receive({ timeout: 10 }), { code: 'EAGAIN' })
     const controller = new AbortController()
@@ -70,7 +70,7 @@ describe('Gossip', () => {
     await assert.rejects(waiting, { message: 'enough' })
   })
 
-  it('refuses an endpoint that is taken', async () => {
+  it('refuses an endpoint that is in use', async () => {
     const [one, other] = [node(), node()]
     const endpoint = await one.bind('tcp://127.0.0.1:*')
     await assert.rejects(other.bind(endpoint), { code: 'EADDRINUSE' })
@@ -91,7 +91,7 @@ describe('Gossip', () => {
     })
   })
 
-  it('refuses mistakes in its options and leaves nothing behind', () => {
+  it('refuses invalid options without leaking handles', () => {
     for (const options of [
       null,
       1,
@@ -104,14 +104,14 @@ describe('Gossip', () => {
     assert.throws(() => new Gossip({ zapDomain: '' }), { code: 'ERR_INVALID_ARG_VALUE' })
   })
 
-  it('ends with its block', async () => {
+  it('closes on asynchronous disposal', async () => {
     const base = node()
     await base[Symbol.asyncDispose]()
     assert.equal(base.closed, true)
   })
 
   for (const way of EVENT_LOOPS)
-    it(`keeps the process alive only while a call waits, and is collected (${way})`, async () => {
+    it(`keeps the process alive only while a call waits, and is garbage-collected (${way})`, async () => {
       const { stdout, stderr, code } = await runCode(
         `
         import { Gossip, liveHandles } from '$src/index.ts'

@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { chart } from '../../benchmark/chart.ts'
 
-describe('the chart of the benchmarks', () => {
-  it('has the figures of benchmark/README.md; npm run benchmark -- --chart draws it anew', () => {
+describe('the benchmark chart', () => {
+  it('matches benchmark/README.md (update it with npm run benchmark -- --chart)', () => {
     const picture = join(import.meta.dirname, '../../docs/guide/benchmark.svg')
     assert.equal(readFileSync(picture, 'utf8'), chart())
   })

@@ -24,7 +24,7 @@ const ELSEWHERE = /^(zargs|zproc|zosc|ztimerset|ztrie|zhttp_\w+|zmq)$/
 /** Names that are JavaScript's. */
 const BUILT_IN = ['Array', 'Buffer', 'Map']
 
-describe('the page for those who come from pyczmq', () => {
+describe('the migration page for pyczmq', () => {
   const rows = rowsOf('coming-from-pyczmq.md').filter(([name]) => /`z\w+_\w+`/.test(name ?? ''))
 
   it('has all 243 functions, each once', () => {
@@ -33,7 +33,7 @@ describe('the page for those who come from pyczmq', () => {
     assert.equal(new Set(names).size, 243)
   })
 
-  it('names functions that are there, in the order of the first column', () => {
+  it('maps each function to an exported one', () => {
     for (const [from, here] of rows) {
       assert.equal(namesIn(from).length, namesIn(here).length, from)
       for (const name of namesIn(here)) assert.ok(isExported(name), `${from}: ${name}`)
@@ -41,16 +41,16 @@ describe('the page for those who come from pyczmq', () => {
   })
 })
 
-describe('the page for those who come from C', () => {
+describe('the migration page for C', () => {
   const rows = rowsOf('coming-from-c.md').filter((row) => row.length === 6 && /^`z\w+`/.test(row[0] ?? ''))
 
-  it('has all classes of libczmq 4 that are no drafts', () => {
+  it('lists all stable classes of libczmq 4', () => {
     const listed = rows.flatMap(([name]) => namesIn(name))
     const absent = Object.keys(classes).filter((each) => !listed.includes(each) && !ELSEWHERE.test(each))
     assert.deepEqual(absent, [])
   })
 
-  it('names namespaces and classes that are there', () => {
+  it('names only exported namespaces and classes', () => {
     for (const [from, , , , here, asynchronous] of rows)
       for (const name of [...namesIn(here), ...namesIn(asynchronous)])
         if (/^(z\w+|[A-Z]\w+|types\.\w+)$/.test(name) && !BUILT_IN.includes(name))

@@ -65,7 +65,7 @@ describe('the guide', () => {
 
   after(() => rmSync(compiled.folder, { recursive: true, force: true }))
 
-  it('has programs whose types are right, and so has the reference', () => {
+  it('has programs that type-check, as does the reference', () => {
     assert.deepEqual(compiled.problems, [])
   })
 
@@ -104,7 +104,7 @@ describe('the guide', () => {
     })
   }
 
-  it('shows examples of the repository as they are', () => {
+  it('shows exact copies of the example files', () => {
     const shown = pages()
       .flatMap(blocksOf)
       .filter(({ note }) => note.startsWith('examples/'))
@@ -112,14 +112,14 @@ describe('the guide', () => {
     for (const { note, text } of shown) assert.equal(text, readFileSync(join(ROOT, note), 'utf8'))
   })
 
-  it('has no block of a language that is neither run nor known', () => {
+  it('has no code block in an unknown language', () => {
     const unknown = pages()
       .flatMap(blocksOf)
       .filter(({ language }) => !['ts', 'js', 'sh', ...NOT_RUN].includes(language))
     assert.deepEqual(unknown, [])
   })
 
-  it('has commands that a shell can read, and scripts that are there', () => {
+  it('has valid shell commands that name existing npm scripts', () => {
     const shell = pages()
       .flatMap(blocksOf)
       .filter(({ language }) => language === 'sh')
@@ -132,7 +132,7 @@ describe('the guide', () => {
 })
 
 describe('the pages of the guide', () => {
-  it('link to files and headings that are there', () => {
+  it('link to files and headings that exist', () => {
     for (const page of pages())
       for (const [, link = ''] of pageText(page).matchAll(/\]\(([^)\s]+)\)/g)) {
         if (/^https?:/.test(link)) continue

@@ -22,19 +22,19 @@ const declared = Object.values(classes).flatMap(({ prototypes }) => Object.keys(
 const isDeclared = (name: string) => declared.some((each) => each.startsWith(`${name}_`))
 
 describe('the page of classes that have no namespace', () => {
-  it('lists classes that are in C alone', () => {
+  it('lists classes that exist only in C', () => {
     const names = named(rawOnly)
     assert.equal(names.length, 10)
     for (const each of names) assert.deepEqual([each, isDeclared(each), each in czmq], [each, true, false])
   })
 
-  it('lists drafts that are nowhere', () => {
+  it('lists draft classes that are not bound', () => {
     const names = named(drafts)
     assert.equal(names.length, 7)
     for (const each of names) assert.deepEqual([each, isDeclared(each), each in czmq], [each, false, false])
   })
 
-  it('lists namespaces that are there', () => {
+  it('lists namespaces that are exported', () => {
     const names = named(namespaces)
     assert.equal(names.length, 6)
     for (const each of names) assert.ok(each in czmq, each)

@@ -12,7 +12,7 @@ import { limitIn } from './limits.ts'
 const limit = (what: string): number => limitIn(pageText('reliability.md'), what)
 
 describe('the limits on the page about reliability', () => {
-  it('are those of the source', () => {
+  it('match the constants in the source', () => {
     assert.equal(limit('a datagram'), MAX_DATAGRAM_SIZE)
     assert.equal(limit('a group of `Radio` and `Dish`'), MAX_GROUP_BYTES)
     assert.equal(limit('metadata of a certificate'), MAX_METADATA_BYTES)
@@ -23,7 +23,7 @@ describe('the limits on the page about reliability', () => {
     assert.equal(limit('a value of `Gossip`'), MAX_VALUE_SIZE)
   })
 
-  it('are the defaults of sockets and contexts', () => {
+  it('match the defaults of sockets and contexts', () => {
     using context = new Context()
     using socket = new Pull()
     assert.equal(limit('sockets of a `Context`'), context.maxSockets)
@@ -31,7 +31,7 @@ describe('the limits on the page about reliability', () => {
     assert.ok(limit('sockets of `zsock` and `zactor` together') <= zsys.socketLimit())
   })
 
-  it('are where arguments are refused', async () => {
+  it('match the sizes at which arguments are refused', async () => {
     using dealer = new Dealer()
     using subscriber = new Subscriber()
     using push = new Push()

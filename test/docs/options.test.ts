@@ -35,7 +35,7 @@ function propertiesOf({ prototype }: { prototype: object }): Map<string, Propert
 }
 
 describe('the page of options', () => {
-  it('has every property of every class that can be set', () => {
+  it('lists every writable property of every class', () => {
     for (const each of classes)
       for (const [name, { set }] of propertiesOf(each)) {
         const isListed = rows.some((row) => row.name === name && (row.on?.includes(each.name) ?? true))
@@ -43,7 +43,7 @@ describe('the page of options', () => {
       }
   })
 
-  it('has no others', () => {
+  it('lists only properties that exist', () => {
     assert.ok(rows.length > 80)
     for (const { name, on } of rows)
       for (const each of classes)

@@ -10,7 +10,7 @@ const SAYINGS = ['echo: hello\n', 'done by a worker\n', 'done by a worker\n', 'E
 
 describe('the page about threads', () => {
   SAYINGS.forEach((saying, index) => {
-    it(`has a program ${index + 1} that says ${saying.trim()}`, async () => {
+    it(`has a program ${index + 1} that prints ${saying.trim()}`, async () => {
       const name = `test/docs/threads-page-${index}.ts`
       const source = (programs[index] ?? '').replace("'czmq'", "'../../src/index.js'")
       const file = compiledPath(name)

@@ -97,7 +97,7 @@ describe('binding and connecting', () => {
       socket.close()
     }
 
-    it(`takes IPv6 addresses without the option ipv6, which stays as it is: ${name}`, async () => {
+    it(`accepts IPv6 addresses without needing or changing the ipv6 option: ${name}`, async () => {
       const [receiver, sender] = [new Pull(), open('Push')]
       try {
         const address = await receiver.bind('tcp://[::1]:*')
@@ -111,7 +111,7 @@ describe('binding and connecting', () => {
       }
     })
 
-    it(`unbinds from the address that it was bound to, as it was written: ${name}`, async () => {
+    it(`unbinds by the address that was passed to bind: ${name}`, async () => {
       const socket = open()
       for (const written of ['127.0.0.1', '*', '0.0.0.0', 'lo', '[0:0::1]']) {
         const first = await socket.bind('tcp://127.0.0.1:*')
@@ -135,7 +135,7 @@ describe('binding and connecting', () => {
       assert.ok(performance.now() - start < 1500)
     })
 
-    it(`binds at once to what this thread has just given up: ${name}`, async () => {
+    it(`binds at once to an address that this thread has just released: ${name}`, async () => {
       const first = open()
       const port = portOf(await first.bind('tcp://127.0.0.1:*'))
       closeNow(first)
@@ -163,7 +163,7 @@ describe('binding and connecting', () => {
     }
   })
 
-  it('ends a connection by unbind without waiting for the port of the peer', async () => {
+  it("disconnects on unbind without waiting for the peer's port to be freed", async () => {
     using receiver = new Pull()
     using sender = new Push({ linger: 0 })
     const address = await receiver.bind('tcp://127.0.0.1:*')
@@ -180,7 +180,7 @@ describe('binding and connecting', () => {
     await assert.rejects(socket.bind(address), { code: 'EADDRINUSE', address })
   })
 
-  it('gives the same reason for a failure when somebody monitors the socket', async () => {
+  it('fails with the same error code if the socket is monitored', async () => {
     using taken = new Pull()
     const busy = await taken.bind('tcp://127.0.0.1:*')
     const reasons = { 'tcp://no..such:*': 'ENODEV', [busy]: 'EADDRINUSE', 'tcp://192.0.2.1:*': 'ENODEV' }

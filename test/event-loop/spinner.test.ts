@@ -105,7 +105,7 @@ describe('a spinner', () => {
     assert.deepEqual(await waits(5, 21), [3000, 3000, 3000, 0, 0])
   })
 
-  it('makes way for events of the loop, and then continues', async () => {
+  it('yields to pending event loop work, and then continues', async () => {
     isLoopIdle = false
     spinner.begin()
     await turn()

@@ -12,8 +12,8 @@ const NOW = 1_000_000
 const LONG = { inPool: true, milliseconds: 200 }
 const SHORT = { inPool: true, milliseconds: 20 }
 
-describe('threads that wait by poll(2)', () => {
-  it("leave one of libuv's to others", () => {
+describe('threads that wait with poll(2)', () => {
+  it("leave one thread of libuv's pool free", () => {
     const users = threads(5)
     assert.deepEqual(
       users.map((each) => each.begin(NOW)),
@@ -30,7 +30,7 @@ describe('threads that wait by poll(2)', () => {
     )
   })
 
-  it('take one as long as messages keep coming, and when another has ended', () => {
+  it('use a pool thread while messages keep arriving, or once one is released', () => {
     const [first, second, third, last] = threads(4) as [PoolUser, PoolUser, PoolUser, PoolUser]
     for (const each of [first, second, third]) each.begin(NOW)
     last.end(false)
@@ -42,7 +42,7 @@ describe('threads that wait by poll(2)', () => {
     assert.deepEqual(last.begin(NOW), LONG)
   })
 
-  it('forget those that were terminated while they waited', () => {
+  it('reclaim the pool threads of workers that were terminated while waiting', () => {
     const users = threads(4)
     for (const each of users.slice(1)) each.begin(NOW)
     const [first] = users
@@ -50,7 +50,7 @@ describe('threads that wait by poll(2)', () => {
     assert.deepEqual(first?.begin(NOW + 401), LONG)
   })
 
-  it('get their messages without one, keep the process alive until then, and not longer', async () => {
+  it('receive without a pool thread, and keep the process alive only until then', async () => {
     const outcome = await runCode(
       `import { getEnvironmentData } from 'node:worker_threads'
        import { Pull, Push } from '$src/index.ts'

@@ -40,7 +40,7 @@ for (const [way, make] of loops) {
       for (const each of [readable, writable]) closeSync(each)
     })
 
-    it('tells when one can be read, again and again', async () => {
+    it('calls back each time a descriptor becomes readable', async () => {
       for (let round = 0; round < 3; round++) {
         await new Promise<void>((resolve) => {
           const watcher = watch(() => {
@@ -56,7 +56,7 @@ for (const [way, make] of loops) {
       }
     })
 
-    it('tells when one could be read before', async () => {
+    it('calls back for a descriptor that is already readable', async () => {
       descriptorCalls().writeByte(writable)
       await new Promise<void>((resolve) => {
         const watcher = watch(() => {
@@ -68,7 +68,7 @@ for (const [way, make] of loops) {
       })
     })
 
-    it('says nothing when it was stopped, or closed', async () => {
+    it('does not call back after stop or close', async () => {
       let calls = 0
       const stopped = watch(() => calls++)
       stopped.start()
@@ -85,7 +85,7 @@ for (const [way, make] of loops) {
       assert.equal(calls, 0)
     })
 
-    it('does nothing with what was closed', () => {
+    it('ignores calls on a closed watcher', () => {
       const watcher = watch(() => undefined)
       watcher.close()
       watcher.start()
@@ -96,8 +96,8 @@ for (const [way, make] of loops) {
     })
 
     for (const [keeps, reference] of [
-      ['ends although one is watched', 'unref'],
-      ['goes on while one is watched that is referenced', 'ref'],
+      ['exits while a watcher is unreferenced', 'unref'],
+      ['stays alive while a watcher is referenced', 'ref'],
     ] as const) {
       it(`the process ${keeps}`, async () => {
         const outcome = await runCode(
@@ -116,7 +116,7 @@ for (const [way, make] of loops) {
       })
     }
 
-    it('lets exceptions of a callback reach the process, and goes on', async () => {
+    it("raises a callback's exception as uncaught, and continues", async () => {
       const outcome = await runCode(
         `import { ioBackend } from '$src/event-loop/index.ts'
          import { descriptorCalls } from '$src/raw/system/descriptors.ts'
@@ -143,7 +143,7 @@ async function turns(): Promise<void> {
 }
 
 describe('watching descriptors', () => {
-  it('fails where there are no descriptors left for the pipe, and the call that waits is told', async () => {
+  it('rejects the waiting call if there are no descriptors left for the pipe', async () => {
     const outcome = await runCode(
       `import { openSync } from 'node:fs'
        import { Pull } from '$src/index.ts'
@@ -158,7 +158,7 @@ describe('watching descriptors', () => {
     assert.equal(outcome.stdout, 'cannot create a pipe: too many open files\n', outcome.stderr)
   })
 
-  it('is not possible by an addon that is not there', async () => {
+  it('fails if the addon is required but missing', async () => {
     const outcome = await runCode(
       `import { liveHandles, Pull } from '$src/index.ts'
        try { new Pull() } catch (error) { console.log(error.code, liveHandles()) }`,
@@ -167,7 +167,7 @@ describe('watching descriptors', () => {
     assert.match(outcome.stdout, /^ERR_CZMQ_ADDON 0\n$/)
   })
 
-  it('is refused when the environment asks for a way that there is not', async () => {
+  it('fails if CZMQ_EVENT_LOOP names an unknown backend', async () => {
     const outcome = await runCode(
       `import { Authenticator, liveHandles, Pull } from '$src/index.ts'
        for (const make of [() => new Pull(), () => new Authenticator()])

@@ -4,7 +4,7 @@ import { endPrograms, start } from './program.ts'
 describe('the broker example', () => {
   afterEach(endPrograms)
 
-  it('answers each request once, or its client says that none came', async () => {
+  it('replies to each request once, or the client reports the missing reply', async () => {
     const broker = start('broker/broker', 'tcp://127.0.0.1:*', 'tcp://127.0.0.1:*')
     const clientsAt = await broker.line(/clients at (.*)/)
     const workersAt = await broker.line(/workers at (.*)/)
@@ -37,7 +37,7 @@ describe('the broker example', () => {
     await broker.end()
   })
 
-  it('has workers that finish what they have begun before they end', async () => {
+  it('has workers that finish their current request before they exit', async () => {
     const broker = start('broker/broker', 'tcp://127.0.0.1:*', 'tcp://127.0.0.1:*')
     const client = start('broker/client', await broker.line(/clients at (.*)/), 60_000)
     const worker = start('broker/worker', await broker.line(/workers at (.*)/), 'Ada', 500)

@@ -36,7 +36,7 @@ describe('the clone example', () => {
     await server.end()
   })
 
-  it('lets the second server take over with all values, and the first come back as second', async () => {
+  it('fails over to the backup with all values, and lets the primary rejoin as backup', async () => {
     const [folder = ''] = addresses(1)
     const [one, two] = [`${folder}-20`, `${folder}-10`]
     const first = start('clone/server', one, INTERVAL, two)

@@ -32,7 +32,7 @@ describe('the discovery example', () => {
     assertMet(outcomes, /: found a node at tcp:\/\/127\.0\.0\.1:\d+$/)
   })
 
-  it('says when not all have come', async () => {
+  it('reports a timeout if peers are missing', async () => {
     const args = ['--interface', 'lo', '--port', String(await freePort('udp')), '--patience', '1']
     const outcome = await runExample('discovery/main.js', ['Ada', ...args])
     assert.deepEqual(outcome, {
@@ -43,7 +43,7 @@ describe('the discovery example', () => {
     })
   })
 
-  it('says what is wrong with the command line or the interface', async () => {
+  it('reports an invalid command line or interface', async () => {
     const usage = await runExample('discovery/main.js', ['Ada', '--port', '0'])
     assert.deepEqual([usage.code, usage.stdout], [2, ''])
     assert.match(usage.stderr, /^--port must be a whole number/)
@@ -52,7 +52,7 @@ describe('the discovery example', () => {
     assert.match(missing.stderr, /^ENODEV/)
   })
 
-  it('takes nothing for an announcement that is none', () => {
+  it('ignores invalid announcements', () => {
     const id = Buffer.alloc(16, 7)
     const data = encode({ id, port: 49_152 })
     assert.deepEqual(decode(data), { id, port: 49_152 })

@@ -66,7 +66,7 @@ describe('the file transfer example', () => {
     await endPrograms()
   })
 
-  it('goes on where it was when the client is killed, and when the server is', async () => {
+  it('resumes after the client or the server is killed', async () => {
     const folder = newFolder()
     const [first = '', second = ''] = addresses(2)
     const content = randomBytes(40 * CHUNK + 12_345)
@@ -122,7 +122,7 @@ describe('the file transfer example', () => {
     await server.end('SIGINT')
   })
 
-  it('computes a digest again that could not be computed', async () => {
+  it('retries a digest that failed', async () => {
     const folder = newFolder()
     const [address = ''] = addresses(1)
     const path = join(folder, 'later')

@@ -4,7 +4,7 @@ import { addresses, endPrograms, start } from './program.ts'
 describe('the freelance example', () => {
   afterEach(endPrograms)
 
-  it('asks another server when one hangs or dies, and tells each answer once', async () => {
+  it('tries another server when one hangs or dies, and prints each reply once', async () => {
     const [one = '', two = ''] = addresses(2)
     const ada = start('freelance/server', one, 'Ada')
     const bob = start('freelance/server', two, 'Bob')
@@ -34,7 +34,7 @@ describe('the freelance example', () => {
     await first.end()
   })
 
-  it('asks all at once when there is no pause, and says when none answers', async () => {
+  it('sends to all servers at once with a delay of 0, and reports if none replies', async () => {
     const places = addresses(2)
     const lost = start('freelance/client', 0, 100, ...places)
     lost.say('one')

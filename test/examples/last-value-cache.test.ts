@@ -4,7 +4,7 @@ import { addresses, endPrograms, start } from './program.ts'
 describe('the last-value cache example', () => {
   afterEach(endPrograms)
 
-  it('tells who comes late the last values, and all the changes', async () => {
+  it('sends the last values to a late subscriber, and then all updates', async () => {
     const [input = '', output = ''] = addresses(2)
     const cache = start('last-value-cache/cache', input, output)
     const publisher = start('last-value-cache/publisher', input)

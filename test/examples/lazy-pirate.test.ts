@@ -4,7 +4,7 @@ import { addresses, endPrograms, start } from './program.ts'
 describe('the lazy pirate example', () => {
   afterEach(endPrograms)
 
-  it('asks again while the server hangs or is dead, and tells each answer once', async () => {
+  it('retries while the server hangs or is down, and prints each reply once', async () => {
     const [address = ''] = addresses(1)
     const server = start('lazy-pirate/server', address)
     const client = start('lazy-pirate/client', address, 1000, 100)
@@ -31,7 +31,7 @@ describe('the lazy pirate example', () => {
     await anew.end()
   })
 
-  it('gives up after some attempts, and says so', async () => {
+  it('reports failure after the last attempt', async () => {
     const [address = ''] = addresses(1)
     const client = start('lazy-pirate/client', address, 50, 2)
     client.say('one')

@@ -30,7 +30,7 @@ async function written(file: string, size = 0): Promise<void> {
 describe('the logger example', () => {
   afterEach(endPrograms)
 
-  it('writes all lines of many sources, those of each in order', async () => {
+  it('writes all lines from many sources, in order per source', async () => {
     const [address = ''] = addresses(1)
     const file = join(newFolder(), 'log')
     const logger = start('logger/logger', file, address)
@@ -43,7 +43,7 @@ describe('the logger example', () => {
     for (const source of log.values()) assert.deepEqual(source, { lines: expected, missing: [] })
   })
 
-  it('says which lines are missing when it was killed, and loses none of a source that is', async () => {
+  it('reports the lines that it missed when killed, and loses none from a killed source', async () => {
     const [address = ''] = addresses(1)
     const file = join(newFolder(), 'log')
     const logger = start('logger/logger', file, address)
@@ -71,7 +71,7 @@ describe('the logger example', () => {
     }
   })
 
-  it('does not go on in a line of which a kill has let only the beginning be written', async () => {
+  it('does not append to a line that a kill has truncated', async () => {
     const folder = newFolder()
     const begun = { whole: 'a.1 1 something has happened at once\n', cut: 'a.1 23' }
     for (const [name, cut] of [

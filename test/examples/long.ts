@@ -37,7 +37,7 @@ function peakOf({ child }: Program): number {
   return Number(/^VmHWM:\s+(\d+) kB$/m.exec(status)?.[1]) * 1024
 }
 
-describe('the examples, with more of everything,', function () {
+describe('the examples at large scale', function () {
   this.timeout(300_000)
   afterEach(endPrograms)
 
@@ -61,7 +61,7 @@ describe('the examples, with more of everything,', function () {
     assert.ok([...last.values()].every((each) => each === 20))
   })
 
-  it('send a file of 512 MiB in little memory, though the client is killed again and again', async () => {
+  it('send a 512 MiB file in little memory while the client is killed repeatedly', async () => {
     const folder = newFolder()
     const [address = ''] = addresses(1)
     const size = 512 * MIB
@@ -86,7 +86,7 @@ describe('the examples, with more of everything,', function () {
     await server.end()
   })
 
-  it('answer every request once, though workers are killed all the time', async () => {
+  it('reply to every request once while workers are killed repeatedly', async () => {
     const [address = ''] = addresses(1)
     const broker = start('majordomo/broker', address, 300)
     const worker = () => start('majordomo/worker', address, 'capitals', 5, 300)

@@ -90,7 +90,7 @@ describe('the majordomo example', () => {
     await broker.endsWith(0)
   })
 
-  it('answers although a worker is killed at its work, then the broker', async () => {
+  it('replies after a busy worker and then the broker are killed', async () => {
     const [address = ''] = addresses(1)
     const broker = start('majordomo/broker', address, HEARTBEAT)
     const stuck = start('majordomo/worker', address, 'capitals', 600_000, HEARTBEAT)

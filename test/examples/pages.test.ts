@@ -30,7 +30,7 @@ function mostWords(source: string): number {
 
 describe('the pages of the examples', () => {
   for (const page of pages) {
-    it(`have commands in ${page} that a shell can read, of programs and scripts that are there`, () => {
+    it(`have valid shell commands in ${page} that name existing programs and scripts`, () => {
       const commands = commandsOf(page)
       execFileSync('bash', ['-n'], { input: commands })
       for (const [, name = ''] of commands.matchAll(/npm run ([\w:-]+)/g)) assert.ok(name in scripts, name)
@@ -46,7 +46,7 @@ describe('the pages of the examples', () => {
     })
   }
 
-  it('tell how each program is started', () => {
+  it('show how to start the programs', () => {
     const started = pages.flatMap((page) => [...commandsOf(page).matchAll(STARTED)].map(([, name]) => name))
     assert.ok(started.length > pages.length, 'there is more than one command on a page')
   })

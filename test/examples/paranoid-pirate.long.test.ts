@@ -7,7 +7,7 @@ const INTERVAL = 400
 describe('the paranoid pirate example', () => {
   afterEach(endPrograms)
 
-  it('answers although a worker is killed at its work, then the queue', async () => {
+  it('replies after a busy worker and then the queue are killed', async () => {
     const [clients = '', workers = ''] = addresses(2)
     const queue = start('paranoid-pirate/queue', clients, workers, INTERVAL)
     const ada = start('paranoid-pirate/worker', 'Ada', 600_000, workers, INTERVAL)

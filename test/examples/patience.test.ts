@@ -19,12 +19,12 @@ class FakeWorker extends EventTarget {
   }
 }
 
-describe('the patience of the pipeline example', () => {
+describe('the worker timeout of the pipeline example', () => {
   let patience: Patience
 
   afterEach(() => patience.end())
 
-  it('gives up a worker that owes an answer, and no other', async () => {
+  it('gives up only on a worker with an outstanding reply', async () => {
     const workers = [new FakeWorker(false), new FakeWorker(true)] as const
     patience = new Patience([...workers], 100)
     await once(workers[1], 'lost')
@@ -32,7 +32,7 @@ describe('the patience of the pipeline example', () => {
     assert.equal(workers[0].reason, null)
   })
 
-  it('begins anew with each answer', async () => {
+  it('restarts with each reply', async () => {
     const worker = new FakeWorker(true)
     const start = performance.now()
     patience = new Patience([worker], 100)

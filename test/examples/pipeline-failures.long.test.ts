@@ -16,7 +16,7 @@ function assertRefused(outcome: Outcome, message: RegExp): void {
 describe('the command line of the pipeline example', () => {
   afterEach(removeFolders)
 
-  it('refuses a folder that is not there', async () => {
+  it('refuses a folder that does not exist', async () => {
     assertRefused(
       await runPipeline(['/no/such/folder']),
       /^Cannot read the folder: ENOENT.*'\/no\/such\/folder'\n$/,
@@ -32,7 +32,7 @@ describe('the command line of the pipeline example', () => {
     assertRefused(await runPipeline(['.', '..']), /^One folder only, please\n\nUsage: /)
   })
 
-  it('refuses an option that it does not know', async () => {
+  it('refuses an unknown option', async () => {
     assertRefused(await runPipeline(['--worker', '2']), /^Unknown option '--worker'.*\n\nUsage: /s)
   })
 
@@ -45,20 +45,20 @@ describe('the command line of the pipeline example', () => {
     })
   }
 
-  it('refuses patience that is not a number of seconds', async () => {
+  it('refuses an invalid --patience', async () => {
     assertRefused(
       await runPipeline(['--patience=-1']),
       /^--patience must be a whole number from 1 to 86400, not "-1"\n$/,
     )
   })
 
-  it('explains itself when asked', async () => {
+  it('prints its usage with --help', async () => {
     const { stdout, code } = await runPipeline(['--help'])
     assert.match(stdout, /^Usage: npm start/)
     assert.equal(code, 0)
   })
 
-  it('looks for the folder where npm was called', async () => {
+  it('resolves the folder against the directory in which npm was called', async () => {
     const folder = makeFolder({ 'inner/file': 'x\n' })
     const env = { npm_lifecycle_event: 'start', INIT_CWD: folder }
     assert.equal(cell(await runPipeline(['inner'], { env }), 'bytes'), '2')
@@ -83,19 +83,19 @@ describe('the pipeline example, when a file cannot be read,', () => {
     assert.equal(outcome.code, 1)
   }
 
-  it('reports one that may not be read, and hashes the others', async () => {
+  it('reports a file without read permission, and hashes the others', async () => {
     assertReported(await run('forbid'), 'EACCES: permission denied')
   })
 
-  it('reports one that has vanished', async () => {
+  it('reports a file that was deleted', async () => {
     assertReported(await run('vanish'), 'ENOENT: no such file or directory')
   })
 
-  it('reports one that breaks off in the middle', async () => {
+  it('reports an I/O error in the middle of a file', async () => {
     assertReported(await run('break'), 'EIO: i/o error')
   })
 
-  it('does not wait for one that has become a FIFO', async () => {
+  it('does not block on a file that was replaced by a FIFO', async () => {
     const FIFO = join(makeFolder(), 'fifo')
     execFileSync('mkfifo', [FIFO])
     assertReported(await run('fifo', { FIFO }), 'it is no longer a file')
@@ -109,7 +109,7 @@ describe('the pipeline example, when a file cannot be read,', () => {
     assert.equal(outcome.code, 1)
   })
 
-  it('shows names so that they cannot play tricks on a terminal', async () => {
+  it('escapes control characters in file names', async () => {
     const folder = makeFolder({ '\x1b[2J\nbad': 'x' })
     const { stderr } = await runPipeline([folder], { sabotage: { file: 'bad', fate: 'vanish' } })
     assert.equal(stderr, 'Cannot read "\\u001b[2J\\nbad": ENOENT: no such file or directory\n')
@@ -141,7 +141,7 @@ describe('the pipeline example, when a process is lost,', () => {
     assert.equal(outcome.code, 1)
   }
 
-  it('finishes the files of a worker that was killed with the other workers', async () => {
+  it('reassigns the files of a killed worker', async () => {
     const outcome = await run({ processes: [2], at: 5, signal: 'SIGKILL' })
     assertFinished(outcome, /^Worker 2 \(process \d+\) was ended by SIGKILL\n$/)
     assert.deepEqual(
@@ -162,12 +162,12 @@ describe('the pipeline example, when a process is lost,', () => {
     assert.equal(shares(outcome)[0]?.files, 0)
   })
 
-  it('does not wait for ever for a worker that hangs', async () => {
+  it('times out a worker that hangs', async () => {
     const outcome = await run({ processes: [3], at: 4, signal: 'SIGSTOP' }, ['--patience=3'])
     assertFinished(outcome, /^Worker 3 \(process \d+\) did not answer for 3 s and was ended\n$/)
   })
 
-  it('says so when all workers are lost', async () => {
+  it('reports that all workers are lost', async () => {
     const outcome = await run({ processes: [1, 2, 3], at: 3, signal: 'SIGKILL' })
     assert.match(outcome.stderr, /\nAll workers were lost: \d+ of 61 files were not hashed\n$/)
     assert.equal(cell(outcome, 'digest'), 'incomplete')
@@ -179,7 +179,7 @@ describe('the pipeline example, when a process is lost,', () => {
     ['SIGTERM', 143],
     ['SIGHUP', 129],
   ] as const) {
-    it(`ends with all its workers at ${signal}`, async () => {
+    it(`exits with all its workers on ${signal}`, async () => {
       const outcome = await run({ processes: [0], at: 5, signal })
       assert.equal(outcome.stderr, `Ended by ${signal} before all files were hashed\n`)
       assert.doesNotMatch(outcome.stdout, /digest/)
@@ -187,7 +187,7 @@ describe('the pipeline example, when a process is lost,', () => {
     })
   }
 
-  it('ends at SIGINT although a worker hangs', async () => {
+  it('exits on SIGINT even if a worker hangs', async () => {
     const outcome = await runPipeline([makeFolder(files), '--workers=2'], {
       sabotage: { processes: [1], at: 3, signal: 'SIGSTOP', tell: true },
       onError: (stderr, child) => {

@@ -167,7 +167,7 @@ describe('a CURVE pipeline with credit and acknowledgements', () => {
     run.close()
   })
 
-  it(`does every task, and accepts exactly its clients, through ${COUNT} events with seed ${SEED}`, async function () {
+  it(`completes every task and accepts only allowed clients during ${COUNT} events, with seed ${SEED}`, async function () {
     this.timeout(120_000 + COUNT * 20_000)
     run = new Run()
     await run.start()

@@ -4,7 +4,7 @@ import { addresses, endPrograms, start } from './program.ts'
 describe('the example of a pipeline with a kill signal', () => {
   afterEach(endPrograms)
 
-  it('does each task once, and ends the workers', async () => {
+  it('runs each task once, and stops the workers', async () => {
     const [tasks = '', results = '', control = ''] = addresses(3)
     const workers = ['Ada', 'Bob'].map((name) =>
       start('pipeline-kill/worker', name, 1, tasks, results, control),
@@ -20,7 +20,7 @@ describe('the example of a pipeline with a kill signal', () => {
     assert.equal(sink.lines.at(-1), 'sink: 50 results, missing: none')
   })
 
-  it('names the tasks that were lost with a worker, and ends the others', async () => {
+  it('lists the tasks that were lost with a worker, and stops the other workers', async () => {
     const [tasks = '', results = '', control = ''] = addresses(3)
     const sink = start('pipeline-kill/sink', 4000, results, control)
     const stuck = start('pipeline-kill/worker', 'Bob', 600_000, tasks, results, control)

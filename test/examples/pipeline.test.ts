@@ -39,7 +39,7 @@ describe('the pipeline example', () => {
   afterEach(removeFolders)
 
   for (const workers of [1, 2, 5]) {
-    it(`finds the same with ${workers} workers as one process without sockets`, async () => {
+    it(`gets the same totals with ${workers} workers as a single process without sockets`, async () => {
       const outcome = await runPipeline([makeFolder(ODD_FILES), '--workers', String(workers)])
       assert.deepEqual(totals(outcome), expected(ODD_FILES))
       assert.equal(outcome.stderr, '')
@@ -47,7 +47,7 @@ describe('the pipeline example', () => {
     })
   }
 
-  it('says what each worker did', async () => {
+  it("reports each worker's share", async () => {
     const files = manyFiles(200)
     const outcome = await runPipeline([makeFolder(files), '--workers=3'])
     const rows = shares(outcome)
@@ -71,7 +71,7 @@ describe('the pipeline example', () => {
     )
   })
 
-  it('counts messages: one for each file, and its answer', async () => {
+  it('counts one request and one reply per file', async () => {
     const outcome = await runPipeline([makeFolder(manyFiles(500)), '--workers', '2'])
     const seconds = Number(cell(outcome, 'seconds'))
     const messages = Number(cell(outcome, 'messages/s')) * seconds
@@ -79,7 +79,7 @@ describe('the pipeline example', () => {
     assert.ok(Math.abs(messages - 1000) < 1 / seconds + seconds, `${messages} messages in ${seconds} s`)
   })
 
-  it('makes the digest that sha256sum makes', async () => {
+  it('computes the same digest as sha256sum', async () => {
     const folder = makeFolder(ODD_FILES)
     const command = "find . -type f -printf '%P\\0' | LC_ALL=C sort -z | xargs -0 sha256sum -z | sha256sum"
     const [digest] = execFileSync('bash', ['-c', command], { cwd: folder, encoding: 'utf8' }).split(' ')
@@ -96,7 +96,7 @@ describe('the pipeline example', () => {
     assert.equal(cell(outcome, 'digest'), createHash('sha256').update(list).digest('hex'))
   })
 
-  it('hashes the repository, without what is installed or built, when no folder is given', async () => {
+  it('hashes the repository by default, without dependencies and build output', async () => {
     const outcome = await runPipeline(['--workers', '2'])
     const root = join(import.meta.dirname, '../..')
     const made = ['.git', 'node_modules', 'dist', 'build', 'coverage'].flatMap((name) => [
@@ -110,12 +110,12 @@ describe('the pipeline example', () => {
     assert.equal(outcome.code, 0)
   })
 
-  it('hashes everything in a folder that is given, whatever its name', async () => {
+  it('excludes no names in a folder that is given explicitly', async () => {
     const files = { '.git/config': '\n', 'node_modules/x/index.js': '\n', 'build/x': '\n', '.hidden': '\n' }
     assert.deepEqual(totals(await runPipeline([makeFolder(files)])), expected(files))
   })
 
-  it('says one line and the table when it does not write to a terminal', async () => {
+  it('prints only one line and the table if stdout is not a terminal', async () => {
     const folder = makeFolder({ file: 'x' })
     const { stdout } = await runPipeline([folder, '--workers', '1'])
     assert.match(stdout, /^Hashing 1 file of .+ with 1 worker\nfiles {7}1\n/)
@@ -123,7 +123,7 @@ describe('the pipeline example', () => {
     assert.doesNotMatch(stdout, /\p{Cc}(?<!\n)/u)
   })
 
-  it('prints a table of nothing for an empty folder, without starting workers', async () => {
+  it('prints empty totals for an empty folder, without starting workers', async () => {
     const outcome = await runPipeline([makeFolder()])
     assert.deepEqual(totals(outcome), expected({}))
     assert.equal(cell(outcome, 'messages/s'), '0')
@@ -131,7 +131,7 @@ describe('the pipeline example', () => {
     assert.equal(outcome.code, 0)
   })
 
-  it('does not follow symbolic links, and counts what is no file', async () => {
+  it('does not follow symbolic links, and counts entries that are not files', async () => {
     const folder = makeFolder({ file: 'x\n' })
     mkdirSync(join(folder, 'inner'))
     symlinkSync('..', join(folder, 'inner/loop'))

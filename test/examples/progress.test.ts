@@ -16,7 +16,7 @@ function stream(isTTY: boolean): { isTTY: boolean; text: string; write: (text: s
 describe('the progress of the pipeline example', () => {
   const work = { folder: '/folder', workers: 2 }
 
-  it('is one line that is written again and again on a terminal, and wiped out at the end', () => {
+  it('is one line on a terminal that is redrawn, and cleared at the end', () => {
     const terminal = stream(true)
     const progress = new Progress(terminal, 200)
     progress.begin(work)
@@ -29,14 +29,14 @@ describe('the progress of the pipeline example', () => {
     )
   })
 
-  it('is not written more often than one can read it', () => {
+  it('is throttled', () => {
     const terminal = stream(true)
     const progress = new Progress(terminal, 200)
     for (let finished = 0; finished < 200; finished++) progress.show(finished)
     assert.ok(terminal.text.split('\r').length < 20)
   })
 
-  it('is not shown elsewhere', () => {
+  it('is not shown without a terminal', () => {
     const file = stream(false)
     const progress = new Progress(file, 1)
     progress.begin(work)

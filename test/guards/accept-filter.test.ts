@@ -51,7 +51,7 @@ describe('tcpAcceptFilter', () => {
     })
   }
 
-  it('accepts clients of IPv6', async function () {
+  it('accepts IPv6 clients', async function () {
     if (!hasIpv6) skipWithout(this, 'IPv6')
     for (const [filter, expected] of [
       ['::1', true],
@@ -65,7 +65,7 @@ describe('tcpAcceptFilter', () => {
     }
   })
 
-  it('adds to the addresses before, until it is unset', async () => {
+  it('accumulates addresses until it is unset', async () => {
     using server = new Pull({ context, ipv6: true, tcpAcceptFilter: '10.0.0.0/8' })
     server.tcpAcceptFilter = '127.0.0.1'
     assert.equal(await accepts(context, server), true)
@@ -74,7 +74,7 @@ describe('tcpAcceptFilter', () => {
     assert.equal(await accepts(context, open), true)
   })
 
-  it('means the same in the namespaces', async () => {
+  it('works the same in the namespaces', async () => {
     const setters = [
       (server: Pull) => zsocket.setTcpAcceptFilter(server.handle, '10.0.0.0/8'),
       (server: Pull) => zmq.setsockopt(server.handle, zmq.TCP_ACCEPT_FILTER, Buffer.from('10.0.0.0/8')),

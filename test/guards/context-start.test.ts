@@ -8,9 +8,9 @@ class Numbered extends Context {
   }
 }
 
-describe('options for the start of a context', () => {
+describe('startup options of a context', () => {
   for (const name of ['ioThreads', 'maxSockets', 'threadPriority', 'threadSchedulingPolicy'] as const) {
-    it(`${name} is refused once there was a socket`, () => {
+    it(`${name} is refused after the first socket was created`, () => {
       using context = new Context()
       new Push({ context }).close()
       assert.throws(
@@ -30,13 +30,13 @@ describe('options for the start of a context', () => {
     assert.equal(context.maxSockets, 3)
   })
 
-  it('can be set again to what they are', () => {
+  it('can be set again to their current values', () => {
     using context = new Context({ maxSockets: 3, ioThreads: 2 })
     new Push({ context }).close()
     Object.assign(context, { maxSockets: 3, ioThreads: 2 })
   })
 
-  it('do not hold up the others', () => {
+  it('do not prevent changes to other options', () => {
     using context = new Context()
     new Push({ context }).close()
     Object.assign(context, { ipv6: true, blocky: false, maxMessageSize: 1000 })
@@ -44,7 +44,7 @@ describe('options for the start of a context', () => {
     assert.deepEqual([push.ipv6, push.linger, push.maxMessageSize], [true, 0, 1000])
   })
 
-  it('refuse more sockets than a process can have, with which libzmq would end it', () => {
+  it('refuse a maxSockets on which libzmq would abort', () => {
     for (const maxSockets of [0, 2 ** 20 + 1, 2 ** 31 - 1])
       assert.throws(() => new Context({ maxSockets }), { code: 'ERR_OUT_OF_RANGE' })
     using context = new Context({ maxSockets: 2 ** 20 })

@@ -30,7 +30,7 @@ async function disconnected(socket: Socket): Promise<void> {
 
 for (const [mechanism, { server, client }] of Object.entries(mechanisms)) {
   describe(`maxMessageSize with ${mechanism}`, () => {
-    it('is the number of bytes that a peer sends, and stays as it was set', async () => {
+    it('limits the payload in bytes, and reads back unchanged', async () => {
       using context = new Context()
       using receiver = new Dealer({ context, ...server, maxMessageSize: 1000 })
       using sender = new Dealer({ context, ...client, linger: 0, reconnectInterval: -1 })
@@ -85,7 +85,7 @@ function leastOf(Class: typeof Pull | typeof Reply | typeof Request, options: ob
 }
 
 for (const { name, withSocket } of apis) {
-  it(`a maxMessageSize without room for a handshake is refused by ${name}`, () => {
+  it(`a maxMessageSize too small for the handshake is refused by ${name}`, () => {
     withSocket(zmq.DEALER, (socket) => {
       socket.set('maxmsgsize', 20)
       const refusal = { code: 'ERR_OUT_OF_RANGE', message: /maxMessageSize.*handshake/ }

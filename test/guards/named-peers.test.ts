@@ -6,7 +6,7 @@ const wait = { timeout: 30_000 }
 const taken = { code: 'EADDRINUSE' }
 
 for (const address of ['tcp://127.0.0.1:*', 'inproc://router']) {
-  describe(`a Router with a peer that has named itself, by ${address.split(':')[0]}`, () => {
+  describe(`a Router whose peer has set its own routing id, over ${address.split(':')[0]}`, () => {
     let context: Context
     let router: Router
     let ada: Dealer
@@ -21,7 +21,7 @@ for (const address of ['tcp://127.0.0.1:*', 'inproc://router']) {
     })
     afterEach(() => context.close())
 
-    it('gives that name to no other peer', async () => {
+    it('refuses that routing id for another peer', async () => {
       using other = new Dealer({ context, linger: 0 })
       const there = await other.bind('tcp://127.0.0.1:*')
       assert.throws(() => router.connect(there, { routingId: 'ada' }), taken)
@@ -30,7 +30,7 @@ for (const address of ['tcp://127.0.0.1:*', 'inproc://router']) {
       assert.equal(String(await other.receive(wait)), 'hello')
     })
 
-    it('sends the peer nothing when the name is refused', async () => {
+    it('sends nothing to the peer when it refuses the routing id', async () => {
       for (let attempt = 0; attempt < 3; attempt++)
         assert.throws(() => router.connect('tcp://127.0.0.1:9', { routingId: 'ada' }), taken)
       await router.send(['ada', 'first'])
@@ -50,7 +50,7 @@ for (const address of ['tcp://127.0.0.1:*', 'inproc://router']) {
   })
 }
 
-it('a peer that has sent nothing keeps its name', async () => {
+it('a peer that has sent nothing keeps its routing id', async () => {
   using context = new Context()
   using router = new Router({ context, linger: 0, mandatory: true })
   using ada = new Dealer({ context, linger: 0, routingId: 'ada' })
@@ -66,7 +66,7 @@ it('a peer that has sent nothing keeps its name', async () => {
 })
 
 describe('setConnectRid', () => {
-  it('refuses the name of a peer, and so does connect if the peer has come since', () => {
+  it('refuses a routing id in use, as does connect if a peer has taken it since', () => {
     const context = zctx.new()
     const apis = [
       { api: zsocket, router: zsocket.new(context, zmq.ROUTER) },

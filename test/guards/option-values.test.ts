@@ -34,7 +34,7 @@ class Numbered extends Push {
 }
 
 describe('the limits of numeric options', () => {
-  it('are known', () => {
+  it('are found for more than 40 cases', () => {
     assert.ok(extremes.length > 40)
   })
 
@@ -63,7 +63,7 @@ describe('the limits of numeric options', () => {
     ['typeOfService', 'setTos', zmq.TOS, 256],
   ] as const
   for (const [name, setter, number, value] of useless) {
-    it(`are named when ${name} is ${value}, in every API`, () => {
+    it(`are stated in the error when ${name} is ${value}, in every API`, () => {
       const outOfRange = { code: 'ERR_OUT_OF_RANGE', message: /integer from \d+ to \d+/ }
       assert.throws(() => new Push({ [name]: value }), outOfRange)
       using push = new Numbered()

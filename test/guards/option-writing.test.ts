@@ -12,7 +12,7 @@ const serverOptions = [
 
 for (const { name, withSocket } of apis) {
   describe(`security options of ${name}`, () => {
-    it('keep the server of CURVE when the others are set to false', () => {
+    it('keep a CURVE server when the other server options are set to false', () => {
       withSocket(zmq.PULL, (socket) => {
         socket.set('curve_secretkey', secretKey)
         socket.set('curve_server', true)
@@ -21,7 +21,7 @@ for (const { name, withSocket } of apis) {
       })
     })
 
-    it('keep the client of CURVE when all are set to false', () => {
+    it('keep a CURVE client when all server options are set to false', () => {
       withSocket(zmq.PUSH, (socket) => {
         socket.set('curve_serverkey', publicKey)
         for (const option of serverOptions) socket.set(option, false)
@@ -29,7 +29,7 @@ for (const { name, withSocket } of apis) {
       })
     })
 
-    it('keep the client of PLAIN when all are set to false', () => {
+    it('keep a PLAIN client when all server options are set to false', () => {
       withSocket(zmq.PUSH, (socket) => {
         socket.set('plain_username', 'ada')
         for (const option of serverOptions) socket.set(option, false)
@@ -37,14 +37,14 @@ for (const { name, withSocket } of apis) {
       })
     })
 
-    it('turn no mechanism on when they are set to false', () => {
+    it('enable no mechanism when they are set to false', () => {
       withSocket(zmq.PUSH, (socket) => {
         for (const option of serverOptions) socket.set(option, false)
         assert.equal(socket.mechanism(), 0)
       })
     })
 
-    it('turn off the mechanism that is on', () => {
+    it('disable the active mechanism when its option is set to false', () => {
       withSocket(zmq.PULL, (socket) => {
         for (const option of ['plain_server', 'curve_server'] as const) {
           socket.set(option, true)
@@ -55,7 +55,7 @@ for (const { name, withSocket } of apis) {
     })
   })
 
-  it(`${name} refuse a routing id that only a Router gives`, () => {
+  it(`${name} refuse a routing id that starts with a zero byte`, () => {
     withSocket(zmq.DEALER, (socket) => {
       for (const id of ['\0ada', Buffer.from([0, 1, 2, 3, 4])])
         assert.throws(() => socket.set('identity', id), {
@@ -67,8 +67,8 @@ for (const { name, withSocket } of apis) {
   })
 }
 
-describe('credentials of PLAIN', () => {
-  it('leave the server of another mechanism as it is when they are unset', () => {
+describe('PLAIN credentials', () => {
+  it("do not change a server's mechanism when they are unset", () => {
     using server = new Pull({ plainUsername: 'ada', plainServer: true })
     server.plainUsername = null
     assert.equal(server.securityMechanism, 'plain')
@@ -77,13 +77,13 @@ describe('credentials of PLAIN', () => {
     assert.equal(server.securityMechanism, 'curve')
   })
 
-  it('end the use of PLAIN when a client unsets them', () => {
+  it('disable PLAIN when a client unsets them', () => {
     using client = new Dealer({ plainUsername: 'ada', plainPassword: 'secret' })
     client.plainUsername = null
     assert.equal(client.securityMechanism, null)
   })
 
-  it('are no way to turn off CURVE through zmq.setsockopt', () => {
+  it('cannot disable CURVE through zmq.setsockopt', () => {
     using server = new Pull({ curveServer: true, curveSecretKey: secretKey })
     zmq.setsockopt(server.handle, zmq.PLAIN_USERNAME, new Uint8Array(0))
     assert.equal(server.securityMechanism, 'curve')

@@ -29,7 +29,7 @@ for (const { name, withSocket } of apis) {
 }
 
 describe('zapEnforceDomain', () => {
-  it('does not concern clients', () => {
+  it('does not affect clients', () => {
     const clients = [{ plainUsername: 'ada' }, { curveServerKey: publicKey }]
     for (const options of clients) {
       using client = new Push({ ...options, zapEnforceDomain: true, linger: 0 })

@@ -7,10 +7,10 @@ import { isPatched } from '../helpers/patched.ts'
 import { skipWithout } from '../helpers/skip.ts'
 
 /** What libzmq 4.3.4 without drafts answers with an abort. */
-describe('what would make libzmq end the process', () => {
+describe('calls on which libzmq would abort', () => {
   const drafts = C.zmq_has('draft') === 1
 
-  it('a socket of a draft type is refused where there are no drafts', function () {
+  it('a draft socket type is refused if libzmq has no drafts', function () {
     if (drafts) skipWithout(this, 'a libzmq that lacks draft sockets')
     const context = zctx.new()
     try {
@@ -23,7 +23,7 @@ describe('what would make libzmq end the process', () => {
     }
   })
 
-  it('a SOCKS proxy is refused when connecting by tcp, at every API level', async function () {
+  it('a SOCKS proxy is refused when connecting over TCP, at every API level', async function () {
     if (isPatched) skipWithout(this, 'an unpatched libzmq')
     const refusing = createServer().listen(0, '127.0.0.1')
     await new Promise((resolve) => refusing.once('listening', resolve))
@@ -50,9 +50,9 @@ describe('what would make libzmq end the process', () => {
 })
 
 /** What ended the process before it was refused; each in a process of its own. */
-describe('calls that ended the process once', () => {
+describe('calls that used to abort the process', () => {
   const attacks: Record<string, [string, string]> = {
-    'a high-water mark after a peer has gone': [
+    'setting a high-water mark after a peer has disconnected': [
       isPatched ? 'ok ok ok' : 'EBUSY EBUSY EBUSY',
       `const [a, b] = pair(); zsocket.destroy(context, b); zsocket.events(a)
        say(() => zsocket.setSndhwm(a, 10)); say(() => zsock.setUnbounded(a))
@@ -70,11 +70,11 @@ describe('calls that ended the process once', () => {
        say(() => zmq.setsockopt(sub, zmq.SUBSCRIBE, Buffer.from(long)))
        const subscriber = new Subscriber(); say(() => subscriber.subscribe(long)); subscriber.close()`,
     ],
-    'a PUB socket that conflates and connects inside the process': [
+    'a PUB socket that conflates and connects over inproc': [
       'ERR_INVALID_ARG_VALUE',
       `const pub = zsock.new(zmq.PUB); zsock.setConflate(pub, 1); say(() => zsock.connect(pub, 'inproc://1'))`,
     ],
-    'a connection that was made at once and breaks when that is not asked for any more': [
+    'a connection that breaks after immediate was turned off': [
       'EBUSY EBUSY EBUSY EBUSY ok ok',
       `const server = createServer(socket => socket.end()).listen(0, '127.0.0.1'); await new Promise(done => server.once('listening', done))
        const address = 'tcp://127.0.0.1:' + server.address().port; const push = new Push({ immediate: true, linger: 0 })
@@ -89,7 +89,7 @@ describe('calls that ended the process once', () => {
        const breaks = []; await new Promise(done => server.on('connection', socket => breaks.push(socket) > 20 && done()))
        push.close(); server.close()`,
     ],
-    'messages of several frames from a socket that conflates': [
+    'multipart messages from a socket that conflates': [
       'ENOTSUP ENOTSUP ENOTSUP ENOTSUP ENOTSUP ENOTSUP ENOTSUP ENOTSUP ok ok ok',
       `const push = new Push({ conflate: true, linger: 0 }); push.bindSync('tcp://127.0.0.1:*')
        const [old, self] = [zsocket.new(context, zmq.PUB), zsock.new(zmq.PUB)]
@@ -103,7 +103,7 @@ describe('calls that ended the process once', () => {
        zmsg.destroy(message); say(() => zframe.send(frame, old)); say(() => push.trySend('a')); say(() => zstr.send(self, 'a'))
        push.close()`,
     ],
-    'messages of several frames from a socket that conflates since it sent one': [
+    'multipart messages from a socket that enabled conflate after a send': [
       'ok ENOTSUP ok ok ENOTSUP ok',
       `const push = new Push({ linger: 0 }); const parts = ['a', 'b']
        say(() => push.trySend(parts)); push.conflate = true; say(() => push.trySend(parts))
@@ -111,7 +111,7 @@ describe('calls that ended the process once', () => {
        const { handle } = push; say(() => push.trySend(parts)); zsocket.setConflate(handle, 1); say(() => push.trySend(parts))
        say(() => push.trySend('a')); push.close()`,
     ],
-    'a ROUTER that disconnects before anybody is bound inside the process': [
+    'a ROUTER that disconnects from an unbound inproc endpoint': [
       'ENOTSUP ENOTSUP ENOTSUP ENOTSUP ENOTSUP ENOTSUP ok ok ok ok ok',
       `const address = 'inproc://nobody'; const rep = zsock.newRep('>' + address); const router = new Router({ linger: 0 })
        const old = zsocket.new(context, zmq.ROUTER); zsocket.connect(old, address); router.connect(address)
@@ -126,7 +126,7 @@ describe('calls that ended the process once', () => {
        zsocket.bind(zsocket.new(context, zmq.PUB), address)
        say(() => zsock.bind(zsock.new(zmq.PUB), address)); publisher.close(); router.close()`,
     ],
-    'a STREAM socket inside the process': [
+    'a STREAM socket over inproc': [
       'ERR_INVALID_ARG_VALUE ERR_INVALID_ARG_VALUE',
       `const stream = zsocket.new(context, zmq.STREAM)
        say(() => zsocket.bind(stream, 'inproc://1')); say(() => zsocket.connect(stream, 'inproc://1'))`,
@@ -136,13 +136,13 @@ describe('calls that ended the process once', () => {
       `const [a] = pair(); say(() => zsocket.bind(a, 'norm://nosuch;224.1.2.3:5556'))
        say(() => zsocket.connect(a, 'epgm://lo;224.1.2.3:5556')); say(() => zsys.setLogsender('norm://nosuch;224.1.2.3:5'))`,
     ],
-    'more items to poll than files may be open': [
+    'more poll items than the descriptor limit': [
       'ERR_OUT_OF_RANGE',
       `const [a] = pair(); const limits = new BigUint64Array(2)
        const items = new Array(2_000_000).fill(zmq.pollitem({ socket: a }))
        say(() => zmq.poll(items, 0))`,
     ],
-    'options that do not fit the type, as bytes': [
+    'raw options that do not fit the socket type': [
       'ERR_CZMQ_SOCKET_TYPE ERR_INVALID_ARG_VALUE',
       `const rep = zsocket.new(context, zmq.REP); const one = Buffer.from([1, 0, 0, 0])
        say(() => zmq.setsockopt(rep, zmq.ROUTER_RAW, one))
@@ -159,7 +159,7 @@ describe('calls that ended the process once', () => {
   }
 
   for (const [name, [answers, code]] of Object.entries(attacks)) {
-    it(`${name}: refused, and nothing ends`, async () => {
+    it(`${name}: refused without an abort`, async () => {
       const outcome = await runCode(`
         import { writeSync } from 'node:fs'
         import { createServer } from 'node:net'

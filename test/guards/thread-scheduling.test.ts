@@ -50,18 +50,18 @@ describe('the threads of a context', () => {
     })
   }
 
-  it('refuse a policy that does not exist, or that needs deadlines', () => {
+  it('refuse an unknown policy, and SCHED_DEADLINE', () => {
     for (const threadSchedulingPolicy of [6, 99])
       assert.throws(() => new Context({ threadSchedulingPolicy }), { code: 'ERR_INVALID_ARG_VALUE' })
   })
 
-  it('need a priority of real time when the policy is of real time', () => {
+  it('need a real-time priority with a real-time policy', () => {
     using context = new Context({ threadSchedulingPolicy: 1 })
     assert.throws(() => new Push({ context }), { code: 'EINVAL' })
     assert.throws(() => new Context({ threadSchedulingPolicy: 1, threadPriority: 100 }), { code: 'EINVAL' })
   })
 
-  it('take what the process may have, and leave the calling thread as it is', async function () {
+  it('accept permitted settings, and leave the calling thread unchanged', async function () {
     if (!isRoot) skipWithout(this, 'root')
     const { stdout, signal } = await runCode(`
       import { readFileSync } from 'node:fs'
@@ -74,7 +74,7 @@ describe('the threads of a context', () => {
     assert.deepEqual([stdout, signal], ['true\n', null])
   })
 
-  it('run on processors that exist', () => {
+  it('can be pinned only to CPUs that exist', () => {
     class Pinned extends Context {
       constructor(processor: number) {
         super()
@@ -88,8 +88,8 @@ describe('the threads of a context', () => {
   })
 })
 
-describe('the priority of packets', () => {
-  it('is tried before libzmq is told of it', async function () {
+describe('the packet priority', () => {
+  it('is probed before it is passed to libzmq', async function () {
     if (!isLinux) skipWithout(this, 'Linux')
     assert.equal(probePacketPriority(6), 0)
     assert.equal(await unprivileged('console.log(probePacketPriority(7), probePacketPriority(6))'), '1 0\nok')

@@ -9,27 +9,27 @@ async function run(program: string): Promise<{ stdout: string; stderr: string; c
 }
 
 describe('the exit hook', () => {
-  it('ends what was registered, the last one first', async () => {
+  it('runs the registered hooks in reverse order', async () => {
     const { stdout, code } = await run("addExitHook(ending('first')); addExitHook(ending('second'))")
     assert.equal(stdout, 'second\nfirst\n')
     assert.equal(code, 0)
   })
 
-  it('does not end what was forgotten', async () => {
+  it('skips a removed hook', async () => {
     const { stdout } = await run(
       "const a = ending('a'); addExitHook(a); addExitHook(ending('b')); removeExitHook(a)",
     )
     assert.equal(stdout, 'b\n')
   })
 
-  it('does not end what an earlier ending has forgotten', async () => {
+  it('skips a hook that an earlier hook has removed', async () => {
     const { stdout } = await run(
       "const a = ending('a'); addExitHook(a); addExitHook({ end: () => removeExitHook(a) })",
     )
     assert.equal(stdout, '')
   })
 
-  it('ends the others when one throws, and the error is not lost', async () => {
+  it('runs the remaining hooks if one throws, and reports the error', async () => {
     const { stdout, stderr, code } = await run(
       "addExitHook(ending('first')); addExitHook({ end() { throw new Error('broken') } })",
     )
@@ -88,7 +88,7 @@ describe('the exit hook', () => {
     assert.equal(stdout, 'a\n')
   })
 
-  it('registers one listener however much there is to end', async () => {
+  it('registers one listener for any number of hooks', async () => {
     const { stdout } = await run(
       `const before = process.listenerCount('exit')
       for (let i = 0; i < 100; i++) addExitHook({ end() {} })

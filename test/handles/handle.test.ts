@@ -53,7 +53,7 @@ describe('A handle', () => {
     released = []
   })
 
-  describe('that owns', () => {
+  describe('that owns its object', () => {
     it('destroys its object once', () => {
       const handle = adopt(parent, ADDRESS)
       assert.equal(handle.kind, 'parent')
@@ -85,7 +85,7 @@ describe('A handle', () => {
       assert.equal(liveHandles('parent'), 0)
     })
 
-    it('throws ERR_CZMQ_DESTROYED afterwards', () => {
+    it('throws ERR_CZMQ_DESTROYED after it is destroyed', () => {
       const handle = adopt(parent, ADDRESS)
       handle.destroy()
       for (const use of [
@@ -99,7 +99,7 @@ describe('A handle', () => {
   })
 
   describe('that is taken', () => {
-    it('is dead without destroying its object', () => {
+    it('becomes invalid without destroying its object', () => {
       const handle = adopt(parent, ADDRESS)
       markTaken(handle)
       markTaken(handle)
@@ -115,7 +115,7 @@ describe('A handle', () => {
       assert.deepEqual(released, [])
     })
 
-    it('ends the handles of what it lent', () => {
+    it('invalidates the handles borrowed from it', () => {
       const handle = adopt(parent, ADDRESS)
       const lent = borrow(child, OTHER, handle)
       markTaken(handle)
@@ -124,8 +124,8 @@ describe('A handle', () => {
     })
   })
 
-  describe('that borrows', () => {
-    it('does not count, and cannot be given away or destroyed', () => {
+  describe('that is borrowed', () => {
+    it('is not counted as alive, and cannot be transferred or destroyed', () => {
       const owner = adopt(parent, ADDRESS)
       const lent = borrow(child, OTHER, owner)
       assert.equal(liveHandles('child'), 0)
@@ -149,7 +149,7 @@ describe('A handle', () => {
       assert.deepEqual(released, ['parent 1234 asked'])
     })
 
-    it('from nobody ends alone', () => {
+    it('can be destroyed without freeing the object if it has no owner', () => {
       const lent = borrow(child, OTHER)
       assert.equal(lent.owner, null)
       lent.destroy()
@@ -157,7 +157,7 @@ describe('A handle', () => {
       assert.deepEqual(released, [])
     })
 
-    it('is the caller’s once it owns', () => {
+    it('belongs to the caller after markOwned', () => {
       const owner = adopt(parent, ADDRESS)
       const lent = borrow(child, OTHER, owner)
       markOwned(lent)
@@ -170,7 +170,7 @@ describe('A handle', () => {
       assert.deepEqual(released, ['parent 1234 asked', 'child 5678 asked'])
     })
 
-    it('is dead once it is forgotten', () => {
+    it('is invalid after invalidateBorrowed', () => {
       const owner = adopt(parent, ADDRESS)
       const lent = borrow(child, OTHER, owner)
       invalidateBorrowed(lent)
@@ -182,8 +182,8 @@ describe('A handle', () => {
     })
   })
 
-  describe('whose object was made anew', () => {
-    it('stands for the new one, and the old one is the caller’s', () => {
+  describe('whose pointer is replaced', () => {
+    it('refers to the new object, and returns the old pointer', () => {
       const thing = kindOf('thing')
       const handle = adopt(thing, ADDRESS)
       assert.equal(replacePointer(handle, OTHER), ADDRESS)
@@ -196,7 +196,7 @@ describe('A handle', () => {
   })
 
   describe('that belongs to another', () => {
-    it('ends before it, the last one first', () => {
+    it('is destroyed before its owner, in reverse order of creation', () => {
       const owner = adopt(parent, ADDRESS)
       const handles = [adopt(child, 1n as Pointer, owner), adopt(child, 2n as Pointer, owner)]
       assert.equal(handles[0]?.owner, owner)
@@ -205,7 +205,7 @@ describe('A handle', () => {
       assert.ok(handles.every((each) => each.destroyed))
     })
 
-    it('can end earlier', () => {
+    it('can be destroyed earlier', () => {
       const owner = adopt(parent, ADDRESS)
       adopt(child, OTHER, owner).destroy()
       owner.destroy()
@@ -214,14 +214,14 @@ describe('A handle', () => {
   })
 
   describe('that is a socket', () => {
-    it('gives the socket inside while it is alive', () => {
+    it('returns the underlying socket while it is alive', () => {
       const handle = adopt(plug, ADDRESS)
       assert.equal(socketOf(handle, 'dest'), OTHER)
       handle.destroy()
       assert.throws(() => socketOf(handle, 'dest'), { code: 'ERR_CZMQ_DESTROYED' })
     })
 
-    it('is told from one that is not', () => {
+    it('is distinguished from other handles and values', () => {
       using handle = adopt(parent, ADDRESS)
       for (const each of [handle, null, undefined, {}, 1n]) {
         assert.throws(() => socketOf(each, 'dest'), {
@@ -234,7 +234,7 @@ describe('A handle', () => {
   })
 
   describe('of another class', () => {
-    it('is refused, like everything else', () => {
+    it('is refused, like any other value', () => {
       using handle = adopt(parent, ADDRESS)
       const twin = kindOf('parent')
       const others = [
@@ -267,19 +267,19 @@ describe('A handle', () => {
       assert.equal(isHandle(child, handle), false)
     })
 
-    it('cannot be made with new', () => {
+    it('cannot be constructed with new', () => {
       assert.throws(() => Reflect.construct(Handle, [Symbol('make'), {}, null]), TypeError)
     })
 
-    it('cannot be disguised', () => {
+    it('ignores an overridden pointer property', () => {
       using handle = adopt(parent, ADDRESS)
       Object.defineProperty(handle, 'pointer', { value: OTHER })
       assert.equal(pointerOf(parent, handle), ADDRESS)
     })
   })
 
-  describe('that is watched', () => {
-    it('tells before its object ends, and what it owns', () => {
+  describe('with a destroy listener', () => {
+    it('calls it before its object and its children are destroyed', () => {
       const owner = adopt(parent, ADDRESS)
       adopt(child, OTHER, owner)
       onDestroy(owner, () => released.push(`watched ${owner.destroyed}`))
@@ -287,7 +287,7 @@ describe('A handle', () => {
       assert.deepEqual(released, ['watched false', 'child 5678 asked of 1234', 'parent 1234 asked'])
     })
 
-    it('tells nothing to who has stopped', () => {
+    it('does not call a removed listener', () => {
       const handle = adopt(parent, ADDRESS)
       const stop = onDestroy(handle, () => assert.fail())
       stop()
@@ -302,7 +302,7 @@ describe('A handle', () => {
     })
   })
 
-  it('is shown with its class and what became of it', () => {
+  it('is inspected with its class and state', () => {
     const handle = adopt(parent, ADDRESS)
     const lent = borrow(child, OTHER, handle)
     assert.equal(inspect(handle), 'parent { 0x1234 }')
@@ -338,7 +338,7 @@ describe('CZMQ_DEBUG=handles', () => {
   const debug = { env: { CZMQ_DEBUG: 'handles' } }
   const quiet = { env: { CZMQ_DEBUG: '' } }
 
-  it('reports at exit what is open, with the place where it was made', async () => {
+  it('reports open handles at exit, with the place of their creation', async () => {
     const { code, stdout, stderr } = await runCode(leaveOpen, debug)
     assert.equal(code, 0)
     assert.equal(stdout, '')
@@ -360,7 +360,7 @@ describe('CZMQ_DEBUG=handles', () => {
     )
   })
 
-  it('reports what a worker has left open', async () => {
+  it('reports handles that a worker has left open', async () => {
     const program = `import { Worker } from 'node:worker_threads'
       new Worker("import('czmq').then(({ Push }) => { globalThis.kept = new Push() })", { eval: true })`
     const { code, stderr } = await runCode(program, debug)
@@ -371,7 +371,7 @@ describe('CZMQ_DEBUG=handles', () => {
     )
   })
 
-  it('reports what a worker had open that was terminated, in the order in which it was made', async function () {
+  it('reports the open handles of a terminated worker, in order of creation', async function () {
     if (addonOrigin() === null) skipWithout(this, 'the addon')
     const worker = `import('czmq').then(async ({ Push, zframe }) => {
       const { parentPort } = await import('node:worker_threads')
@@ -400,7 +400,7 @@ describe('CZMQ_DEBUG=handles', () => {
     assert.deepEqual(others, [])
   })
 
-  it('reports what was collected before it was destroyed: messages, contexts and their sockets, asynchronous ones', async () => {
+  it('reports messages, contexts and sockets that were garbage-collected without being destroyed', async () => {
     const { code, stdout, stderr } = await runCode(drop, { ...debug, execArgv: ['--expose-gc'] })
     assert.equal(code, 0)
     assert.deepEqual(JSON.parse(stdout), {
@@ -422,7 +422,7 @@ describe('CZMQ_DEBUG=handles', () => {
     assert.doesNotMatch(stderr, /still open at exit/)
   })
 
-  it('does not mind that a report cannot be written', () => {
+  it('tolerates a failure to write the report', () => {
     const full = openSync('/dev/full', 'w')
     const source = program(`import * as zframe from '$src/zframe/index.ts'
       globalThis.kept = zframe.from('open')`)
@@ -434,7 +434,7 @@ describe('CZMQ_DEBUG=handles', () => {
     assert.equal(status, 0)
   })
 
-  it('costs nothing unless it is asked for: no place is recorded', async () => {
+  it('records no stack traces unless it is enabled', async () => {
     const program = `import { diagnostics, zframe } from '$src/index.ts'
       globalThis.kept = zframe.from('open')
       console.log(JSON.stringify(diagnostics()))`
@@ -443,7 +443,7 @@ describe('CZMQ_DEBUG=handles', () => {
     assert.equal(stderr, '')
   })
 
-  it('is silent unless it is asked for', async () => {
+  it('prints nothing unless it is enabled', async () => {
     const lose = `import { zmsg } from '$src/index.ts'
       ${importCollectUntil}
       let collected = false

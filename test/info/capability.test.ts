@@ -13,7 +13,7 @@ describe('version', () => {
 })
 
 describe('capability', () => {
-  it('tells what libzmq says', () => {
+  it('matches zmq.has', () => {
     const names = ['ipc', 'pgm', 'tipc', 'norm', 'curve', 'gssapi', 'draft']
     assert.deepEqual(Object.keys(capability), names)
     for (const [name, value] of Object.entries(capability)) assert.equal(value, zmq.has(name))
@@ -26,7 +26,7 @@ describe('capability', () => {
     assert.equal(capability.ipc, !isWindows)
   })
 
-  it('loads no library before it is asked', async () => {
+  it('does not load the library until a property is read', async () => {
     const { code, stdout, stderr } = await runCode(
       `import { capability, version } from '$src/info/capability.ts'
        console.log(version)
@@ -41,7 +41,7 @@ describe('capability', () => {
 })
 
 describe('curveKeyPair', () => {
-  it('gives a fresh pair of keys in Z85', () => {
+  it('returns a new key pair in Z85', () => {
     const { publicKey, secretKey } = curveKeyPair()
     assert.equal(zmq.curvePublic(secretKey), publicKey)
     assert.equal(publicKey.length, 40)

@@ -10,7 +10,7 @@ type Addon = Record<string, (...values: unknown[]) => unknown>
 const FOLDER = process.env.CZMQ_PREBUILD ?? join(import.meta.dirname, '../../native')
 const FILE = join(FOLDER, 'build/Release/czmq.node')
 
-describe('the addon, in wrong hands', () => {
+describe('the addon, given invalid arguments,', () => {
   let addon: Addon
 
   before(function () {
@@ -18,18 +18,18 @@ describe('the addon, in wrong hands', () => {
     addon = createRequire(import.meta.url)(FILE) as Addon
   })
 
-  it('watches no descriptor that is none', () => {
+  it('refuses to watch an invalid descriptor', () => {
     for (const descriptor of [-1, 1 << 20, 'x', null, undefined, {}])
       assert.throws(() => addon.watch?.(descriptor, () => undefined), { code: 'ERR_CZMQ_ADDON' })
   })
 
-  it('makes no functions for what is no address of a socket', () => {
+  it('creates no sender or receiver for a value that is not a socket address', () => {
     for (const name of ['sender', 'textSender', 'receiver'])
       for (const each of [undefined, null, 1, 'x', {}, Symbol('x')])
         assert.throws(() => addon[name]?.(each), Error, `${name} ${String(each)}`)
   })
 
-  it('has its functions refuse whatever they do not take', () => {
+  it('throws from each of its functions', () => {
     const values = [[], [null], [{}], ['x'], [new Uint8Array(8)], [1n, new Int32Array(1), 0, {}, [], 1]]
     for (const name of ['configure', 'watch', 'start', 'stop', 'reference', 'unreference', 'close', 'drain'])
       for (const each of [...values, [1n]]) assert.throws(() => addon[name]?.(...each), Error, name)

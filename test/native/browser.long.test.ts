@@ -103,7 +103,7 @@ describeWith('Chromium', hasBrowser, 'ws:// with a web page', function () {
       assert.equal(await page.evaluate('peer.text()'), 'still here')
     })
 
-    it('completes the close of the page', async () => {
+    it('completes a closing handshake that the page starts', async () => {
       using server = new Router({ linger: 0 })
       await connectPage(server)
       const closed = await page.evaluate(`peer.send('bye'); peer.socket.close(1000); peer.closed`)

@@ -14,7 +14,7 @@ describePatched('the library of the native packages', () => {
       assert.ok(library().address(name), name)
   })
 
-  it('keeps a peer of ZMTP 2.0 beyond the handshake interval', async () => {
+  it('keeps a ZMTP 2.0 peer connected beyond the handshake interval', async () => {
     using receiver = new Pull({ handshakeInterval: 300 })
     const peer = connect(portOf(await receiver.bind('tcp://127.0.0.1:*')), '127.0.0.1').resume()
     // The signature, revision 1, the type PUSH, and an empty routing id
@@ -24,7 +24,7 @@ describePatched('the library of the native packages', () => {
     assert.equal(String(await receiver.receive({ timeout: 5000 })), 'late')
   })
 
-  it('announces its heartbeat timeout within the smallest maxMessageSize of a peer', async () => {
+  it("sends heartbeats that fit a peer's smallest possible maxMessageSize", async () => {
     using receiver = new Pull({ maxMessageSize: 26 })
     using sender = new Push({ linger: 0, heartbeatInterval: 2 ** 31 - 1 })
     sender.connect(await receiver.bind('tcp://127.0.0.1:*'))
@@ -32,7 +32,7 @@ describePatched('the library of the native packages', () => {
     assert.equal(String(await receiver.receive({ timeout: 10_000 })), 'first')
   })
 
-  it('takes a high-water mark while peers disconnect', async () => {
+  it('accepts a new high-water mark while peers disconnect', async () => {
     using receiver = new Pull()
     const endpoint = await receiver.bind('tcp://127.0.0.1:*')
     for (let mark = 1; mark <= 50; mark++) {

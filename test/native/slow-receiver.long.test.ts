@@ -54,7 +54,7 @@ async function connectPeer(socket: Dealer, address = 'tcp://127.0.0.1:*') {
   return peer
 }
 
-describePatched('a receiver of the native packages that is behind', () => {
+describePatched('a slow receiver with a native package', () => {
   afterEach(async () => {
     closeAll()
     // Monitors end after their sockets
@@ -116,7 +116,7 @@ describePatched('a receiver of the native packages that is behind', () => {
     })
   }
 
-  it('reads on after it has reconnected with a full queue', async () => {
+  it('continues to read after it has reconnected with a full queue', async () => {
     const receiver = open(new Pull(SMALL_QUEUE))
     const sender = open(new Push())
     const address = await sender.bind('tcp://127.0.0.1:*')

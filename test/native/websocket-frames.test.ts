@@ -41,7 +41,7 @@ async function exchange(endpoint: string, frames: Buffer[], protocol = 'ZWS2.0')
 }
 
 describePatched('WebSocket frames of the native packages', () => {
-  it('joins any fragments, and repeats the data of a PING between them', async () => {
+  it('joins any fragments, and echoes the data of a PING between them', async () => {
     using server = new Pull()
     const endpoint = await server.bind('ws://127.0.0.1:*')
     const fragments = fc.array(fc.stringMatching(/^[a-z]{0,3}$/), { minLength: 1, maxLength: 4 })
@@ -88,7 +88,7 @@ describePatched('WebSocket frames of the native packages', () => {
     assert.equal(server.tryReceive(), null)
   })
 
-  it("gives a page's messages a Peer-Address, also if the queue is full", async () => {
+  it("gives a page's messages a Peer-Address, even if the queue is full", async () => {
     using server = new Pull({ receiveHighWaterMark: 2 })
     const messages = Array<Buffer>(10).fill(clientFrame(FINAL | BINARY, '\0hello'))
     const closed = exchange(await server.bind('ws://127.0.0.1:*'), [

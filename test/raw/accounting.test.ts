@@ -31,13 +31,13 @@ function exportsOf(library: string, kinds: string): string[] {
 const isCallable = (name: string) => name in C && typeof C[name as keyof typeof C] === 'function'
 
 describeWithC('the functions of C', () => {
-  it('are all that libczmq exports, but those listed with a reason', () => {
+  it('cover all exports of libczmq, except those listed with a reason', () => {
     const exported = exportsOf('libczmq', 'TW')
     assert.ok(exported.length > 700, `${exported.length}`)
     assert.deepEqual(exported.filter((each) => !isCallable(each)).sort(), Object.keys(unbound).sort())
   })
 
-  it('are all zmq_ functions that libzmq exports', () => {
+  it('cover all zmq_ functions that libzmq exports', () => {
     const exported = exportsOf('libzmq', 'TW').filter((each) => each.startsWith('zmq_'))
     assert.ok(exported.length > 60, `${exported.length}`)
     assert.deepEqual(
@@ -46,12 +46,12 @@ describeWithC('the functions of C', () => {
     )
   })
 
-  it('come with all variables that libczmq exports', () => {
+  it('include all variables that libczmq exports', () => {
     assert.deepEqual(exportsOf('libczmq', 'BD').sort(), [...dataSymbols].sort())
     for (const name of dataSymbols) assert.equal(C[name], 0)
   })
 
-  it('are listed with a reason only where they cannot be had', () => {
+  it('are listed as unbound only if they are exported and not bound', () => {
     const exported = new Set(exportsOf('libczmq', 'TW'))
     for (const [name, reason] of Object.entries(unbound)) {
       assert.ok(exported.has(name), `${name} is not exported any more`)
@@ -60,7 +60,7 @@ describeWithC('the functions of C', () => {
     }
   })
 
-  it('contain what pyczmq declares', () => {
+  it('include all functions that pyczmq declares', () => {
     assert.equal(pyczmqFunctions.length, 243)
     assert.equal(new Set(pyczmqFunctions).size, 243)
     assert.deepEqual(
@@ -69,7 +69,7 @@ describeWithC('the functions of C', () => {
     )
   })
 
-  it('can all be declared as their prototypes say', () => {
+  it('can all be bound from their prototypes', () => {
     const names = Object.values(classes).flatMap((each) => Object.keys(each.prototypes))
     const exported = names.filter((each) => each in C)
     for (const name of exported) assert.equal(typeof C[name as keyof typeof C], 'function', name)

@@ -22,7 +22,7 @@ describe('C memory', () => {
     for (const each of [text, cell]) C.free(each)
   })
 
-  it('is not read at something that cannot be an address, or with an impossible size', () => {
+  it('is not read at an invalid address, or with an invalid size', () => {
     const text = C.strdup('') as Pointer
     for (const wrong of [0n, 5, 'text', undefined, Buffer.alloc(8)] as never[]) {
       assert.throws(() => readBytes(wrong, 1), WRONG_TYPE)

@@ -20,7 +20,7 @@ const exported = Object.values(classes)
   .filter((each) => /^z\w+_test$/.test(each) && each in C)
 
 describe('the self-tests of libczmq', () => {
-  it('are known', () => {
+  it('are all exported', () => {
     assert.deepEqual(
       SKIPPED.filter((each) => !exported.includes(each)),
       [],
@@ -28,7 +28,7 @@ describe('the self-tests of libczmq', () => {
     assert.equal(exported.length, 30)
   })
 
-  it('pass through C, but for those that are slow or not alone', async () => {
+  it('pass through C, except those that are slow or not isolated', async () => {
     const folder = temporaryFolder()
     const fast = exported.filter((each) => !SKIPPED.includes(each))
     const outcome = await runChild('test/raw/children/self-tests.ts', { args: fast, cwd: folder })

@@ -14,7 +14,7 @@ function assertPrinted({ stdout, stderr, code }: Outcome, expected: unknown): vo
   assert.deepEqual(JSON.parse(stdout), expected)
 }
 
-describeIf('the addon', hasAddon)('the waits of C', () => {
+describeIf('the addon', hasAddon)('blocking calls of C', () => {
   const RESULTS = {
     zstr_recv: 'null EAGAIN',
     zmsg_recv: 'null EAGAIN',
@@ -34,7 +34,7 @@ describeIf('the addon', hasAddon)('the waits of C', () => {
     timeouts: '70 70',
   }
 
-  it('last as long as in C, also in a worker and under a profiler; a waiting worker can be terminated', async () => {
+  it('do not shorten waits, even in a worker or under a profiler; a waiting worker can be terminated', async () => {
     assertPrinted(await runChild('test/raw/children/waits.ts'), {
       main: RESULTS,
       worker: RESULTS,

@@ -102,7 +102,7 @@ describeNetwork('C.zbeacon in a network', () => {
     C.zbeacon_silence(service)
   })
 
-  it('receives its own beacons, until there is to be no echo', () => {
+  it('receives its own beacons until zbeacon_noecho is called', () => {
     const [self, other] = [beacon(), beacon()]
     publish(self, 'mine')
     subscribe(self, '')
@@ -121,7 +121,7 @@ describeNetwork('C.zbeacon in a network', () => {
     assert.deepEqual(received(other), ['10.77.0.1', 'mine'], 'others go on receiving them')
   })
 
-  it('receives what begins with its filter, and nothing after unsubscribing', () => {
+  it('receives beacons that start with its filter, and none after unsubscribing', () => {
     const [one, two, three] = [beacon(), beacon(), beacon()]
     C.zbeacon_noecho(one)
     publish(one, 'NODE/1')
@@ -135,7 +135,7 @@ describeNetwork('C.zbeacon in a network', () => {
     assertSilent(one)
   })
 
-  it('says nothing after silence, and goes on when it publishes again', () => {
+  it('sends nothing after zbeacon_silence, until it publishes again', () => {
     const [self, listener] = [beacon(), beacon()]
     publish(self, 'first')
     subscribe(listener, '')
@@ -154,7 +154,7 @@ describeNetwork('C.zbeacon in a network', () => {
     assert.deepEqual(received(listener), ['10.77.0.1', String(data)])
   })
 
-  it('is NULL on a port that a program has for itself', async () => {
+  it('is NULL if another socket has bound the port exclusively', async () => {
     const { createSocket } = await import('node:dgram')
     const taker = createSocket('udp4')
     await new Promise<void>((resolve) => taker.bind(PORT + 1, '10.77.0.1', resolve))
@@ -162,7 +162,7 @@ describeNetwork('C.zbeacon in a network', () => {
     taker.close()
   })
 
-  it('ends with its context, and once', () => {
+  it('is destroyed with its context, and only once', () => {
     const [one, two] = [beacon(), beacon()]
     const ref: Ref<Beacon> = [one]
     C.zbeacon_destroy(ref)
@@ -173,13 +173,13 @@ describeNetwork('C.zbeacon in a network', () => {
     for (const each of [one, two]) assert.throws(() => C.zbeacon_hostname(each), TypeError)
   })
 
-  it('lets nobody send commands to its actor through its socket', () => {
+  it('does not accept actor commands through its socket', () => {
     const socket = C.zbeacon_socket(beacon())
     assert.equal(C.zstr_send(socket, 'BOGUS'), -1)
     assert.equal(C.zmq_strerror(C.zmq_errno()), 'Operation not supported')
   })
 
-  it('drops beacons that nobody receives instead of waiting for somebody', () => {
+  it('drops unread beacons instead of blocking', () => {
     const [self, listener] = [beacon(), beacon()]
     subscribe(listener, '')
     publish(self, 'one')
@@ -235,7 +235,7 @@ describeNetwork('C.zbeacon, the actor of CZMQ 4', () => {
     assert.equal(C.zstr_sendx(speaker, 'SILENCE', null), 0)
   })
 
-  it('filters, with three nodes, and drops its own', () => {
+  it('filters the beacons of three nodes, and drops its own', () => {
     const nodes = [node(5670), node(5670), node(5670)]
     for (const [index, data] of ['NODE/1', 'NODE/2', 'RANDOM'].entries())
       publish(nodes[index] ?? assert.fail(), Buffer.from(data))

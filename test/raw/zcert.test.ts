@@ -64,7 +64,7 @@ describe('C: certificates', () => {
     C.zcertstore_destroy([store])
   })
 
-  it('are taken by a store in memory', () => {
+  it('are owned by an in-memory store after insertion', () => {
     const store = C.zcertstore_new(null)
     const cert = C.zcert_new()
     const key = C.zcert_public_txt(cert)
@@ -77,7 +77,7 @@ describe('C: certificates', () => {
     assert.deepEqual(stores, [null])
   })
 
-  it('are shown by the function of CZMQ 2', async () => {
+  it('are printed by the CZMQ 2 function', async () => {
     const { stdout, stderr } = await runCode(
       `import { C } from '$src/raw/index.ts'
       const store = C.zcertstore_new(null)

@@ -29,7 +29,7 @@ describe("C's zchunk, as in CZMQ's self-test", () => {
     assert.deepEqual(ref, [null])
   })
 
-  it('takes as much as it has room for', () => {
+  it('appends only up to its maximum size', () => {
     const chunk = made(null, 10)
     assert.deepEqual(
       ['12345678', '90ABCDEF', 'GHIJKLMN'].map((each) => append(chunk, each)),

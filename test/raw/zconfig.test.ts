@@ -21,7 +21,7 @@ function found(item: Item | null): Item {
 }
 
 describe("C's zconfig, as in CZMQ's self-test", () => {
-  it('is made, saved, loaded and reloaded', () => {
+  it('is created, saved, loaded and reloaded', () => {
     const folder = temporaryFolder()
     const file = join(folder, 'test.cfg')
     const root = C.zconfig_new('root', null)
@@ -48,7 +48,7 @@ describe("C's zconfig, as in CZMQ's self-test", () => {
     C.zconfig_destroy([reloaded])
   })
 
-  it('goes through chunks and text', () => {
+  it('round-trips through chunks and strings', () => {
     const root = C.zconfig_new('root', null)
     const item = C.zconfig_new('value', C.zconfig_new('section', root))
     C.zconfig_set_value(item, 'somevalue')

@@ -18,20 +18,20 @@ describe('C.zctx', () => {
     return shadow
   }
 
-  it('makes the 0MQ context with the first socket', () => {
+  it('creates the ZeroMQ context with the first socket', () => {
     assert.equal(C.zctx_underlying(context), null)
     assert.ok(C.zsocket_new(context, PUSH))
     assert.equal(typeof C.zctx_underlying(context), 'bigint')
   })
 
-  it('makes the 0MQ context with the first shadow', () => {
+  it('creates the ZeroMQ context with the first shadow', () => {
     const shadow = shadowOf(context)
     assert.equal(C.zctx_underlying(shadow), C.zctx_underlying(context))
     assert.notEqual(C.zctx_underlying(context), null)
     C.zctx_destroy([shadow])
   })
 
-  it('writes NULL when it is destroyed, and then does nothing', () => {
+  it('sets the reference to NULL on destroy, and ignores a second destroy', () => {
     C.zctx_destroy(ref)
     assert.equal(ref[0], null)
     C.zctx_destroy(ref)
@@ -43,7 +43,7 @@ describe('C.zctx', () => {
     assert.equal(empty[0], null)
   })
 
-  it('takes the number of I/O threads before the first socket only', () => {
+  it('accepts the number of I/O threads only before the first socket', () => {
     C.zctx_set_iothreads(context, 3)
     C.zsocket_new(context, PUSH)
     const underlying = C.zctx_underlying(context) as Pointer
@@ -52,12 +52,12 @@ describe('C.zctx', () => {
     assert.equal(C.zmq_ctx_get(underlying, 1), 3)
   })
 
-  it('gives sockets 1000 as high-water marks', () => {
+  it('defaults the high-water marks of sockets to 1000', () => {
     const socket = C.zsocket_new(context, PUSH)
     assert.deepEqual([C.zsocket_sndhwm(socket), C.zsocket_rcvhwm(socket)], [1000, 1000])
   })
 
-  it('gives its high-water marks to sockets made afterwards', () => {
+  it('applies its high-water marks to sockets created later', () => {
     const before = C.zsocket_new(context, PUSH)
     C.zctx_set_sndhwm(context, 7)
     C.zctx_set_rcvhwm(context, 8)
@@ -74,7 +74,7 @@ describe('C.zctx', () => {
     C.zctx_destroy([shadow])
   })
 
-  it('closes the sockets of a shadow only, when the shadow is destroyed', () => {
+  it("closes only the shadow's sockets when a shadow is destroyed", () => {
     const shadow = shadowOf(context)
     const kept = C.zsocket_new(context, PAIR)
     const closed = C.zsocket_new(shadow, PAIR)
@@ -83,7 +83,7 @@ describe('C.zctx', () => {
     assert.equal(C.zsocket_type(kept), PAIR)
   })
 
-  it('connects sockets of a context and its shadow by inproc', () => {
+  it('connects sockets of a context and its shadow over inproc', () => {
     const shadow = shadowOf(context)
     const [receiver, sender] = [C.zsocket_new(context, PULL), C.zsocket_new(shadow, PUSH)]
     C.zsocket_bind(receiver, 'inproc://shared')
@@ -94,7 +94,7 @@ describe('C.zctx', () => {
     C.zctx_destroy([shadow])
   })
 
-  it('wraps a foreign 0MQ context and does not terminate it', () => {
+  it('wraps a foreign ZeroMQ context and does not terminate it', () => {
     const foreign = C.zmq_ctx_new()
     const wrapped: Ref<Pointer<'zctx_t'>> = [C.zctx_shadow_zmq_ctx(foreign)]
     assert.equal(C.zctx_underlying(wrapped[0] as Pointer<'zctx_t'>), foreign)
@@ -105,7 +105,7 @@ describe('C.zctx', () => {
     C.zmq_ctx_term(foreign)
   })
 
-  it('lets its linger win over that of a socket', async () => {
+  it('overrides the linger of its sockets', async () => {
     const { code, stdout } = await runCode(`
       import { C } from '$src/index.ts'
       const context = C.zctx_new()
@@ -118,7 +118,7 @@ describe('C.zctx', () => {
     assert.deepEqual({ code, stdout }, { code: 0, stdout: 'done\n' })
   })
 
-  it('has a flag for interruption that programs can set', () => {
+  it('has a writable zctx_interrupted flag', () => {
     assert.equal(C.zctx_interrupted, 0)
     C.zctx_interrupted = 1
     assert.equal(C.zctx_interrupted, 1)

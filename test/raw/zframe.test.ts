@@ -33,7 +33,7 @@ describe('C.zframe_*', () => {
   })
   afterEach(() => closePair(pair))
 
-  it('counts frames sent with MORE, taken and reused, up to the last', () => {
+  it('sends frames with MORE, with and without REUSE, and receives them all', () => {
     for (let count = 0; count < 5; count++) {
       const reference: [Pointer<'zframe_t'> | null] = [frameOf('Hi')]
       assert.equal(C.zframe_send(reference, output, MORE), 0)
@@ -81,7 +81,7 @@ describe('C.zframe_*', () => {
     C.zframe_destroy([text])
   })
 
-  it('shows content as digits and as text, also new content', () => {
+  it('returns its content as hex and as text, also after a reset', () => {
     const frame = frameOf('ABC')
     C.zframe_reset(frame, Buffer.from('xyz!'), 4)
     assert.equal(C.zframe_size(frame), 4)
@@ -93,7 +93,7 @@ describe('C.zframe_*', () => {
     C.zframe_destroy([frame])
   })
 
-  it('knows the properties of the connection', () => {
+  it('returns the metadata of the connection', () => {
     C.zframe_send([frameOf('Hi')], output, 0)
     const frame = received(input)
     assert.equal(C.zframe_meta(frame, 'Socket-Type'), 'PAIR')
@@ -101,7 +101,7 @@ describe('C.zframe_*', () => {
     C.zframe_destroy([frame])
   })
 
-  it('receives nothing without waiting when nothing has come', () => {
+  it('returns null from a non-blocking receive if there is no frame', () => {
     assert.equal(C.zframe_recv_nowait(input), null)
   })
 

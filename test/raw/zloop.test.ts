@@ -48,7 +48,7 @@ describe("C's zloop, as in CZMQ's self-test", () => {
     assert.deepEqual(calls, ['PING'])
   })
 
-  it('stops when CZMQ is told to, unless it is nonstop', () => {
+  it('stops on zsys_interrupted, unless it is nonstop', () => {
     let calls = 0
     const call = () => {
       calls++

@@ -23,7 +23,7 @@ function until(monitor: Monitor, number: number): string[] {
 }
 
 describe('C.zmonitor of CZMQ 3', () => {
-  it('tells of connections', () => {
+  it('reports connections', () => {
     const context = C.zctx_new()
     const [sink, source] = [C.zsocket_new(context, zmq.PULL), C.zsocket_new(context, zmq.PUSH)]
     const sinkMonitor = C.zmonitor_new(context, sink, zmq.EVENT_LISTENING | zmq.EVENT_ACCEPTED)
@@ -52,7 +52,7 @@ describe('C.zmonitor of CZMQ 3', () => {
 })
 
 describe('C.zmonitor, the actor', () => {
-  it('tells of connections', () => {
+  it('reports connections', () => {
     const client = C.zsock_new(zmq.DEALER)
     const server = C.zsock_new(zmq.DEALER)
     const start = (socket: Pointer<'zsock_t'>, ...events: string[]) => {

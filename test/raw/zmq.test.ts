@@ -32,14 +32,14 @@ describe('C.zmq', () => {
     return [one, other]
   }
 
-  it('tells its version', () => {
+  it('returns its version', () => {
     const [major, minor, patch]: [Ref<number>, Ref<number>, Ref<number>] = [[0], [0], [0]]
     C.zmq_version(major, minor, patch)
     assert.equal(major[0], 4)
     assert.ok(Number(minor[0]) >= 1 && Number(patch[0]) >= 0)
   })
 
-  it('tells why a call failed', () => {
+  it('reports why a call failed', () => {
     assert.ok(context)
     assert.equal(C.zmq_socket(context, 999), null)
     assert.equal(C.zmq_errno(), zmq.EINVAL)
@@ -48,7 +48,7 @@ describe('C.zmq', () => {
     assert.equal(C.zmq_errno(), zmq.EINVAL)
   })
 
-  it('gets and sets what a context may have', () => {
+  it('gets and sets context options', () => {
     assert.ok(context)
     assert.equal(C.zmq_ctx_set(context, zmq.MAX_SOCKETS, 7), 0)
     assert.equal(C.zmq_ctx_get(context, zmq.MAX_SOCKETS), 7)
@@ -83,7 +83,7 @@ describe('C.zmq', () => {
     assert.equal(C.zmq_msg_close(received), 0)
   })
 
-  it('polls sockets and writes what happened', () => {
+  it('polls sockets and sets revents', () => {
     const [one, other] = pair()
     const items = [one, other].map((each) => ({ socket: each, fd: 0, events: zmq.POLLIN, revents: 0 }))
     assert.equal(C.zmq_poll(items, 2, 0), 0)

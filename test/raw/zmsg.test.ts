@@ -40,7 +40,7 @@ describe('C.zmsg_*', () => {
   })
   afterEach(() => closePair(pair))
 
-  it('sends one frame, and takes frame and message', () => {
+  it('sends one frame, and takes ownership of frame and message', () => {
     const message: Reference<Message> = [C.zmsg_new()]
     const frame: Reference<Pointer<'zframe_t'>> = [frameOf('alone')]
     assert.equal(C.zmsg_prepend(message[0] as Message, frame), 0)
@@ -106,7 +106,7 @@ describe('C.zmsg_*', () => {
     assert.deepEqual(textsOf(message), ['0', '3'])
   })
 
-  it('leaves a message alone whose frame is not the one to remove', () => {
+  it('ignores the removal of a frame that is not in the message', () => {
     const message = messageOf('a', 'bc')
     const stranger = frameOf('stranger')
     C.zmsg_remove(message, stranger)
@@ -115,7 +115,7 @@ describe('C.zmsg_*', () => {
     assert.deepEqual(textsOf(message), ['a', 'bc'])
   })
 
-  it('puts frames to both ends and takes them from the front', () => {
+  it('adds frames at both ends, and pops them from the front', () => {
     const message = messageOf('body')
     assert.equal(C.zmsg_pushstr(message, 'b'), 0)
     assert.equal(C.zmsg_pushmem(message, Buffer.from('a'), 1), 0)
@@ -155,7 +155,7 @@ describe('C.zmsg_*', () => {
     C.zframe_destroy([frame])
   })
 
-  it('carries messages within messages, and drops what is none', () => {
+  it('nests messages, and drops a frame that is not a nested message', () => {
     const message = messageOf('matter')
     const inner: Reference<Message> = [messageOf('within')]
     assert.equal(C.zmsg_addmsg(message, inner), 0)
@@ -200,7 +200,7 @@ describe('C.zmsg_*', () => {
     C.zmsg_destroy([other])
   })
 
-  it('finds nothing in an empty message, sends nothing of it, and takes it', () => {
+  it('finds no frame in an empty message, and destroys it on send without sending', () => {
     const message: Reference<Message> = [C.zmsg_new()]
     const empty = message[0] as Message
     assert.equal(C.zmsg_size(empty), 0)

@@ -39,7 +39,7 @@ describe('C.zpoller', () => {
     C.zpoller_destroy(self)
   }
 
-  it('answers the zsock that has a message', () => {
+  it('returns the zsock that has a message', () => {
     const [receiver, sender] = pipeline()
     polling([socket(zmq.PULL), receiver, null as never], (poller) => {
       C.zstr_send(sender, 'hello')
@@ -50,7 +50,7 @@ describe('C.zpoller', () => {
     })
   })
 
-  it('answers NULL when the time is over', () => {
+  it('returns NULL on timeout', () => {
     polling([socket(zmq.PULL)], (poller) => {
       assert.equal(C.zpoller_wait(poller, 0), null)
       assert.equal(C.zpoller_expired(poller), true)
@@ -73,7 +73,7 @@ describe('C.zpoller', () => {
     })
   })
 
-  it('polls memory with a descriptor in it', () => {
+  it('polls a pointer to a file descriptor', () => {
     const file = openSync('/dev/null', 'r')
     const descriptor = allocate(16)
     const scratch = socket(zmq.PULL)
@@ -86,7 +86,7 @@ describe('C.zpoller', () => {
     C.free(descriptor)
   })
 
-  it('does not remove what it does not have', () => {
+  it('fails to remove an unknown reader', () => {
     polling([socket(zmq.PULL)], (poller) => {
       assert.equal(C.zpoller_remove(poller, socket(zmq.PULL)), -1)
       assert.equal(C.zmq_errno(), zmq.EINVAL)

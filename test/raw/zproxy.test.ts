@@ -36,12 +36,12 @@ describe('C.zproxy of CZMQ 3', () => {
 
   const self = () => proxy[0] as Pointer<'zproxy_t'>
 
-  it('passes messages', () => {
+  it('forwards messages', () => {
     C.zstr_sendx(faucet, 'Hello', 'World', null)
     assert.deepEqual(receiveTwo(sink), ['Hello', 'World'])
   })
 
-  it('captures them', () => {
+  it('captures messages', () => {
     const capture = C.zsocket_new(context, zmq.PULL)
     timeout(capture, 5000)
     assert.equal(C.zsocket_bind(capture, 'inproc://capture'), 0)
@@ -61,7 +61,7 @@ describe('C.zproxy of CZMQ 3', () => {
     assert.deepEqual(receiveTwo(sink), ['Hello', 'World'])
   })
 
-  it('closes its sockets when it is destroyed, twice if need be', () => {
+  it('closes its sockets on destroy, and ignores a second destroy', () => {
     C.zproxy_destroy(proxy)
     assert.equal(proxy[0], null)
     C.zproxy_destroy(proxy)
@@ -70,7 +70,7 @@ describe('C.zproxy of CZMQ 3', () => {
     while (C.zsocket_bind(again, 'inproc://frontend') === -1) assert.ok(Date.now() < deadline)
   })
 
-  it('ends with its context', () => {
+  it('is destroyed with its context', () => {
     C.zctx_destroy([context])
     assert.throws(() => C.zproxy_pause(self()), TypeError)
     context = C.zctx_new()
@@ -78,7 +78,7 @@ describe('C.zproxy of CZMQ 3', () => {
 })
 
 describe('C.zproxy, the actor', () => {
-  it('passes, pauses, resumes and captures', () => {
+  it('forwards, pauses, resumes and captures', () => {
     const actor = C.zactor_new(C.zproxy, null)
     const tell = (...command: string[]) => {
       C.zstr_sendx(actor, command[0] ?? '', ...command.slice(1), null)

@@ -107,7 +107,7 @@ describe('C.zsock_*', () => {
     }
   })
 
-  it('answers null for a bad endpoint, and NULL into the reference that it destroys', () => {
+  it('returns null for a bad endpoint, and sets the reference to NULL on destroy', () => {
     assert.equal(C.zsock_new_pub('bogus'), null)
     const self: Ref<Sock> = [C.zsock_new_push('>inproc://raw.nobody')]
     C.zsock_destroy(self)
@@ -115,7 +115,7 @@ describe('C.zsock_*', () => {
     C.zsock_destroy(self)
   })
 
-  it('resolves a zsock, a libzmq socket, and no descriptor', () => {
+  it('resolves a zsock and a libzmq socket, but not a descriptor', () => {
     const socket = C.zsock_resolve(reader)
     assert.notEqual(socket, reader)
     assert.equal(C.zsock_resolve(cast(socket as Pointer)), socket)
@@ -146,7 +146,7 @@ describe('C.zsock_*', () => {
     assert.equal(C.zstr_recv(reader), 'd')
   })
 
-  it('takes the high-water marks away', () => {
+  it('removes the high-water marks with set_unbounded', () => {
     C.zsock_set_unbounded(writer)
     assert.equal(C.zsock_sndhwm(writer), 0)
     assert.equal(C.zsock_rcvhwm(writer), 0)
@@ -190,7 +190,7 @@ describe('C.zsock_*', () => {
     for (const each of [hash, gotHash[0] ?? null]) C.zhashx_destroy([each])
   })
 
-  it('fills what a short message lacks with nothing', () => {
+  it('returns empty values for the missing frames of a short message', () => {
     C.zsock_send(writer, 'i', -1)
     const integer = ref<number>()
     const others = [
@@ -255,7 +255,7 @@ describe('C.zsock_*', () => {
     for (const each of [message, gotMessage[0] ?? null]) C.zmsg_destroy([each])
   })
 
-  it('sends what zproto reads: a key and a value of gossip, in one frame', () => {
+  it('packs a gossip key and value into one frame, as zproto does', () => {
     C.zsock_bsend(writer, '1111sS4', 0xaa, 0xa0, 2, 1, 'key', 'value', 1234)
     const frame = C.zframe_recv(reader)
     assert.ok(frame)
@@ -264,7 +264,7 @@ describe('C.zsock_*', () => {
     C.zframe_destroy([frame])
   })
 
-  it('lacks what is draft, and says so', () => {
+  it('throws ERR_CZMQ_SYMBOL for missing draft functions', () => {
     for (const name of ['zsock_new_server', 'zsock_new_radio', 'zsock_join', 'zsock_has_in'] as const) {
       if (name in C) continue
       assert.throws(() => C[name], { code: 'ERR_CZMQ_SYMBOL' })

@@ -29,13 +29,13 @@ describe('C.zsocket', () => {
     return C.zsocket_last_endpoint(receiver)
   }
 
-  it('answers NULL for a type that does not exist', () => {
+  it('returns NULL for an unknown type', () => {
     assert.equal(C.zsocket_new(context, 99), null)
     assert.equal(C.zmq_errno(), errno.EINVAL)
     assert.equal(C.zsocket_new(context, -1), null)
   })
 
-  it('destroys NULL without an effect', () => {
+  it('ignores NULL in destroy', () => {
     C.zsocket_destroy(context, null)
   })
 
@@ -50,20 +50,20 @@ describe('C.zsocket', () => {
     assert.equal(C.zsocket_last_endpoint(receiver), `tcp://127.0.0.1:${ports.at(-1)}`)
   })
 
-  it('answers -1 when the port is taken', () => {
+  it('returns -1 if the port is in use', () => {
     const other = C.zsocket_new(context, PULL)
     const port = C.zsocket_bind(other, 'tcp://127.0.0.1:*')
     assert.equal(C.zsocket_bind(receiver, 'tcp://127.0.0.1:%d', port), -1)
     assert.equal(C.zmq_errno(), errno.EADDRINUSE)
   })
 
-  it('answers 0 for transports without ports', () => {
+  it('returns 0 for transports without ports', () => {
     assert.equal(C.zsocket_bind(receiver, 'inproc://a'), 0)
     assert.equal(C.zsocket_bind(receiver, 'inproc://%s-%d', 'b', 5), 0)
     assert.equal(C.zsocket_last_endpoint(receiver), 'inproc://b-5')
   })
 
-  it('answers -1 for endpoints that make no sense', () => {
+  it('returns -1 for invalid endpoints', () => {
     assert.equal(C.zsocket_bind(receiver, 'bogus'), -1)
     assert.equal(C.zsocket_bind(receiver, 'bogus://127.0.0.1:*'), -1)
     assert.equal(C.zsocket_connect(sender, 'bogus'), -1)
@@ -71,14 +71,14 @@ describe('C.zsocket', () => {
     assert.equal(C.zsocket_disconnect(sender, 'tcp://127.0.0.1:1'), -1)
   })
 
-  it('connects by a format and sends a message', () => {
+  it('connects to a formatted endpoint and sends a message', () => {
     const port = C.zsocket_bind(receiver, 'tcp://%s:*', '127.0.0.1')
     assert.equal(C.zsocket_connect(sender, 'tcp://127.0.0.1:%d', port), 0)
     assert.equal(C.zstr_send(sender, 'hello'), 0)
     assert.equal(C.zstr_recv(receiver), 'hello')
   })
 
-  it('disconnects and unbinds what was connected and bound', () => {
+  it('disconnects and unbinds its endpoints', () => {
     const endpoint = bound()
     assert.equal(C.zsocket_connect(sender, endpoint), 0)
     assert.equal(C.zsocket_disconnect(sender, endpoint), 0)
@@ -86,7 +86,7 @@ describe('C.zsocket', () => {
     assert.equal(C.zsocket_unbind(receiver, endpoint), -1)
   })
 
-  it('tells whether there is something to receive', () => {
+  it('polls for a waiting message', () => {
     C.zsocket_connect(sender, bound())
     assert.equal(C.zsocket_poll(receiver, 0), false)
     C.zstr_send(sender, 'hello')
@@ -100,7 +100,7 @@ describe('C.zsocket', () => {
     assert.equal(C.zsocket_type_str(C.zsocket_new(context, CHANNEL)), 'CHANNEL')
   })
 
-  it('calls the type of a closed socket UNKNOWN', () => {
+  it('returns UNKNOWN as the type of a closed socket', () => {
     C.zsocket_destroy(context, sender)
     assert.equal(C.zsocket_type_str(sender), 'UNKNOWN')
   })
@@ -120,7 +120,7 @@ describe('C.zsocket', () => {
     assert.equal(C.zmq_errno(), errno.EAGAIN)
   })
 
-  it('signals with an empty frame, for which the other side waits', () => {
+  it('signals with an empty frame, for which the peer waits', () => {
     const [one, two] = [C.zsocket_new(context, PAIR), C.zsocket_new(context, PAIR)]
     C.zsocket_set_rcvtimeo(two, 30_000)
     C.zsocket_bind(one, 'inproc://signal')
@@ -144,7 +144,7 @@ describe('C.zsocket', () => {
     assert.equal(C.zsocket_rcvmore(router), 0)
   })
 
-  it('cannot receive on a socket in the wrong state', () => {
+  it('fails with EFSM on a socket in the wrong state', () => {
     const replier = C.zsocket_new(context, REP)
     assert.equal(C.zsocket_signal(replier), -1)
     assert.equal(C.zmq_errno(), EFSM)

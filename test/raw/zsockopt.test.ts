@@ -36,12 +36,12 @@ const CZMQ_2_WRITES =
   'ipv6 immediate router_raw ipv4only delay_attach_on_connect router_mandatory probe_router req_relaxed req_correlate conflate plain_server plain_username plain_password curve_server curve_publickey curve_publickey_bin curve_secretkey curve_secretkey_bin curve_serverkey curve_serverkey_bin zap_domain sndhwm rcvhwm affinity subscribe unsubscribe identity rate recovery_ivl sndbuf rcvbuf linger reconnect_ivl reconnect_ivl_max backlog maxmsgsize multicast_hops rcvtimeo sndtimeo xpub_verbose tcp_keepalive tcp_keepalive_idle tcp_keepalive_cnt tcp_keepalive_intvl tcp_accept_filter hwm'
 
 describe('C.zsocket options', () => {
-  it('has each of CZMQ 2', () => {
+  it('include every option of CZMQ 2', () => {
     for (const name of CZMQ_2_READS.split(' ')) assert.ok(`zsocket_${name}` in C, name)
     for (const name of CZMQ_2_WRITES.split(' ')) assert.ok(`zsocket_set_${name}` in C, name)
   })
 
-  it('has getters and setters only in the directions of the table', () => {
+  it('have getters and setters only as the option table allows', () => {
     for (const name of names) {
       assert.equal(`zsocket_${name}` in C, option(name).access.includes('r'), name)
       assert.equal(`zsocket_set_${name}` in C, option(name).access.includes('w'), `set_${name}`)
@@ -74,7 +74,7 @@ describe('C.zsocket options', () => {
     })
   }
 
-  it('sets both marks with hwm and reads the one for sending', () => {
+  it('sets both high-water marks with hwm, and reads back the send mark', () => {
     withSocket(zmq.DEALER, (socket) => {
       C.zsocket_set_hwm(socket, 7)
       assert.deepEqual([C.zsocket_sndhwm(socket), C.zsocket_rcvhwm(socket), C.zsocket_hwm(socket)], [7, 7, 7])
@@ -90,7 +90,7 @@ describe('C.zsocket options', () => {
     })
   })
 
-  it('ends text at its first NUL, as C does', () => {
+  it('truncates a string at its first NUL, as C does', () => {
     withSocket(zmq.DEALER, (socket) => {
       C.zsocket_set_identity(socket, 'ab\0cd')
       assert.equal(C.zsocket_identity(socket), 'ab')
@@ -99,7 +99,7 @@ describe('C.zsocket options', () => {
     })
   })
 
-  it('takes text with % as it is', () => {
+  it('does not treat % in a string as a format', () => {
     withSocket(zmq.DEALER, (socket) => {
       C.zsocket_set_plain_username(socket, '%s%n')
       assert.equal(C.zsocket_plain_username(socket), '%s%n')
@@ -117,7 +117,7 @@ describe('C.zsocket options', () => {
     })
   })
 
-  it('takes a frame for the messages of drafts, whether libzmq has them or not', () => {
+  it('accepts a frame for draft message options, with or without draft support', () => {
     withSocket(zmq.ROUTER, (socket) => {
       const frame = C.zframe_new(Buffer.from('hello'), 5)
       try {
@@ -130,7 +130,7 @@ describe('C.zsocket options', () => {
     })
   })
 
-  it('throws where C ends the process: a wrong type of socket, a value that libzmq refuses', () => {
+  it('throws instead of aborting for a wrong socket type or an invalid value', () => {
     withSocket(zmq.PUSH, (socket) => {
       assert.throws(() => C.zsocket_set_subscribe(socket, ''), { code: 'EINVAL', syscall: 'zmq_setsockopt' })
       assert.throws(() => C.zsocket_set_sndhwm(socket, -1), { name: 'CzmqError', code: 'EINVAL' })
@@ -158,7 +158,7 @@ describe('C.zsocket options', () => {
     C.zctx_destroy([context])
   })
 
-  it('does not complain when the context is ending, as C does not', () => {
+  it('ignores a set while the context is terminating, as C does', () => {
     const context = C.zmq_ctx_new()
     const socket = C.zmq_socket(context, zmq.PUSH) as Pointer
     C.zmq_ctx_shutdown(context)
@@ -180,14 +180,14 @@ describe('C.zsocket options', () => {
 })
 
 describe('C.zsockopt_test', () => {
-  it('answers 0 without a word', async () => {
+  it('returns 0 and prints nothing', async () => {
     const { code, stdout, stderr } = await runCode(
       "import { C } from '$src/index.ts'; console.log(C.zsockopt_test(false))",
     )
     assert.deepEqual({ code, stdout, stderr }, { code: 0, stdout: '0\n', stderr: '' })
   })
 
-  it('tells which options the library does not have when it is verbose', async () => {
+  it('lists unsupported options in verbose mode', async () => {
     const { code, stdout } = await runCode("import { C } from '$src/index.ts'; C.zsockopt_test(true)")
     assert.equal(code, 0)
     assert.match(stdout, /^ \* zsockopt: OK, without .*\bswap\b/)

@@ -19,7 +19,7 @@ describe('C.zstr_*', () => {
     C.zsock_destroy([output])
   })
 
-  it('sends single strings and a message of many, which arrive one by one', () => {
+  it('sends single strings and a multipart message, and receives them one by one', () => {
     for (let count = 0; count < 10; count++) assert.equal(C.zstr_sendf(output, 'this is string %d', count), 0)
     assert.equal(C.zstr_sendx(output, 'This', 'is', 'almost', 'the', 'very', 'END', null), 0)
     const strings: (string | null)[] = []
@@ -41,7 +41,7 @@ describe('C.zstr_*', () => {
     )
   })
 
-  it('drops what a receive of less strings than frames leaves', () => {
+  it('drops the remaining frames if recvx has too few references', () => {
     C.zstr_sendx(output, 'a', 'b', 'c', null)
     C.zstr_send(output, 'next')
     const first: Ref<string> = [null]
@@ -50,7 +50,7 @@ describe('C.zstr_*', () => {
     assert.equal(C.zstr_recv(input), 'next')
   })
 
-  it('answers null when nothing is there', () => {
+  it('returns null if there is no message', () => {
     C.zstr_send(output, '')
     assert.equal(C.zstr_recv(input), '')
     assert.equal(C.zstr_recv_nowait(input), null)
@@ -58,13 +58,13 @@ describe('C.zstr_*', () => {
     assert.equal(C.zstr_recv(input), null)
   })
 
-  it('cuts a received frame at its first NUL', () => {
+  it('truncates a received frame at its first NUL', () => {
     const frame = C.zframe_new(Buffer.from('a\0b'), 3)
     C.zframe_send([frame], output, 0)
     assert.equal(C.zstr_recv(input), 'a')
   })
 
-  it('frees strings of C and writes NULL', () => {
+  it('frees a C string and sets the reference to NULL', () => {
     const string: Ref<Pointer> = [null]
     C.zstr_free(string)
     assert.equal(string[0], null)

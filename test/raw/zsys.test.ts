@@ -6,12 +6,12 @@ import { runCode } from '../helpers/child.ts'
 import { temporaryFolder } from '../helpers/folder.ts'
 
 describe('C.zsys', () => {
-  it('answers one context, whoever asks', () => {
+  it('always returns the same context', () => {
     assert.ok(C.zsys_init())
     assert.equal(C.zsys_init(), C.zsys_init())
   })
 
-  it('tells its version, as far as it is asked', () => {
+  it('returns its version', () => {
     const [major, minor, patch]: [Ref<number>, Ref<number>, Ref<number>] = [[0], [0], [0]]
     C.zsys_version(major, minor, patch)
     assert.equal(major[0], 4)
@@ -46,7 +46,7 @@ describe('C.zsys', () => {
     assert.equal(back[0], null)
   })
 
-  it('knows its variables, in both directions', () => {
+  it('reads and writes its variables', () => {
     assert.equal(C.zsys_interrupted, 0)
     C.zsys_interrupted = 1
     C.zctx_interrupted = 1
@@ -55,14 +55,14 @@ describe('C.zsys', () => {
     C.zctx_interrupted = 0
   })
 
-  it('remembers where beacons go', () => {
+  it('stores the interface for beacons', () => {
     C.zsys_set_interface('eth%s')
     assert.equal(C.zsys_interface(), 'eth%s')
     C.zsys_set_interface('')
     assert.equal(C.zsys_interface(), '')
   })
 
-  it('writes its log where it is told', async () => {
+  it('writes its log to the configured stream', async () => {
     const { stderr, stdout } = await runCode(`
       import { C } from '$src/index.ts'
       C.zsys_error('%s', 'nowhere')
@@ -85,7 +85,7 @@ describe('C.zsys', () => {
       writeFileSync(file, 'four')
     })
 
-    it('tells what they are', () => {
+    it('returns their attributes', () => {
       assert.equal(C.zsys_file_exists(file), true)
       assert.equal(C.zsys_file_size(file), 4)
       assert.equal(C.zsys_file_mode(file), statSync(file).mode)
@@ -96,7 +96,7 @@ describe('C.zsys', () => {
       assert.equal(C.zsys_file_modified(join(folder, 'no')), 0)
     })
 
-    it('makes and deletes them', () => {
+    it('creates and deletes them', () => {
       assert.equal(C.zsys_dir_create('%s/one/%s', folder, 'two'), 0)
       assert.ok(statSync(join(folder, 'one/two')).isDirectory())
       assert.equal(C.zsys_dir_delete('%s/one/two', folder), 0)

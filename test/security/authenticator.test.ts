@@ -79,42 +79,42 @@ describe('an authenticator', () => {
     client: { plainUsername: 'admin', plainPassword: password },
   })
 
-  it('lets everybody in at first, and counts', async () => {
+  it('accepts all clients by default, and counts them', async () => {
     make()
     assert.deepEqual(await tell({}, 'User-Id'), [''])
     const { accepted, later, refused, failed, malformed, limited, missed } = authenticator.counters
     assert.deepEqual([accepted, later, refused, failed, malformed, limited, missed], [1, 0, 0, 0, 0, 0, 0])
   })
 
-  it('keeps denied addresses out', async () => {
+  it('rejects denied addresses', async () => {
     make({ deny: ['192.0.2.1', '127.0.0.0/8'] })
     assert.equal(await tell({}), null)
   })
 
-  it('tells the user of PLAIN', async () => {
+  it('reports the PLAIN username as User-Id', async () => {
     make({ plain: new Map([['admin', 'secret']]) })
     assert.deepEqual(await tell(plain('secret'), 'User-Id', 'Peer-Address'), ['admin', '127.0.0.1'])
   })
 
-  it('keeps a wrong password out, and everybody when nobody may come in any more', async () => {
+  it('rejects a wrong password, and all clients after plain(null)', async () => {
     make({ plain: new Map([['admin', 'secret']]) })
     assert.equal(await tell(plain('bogus')), null)
     authenticator.plain(null)
     assert.equal(await tell(plain('secret')), null)
   })
 
-  it('tells the key of CURVE and what is known about it', async () => {
+  it('reports the CURVE key and its metadata', async () => {
     const keys = keysOf()
     make({ curve: [{ publicKey: keys.publicKey, metadata: new Map([['Name', 'Jürgen']]) }] })
     assert.deepEqual(await tell(keys.options, 'User-Id', 'Name', 'Other'), [keys.publicKey, 'Jürgen', null])
   })
 
-  it('keeps a strange key out', async () => {
+  it('rejects an unknown key', async () => {
     make({ curve: [zmq.curveKeypair().publicKey] })
     assert.equal(await tell(keysOf().options), null)
   })
 
-  it('takes no file of passwords that everybody can read, unless that is asked for', async () => {
+  it('refuses a world-readable password file unless it is explicitly allowed', async () => {
     const folder = temporaryFolder()
     const file = join(folder, 'passwords')
     writeFileSync(file, 'admin=secret\n', { mode: 0o644 })
@@ -138,7 +138,7 @@ describe('an authenticator', () => {
   })
 
   describe('with a handler', () => {
-    it('asks it, and the application is told what it says', async () => {
+    it('calls it, and passes its user id and metadata to the application', async () => {
       let asked: AuthenticationRequest | undefined
       make().use(async (request) => {
         asked = request
@@ -163,14 +163,14 @@ describe('an authenticator', () => {
         assert.doesNotMatch(shown, /secret/)
     })
 
-    it('keeps what is configured where it says nothing else', async () => {
+    it('keeps the configured user id and metadata unless it overrides them', async () => {
       const keys = keysOf()
       const certificate = { publicKey: keys.publicKey, metadata: new Map([['Name', 'client']]) }
       make({ curve: [certificate] }).use(({ accepted }) => ({ status: accepted ? 200 : 400 }))
       assert.deepEqual(await tell(keys.options, 'User-Id', 'Name'), [keys.publicKey, 'client'])
     })
 
-    it('adds its metadata to what the certificate says, which the client cannot claim instead', async () => {
+    it("merges its metadata with the certificate's, and ignores the client's claims", async () => {
       const keys = keysOf()
       const metadata = new Map([
         ['Name', 'client'],
@@ -183,7 +183,7 @@ describe('an authenticator', () => {
       assert.deepEqual(await tell(keys.options, 'Group', 'Name', 'Role'), ['staff', 'other', 'guest'])
     })
 
-    it('does not ask it about what the addresses or the configuration keep out', async () => {
+    it('does not call it for clients that the address lists or credentials reject', async () => {
       let asked = 0
       make({ plain: new Map([['admin', 'secret']]) }).use(() => {
         asked++
@@ -208,27 +208,27 @@ describe('an authenticator', () => {
       ],
       ['a rejection', async () => Promise.reject(new Error('boom')), 'later'],
       ['nothing', () => undefined, 'later'],
-      ['a status that does not exist', () => ({ status: 201 }), 'later'],
+      ['an unknown status', () => ({ status: 201 }), 'later'],
       ['a misspelt user', () => ({ status: 200, userID: 'bob' }), 'later'],
       ['a user with NUL', () => ({ status: 200, userId: 'a\0b' }), 'later'],
       ['metadata with a bad name', () => ({ status: 200, metadata: { 'a b': 'c' } }), 'later'],
       ['metadata with a bad value', () => ({ status: 200, metadata: { a: 1 } }), 'later'],
       ['more metadata than fits', () => ({ status: 200, metadata: { a: 'x'.repeat(70_000) } }), 'later'],
     ] as const) {
-      it(`keeps the client out over ${what}`, async () => {
+      it(`rejects the client on ${what}`, async () => {
         make().use(handler as never)
         assert.equal(await tell({}), null)
         assert.ok(authenticator.counters[counter] > 0)
       })
     }
 
-    it('puts the client off when it takes too long', async () => {
+    it('temporarily refuses the client if it times out', async () => {
       make().use(() => new Promise(() => {}), { timeout: 20 })
       assert.equal(await tell({}), null)
       assert.ok(authenticator.counters.later > 0)
     })
 
-    it('puts clients off that are too many at once', async () => {
+    it('temporarily refuses clients above the limit of pending requests', async () => {
       make({ limits: { pending: 1 } }).use(() => new Promise(() => {}))
       const [server, address] = await serve()
       const clients = [client(address), client(address), client(address)]
@@ -237,7 +237,7 @@ describe('an authenticator', () => {
       for (const each of [server, ...clients]) each.close()
     })
 
-    it('is asked no more when it is taken away', async () => {
+    it('stops calling it after use(null)', async () => {
       make().use(() => ({ status: 400 }))
       assert.equal(await tell({}), null)
       authenticator.use(null)
@@ -245,7 +245,7 @@ describe('an authenticator', () => {
     })
   })
 
-  it('puts addresses off that ask too often', async () => {
+  it('temporarily refuses addresses that exceed the rate limit', async () => {
     make({ limits: { rate: 1 } })
     const [server, address] = await serve()
     const clients = [client(address), client(address), client(address)]
@@ -254,7 +254,7 @@ describe('an authenticator', () => {
     for (const each of [server, ...clients]) each.close()
   })
 
-  it('has no address for clients by ipc: none is denied, and with the first that is allowed they stay out', async () => {
+  it('has no address for IPC clients, so a deny list accepts them and an allow list rejects them', async () => {
     const folder = temporaryFolder()
     const addresses: string[] = []
     make({ deny: ['0.0.0.0/0', '::/0'] }).use(({ address }) => {
@@ -275,7 +275,7 @@ describe('an authenticator', () => {
     server.close()
   })
 
-  it('tells of every decision, without secrets', async () => {
+  it('reports every decision, without secrets', async () => {
     make({ plain: new Map([['admin', 'secret']]) })
     const decisions = authenticator[Symbol.asyncIterator]()
     await tell(plain('secret'))
@@ -296,7 +296,7 @@ describe('an authenticator', () => {
     await decisions.return?.()
   })
 
-  it('tells the public key of whoever came with CURVE, let in or kept out', async () => {
+  it('reports the public key of accepted and rejected CURVE clients', async () => {
     const [known, unknown] = [keysOf(), keysOf()]
     make({ curve: [known.publicKey] })
     const decisions = authenticator[Symbol.asyncIterator]()
@@ -313,7 +313,7 @@ describe('an authenticator', () => {
     await decisions.return?.()
   })
 
-  it('tells what a handler has thrown', async () => {
+  it('reports the error that a handler has thrown', async () => {
     const error = new Error('boom')
     make().use(() => {
       throw error
@@ -326,7 +326,7 @@ describe('an authenticator', () => {
     await decisions.return?.()
   })
 
-  it('ends iterations when it is closed, or its context', async () => {
+  it('ends iterations when it or its context is closed', async () => {
     for (const close of [() => authenticator.close(), () => context.close()]) {
       make()
       const seen: Decision[] = []
@@ -339,7 +339,7 @@ describe('an authenticator', () => {
     }
   })
 
-  it('is refused where there is one, and works again when that is closed', () => {
+  it("throws EADDRINUSE until the context's previous authenticator is closed", () => {
     make()
     assert.throws(() => new Authenticator({ context }), { code: 'EADDRINUSE' })
     authenticator.close()
@@ -348,7 +348,7 @@ describe('an authenticator', () => {
     make()
   })
 
-  it('is one for each context', async () => {
+  it('applies only to its own context', async () => {
     const other = new Context()
     const denying = new Authenticator({ context: other, deny: '127.0.0.1' })
     make()
@@ -358,7 +358,7 @@ describe('an authenticator', () => {
     assert.ok(denying.closed)
   })
 
-  it('ends with a block that uses it', async () => {
+  it('is closed by await using', async () => {
     {
       await using made = make()
       assert.equal(inspect(made), 'Authenticator { open }')
@@ -366,7 +366,7 @@ describe('an authenticator', () => {
     assert.equal(inspect(authenticator), 'Authenticator { closed }')
   })
 
-  it('lives as long as its context, although nobody refers to it', async () => {
+  it('lives as long as its context, even without references', async () => {
     const { stdout, stderr } = await runCode(
       `import { Authenticator, Context, liveHandles } from '$src/index.ts'
       import { collectRepeatedly } from '$test/helpers/gc.ts'
@@ -396,7 +396,7 @@ describe('an authenticator', () => {
       assert.throws(call, { code: 'ERR_CZMQ_DESTROYED' })
   })
 
-  it('refuses what makes no sense, and leaves nothing behind', () => {
+  it('refuses invalid options without leaking handles', () => {
     for (const options of [
       null,
       7,

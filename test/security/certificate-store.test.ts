@@ -32,7 +32,7 @@ describe('CertificateStore', () => {
 
   for (const [kind, make] of kinds) {
     describe(kind, () => {
-      it('has what was added, without secret keys', async () => {
+      it('returns added certificates without their secret keys', async () => {
         const store = make()
         const [joe, eve] = [named('Joe'), named('Eve')]
         assert.equal(await store.lookup(joe.publicKey), null)
@@ -48,7 +48,7 @@ describe('CertificateStore', () => {
         assert.deepEqual(await store.problems(), [])
       })
 
-      it('loses what is removed', async () => {
+      it('removes certificates', async () => {
         const store = make()
         const [joe, eve] = [named('Joe'), named('Eve')]
         await store.add(joe)
@@ -61,7 +61,7 @@ describe('CertificateStore', () => {
         assert.deepEqual(namesIn(await store.list()), ['Eve', 'Joe again'])
       })
 
-      it('refuses a key that it has, also when two come at once', async () => {
+      it('refuses a duplicate key, even from concurrent calls', async () => {
         const store = make()
         const joe = named('Joe')
         const outcomes = await Promise.allSettled([
@@ -76,7 +76,7 @@ describe('CertificateStore', () => {
         assert.deepEqual(namesIn(await store.list()), ['Joe'])
       })
 
-      it('tells what is there, and what happens', async () => {
+      it('reports existing certificates, and then changes', async () => {
         const store = make()
         const joe = named('Joe')
         await store.add(joe)
@@ -96,7 +96,7 @@ describe('CertificateStore', () => {
         assert.equal((await changes.next()).done, true)
       })
 
-      it('stops telling when a signal comes', async () => {
+      it('stops reporting changes on abort', async () => {
         const store = make()
         await store.add(named('Joe'))
         const controller = new AbortController()
@@ -109,7 +109,7 @@ describe('CertificateStore', () => {
         await assert.rejects(store.changes({ signal: controller.signal }).next(), reason)
       })
 
-      it('refuses what is no certificate, no key and no option', async () => {
+      it('refuses invalid certificates, keys and options', async () => {
         const store = make()
         const joe = named('Joe')
         const type = { code: 'ERR_INVALID_ARG_TYPE' }
@@ -129,7 +129,7 @@ describe('CertificateStore', () => {
         assert.deepEqual(await store.list(), [])
       })
 
-      it('is shown without its content', async () => {
+      it('does not show secret keys when inspected', async () => {
         const store = make()
         const joe = named('Joe')
         await store.add(joe)
@@ -139,7 +139,7 @@ describe('CertificateStore', () => {
   }
 
   describe('and its directory', () => {
-    it('is made by the first certificate', async () => {
+    it('is created with the first certificate', async () => {
       const store = new CertificateStore(path('a/b'))
       assert.equal(store.directory, path('a/b'))
       assert.equal(new CertificateStore().directory, null)
@@ -147,7 +147,7 @@ describe('CertificateStore', () => {
       assert.deepEqual(readdirSync(path('a/b')), ['joe.txt'])
     })
 
-    itWithC('is one for C, too', async () => {
+    itWithC("is compatible with C's zcertstore", async () => {
       const store = new CertificateStore(folder())
       const joe = named('Joe')
       await store.add(joe)
@@ -175,7 +175,7 @@ describe('CertificateStore', () => {
       assert.deepEqual(await store.list(), [])
     })
 
-    it('tells of changed metadata', async () => {
+    it('reports changed metadata', async () => {
       const store = new CertificateStore(folder())
       const joe = named('Joe')
       await joe.toPublic().save(path('joe'))
@@ -187,7 +187,7 @@ describe('CertificateStore', () => {
       await changes.return(undefined)
     })
 
-    itWithC('loses all files with a key that is removed, in the directories below, too', async () => {
+    itWithC('deletes all files of a removed key, including those in subdirectories', async () => {
       const store = new CertificateStore(folder())
       const joe = named('Joe')
       mkdirSync(path('sub'))
@@ -198,7 +198,7 @@ describe('CertificateStore', () => {
       if (!isWindows) assert.throws(() => lookupInC(folder(), joe.publicKey), { status: 3 })
     })
 
-    it('has problems with what is no certificate', async () => {
+    it('lists files that are not certificates as problems', async () => {
       const store = new CertificateStore(folder())
       await named('Joe').toPublic().save(path('joe'))
       writeFileSync(path('notes'), 'remember the milk')
@@ -231,14 +231,14 @@ describe('CertificateStore', () => {
       'x'.repeat(201),
     ]
     for (const name of names) {
-      it(`has no file named ${JSON.stringify(name).slice(0, 30)}`, async () => {
+      it(`refuses the file name ${JSON.stringify(name).slice(0, 30)}`, async () => {
         const store = new CertificateStore(path('certs'))
         await assert.rejects(store.add(named('Joe'), { name }), { code: 'ERR_INVALID_ARG_VALUE' })
         assert.deepEqual(readdirSync(folder()), [])
       })
     }
 
-    it('never loses a file to another certificate of the same name', async () => {
+    it('never overwrites a file with another certificate of the same name', async () => {
       const store = new CertificateStore(folder())
       const joe = named('Joe')
       await store.add(joe, { name: 'user@example.org' })
@@ -250,7 +250,7 @@ describe('CertificateStore', () => {
       assert.deepEqual(namesIn(await store.list()), ['Joe'])
     })
 
-    it('rejects when it is no directory', async () => {
+    it('rejects if the path is not a directory', async () => {
       writeFileSync(path('file'), 'x')
       const store = new CertificateStore(path('file'))
       for (const call of [
@@ -264,7 +264,7 @@ describe('CertificateStore', () => {
       assert.throws(() => new CertificateStore(''), { code: 'ERR_INVALID_ARG_VALUE' })
     })
 
-    it('rejects with EACCES what it may not do, and has a problem with a folder that it may not read', async () => {
+    it('rejects with EACCES without permission, and lists an unreadable folder as a problem', async () => {
       mkdirSync(path('closed'))
       await named('Joe').toPublic().save(path('joe'))
       chmodSync(folder(), 0o755)
@@ -290,7 +290,7 @@ describe('CertificateStore', () => {
       assert.ok(existsSync(path('joe')))
     })
 
-    it('serves many calls at once, and each sees what was there when it was made', async () => {
+    it('serves concurrent calls, each of which sees all earlier changes', async () => {
       const store = new CertificateStore(folder())
       const early: Promise<unknown>[] = []
       for (let round = 0; round < 50; round++) {
@@ -305,7 +305,7 @@ describe('CertificateStore', () => {
     })
   })
 
-  it('keeps the process alive only while somebody waits for changes', async () => {
+  it('keeps the process alive only while a caller waits for changes', async () => {
     const { code, stdout } = await runCode(
       `import { CertificateStore } from '$src/index.ts'
       const store = new CertificateStore(${JSON.stringify(path('certs'))})

@@ -26,7 +26,7 @@ describe('Certificate', () => {
   const folder = freshFolder()
   const path = (name = 'cert') => join(folder(), name)
 
-  it('is generated with a new pair of keys and metadata', () => {
+  it('is generated with a new key pair and metadata', () => {
     const one = Certificate.generate({ metadata })
     const other = Certificate.generate()
     assert.notEqual(one.publicKey, other.publicKey)
@@ -51,7 +51,7 @@ describe('Certificate', () => {
     pull.close()
   })
 
-  it('does not change', () => {
+  it('is immutable', () => {
     const certificate = Certificate.generate({ metadata })
     certificate.metadata.clear()
     certificate.publicKeyBytes.fill(0)
@@ -65,7 +65,7 @@ describe('Certificate', () => {
     assert.equal(certificate.metadata.size, 3)
   })
 
-  it('is made of keys in every form', () => {
+  it('is created from keys in every form', () => {
     const { publicKey, secretKey } = curveKeyPair()
     const forms = [
       Certificate.fromKeys({ publicKey, secretKey }),
@@ -87,22 +87,14 @@ describe('Certificate', () => {
     const value = 'ERR_INVALID_ARG_VALUE'
     const type = 'ERR_INVALID_ARG_TYPE'
     const cases: [string, string, () => unknown][] = [
-      [
-        'keys that do not belong together',
-        value,
-        () => Certificate.fromKeys({ publicKey, secretKey: other.secretKey }),
-      ],
-      [
-        'keys that are swapped',
-        value,
-        () => Certificate.fromKeys({ publicKey: secretKey, secretKey: publicKey }),
-      ],
+      ['mismatched keys', value, () => Certificate.fromKeys({ publicKey, secretKey: other.secretKey })],
+      ['swapped keys', value, () => Certificate.fromKeys({ publicKey: secretKey, secretKey: publicKey })],
       ['no keys', type, () => Certificate.fromKeys({})],
       ['a short key', value, () => Certificate.fromKeys({ publicKey: publicKey.slice(1) })],
       ['a short key of bytes', value, () => Certificate.fromKeys({ publicKey: new Uint8Array(31) })],
       ['a key of zeros', value, () => Certificate.fromKeys({ publicKey: new Uint8Array(32) })],
       [
-        'a key that is no Z85',
+        'a key that is not Z85',
         value,
         () => Certificate.fromKeys({ publicKey, secretKey: `~${secretKey.slice(1)}` }),
       ],
@@ -116,7 +108,7 @@ describe('Certificate', () => {
         'ERR_OUT_OF_RANGE',
         () => Certificate.generate({ metadata: { name: 'x'.repeat(504) } }),
       ],
-      ['to be made with new', 'ERR_ILLEGAL_CONSTRUCTOR', () => Reflect.construct(Certificate, [])],
+      ['construction with new', 'ERR_ILLEGAL_CONSTRUCTOR', () => Reflect.construct(Certificate, [])],
     ]
     for (const [what, code, call] of cases) {
       it(what, () => {
@@ -130,7 +122,7 @@ describe('Certificate', () => {
     }
   })
 
-  it('is never shown with its secret key', () => {
+  it('never shows its secret key', () => {
     const certificate = Certificate.generate({ metadata })
     const deep = { showHidden: true, depth: 9, showProxy: true, getters: true } as const
     const shown = [
@@ -156,7 +148,7 @@ describe('Certificate', () => {
   })
 
   describe('on disk', () => {
-    it('is what zcert writes', async () => {
+    it('matches the files that zcert writes', async () => {
       const certificate = Certificate.generate({ metadata })
       using cert = zcert.newFromTxt(certificate.publicKey, certificate.secretKey ?? '')
       for (const [name, value] of certificate.metadata) zcert.setMeta(cert, name, value)
@@ -176,7 +168,7 @@ describe('Certificate', () => {
       assert.deepEqual(loadInC(path()), { publicKey, secretKey, metadata })
     })
 
-    itWithC('is read from C', async () => {
+    itWithC("is read from C's files", async () => {
       const told = saveInC(path(), metadata)
       const { publicKey, secretKey, metadata: found } = await Certificate.load(path())
       assert.deepEqual({ publicKey, secretKey, metadata: Object.fromEntries(found) }, told)
@@ -184,7 +176,7 @@ describe('Certificate', () => {
       assert.deepEqual([publicOnly.publicKey, publicOnly.secretKey], [publicKey, null])
     })
 
-    it('has no secret file when it has no secret key', async () => {
+    it('writes no secret file if it has no secret key', async () => {
       const certificate = Certificate.generate()
       await certificate.save(path())
       const secret = readFileSync(path('cert_secret'))
@@ -193,7 +185,7 @@ describe('Certificate', () => {
       assert.equal((await Certificate.load(path(), { secret: false })).metadata.get('name'), 'new')
     })
 
-    it('overwrites nothing when it must not', async () => {
+    it('overwrites nothing with overwrite: false', async () => {
       const [certificate, other] = [Certificate.generate(), Certificate.generate()]
       await certificate.save(path(), { overwrite: false })
       const texts = () => readdirSync(folder()).map((each) => [each, readFileSync(path(each), 'utf8')])
@@ -213,7 +205,7 @@ describe('Certificate', () => {
       })
     })
 
-    it('is refused when everybody can read the secret key, unless that is asked for', async () => {
+    it('is refused if the secret file is world-readable, unless that is explicitly allowed', async () => {
       const certificate = Certificate.generate()
       await certificate.save(path())
       chmodSync(path('cert_secret'), 0o604)
@@ -222,7 +214,7 @@ describe('Certificate', () => {
       assert.equal((await Certificate.load(path(), { secret: false })).secretKey, null)
     })
 
-    it('is refused when its keys do not belong together', async () => {
+    it('is refused if its keys do not match', async () => {
       await Certificate.generate().save(path())
       const text = readFileSync(path('cert_secret'), 'utf8')
       const { secretKey } = curveKeyPair()
@@ -234,9 +226,9 @@ describe('Certificate', () => {
     })
 
     const failures: [string, string, (certificate: Certificate) => Promise<unknown>][] = [
-      ['a file that is not there', 'ENOENT', () => Certificate.load(path('none'))],
+      ['a missing file', 'ENOENT', () => Certificate.load(path('none'))],
       ['a folder', 'EISDIR', () => Certificate.load(folder())],
-      ['a file that is no certificate', 'EBADMSG', () => Certificate.load(path('other'))],
+      ['a file that is not a certificate', 'EBADMSG', () => Certificate.load(path('other'))],
       ['a path that is too long', 'ERR_INVALID_ARG_VALUE', () => Certificate.load('x'.repeat(249))],
       [
         'an option that does not exist',
@@ -248,7 +240,7 @@ describe('Certificate', () => {
         'ERR_INVALID_ARG_TYPE',
         () => Certificate.load(path(), { secret: 1 } as never),
       ],
-      ['to save in a folder that is not there', 'ENOENT', (each) => each.save(path('none/cert'))],
+      ['to save in a missing folder', 'ENOENT', (each) => each.save(path('none/cert'))],
       ['to save in place of a folder', 'EISDIR', (each) => each.save(path('sub'))],
       ['to save the secret in place of a folder', 'EISDIR', (each) => each.save(path('folder'))],
       [
@@ -268,7 +260,7 @@ describe('Certificate', () => {
       })
     }
 
-    it('is not there when the disk is full', async () => {
+    it('leaves no file when the disk is full', async () => {
       mkdirSync(path('disk'))
       const { stdout, stderr } = await runCode(
         `import { spawnSync } from 'node:child_process'
@@ -286,10 +278,10 @@ describe('Certificate', () => {
     })
 
     for (const [what, old] of [
-      ['there is none', ''],
-      ['there was one', 'old'],
+      ['there was no secret file', ''],
+      ['there was a secret file', 'old'],
     ] as const) {
-      it(`leaves the secret file as it was when the public one cannot take its place, where ${what}`, async () => {
+      it(`rolls back if the public file cannot be replaced and ${what}`, async () => {
         const { stdout, stderr } = await runCode(
           `import { spawnSync } from 'node:child_process'
           import { writeFileSync } from 'node:fs'
@@ -313,7 +305,7 @@ describe('Certificate', () => {
       })
     }
 
-    it('is one of those that are saved at the same time, never a mixture', async () => {
+    it('is never a mixture of concurrent saves', async () => {
       const certificates = Array.from({ length: 20 }, () => Certificate.generate({ metadata }))
       await Promise.all(certificates.map((each) => each.toPublic().save(path())))
       const found = await Certificate.load(path())

@@ -13,7 +13,7 @@ const CLAIMS = Buffer.concat([
 ])
 const NAMES = ['User-Id', 'Group', 'Peer-Address']
 
-describe('what a client claims about itself', () => {
+describe('metadata that a client claims', () => {
   let context: Context
 
   beforeEach(() => {
@@ -36,17 +36,17 @@ describe('what a client claims about itself', () => {
     return NAMES.map((name) => message.metadata(name))
   }
 
-  it('is believed where nobody authenticates, but for its address', async () => {
+  it('is accepted without an authenticator, except for Peer-Address', async () => {
     assert.deepEqual(await told(), ['admin', 'staff', '127.0.0.1'])
   })
 
-  it('never replaces who it is where somebody does, but what is not said about it', async () => {
+  it('cannot override User-Id with an authenticator, but can set other properties', async () => {
     using authenticator = new Authenticator({ context })
     assert.deepEqual(await told(), ['', 'staff', '127.0.0.1'])
     assert.equal(authenticator.counters.accepted, 1)
   })
 
-  it('does not replace what a handler says', async () => {
+  it('cannot override the metadata from a handler', async () => {
     using authenticator = new Authenticator({ context })
     authenticator.use(() => ({ status: 200, userId: 'guest', metadata: { Group: '' } }))
     assert.deepEqual(await told(), ['guest', '', '127.0.0.1'])

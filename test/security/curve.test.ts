@@ -21,7 +21,7 @@ import { temporaryFolder } from '../helpers/folder.ts'
 import { itWithC } from '../helpers/tools.ts'
 import { until } from '../helpers/until.ts'
 
-describe('a server and a client of CURVE', () => {
+describe('a CURVE server and client', () => {
   const own = Certificate.generate({ metadata: { Name: 'server' } })
   const known = Certificate.generate({ metadata: { Name: 'Jürgen' } })
   const stranger = Certificate.generate()
@@ -64,19 +64,19 @@ describe('a server and a client of CURVE', () => {
     return properties.map((each) => message.metadata(each))
   }
 
-  it('exchange messages, and the server is told whose they are', async () => {
+  it("exchange messages, and the server sees the sender's identity", async () => {
     const { server, address } = await serve([known])
     assert.deepEqual(await nameOf(server, connect(address), 'User-Id', 'Name'), [known.publicKey, 'Jürgen'])
   })
 
-  it('keep a stranger out', async () => {
+  it('reject an unknown client', async () => {
     const { authenticator, address } = await serve([known])
     connect(address, { certificate: stranger })
     await until(() => authenticator.counters.refused > 0)
     assert.equal(authenticator.counters.accepted, 0)
   })
 
-  it('keep a client without CURVE out', async () => {
+  it('reject a client without CURVE', async () => {
     const { server, authenticator, address } = await serve('*')
     const client = new Push({ context, linger: 0, reconnectInterval: 50 })
     const refused = server.events.receive()
@@ -87,7 +87,7 @@ describe('a server and a client of CURVE', () => {
     assert.deepEqual([authenticator.counters.accepted, server.tryReceive()], [0, null])
   })
 
-  it('do not meet when the client knows another server', async () => {
+  it('fail the handshake if the client has the wrong server key', async () => {
     const { server, authenticator, address } = await serve('*')
     server.events
     connect(address, { serverKey: stranger.publicKey })
@@ -96,14 +96,14 @@ describe('a server and a client of CURVE', () => {
     assert.equal(authenticator.counters.accepted, 0)
   })
 
-  it('let everybody in who knows the server, with keys of their own', async () => {
+  it('accept a client with a generated key pair if all keys are allowed', async () => {
     const { server, address } = await serve('*')
     const [userId] = await nameOf(server, connect(address, { certificate: undefined }), 'User-Id')
     assert.match(userId ?? '', /^.{40}$/)
     assert.notEqual(userId, known.publicKey)
   })
 
-  it('read certificates from files, and whoever is removed stays out', async () => {
+  it('read certificates from files, and reject a client whose file is removed', async () => {
     await own.save(join(folder, 'server'))
     await own.toPublic().save(join(folder, 'server-public'))
     await known.save(join(folder, 'client'))
@@ -135,7 +135,7 @@ describe('a server and a client of CURVE', () => {
     ])
   })
 
-  it('follow a store', async () => {
+  it('follow the changes of a store', async () => {
     const store = new CertificateStore(join(folder, 'clients'))
     await store.add(known)
     const { server, authenticator, address } = await serve(store)
@@ -159,7 +159,7 @@ describe('a server and a client of CURVE', () => {
     second.server.close()
   })
 
-  it('take a domain that the socket has, and keys as bytes', async () => {
+  it("use the socket's own domain, and accept keys as bytes", async () => {
     const server = new Pull({ context, zapDomain: 'mine' })
     const authenticator = curveServer(server, { certificate: own, allow: [] })
     const address = await server.bind('tcp://127.0.0.1:*')
@@ -168,7 +168,7 @@ describe('a server and a client of CURVE', () => {
     assert.deepEqual(await nameOf(server, client, 'User-Id'), [known.publicKey])
   })
 
-  it('meet no more when the authenticator is closed', async () => {
+  it('fail the handshake after the authenticator is closed', async () => {
     const { server, authenticator, address } = await serve('*')
     authenticator.close()
     server.events
@@ -177,7 +177,7 @@ describe('a server and a client of CURVE', () => {
     while (!type.startsWith('handshake:error')) ({ type } = await server.events.receive({ timeout: 30_000 }))
   })
 
-  it('do not meet by what a later authenticator says for all domains, only by what it says for this one', async () => {
+  it("ignore a later authenticator's default for all domains, but not its setting for their domain", async () => {
     const { server, authenticator, address } = await serve([known])
     authenticator.close()
     const later = new Authenticator({ context, curve: '*' }).use(() => ({ status: 200 }))
@@ -207,7 +207,7 @@ describe('a server and a client of CURVE', () => {
     }
     const invalid = 'ERR_INVALID_ARG_VALUE'
 
-    it('what is no socket, or no longer one', () => {
+    it('a closed socket, and values that are not sockets', () => {
       assert.throws(() => curveServer({} as Pull, { certificate: own, allow: '*' }), {
         code: 'ERR_INVALID_ARG_TYPE',
       })
@@ -227,19 +227,19 @@ describe('a server and a client of CURVE', () => {
       assert.throws(() => curveServer(plain, { certificate: own, allow: '*' }), { code: invalid })
     })
 
-    it('the domain that means all, of which other sockets would have the clients, too', () => {
+    it('the wildcard domain, which other sockets would share', () => {
       using all = new Pull({ context, zapDomain: '*' })
       assert.throws(() => curveServer(all, { certificate: own, allow: '*' }), { code: invalid })
     })
 
-    it('nobody to allow, and misspelt options', () => {
+    it('a missing allow option, and misspelt options', () => {
       assert.throws(asServer({ certificate: own }), { code: 'ERR_INVALID_ARG_TYPE' })
       assert.throws(asServer({ certificate: own, allow: '*', alow: '*' }), { code: invalid })
       assert.throws(asClient({ serverkey: own.publicKey }), { code: invalid })
       assert.throws(asClient(null), { code: 'ERR_INVALID_ARG_TYPE' })
     })
 
-    it('certificates without a secret key, and keys that do not belong together', () => {
+    it('certificates without a secret key, and mismatched keys', () => {
       assert.throws(asServer({ certificate: own.toPublic(), allow: '*' }), { code: invalid })
       assert.throws(asServer({ certificate: own.publicKey, allow: '*' }), { code: invalid })
       const swapped = { publicKey: own.secretKey, secretKey: own.publicKey }
@@ -250,7 +250,7 @@ describe('a server and a client of CURVE', () => {
       assert.throws(asServer({ certificate: 7, allow: '*' }), { code: 'ERR_INVALID_ARG_TYPE' })
     })
 
-    it('a secret key in the place of the public one', async () => {
+    it('a secret key in place of the public key', async () => {
       assert.throws(asClient({ serverKey: own }), { code: invalid })
       assert.throws(asClient({ serverKey: known.secretKey, certificate: known }), { code: invalid })
       // The curve has a quarter of all secret keys as well
@@ -270,14 +270,14 @@ describe('a server and a client of CURVE', () => {
       assert.throws(asClient({ serverKey: join(folder, 'server_secret') }), { code: invalid })
     })
 
-    it('what is no key', () => {
+    it('values that are not keys', () => {
       for (const serverKey of ['0'.repeat(40), Buffer.alloc(31), { publicKey: 'short' }])
         assert.throws(asClient({ serverKey }), { code: invalid })
       for (const serverKey of [undefined, null, 7, {}])
         assert.throws(asClient({ serverKey }), { code: 'ERR_INVALID_ARG_TYPE' })
     })
 
-    it('keys in quotes, as bytes in hexadecimal, and in whole files, without showing them', () => {
+    it('quoted keys, hexadecimal keys and file contents, without showing them', () => {
       // One in a hundred keys has as few digits that are rare in paths as the second
       const secrets = [own.secretKey ?? '', '8I1B8NQGxr2GAt-vXidWjy5kDzt+vIiTUPiBNFw?']
       const texts = secrets.flatMap((secret) => [
@@ -301,7 +301,7 @@ describe('a server and a client of CURVE', () => {
       assert.throws(asClient({ serverKey: own.publicKey, certificate: 'ab'.repeat(32) }), { code: invalid })
     })
 
-    it('files that are not there, are something else, or that everybody can read', async () => {
+    it('files that are missing, invalid or world-readable', async () => {
       const path = join(folder, 'server')
       assert.throws(asServer({ certificate: path, allow: '*' }), { code: 'ENOENT' })
       assert.throws(asClient({ serverKey: path }), { code: 'ENOENT' })
@@ -335,7 +335,7 @@ describe('a server and a client of CURVE', () => {
         )
     })
 
-    itWithC('to go on without CURVE in libzmq', async () => {
+    itWithC('to work without CURVE in libzmq', async () => {
       const source = join(folder, 'without.c')
       const library = join(folder, 'without.so')
       writeFileSync(source, 'int zmq_has(const char *name) { return 0; }\n')

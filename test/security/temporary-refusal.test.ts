@@ -90,7 +90,7 @@ describe('a server that cannot know whether a client is allowed', () => {
     assert.equal(statusOf('', 'PLAIN', 'ada', 'wrong'), '400')
   })
 
-  it('accepts a client of the functions of C once its directory exists', async () => {
+  it('accepts a client with C.zauth once its directory exists', async () => {
     const context = scene.context.handle
     const auth = C.zauth_new(context.pointer as never)
     assert.ok(auth)
@@ -111,7 +111,7 @@ describe('a server that cannot know whether a client is allowed', () => {
     server.destroy()
   })
 
-  it('warns once of the error of a handler, and accepts the client later', async () => {
+  it("warns once about a handler's error, and accepts the client later", async () => {
     const error = new Error('the database\u001b[2J restarts')
     let calls = 0
     const handler = () => (++calls > 3 ? { status: 200 as const } : Promise.reject(error))
@@ -124,7 +124,7 @@ describe('a server that cannot know whether a client is allowed', () => {
     assert.deepEqual([warning?.cause, others], [error, []])
   })
 
-  it('warns once of a handler that does not decide', async () => {
+  it('warns once about a handler that times out', async () => {
     const { address, authenticator } = await scene.serve({ allow: '*' })
     authenticator.use(() => new Promise(() => {}), { timeout: 1 })
     scene.connect(address, ada)
@@ -157,7 +157,7 @@ describe('a server that cannot know whether a client is allowed', () => {
     await assertGreeted(client)
   })
 
-  it('does not reject a client that meets its close', async () => {
+  it('does not permanently reject a client that connects while it closes', async () => {
     const { server } = await scene.serve({ allow: '*' })
     const domain = server.zapDomain ?? ''
     server.close()

@@ -41,7 +41,7 @@ class Ledger {
   }
 }
 
-describe('asynchronous sockets in adversity', function () {
+describe('asynchronous sockets under adverse conditions', function () {
   this.timeout(180_000)
   afterEach(async () => {
     closeAll()
@@ -59,7 +59,7 @@ describe('asynchronous sockets in adversity', function () {
     }
   })
 
-  it('go on with peers that come after others were killed', async () => {
+  it('work with new peers after earlier ones were killed', async () => {
     const dealer = open(new Dealer({ receiveTimeout: 20_000, linger: 0 }))
     const there = await dealer.bind('tcp://127.0.0.1:*')
     for (const round of upTo(3)) {
@@ -157,7 +157,7 @@ describe('asynchronous sockets in adversity', function () {
     assert.equal(String(await dealer.receive()), 'after')
   })
 
-  it('tell that a port is taken, and go on', async () => {
+  it('report a port in use, and remain usable', async () => {
     const [first, second] = [open(new Pull()), open(new Pull())]
     const address = await first.bind('tcp://127.0.0.1:*')
     await assert.rejects(second.bind(address), { code: 'EADDRINUSE', address })
@@ -169,7 +169,7 @@ describe('asynchronous sockets in adversity', function () {
   })
 
   for (const transport of transports) {
-    it(`settle everything, whenever they are closed, over ${transport}`, async () => {
+    it(`settle all calls, whenever they are closed, over ${transport}`, async () => {
       for (const moment of upTo(12)) {
         const [one, other] = [open(new Dealer({ linger: 0 })), open(new Dealer({ linger: 0 }))]
         await join(one, other, transport)
@@ -197,7 +197,7 @@ describe('asynchronous sockets in adversity', function () {
     })
   }
 
-  it('survive that they are closed while one of their messages is handled', async () => {
+  it('can be closed while one of their messages is being handled', async () => {
     const [pull, push] = [open(new Pull()), open(new Push())]
     await join(pull, push)
     const handled: string[] = []
@@ -214,7 +214,7 @@ describe('asynchronous sockets in adversity', function () {
     assert.deepEqual(handled, ['0'])
   })
 
-  it('end with their handle', async () => {
+  it('close when their handle is destroyed', async () => {
     const pair = open(new Pair())
     const waiting = codeOf(pair.receive())
     pair.handle.destroy()
@@ -223,7 +223,7 @@ describe('asynchronous sockets in adversity', function () {
     assert.equal(await codeOf(pair.send('x')), 'EBADF')
   })
 
-  it('pass every message to one of many that wait, or to none that gave up', async () => {
+  it('deliver each message to exactly one waiting call, never to an aborted one', async () => {
     const [pull, push] = [open(new Pull()), open(new Push())]
     await join(pull, push)
     const seen: number[] = []
@@ -249,7 +249,7 @@ describe('asynchronous sockets in adversity', function () {
     )
   })
 
-  it('send what was not aborted, once and in order', async () => {
+  it('send all messages that were not aborted, once and in order', async () => {
     const [pull, push] = [
       open(new Pull({ receiveTimeout: 10_000 })),
       open(new Push({ sendHighWaterMark: 3 })),
@@ -293,10 +293,10 @@ describe('asynchronous sockets in adversity', function () {
   })
 
   for (const way of EVENT_LOOPS) {
-    describe(`in processes of their own (${way})`, () => {
+    describe(`in child processes (${way})`, () => {
       const programs: [string, string, number, (result: unknown) => void][] = [
         [
-          'use no processor time while they wait',
+          'use no CPU time while they wait',
           'idle',
           100,
           (time) => assert.ok(Number(time) < 60, String(time)),
@@ -309,7 +309,7 @@ describe('asynchronous sockets in adversity', function () {
         ],
         ['reach sockets of other threads over inproc', 'inproc', 5000, isJust(true)],
         ['leave nothing behind in terminated workers', 'terminated', 5, isJust([15, true])],
-        ['are closed in terminated workers, however many', 'manyInWorker', 1500, isJust([1500, 1500, 1500])],
+        ['are closed in any number of terminated workers', 'manyInWorker', 1500, isJust([1500, 1500, 1500])],
       ]
       for (const [behaviour, program, amount, check] of programs) {
         it(behaviour, async () => {

@@ -34,10 +34,10 @@ class Manual extends XPublisher {
   }
 }
 
-describe('messages that were taken from libzmq before they are received', () => {
+describe('prefetched messages', () => {
   afterEach(closeAll)
 
-  it('do not come any more when their subscription has ended, unless another one wants them', async () => {
+  it('are dropped on unsubscribe, unless another subscription matches', async () => {
     const [publisher, subscriber] = [open(new Publisher()), open(new Subscriber({ receiveTimeout: 30_000 }))]
     const address = await publisher.bind(freeAddress('inproc'))
     subscriber.subscribe('a', 'a2', 'b')
@@ -62,7 +62,7 @@ describe('messages that were taken from libzmq before they are received', () => 
     assert.equal(String(await subscriber.receive()), 'b1')
   })
 
-  it('are those that are still wanted where a subscription is inverted or made twice', async () => {
+  it('are filtered correctly with inverted or duplicate subscriptions', async () => {
     const publisher = open(new Publisher({ invertMatching: true }))
     const subscriber = open(new Subscriber({ invertMatching: true, receiveTimeout: 30_000 }))
     const address = await publisher.bind(freeAddress('inproc'))
@@ -75,7 +75,7 @@ describe('messages that were taken from libzmq before they are received', () => 
     for (const expected of ['c2', 'd1']) assert.equal(String(await subscriber.receive()), expected)
   })
 
-  it('are looked through once, however many subscriptions end', async function () {
+  it('are scanned only once for any number of unsubscribe calls', async function () {
     // Linear: a second; to look through them for each of these would take minutes
     this.timeout(60_000)
     const [publisher, subscriber] = [open(new Publisher()), open(new Subscriber({ receiveTimeout: 30_000 }))]
@@ -89,7 +89,7 @@ describe('messages that were taken from libzmq before they are received', () => 
     assert.equal(String(await subscriber.receive()), 'news')
   })
 
-  it('are none where libzmq subscribes for who has asked last', async () => {
+  it('are not taken by a manual XPublisher, which subscribes the latest sender', async () => {
     const publisher = open(new Manual())
     const address = await publisher.bind(freeAddress('inproc'))
     const subscribers = ['a', 'b'].map((topic) => {
@@ -112,7 +112,7 @@ describe('messages that were taken from libzmq before they are received', () => 
     assert.deepEqual(warnings, [])
   })
 
-  it('stay where they are when the memory of one is given away', async () => {
+  it('stay intact when the buffer of one is transferred', async () => {
     const [pull, push] = [open(new Pull({ receiveTimeout: 30_000 })), open(new Push())]
     await join(pull, push, 'inproc')
     const { port1, port2 } = new MessageChannel()
@@ -134,10 +134,10 @@ describe('messages that were taken from libzmq before they are received', () => 
   })
 })
 
-describe('calls of a socket that has to send and receive in turn', () => {
+describe('calls on a socket that must alternate between send and receive', () => {
   afterEach(closeAll)
 
-  it('wait for their turn when they wait behind others', async () => {
+  it('wait for their turn when they are queued behind others', async () => {
     const [reply, request] = [open(new Reply()), open(new Request())]
     const questions = [reply.receive(), reply.receive()]
     await join(reply, request)
@@ -150,7 +150,7 @@ describe('calls of a socket that has to send and receive in turn', () => {
     }
   })
 
-  it('wait for their turn when they begin before the other side has sent', async () => {
+  it('wait for their turn when they start before the peer has sent', async () => {
     const [reply, request] = [open(new Reply()), open(new Request())]
     await join(reply, request)
     const answering = async () => {

@@ -4,7 +4,7 @@ import { internals } from '../../src/sockets/base/socket.ts'
 import { Dealer } from '../../src/sockets/classes/index.ts'
 
 describe('a socket that waits in both directions', () => {
-  it('rests until something happens', async () => {
+  it('stays idle until an event occurs', async () => {
     const dealer = new Dealer()
     const { core } = internals(dealer)
     const pending = Promise.allSettled([dealer.receive(), dealer.send('nobody is there')])

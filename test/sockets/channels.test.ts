@@ -38,7 +38,7 @@ const NAMES: Name[] = [
   'czmq:socket:error',
 ]
 
-describe('the channels of sockets', () => {
+describe('the diagnostics channels of sockets', () => {
   let told: Told[] = []
   const listen = (trace: unknown, name: string | symbol) => void told.push({ name, trace } as Told)
 
@@ -55,7 +55,7 @@ describe('the channels of sockets', () => {
     return told.filter((each) => each.name === name).map(({ trace }) => trace as SocketChannels[N])
   }
 
-  it('tell of the life of a socket in its order', async () => {
+  it("report a socket's lifecycle events in order", async () => {
     const context = new Context()
     const pull = new Pull({ context })
     const push = new Push({ context })
@@ -85,7 +85,7 @@ describe('the channels of sockets', () => {
     ])
   })
 
-  it('tell of connections that are made and lost, and keep nothing alive', async () => {
+  it('report connects and disconnects, and keep nothing alive', async () => {
     const [pull, push] = [new Pull(), new Push({ linger: 0 })]
     const next = async (name: Name) => {
       while (tracesOf(name).length === 0) await turn()
@@ -108,7 +108,7 @@ describe('the channels of sockets', () => {
     assert.equal(liveHandles(), 0)
   })
 
-  it('tell of every message once, however it is sent and received', async () => {
+  it('report every message once, however it is sent and received', async () => {
     const [one, other] = [new Pair(), new Pair()]
     other.connect(await one.bind('inproc://channels'))
     const memory = Buffer.from('changes')
@@ -144,7 +144,7 @@ describe('the channels of sockets', () => {
     other.close()
   })
 
-  it('tell of a message that waited when it is sent', async () => {
+  it('report a queued message only when it is sent', async () => {
     const [push, pull] = [new Push({ sendHighWaterMark: 1 }), new Pull()]
     const sent = push.send('waits')
     await turn()
@@ -162,7 +162,7 @@ describe('the channels of sockets', () => {
     pull.close()
   })
 
-  it('tell what libzmq refuses, and neither misuse nor time-outs', async () => {
+  it("report libzmq's errors, but not misuse or timeouts", async () => {
     const [reply, other] = [new Reply(), new Reply()]
     const request = new Request({ receiveTimeout: 0 })
     const endpoint = await reply.bind('tcp://127.0.0.1:*')
@@ -186,7 +186,7 @@ describe('the channels of sockets', () => {
     for (const each of [reply, other, request]) each.close()
   })
 
-  it('tell of sockets around handles, and that the context has closed one', async () => {
+  it('report sockets that wrap handles, and their closing by the context', async () => {
     const context = zctx.new()
     const pull = Pull.from(zsocket.new(context, zmq.PULL))
     context.destroy()
@@ -200,7 +200,7 @@ describe('the channels of sockets', () => {
     )
   })
 
-  it('tell that a socket was closed because nobody referred to it', async () => {
+  it('report that a socket was closed by garbage collection', async () => {
     ;(() => void new Push())()
     const isTold = () => tracesOf('czmq:socket:close').some(({ socket, type }) => !socket && type === 'Push')
     const deadline = performance.now() + 60_000
@@ -212,7 +212,7 @@ describe('the channels of sockets', () => {
     assert.ok(isTold())
   })
 
-  it('say nothing of observers, of gossip, and of what a proxy passes', async () => {
+  it('report nothing for observers, gossip and proxied messages', async () => {
     const [push, pull] = [new Push(), new Pull()]
     const proxy = new MessageProxy(new Pull(), new Push())
     push.connect(await proxy.frontEnd.bind('inproc://front'))
@@ -236,7 +236,7 @@ describe('the channels of sockets', () => {
     assert.equal(tracesOf('czmq:socket:create').length, 4)
   })
 
-  it('let a subscriber close the socket, its context, and use it', async () => {
+  it('let a subscriber use the socket, and close it or its context', async () => {
     const context = new Context()
     const [one, other] = [new Pair({ context }), new Pair({ context })]
     other.connect(await one.bind('inproc://subscriber'))
@@ -260,7 +260,7 @@ describe('the channels of sockets', () => {
     }
   })
 
-  it('keep the context of asynchronous calls', async () => {
+  it('preserve the async context', async () => {
     const storage = new AsyncLocalStorage<string>()
     const found: (string | undefined)[] = []
     const look = () => void found.push(storage.getStore())
@@ -272,8 +272,8 @@ describe('the channels of sockets', () => {
   })
 })
 
-describe('the channels of sockets without subscribers', () => {
-  it('are told nothing', async () => {
+describe('diagnostics channels without subscribers', () => {
+  it('are never published to', async () => {
     for (const name of NAMES) assert.equal(channel(name).hasSubscribers, false)
     let published = 0
     const original = Object.getPrototypeOf(channel('czmq:socket:send')) as { publish: () => void }

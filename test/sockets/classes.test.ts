@@ -55,7 +55,7 @@ describe('socket classes', () => {
         assert.equal(name in socket, Class === Subscriber || Class === XPublisher, name)
     })
 
-    it(`${Class.name} takes no options but an object`, () => {
+    it(`${Class.name} refuses options that are not an object`, () => {
       for (const options of [1, 'x', true, null]) {
         assert.throws(() => new Class(options as never), { code: 'ERR_INVALID_ARG_TYPE' })
       }
@@ -85,7 +85,7 @@ describe('socket classes', () => {
 })
 
 describe('Pair', () => {
-  it('talks both ways', async () => {
+  it('sends in both directions', async () => {
     using one = new Pair()
     using other = new Pair()
     await join(one, other)
@@ -97,7 +97,7 @@ describe('Pair', () => {
 })
 
 describe('Push and Pull', () => {
-  it('hand on messages', async () => {
+  it('transfer messages', async () => {
     using push = new Push()
     using pull = new Pull()
     await join(pull, push)
@@ -142,10 +142,10 @@ describe('Request and Reply', () => {
 
 describe('Subscriber', () => {
   const subscriptions: [title: string, prefixes: (string | Uint8Array)[], expected: string[]][] = [
-    ['all without a prefix', [], ['apple', 'banana', 'end']],
-    ['all for an empty one', [''], ['apple', 'banana', 'end']],
-    ['what begins with a prefix', ['ap', 'end'], ['apple', 'end']],
-    ['a prefix of bytes', [Buffer.from('ba'), Uint8Array.from([101])], ['banana', 'end']],
+    ['all messages without a prefix', [], ['apple', 'banana', 'end']],
+    ['all messages with an empty prefix', [''], ['apple', 'banana', 'end']],
+    ['messages that start with a prefix', ['ap', 'end'], ['apple', 'end']],
+    ['messages with a binary prefix', [Buffer.from('ba'), Uint8Array.from([101])], ['banana', 'end']],
   ]
   for (const [title, prefixes, expected] of subscriptions) {
     it(`receives ${title}`, async () => {
@@ -162,7 +162,7 @@ describe('Subscriber', () => {
     })
   }
 
-  it('tells the publisher when it ends a subscription', async () => {
+  it('notifies the publisher when it unsubscribes', async () => {
     using publisher = new XPublisher()
     using subscriber = new Subscriber()
     subscriber.subscribe('a', 'b')
@@ -213,7 +213,7 @@ describe('Publisher', () => {
     }
   })
 
-  it('drops what nobody has subscribed to', async () => {
+  it('drops messages that have no subscriber', async () => {
     using publisher = new Publisher()
     await publisher.bind(address)
     await publisher.send('nobody')
@@ -250,10 +250,10 @@ describe('XPublisher and XSubscriber', () => {
   it('see each subscription once', async () => assert.deepEqual(await requestsAfter(null), ['\x01a']))
   it('see all subscriptions', async () =>
     assert.deepEqual(await requestsAfter('allSubs'), ['\x01a', '\x01a']))
-  it('see all subscriptions and their ends', async () =>
+  it('see all subscriptions and unsubscriptions', async () =>
     assert.deepEqual(await requestsAfter('allSubsUnsubs'), ['\x01a', '\x01a', '\x00a']))
 
-  it('subscribe their peers as the program decides', async () => {
+  it('let the program subscribe peers in manual mode', async () => {
     using publisher = new XPublisher({ manual: true })
     using subscriber = new Subscriber()
     subscriber.subscribe('a')
@@ -297,7 +297,7 @@ describe('XPublisher and XSubscriber', () => {
     assert.equal(shared.linger, 5)
   })
 
-  it('welcome subscribers', async () => {
+  it('send a welcome message to subscribers', async () => {
     const { publisher, subscriber } = await pair({ welcomeMessage: 'hello' })
     await subscriber.send('\x01hello')
     await publisher.receive(wait)
@@ -308,7 +308,7 @@ describe('XPublisher and XSubscriber', () => {
 })
 
 describe('Router', () => {
-  it('answers the peer whose id comes first', async () => {
+  it('sends to the peer whose routing id is the first frame', async () => {
     using router = new Router({ mandatory: true })
     using one = new Dealer({ routingId: 'one' })
     using other = new Dealer({ routingIdBytes: Buffer.from([1, 0, 2]) })
@@ -325,12 +325,12 @@ describe('Router', () => {
     assert.deepEqual(texts(await other.receive(wait)), ['to other'])
   })
 
-  it('that is mandatory says when there is no such peer', async () => {
+  it('rejects an unknown peer with EHOSTUNREACH if it is mandatory', async () => {
     using router = new Router({ mandatory: true })
     await assert.rejects(router.send(['nobody', 'x']), { code: 'EHOSTUNREACH' })
   })
 
-  it('drops what is for no peer', async () => {
+  it('drops messages for an unknown peer', async () => {
     using router = new Router()
     await router.send(['nobody', 'x'])
   })
@@ -339,7 +339,7 @@ describe('Router', () => {
     ['text', 'peer'],
     ['bytes', Buffer.from([7, 0, 7])],
   ] as const) {
-    it(`calls the peer that it connects to by ${title}`, async () => {
+    it(`names the peer that it connects to with ${title}`, async () => {
       using router = new Router({ mandatory: true, linger: 0 })
       using dealer = new Dealer()
       router.connect(await dealer.bind(address), { routingId })
@@ -351,7 +351,7 @@ describe('Router', () => {
 
 for (const Class of [Router, Stream]) {
   describe(`${Class.name}.connect`, () => {
-    it('gives an id to one peer only', () => {
+    it('refuses a routing id that is in use', () => {
       using socket = new Class({ linger: 0 })
       socket.connect(absentPeer(), { routingId: 'peer' })
       assert.throws(() => socket.connect(absentPeer(), { routingId: 'peer' }), { code: 'EADDRINUSE' })
@@ -372,7 +372,7 @@ for (const Class of [Router, Stream]) {
       })
     }
 
-    it('refuses a bad address before it keeps the id', async () => {
+    it('does not reserve the routing id if the address is invalid', async () => {
       using socket = new Class({ linger: 0 })
       assert.throws(() => socket.connect('nowhere', { routingId: 'peer' }), { code: 'ERR_INVALID_ARG_VALUE' })
       socket.connect(absentPeer(), { routingId: 'peer' })
@@ -387,7 +387,7 @@ for (const Class of [Router, Stream]) {
 }
 
 describe('Stream', () => {
-  it('talks to plain TCP', async () => {
+  it('exchanges data with a plain TCP peer', async () => {
     using stream = new Stream()
     const endpoint = new URL(await stream.bind(address))
     const tcp = connectTcp(Number(endpoint.port), endpoint.hostname)
@@ -407,7 +407,7 @@ describe('Stream', () => {
     await rest
   })
 
-  it('that does not notify tells of no connection', async () => {
+  it('reports no connections with notify: false', async () => {
     using stream = new Stream({ notify: false })
     const endpoint = new URL(await stream.bind(address))
     const tcp = connectTcp(Number(endpoint.port), endpoint.hostname)
@@ -421,7 +421,7 @@ describe('Stream', () => {
 })
 
 describe('subscriptions', () => {
-  it('are all there, also where more are made in a row than messages may wait', async () => {
+  it('are all delivered, even if there are more than the high-water mark', async () => {
     using publisher = new XPublisher()
     using subscriber = new Subscriber()
     using relay = new XSubscriber()
@@ -446,7 +446,7 @@ describe('options that change what a class does', () => {
     assert.equal(pull.tryReceive(), null)
   })
 
-  it('relaxed lets a Request ask again, and correlate drops the late reply', async () => {
+  it('relaxed lets a Request send again, and correlate drops the late reply', async () => {
     using request = new Request({ relaxed: true, correlate: true })
     using reply = new Reply()
     await join(reply, request)
@@ -476,7 +476,7 @@ describe('options that change what a class does', () => {
     assert.equal(sent, 4)
   })
 
-  it('invertMatching sends what does not match', async () => {
+  it('invertMatching sends the messages that do not match', async () => {
     using publisher = new XPublisher({ invertMatching: true })
     using subscriber = new Subscriber({ invertMatching: true })
     subscriber.subscribe('a')

@@ -4,9 +4,9 @@ import { itIf } from '../helpers/skip.ts'
 import { hasAddon } from '../helpers/tools.ts'
 import { WITH_AND_WITHOUT_ADDON } from './ends.ts'
 
-describe('the order of closing', () => {
+describe('the closing order', () => {
   for (const [name, env] of WITH_AND_WITHOUT_ADDON) {
-    it(`of sockets, monitors and workers stops no other socket, and observed sockets are collected (${name})`, async () => {
+    it(`of sockets, monitors and workers stalls no other socket, and leaks no observed socket (${name})`, async () => {
       const { code, stdout, stderr } = await runChild('test/sockets/children/closing-order.ts', {
         env,
         execArgv: ['--expose-gc'],

@@ -21,7 +21,7 @@ async function consumed(pull: Pull, count: number): Promise<string[]> {
 describe('consume', () => {
   afterEach(closeAll)
 
-  it('is given all that comes in its order, also what had come before, until the socket is closed', async () => {
+  it('delivers earlier and later messages in order, until the socket is closed', async () => {
     const [pull, push] = await pipeline()
     await push.send('0')
     await pull.receive()
@@ -33,7 +33,7 @@ describe('consume', () => {
   })
 
   for (const transport of transports)
-    it(`misses nothing while its function sends, over ${transport}`, async () => {
+    it(`misses nothing while its callback sends, over ${transport}`, async () => {
       const [server, client] = [open(new Router()), open(new Dealer())]
       await join(server, client, transport)
       const serving = server.consume((messages) => {
@@ -49,7 +49,7 @@ describe('consume', () => {
       await serving
     })
 
-  it('misses nothing that its function has the socket take in, and is not called within itself', async () => {
+  it('misses no message that arrives during its callback, and is not re-entered', async () => {
     const [pull, push] = await pipeline()
     await push.send('first')
     const seen: string[] = []
@@ -65,7 +65,7 @@ describe('consume', () => {
     assert.deepEqual(seen, ['first', 'end', 'next'])
   })
 
-  it('waits for the turn of a Reply, at once or later', async () => {
+  it('waits until a Reply has replied, synchronously or later', async () => {
     const [server, client] = [open(new Reply()), open(new Request())]
     await join(server, client)
     let count = 0
@@ -79,7 +79,7 @@ describe('consume', () => {
     }
   })
 
-  it('ends when its function throws; what it was not given can be received', async () => {
+  it('rejects when its callback throws, and leaves the remaining messages to receive', async () => {
     const [pull, push] = await pipeline()
     const mistake = new Error('a mistake')
     const consuming = pull.consume(() => {
@@ -91,7 +91,7 @@ describe('consume', () => {
     assert.equal(String(await pull.receive()), 'second')
   })
 
-  it('ends when its function throws what waiting for the turn would not, or closes the socket before', async () => {
+  it('stops when its callback sends out of turn or closes the socket', async () => {
     const [server, client] = [open(new Reply()), open(new Request())]
     await join(server, client)
     const answering = server.consume(([question = []]) => {
@@ -110,7 +110,7 @@ describe('consume', () => {
     await closing
   })
 
-  it('ends with its signal, and takes nothing afterwards', async () => {
+  it('stops on abort, and consumes nothing afterwards', async () => {
     const [pull, push] = await pipeline()
     const leaving = new AbortController()
     const seen: string[] = []
@@ -123,7 +123,7 @@ describe('consume', () => {
     assert.deepEqual(seen, [])
   })
 
-  it('lets timers have their turn under a flood', async () => {
+  it('does not starve timers under a flood', async () => {
     const [pull, push] = await pipeline()
     let [count, beats] = [0, 0]
     const timer = setInterval(() => beats++, 1)
@@ -137,7 +137,7 @@ describe('consume', () => {
     assert.ok(beats > 5, `${beats} beats`)
   })
 
-  it('refuses what is no function, a time-out, and a closed socket', async () => {
+  it('refuses a non-function, a timeout and a closed socket', async () => {
     const pull = open(new Pull())
     assert.equal(await codeOf(pull.consume('x' as never)), 'ERR_INVALID_ARG_TYPE')
     assert.equal(await codeOf(pull.consume(() => {}, { timeout: 1 } as never)), 'ERR_INVALID_ARG_VALUE')

@@ -73,7 +73,7 @@ describe('Datagram', () => {
     await until((data) => data.equals(Buffer.from(wanted)), receive, send)
   }
 
-  it('talks to its like', async () => {
+  it('exchanges messages with another Datagram', async () => {
     const [left, right] = [open(new Datagram()), open(new Datagram())]
     const endpoints = [await left.bind('udp://127.0.0.1:*'), await right.bind('udp://127.0.0.1:*')]
     assert.match(endpoints.join(), /^udp:\/\/127\.0\.0\.1:\d+,udp:\/\/127\.0\.0\.1:\d+$/)
@@ -84,7 +84,7 @@ describe('Datagram', () => {
     await brings(left, 'hello', () => right.send([address, data]))
   })
 
-  it('has its port when bind answers, so that nothing which comes from then on is lost', async () => {
+  it('owns its port as soon as bind resolves', async () => {
     const other = open(new Datagram())
     for (const _ of upTo(20)) {
       const datagram = new Datagram()
@@ -94,7 +94,7 @@ describe('Datagram', () => {
     }
   })
 
-  it('talks to programs that know nothing of ZeroMQ', async () => {
+  it('exchanges messages with a plain UDP socket', async () => {
     const datagram = open(new Datagram())
     const endpoint = await datagram.bind('udp://127.0.0.1:*')
     const [peer, address] = await stranger()
@@ -117,7 +117,7 @@ describe('Datagram', () => {
     )
   })
 
-  it('takes empty datagrams, and cuts those that libzmq has no room for', async () => {
+  it("receives empty datagrams, and truncates those above libzmq's limit", async () => {
     const datagram = open(new Datagram())
     const port = Number((await datagram.bind('udp://127.0.0.1:*')).split(':').at(-1))
     const [peer] = await stranger()
@@ -127,7 +127,7 @@ describe('Datagram', () => {
     }
   })
 
-  it('is refused what libzmq would copy behind the end of its memory', async () => {
+  it("refuses messages that would overflow libzmq's buffer", async () => {
     const datagram = open(new Datagram())
     await datagram.bind('udp://127.0.0.1:*')
     const [, address] = await stranger()
@@ -145,7 +145,7 @@ describe('Datagram', () => {
     await hears(peer, 'now', () => datagram.send([address, 'now']))
   })
 
-  it('refuses messages that are no address and data', async () => {
+  it('refuses messages that are not an address and data', async () => {
     const datagram = open(new Datagram())
     await datagram.bind('udp://127.0.0.1:*')
     for (const message of ['x', null, 5, new Uint8Array(3)])
@@ -167,7 +167,7 @@ describe('Datagram', () => {
     assert.equal(await codeOf(datagram.sendJson(1)), 'ERR_INVALID_ARG_VALUE')
   })
 
-  it('says why it cannot be bound', async () => {
+  it('reports why it cannot be bound', async () => {
     const [peer, address] = await stranger()
     assert.equal(await codeOf(open(new Datagram()).bind(`udp://${address}`)), 'EADDRINUSE')
     for (const [place, code] of [
@@ -196,7 +196,7 @@ describe('Datagram', () => {
     await brings(left, 'over lo', () => right.send([address, 'over lo']))
   })
 
-  it('goes on after the system has refused a datagram', async () => {
+  it('keeps working after the system has refused a datagram', async () => {
     const outcome = await runCode(
       `import { Datagram } from '$src/index.ts'
       const [left, right] = [new Datagram(), new Datagram()]
@@ -217,7 +217,7 @@ describe('Datagram', () => {
     assert.deepEqual(outcome, { code: 0, signal: null, stdout: '1\n', stderr: '' })
   })
 
-  it('is kept from what would end the process', () => {
+  it('refuses uses on which libzmq would abort', () => {
     const datagram = open(new Datagram())
     assert.throws(() => datagram.handle, { code: 'ENOTSUP' })
     assert.throws(() => new Forwarder(datagram, open(new Push())), { code: 'ERR_INVALID_ARG_TYPE' })
@@ -227,7 +227,7 @@ describe('Datagram', () => {
     assert.equal(C.zmq_has('draft'), 1)
   })
 
-  it('is a stream of addresses and data', async () => {
+  it('can be read as a stream of addresses and data', async () => {
     const datagram = open(new Datagram())
     const port = Number((await datagram.bind('udp://127.0.0.1:*')).split(':').at(-1))
     const [peer, address] = await stranger()
@@ -242,7 +242,7 @@ describe('Datagram', () => {
     await stream.return?.()
   })
 
-  it('ends what waits when it is closed', async () => {
+  it('rejects pending calls on close', async () => {
     const datagram = open(new Datagram())
     await datagram.bind('udp://127.0.0.1:*')
     const waiting = codeOf(datagram.receive())

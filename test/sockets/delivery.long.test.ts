@@ -73,21 +73,21 @@ describeIf('the addon on Linux or macOS', hasAddon && process.platform !== 'win3
     this.timeout(90_000)
     together({
       "covers messages in the system's buffers": deliversToSlowReceiver(ANY, sendWithDealer),
-      'covers them for a zsock': deliversToSlowReceiver(ANY, sendWithZsock),
-      'covers them for a context that was closed': deliversToSlowReceiver(
+      'covers buffered messages of a zsock': deliversToSlowReceiver(ANY, sendWithZsock),
+      'covers buffered messages of a closed context': deliversToSlowReceiver(
         ANY,
         (address) => `${sendWithDealer(address, '{ context: new Context() }')}\nsocket.context.close()`,
       ),
-      'covers them over IPC': deliversToSlowReceiver(
+      'covers buffered messages over IPC': deliversToSlowReceiver(
         `ipc://${join(tmpdir(), `czmq-delivery-${process.pid}`)}`,
         sendWithDealer,
       ),
-      'says that messages may be lost if the peer stops reading': async () => {
+      'warns that messages may be lost if the peer stops reading': async () => {
         const { code, stderr } = await runWithStalledReceiver('{}', 'process.exit(3)')
         assert.equal(code, 3)
         assert.match(stderr, /messages may be lost|messages were discarded/)
       },
-      'says that a Push waits, and that messages may be lost if the peer then closes': async () => {
+      'warns that a Push waits, and that messages may be lost if the peer then closes': async () => {
         using sink = new Pull({ receiveHighWaterMark: 10 })
         const program = `
           const socket = new Push()
@@ -163,7 +163,7 @@ const zsockJob = (address: string, type = 'PUSH'): string => `
 describeIf('the addon', hasAddon)('a job that its server rejects', function () {
   this.timeout(90_000)
   together({
-    'warns once, and ends': rejectedJob(curveJob, {}),
+    'warns once, and exits': rejectedJob(curveJob, {}),
     'warns after process.exit': rejectedJob((address) => `${curveJob(address)}\nprocess.exit()`, {}),
     'warns with a zsocket': rejectedJob(zsocketJob, {}),
     'warns with a zsock': rejectedJob(zsockJob, {}),
@@ -231,7 +231,7 @@ describeIf('the addon', hasAddon)('a CURVE server that connects', function () {
   together({
     'delivers at exit to a peer that appears later': delivers(''),
     'delivers after it was closed': delivers('socket.close()'),
-    'says that its messages were lost if its authenticator was closed': async () => {
+    'warns that its messages were lost if its authenticator was closed': async () => {
       using sink = new Pull()
       const { code, stderr } = await exitBeforePeer('authenticator.close()', sink)
       assert.equal(code, 0)

@@ -24,7 +24,7 @@ import { closeAll, codeOf, join, open } from './ends.ts'
 const { Channel, Client, Dish, Gather, Peer, Radio, Server } = draft
 const WAYS = ['addon', 'poll'] as const
 
-describe('the end of draft sockets', () => {
+describe('edge cases of draft sockets', () => {
   before(function () {
     if (!capability.draft) skipWithout(this, 'draft sockets in libzmq')
   })
@@ -33,7 +33,7 @@ describe('the end of draft sockets', () => {
   const receivers = { Channel, Client, Dish, Gather, Peer, Server }
   for (const [name, Class] of Object.entries(receivers)) {
     describe(name, () => {
-      it('settles what waits when it is closed', async () => {
+      it('settles pending calls on close', async () => {
         const socket = open(new Class())
         await socket.bind('tcp://127.0.0.1:*')
         const waiting = [socket.receive(), socket.receive(), socket.receiveMany(5)].map(codeOf)
@@ -49,7 +49,7 @@ describe('the end of draft sockets', () => {
         assert.throws(() => socket.tryReceive(), { code: 'EBADF' })
       })
 
-      it('can be asked for a while, or until a signal', async () => {
+      it('receives with a timeout or a signal', async () => {
         const socket = open(new Class())
         await socket.bind('tcp://127.0.0.1:*')
         assert.equal(await codeOf(socket.receive({ timeout: 0 })), 'EAGAIN')
@@ -63,7 +63,7 @@ describe('the end of draft sockets', () => {
     })
   }
 
-  it('are not for proxies, streams and Message where a label would be lost', async () => {
+  it('proxies, streams and Message refuse types whose routing id or group would be lost', async () => {
     const [server, push, pull] = [open(new Server()), open(new Push()), open(new Pull())]
     const radio = open(new Radio())
     const refusal = { code: 'ERR_INVALID_ARG_TYPE', message: /messages are only frames/ }
@@ -76,7 +76,7 @@ describe('the end of draft sockets', () => {
     assert.equal(await codeOf(message.send(radio as never)), 'ERR_INVALID_ARG_TYPE')
   })
 
-  it('pass a proxy that has only frames', async () => {
+  it('a proxy forwards between types that have only frames', async () => {
     const proxy = new Forwarder(open(new Gather()), open(new draft.Scatter()))
     const [scatter, gather] = [open(new draft.Scatter()), open(new Gather())]
     scatter.connect(await proxy.frontEnd.bind('tcp://127.0.0.1:*'))
@@ -91,7 +91,7 @@ describe('the end of draft sockets', () => {
   for (const way of WAYS) {
     const env = { CZMQ_EVENT_LOOP: way }
 
-    it(`costs no processor time while nothing comes (${way})`, async () => {
+    it(`uses no CPU time while idle (${way})`, async () => {
       const { stdout } = await runCode(
         `import { Client, Server } from '$src/index.ts'
         const [server, client] = [new Server(), new Client()]
@@ -118,7 +118,7 @@ describe('the end of draft sockets', () => {
       assert.equal(stdout, 'true\n')
     })
 
-    it(`the process ends with idle sockets, and not while one waits (${way})`, async () => {
+    it(`the process exits with idle sockets, but not while a call waits (${way})`, async () => {
       const { code, stdout, stderr } = await runCode(
         `import { Channel, Client, Server } from '$src/index.ts'
         const [server, client] = [new Server(), new Client()]
@@ -135,7 +135,7 @@ describe('the end of draft sockets', () => {
       assert.deepEqual({ code, stdout, stderr }, { code: 0, stdout: 'at last\n', stderr: '' })
     })
 
-    it(`process.exit does not wait for one that receives (${way})`, async () => {
+    it(`process.exit does not wait for a pending receive (${way})`, async () => {
       const outcome = await runCode(
         `import { Dish, Gather } from '$src/index.ts'
         const dish = new Dish()
@@ -150,13 +150,13 @@ describe('the end of draft sockets', () => {
       assert.deepEqual(outcome, { code: 3, signal: null, stdout: '', stderr: '' })
     })
 
-    it(`a worker can be terminated while they receive, and leaves nothing (${way})`, async () => {
+    it(`a worker can be terminated while they receive, and leaks nothing (${way})`, async () => {
       const outcome = await runChild('test/sockets/children/draft-worker.ts', { env })
       assert.deepEqual(outcome, { code: 0, signal: null, stdout: 'true\n', stderr: '' })
     })
   }
 
-  it('what is collected is closed', async () => {
+  it('a garbage-collected socket is closed', async () => {
     const outcome = await runCode(
       `import { descriptorCount as count } from '$test/helpers/system.ts'
       import { Server } from '$src/index.ts'
@@ -177,7 +177,7 @@ describe('the end of draft sockets', () => {
     assert.deepEqual(outcome, { code: 0, signal: null, stdout: 'true true\n', stderr: '' })
   })
 
-  it('a stranger who joins a group with too long a name ends nothing', async () => {
+  it('a peer that joins a group with an overlong name causes no abort', async () => {
     const outcome = await runCode(
       `import { connect } from 'node:net'
       import { Dish, Radio } from '$src/index.ts'
@@ -206,7 +206,7 @@ describe('the end of draft sockets', () => {
     assert.deepEqual(outcome, { code: 0, signal: null, stdout: 'hello\n', stderr: '' })
   })
 
-  it('a connection that vanishes does not disturb the others', async () => {
+  it('a dropped connection does not disturb the others', async () => {
     const server = open(new Server())
     const address = await server.bind('tcp://127.0.0.1:*')
     const stranger = dial(Number(address.split(':').at(-1)), '127.0.0.1')
@@ -220,7 +220,7 @@ describe('the end of draft sockets', () => {
     assert.equal(String((await server.receive())[0]), 'hello')
   })
 
-  it('a Client that is there first waits for its Server', async () => {
+  it('a Client that connects first waits for its Server', async () => {
     const port = await freePort('tcp')
     const [server, client] = [open(new Server()), open(new Client({ reconnectInterval: 10 }))]
     client.connect(`tcp://127.0.0.1:${port}`)
@@ -229,14 +229,14 @@ describe('the end of draft sockets', () => {
     assert.equal(String((await server.receive())[0]), 'early')
   })
 
-  it('a Peer with immediate cannot tell the number', () => {
+  it('a Peer refuses to connect with immediate, because it cannot return a routing id', () => {
     const peer = open(new Peer({ immediate: true }))
     assert.throws(() => peer.connect('tcp://127.0.0.1:9'), { code: 'ENOTSUP' })
     assert.throws(() => open(new Peer()).connect('nonsense'), { code: 'ERR_INVALID_ARG_VALUE' })
     assert.throws(() => open(new Peer()).connect('tcp://nonsense'), { code: 'EINVAL' })
   })
 
-  it('do not meet inside the process', async () => {
+  it('inproc is refused', async () => {
     for (const [name, Class] of Object.entries(draft)) {
       if (name === 'Datagram') continue
       const socket = open(new Class())
@@ -251,7 +251,7 @@ describe('the end of draft sockets', () => {
     assert.throws(() => zsock.bind(plain, 'inproc://draft'), { code: 'ENOTSUP' })
   })
 
-  it('groups are not for UDP', async function () {
+  it('Radio and Dish refuse UDP', async function () {
     if (isPatched) skipWithout(this, 'an unpatched libzmq')
     assert.throws(() => open(new Radio()).connect('udp://127.0.0.1:5555'), { code: 'ENOTSUP' })
     assert.equal(await codeOf(open(new Dish()).bind('udp://127.0.0.1:5555')), 'ENOTSUP')

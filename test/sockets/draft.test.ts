@@ -24,17 +24,17 @@ async function tuned(transport: Transport, groups: string[]): Promise<[Radio, Di
 describe('draft sockets', () => {
   afterEach(closeAll)
 
-  it('are all that libzmq has', () => {
+  it('cover all draft types of libzmq', () => {
     const names = ['Channel', 'Client', 'Datagram', 'Dish', 'Gather', 'Peer', 'Radio', 'Scatter', 'Server']
     assert.deepEqual(Object.keys(draft).sort(), names)
   })
 
   if (process.env.DRAFTS === 'required')
-    it('are in the library that they are to be tested with', () => assert.ok(capability.draft))
+    it('are supported by the library under test', () => assert.ok(capability.draft))
 
   if (!capability.draft) {
     for (const [name, Class] of Object.entries(draft)) {
-      it(`${name} says that the library lacks it`, () => {
+      it(`${name} reports that the library lacks it`, () => {
         assert.throws(() => new Class(), {
           name: 'CzmqError',
           code: 'ERR_CZMQ_SYMBOL',
@@ -47,7 +47,7 @@ describe('draft sockets', () => {
 
   for (const transport of ['tcp', 'ipc'] as const) {
     describe(`over ${transport}`, () => {
-      it('a Server answers its clients', async () => {
+      it('a Server replies to its clients', async () => {
         const server = open(new Server())
         const clients = [open(new Client()), open(new Client())]
         const address = await server.bind(freeAddress(transport))
@@ -63,7 +63,7 @@ describe('draft sockets', () => {
           assert.deepEqual((await client.receive()).map(String), [`answer ${index}`])
       })
 
-      it('a Dish hears the groups that it has joined', async () => {
+      it('a Dish receives the groups that it has joined', async () => {
         const [radio, dish] = await tuned(transport, ['sport', 'x'.repeat(255)])
         await radio.send('lost', { group: 'politics' })
         await radio.send('one', { group: Buffer.from('sport') })
@@ -73,7 +73,7 @@ describe('draft sockets', () => {
         assert.deepEqual(String((await dish.receive())[0]), 'two')
       })
 
-      it('what scatters is gathered, in order', async () => {
+      it('a Gather receives from a Scatter in order', async () => {
         const [scatter, gather] = [open(new Scatter()), open(new Gather())]
         await join(scatter, gather, transport)
         const sent = scatter.sendMany(upTo(5000).map(String))
@@ -81,7 +81,7 @@ describe('draft sockets', () => {
         await sent
       })
 
-      it('a Channel talks in both directions', async () => {
+      it('a Channel sends in both directions', async () => {
         const [left, right] = [open(new Channel()), open(new Channel())]
         await join(left, right, transport)
         await Promise.all([left.send('from left'), right.send('from right')])
@@ -89,7 +89,7 @@ describe('draft sockets', () => {
         assert.equal(String(await left.receive()), 'from right')
       })
 
-      it('a Peer knows who it has connected to', async () => {
+      it('a Peer gets a routing id from connect', async () => {
         const [home, guest] = [open(new Peer()), open(new Peer())]
         const routingId = guest.connect(await home.bind(freeAddress(transport)))
         await guest.send('knock', { routingId })
@@ -102,7 +102,7 @@ describe('draft sockets', () => {
     })
   }
 
-  it('wait at the high-water mark, and go on', async () => {
+  it('wait at the high-water mark, and then continue', async () => {
     const [left, right] = [
       open(new Channel({ sendHighWaterMark: 5 })),
       open(new Channel({ receiveHighWaterMark: 5 })),
@@ -117,7 +117,7 @@ describe('draft sockets', () => {
     assert.equal(left.trySend('room again'), true)
   })
 
-  it('a Radio that must not drop waits for its Dish', async () => {
+  it('a Radio with noDrop waits for its Dish', async () => {
     const radio = open(new Radio({ noDrop: true, sendHighWaterMark: 2 }))
     const dish = open(new Dish({ receiveHighWaterMark: 2 }))
     dish.join('all')
@@ -136,7 +136,7 @@ describe('draft sockets', () => {
     await Promise.all(sent)
   })
 
-  it('a Server is told when there is no such client, or no more', async () => {
+  it('a Server fails with EHOSTUNREACH for an unknown or disconnected client', async () => {
     const server = open(new Server())
     assert.equal(await codeOf(server.send('hello', { routingId: 1 })), 'EHOSTUNREACH')
     assert.throws(() => server.trySend('hello', { routingId: 4_294_967_295 }), { code: 'EHOSTUNREACH' })
@@ -169,7 +169,7 @@ describe('draft sockets', () => {
     assert.throws(() => dish.join('two'), { code: 'EINVAL' })
   })
 
-  it('give messages in every form', async () => {
+  it('support every way of receiving', async () => {
     const server = open(new Server())
     const client = open(new Client())
     await join(server, client)
@@ -198,7 +198,7 @@ describe('draft sockets', () => {
     assert.equal(await client.receiveInto(memory), 4)
   })
 
-  it('are waited for as long as the options say, and not by an iteration that was left', async () => {
+  it('honour the timeout option, and stop receiving when an iteration ends', async () => {
     const [server, client] = [open(new Server()), open(new Client())]
     await join(server, client)
     assert.equal(await codeOf(server.batches(5, { timeout: 5 }).next()), 'EAGAIN')
@@ -225,7 +225,7 @@ describe('draft sockets', () => {
     }
   })
 
-  it('are made of handles, too', async () => {
+  it('can be created from handles', async () => {
     using context = zctx.new()
     const [left, right] = [zsocket.new(context, zmq.SERVER), zsocket.new(context, zmq.CLIENT)]
     zsocket.bind(left, 'tcp://127.0.0.1:*')
@@ -247,7 +247,7 @@ describe('draft sockets', () => {
     assert.equal(await codeOf(server.send(['one'] as never, { routingId: 1 })), 'ERR_INVALID_ARG_TYPE')
   })
 
-  it('refuse wrong labels before C is asked', async () => {
+  it('refuse invalid routing ids and groups before calling C', async () => {
     const server = open(new Server())
     for (const [options, code] of [
       [undefined, 'ERR_INVALID_ARG_TYPE'],

@@ -110,7 +110,7 @@ async function endlessly(signal: AbortSignal, step: () => Promise<unknown>): Pro
 }
 
 for (const way of EVENT_LOOPS) {
-  describe(`the end of a process with asynchronous sockets (${way})`, function () {
+  describe(`process exit with asynchronous sockets (${way})`, function () {
     this.timeout(Math.max(this.timeout(), 180_000))
     let peer: Pull
     let source: Push
@@ -125,7 +125,7 @@ for (const way of EVENT_LOOPS) {
     afterEach(closeAll)
 
     for (const name of Object.keys(idleSituations)) {
-      it(`is not held up by ${name}`, () => assertAllEnd(way, name, endingsOf))
+      it(`is not delayed by ${name}`, () => assertAllEnd(way, name, endingsOf))
     }
 
     for (const name of Object.keys(lingering)) {
@@ -142,7 +142,7 @@ for (const way of EVENT_LOOPS) {
     }
 
     for (const name of Object.keys(waiting)) {
-      it(`ends when told, whatever waits: ${name}`, async () => {
+      it(`can be forced despite ${name}`, async () => {
         const controller = new AbortController()
         const flood = endlessly(controller.signal, () => source.send('flood', { signal: controller.signal }))
         const sink = endlessly(controller.signal, () =>
@@ -156,7 +156,7 @@ for (const way of EVENT_LOOPS) {
         }
       })
 
-      it(`does not come before what waits: ${name}`, async () => {
+      it(`is prevented by ${name}`, async () => {
         const { signal, stdout } = await run(way, name, natural, 'the main thread', {
           onOutput: (_, child) => setTimeout(() => child.kill('SIGKILL'), 700),
         })
@@ -164,7 +164,7 @@ for (const way of EVENT_LOOPS) {
       })
     }
 
-    it('says after half a second that messages linger, and waits', async () => {
+    it('warns after half a second that messages linger, and waits', async () => {
       let warned = ''
       const outcome = await run(way, 'a message that lingers for ever', natural, 'the main thread', {
         onOutput: (_, child) => {
@@ -182,7 +182,7 @@ for (const way of EVENT_LOOPS) {
       ['process.exit(3)', way === 'addon' ? 'SIGTERM' : 'SIGINT'],
       ['push.close()', 'SIGHUP'],
     ] as const) {
-      it(`is brought about by ${signal} that comes while messages linger, after ${end}, whatever listens to it`, async () => {
+      it(`is forced by ${signal} while messages linger after ${end}, even with a listener`, async () => {
         const code = `import { Push } from '$src/index.ts'
           process.on('${signal}', () => process.exit(0))
           // After a failure, the default linger would end the wait by itself

@@ -57,26 +57,26 @@ describe('process exit after a failure or a signal', function () {
   this.timeout(60_000)
 
   together({
-    'gives up an absent peer, in all contexts and for closed sockets': discards(
+    'discards messages for an absent peer, in all contexts and for closed sockets': discards(
       'queue().close(); queue({ context: new Context() }); queue({ linger: 0 }); process.exit(3)',
       3,
     ),
     ...(hasSignals && {
-      'gives up after exit(0) in a signal listener': discards(
+      'discards messages after exit(0) in a signal listener': discards(
         `queue(); process.on('SIGTERM', () => process.exit(0)); awaitSignal()`,
         0,
       ),
-      'gives up after a listener that was called once has let the program end': discards(
+      'discards messages after a once listener has let the program end': discards(
         `queue(); process.once('SIGTERM', () => setTimeout(() => clearInterval(timer), 10)); const timer = awaitSignal()`,
         0,
       ),
-      'gives up after a later exit(0)': discards(
+      'discards messages after a delayed exit(0)': discards(
         `queue(); process.on('SIGTERM', () => setTimeout(() => process.exit(0), 10)); awaitSignal()`,
         0,
       ),
     }),
 
-    'gives up in a worker of cluster that has lost its primary': async () => {
+    'discards messages in a cluster worker that has lost its primary': async () => {
       const worker = program(`${PRELUDE}
         import 'node:cluster'
         queue()
@@ -91,7 +91,7 @@ describe('process exit after a failure or a signal', function () {
       )
       assert.match(stderr, DISCARDED)
     },
-    'gives up after --test-force-exit': async () => {
+    'discards messages after --test-force-exit': async () => {
       const { code, stderr } = await runCode(
         `${PRELUDE}\nimport { test } from 'node:test'\ntest(() => void queue())`,
         { execArgv: ['--test-force-exit'], deadline: 50_000 },
@@ -124,7 +124,7 @@ describe('process exit after a failure or a signal', function () {
       assert.match(stderr, /default linger were discarded/)
     },
 
-    'is not assumed after an error that was handled': async () => {
+    'does not treat a handled error as a failure': async () => {
       const { code, received } = await withLatePeer(
         (address) =>
           `queue({}, ${address}); process.on('uncaughtException', () => process.exit(0)); throw new Error()`,

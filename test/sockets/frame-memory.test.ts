@@ -34,7 +34,7 @@ describe('the memory of frames', () => {
     })
   }
 
-  it('is found for large frames up to the high-water mark, although none is ever sent', () => {
+  it('is available for large frames up to the high-water mark, even if none is sent', () => {
     const push = open(new Push({ sendHighWaterMark: 40 }))
     push.connect(absentPeer())
     const frame = Buffer.alloc(2 ** 20)

@@ -43,7 +43,7 @@ describe('frames of about the size of a batch, and larger ones,', () => {
       await Promise.all([push.sendMany(MESSAGES), expectMessages(pull, MESSAGES)])
     })
 
-    it(`arrive without a message that follows them over ${transport}`, async () => {
+    it(`arrive without waiting for a following message, over ${transport}`, async () => {
       await join(pull, push, transport)
       for (const message of MESSAGES) await Promise.all([push.send(message), expectMessages(pull, [message])])
     })

@@ -41,7 +41,7 @@ describe('Socket.from', () => {
   })
   afterEach(() => zctx.destroy(home))
 
-  it('is of the class that the type has', () => {
+  it('returns an instance of the class for the socket type', () => {
     assert.ok(Socket.from(puller) instanceof Pull)
     assert.ok(Push.from(pusher) instanceof Push)
   })
@@ -53,21 +53,21 @@ describe('Socket.from', () => {
     assert.deepEqual((await message).map(String), ['a', 'b'])
   })
 
-  it('is the same object as long as it is open', () => {
+  it('returns the same object as long as it is open', () => {
     const pull = Pull.from(puller)
     assert.equal(Socket.from(puller), pull)
     pull.close()
     assert.notEqual(Socket.from(puller), pull)
   })
 
-  it('is not taken for its handle, which the error names', () => {
+  it('is refused in place of its handle, with an error that names the handle property', () => {
     using push = new Push()
     const message = /pass the handle property of this object\. Received an instance of Push/
     assert.throws(() => zstr.send(push as never, 'text'), { code: 'ERR_INVALID_ARG_TYPE', message })
     assert.throws(() => zsocket.bind(push as never, 'inproc://a'), { code: 'ERR_INVALID_ARG_TYPE', message })
   })
 
-  it('leaves the handle open when it is closed, and ends what waits', async () => {
+  it('leaves the handle open on close, and rejects pending calls', async () => {
     const pull = Pull.from(puller)
     const waiting = pull.receive()
     pull.close()
@@ -88,7 +88,7 @@ describe('Socket.from', () => {
     assert.equal(pull.handle, puller)
   })
 
-  it('takes no message but those that it hands out', async () => {
+  it('does not prefetch messages', async () => {
     for (const each of ['1', '2', '3']) zstr.send(pusher, each)
     const pull = Pull.from(puller)
     assert.equal(String(await pull.receive()), '1')
@@ -96,7 +96,7 @@ describe('Socket.from', () => {
     assert.equal(String(pull.tryReceive()), '3')
   })
 
-  it('waits as long as the timeouts of the handle say', async () => {
+  it('honours the timeouts of the handle', async () => {
     zsocket.setRcvtimeo(puller, 1)
     await assert.rejects(Pull.from(puller).receive(), { code: 'EAGAIN' })
   })
@@ -107,7 +107,7 @@ describe('Socket.from', () => {
     assert.equal(Push.from(pusher).context, context)
   })
 
-  it('tells the events of the handle', async () => {
+  it('reports the events of the handle', async () => {
     const pull = Pull.from(puller)
     const event = pull.events.receive()
     const port = zsocket.bind(puller, 'tcp://127.0.0.1:0')
@@ -116,7 +116,7 @@ describe('Socket.from', () => {
     pull.events.close()
   })
 
-  it('refuses what has another class', () => {
+  it('refuses a handle of another socket type', () => {
     assert.throws(() => Push.from(puller), { code: 'ERR_CZMQ_SOCKET_TYPE' })
     const pull = Pull.from(puller)
     assert.throws(() => Push.from(puller), { code: 'ERR_CZMQ_SOCKET_TYPE' })
@@ -124,7 +124,7 @@ describe('Socket.from', () => {
     assert.throws(() => Reflect.construct(Push, [puller]), { code: 'ERR_CZMQ_SOCKET_TYPE' })
   })
 
-  it('makes no second one around a handle', () => {
+  it('refuses a second wrapper for a handle', () => {
     const pull = Pull.from(puller)
     assert.throws(() => Reflect.construct(Pull, [puller]), { code: 'ERR_INVALID_ARG_VALUE' })
     assert.equal(pull.closed, false)
@@ -160,7 +160,7 @@ describe('the handle of an asynchronous socket', () => {
     pull.close()
   })
 
-  it('is that of the socket, and leads back to it', () => {
+  it('is always the same object, and Socket.from maps it back to the socket', () => {
     assert.equal(pull.handle, pull.handle)
     assert.equal(Socket.from(pull.handle), pull)
     pull.close()
@@ -172,7 +172,7 @@ describe('the handle of an asynchronous socket', () => {
     assert.equal(zstr.recv(pull.handle), 'question')
   })
 
-  it('can give the socket a descriptor to bind to, and none over which libzmq ends the process', async () => {
+  it('can set a descriptor to bind to, and refuses one on which libzmq would abort', async () => {
     using other = new Pull()
     zsocket.setUseFd(other.handle, 999_999)
     await assert.rejects(other.bind('tcp://127.0.0.1:*'), { name: 'CzmqError', code: 'EBADF' })
@@ -180,7 +180,7 @@ describe('the handle of an asynchronous socket', () => {
     assert.match(await other.bind('tcp://127.0.0.1:*'), /:\d+$/)
   })
 
-  it('leaves what comes later to whoever asks first', async () => {
+  it('shares incoming messages with the socket, in call order', async () => {
     assert.ok(pull.handle)
     for (const each of ['1', '2', '3', '4']) await push.send(each)
     assert.equal(String(await pull.receive()), '1')
@@ -189,7 +189,7 @@ describe('the handle of an asynchronous socket', () => {
     assert.equal(zstr.recv(pull.handle), '4')
   })
 
-  it('leaves no message half taken', async () => {
+  it('never leaves a message partly received', async () => {
     const left = new Pair()
     const right = new Pair()
     right.connect(await left.bind('inproc://half'))
@@ -207,7 +207,7 @@ describe('the handle of an asynchronous socket', () => {
     right.close()
   })
 
-  it('does not let a waiting call miss what its use took in', async () => {
+  it('does not make a pending receive miss its wake-up', async () => {
     const left = new Pair()
     const right = new Pair()
     right.connect(await left.bind('inproc://missed'))
@@ -222,7 +222,7 @@ describe('the handle of an asynchronous socket', () => {
 })
 
 describe('Context.socket', () => {
-  it('makes a socket of the class that the type has', () => {
+  it('creates an instance of the class for the socket type', () => {
     const own = new Context()
     const push: Push = own.socket(zmq.PUSH, { sendHighWaterMark: 7 })
     const dealer: Dealer = own.socket(zmq.DEALER)
@@ -234,12 +234,12 @@ describe('Context.socket', () => {
     assert.equal(push.closed, true)
   })
 
-  it('makes draft types, or says what is missing', () => {
+  it('creates draft types, or reports that the library lacks them', () => {
     if (capability.draft) context.socket(zmq.DGRAM).close()
     else assert.throws(() => context.socket(zmq.DGRAM), { code: 'ERR_CZMQ_SYMBOL' })
   })
 
-  it('refuses what the class refuses', () => {
+  it('refuses the options that the class refuses', () => {
     assert.throws(() => Reflect.apply(context.socket, context, [zmq.PUSH, { nonsense: 1 }]), {
       code: 'ERR_INVALID_ARG_VALUE',
     })

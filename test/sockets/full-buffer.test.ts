@@ -112,7 +112,7 @@ describe("a connection over ipc that fills the system's buffer", () => {
     }
   })
 
-  it('ends when its last message is written, even if the peer reads nothing', async () => {
+  it('closes once its last message is written, even if the peer reads nothing', async () => {
     const peers: Socket[] = []
     for (const index of upTo(60)) {
       // Linux reports a local socket as writable only while its buffer is at most a quarter full
@@ -125,7 +125,7 @@ describe("a connection over ipc that fills the system's buffer", () => {
     for (const peer of peers) peer.destroy()
   })
 
-  it('ends if the peer has disconnected while the receive queue was full', async function () {
+  it('closes if the peer has disconnected while the receive queue was full', async function () {
     // The system's libzmq waits as long as linger says
     if (!PATCHED) skipWithout(this, 'the native package')
     const [socket, peer] = await filled(joinPath(folder(), 'socket'), 0)

@@ -26,12 +26,12 @@ for (const way of EVENT_LOOPS) {
       assert.equal(await result('a restarted publisher', way), '\x01news')
     })
 
-    it('notices that a peer has disconnected, so that its name is free for the next one', async () => {
+    it('notices that a peer has disconnected, so that its routing id can be reused', async () => {
       assert.equal(await result('a restarted client with a name', way), 'ada,before ada,after')
     })
 
     if (capability.draft)
-      it('tells its groups to a radio that connects', async () => {
+      it('sends its groups to a radio that connects', async () => {
         assert.equal(await result('a new radio', way), 'true')
       })
 
@@ -39,12 +39,12 @@ for (const way of EVENT_LOOPS) {
       assert.equal(await result('unread messages', way), 'true')
     })
 
-    it('keeps no message that it has handed out', async () => {
+    it('keeps no reference to a delivered message', async () => {
       assert.equal(await result('dropped messages', way), Array(9).fill(true).join(' '))
       assert.equal(await result('a shared message', way), 'true')
     })
 
-    it('is closed when nobody refers to it', async () => {
+    it('is closed when it is garbage-collected', async () => {
       assert.equal(await result('nobody refers to it', way), 'closed')
     })
   })

@@ -3,7 +3,7 @@ import { runChild } from '../helpers/child.ts'
 import { EVENT_LOOPS } from '../helpers/tools.ts'
 
 const expected = {
-  questions: ['say that nothing can be received or sent, if that is so', '0'],
+  questions: ['still report correctly that they are not readable or writable', '0'],
   proxy: ['lose no frame in a proxy', '2000'],
   receive: ['deliver each message to the call that waits for it', '300'],
 } as const

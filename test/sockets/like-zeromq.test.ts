@@ -33,9 +33,9 @@ async function typesUntil(socket: Socket, last: Event['type']): Promise<string[]
   return types
 }
 
-describe('what programs for zeromq.js rely on', () => {
+describe('compatibility with zeromq.js', () => {
   describe('options', () => {
-    it('take bytes for text, and keys in both forms', () => {
+    it('accept bytes for strings, and keys as Z85 or bytes', () => {
       const { publicKey } = curveKeyPair()
       using socket = new Push({ zapDomain: Buffer.from('büro'), plainUsername: Uint8Array.of(97) })
       assert.deepEqual([socket.zapDomain, socket.plainUsername], ['büro', 'a'])
@@ -77,7 +77,7 @@ describe('what programs for zeromq.js rely on', () => {
     })
   })
 
-  describe('events that are first read in the iteration of the call', () => {
+  describe('events that are first read in the same event loop iteration as the call', () => {
     it('include connect and accept, but not a bind that has returned', async () => {
       using server = new Pull()
       using client = new Push({ linger: 0 })
@@ -103,10 +103,10 @@ describe('what programs for zeromq.js rely on', () => {
     })
   })
 
-  describe('callbacks run in the context of their caller', () => {
+  describe('callbacks run in the async context of their caller', () => {
     const store = new AsyncLocalStorage<string>()
 
-    it('of consume', async () => {
+    it('for consume', async () => {
       using receiver = new Pull()
       using sender = new Push({ linger: 0 })
       sender.connect(await receiver.bind('tcp://127.0.0.1:*'))
@@ -118,7 +118,7 @@ describe('what programs for zeromq.js rely on', () => {
       assert.equal(await seen, 'bob')
     })
 
-    it('of each listener of events', async () => {
+    it('for each event listener', async () => {
       using socket = new Pull()
       const seen = ['ada', 'bob'].map((name) =>
         store.run(
@@ -132,7 +132,7 @@ describe('what programs for zeromq.js rely on', () => {
     })
   })
 
-  it('fake timers stop neither messages, nor timeouts, nor binding again', async () => {
+  it('fake timers do not stall messages, timeouts or rebinding', async () => {
     using receiver = new Pull()
     using sender = new Push({ linger: 0 })
     mock.timers.enable()
@@ -148,7 +148,7 @@ describe('what programs for zeromq.js rely on', () => {
     }
   })
 
-  it('a closed socket does not keep its context until the end of the iteration', async () => {
+  it('a closed socket releases its context before the event loop iteration ends', async () => {
     const program = `
       import { Context, Dealer } from '$src/index.ts'
       function use() {

@@ -37,7 +37,7 @@ describe('Loop', () => {
     )
   })
 
-  it('waits for messages that come later', async () => {
+  it('waits for messages that arrive later', async () => {
     loop.reader(right, (socket) => {
       assert.equal(String(socket.tryReceive()), 'late')
       loop.stop()
@@ -64,7 +64,7 @@ describe('Loop', () => {
     assert.equal(calls, 3)
   })
 
-  it('calls a timer so many times, and ends when nothing is left', async () => {
+  it('calls a timer the given number of times, and resolves when nothing is left', async () => {
     let calls = 0
     const start = performance.now()
     loop.timer(5, 3, () => {
@@ -75,7 +75,7 @@ describe('Loop', () => {
     assert.ok(performance.now() - start >= 13)
   })
 
-  it('calls a timer for ever when its times are 0, until it is ended', async () => {
+  it('repeats a timer with a count of 0 until it is ended', async () => {
     let calls = 0
     loop.timer(0, 0, (timer) => {
       if (++calls === 20) timer.end()
@@ -84,7 +84,7 @@ describe('Loop', () => {
     assert.equal(calls, 20)
   })
 
-  it('serves timers beside a socket whose message nobody takes', async () => {
+  it('runs timers while a reader leaves its message unread', async () => {
     await left.send('untouched')
     let calls = 0
     loop.reader(right, () => {
@@ -95,7 +95,7 @@ describe('Loop', () => {
     assert.ok(calls > 1)
   })
 
-  it('takes readers and timers while it runs', async () => {
+  it('accepts new readers and timers while it runs', async () => {
     loop.timer(0, 1, () => {
       loop.reader(right, () => loop.stop())
       loop.timer(0, 1, async () => left.send('x'))
@@ -103,7 +103,7 @@ describe('Loop', () => {
     await loop.run({ timeout: 30_000 })
   })
 
-  it('ends a reader with its socket', async () => {
+  it('removes a reader when its socket is closed', async () => {
     loop.reader(right, () => undefined)
     const done = loop.run({ timeout: 30_000 })
     await turn()
@@ -114,7 +114,7 @@ describe('Loop', () => {
     closed.end()
   })
 
-  it('rejects with what a handler throws', async () => {
+  it("rejects with a handler's error", async () => {
     const error = new Error('broken')
     loop.timer(0, 1, () => {
       throw error
@@ -124,7 +124,7 @@ describe('Loop', () => {
     assert.equal(loop.running, false)
   })
 
-  it('rejects with the reason of the signal, and when the time is over; it can run again', async () => {
+  it('rejects on abort and on timeout, and can run again', async () => {
     loop.reader(right, () => loop.stop())
     const controller = new AbortController()
     const aborted = loop.run({ signal: controller.signal })
@@ -136,7 +136,7 @@ describe('Loop', () => {
     await loop.run({ timeout: 30_000 })
   })
 
-  it('runs once at a time', async () => {
+  it('rejects a concurrent run with EBUSY', async () => {
     loop.timer(1000, 0, () => undefined)
     const done = loop.run()
     await assert.rejects(loop.run(), { code: 'EBUSY' })
@@ -145,7 +145,7 @@ describe('Loop', () => {
     await done
   })
 
-  it('does not swallow what a handler throws after the run', async () => {
+  it("raises a handler's error after the run as an uncaught exception", async () => {
     const listeners = process.listeners('uncaughtException')
     process.removeAllListeners('uncaughtException')
     const uncaught = once(process, 'uncaughtException')

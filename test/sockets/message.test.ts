@@ -20,7 +20,7 @@ const { Frame, Message } = types
 const texts = (message: types.Message): string[] => message.contents.map(String)
 
 describe('Frame', () => {
-  it('holds a copy of what it is made of', () => {
+  it('holds a copy of its content', () => {
     using text = new Frame('grün\0x')
     using bytes = new Frame(Buffer.from([1, 2]))
     using empty = new Frame()
@@ -40,7 +40,7 @@ describe('Frame', () => {
     assert.equal(frame.equals(copy), false)
   })
 
-  it('can be around a handle', () => {
+  it('can wrap a handle', () => {
     const handle = zframe.from('x')
     using frame = new Frame(handle)
     assert.equal(frame.handle, handle)
@@ -50,7 +50,7 @@ describe('Frame', () => {
     assert.throws(() => frame.data, { code: 'ERR_CZMQ_DESTROYED' })
   })
 
-  it('refuses everything else', () => {
+  it('refuses invalid arguments', () => {
     using frame = new Frame()
     for (const each of [null, 1, 1n, Symbol('x'), {}, [], new Proxy(frame, {})]) {
       assert.throws(() => Reflect.construct(Frame, [each]), { code: 'ERR_INVALID_ARG_TYPE' })
@@ -75,7 +75,7 @@ describe('Message', () => {
     assert.equal(message.contentSize, 5)
   })
 
-  it('gives its first frame away, or any', () => {
+  it('pops its first frame, and removes any frame', () => {
     using message = new Message(['a', 'b', 'c'])
     using first = message.pop()
     const [, last] = message.frames
@@ -117,7 +117,7 @@ describe('Message', () => {
     assert.equal(loaded.equals(message), true)
   })
 
-  it('can be around a handle', () => {
+  it('can wrap a handle', () => {
     const handle = zmsg.new()
     zmsg.addstr(handle, 'x')
     using message = new Message(handle)
@@ -128,7 +128,7 @@ describe('Message', () => {
     assert.throws(() => new Message(handle), { code: 'ERR_CZMQ_DESTROYED' })
   })
 
-  it('refuses everything else, and leaves nothing behind', () => {
+  it('refuses invalid arguments without leaking handles', () => {
     using message = new Message(['x'])
     for (const each of [null, 1, 1n, Symbol('x'), {}, [1], ['a', null]]) {
       assert.throws(() => Reflect.construct(Message, [each]), { code: 'ERR_INVALID_ARG_TYPE' })
@@ -155,7 +155,7 @@ describe('a Message between sockets', () => {
     pull.close()
   })
 
-  it('is taken when it was sent', async () => {
+  it('is destroyed after it is sent', async () => {
     const message = new Message(['a', Buffer.alloc(0), 'c'])
     await message.send(push)
     assert.throws(() => message.size, { code: 'ERR_CZMQ_DESTROYED' })
@@ -169,7 +169,7 @@ describe('a Message between sockets', () => {
     assert.equal(String(await pull.receive()), 'next')
   })
 
-  it('is unchanged when it was not sent', async () => {
+  it('is unchanged if sending fails', async () => {
     using alone = new Push()
     using message = new Message(['a'])
     const controller = new AbortController()
@@ -184,7 +184,7 @@ describe('a Message between sockets', () => {
     assert.deepEqual(texts(message), ['a'])
   })
 
-  it('tells what the connection says', async () => {
+  it('has the metadata of its connection', async () => {
     await push.send(['a', 'b'])
     using message = await Message.recv(pull)
     assert.deepEqual(texts(message), ['a', 'b'])
@@ -198,7 +198,7 @@ describe('a Message between sockets', () => {
     )
   })
 
-  it('tells it also when the socket was asked before whether there is a message', async () => {
+  it('has metadata even if the socket was first checked for a message', async () => {
     const [own, ada] = [Certificate.generate(), Certificate.generate()]
     using context = new Context()
     using router = new Router({ context, linger: 0 })
@@ -218,7 +218,7 @@ describe('a Message between sockets', () => {
     }
   })
 
-  it('waits in turn with other calls', async () => {
+  it('is received in order with other calls', async () => {
     const first = pull.receive()
     const second = Message.recv(pull)
     const third = pull.receive()
@@ -229,7 +229,7 @@ describe('a Message between sockets', () => {
     assert.equal(String(await third), '3')
   })
 
-  it('may be one that the socket had taken before, without metadata', async () => {
+  it('has no metadata if the socket had prefetched it', async () => {
     using left = new Pull()
     using right = new Push()
     right.connect(await left.bind('inproc://before'))
@@ -242,7 +242,7 @@ describe('a Message between sockets', () => {
     }
   })
 
-  it('ends waiting by signal, time-out and closing', async () => {
+  it('stops waiting on abort, timeout and close', async () => {
     const controller = new AbortController()
     const aborted = Message.recv(pull, { signal: controller.signal })
     const late = Message.recv(pull, { timeout: 1 })
@@ -255,7 +255,7 @@ describe('a Message between sockets', () => {
     await assert.rejects(Message.recv(pull), { code: 'EBADF' })
   })
 
-  it('refuses what is no socket that can do it', async () => {
+  it('refuses values that are not suitable sockets', async () => {
     using message = new Message()
     for (const each of [undefined, null, 1, {}, pull.handle, new Proxy(pull, {})]) {
       await assert.rejects(async () => await Reflect.apply(Message.recv, Message, [each]), {

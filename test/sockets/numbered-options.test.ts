@@ -40,10 +40,10 @@ function numbered(socket: object): Numbered {
   return socket as Numbered
 }
 
-describe('options by their number', () => {
+describe('options by number', () => {
   afterEach(closeAll)
 
-  it('serve properties of a class of the program, which its constructor takes, too', () => {
+  it('can back the properties of a subclass, including constructor options', () => {
     const options: SocketOptions<Dealer> = { sendHighWaterMark: 456 }
     const dealer = open(new MyDealer(options))
     assert.equal(dealer.sendHighWaterMark, 456)
@@ -51,7 +51,7 @@ describe('options by their number', () => {
     assert.equal(dealer.sendHighWaterMark, 7)
   })
 
-  it('are those that have a property, in every form that C has', () => {
+  it('match the named properties, for every C type', () => {
     const dealer = open(new Dealer({ linger: 5, routingId: 'me', tcpKeepalive: 1, affinity: 3 }))
     const options = numbered(dealer)
     assert.equal(options.getInt32Option(zmq.LINGER), 5)
@@ -70,7 +70,7 @@ describe('options by their number', () => {
     )
   })
 
-  it('take effect as by their properties', async () => {
+  it('have the same effect as their properties', async () => {
     const [pull, push] = [open(new Pull()), open(new Push())]
     numbered(pull).setInt32Option(zmq.RCVTIMEO, 1)
     numbered(pull).setBoolOption(zmq.CONFLATE, true)
@@ -83,14 +83,14 @@ describe('options by their number', () => {
     assert.equal(push.sendHighWaterMark, isPatched ? 1 : 1000)
   })
 
-  it('subscribe', async () => {
+  it('can subscribe', async () => {
     const [publisher, subscriber] = [open(new XPublisher()), open(new Subscriber())]
     numbered(subscriber).setStringOption(zmq.SUBSCRIBE, null)
     await join(publisher, subscriber)
     assert.deepEqual(await publisher.receive(), [Buffer.of(1)])
   })
 
-  it('do not keep from a waiting call what asking for them takes in', async () => {
+  it('do not make a pending receive miss its wake-up when they are read', async () => {
     const [pull, push] = [open(new Pull()), open(new Push())]
     await join(pull, push, 'inproc')
     const waiting = pull.receive({ timeout: 5000 })
@@ -100,7 +100,7 @@ describe('options by their number', () => {
     assert.equal(String(await waiting), 'seen')
   })
 
-  it('are refused with typed errors where libzmq refuses them, or ends the process', () => {
+  it('throw typed errors for values that libzmq refuses or aborts on', () => {
     const options = numbered(open(new Dealer()))
     assert.throws(() => options.getInt32Option('23' as never), { code: 'ERR_INVALID_ARG_TYPE' })
     assert.throws(() => options.setInt32Option(23, '5'), { code: 'ERR_INVALID_ARG_TYPE' })
@@ -111,7 +111,7 @@ describe('options by their number', () => {
     })
   })
 
-  it('of contexts serve classes of the program, too', () => {
+  it('can back the properties of a Context subclass', () => {
     class MyContext extends Context {
       get most(): number {
         return this.getInt32Option(zmq.MAX_SOCKETS)

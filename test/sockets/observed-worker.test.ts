@@ -5,7 +5,7 @@ import { EVENT_LOOPS } from '../helpers/tools.ts'
 describe('a worker that is terminated while its socket is observed', () => {
   // The first test compiles the sources
   for (const way of EVENT_LOOPS) {
-    it(`leaves the sockets of other threads alone, and the process ends (${way})`, async () => {
+    it(`does not affect the sockets of other threads, and the process exits (${way})`, async () => {
       const outcome = await runChild('test/sockets/children/observed-worker.ts', {
         env: { CZMQ_EVENT_LOOP: way },
       })

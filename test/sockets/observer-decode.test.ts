@@ -35,7 +35,7 @@ describe('decodeEvent', () => {
     }
   })
 
-  it('gives the interval of a retry, and the errors of the system', () => {
+  it('decodes the retry interval and system errors', () => {
     assert.deepEqual(decodeEvent(frames(zmq.EVENT_CONNECT_RETRIED, 137)), {
       type: 'connect:retry',
       address: 'tcp://127.0.0.1:1',
@@ -54,7 +54,7 @@ describe('decodeEvent', () => {
     }
   })
 
-  it('gives the code of every protocol error', () => {
+  it('decodes every protocol error', () => {
     const names = Object.keys(zmq).filter((name) => name.startsWith('PROTOCOL_ERROR_'))
     assert.ok(names.length > 20)
     for (const name of names) {
@@ -68,7 +68,7 @@ describe('decodeEvent', () => {
     assert.equal(decoded.error.code, 'ERR_UNKNOWN')
   })
 
-  it('gives the status of the authenticator', () => {
+  it('decodes the authentication status', () => {
     for (const [value, status] of [
       [300, 300],
       [400, 400],
@@ -82,7 +82,7 @@ describe('decodeEvent', () => {
     }
   })
 
-  it('has a name for what it does not know', () => {
+  it('returns the type unknown for anything else', () => {
     assert.deepEqual(decodeEvent(frames(0x8000, 1)), { type: 'unknown' })
     assert.deepEqual(decodeEvent([]), { type: 'unknown' })
     assert.deepEqual(decodeEvent([Buffer.from('more than six')]), { type: 'unknown' })

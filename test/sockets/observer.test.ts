@@ -22,13 +22,13 @@ function find<E extends EventType>(events: Event[], type: E): EventOfType<E> | u
 }
 
 describe('socket.events', () => {
-  it('is the same object whenever it is asked for', () => {
+  it('is always the same object', () => {
     using socket = new Pull()
     assert.equal(socket.events, socket.events)
     assert.ok(socket.events instanceof Observer)
   })
 
-  it('tells of binding, accepting and shaking hands with the real endpoint', async () => {
+  it('reports bind, accept and handshake with the actual endpoint', async () => {
     using server = new Pull()
     using client = new Push()
     void server.events
@@ -48,7 +48,7 @@ describe('socket.events', () => {
     assert.deepEqual(find(sought, 'connect'), { type: 'connect', address })
   })
 
-  it('tells of a port that is taken, with the error', async () => {
+  it('reports a port in use, with the error', async () => {
     using first = new Pull()
     using second = new Pull()
     const { events } = second
@@ -61,7 +61,7 @@ describe('socket.events', () => {
     assert.ok(address.includes(failed.address))
   })
 
-  it('tells when a connection is tried again, and how many milliseconds later', async () => {
+  it('reports a connection retry, with its interval', async () => {
     using server = new Pull()
     using client = new Push()
     const address = await server.bind('tcp://127.0.0.1:*')
@@ -72,7 +72,7 @@ describe('socket.events', () => {
     assert.equal(retried?.address, address)
   })
 
-  it('tells that a peer has gone', async () => {
+  it('reports a disconnect', async () => {
     using server = new Pull()
     using client = new Push()
     void server.events
@@ -82,7 +82,7 @@ describe('socket.events', () => {
     assert.ok(find(await until(server.events, 'disconnect'), 'disconnect'))
   })
 
-  it('keeps thousands of events until they are read, and blocks nobody', async () => {
+  it('buffers thousands of unread events without blocking', async () => {
     using socket = new Pull()
     const { events } = socket
     for (let count = 0; count < 1500; count++) socket.unbindSync(socket.bindSync('tcp://127.0.0.1:*'))
@@ -100,13 +100,13 @@ describe('socket.events', () => {
 })
 
 describe('Observer', () => {
-  it('refuses what is no socket', () => {
+  it('refuses values that are not sockets', () => {
     for (const value of [undefined, null, 1, 'socket', {}, { handle: {} }, new Context()]) {
       assert.throws(() => new Observer(value as never), { code: 'ERR_INVALID_ARG_TYPE' })
     }
   })
 
-  it('replaces the one that a socket had, which ends', async () => {
+  it("replaces and ends the socket's previous observer", async () => {
     using socket = new Pull()
     const first = socket.events
     const second = new Observer(socket)
@@ -119,7 +119,7 @@ describe('Observer', () => {
 })
 
 describe('the end of events', () => {
-  it('is an event, the last one, when the socket is closed while someone iterates', async () => {
+  it('is reported as the last event when the socket is closed during iteration', async () => {
     const socket = new Pull()
     const types: string[] = []
     const reading = (async () => {
@@ -131,7 +131,7 @@ describe('the end of events', () => {
     assert.equal(socket.events.closed, true)
   })
 
-  it('comes after what was not read when nobody reads', async () => {
+  it('follows all unread events', async () => {
     const socket = new Reply()
     const { events } = socket
     const address = await socket.bind('tcp://127.0.0.1:*')
@@ -143,7 +143,7 @@ describe('the end of events', () => {
     await assert.rejects(events.receive(), { code: 'EBADF' })
   })
 
-  it('comes with the end of the context', async () => {
+  it('occurs when the context is closed', async () => {
     const context = new Context()
     const socket = new Pull({ context })
     const { events } = socket
@@ -153,7 +153,7 @@ describe('the end of events', () => {
     assert.equal(events.closed, true)
   })
 
-  it('can be chosen: close settles what waits, and the socket works on', async () => {
+  it('can be forced with close, which settles pending calls and leaves the socket usable', async () => {
     using server = new Pull()
     using client = new Push()
     const { events } = server
@@ -171,7 +171,7 @@ describe('the end of events', () => {
     assert.equal(String(await server.receive(DEADLINE)), 'on')
   })
 
-  it('leaves no socket behind, whoever is closed first', () => {
+  it('leaks no socket, whether the socket or the observer is closed first', () => {
     const socket = new Pull()
     void socket.events
     assert.equal(liveHandles('zsocket'), 2)
@@ -186,7 +186,7 @@ describe('the end of events', () => {
 })
 
 describe('events.receive', () => {
-  it('serves calls in their order', async () => {
+  it('resolves calls in order', async () => {
     using socket = new Pull()
     const [first, second] = [socket.events.receive(DEADLINE), socket.events.receive(DEADLINE)]
     const address = await socket.bind('tcp://127.0.0.1:*')
@@ -195,13 +195,13 @@ describe('events.receive', () => {
     assert.equal((await second).type, 'close')
   })
 
-  it('can be given up by a time-out or a signal', async () => {
+  it('supports a timeout and a signal', async () => {
     using socket = new Pull()
     await assert.rejects(socket.events.receive({ timeout: 0 }), { code: 'EAGAIN' })
     await assert.rejects(socket.events.receive({ signal: AbortSignal.abort() }), { name: 'AbortError' })
   })
 
-  it('rejects options that make no sense', async () => {
+  it('rejects invalid options', async () => {
     using socket = new Pull()
     for (const options of [null, 1, { timeout: 'long' }, { signal: {} }]) {
       await assert.rejects(socket.events.receive(options as never), { code: 'ERR_INVALID_ARG_TYPE' })
@@ -209,7 +209,7 @@ describe('events.receive', () => {
     await assert.rejects(socket.events.receive({ timeout: -2 }), { code: 'ERR_OUT_OF_RANGE' })
   })
 
-  it('rejects with EBUSY once there was a listener', async () => {
+  it('rejects with EBUSY after a listener was added', async () => {
     using socket = new Pull()
     const listener = () => undefined
     socket.events.on('bind', listener).off('bind', listener)
@@ -219,7 +219,7 @@ describe('events.receive', () => {
 })
 
 describe('listeners', () => {
-  it('get the events of their type, also those from before they were added', async () => {
+  it('receive the events of their type, including earlier ones', async () => {
     using socket = new Pull()
     void socket.events
     const address = await socket.bind('tcp://127.0.0.1:*')
@@ -235,7 +235,7 @@ describe('listeners', () => {
     assert.equal(socket.events.closed, true)
   })
 
-  it('keep a socket that nobody else refers to', async () => {
+  it('keep an otherwise unreferenced socket alive', async () => {
     let accepted = (): void => {}
     const seen = new Promise<void>((resolve) => {
       accepted = resolve
@@ -259,7 +259,7 @@ describe('listeners', () => {
     await ended
   })
 
-  it('are called once when that was asked for, and no more after off', async () => {
+  it('run only once with once, and no longer after off', async () => {
     using socket = new Pull()
     const types: string[] = []
     const gone = () => types.push('gone')
@@ -273,7 +273,7 @@ describe('listeners', () => {
     assert.deepEqual(types, ['once'])
   })
 
-  it('get what came while there were none', async () => {
+  it('receive events that occurred while no listener was attached', async () => {
     using socket = new Pull()
     const listener = () => assert.fail('it was removed')
     socket.events.on('bind', listener)
@@ -285,7 +285,7 @@ describe('listeners', () => {
     assert.match(await bound, /^tcp:/)
   })
 
-  it('are refused for types that do not exist, and when they are no functions', () => {
+  it('are refused for unknown types, and if they are not functions', () => {
     using socket = new Pull()
     const { events } = socket
     for (const method of ['on', 'once', 'off'] as const) {
@@ -297,7 +297,7 @@ describe('listeners', () => {
     }
   })
 
-  it('that throw do not end the events: the exception is uncaught, as in any listener', async () => {
+  it('that throw cause an uncaught exception, and the events continue', async () => {
     using socket = new Pull()
     const handlers = process.listeners('uncaughtException')
     process.removeAllListeners('uncaughtException')
@@ -320,12 +320,12 @@ describe('listeners', () => {
 describe('a process', () => {
   const IMPORT = "import { Pull } from '$src/sockets/classes/index.ts'\nconst socket = new Pull()\n"
 
-  it('ends when events are only kept', async () => {
+  it('exits if events are only buffered', async () => {
     const { code, stderr } = await runCode(`${IMPORT}socket.events; socket.bindSync('tcp://127.0.0.1:*')`)
     assert.deepEqual({ code, stderr }, { code: 0, stderr: '' })
   })
 
-  it('ends with a socket that libzmq keeps, because nobody is bound where it is connected', async () => {
+  it('exits with a socket that libzmq keeps for an unbound inproc endpoint', async () => {
     for (const place of [
       "connect('inproc://nobody')",
       "bindSync('inproc://here'); peer.connect('inproc://here')",
@@ -339,7 +339,7 @@ describe('a process', () => {
     }
   })
 
-  it('stays while they are read or listened to, and ends with the socket', async () => {
+  it('stays alive while events are read or listened to, and exits once the socket is closed', async () => {
     for (const read of ["socket.events.on('end', () => console.log('end'))", 'void loop()']) {
       const { code, stdout, stderr } = await runCode(`${IMPORT}
         async function loop() { for await (const { type } of socket.events) console.log(type) }
@@ -349,7 +349,7 @@ describe('a process', () => {
     }
   })
 
-  it('ends at once by process.exit while events are read', async () => {
+  it('exits at once on process.exit while events are read', async () => {
     const { code, stderr } = await runCode(`${IMPORT}
       socket.events.on('end', () => undefined)
       socket.bindSync('tcp://127.0.0.1:*')
@@ -357,7 +357,7 @@ describe('a process', () => {
     assert.deepEqual({ code, stderr }, { code: 3, stderr: '' })
   })
 
-  it('ends when the last listener was removed', async () => {
+  it('exits after the last listener is removed', async () => {
     const { code, stderr } = await runCode(`${IMPORT}
       socket.events.once('bind', () => undefined)
       socket.bindSync('tcp://127.0.0.1:*')`)

@@ -266,10 +266,10 @@ export const receiveHighWaterMarkCases = [
   ['a Pull', () => new Pull(), 256],
   ['a Pull whose high-water mark is 5', () => new Pull({ receiveHighWaterMark: 5 }), 5],
   ['a Pull without a high-water mark', () => new Pull({ receiveHighWaterMark: 0 }), 256],
-  ['a Pull with a large one', () => new Pull({ receiveHighWaterMark: 5000 }), 256],
+  ['a Pull with a large high-water mark', () => new Pull({ receiveHighWaterMark: 5000 }), 256],
   ['a Pull that conflates', () => new Pull({ conflate: true, receiveHighWaterMark: 5 }), 1],
   [
-    'a Subscriber that does not',
+    'a Subscriber that does not conflate',
     () => Object.assign(new Subscriber({ conflate: true }), { conflate: false }),
     256,
   ],

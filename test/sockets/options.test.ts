@@ -58,12 +58,12 @@ describe('socket options', () => {
 
       for (const Class of on.length === all.length ? [Pull] : on) {
         if (lacking && option.access !== 'w') {
-          it(`says that the library lacks it (${Class.name})`, () => {
+          it(`reports that the library lacks it (${Class.name})`, () => {
             using socket = new Class()
             assert.throws(() => get(socket, name), { code: 'ENOTSUP', message: new RegExp(name) })
           })
         } else {
-          it(`is ${JSON.stringify(initial)} at first (${Class.name})`, () => {
+          it(`defaults to ${JSON.stringify(initial)} (${Class.name})`, () => {
             using socket = new Class()
             const isZero =
               (Class === Subscriber && name === 'linger') ||
@@ -167,14 +167,14 @@ describe('socket options', () => {
     }
   })
 
-  it('read without the object that they belong to are refused', () => {
+  it('throw a TypeError if their receiver is not a socket', () => {
     assert.throws(() => Socket.prototype.linger, TypeError)
     assert.throws(() => set(Object.create(Push.prototype) as object, 'linger', 1), TypeError)
   })
 })
 
-describe('text options', () => {
-  it('cannot be unset by null where libzmq cannot', () => {
+describe('string options', () => {
+  it('refuse null if libzmq cannot unset them', () => {
     using socket = new Dealer({ routingId: null, zapDomain: null })
     socket.routingId = 'a'
     assert.throws(
@@ -201,14 +201,14 @@ describe('text options', () => {
     })
   }
 
-  it('that end the use of PLAIN end it for both', () => {
+  it('unset both PLAIN credentials if one is unset', () => {
     using socket = new Dealer({ plainUsername: 'user', plainPassword: 'password' })
     socket.plainPassword = null
     assert.equal(socket.plainUsername, null)
     assert.equal(socket.securityMechanism, null)
   })
 
-  it('null for what is unset leaves another mechanism as it is', () => {
+  it('keep another mechanism if an unset option is set to null', () => {
     using socket = new Dealer({
       curveServerKey: 'rq:rM>}U?@Lns47E1%kR.o@n%FcmmsL/@{H8]yf7',
       plainUsername: null,
@@ -229,7 +229,7 @@ describe('text options', () => {
 
 describe('routingId', () => {
   for (const Class of [Request, Reply, Dealer, Router]) {
-    it(`of a ${Class.name} is not cut at NUL`, () => {
+    it(`of a ${Class.name} is not truncated at NUL`, () => {
       using socket = new Class()
       socket.routingId = Buffer.from([1, 0, 1])
       assert.equal(socket.routingId, '\x01\0\x01')
@@ -242,7 +242,7 @@ describe('routingId', () => {
     assert.deepEqual(socket.routingIdBytes, Buffer.from([255, 254]))
   })
 
-  it('can be text beyond ASCII', () => {
+  it('can be non-ASCII text', () => {
     using socket = new Dealer({ routingId: 'ø…😀' })
     assert.equal(socket.routingId, 'ø…😀')
   })
@@ -256,7 +256,7 @@ describe('securityMechanism', () => {
     [{ gssapiServer: true }, 'gssapi'],
     [{}, null],
   ] as const) {
-    it(`is ${mechanism} by ${JSON.stringify(options)}`, function () {
+    it(`is ${mechanism} with ${JSON.stringify(options)}`, function () {
       if (mechanism === 'gssapi' && !capability.gssapi) skipWithout(this, 'GSSAPI in libzmq')
       using socket = new Reply(options)
       assert.equal(socket.securityMechanism, mechanism)
@@ -276,7 +276,7 @@ describe('lastEndpoint', () => {
   })
 })
 
-describe('time-outs', () => {
+describe('timeouts', () => {
   it('receiveTimeout bounds receive', async () => {
     using socket = new Pull({ receiveTimeout: 0 })
     await assert.rejects(socket.receive(), { code: 'EAGAIN' })
@@ -291,23 +291,23 @@ describe('time-outs', () => {
     await assert.rejects(socket.send('x'), { code: 'EAGAIN' })
   })
 
-  it('are libzmq’s, too', () => {
+  it('are also set in libzmq', () => {
     using socket = new Dealer({ sendTimeout: 11, receiveTimeout: 12 })
     assert.equal(C.zsock_sndtimeo(socket.handle.pointer), 11)
     assert.equal(C.zsock_rcvtimeo(socket.handle.pointer), 12)
   })
 })
 
-describe('how many messages are taken ahead', () => {
+describe('the prefetch limit', () => {
   for (const [name, make, most] of receiveHighWaterMarkCases) {
-    it(`${most} for ${name}`, () => {
+    it(`is ${most} for ${name}`, () => {
       using socket = make()
       assert.equal(internals(socket).receiver.prefetchLimit, most)
     })
   }
 })
 
-describe('an option that comes late', () => {
+describe('an option that is set too late', () => {
   async function warningsOf(act: () => void | Promise<void>): Promise<string[]> {
     const seen: string[] = []
     const listener = (warning: Error): void => void seen.push(warning.message)
@@ -352,7 +352,7 @@ describe('an option that comes late', () => {
     }
   })
 
-  it('does not warn where it takes effect at once', async () => {
+  it('does not warn if it takes effect at once', async () => {
     using router = new Router()
     using publisher = new XPublisher()
     const warnings = await warningsOf(async () => {

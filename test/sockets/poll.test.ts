@@ -31,7 +31,7 @@ describe('poll', () => {
     for (const each of [a, b, toA, toB]) each.close()
   })
 
-  it('tells which sockets have a message', async () => {
+  it('yields the sockets that have a message', async () => {
     const seen: string[] = []
     await toA.send('1')
     for await (const { socket } of poll([a, b])) {
@@ -54,7 +54,7 @@ describe('poll', () => {
     await iteration.return?.()
   })
 
-  it('waits for a message that comes over the network', async () => {
+  it('waits for a message over TCP', async () => {
     using pull = new Pull()
     using push = new Push()
     push.connect(await pull.bind('tcp://127.0.0.1:*'))
@@ -63,7 +63,7 @@ describe('poll', () => {
     assert.deepEqual(await ready, [pull])
   })
 
-  it('takes turns', async () => {
+  it('alternates between ready sockets', async () => {
     for (let each = 0; each < 10; each++) await Promise.all([toA.send('a'), toB.send('b')])
     let order = ''
     for await (const { socket } of poll([a, b])) {
@@ -73,7 +73,7 @@ describe('poll', () => {
     assert.match(order, /^(ab)+$|^(ba)+$/)
   })
 
-  it('tells again of a message that nobody takes, without keeping timers from running', async () => {
+  it('keeps yielding a socket with an unread message, without starving timers', async () => {
     await toA.send('untouched')
     let fired = false
     setTimeout(() => {
@@ -89,7 +89,7 @@ describe('poll', () => {
     assert.equal(String(a.tryReceive()), 'untouched')
   })
 
-  it('leaves messages to calls that wait for them', async () => {
+  it('leaves messages to pending receive calls', async () => {
     const message = a.receive()
     const next = pollOnce([a], { timeout: 20 })
     await toA.send('mine')
@@ -112,7 +112,7 @@ describe('poll', () => {
     assert.deepEqual(await pollOnce([]), [])
   })
 
-  it('goes on with the others when one is closed', async () => {
+  it('continues with the other sockets when one is closed', async () => {
     const iteration = poll([a, b])
     const next = iteration.next()
     a.close()
@@ -121,7 +121,7 @@ describe('poll', () => {
     await iteration.return?.()
   })
 
-  it('rejects when the time is over, and can go on', async () => {
+  it('rejects on timeout, and can continue', async () => {
     const iteration = poll([a, b], { timeout: 1 })
     await assert.rejects(iteration.next(), { code: 'EAGAIN' })
     await toA.send('x')
@@ -145,7 +145,7 @@ describe('poll', () => {
     assert.equal(String(a.tryReceive()), 'still there')
   })
 
-  it('serves every call of next that waits', async () => {
+  it('resolves every pending call of next', async () => {
     const iteration = poll([a, b])
     const both = Promise.all([iteration.next(), iteration.next()])
     await toA.send('1')
@@ -162,12 +162,12 @@ describe('poll', () => {
     assert.equal((await iteration.next()).done, true)
   })
 
-  it('answers all sockets that are ready', async () => {
+  it('returns all ready sockets from pollOnce', async () => {
     await Promise.all([toA.send('1'), toB.send('2')])
     assert.deepEqual(await pollOnce([b, a]), [b, a])
   })
 
-  it('refuses what is no socket that can receive', async () => {
+  it('refuses values that are not receiving sockets', async () => {
     using push = new Push()
     const hostile = [undefined, null, 1, 'x', {}, [push], [a, a], [a, null], [{ ...a }], [new Proxy(a, {})]]
     for (const each of hostile) {
@@ -177,13 +177,13 @@ describe('poll', () => {
     }
   })
 
-  it('refuses options that make no sense', async () => {
+  it('refuses invalid options', async () => {
     for (const options of [null, 1, { timeout: -2 }, { timeout: '1' }, { signal: {} }]) {
       await assert.rejects(async () => await Reflect.apply(pollOnce, null, [[a], options]), { code: /^ERR_/ })
     }
   })
 
-  it('costs nothing while nothing comes', async () => {
+  it('uses no CPU time while idle', async () => {
     const { stdout } = await runCode(
       `import { pollOnce, Pull } from '$src/index.ts'
       const pulls = Array.from({ length: 50 }, () => new Pull())
@@ -198,7 +198,7 @@ describe('poll', () => {
     assert.equal(stdout, 'true\n')
   })
 
-  it('keeps the process alive while it waits, and not when it was left', async () => {
+  it('keeps the process alive only while it waits', async () => {
     const { stdout, code } = await runCode(
       `import { poll, Pull, Push } from '$src/index.ts'
       const pull = new Pull()
@@ -213,7 +213,7 @@ describe('poll', () => {
     assert.equal(code, 0)
   })
 
-  it('refuses what has no end, and what is larger than memory', async () => {
+  it('refuses endless iterables and huge arrays', async () => {
     function* forever() {
       for (;;) yield 'no socket'
     }

@@ -40,7 +40,7 @@ describe('new Proxy', () => {
     assert.equal(other.proxy.capture, null)
   })
 
-  it('refuses what is no socket', () => {
+  it('refuses values that are not sockets', () => {
     using socket = new Pull()
     for (const value of [undefined, null, 1, 'socket', {}, new Context()]) {
       assert.throws(() => new Proxy(value as never, socket), { code: 'ERR_INVALID_ARG_TYPE' })
@@ -54,7 +54,7 @@ describe('new Proxy', () => {
       assert.throws(() => new Proxy(socket, socket, options as never), { code: 'ERR_INVALID_ARG_TYPE' })
   })
 
-  it('refuses to capture with an end, and with a socket that cannot send freely', () => {
+  it('refuses a capture socket that is one of its ends or cannot always send', () => {
     using front = new Pull()
     using back = new Push()
     using other = new Pull()
@@ -65,7 +65,7 @@ describe('new Proxy', () => {
 })
 
 describe('proxy.run', () => {
-  it('passes messages with all their frames, in order', async () => {
+  it('forwards messages with all their frames, in order', async () => {
     using line = new Line()
     const done = line.proxy.run()
     await line.source.send(['one', '', 'three'])
@@ -76,7 +76,7 @@ describe('proxy.run', () => {
     await done
   })
 
-  it('passes questions one way and answers the other', async () => {
+  it('forwards requests and replies', async () => {
     using client = new Request()
     using server = new Reply()
     const proxy = new Proxy(new Reply(), new Request())
@@ -97,7 +97,7 @@ describe('proxy.run', () => {
     await done
   })
 
-  it('moves far more than fits into a turn, and loses nothing', async () => {
+  it('loses nothing when forwarding takes many event loop iterations', async () => {
     using line = new Line()
     const done = line.proxy.run()
     const COUNT = 20_000
@@ -113,7 +113,7 @@ describe('proxy.run', () => {
     await done
   })
 
-  it('leaves timers and I/O their turns', async () => {
+  it('does not starve timers and I/O', async () => {
     using line = new Line()
     const done = line.proxy.run()
     let going = true
@@ -130,7 +130,7 @@ describe('proxy.run', () => {
     await done
   })
 
-  it('begins with messages that the socket has taken and not handed out', async () => {
+  it('forwards prefetched messages first', async () => {
     using line = new Line()
     for (const word of ['own', 'other', 'last']) await line.source.send(word)
     assert.equal(String(await line.proxy.frontEnd.receive(DEADLINE)), 'own')
@@ -141,7 +141,7 @@ describe('proxy.run', () => {
     await done
   })
 
-  it('shows every message to the capture socket', async () => {
+  it('copies every message to the capture socket', async () => {
     using line = new Line('captures')
     const done = line.proxy.run()
     await line.source.send(['a', 'b'])
@@ -202,7 +202,7 @@ describe('proxy.run', () => {
 })
 
 describe('proxy.pause', () => {
-  it('lets messages wait until resume', async () => {
+  it('holds messages until resume', async () => {
     using line = new Line()
     const done = line.proxy.run()
     line.proxy.pause()
@@ -217,7 +217,7 @@ describe('proxy.pause', () => {
 })
 
 describe('proxy.pause, resume and terminate', () => {
-  it('throw EBADF when it does not run', async () => {
+  it('throw EBADF unless the proxy is running', async () => {
     using line = new Line()
     const { proxy } = line
     const refuse = () => {
@@ -241,12 +241,12 @@ describe('a process with a proxy', () => {
     proxy.run().then(() => console.log('done'))
     `
 
-  it('stays until it is terminated', async () => {
+  it('stays alive until the proxy is terminated', async () => {
     const { code, stdout, stderr } = await runCode(`${PROXY}setTimeout(() => proxy.terminate(), 50).unref()`)
     assert.deepEqual({ code, stdout, stderr }, { code: 0, stdout: 'done\n', stderr: '' })
   })
 
-  it('ends by process.exit, and while the proxy is paused', async () => {
+  it('exits on process.exit, and while the proxy is paused', async () => {
     const exit = await runCode(`${PROXY}setImmediate(() => process.exit(3))`)
     assert.deepEqual({ code: exit.code, stderr: exit.stderr }, { code: 3, stderr: '' })
     const pause = await runCode(`${PROXY}proxy.pause()`)

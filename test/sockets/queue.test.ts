@@ -15,7 +15,7 @@ function cost(work: () => void): number {
 }
 
 describe('a queue', () => {
-  it('has what an array has, whatever comes, goes and leaves before its turn', () => {
+  it('matches an array under random pushes, shifts and removals', () => {
     const queue = new Queue<number>()
     let model: number[] = []
     const random = new Random(1)
@@ -39,7 +39,7 @@ describe('a queue', () => {
     assert.deepEqual(queue.drain(), model)
   })
 
-  it('lets items go at a cost that does not grow with their number', () => {
+  it('removes items at a cost that does not grow with their number', () => {
     const leave = (count: number, order: (items: object[]) => object[]) => () => {
       const queue = new Queue<object>()
       const items = upTo(count).map(() => ({}))
@@ -54,7 +54,7 @@ describe('a queue', () => {
     }
   })
 
-  it('keeps nothing of those that have left behind one that stays', async () => {
+  it('releases removed items while an earlier item stays queued', async () => {
     const queue = new Queue<object>()
     const gone: WeakRef<object>[] = []
     queue.push({})

@@ -4,7 +4,7 @@ import { skipWithout } from '../helpers/skip.ts'
 
 for (const way of ['addon', 'poll']) {
   describe(`receiveInto (${way})`, () => {
-    it('fills memory of the caller, and gives what does not fit there', async function () {
+    it("fills the caller's buffer, and attaches a message that does not fit to the error", async function () {
       const outcome = await runChild('test/sockets/children/receive-into.ts', {
         env: { CZMQ_EVENT_LOOP: way },
       })

@@ -23,7 +23,7 @@ async function pipeline(transport: (typeof transports)[number] = 'tcp'): Promise
 describe('receive', () => {
   afterEach(closeAll)
 
-  it('serves calls in the order in which they came', async () => {
+  it('resolves calls in order', async () => {
     const [pull, push] = await pipeline()
     const order: number[] = []
     const received = upTo(3000).map(async (index) => {
@@ -54,7 +54,7 @@ describe('receive', () => {
     }
   })
 
-  it('keeps the bounds of messages whatever the slabs and drains', async () => {
+  it('preserves message boundaries across slabs and batches', async () => {
     const [pull, push] = await pipeline()
     const messages = upTo(700).map((index) =>
       upTo(1 + ((index * 7) % 13)).map((part) =>
@@ -66,7 +66,7 @@ describe('receive', () => {
     await sent
   })
 
-  it('gives memory that later messages leave alone', async () => {
+  it('returns buffers that later messages do not overwrite', async () => {
     const [pull, push] = await pipeline()
     const kept: Buffer[] = []
     for (const index of upTo(2000)) {
@@ -78,7 +78,7 @@ describe('receive', () => {
     assert.deepEqual(kept[1], Buffer.alloc(100, 1))
   })
 
-  it('gives each subscriber inside of the process a large frame of its own', async () => {
+  it('gives each inproc subscriber its own copy of a large frame', async () => {
     const publisher = open(new XPublisher({ verbosity: 'allSubs' }))
     const subscribers = upTo(2).map(() => open(new Subscriber()))
     const address = await publisher.bind(freeAddress('inproc'))
@@ -93,7 +93,7 @@ describe('receive', () => {
     assert.deepEqual(second, Buffer.alloc(100_000, 1))
   })
 
-  it('rejects with EAGAIN when the time is over, and takes no message then', async () => {
+  it('rejects with EAGAIN on timeout, without consuming a message', async () => {
     const [pull, push] = await pipeline('inproc')
     pull.receiveTimeout = 10
     assert.equal(await codeOf(pull.receive()), 'EAGAIN')
@@ -111,7 +111,7 @@ describe('receive', () => {
     assert.deepEqual([String(await first), String(await third)], ['1', '2'])
   })
 
-  it('rejects with the reason of its signal at every stage, and takes no message then', async () => {
+  it('rejects with the abort reason at every stage, without consuming a message', async () => {
     const [pull, push] = await pipeline()
     const reason = new Error('enough')
     await push.send('kept')
@@ -134,7 +134,7 @@ describe('receive', () => {
     assert.equal(String(await pull.receive()), '4')
   })
 
-  it('is settled once when signal, time and message come together', async () => {
+  it('settles once when abort, timeout and message coincide', async () => {
     const [pull, push] = await pipeline('inproc')
     const counts = { received: 0, aborted: 0 }
     for (const index of upTo(300)) {
@@ -152,7 +152,7 @@ describe('receive', () => {
     assert.equal(counts.received, 300)
   })
 
-  it('lets thousands wait for one signal, and for their own times', async () => {
+  it('supports thousands of calls with a shared signal or their own timeouts', async () => {
     const [pull] = await pipeline('inproc')
     const controller = new AbortController()
     const waiting = upTo(5000).map((index) =>
@@ -164,7 +164,7 @@ describe('receive', () => {
     assert.equal(pull.readable, false)
   })
 
-  it('takes nothing for an iteration that was left', async () => {
+  it('consumes no message for an iterator that has returned', async () => {
     const [pull, push] = await pipeline()
     for (const iteration of [pull[Symbol.asyncIterator](), pull.batches(5)]) {
       const waiting = iteration.next()
@@ -175,7 +175,7 @@ describe('receive', () => {
     assert.equal(String(await pull.receive()), 'kept')
   })
 
-  it('may begin an iteration again that was left', async () => {
+  it('can reuse an iterator that has returned', async () => {
     const [pull, push] = await pipeline()
     const iteration = pull[Symbol.asyncIterator]()
     await iteration.return?.()
@@ -184,7 +184,7 @@ describe('receive', () => {
     assert.equal(String((await waiting).value), 'again')
   })
 
-  it('has batches that end by a signal or a time', async () => {
+  it('lets batches be stopped by a signal or a timeout', async () => {
     const [pull] = await pipeline()
     const controller = new AbortController()
     const aborted = codeOf(pull.batches(5, { signal: controller.signal }).next())
@@ -195,7 +195,7 @@ describe('receive', () => {
     assert.throws(() => pull.batches(5, { timeout: 'long' as never }), { code: 'ERR_INVALID_ARG_TYPE' })
   })
 
-  it('leaves nothing behind on a signal that did not come', async () => {
+  it('leaves no listener on a signal that was not aborted', async () => {
     const [pull, push] = await pipeline()
     const { signal } = new AbortController()
     const both = AbortSignal.any([signal, AbortSignal.timeout(60_000)])
@@ -227,7 +227,7 @@ describe('receive', () => {
     push.close()
   })
 
-  it('survives options that close the socket', async () => {
+  it('survives an option getter that closes the socket', async () => {
     const [pull] = await pipeline()
     const options = Object.defineProperty({}, 'timeout', { get: () => pull.close() ?? 5 })
     assert.equal(await codeOf(pull.receive(options)), 'EBADF')
@@ -244,7 +244,7 @@ describe('receive', () => {
     assert.deepEqual(seen, [0, 1, 2])
   })
 
-  it('goes on after an iteration was left', async () => {
+  it('continues after a break from an iteration', async () => {
     const [pull, push] = await pipeline()
     for (const index of upTo(4)) await push.send(index)
     for await (const [frame] of pull) if (Number(frame) === 1) break
@@ -265,7 +265,7 @@ describe('receive', () => {
     )
   })
 
-  it('fails with EFSM when it is not the turn of a request or reply and must not wait', async () => {
+  it('fails with EFSM out of turn on a Request or Reply if it must not wait', async () => {
     const [reply, request] = [open(new Reply()), open(new Request())]
     await join(reply, request, 'inproc')
     assert.equal(await codeOf(request.receive({ timeout: 0 })), 'EFSM')
@@ -279,7 +279,7 @@ describe('receive', () => {
     assert.deepEqual((await request.receive()).map(String), ['answer'])
   })
 
-  it('takes late answers for none when requests are relaxed and correlated', async () => {
+  it('ignores late replies with relaxed and correlate', async () => {
     const router = open(new Router())
     const request = open(new Request({ relaxed: true, correlate: true, linger: 0 }))
     await join(router, request)
@@ -293,7 +293,7 @@ describe('receive', () => {
     assert.equal(String(await request.receive()), 'in time')
   })
 
-  it('gives what had come when a batch ends in an error', async () => {
+  it('returns the messages received so far when a batch hits an error', async () => {
     const [reply, request] = [open(new Reply({ linger: 0 })), open(new Request({ linger: 0 }))]
     await join(reply, request, 'inproc')
     await request.send('question')
@@ -301,7 +301,7 @@ describe('receive', () => {
     assert.equal(await codeOf(reply.receiveMany(5, { timeout: 0 })), 'EFSM')
   })
 
-  it('does not mix up what several ways of receiving take', async () => {
+  it('keeps the order when several ways of receiving are mixed', async () => {
     const [pull, push] = await pipeline()
     for (const index of upTo(2000)) await push.send(index)
     const seen: number[] = []
@@ -360,7 +360,7 @@ describe('receive', () => {
     await echo
   })
 
-  it('delivers to each subscriber what it subscribed to', async () => {
+  it('delivers to each subscriber only its topics', async () => {
     const publisher = open(new Publisher({ sendHighWaterMark: 0 }))
     const subscribers = upTo(3).map(() => open(new Subscriber({ receiveHighWaterMark: 0 })))
     const address = await publisher.bind('tcp://127.0.0.1:*')

@@ -42,7 +42,7 @@ describe('sendMany of an async iterable', () => {
     return [pull, push]
   }
 
-  it('sends what comes, as it comes', async () => {
+  it('sends each message as soon as it is yielded', async () => {
     const [pull, push] = await pair()
     async function* answers() {
       for (const index of upTo(700)) yield index === 0 ? 'first' : String(await pull.receive())
@@ -51,7 +51,7 @@ describe('sendMany of an async iterable', () => {
     assert.equal(String(await pull.receive()), 'first')
   })
 
-  it('ends by its signal while nothing comes', async () => {
+  it('rejects on abort while the iterable is idle', async () => {
     const [pull, push] = await pair()
     const silent = silentAfter('a', 'b')
     const controller = new AbortController()
@@ -64,7 +64,7 @@ describe('sendMany of an async iterable', () => {
     assert.deepEqual((await pull.receiveMany(9)).map(String), ['a', 'b'])
   })
 
-  it('ends when the time of a message is over, and not that of the socket', async () => {
+  it("times out per message with its own timeout, but not with the socket's", async () => {
     const [, push] = await pair()
     push.sendTimeout = 0
     for (const timeout of [0, 5]) {
@@ -80,7 +80,7 @@ describe('sendMany of an async iterable', () => {
     await push.sendMany(later())
   })
 
-  it('ends when the socket is closed', async () => {
+  it('rejects when the socket is closed', async () => {
     const [, push] = await pair()
     const silent = silentAfter()
     const sending = codeOf(push.sendMany(silent.messages))
@@ -93,7 +93,7 @@ describe('sendMany of an async iterable', () => {
     await late.left
   })
 
-  it('sends nothing that comes after its end', async () => {
+  it('sends nothing that is yielded after an abort', async () => {
     const [pull, push] = await pair()
     const late = event()
     const controller = new AbortController()
@@ -110,7 +110,7 @@ describe('sendMany of an async iterable', () => {
     assert.equal(String(await pull.receive()), 'next')
   })
 
-  it('rejects with what the iterable throws, and with what is wrong with a message', async () => {
+  it("rejects with the iterable's error, and for an invalid message", async () => {
     const [, push] = await pair()
     const broken = new Error('broken')
     let cleared = 0
@@ -129,7 +129,7 @@ describe('sendMany of an async iterable', () => {
   })
 
   if (capability.draft) {
-    it('ends so with draft sockets, too', async () => {
+    it('times out with draft sockets, too', async () => {
       const sockets = [
         (messages: AsyncIterable<string>, timeout: number) =>
           open(new draft.Radio()).sendMany(messages, { group: 'g', timeout }),

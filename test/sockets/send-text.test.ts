@@ -20,11 +20,11 @@ describe('text that is sent', () => {
     })
   }
 
-  it('arrives when it is empty, contains NUL, is 1 MB long', async () => {
+  it('arrives if it is empty, contains NUL or is 1 MB long', async () => {
     await assertArriveAsUtf8(['', 'a\0b', '\0', `${'é'.repeat(500_000)}\0`])
   })
 
-  it('has U+FFFD for halves of surrogate pairs, as Buffer.from does', async () => {
+  it('has U+FFFD for lone surrogates, as with Buffer.from', async () => {
     await assertArriveAsUtf8(['\ud800', 'a\udc00b', `${'x'.repeat(2000)}\ud800`])
   })
 })

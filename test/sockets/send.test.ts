@@ -31,7 +31,7 @@ describe('send', () => {
     assert.deepEqual((await other.receive()).map(String), ['next'])
   })
 
-  it('delivers what was sent before close, however much and awaited or not', async () => {
+  it('delivers all messages sent before close, awaited or not', async () => {
     const [pull, push] = [
       open(new Pull({ receiveHighWaterMark: 0 })),
       open(new Push({ sendHighWaterMark: 0 })),
@@ -43,7 +43,7 @@ describe('send', () => {
     for (const index of upTo(3000)) assert.deepEqual((await pull.receive()).map(String), [String(index)])
   })
 
-  it('rejects on close only what found no room', async () => {
+  it('rejects on close only the messages that did not fit into the queue', async () => {
     const push = await filled()
     const waiting = upTo(3).map((index) => codeOf(push.send(String(index))))
     push.close()
@@ -59,7 +59,7 @@ describe('send', () => {
   })
 
   for (const transport of transports) {
-    it(`delivers frames from nothing to a mebibyte, unchanged, over ${transport}`, async () => {
+    it(`delivers frames of 0 bytes to 1 MiB unchanged, over ${transport}`, async () => {
       const [pull, push] = [open(new Pull()), open(new Push())]
       await join(pull, push, transport)
       const sizes = [0, 1, 33, 4095, 4096, 4097, 8192, 65_535, 65_536, 65_537, 1 << 20]
@@ -80,7 +80,7 @@ describe('send', () => {
   }
 
   for (const transport of transports) {
-    it(`never uses memory again that a frame has which was received over ${transport}`, async () => {
+    it(`never reuses the memory of a frame received over ${transport}`, async () => {
       const [pull, push] = [open(new Pull()), open(new Push())]
       await join(pull, push, transport)
       const kept: Buffer[] = []
@@ -98,7 +98,7 @@ describe('send', () => {
     })
   }
 
-  it('makes frames of everything that it takes', async () => {
+  it('converts every supported value to a frame', async () => {
     const [pull, push] = [open(new Pull()), open(new Push())]
     await join(pull, push)
     const bytes = Uint8Array.of(0, 1, 2, 3)
@@ -127,7 +127,7 @@ describe('send', () => {
     }
   })
 
-  it('leaves the memory to the caller as soon as it has returned', async () => {
+  it('lets the caller reuse the buffer as soon as it returns', async () => {
     const [pull, push] = [open(new Pull()), narrow(1)]
     const memory = Buffer.alloc(100_000, 'a')
     const sent = [push.send(memory), push.send(memory), push.send([memory, memory.buffer as ArrayBuffer])]
@@ -153,7 +153,7 @@ describe('send', () => {
     assert.deepEqual(results, upTo(3000))
   })
 
-  it('rejects with EAGAIN when the time is over, and nothing was sent', async () => {
+  it('rejects with EAGAIN on timeout, and sends nothing', async () => {
     const push = await filled()
     push.sendTimeout = 10
     assert.equal(await codeOf(push.send('a')), 'EAGAIN')
@@ -167,7 +167,7 @@ describe('send', () => {
     await waiting
   })
 
-  it('rejects with the reason of its signal at every stage', async () => {
+  it('rejects with the abort reason at every stage', async () => {
     const push = await filled()
     const reason = new Error('enough')
     const early = AbortSignal.abort(reason)
@@ -190,7 +190,7 @@ describe('send', () => {
     assert.equal(String(await pull.receive()), 'late')
   })
 
-  it('lets thousands wait for one signal, without a warning', async () => {
+  it('lets thousands of calls share one signal, without a warning', async () => {
     const warnings: Error[] = []
     const note = (warning: Error) => warnings.push(warning)
     process.on('warning', note)
@@ -205,7 +205,7 @@ describe('send', () => {
     assert.deepEqual(warnings, [])
   })
 
-  it('looks once whether others can go on, however many are aborted in a turn', async () => {
+  it('retries pending sends only once for many aborts in one iteration', async () => {
     const push = await filled()
     const controller = new AbortController()
     const sent = upTo(1000).map(() => codeOf(push.send('x', { signal: controller.signal })))
@@ -227,7 +227,7 @@ describe('send', () => {
     assert.equal(await last, 'EAGAIN')
   })
 
-  it('goes on when the message that held up others is aborted', async () => {
+  it('continues when the message that blocked the queue is aborted', async () => {
     const router = open(new Router({ mandatory: true, sendHighWaterMark: 1, linger: 0 }))
     const address = await router.bind(freeAddress('inproc'))
     const [slow, quick] = ['slow', 'quick'].map((routingId) =>
@@ -248,7 +248,7 @@ describe('send', () => {
     assert.equal(String(await quick.receive()), 'z')
   })
 
-  it('rejects when code of the caller aborts it while its message is read', async () => {
+  it('rejects if a getter of the message aborts the call', async () => {
     const push = await filled()
     const controller = new AbortController()
     const reason = new Error('enough')
@@ -269,7 +269,7 @@ describe('send', () => {
     assert.equal(push.writable, false)
   })
 
-  it('fails with EFSM when a request is out, as often as one likes', async () => {
+  it('fails with EFSM every time while a request is outstanding', async () => {
     const request = open(new Request({ linger: 0 }))
     await request.bind('inproc://nobody-answers')
     const peer = open(new Dealer({ linger: 0 }))
@@ -308,13 +308,13 @@ describe('send', () => {
     await Promise.all(sent)
   })
 
-  it('drops what nobody has subscribed to', async () => {
+  it('drops messages that have no subscriber', async () => {
     const publisher = open(new Publisher())
     await publisher.bind('tcp://127.0.0.1:*')
     for (const _ of upTo(2000)) await publisher.send('x')
   })
 
-  it('is not possible before a PAIR has a peer, and goes on when one comes', async () => {
+  it('waits until a PAIR has a peer', async () => {
     const [pair, peer] = [open(new Pair()), open(new Pair())]
     const waiting = pair.send('hello')
     await join(peer, pair, 'inproc')
@@ -322,7 +322,7 @@ describe('send', () => {
     await waiting
   })
 
-  it('sees at once that there is room again', async () => {
+  it('notices at once that the queue has room again', async () => {
     const [push, pull] = [
       open(new Push({ sendHighWaterMark: 1 })),
       open(new Pull({ receiveHighWaterMark: 1 })),
@@ -334,7 +334,7 @@ describe('send', () => {
     assert.equal(push.trySend('x'), true)
   })
 
-  describe('of what is no message', () => {
+  describe('with an invalid message', () => {
     const buffer = () => new ArrayBuffer(8)
     const detached = () => {
       const view = new Uint8Array(8)
@@ -351,7 +351,7 @@ describe('send', () => {
       ['a Proxy of a view', () => new Proxy(new Uint8Array(4), {})],
       ['an array with a hole', () => Object.assign(['a', 'b', 'c'], { length: 5 })],
       ['an array of arrays', () => ['a', ['b']]],
-      ['an array of something else', () => ['a', {}]],
+      ['an array with an invalid element', () => ['a', {}]],
     ]
     for (const [name, make] of hostile) {
       it(`rejects ${name}, and sends no part of it`, async () => {
@@ -365,7 +365,7 @@ describe('send', () => {
       })
     }
 
-    it('believes no size that memory claims to have', async () => {
+    it('ignores a forged length or byteLength', async () => {
       const [pull, push] = [open(new Pull()), narrow(1)]
       const lying = Object.defineProperties(new Uint8Array(4).fill(1), {
         length: { value: 1e9 },
@@ -379,7 +379,7 @@ describe('send', () => {
       await Promise.allSettled(waiting)
     })
 
-    it('survives code of the caller that closes the socket', async () => {
+    it('survives getters that close the socket', async () => {
       const closing = (socket: Push) => {
         const close = () => {
           socket.close()
@@ -405,7 +405,7 @@ describe('send', () => {
       }
     })
 
-    it('rejects options that are none', async () => {
+    it('rejects invalid options', async () => {
       const push = narrow()
       for (const [options, code] of [
         [null, 'ERR_INVALID_ARG_TYPE'],
@@ -422,7 +422,7 @@ describe('send', () => {
         assert.equal(await codeOf(push.send('x', options as object)), code, JSON.stringify(String(options)))
     })
 
-    it('waits for no signal that cannot be listened to', async () => {
+    it('rejects if addEventListener of the signal throws', async () => {
       const push = await filled()
       const { signal } = new AbortController()
       signal.addEventListener = () => {

@@ -12,7 +12,7 @@ describe('random sequences of calls on sockets of all classes', function () {
   this.timeout(DURATION * 2 + 180_000)
 
   for (const way of EVENT_LOOPS) {
-    it(`end nothing, hang nothing, and leave nothing unsettled (${way}, seed ${SEED})`, async () => {
+    it(`cause no abort, hang or unsettled promise (${way}, seed ${SEED})`, async () => {
       const { code, signal, stdout, stderr } = await runChild('test/sockets/children/sequences.ts', {
         args: [String(SEED), String(DURATION)],
         execArgv: ['--expose-gc', '--no-warnings'],

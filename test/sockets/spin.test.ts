@@ -43,7 +43,7 @@ describe('the option spin', () => {
       await serving
     })
 
-  it('looks for the message until the time is over', async () => {
+  it('polls for a message until the spin time has elapsed', async () => {
     // Only yielding advances the clock, so that a busy machine changes nothing
     let now = process.uptime()
     mock.method(process, 'uptime', () => now)

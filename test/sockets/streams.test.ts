@@ -39,7 +39,7 @@ describe('streams of sockets', () => {
   })
 
   describe('toReadable', () => {
-    it('gives messages as they come', async () => {
+    it('emits messages as they arrive', async () => {
       const stream = toReadable(pull)
       for (const each of ['a', 'b']) await push.send([each, 'x'])
       const seen: string[] = []
@@ -64,7 +64,7 @@ describe('streams of sockets', () => {
       await once(stream, 'end')
     })
 
-    it('takes no more than it may hold', async () => {
+    it('applies back-pressure', async () => {
       const stream = toReadable(pull, { highWaterMark: 3 })
       const first = once(stream, 'readable')
       await push.send('first')
@@ -73,7 +73,7 @@ describe('streams of sockets', () => {
       stream.destroy()
     })
 
-    it('leaves messages where they are when it is destroyed, and the socket open', async () => {
+    it('leaves the socket open and its messages unread when it is destroyed', async () => {
       const stream = toReadable(pull).resume()
       await turn()
       stream.destroy()
@@ -82,14 +82,14 @@ describe('streams of sockets', () => {
       assert.equal(String(await pull.receive({ timeout: 30_000 })), 'later')
     })
 
-    it('closes the socket if that was asked for', async () => {
+    it('closes the socket with autoClose', async () => {
       const stream = toReadable(pull, { autoClose: true })
       stream.destroy()
       await once(stream, 'close')
       assert.equal(pull.closed, true)
     })
 
-    it('fails with what receiving fails with', async () => {
+    it('fails with the error of receive', async () => {
       pull.receiveTimeout = 1
       const stream = toReadable(pull).resume()
       const [error] = await once(stream, 'error')
@@ -135,14 +135,14 @@ describe('streams of sockets', () => {
       assert.equal(error.code, 'EBADF')
     })
 
-    it('fails for what is no message', async () => {
+    it('fails for a chunk that is not a message', async () => {
       const stream = toWritable(push)
       stream.write({ no: 'message' })
       const [error] = await once(stream, 'error')
       assert.equal(error.code, 'ERR_INVALID_ARG_TYPE')
     })
 
-    it('does not send what waits when it is destroyed', async () => {
+    it('does not send pending messages when it is destroyed', async () => {
       using alone = new Push()
       const stream = toWritable(alone)
       stream.write('never')
@@ -153,7 +153,7 @@ describe('streams of sockets', () => {
       assert.equal(String(await pull.receive({ timeout: 30_000 })), 'after')
     })
 
-    it('closes the socket after its end if that was asked for', async () => {
+    it('closes the socket after end with autoClose', async () => {
       const stream = toWritable(push, { autoClose: true })
       stream.end('last')
       await once(stream, 'close')
@@ -162,7 +162,7 @@ describe('streams of sockets', () => {
     })
   })
 
-  it('can be a pipeline', async () => {
+  it('work in a pipeline', async () => {
     using left = new Pair()
     using right = new Pair()
     right.connect(await left.bind(`inproc://stream-${number++}`))
@@ -176,7 +176,7 @@ describe('streams of sockets', () => {
     assert.equal(left.closed, true)
   })
 
-  it('can be a duplex', async () => {
+  it('work as a duplex', async () => {
     using left = new Pair()
     using right = new Pair()
     right.connect(await left.bind(`inproc://stream-${number++}`))
@@ -192,7 +192,7 @@ describe('streams of sockets', () => {
   })
 
   describe('readableStream', () => {
-    it('gives messages until the socket is closed', async () => {
+    it('yields messages until the socket is closed', async () => {
       const seen: string[] = []
       await push.send('a')
       for await (const [frame] of readableStream(pull)) {
@@ -203,13 +203,13 @@ describe('streams of sockets', () => {
       assert.deepEqual(seen, ['a', 'b', 'b'])
     })
 
-    it('takes no more than it may hold', async () => {
+    it('applies back-pressure', async () => {
       const stream = readableStream(pull, { highWaterMark: 2 })
       assert.ok((await accepted(push)) < 50)
       await stream.cancel()
     })
 
-    it('leaves the socket open when it is cancelled, unless asked otherwise', async () => {
+    it('leaves the socket open when it is cancelled, except with autoClose', async () => {
       await readableStream(pull).cancel()
       await push.send('later')
       assert.equal(String(await pull.receive({ timeout: 30_000 })), 'later')
@@ -217,7 +217,7 @@ describe('streams of sockets', () => {
       assert.equal(pull.closed, true)
     })
 
-    it('fails with what receiving fails with', async () => {
+    it('fails with the error of receive', async () => {
       pull.receiveTimeout = 1
       await assert.rejects(readableStream(pull).getReader().read(), { code: 'EAGAIN' })
       assert.equal(pull.closed, false)
@@ -236,7 +236,7 @@ describe('streams of sockets', () => {
       assert.deepEqual((await pull.receive()).map(String), ['a', 'b'])
     })
 
-    it('does not send what waits when it is aborted', async () => {
+    it('does not send pending messages when it is aborted', async () => {
       using alone = new Push()
       const writer = writableStream(alone).getWriter()
       const reason = new Error('enough')
@@ -252,7 +252,7 @@ describe('streams of sockets', () => {
       await assert.rejects(writableStream(push).getWriter().write('x'), { code: 'EBADF' })
     })
 
-    it('leaves the socket open when it fails, unless asked otherwise', async () => {
+    it('leaves the socket open when it fails, except with autoClose', async () => {
       const invalid = { code: 'ERR_INVALID_ARG_TYPE' }
       await assert.rejects(
         writableStream(push)

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { Pull, Push } from '../../src/sockets/classes/index.ts'
 import { closeAll, join, open, turn, upTo } from './ends.ts'
 
-describe('a turn of the event loop with asynchronous sockets', () => {
+describe('an event loop iteration with asynchronous sockets', () => {
   /** How many messages of `size` bytes are sent and received until an immediate gets its turn. */
   async function messagesInOneTurn(size: number, most: number): Promise<number> {
     using pull = new Pull({ receiveTimeout: 30_000 })
@@ -24,16 +24,16 @@ describe('a turn of the event loop with asynchronous sockets', () => {
     return messages
   }
 
-  it('is over after a few messages of 1 MiB', async () => {
+  it('ends after a few messages of 1 MiB', async () => {
     assert.ok((await messagesInOneTurn(2 ** 20, 100)) < 10)
   })
 
-  it('is over after some hundred small messages', async () => {
+  it('ends after a few hundred small messages', async () => {
     const messages = await messagesInOneTurn(1, 2000)
     assert.ok(messages > 50 && messages < 2000, `${messages} messages`)
   })
 
-  it('is no longer when a hundred sockets are flooded', async () => {
+  it('does not get longer when a hundred sockets are flooded', async () => {
     let sent = 0
     let over = false
     const flood = async (): Promise<void> => {

@@ -4,13 +4,13 @@ import { Certificate, Context, Handle, Push, Socket } from '../../src/index.ts'
 const code = (value: string) => ({ name: 'TypeError', code: value })
 
 describe('misuse that JavaScript itself would refuse', () => {
-  it('has a code when a class cannot be made by new', () => {
+  it('has a code for a class that cannot be constructed with new', () => {
     for (const each of [Handle, Certificate, Socket]) {
       assert.throws(() => Reflect.construct(each, [8, {}]), code('ERR_ILLEGAL_CONSTRUCTOR'), each.name)
     }
   })
 
-  it('is not possible with a second argument of Context', () => {
+  it('cannot occur through a second argument to Context', () => {
     for (const each of [null, 1, () => 'no handle', Push]) {
       const context: Context = Reflect.construct(Context, [{}, each])
       assert.equal(context.handle.kind, 'zctx')
@@ -18,7 +18,7 @@ describe('misuse that JavaScript itself would refuse', () => {
     }
   })
 
-  it('has a code when a value has no JSON, and none of it is sent', async () => {
+  it('has a code for a value without a JSON form, and nothing is sent', async () => {
     using push = new Push()
     const circle: unknown[] = []
     circle.push(circle)
@@ -34,14 +34,14 @@ describe('misuse that JavaScript itself would refuse', () => {
     await assert.rejects(push.sendJson(nested), { ...code('ERR_INVALID_ARG_VALUE'), message: /too deeply/ })
   })
 
-  it('has a code when JSON goes with wrong options', async () => {
+  it('has a code for invalid options of sendJson', async () => {
     using push = new Push()
     for (const each of [null, 'options', 1, { frames: null }, { frames: 1 }, { frames: 'text' }]) {
       await assert.rejects(push.sendJson(1, each as never), code('ERR_INVALID_ARG_TYPE'))
     }
   })
 
-  it('comes back as it is when it comes from the value', async () => {
+  it('rethrows an error from toJSON unchanged', async () => {
     using push = new Push()
     const own = new RangeError('own')
     const value = {
@@ -52,7 +52,7 @@ describe('misuse that JavaScript itself would refuse', () => {
     await assert.rejects(push.sendJson(value), (error) => error === own)
   })
 
-  it('has a code when messages are no list', async () => {
+  it('has a code if the argument of sendMany is not a list', async () => {
     using push = new Push()
     for (const each of [null, undefined, 1, {}, Symbol('s'), 'text']) {
       await assert.rejects(push.sendMany(each as never), code('ERR_INVALID_ARG_TYPE'))

@@ -25,7 +25,7 @@ const refusal = {
 describe('options of a call', () => {
   afterEach(closeAll)
 
-  it('that do not exist are refused by every call of a socket, and nothing is sent or taken', async () => {
+  it('are refused by every socket method if unknown, and nothing is sent or received', async () => {
     const [dealer, peer] = [open(new Dealer()), open(new Dealer())]
     await join(dealer, peer)
     await peer.send('kept')
@@ -48,7 +48,7 @@ describe('options of a call', () => {
     assert.equal(String(await peer.receive({ timeout: 30_000 })), 'first')
   })
 
-  it('that do not exist are refused by messages, loops, gossip and beacons', async () => {
+  it('are refused by messages, loops, gossip and beacons if unknown', async () => {
     const dealer = open(new Dealer())
     using message = new types.Message(['x'])
     await assert.rejects(message.send(dealer, misspelt), refusal)
@@ -61,7 +61,7 @@ describe('options of a call', () => {
     beacon.close()
   })
 
-  it('may be undefined, have no prototype, and are no signal itself', async () => {
+  it('may have undefined values and no prototype, but must not be an AbortSignal', async () => {
     const subscriber = open(new Subscriber())
     const options = Object.assign(Object.create(null), { timeout: 0, signal: undefined })
     await assert.rejects(subscriber.receive(options), { code: 'EAGAIN' })
@@ -73,7 +73,7 @@ describe('options of a call', () => {
   })
 
   if (capability.draft) {
-    it('of draft sockets have a label besides', async () => {
+    it('may include a routing id or group on draft sockets', async () => {
       const [server, client, radio] = [
         open(new draft.Server()),
         open(new draft.Client()),

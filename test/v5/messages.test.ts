@@ -91,7 +91,7 @@ describe('messages of version 5', () => {
     assert.deepEqual(codes, ['EHOSTUNREACH'])
   })
 
-  it('go on after a listener or a callback has thrown, which is emitted as an error', async () => {
+  it('continue after a listener or a callback has thrown, which is emitted as an error', async () => {
     const [push, pull] = [socket('push'), socket('pull')]
     const errors: string[] = []
     for (const each of [push, pull]) each.on('error', ({ message }: Error) => errors.push(message))
@@ -146,7 +146,7 @@ describe('messages of version 5', () => {
     assert.equal(left, -1)
   })
 
-  it('call back in the context of their own call of send', async () => {
+  it('call back in the async context of their send call', async () => {
     const [store, push] = [new AsyncLocalStorage<string>(), socket('push')]
     const seen = ['ada', 'bob'].map((name) =>
       store.run(name, () => new Promise((resolve) => push.send(name, 0, () => resolve(store.getStore())))),

@@ -45,7 +45,7 @@ describe('sockets of version 5', () => {
     assert.throws(() => zmq.socket('sub', { backlog: -5 }), { code: 'ERR_OUT_OF_RANGE' })
   })
 
-  it('can be inherited from, with and without class', async () => {
+  it('can be subclassed, with and without class syntax', async () => {
     function Legacy(this: zmq.Socket, type: string): void {
       Reflect.apply(zmq.Socket, this, [type])
     }
@@ -66,7 +66,7 @@ describe('sockets of version 5', () => {
     assert.throws(() => pub.getsockopt('nothing' as 'rate'), { code: 'ERR_INVALID_ARG_VALUE' })
   })
 
-  it('cut off fractions, and warn of context settings that come too late', async () => {
+  it('truncate fractions, and warn about context settings that are set too late', async () => {
     assert.equal(socket('req', { reconnect_ivl: 150.5 }).reconnect_ivl, 150)
     const [before, warning] = [zmq.Context.getMaxThreads(), nextWarning()]
     zmq.Context.setMaxThreads(before + 2)
@@ -95,7 +95,7 @@ describe('sockets of version 5', () => {
     assert.deepEqual(await once(rep.unbind(address), 'unbind'), [address])
   })
 
-  it('emit the events of the monitor, also if it starts just after the call', async () => {
+  it('emit monitor events, even if monitoring starts just after the call', async () => {
     const [rep, req] = [socket('rep').bind('tcp://127.0.0.1:*').monitor(), socket('req')]
     const address = String(rep.last_endpoint)
     const events = [once(rep, 'listen'), once(rep, 'accept'), once(req.connect(address).monitor(), 'connect')]
@@ -113,7 +113,7 @@ describe('sockets of version 5', () => {
     req.unmonitor()
   })
 
-  it('go on working after unmonitor of a closed socket, which still delivers its messages', async () => {
+  it('keep working after unmonitor of a closed socket, which still delivers its messages', async () => {
     const { code, stdout, stderr } = await runCode(`
       import { once } from 'node:events'
       import { socket } from '$src/v5-compat.ts'

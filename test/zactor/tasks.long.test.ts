@@ -36,7 +36,7 @@ describe('the start of a task', () => {
     for (const [index, each] of expected.entries()) assert.match(errors[index] ?? '', each)
   })
 
-  it('accepts a method, the export of a module, and the threads of C', async () => {
+  it("accepts a method, a module export and C's thread functions", async () => {
     const { code, stdout } = await run(`
       const tasks = { greet(pipe) { zsock.signal(pipe, 255); zstr.send(pipe, 'method') } }
       console.log(zstr.recv(zactor.new(tasks.greet)))
@@ -68,7 +68,7 @@ describe('a task that fails later', () => {
   for (const [where, body] of [
     ['at exit', `zactor.new(${FAILING})`],
     ['in a forked thread', `zstr.recv(zthread.fork(zctx.new(), () => { throw new Error('too late') }))`],
-    ['in the actor of an actor', `zactor.destroy(zactor.new(() => { zactor.new(${FAILING}).destroy() }))`],
+    ['in a nested actor', `zactor.destroy(zactor.new(() => { zactor.new(${FAILING}).destroy() }))`],
   ] as const)
     it(`makes the exit code 1 if it fails ${where}`, async () => {
       const { code, stderr } = await run(body)
@@ -86,7 +86,7 @@ describe('the end of a task', () => {
     assert.equal(code, 0, stderr)
   })
 
-  it('is brought about by process exit, whatever it waits for', async () => {
+  it('is forced by process exit, whatever it waits for', async () => {
     const { code, stdout, stderr } = await run(`
       zactor.new((pipe) => { zsock.signal(pipe, 0); for (;;) zstr.recv(pipe) })
       zactor.new((pipe) => { zsock.signal(pipe, 0); console.log(zstr.recv(pipe)) })

@@ -16,8 +16,8 @@ const decision: DecisionReport = {
   question: null,
 }
 
-describe('decisions on their way from the agent', () => {
-  it('are told from the moment on when somebody begins to read, however soon a client comes', async () => {
+describe('decisions from the agent', () => {
+  it('are reported from the moment that reading starts', async () => {
     const port = new AgentPort()
     const link = new Link(port.link, () => {})
     const untold = () => assert.fail('nobody wants to hear of it')

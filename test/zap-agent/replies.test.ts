@@ -15,8 +15,8 @@ const timer = setInterval(() => {
   if (done) clearInterval(timer)
 }, 1)`
 
-describe('whoever waits for the thread that authenticates', () => {
-  it('does not take the late news of another reply for its own', async () => {
+describe('a wait for the authentication thread', () => {
+  it('ignores a late wake-up for an earlier reply', async () => {
     const reply = new Int32Array(new SharedArrayBuffer(8))
     const worker = new Worker(WAKER, { eval: true, workerData: reply })
     await once(worker, 'message')

@@ -15,7 +15,7 @@ import { freshFolder } from '../helpers/folder.ts'
 
 const SEED = 20_260_102
 
-describe('a file of passwords', () => {
+describe('a password file', () => {
   const folder = freshFolder()
   let path: string
   let warnings: string[]
@@ -43,7 +43,7 @@ describe('a file of passwords', () => {
     'with a byte order mark': `\ufeff${text}`,
     'in UTF-16LE': utf16,
     'in UTF-16BE': Buffer.from(utf16).swap16(),
-    'without an end of the last line': text.slice(0, -1),
+    'without a final newline': text.slice(0, -1),
   }
   for (const [how, content] of Object.entries(saved))
     it(`lets its users connect when it was saved ${how}`, () => {
@@ -68,7 +68,7 @@ describe('a file of passwords', () => {
     [`ada=s3cret${'x'.repeat(255)}`, /more than 255 bytes/],
   ]
   for (const [line, problem] of strange)
-    it(`has its line named, and no password, when that is ${JSON.stringify(line.slice(0, 14))}`, () => {
+    it(`warns with the line number, but not the password, for ${JSON.stringify(line.slice(0, 14))}`, () => {
       const file = open(`# users\nbob=x\n${line}\n`)
       assert.ok(accepts(file, 'bob', 'x'))
       assert.ok(!accepts(file, 'ada', 's3cret'))
@@ -78,7 +78,7 @@ describe('a file of passwords', () => {
       assert.doesNotMatch(warnings[0] ?? '', /s3cret|ada/)
     })
 
-  it('lets in who is in the other lines of a code page, and names its line', () => {
+  it('warns about a line that is not UTF-8, and accepts the other users', () => {
     const file = open(Buffer.from('ada=x\nbob=Zürich\n', 'latin1'))
     assert.ok(accepts(file, 'ada', 'x'))
     assert.ok(!accepts(file, 'bob', 'Zürich'))
@@ -86,7 +86,7 @@ describe('a file of passwords', () => {
     assert.match(warnings.join(), /^Passwords in 'FILE', line 2: not UTF-8, .*; save the file as UTF-8$/)
   })
 
-  it('names few of many lines, and again only when others are wrong', () => {
+  it('warns about only a few invalid lines, and again only if they change', () => {
     const file = open('a= x\n'.repeat(100))
     assert.ok(!accepts(file, 'a', 'x'))
     assert.ok(!accepts(file, 'a', 'x'))
@@ -116,7 +116,7 @@ describe('a file of passwords', () => {
     ],
   ]
   for (const [what, make, reason] of unusable)
-    it(`lets nobody connect and says why once it ${what}`, () => {
+    it(`rejects all users and warns once if it ${what}`, () => {
       const file = open('ada=x\n')
       assert.ok(accepts(file, 'ada', 'x'))
       make()
@@ -129,7 +129,7 @@ describe('a file of passwords', () => {
       assert.match((warnings[0] ?? '').replaceAll(path, 'FILE'), reason)
     })
 
-  it('may have more than 4 MiB, and is read on where it grows', () => {
+  it('may exceed 4 MiB, and is read incrementally when it grows', () => {
     const line = (index: number): string => `user.name.${index}@example.org=correct horse battery\n`
     const file = open(Array.from({ length: 100_000 }, (_, index) => line(index)).join(''))
     assert.ok(accepts(file, 'user.name.99999@example.org', 'correct horse battery'))
@@ -139,7 +139,7 @@ describe('a file of passwords', () => {
     assert.deepEqual(warnings, [])
   })
 
-  it('means the same whether it was read at once or while it changed', () => {
+  it('has the same entries whether it is read at once or while it changes', () => {
     const piece = fc.constantFrom('a=1\n', 'a=2\n', 'b=1\n', 'b=', 'a', '=', '\n', '#', 'x=1\r\n')
     const versions = fc.array(fc.array(piece, { maxLength: 6 }), { minLength: 2, maxLength: 5 })
     const growing = versions.map((all) => all.map((_, index) => all.slice(0, index + 1).flat()))

@@ -20,7 +20,7 @@ const OPERATIONS: Record<string, (armour: Zarmour) => unknown> = {
 
 describe('zarmour in all its states', () => {
   for (const [name, operation] of Object.entries(OPERATIONS)) {
-    it(`${name} works while it lives and says so when it does not`, () => {
+    it(`${name} works until the object is destroyed, and then throws`, () => {
       const armour = zarmour.new()
       operation(armour)
       zarmour.destroy(armour)

@@ -33,7 +33,7 @@ describe('zarmour', () => {
     return data
   }
 
-  it('begins as C does, and keeps what is set', () => {
+  it('has the same defaults as C, and keeps its settings', () => {
     assert.equal(zarmour.mode(armour), zarmour.MODE_BASE64_STD)
     zarmour.setMode(armour, zarmour.MODE_BASE64_URL)
     assert.equal(zarmour.mode(armour), zarmour.MODE_BASE64_URL)
@@ -112,7 +112,7 @@ describe('zarmour', () => {
     )
   })
 
-  it('decodes what it encoded, whatever is set', () => {
+  it('round-trips data with any settings', () => {
     const settings = fc.record({
       mode: fc.constantFrom(...MODES),
       pad: fc.boolean(),
@@ -137,7 +137,7 @@ describe('zarmour', () => {
     )
   })
 
-  it('breaks lines where it is told to', () => {
+  it('breaks lines at the configured length', () => {
     zarmour.setLineBreaks(armour, true)
     zarmour.setLineLength(armour, 5)
     assert.equal(zarmour.encode(armour, 'abcdefgh'), 'YWJjZ\nGVmZ2\ng=')
@@ -150,7 +150,7 @@ describe('zarmour', () => {
     assert.ok(decode(data.toString('base64')).equals(data))
   })
 
-  it('refuses text that is not of the encoding', () => {
+  it('refuses text that is invalid in the encoding', () => {
     const wrong: [number, string[]][] = [
       [
         zarmour.MODE_BASE64_STD,
@@ -173,7 +173,7 @@ describe('zarmour', () => {
     }
   })
 
-  it('decodes or refuses whatever it is given, and decodes what others would', () => {
+  it('decodes or refuses any input, and agrees with other decoders', () => {
     const unit = fc.constantFrom(...'AaBbMZz0127/+-_=.#!\n \u00e4')
     const text = fc.oneof(fc.string({ unit, maxLength: 40 }), fc.base64String(), fc.string())
     const others: Record<number, BufferEncoding> = {
@@ -202,7 +202,7 @@ describe('zarmour', () => {
     assert.ok(decodedCount > 1000, String(decodedCount))
   })
 
-  it('refuses sizes that Z85 cannot have, and settings that nothing could read', () => {
+  it('refuses sizes that are invalid for Z85, and undecodable settings', () => {
     zarmour.setMode(armour, zarmour.MODE_Z85)
     for (const size of [1, 2, 3, 5])
       assert.throws(() => zarmour.encode(armour, Buffer.alloc(size)), { code: 'ERR_INVALID_ARG_VALUE' })

@@ -17,7 +17,7 @@ import {
 import { temporaryFolder } from '../helpers/folder.ts'
 import { answer, ask, askerOf } from './client.ts'
 
-describe('zauth follows', () => {
+describe('zauth', () => {
   let context: Zctx
   let auth: Zauth
   let asker: Zsocket
@@ -41,7 +41,7 @@ describe('zauth follows', () => {
   const plain = (user: string, password: string) => comesIn('PLAIN', user, password)
   const curve = (publicKey: string) => comesIn('CURVE', decodeKey(publicKey))
 
-  it('a file of passwords', () => {
+  it('follows changes to a password file', () => {
     const file = join(folder, 'passwords')
     zauth.configurePlain(auth, '*', file)
     assert.ok(!plain('user', 'one'))
@@ -59,7 +59,7 @@ describe('zauth follows', () => {
     assert.ok(!plain('user', 'six'))
   })
 
-  it('no file of passwords that everybody can read or change, when that is asked for', () => {
+  it('refuses a world-readable or world-writable password file with refuseExposed', () => {
     const file = join(folder, 'passwords')
     writeFileSync(file, 'user=one\n', { mode: 0o640 })
     zauth.configurePlain(auth, '*', file, { refuseExposed: true })
@@ -82,7 +82,7 @@ describe('zauth follows', () => {
     })
   })
 
-  it('the format of CZMQ', () => {
+  it("reads CZMQ's password file format", () => {
     const file = join(folder, 'passwords')
     const users: [string, string][] = [
       ['admin', 'Password'],
@@ -106,7 +106,7 @@ describe('zauth follows', () => {
     }
   })
 
-  it('a directory of certificates, and names files in it that are none', async () => {
+  it('warns about files in a certificate directory that are not certificates', async () => {
     const directory = join(folder, 'clients')
     mkdirSync(directory)
     writeFileSync(join(directory, 'ada'), 'metadata\n\tname = "Ada"\n')
@@ -117,7 +117,7 @@ describe('zauth follows', () => {
     assert.equal(warning.code, 'CZMQ_AUTHENTICATION')
   })
 
-  it('a directory of certificates', () => {
+  it('follows changes to a certificate directory', () => {
     const directory = join(folder, 'clients')
     const [one, two] = [zmq.curveKeypair(), zmq.curveKeypair()]
     const save = (keys: typeof one, name: string) => {
@@ -142,7 +142,7 @@ describe('zauth follows', () => {
     assert.ok(!curve(one.publicKey))
   })
 
-  it('not a store, whose certificates it takes as they are', () => {
+  it('takes a snapshot of a zcertstore', () => {
     const store = zcertstore.new(null)
     const certificate = zcert.new()
     const key = zcert.publicTxt(certificate)
@@ -155,7 +155,7 @@ describe('zauth follows', () => {
     assert.ok(!curve(zmq.curveKeypair().publicKey))
   })
 
-  it('what is said last', () => {
+  it('uses the latest configuration', () => {
     const { publicKey } = zmq.curveKeypair()
     zauth.configureCurve(auth, '*', zauth.CURVE_ALLOW_ANY)
     assert.ok(curve(publicKey))

@@ -43,7 +43,7 @@ describe('zauth in all its states', () => {
     })
   }
 
-  it('is one for each context, and its endpoint is free when it ends', () => {
+  it('exists once per context, and frees its endpoint on destroy', () => {
     using context = zctx.new()
     const first = zauth.new(context)
     assert.throws(() => zauth.new(context), { code: 'EADDRINUSE' })
@@ -55,13 +55,13 @@ describe('zauth in all its states', () => {
     zauth.destroy(zauth.new(shadow))
   })
 
-  it('is refused where a program answers requests itself', () => {
+  it('is refused if the program has bound the ZAP endpoint itself', () => {
     using context = zctx.new()
     zsocket.bind(zsocket.new(context, zmq.REP), 'inproc://zeromq.zap.01')
     assert.throws(() => zauth.new(context), { code: 'EADDRINUSE' })
   })
 
-  it('is refused where CZMQ itself authenticates, and ends no process over it', async () => {
+  it("is refused without an abort if CZMQ's own zauth is running", async () => {
     const { code, stdout, stderr } = await runCode(
       `import { C, zauth, zctx } from '$src/index.ts'
       const actor = C.zactor_new(C.zauth, null)
@@ -72,7 +72,7 @@ describe('zauth in all its states', () => {
     assert.deepEqual({ code, stdout, stderr }, { code: 0, stdout: 'EADDRINUSE\n', stderr: '' })
   })
 
-  it('is another one for each context', () => {
+  it('is independent in each context', () => {
     using one = zctx.new()
     using other = zctx.new()
     const decided = (context: Zctx) => {
@@ -85,7 +85,7 @@ describe('zauth in all its states', () => {
     assert.deepEqual([decided(one), decided(other), decided(one)], ['400', '200', '400'])
   })
 
-  it('lives as long as its context, although nobody refers to it', async () => {
+  it('lives as long as its context, even without references', async () => {
     const { stdout, stderr } = await runCode(
       `import { zauth, zctx, liveHandles } from '$src/index.ts'
       import { collectRepeatedly } from '$test/helpers/gc.ts'
@@ -102,7 +102,7 @@ describe('zauth in all its states', () => {
     assert.deepEqual({ stdout, stderr }, { stdout: '2\n1 0\n', stderr: '' })
   })
 
-  it('is NULL of C where there is one, and ends with the context of C', () => {
+  it('is NULL in C if one exists, and is destroyed with its C context', () => {
     const context = C.zctx_new()
     const auth = C.zauth_new(context)
     assert.ok(auth)
@@ -119,7 +119,7 @@ describe('zauth in all its states', () => {
     C.zctx_destroy([context])
   })
 
-  it('writes decisions to the log of CZMQ when it is told to, and no secrets', async () => {
+  it('logs decisions without secrets in verbose mode', async () => {
     const { stdout, stderr, code } = await runCode(
       `import { zauth, zctx } from '$src/index.ts'
       import { answer, ask, askerOf } from '$src/../test/zauth/client.ts'

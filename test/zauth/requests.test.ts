@@ -4,7 +4,7 @@ import { decodeKey } from '../../src/certificates/curve-keys.ts'
 import { type Zauth, type Zctx, type Zsocket, zauth, zctx, zmq } from '../../src/index.ts'
 import { answer, ask, askerOf, sendFrames } from './client.ts'
 
-describe('zauth answers requests', () => {
+describe('zauth, for ZAP requests,', () => {
   let context: Zctx
   let auth: Zauth
   let asker: Zsocket
@@ -24,7 +24,7 @@ describe('zauth answers requests', () => {
   const from = (address: string, ...rest: (string | Uint8Array)[]) =>
     status('1.0', 'id', 'domain', address, '', ...rest)
 
-  it('as RFC 27 has them', () => {
+  it('replies in the format of RFC 27', () => {
     ask(asker, '1.0', Buffer.from([0, 255]), 'domain', '127.0.0.1', 'me', 'NULL')
     assert.deepEqual(
       answer(asker),
@@ -35,7 +35,7 @@ describe('zauth answers requests', () => {
     assert.deepEqual(answer(asker)?.map(String), ['1.0', 'id', '400', 'NO ACCESS', '', ''])
   })
 
-  it('with the user, and metadata as ZMTP has it', () => {
+  it('replies with the user id, and with metadata in ZMTP format', () => {
     const { publicKey } = zmq.curveKeypair()
     zauth.configureCurve(auth, '*', [
       {
@@ -52,13 +52,13 @@ describe('zauth answers requests', () => {
     assert.deepEqual(metadata, Buffer.from('\x04Name\0\0\0\x02\xc3\xa9\x01E\0\0\0\0', 'latin1'))
   })
 
-  it('of GSSAPI, which has authenticated already, with its principal', () => {
+  it('accepts GSSAPI, with the principal as the user id', () => {
     ask(asker, '1.0', 'id', '', '127.0.0.1', '', 'GSSAPI', 'me@REALM')
     const [, , code, , userId] = answer(asker) ?? []
     assert.deepEqual([String(code), String(userId)], ['200', 'me@REALM'])
   })
 
-  it('by address, by ranges and in both families', () => {
+  it('denies IPv4 and IPv6 addresses and ranges', () => {
     for (const each of ['10.0.0.0/8', '192.0.2.1', '2001:db8::/32', 'fe80::1']) zauth.deny(auth, each)
     const expected = {
       '10.255.0.1': '400',
@@ -77,7 +77,7 @@ describe('zauth answers requests', () => {
     assert.deepEqual(Object.fromEntries(found), expected)
   })
 
-  it('of IPv4 by no range of IPv6 but those that stand for IPv4, and the other way round', () => {
+  it('matches IPv4 addresses against IPv6 ranges only if those are IPv4-mapped, and vice versa', () => {
     zauth.deny(auth, '::/0')
     const addresses = [
       '192.0.2.1',
@@ -93,7 +93,7 @@ describe('zauth answers requests', () => {
     assert.deepEqual(statuses(), ['400', '400', '400', '400', '400', '400'])
   })
 
-  it('of all of IPv4 by its range, and of nobody else', () => {
+  it('matches all IPv4 addresses with 0.0.0.0/0, and no others', () => {
     zauth.deny(auth, '0.0.0.0/0')
     const addresses = ['192.0.2.1', '::ffff:192.0.2.1', '::', '::1', 'localhost:0:0:1', '']
     assert.deepEqual(
@@ -102,13 +102,13 @@ describe('zauth answers requests', () => {
     )
   })
 
-  it('by no address of one interface, which would mean all of them', () => {
+  it('refuses an address with a zone, which would match on all interfaces', () => {
     for (const each of ['fe80::1%eth0', '127.0.0.1%lo', 'fe80::%eth0/10'])
       for (const say of [zauth.allow, zauth.deny])
         assert.throws(() => say(auth, each), { code: 'ERR_INVALID_ARG_VALUE' }, each)
   })
 
-  it('of nobody but those allowed, even if they are denied, too', () => {
+  it('accepts only allowed addresses, even if they are also denied', () => {
     zauth.deny(auth, '10.0.0.1')
     zauth.allow(auth, '10.0.0.0/24')
     const addresses = ['10.0.0.1', '10.0.0.2', '10.0.1.1', '::1', '']
@@ -118,7 +118,7 @@ describe('zauth answers requests', () => {
     )
   })
 
-  it('by domain, of which one that is not named has what is said for all', () => {
+  it("uses the domain's configuration, or else the default", () => {
     zauth.configurePlain(auth, 'one', new Map([['user', '1']]))
     zauth.configurePlain(auth, '', new Map([['user', '*']]))
     const cases = [
@@ -134,7 +134,7 @@ describe('zauth answers requests', () => {
     )
   })
 
-  it('of passwords that look alike', () => {
+  it('distinguishes similar passwords', () => {
     zauth.configurePlain(
       auth,
       '*',
@@ -161,7 +161,7 @@ describe('zauth answers requests', () => {
       assert.equal(from('::1', 'PLAIN', user, password), expected, `${user} ${password}`)
   })
 
-  it('that make no sense with a refusal, or not at all', () => {
+  it('refuses or ignores malformed frames', () => {
     const long = 'x'.repeat(256)
     for (const frames of [
       ['2.0', 'id', '', '::1', '', 'NULL'],
@@ -185,7 +185,7 @@ describe('zauth answers requests', () => {
     assert.deepEqual(String(answer(asker)?.[1]), 'last')
   })
 
-  it('whatever they are', () => {
+  it('survives random frames', () => {
     const frame = fc.oneof(
       fc.uint8Array({ maxLength: 40 }),
       fc
@@ -203,7 +203,7 @@ describe('zauth answers requests', () => {
     )
   })
 
-  it('many at once, each its own', () => {
+  it('replies to each of many concurrent requests', () => {
     const ids = Array.from({ length: 2000 }, (_, index) => String(index))
     for (const each of ids.slice(0, 900)) ask(asker, '1.0', each, '', '::1', '', 'NULL')
     const answered = ids.slice(0, 900).map(() => String(answer(asker)?.[1]))

@@ -7,7 +7,7 @@ import { temporaryFolder } from '../helpers/folder.ts'
 import { connects, pair } from './connections.ts'
 
 /** What CZMQ 2's self-test of zauth shows, step by step, on a context of one's own. */
-describe('zauth shows what its self-test in CZMQ 2 shows', () => {
+describe('zauth, as in the self-test of CZMQ 2:', () => {
   let context: Zctx
   let auth: Zauth
   let folder: string
@@ -51,16 +51,16 @@ describe('zauth shows what its self-test in CZMQ 2 shows', () => {
 
   it('a connection without a domain is always accepted', () => assert.ok(null_(true)))
 
-  it('one with a domain is accepted when nothing is said', () => assert.ok(null_(true, 'global')))
+  it('a connection with a domain is accepted by default', () => assert.ok(null_(true, 'global')))
 
-  it('one from a denied address is not, and is when the address is allowed', () => {
+  it('a denied address is rejected until it is allowed', () => {
     zauth.deny(auth, '127.0.0.1')
     assert.ok(!null_(false, 'global'))
     zauth.allow(auth, '127.0.0.1')
     assert.ok(null_(true, 'global'))
   })
 
-  it('PLAIN wants a password file, and the right password', () => {
+  it('PLAIN needs a password file and the right password', () => {
     assert.ok(!plain(false, 'Password'))
     const file = join(folder, 'password-file')
     writeFileSync(file, 'admin=Password\n')
@@ -69,13 +69,13 @@ describe('zauth shows what its self-test in CZMQ 2 shows', () => {
     assert.ok(!plain(false, 'Bogus'))
   })
 
-  it('CURVE wants to be configured, and then any key will do', () => {
+  it('CURVE rejects all keys until any key is allowed', () => {
     assert.ok(!curve(false))
     zauth.configureCurve(auth, '*', zauth.CURVE_ALLOW_ANY)
     assert.ok(curve(true))
   })
 
-  it('CURVE wants the certificate in its directory', () => {
+  it("CURVE needs the client's certificate in its directory", () => {
     zauth.configureCurve(auth, '*', join(folder, 'curve'))
     mkdirSync(join(folder, 'curve'))
     assert.ok(!curve(false))
@@ -86,7 +86,7 @@ describe('zauth shows what its self-test in CZMQ 2 shows', () => {
     assert.ok(curve(true))
   })
 
-  it('and afterwards everything is accepted', () => {
+  it('all connections are accepted after destroy', () => {
     zauth.deny(auth, '127.0.0.1')
     zauth.destroy(auth)
     assert.ok(null_(true, 'global'))

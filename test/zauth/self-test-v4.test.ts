@@ -10,7 +10,7 @@ const REFUSAL = 250
 const DEADLINE = 30_000
 
 /** What CZMQ 4's self-test of zauth shows, step by step, on CZMQ's own context and its sockets. */
-describe('zauth shows what its self-test in CZMQ 4 shows', () => {
+describe('zauth, as in the self-test of CZMQ 4:', () => {
   let auth: Zauth
   let folder: string
 
@@ -61,9 +61,9 @@ describe('zauth shows what its self-test in CZMQ 4 shows', () => {
   }
   const domain: SetUp = (server) => zsock.setZapDomain(server, 'global')
 
-  it('without a domain everybody is let in', () => assert.ok(connects(true, () => {})))
+  it('without a domain, all clients are accepted', () => assert.ok(connects(true, () => {})))
 
-  it('with a domain everybody is let in whose address is not denied', () => {
+  it('with a domain, clients are accepted unless their address is denied', () => {
     assert.ok(connects(true, domain))
     zauth.deny(auth, '127.0.0.1')
     assert.ok(!connects(false, domain))
@@ -71,7 +71,7 @@ describe('zauth shows what its self-test in CZMQ 4 shows', () => {
     assert.ok(connects(true, domain))
   })
 
-  it('PLAIN lets in who is in the file with this password', () => {
+  it('PLAIN accepts a user whose password is in the file', () => {
     assert.ok(!connects(false, plain('Password')))
     const file = join(folder, 'password-file')
     writeFileSync(file, 'admin=Password\n')
@@ -80,20 +80,20 @@ describe('zauth shows what its self-test in CZMQ 4 shows', () => {
     assert.ok(!connects(false, plain('Bogus')))
   })
 
-  it('CURVE lets in any key when it is told to', () => {
+  it('CURVE accepts any key with CURVE_ALLOW_ANY', () => {
     assert.ok(!connects(false, curve))
     zauth.configureCurve(auth, '*', zauth.CURVE_ALLOW_ANY)
     assert.ok(connects(true, curve))
   })
 
-  it('CURVE lets in whose certificate is in the directory', () => {
+  it('CURVE accepts a client whose certificate is in the directory', () => {
     zauth.configureCurve(auth, '*', join(folder, 'curve'))
     assert.ok(!connects(false, curve))
     saveClient()
     assert.ok(connects(true, curve))
   })
 
-  it('and afterwards a normal connection works', () => {
+  it('a normal connection works after destroy', () => {
     zauth.deny(auth, '127.0.0.1')
     zauth.destroy(auth)
     assert.ok(connects(true, domain))

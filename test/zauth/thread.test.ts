@@ -32,8 +32,8 @@ const SCENE = `
   }
 `
 
-describe('when the thread that authenticates has ended', () => {
-  it('nobody comes in, orders fail at once, and another authentication can take its place', async () => {
+describe('when the authentication thread has exited,', () => {
+  it('all clients are rejected, commands fail at once, and a new zauth can replace it', async () => {
     const { stdout, stderr, code } = await runCode(`
       ${SCENE}
       const context = zctx.new()
@@ -62,7 +62,7 @@ describe('when the thread that authenticates has ended', () => {
     )
   })
 
-  it('nobody comes in from that moment on, and orders fail at once, also while this thread blocks', async () => {
+  it('clients are rejected and commands fail immediately, even while this thread blocks', async () => {
     const { stdout, code } = await runCode(`
       ${SCENE}
       import { readdirSync } from 'node:fs'
@@ -85,7 +85,7 @@ describe('when the thread that authenticates has ended', () => {
     assert.deepEqual({ stdout, code }, { stdout: expected.join('\n'), code: 0 })
   })
 
-  it('before it was there, that is an error at once', async () => {
+  it('creation fails at once if the thread was not ready yet', async () => {
     const { stdout, code } = await runCode(`
       ${SCENE}
       import workerThreads from 'node:worker_threads'
@@ -127,7 +127,7 @@ describe('when the thread that authenticates has ended', () => {
 })
 
 describe('zauth while descriptors are missing', () => {
-  it('puts clients off whose files it cannot read, and lets them in afterwards', async () => {
+  it('temporarily refuses clients whose files it cannot read, and accepts them later', async () => {
     const { stdout, stderr, code } = await runCode(`
       import { closeSync, mkdtempSync, openSync, rmSync, writeFileSync } from 'node:fs'
       import { tmpdir } from 'node:os'
@@ -170,8 +170,8 @@ describe('zauth while descriptors are missing', () => {
   })
 })
 
-describe('zauth where there is no room for its thread', () => {
-  it('throws EMFILE at once, and works when there is', async () => {
+describe('zauth without descriptors for its thread', () => {
+  it('throws EMFILE at once, and works once descriptors are free', async () => {
     const { stdout, stderr, code } = await runCode(`
       ${SCENE}
       import { closeSync, openSync } from 'node:fs'
@@ -195,8 +195,8 @@ describe('zauth where there is no room for its thread', () => {
   })
 })
 
-describe('when the list of threads omits the one that authenticates', () => {
-  it('does not take it for ended', async () => {
+describe('when the list of threads omits the authentication thread,', () => {
+  it('zauth does not assume that it has exited', async () => {
     const { stdout, stderr, code } = await runCode(`
       import fs from 'node:fs'
       import { syncBuiltinESMExports } from 'node:module'

@@ -30,7 +30,7 @@ describeNetwork('beacons without descriptors', () => {
     Beacon: '() => { const self = new Beacon({ port: 9999 }); return () => self.close() }',
   }
   for (const [name, make] of Object.entries(makers)) {
-    it(`${name} is made or throws an error, whatever their number`, async () => {
+    it(`${name} is created or throws an error, for any number of free descriptors`, async () => {
       const { stdout, stderr, code, signal } = await runCode(attempt(make))
       assert.deepEqual({ code, signal, stderr }, { code: 0, signal: null, stderr: '' })
       const outcomes: string[] = JSON.parse(stdout)

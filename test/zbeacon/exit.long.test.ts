@@ -6,7 +6,7 @@ const CODES = { 'a normal end': 0, 'process.exit': 7, 'an uncaught exception': 1
 const PLACES = ['the main thread', 'a worker', 'a terminated worker']
 const SITUATIONS = ['a beacon', 'a beacon without context', 'a raw beacon']
 
-describeNetwork('a process with beacons ends as Node ends it, and prints nothing', function () {
+describeNetwork('a process with beacons exits normally and silently', function () {
   this.timeout(180_000)
 
   useNetwork()
@@ -29,7 +29,7 @@ describeNetwork('a process with beacons ends as Node ends it, and prints nothing
   for (const place of PLACES.slice(1))
     it(`with ${place} blocked in zbeacon.recv`, () => assertEnds('blocked in zbeacon.recv', place))
 
-  it('by a signal while it is blocked in zbeacon.recv, or lets its listener run', async () => {
+  it('by a signal while it is blocked in zbeacon.recv, or runs the listener', async () => {
     const args = ['blocked in zbeacon.recv', 'none', 'the main thread']
     for (const listener of ['', '1']) {
       const { code, signal, stdout } = await runChild('test/zbeacon/children/beacon-exit.ts', {
@@ -44,7 +44,7 @@ describeNetwork('a process with beacons ends as Node ends it, and prints nothing
     }
   })
 
-  it('and goes on sending beacons when signals come that have a listener', async () => {
+  it('and keeps sending beacons after signals that have a listener', async () => {
     const { stdout, code } = await runCode(`
       import { zbeacon, zsocket } from '$src/index.ts'
       import { setTimeout } from 'node:timers/promises'
@@ -65,7 +65,7 @@ describeNetwork('a process with beacons ends as Node ends it, and prints nothing
     assert.deepEqual({ stdout, code }, { stdout: 'true here\n', code: 0 })
   })
 
-  it('and beacons that nobody refers to are collected', async () => {
+  it('and unreferenced beacons are garbage-collected', async () => {
     const { stdout, stderr, code } = await runCode(
       `
       import { liveHandles, zbeacon, zctx } from '$src/index.ts'
@@ -85,7 +85,7 @@ describeNetwork('a process with beacons ends as Node ends it, and prints nothing
     assert.deepEqual({ stdout, stderr, code }, { stdout: '0 true\n', stderr: '', code: 0 })
   })
 
-  it('and the beacon of a worker that is terminated falls silent', async () => {
+  it('and the beacon of a terminated worker stops sending', async () => {
     const { stdout, stderr, code } = await runChild('test/zbeacon/children/beacon-worker.ts')
     assert.deepEqual({ stdout, stderr, code }, { stdout: 'silent\nsilent\n', stderr: '', code: 0 })
   })

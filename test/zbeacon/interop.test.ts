@@ -28,7 +28,7 @@ describeNetwork('zbeacon and a program in C', () => {
   }
 
   for (const [where, host] of Object.entries(hosts)) {
-    it(`receives what it announces on ${where}`, async () => {
+    it(`receives its announcements on ${where}`, async () => {
       peer = new Peer(host(), PORT, 'from C', 'nothing')
       assert.equal(await peer.says(), host().address)
       zbeacon.noecho(beacon)

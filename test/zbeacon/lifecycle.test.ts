@@ -79,7 +79,7 @@ describeNetwork('zbeacon in all its states', () => {
     }
   }
 
-  it('survives that its interface vanishes, and goes on when there is one again', () =>
+  it('recovers when its interface is removed and restored', () =>
     inScene(({ context, beacon }) => {
       const host = network().hosts[0] ?? assert.fail()
       const listener = zbeacon.new(context, 9999)

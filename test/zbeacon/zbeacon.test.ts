@@ -23,7 +23,7 @@ const HERE = '10.77.0.1'
 const PATIENCE = 30_000
 
 describe('zbeacon', () => {
-  it('refuses ports that are none', () => {
+  it('refuses invalid ports', () => {
     for (const port of [0, -1, 65_536, 1.5, Number.NaN])
       assert.throws(() => zbeacon.new(port), { code: 'ERR_OUT_OF_RANGE' })
     assert.throws(() => zbeacon.new('9999' as never), { code: 'ERR_INVALID_ARG_TYPE' })
@@ -113,7 +113,7 @@ describeNetwork('zbeacon in a network', () => {
     zpoller.destroy(poller)
   })
 
-  it('receives its own announcements unless there is to be no echo', () => {
+  it('receives its own announcements, except after noecho', () => {
     const self = beacon()
     zbeacon.publish(self, 'mine')
     zbeacon.subscribe(self)
@@ -127,7 +127,7 @@ describeNetwork('zbeacon in a network', () => {
     assert.ok(receivedUntil(self, 'quiet').length > 0)
   })
 
-  it('has a socket of messages with two frames', () => {
+  it('delivers two-frame messages on its socket', () => {
     const self = beacon()
     zbeacon.publish(self, 'mine')
     zbeacon.subscribe(self)
@@ -139,7 +139,7 @@ describeNetwork('zbeacon in a network', () => {
     assert.equal(zbeacon.socket(self), zbeacon.socket(self))
   })
 
-  it('has a socket on which nothing can be sent', () => {
+  it('refuses to send on its socket', () => {
     const socket = zbeacon.socket(beacon())
     assert.throws(() => zstr.send(socket, 'BOGUS'), { code: 'ENOTSUP' })
     assert.throws(() => zstr.sendx(socket, 'CONFIGURE', '0'), { code: 'ENOTSUP' })
@@ -149,7 +149,7 @@ describeNetwork('zbeacon in a network', () => {
     zframe.destroy(frame)
   })
 
-  it('has a socket that belongs to it', () => {
+  it('owns its socket', () => {
     const context = zctx.new()
     const self = zbeacon.new(context, PORT)
     const socket = zbeacon.socket(self)
@@ -164,7 +164,7 @@ describeNetwork('zbeacon in a network', () => {
     zctx.destroy(context)
   })
 
-  it('goes on with the next announcement when half of one was taken from its socket', () => {
+  it('skips to the next announcement after a partial read from its socket', () => {
     const self = beacon()
     zbeacon.publish(self, 'mine')
     zbeacon.subscribe(self)
@@ -172,7 +172,7 @@ describeNetwork('zbeacon in a network', () => {
     assert.equal(received(self), 'mine')
   })
 
-  it('says null when nothing has come, at once or in time', () => {
+  it('returns null without an announcement, immediately or after the timeout', () => {
     const self = beacon()
     zbeacon.subscribe(self, 'nobody')
     assert.equal(zbeacon.recvNowait(self), null)
@@ -180,7 +180,7 @@ describeNetwork('zbeacon in a network', () => {
     assert.equal(zbeacon.recv(self), null)
   })
 
-  it('announces and filters by 1 to 255 bytes, and refuses more and less', () => {
+  it('accepts data and filters of 1 to 255 bytes, and no other sizes', () => {
     const self = beacon()
     for (const size of [0, 256, 65_507]) {
       assert.throws(() => zbeacon.publish(self, Buffer.alloc(size)), { code: 'ERR_INVALID_ARG_VALUE' })
@@ -206,7 +206,7 @@ describeNetwork('zbeacon in a network', () => {
     for (let count = 0; count < 5; count++) assert.equal(received(self), 'before')
   })
 
-  it('refuses intervals that are none', () => {
+  it('refuses invalid intervals', () => {
     const self = beacon()
     for (const interval of [0, -1, 1.5, 2 ** 31])
       assert.throws(() => zbeacon.setInterval(self, interval), { code: 'ERR_OUT_OF_RANGE' })
@@ -216,7 +216,7 @@ describeNetwork('zbeacon in a network', () => {
     assert.equal(received(self), 'once', 'the first one goes out at once')
   })
 
-  it('announces as often as its interval says', () => {
+  it('announces at the configured interval', () => {
     const self = beacon()
     zbeacon.setInterval(self, 100)
     zbeacon.subscribe(self)
@@ -228,7 +228,7 @@ describeNetwork('zbeacon in a network', () => {
     assert.ok(elapsed > 350 && elapsed < 4000, `${elapsed} ms`)
   })
 
-  it('goes on while this thread blocks', () => {
+  it('keeps announcing while this thread blocks', () => {
     const [self, other] = [beacon(), beacon()]
     zbeacon.publish(self, 'mine')
     zbeacon.subscribe(other)
@@ -238,7 +238,7 @@ describeNetwork('zbeacon in a network', () => {
     assert.ok(waiting >= 5, `${waiting}`)
   })
 
-  it('says EADDRINUSE on a port that a program has for itself', async () => {
+  it('throws EADDRINUSE if another socket has bound the port exclusively', async () => {
     const taker = createSocket('udp4')
     await new Promise<void>((resolve) => taker.bind(PORT + 1, resolve))
     assert.throws(() => zbeacon.new(PORT + 1), {
@@ -249,7 +249,7 @@ describeNetwork('zbeacon in a network', () => {
     taker.close()
   })
 
-  it('uses the interface that zsys says', () => {
+  it('uses the interface set in zsys', () => {
     zsys.setInterface(INTERFACE)
     assert.equal(zbeacon.hostname(beacon()), HERE)
     zsys.setInterface('other0')
@@ -258,7 +258,7 @@ describeNetwork('zbeacon in a network', () => {
     assert.equal(zbeacon.hostname(beacon()), '*')
   })
 
-  it('uses IPv6 multicast when zsys says so', () => {
+  it('uses IPv6 multicast after zsys.setIpv6', () => {
     zsys.setIpv6(true)
     const self = zbeacon.new(PORT)
     made.push(self)
@@ -271,7 +271,7 @@ describeNetwork('zbeacon in a network', () => {
     assert.equal(String(data), 'six')
   })
 
-  it('is in no way harmed by hostile datagrams', async () => {
+  it('survives hostile datagrams', async () => {
     const [self, other] = [beacon(), beacon()]
     zbeacon.subscribe(self)
     const attacker = createSocket('udp4')
@@ -297,7 +297,7 @@ describeNetwork('zbeacon in a network', () => {
     }
   })
 
-  it('lives in the global context, too', () => {
+  it('works in the global context', () => {
     const self = zbeacon.new(zctx.global(), PORT)
     made.push(self)
     zbeacon.publish(self, 'global')
@@ -306,7 +306,7 @@ describeNetwork('zbeacon in a network', () => {
     assert.equal(received(self), 'global')
   })
 
-  it('says EACCES on a port that only root may have', async () => {
+  it('throws EACCES on a privileged port', async () => {
     const { stdout, stderr } = await runCode(`
       import { Beacon, zbeacon } from '$src/index.ts'
       zbeacon.destroy(zbeacon.new(${PORT}))

@@ -36,7 +36,7 @@ describe('zcert.apply', () => {
     return socket
   }
 
-  it('gives its keys to sockets of every class', () => {
+  it('sets its keys on sockets of every class', () => {
     const context = zctx.new()
     server(zsocket.new(context, zmq.PULL))
     zctx.destroy(context)
@@ -52,7 +52,7 @@ describe('zcert.apply', () => {
     push.close()
   })
 
-  itWithC('lets a client in C with a certificate from here talk to a server with one', () => {
+  itWithC('lets a client in C connect to a server, both with certificates from JavaScript', () => {
     const path = join(folder(), 'client')
     const source = join(folder(), 'client.c')
     execFileSync('cc', ['-x', 'c', '-o', `${source}.out`, '-', '-lczmq', '-lzmq'], { input: CLIENT })
@@ -81,7 +81,7 @@ describe('zcert.apply', () => {
     zsock.destroy(socket)
   })
 
-  it('refuses what was destroyed', () => {
+  it('refuses a destroyed certificate or socket', () => {
     const cert = zcert.new()
     const socket = zsock.new(zmq.PULL)
     zsock.destroy(socket)
@@ -90,7 +90,7 @@ describe('zcert.apply', () => {
     assert.throws(() => zcert.apply(cert, socket), { code: 'ERR_CZMQ_DESTROYED' })
   })
 
-  it('throws what libzmq says', async () => {
+  it("throws libzmq's error", async () => {
     const call = 'zcert.apply(zcert.new(), socket)'
     assert.equal(await thrownWhenFailing('zmq_setsockopt', '-1', call), 'CzmqError EINVAL zmq_setsockopt')
   })

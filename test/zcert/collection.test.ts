@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { runCode } from '../helpers/child.ts'
 
-describe('zcert and the collector', () => {
-  it('collects certificates that nobody has, changed ones among them', async () => {
+describe('garbage collection of zcert', () => {
+  it('frees unreferenced certificates, including modified ones', async () => {
     const { stdout, stderr } = await runCode(
       `
       import { setImmediate } from 'node:timers/promises'

@@ -40,7 +40,7 @@ describe('the files of a zcert', () => {
 
   afterEach(() => zcert.destroy(cert))
 
-  it('are those that C writes, byte for byte', () => {
+  it('match those that C writes, byte for byte', () => {
     const other = join(folder(), 'other.txt')
     zcert.save(cert, path)
     assert.equal(C.zcert_save(cert.pointer as Parameters<typeof C.zcert_save>[0], other), 0)
@@ -51,7 +51,7 @@ describe('the files of a zcert', () => {
     }
   })
 
-  itWithC('are those that C writes when there is no metadata', () => {
+  itWithC('match those that C writes without metadata', () => {
     const { publicKey, secretKey } = saveInC(path)
     using bare = zcert.newFromTxt(publicKey, secretKey)
     zcert.save(bare, join(folder(), 'ours'))
@@ -79,7 +79,7 @@ describe('the files of a zcert', () => {
     assert.ok(zcert.eq(direct, cert))
   })
 
-  it('are read without the secret key for those who need no more', () => {
+  it('are read without the secret key with secret: false', () => {
     zcert.save(cert, path)
     for (const each of [path, `${path}_secret`]) {
       using loaded = zcert.load(each, { secret: false })
@@ -88,7 +88,7 @@ describe('the files of a zcert', () => {
     }
   })
 
-  it('replace what was there before, and nothing else is left', () => {
+  it('replace existing files, and leave no temporary files', () => {
     writeFileSync(path, 'before')
     writeFileSync(`${path}_secret`, 'before', { mode: 0o644 })
     zcert.save(cert, path)
@@ -98,7 +98,7 @@ describe('the files of a zcert', () => {
     assert.deepEqual(readdirSync(folder()).sort(), ['cert.txt', 'cert.txt_secret'])
   })
 
-  it('do not write through a link that somebody has put there', () => {
+  it('are not written through a planted symbolic link', () => {
     const victim = join(folder(), 'victim')
     writeFileSync(victim, 'before', { mode: 0o666 })
     symlinkSync(victim, `${path}_secret`)
@@ -107,7 +107,7 @@ describe('the files of a zcert', () => {
     if (!isWindows) assert.equal(mode(`${path}_secret`), 0o600)
   })
 
-  it('are not written without a secret key, which would overwrite one', () => {
+  it('are not written without a secret key, so that an existing one is kept', () => {
     zcert.save(cert, path)
     using publicOnly = zcert.load(path, { secret: false })
     for (const save of [zcert.save, zcert.saveSecret])
@@ -116,7 +116,7 @@ describe('the files of a zcert', () => {
     assert.ok(zcert.eq(loaded, cert))
   })
 
-  itWithC('have paths that fit into 256 bytes of CZMQ', () => {
+  itWithC("have paths that fit into CZMQ's 256-byte buffer", () => {
     const longest = `${folder()}/${'x'.repeat(248 - folder().length - 1)}`
     zcert.save(cert, longest)
     using loaded = zcert.load(longest)
@@ -132,7 +132,7 @@ describe('the files of a zcert', () => {
       ['in a folder that does not exist', 'ENOENT', () => join(folder(), 'none/cert')],
       ['below a file', 'ENOTDIR', () => join(path, 'cert')],
       ['in place of a folder', 'EISDIR', () => join(folder(), 'sub')],
-      ['in place of a folder, the secret one', 'EISDIR', () => join(folder(), 'other')],
+      ['with the secret file in place of a folder', 'EISDIR', () => join(folder(), 'other')],
     ]
     for (const [situation, code, where] of failures) {
       it(`${situation} throw ${code} and leave nothing behind`, () => {
@@ -150,12 +150,16 @@ describe('the files of a zcert', () => {
 
   describe('that cannot be read', () => {
     const cases: [string, string, (path: string) => void][] = [
-      ['is not there', 'ENOENT', () => {}],
+      ['does not exist', 'ENOENT', () => {}],
       ['is a folder', 'EISDIR', (each) => mkdirSync(each)],
       ['is a pipe', 'EINVAL', (each) => void execFileSync('mkfifo', [each])],
       ['is a device', 'EINVAL', (each) => symlinkSync('/dev/zero', each)],
       ['is empty', 'EBADMSG', (each) => writeFileSync(each, '')],
-      ['is something else', 'EBADMSG', (each) => writeFileSync(each, '-----BEGIN PRIVATE KEY-----\nabc\n')],
+      [
+        'is not a certificate',
+        'EBADMSG',
+        (each) => writeFileSync(each, '-----BEGIN PRIVATE KEY-----\nabc\n'),
+      ],
       ['is binary', 'EBADMSG', (each) => writeFileSync(each, Buffer.alloc(1000, 0xff))],
       ['is too large', 'EFBIG', (each) => writeFileSync(each, '#'.repeat(65_537))],
       ['is a loop of links', 'ELOOP', (each) => symlinkSync(each, each)],
@@ -171,7 +175,7 @@ describe('the files of a zcert', () => {
       })
     }
 
-    it('says so when the secret file is damaged, although the public one is not', () => {
+    it('throws if the secret file is damaged, even if the public file is intact', () => {
       zcert.save(cert, path)
       writeFileSync(`${path}_secret`, 'damaged!')
       assert.throws(() => zcert.load(path), { code: 'EBADMSG', message: /cert.txt_secret/ })
@@ -185,7 +189,7 @@ describe('the files of a zcert', () => {
       assert.throws(() => zcert.load(path), { code: 'EBADMSG', message: /no public key/ })
     })
 
-    it('names the line that is wrong, and no key', () => {
+    it('names the invalid line, but no key', () => {
       zcert.save(cert, path)
       const secret = readFileSync(`${path}_secret`, 'utf8')
       const cut = secret.slice(0, -5)
@@ -199,7 +203,7 @@ describe('the files of a zcert', () => {
     })
   })
 
-  it('are refused on request when everybody can read the secret key', () => {
+  it('are refused with refuseExposed if the secret file is world-readable', () => {
     zcert.save(cert, path)
     const refuse = () => zcert.load(path, { refuseExposed: true })
     for (const allowed of [0o600, 0o400, 0o640]) {
@@ -214,7 +218,7 @@ describe('the files of a zcert', () => {
     }
   })
 
-  it('are not read with options that do not exist', () => {
+  it('are not read with unknown options', () => {
     zcert.save(cert, path)
     const misspelt = { refuseExpsed: true } as object
     assert.throws(() => zcert.load(path, misspelt), { code: 'ERR_INVALID_ARG_VALUE' })
@@ -223,7 +227,7 @@ describe('the files of a zcert', () => {
     zcert.destroy(zcert.load(path, { secret: undefined } as object))
   })
 
-  itWithC('are for their owner alone from the first moment', async () => {
+  itWithC('have owner-only permissions from the moment of creation', async () => {
     const shim = join(folder(), 'shim.so')
     writeFileSync(`${shim}.c`, SHIM)
     execFileSync('cc', ['-shared', '-fPIC', '-o', shim, `${shim}.c`, '-ldl'])
@@ -242,7 +246,7 @@ describe('the files of a zcert', () => {
     if (!isWindows) assert.equal(mode(`${path}_secret`), 0o600)
   })
 
-  it('are not there when the disk is full', async () => {
+  it('are not created when the disk is full', async () => {
     const disk = join(folder(), 'disk')
     mkdirSync(disk)
     const { stdout, stderr } = await runCode(
@@ -263,7 +267,7 @@ describe('the files of a zcert', () => {
     assert.equal(stdout.trim(), 'ENOSPC\nfiller,good,good_secret', stderr)
   })
 
-  it('throw EACCES to those who may not read or write them', async () => {
+  it('throw EACCES without read or write permission', async () => {
     zcert.save(cert, path)
     chmodSync(folder(), 0o755)
     const { stdout, stderr } = await runCode(

@@ -33,14 +33,14 @@ function all(cert: Zcert): Record<string, string | null> {
 describe('the metadata of a zcert', () => {
   const folder = freshFolder()
 
-  it('is null where there is none', () => {
+  it('is null for an unknown name', () => {
     using cert = zcert.new()
     assert.equal(zcert.meta(cert, 'name'), null)
     assert.equal(zcert.meta(cert, ''), null)
     assert.deepEqual(zcert.metaKeys(cert), [])
   })
 
-  it('is replaced, not left as C would', () => {
+  it('is replaced by a second set, unlike in C', () => {
     using cert = zcert.new()
     const keys = [zcert.publicTxt(cert), zcert.secretTxt(cert)]
     zcert.setMeta(cert, 'other', '%d')
@@ -51,7 +51,7 @@ describe('the metadata of a zcert', () => {
     assert.deepEqual([zcert.publicTxt(cert), zcert.secretTxt(cert)], keys)
   })
 
-  it('can be removed, and removed again', () => {
+  it('can be removed, even twice', () => {
     using cert = zcert.new()
     zcert.setMeta(cert, 'a', '1')
     zcert.setMeta(cert, 'b', '2')
@@ -61,7 +61,7 @@ describe('the metadata of a zcert', () => {
     }
   })
 
-  it('does not come back from a copy that was made before', () => {
+  it('is independent of an earlier copy', () => {
     using cert = zcert.new()
     zcert.setMeta(cert, 'a', '1')
     using copy = zcert.dup(cert)
@@ -71,20 +71,23 @@ describe('the metadata of a zcert', () => {
   })
 
   for (const value of VALUES) {
-    itWithC(`survives in a file, here and in C: ${JSON.stringify(value).slice(0, 30)}`, () => {
-      const path = join(folder(), 'cert')
-      using cert = zcert.new()
-      zcert.setMeta(cert, 'name', value)
-      zcert.save(cert, path)
-      using loaded = zcert.load(path)
-      using publicOnly = zcert.load(path, { secret: false })
-      assert.equal(zcert.meta(loaded, 'name'), value)
-      assert.equal(zcert.meta(publicOnly, 'name'), value)
-      if (!isWindows) assert.deepEqual(loadInC(path).metadata, { name: value })
-    })
+    itWithC(
+      `round-trips through a file, in JavaScript and in C: ${JSON.stringify(value).slice(0, 30)}`,
+      () => {
+        const path = join(folder(), 'cert')
+        using cert = zcert.new()
+        zcert.setMeta(cert, 'name', value)
+        zcert.save(cert, path)
+        using loaded = zcert.load(path)
+        using publicOnly = zcert.load(path, { secret: false })
+        assert.equal(zcert.meta(loaded, 'name'), value)
+        assert.equal(zcert.meta(publicOnly, 'name'), value)
+        if (!isWindows) assert.deepEqual(loadInC(path).metadata, { name: value })
+      },
+    )
   }
 
-  it('survives in a file, whatever is accepted', () => {
+  it('round-trips through a file for any accepted value', () => {
     const path = join(folder(), 'cert')
     const character = fc.constantFrom(...'ab \t\'"#=%\\/\u00e9🗝\n')
     const text = fc.array(character, { maxLength: 12 }).map((each) => each.join(''))
@@ -106,7 +109,7 @@ describe('the metadata of a zcert', () => {
   })
 
   for (const value of UNWRITABLE) {
-    it(`is refused when no file could hold it: ${JSON.stringify(value)}`, () => {
+    it(`is refused if a file cannot store it: ${JSON.stringify(value)}`, () => {
       using cert = zcert.new()
       assert.throws(() => zcert.setMeta(cert, 'name', value), { code: 'ERR_INVALID_ARG_VALUE' })
       assert.deepEqual(all(cert), {})
@@ -114,7 +117,7 @@ describe('the metadata of a zcert', () => {
   }
 
   for (const name of ['', ' ', 'a b', 'a=b', '/a', 'a/', 'é', 'a"', '%', 'a\n', '#a', 'x'.repeat(256)]) {
-    it(`has no name like ${JSON.stringify(name).slice(0, 20)}`, () => {
+    it(`refuses the name ${JSON.stringify(name).slice(0, 20)}`, () => {
       using cert = zcert.new()
       assert.throws(() => zcert.setMeta(cert, name, 'x'), { code: 'ERR_INVALID_ARG_VALUE' })
     })
@@ -133,7 +136,7 @@ describe('the metadata of a zcert', () => {
     })
   }
 
-  it('has no more than the 512 bytes that zauth has room for', () => {
+  it('is limited to the 512 bytes that zauth supports', () => {
     using cert = zcert.new()
     zcert.setMeta(cert, 'a', 'x'.repeat(250))
     zcert.setMeta(cert, 'b', 'x'.repeat(250))
@@ -145,7 +148,7 @@ describe('the metadata of a zcert', () => {
     assert.throws(() => zcert.setMeta(cert, 'c', 'é'.repeat(123)), { code: 'ERR_OUT_OF_RANGE' })
   })
 
-  itWithC('is what C has saved', () => {
+  itWithC('is read from a file saved by C', () => {
     const path = join(folder(), 'cert')
     const metadata = { name: "Joe's", 'a/b': '100 % # x', 'X-y': 'é', empty: '' }
     const { publicKey, secretKey } = saveInC(path, metadata)

@@ -40,7 +40,7 @@ describe('zcert', () => {
     assert.ok(zcert.eq(cert, again))
   })
 
-  it('has a new pair of keys each time, which belong together', () => {
+  it('generates a new matching key pair each time', () => {
     using one = zcert.new()
     using other = zcert.new()
     assert.ok(!zcert.eq(one, other))
@@ -49,7 +49,7 @@ describe('zcert', () => {
     assert.equal(zmq.z85Encode(zcert.secretKey(one) ?? NULL_KEY), zcert.secretTxt(one))
   })
 
-  it('answers copies of keys', () => {
+  it('returns copies of its keys', () => {
     using cert = zcert.new()
     zcert.publicKey(cert).fill(0)
     zcert.secretKey(cert)?.fill(0)
@@ -57,7 +57,7 @@ describe('zcert', () => {
     assert.notEqual(zcert.secretKey(cert), null)
   })
 
-  it('is made of keys, as bytes and as text', () => {
+  it('is created from binary or text keys', () => {
     const { publicKey, secretKey } = zmq.curveKeypair()
     using text = zcert.newFromTxt(publicKey, secretKey)
     using binary = zcert.newFrom(zmq.z85Decode(publicKey), zmq.z85Decode(secretKey))
@@ -92,7 +92,7 @@ describe('zcert', () => {
     })
   }
 
-  it('refuses text that is no key, without showing it', () => {
+  it('refuses an invalid key without showing it', () => {
     const { publicKey, secretKey } = zmq.curveKeypair()
     for (const wrong of ['', secretKey.slice(1), `${secretKey}0`, `~${secretKey.slice(1)}`, '#'.repeat(40)]) {
       const isHidden = (error: Error) => wrong === '' || !inspect(error).includes(wrong)
@@ -102,7 +102,7 @@ describe('zcert', () => {
     }
   })
 
-  it('is never shown with its secret key', () => {
+  it('never shows its secret key', () => {
     using cert = zcert.new()
     const secret = zcert.secretTxt(cert) ?? ''
     const shown = [
@@ -114,7 +114,7 @@ describe('zcert', () => {
     for (const each of shown) assert.ok(!each.includes(secret))
   })
 
-  it('prints what is in it', () => {
+  it('prints its content', () => {
     using cert = zcert.new()
     zcert.setMeta(cert, 'name', '%s%n')
     const lines = ['metadata', '    name = "%s%n"', 'curve', `    public-key = "${zcert.publicTxt(cert)}"`]
@@ -123,7 +123,7 @@ describe('zcert', () => {
     assert.match(zcert.print(other), /secret-key: none$/)
   })
 
-  it('is destroyed once; then its functions say so', () => {
+  it('can be destroyed twice, and then its functions throw', () => {
     const cert = zcert.new()
     using other = zcert.new()
     zcert.destroy(cert)

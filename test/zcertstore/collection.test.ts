@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { runCode } from '../helpers/child.ts'
 
-describe('zcertstore and the collector', () => {
-  it('collects stores that nobody has, although their loaders refer to them', async () => {
+describe('garbage collection of zcertstore', () => {
+  it('frees unreferenced stores, even if their loaders refer to them', async () => {
     const { stdout, stderr } = await runCode(
       `
       import { setImmediate } from 'node:timers/promises'
@@ -23,7 +23,7 @@ describe('zcertstore and the collector', () => {
   })
 
   /** The heaps move by up to 30 MiB; one certificate of each step that is not freed would be 90 MiB. */
-  it('keeps memory flat while certificates come and go', async () => {
+  it('keeps memory flat while certificates are added and removed', async () => {
     const { stdout, stderr } = await runCode(
       `
       import { zcert, zcertstore } from '$src/index.ts'

@@ -60,7 +60,7 @@ describe('zcertstore', () => {
     assert.equal(found && zcert.publicTxt(found), key)
   })
 
-  it('is empty in memory, and has what was inserted', () => {
+  it('starts empty in memory, and contains inserted certificates', () => {
     using store = zcertstore.new(null)
     assert.deepEqual(zcertstore.certs(store), [])
     const keys = ['a', 'b', 'c'].map((name) => insert(store, name))
@@ -77,7 +77,7 @@ describe('zcertstore', () => {
     assert.deepEqual(namesIn(store), ['d'])
   })
 
-  it('takes what is inserted', () => {
+  it('takes ownership of an inserted certificate', () => {
     using store = zcertstore.new(null)
     const cert = zcert.new()
     zcertstore.insert(store, cert)
@@ -87,7 +87,7 @@ describe('zcertstore', () => {
     assert.equal(zcertstore.certs(store).map(zcert.destroy).length, 1)
   })
 
-  it('refuses a key that it has, over which C ends the process', () => {
+  it('refuses a duplicate key, on which C aborts', () => {
     using store = zcertstore.new(null)
     using cert = certificate('first')
     zcertstore.insert(store, zcert.dup(cert))
@@ -98,7 +98,7 @@ describe('zcertstore', () => {
     assert.deepEqual(namesIn(store), ['first'])
   })
 
-  it('answers copies, which outlive the store', () => {
+  it('returns copies, which outlive the store', () => {
     const store = zcertstore.new(null)
     const key = insert(store, 'a')
     using one = zcertstore.lookup(store, key)
@@ -114,7 +114,7 @@ describe('zcertstore', () => {
   })
 
   describe('of a directory', () => {
-    itWithC('follows what happens there', () => {
+    itWithC('follows changes to the files', () => {
       using store = zcertstore.new(folder())
       const path = (name: string) => join(folder(), name)
       const joe = saveInC(path('joe'), { name: 'Joe' }).publicKey
@@ -133,7 +133,7 @@ describe('zcertstore', () => {
       assert.deepEqual(namesIn(store), [])
     })
 
-    itWithC('has the secret keys that can be read', () => {
+    itWithC('has the secret keys that are readable', () => {
       using store = zcertstore.new(folder())
       const path = join(folder(), 'joe')
       const { publicKey, secretKey } = saveInC(path)
@@ -145,7 +145,7 @@ describe('zcertstore', () => {
       assert.equal(zcert.secretTxt(again), null)
     })
 
-    it('may have two files with the same key, over which C ends the process', () => {
+    it('tolerates two files with the same key, on which C aborts', () => {
       using store = zcertstore.new(folder())
       using cert = certificate('a')
       zcert.savePublic(cert, join(folder(), 'a'))
@@ -154,7 +154,7 @@ describe('zcertstore', () => {
       assert.deepEqual(namesIn(store), ['a'])
     })
 
-    itWithC('loses what was inserted when something else is in the directory, not before', () => {
+    itWithC("drops inserted certificates only when the directory's content changes", () => {
       using store = zcertstore.new(folder())
       const path = join(folder(), 'joe')
       const joe = saveInC(path, { name: 'Joe' }).publicKey
@@ -166,7 +166,7 @@ describe('zcertstore', () => {
       assert.deepEqual(namesIn(store).sort(), ['Eve', 'Joe'])
     })
 
-    itWithC('stays empty, when it was emptied, until something changes', () => {
+    itWithC('stays empty after zcertstore.empty until the directory changes', () => {
       using store = zcertstore.new(folder())
       saveInC(join(folder(), 'joe'), { name: 'Joe' })
       assert.deepEqual(namesIn(store), ['Joe'])
@@ -176,13 +176,13 @@ describe('zcertstore', () => {
       assert.deepEqual(namesIn(store).sort(), ['Eve', 'Joe'])
     })
 
-    it('cannot have an empty name', () => {
+    it('refuses an empty path', () => {
       assert.throws(() => zcertstore.new(''), { code: 'ERR_INVALID_ARG_VALUE' })
     })
   })
 
   describe('with a loader', () => {
-    itWithC('asks it each time, and keeps what was there before', () => {
+    itWithC('calls it on each access, and keeps the existing certificates', () => {
       using store = zcertstore.new(folder())
       const path = join(folder(), 'joe')
       const joe = saveInC(path, { name: 'Joe' }).publicKey
@@ -199,7 +199,7 @@ describe('zcertstore', () => {
       assert.equal(calls, 3)
     })
 
-    it('throws what it throws, and asks it again', () => {
+    it('rethrows its error, and calls it again next time', () => {
       using store = zcertstore.new(null)
       const failure = new Error('no network')
       let fails = true
@@ -214,7 +214,7 @@ describe('zcertstore', () => {
       assert.deepEqual(namesIn(store), ['late'])
     })
 
-    it('is not asked while it looks at its own store', () => {
+    it('does not call it recursively when it accesses the store', () => {
       using store = zcertstore.new(null)
       zcertstore.setLoader(store, (self) => {
         if (namesIn(self).length === 0) insert(self, 'only')
@@ -223,7 +223,7 @@ describe('zcertstore', () => {
       assert.deepEqual(namesIn(store), ['only'])
     })
 
-    it('may destroy the store', () => {
+    it('lets it destroy the store', () => {
       const store = zcertstore.new(null)
       zcertstore.setLoader(store, zcertstore.destroy)
       assert.throws(() => zcertstore.lookup(store, '1'.repeat(40)), { code: 'ERR_CZMQ_DESTROYED' })
@@ -233,13 +233,13 @@ describe('zcertstore', () => {
     })
   })
 
-  it('refuses keys that are none', () => {
+  it('refuses invalid keys', () => {
     using store = zcertstore.new(null)
     for (const key of ['', 'x', '~'.repeat(40), '0'.repeat(41)])
       assert.throws(() => zcertstore.lookup(store, key), { code: 'ERR_INVALID_ARG_VALUE' })
   })
 
-  it('prints what is in it, but no secret key', () => {
+  it('prints its content, but no secret key', () => {
     using store = zcertstore.new(null)
     assert.equal(zcertstore.print(store), 'certificates in store')
     using cert = certificate('%s%n')
@@ -249,7 +249,7 @@ describe('zcertstore', () => {
     assert.ok(!shown.includes(zcert.secretTxt(cert) ?? ''))
   })
 
-  it('is destroyed once; then its functions say so', () => {
+  it('can be destroyed twice, and then its functions throw', () => {
     const store = zcertstore.new(folder())
     using cert = zcert.new()
     zcertstore.destroy(store)

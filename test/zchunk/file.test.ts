@@ -42,7 +42,7 @@ describe('chunks and files', () => {
     zchunk.destroy(read)
   })
 
-  it('keep the rest of the file when they are written to a place in it', () => {
+  it('keep the rest of the file when they are written at an offset', () => {
     write('hello world')
     write('HELL', 0)
     assert.equal(readFileSync(file, 'utf8'), 'HELLo world')
@@ -52,7 +52,7 @@ describe('chunks and files', () => {
     assert.equal(readFileSync(file, 'utf8'), 'x')
   })
 
-  it('hold many pieces', () => {
+  it('are read from large files', () => {
     const large = 'x'.repeat(300_001)
     writeFileSync(file, large)
     assert.equal(content(zchunk.slurp(file)), large)
@@ -63,7 +63,7 @@ describe('chunks and files', () => {
     assert.match(content(zchunk.slurp('/proc/self/status')), /^Name:/)
   })
 
-  it('say why a file cannot be used', () => {
+  it('report why a file cannot be used', () => {
     execFileSync('mkfifo', [join(folder, 'pipe')])
     for (const [path, code] of [
       [join(folder, 'none'), 'ENOENT'],

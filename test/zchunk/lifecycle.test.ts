@@ -43,7 +43,7 @@ const ENDS: Record<string, { end: (chunk: Zchunk) => void; code: string }> = {
 
 describe('zchunk in all its states', () => {
   for (const [name, operation] of Object.entries(OPERATIONS)) {
-    it(`${name} works while it lives, twice`, () => {
+    it(`${name} works twice on a live chunk`, () => {
       const chunk = zchunk.new('abc')
       operation(chunk)
       if (name !== 'packx') operation(chunk)
@@ -51,7 +51,7 @@ describe('zchunk in all its states', () => {
     })
 
     for (const [state, { end, code }] of Object.entries(ENDS)) {
-      it(`${name} says so when it was ${state}`, () => {
+      it(`${name} throws after the chunk was ${state}`, () => {
         const chunk = zchunk.new('abc')
         end(chunk)
         assert.throws(() => operation(chunk), { code })
@@ -59,7 +59,7 @@ describe('zchunk in all its states', () => {
     }
   }
 
-  it('is destroyed once', () => {
+  it('can be destroyed twice', () => {
     const chunk = zchunk.new('abc')
     assert.equal(zchunk.is(chunk), true)
     zchunk.destroy(chunk)
@@ -69,7 +69,7 @@ describe('zchunk in all its states', () => {
     assert.equal(liveHandles('zchunk'), 0)
   })
 
-  it('is collected when nobody refers to it', async () => {
+  it('is garbage-collected when it is unreferenced', async () => {
     const { stdout, stderr } = await runCode(
       `import { liveHandles, zchunk } from '$src/index.ts'
       import { collectUntil } from '$test/helpers/gc.ts'

@@ -3,7 +3,7 @@ import { runCode } from '../helpers/child.ts'
 import { skipWithout } from '../helpers/skip.ts'
 
 describe('chunks when memory is short', () => {
-  it('throw ENOMEM, and stay as they were where they are not made anew', async function () {
+  it('throw ENOMEM, and stay unchanged unless they are reallocated', async function () {
     if (process.platform !== 'linux') skipWithout(this, 'Linux')
     const { stdout, stderr, code } = await runCode(`
       import { execFileSync } from 'node:child_process'

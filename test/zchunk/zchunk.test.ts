@@ -13,7 +13,7 @@ function using(chunks: Zchunk[], use: (...chunks: Zchunk[]) => void): void {
 }
 
 describe('zchunk', () => {
-  it('takes as many bytes as there are, whatever the array says', () => {
+  it('ignores a forged length of the array', () => {
     const lying = () =>
       Object.defineProperties(Uint8Array.of(1, 2), { length: { value: 5000 }, byteLength: { value: 5000 } })
     using chunk = zchunk.new(lying())
@@ -70,7 +70,7 @@ describe('zchunk', () => {
     zframe.destroy(frame)
   })
 
-  it('holds what C reads', () => {
+  it('is readable by C', () => {
     using([zchunk.new(Buffer.from([0, 1, 255]))], (chunk) => {
       const pointer = chunk.pointer as Parameters<typeof C.zchunk_size>[0]
       assert.equal(C.zchunk_size(pointer), 3)
@@ -79,7 +79,7 @@ describe('zchunk', () => {
     })
   })
 
-  it('keeps room when it is copied, and what of it was consumed', () => {
+  it('keeps its capacity and its consumed position when it is copied', () => {
     using([zchunk.new(10), zchunk.new(1)], (chunk, sink) => {
       zchunk.append(chunk, 'ab')
       zchunk.consume(sink, chunk)
@@ -92,7 +92,7 @@ describe('zchunk', () => {
     })
   })
 
-  it('is consumed anew when it gets other content', () => {
+  it('resets its consumed position when it gets new content', () => {
     using([zchunk.new('abcdefgh'), zchunk.new(100)], (source, sink) => {
       zchunk.consume(sink, source)
       assert.equal(zchunk.exhausted(source), true)
@@ -133,7 +133,7 @@ describe('zchunk', () => {
     })
   })
 
-  it('behaves as a Buffer with room would', () => {
+  it('behaves like a Buffer with spare capacity', () => {
     const step = fc.oneof(
       fc.record({ call: fc.constantFrom('set', 'append', 'extend'), data: fc.uint8Array({ maxLength: 20 }) }),
       fc.record({ call: fc.constant('fill'), data: fc.uint8Array({ minLength: 2, maxLength: 2 }) }),
@@ -171,7 +171,7 @@ describe('zchunk', () => {
     })
   })
 
-  it('is shown as one line, whatever is in it', () => {
+  it('is printed as one line for any content', () => {
     const lines: string[] = []
     using([zchunk.new('%s%n%s'), zchunk.new(Buffer.from([0, 255]))], (text, binary) => {
       for (const each of [text, binary]) zchunk.fprint(each, { write: (line) => lines.push(line) })

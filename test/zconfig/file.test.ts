@@ -22,7 +22,7 @@ describe('configuration files', () => {
     zconfig.destroy(root)
   })
 
-  it('are loaded again when they have changed', () => {
+  it('are reloaded after they have changed', () => {
     const port = zconfig.locate(root, 'server/port') as Zconfig
     assert.equal(zconfig.hasChanged(root), false)
     writeFileSync(file, 'server\n    port = 6666\n    name = Ada\n')
@@ -37,7 +37,7 @@ describe('configuration files', () => {
     assert.equal(zconfig.hasChanged(root), true)
   })
 
-  it('leave the tree as it was when they cannot be loaded again', () => {
+  it('leave the tree unchanged if reloading fails', () => {
     const port = zconfig.locate(root, 'server/port') as Zconfig
     for (const [content, code] of [
       ['a b', 'EBADMSG'],
@@ -53,7 +53,7 @@ describe('configuration files', () => {
     assert.equal(zconfig.filename(root), file)
   })
 
-  it('are loaded again for whole trees that were loaded, and for no others', () => {
+  it('are reloaded only for the root of a tree that was loaded from a file', () => {
     const wrong = { code: 'ERR_INVALID_ARG_VALUE' }
     assert.throws(() => zconfig.reload(zconfig.locate(root, 'server') as Zconfig), wrong)
     const made = zconfig.new('root')
@@ -63,7 +63,7 @@ describe('configuration files', () => {
     zconfig.destroy(made)
   })
 
-  it('are what C reads and writes', () => {
+  it('are compatible with C in both directions', () => {
     zconfig.put(root, 'server/name', 'say "hi"')
     zconfig.setComment(root, ' a comment')
     zconfig.save(root, file)
@@ -89,7 +89,7 @@ describe('configuration files', () => {
     C.zconfig_destroy([byC])
   })
 
-  it('are read as people save them', () => {
+  it('are read with a byte order mark, CRLF or UTF-16', () => {
     const text = '#comment\nserver\n    city = "Zürich"\n'
     const utf16 = Buffer.from(`\ufeff${text.replaceAll('\n', '\r\n')}`, 'utf16le')
     for (const content of [`\ufeff${text}`, utf16, Buffer.from(utf16).swap16()]) {
@@ -99,7 +99,7 @@ describe('configuration files', () => {
     }
   })
 
-  it('say why they cannot be used', () => {
+  it('report why they cannot be used', () => {
     execFileSync('mkfifo', [join(folder, 'pipe')])
     writeFileSync(join(folder, 'large'), Buffer.alloc((1 << 25) + 1, '#\n'))
     for (const [path, code] of [
@@ -118,7 +118,7 @@ describe('configuration files', () => {
     assert.throws(() => zconfig.save(root, '/dev/full'), { code: 'ENOSPC' })
   })
 
-  it('of strangers mean the same here and in C, and end nothing', async () => {
+  it('are parsed as in C for fuzzed input, without an abort', async () => {
     for (const seed of ['20', '4711']) {
       const { stderr, code, signal } = await runChild('test/zconfig/children/zconfig-fuzz.ts', {
         args: [seed],

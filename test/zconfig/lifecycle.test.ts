@@ -34,8 +34,8 @@ const ENDS: Record<string, (root: Zconfig, item: Zconfig) => void> = {
   'after its tree was destroyed': (root) => zconfig.destroy(root),
   'after its tree was disposed': (root) => root[Symbol.dispose](),
   'after it was removed': (_, item) => zconfig.remove(item),
-  'after what it is below was removed': (root) => zconfig.remove(zconfig.child(root) as Zconfig),
-  'after all was removed': (root) => zconfig.removeSubtree(root),
+  'after its parent was removed': (root) => zconfig.remove(zconfig.child(root) as Zconfig),
+  'after the whole subtree was removed': (root) => zconfig.removeSubtree(root),
 }
 
 describe('zconfig in all its states', () => {
@@ -45,7 +45,7 @@ describe('zconfig in all its states', () => {
   }
 
   for (const [name, operation] of Object.entries(OPERATIONS)) {
-    it(`${name} works for roots and items below, twice`, () => {
+    it(`${name} works twice for roots and child items`, () => {
       const { root, item } = open()
       for (const each of [item, item, root, root]) operation(each)
       zconfig.destroy(root)
@@ -53,7 +53,7 @@ describe('zconfig in all its states', () => {
     })
 
     for (const [state, end] of Object.entries(ENDS)) {
-      it(`${name} of an item says so, ${state}`, () => {
+      it(`${name} throws for an item, ${state}`, () => {
         const { root, item } = open()
         end(root, item)
         assert.throws(() => operation(item), { code: 'ERR_CZMQ_DESTROYED' })
@@ -62,7 +62,7 @@ describe('zconfig in all its states', () => {
     }
   }
 
-  it('is destroyed as a whole only, and once', () => {
+  it('can be destroyed only at the root, and twice without harm', () => {
     const { root, item } = open()
     assert.throws(() => zconfig.destroy(item), { code: 'ERR_CZMQ_BORROWED' })
     assert.throws(() => item[Symbol.dispose](), { code: 'ERR_CZMQ_BORROWED' })
@@ -75,7 +75,7 @@ describe('zconfig in all its states', () => {
     assert.equal(liveHandles('zconfig'), 0)
   })
 
-  it('ends a walk that was begun before', () => {
+  it('invalidates a running walk on destroy', () => {
     const { root } = open()
     const walk = zconfig.walk(root)
     walk.next()
@@ -84,7 +84,7 @@ describe('zconfig in all its states', () => {
     assert.throws(() => zconfig.walk(root), { code: 'ERR_CZMQ_DESTROYED' })
   })
 
-  it('is collected when nobody has an item of it, and not before', async () => {
+  it('is garbage-collected only when none of its items is referenced', async () => {
     const { stdout, stderr } = await runCode(
       `import { liveHandles, zconfig } from '$src/index.ts'
       import { collectUntil } from '$test/helpers/gc.ts'
@@ -98,7 +98,7 @@ describe('zconfig in all its states', () => {
     assert.deepEqual([stdout, stderr], ['1 1\n', ''])
   })
 
-  it('is destroyed in worker threads, whose stack is small, in all shapes', async () => {
+  it('destroys wide and deep trees on the small stack of a worker thread', async () => {
     const { stdout, stderr, code, signal } = await runChild('test/zconfig/children/zconfig-worker.ts')
     assert.deepEqual(
       { stdout, stderr, code, signal },

@@ -35,7 +35,7 @@ const { tree } = fc.letrec<{ tree: Record<string, unknown>; item: unknown }>((ti
 }))
 
 describe('configuration trees and plain objects', () => {
-  it('hold the same', () => {
+  it('convert to each other', () => {
     const object = {
       context: { iothreads: '1', verbose: null },
       main: { '': 'zqueue', bind: ['inproc://a', 'inproc://b'], option: { hwm: '' } },
@@ -60,7 +60,7 @@ __proto__x = "1"
     assert.deepEqual(objectOf(root), object)
   })
 
-  it('come back exactly, object by object', () => {
+  it('round-trip exactly', () => {
     fc.assert(
       fc.property(tree, (object) => {
         const back = objectOf(zconfig.fromObject(object as { [name: string]: zconfig.ConfigInput }))
@@ -70,7 +70,7 @@ __proto__x = "1"
     )
   })
 
-  it('come back through text, where nothing becomes an empty value', () => {
+  it('round-trip through text, where null becomes an empty string', () => {
     const emptied = (each: unknown): unknown => {
       if (each === null) return ''
       if (Array.isArray(each)) return each.map(emptied)
@@ -88,7 +88,7 @@ __proto__x = "1"
     )
   })
 
-  it('take numbers and booleans, which are text afterwards', () => {
+  it('convert numbers and booleans to strings', () => {
     const object = { a: 1, b: 1.5, c: true, d: [1n, null, { e: false }], f: { '': 7, g: 8 } }
     assert.deepEqual(objectOf(zconfig.fromObject(object)), {
       a: '1',
@@ -99,7 +99,7 @@ __proto__x = "1"
     })
   })
 
-  it('hold names that objects treat differently', () => {
+  it('support special names such as __proto__', () => {
     const root = zconfig.strLoad('__proto__ = 1\nconstructor\n    __proto__\n        x = 2\ntoString = 3\n')
     const object = zconfig.toObject(root) as Record<string, zconfig.ConfigValue>
     assert.equal(Object.getPrototypeOf(object), Object.prototype)
@@ -113,7 +113,7 @@ __proto__x = "1"
     zconfig.destroy(root)
   })
 
-  it('show parts of trees, too', () => {
+  it('convert subtrees', () => {
     const root = zconfig.strLoad('a = 1\nb\n    c = 2\n')
     assert.equal(zconfig.toObject(zconfig.locate(root, 'a') as Zconfig), '1')
     assert.deepEqual(zconfig.toObject(zconfig.locate(root, 'b') as Zconfig), { c: '2' })
@@ -121,7 +121,7 @@ __proto__x = "1"
     assert.deepEqual(objectOf(zconfig.new('root')), {})
   })
 
-  it('refuse what a tree cannot hold, before anything is made', () => {
+  it('refuse values that a tree cannot hold, before creating anything', () => {
     const circular: Record<string, unknown> = {}
     circular.self = circular
     let deep: unknown = '1'

@@ -69,7 +69,7 @@ function row(item: Zconfig | null): string[] {
 }
 
 describe("zconfig, in CZMQ's self-test", () => {
-  it('is made, saved, loaded and reloaded', () => {
+  it('is created, saved, loaded and reloaded', () => {
     const folder = temporaryFolder()
     const file = join(folder, 'test.cfg')
     using(zconfig.new('root'), (root) => {
@@ -94,7 +94,7 @@ describe("zconfig, in CZMQ's self-test", () => {
     })
   })
 
-  it('goes through chunks and text', () => {
+  it('round-trips through chunks and strings', () => {
     const root = zconfig.new('root')
     const item = zconfig.new('value', zconfig.new('section', root))
     zconfig.setValue(item, 'somevalue')
@@ -124,7 +124,7 @@ describe("zconfig, in CZMQ's self-test", () => {
     })
   })
 
-  it('loses what is below an item', () => {
+  it('removes the children of an item', () => {
     using(zconfig.strLoad(QUEUE), (root) => {
       zconfig.removeSubtree(at(root, 'context/iothreads'))
       assert.deepEqual(row(zconfig.child(at(root, 'context'))), ['iothreads=1', 'verbose=1'])
@@ -149,7 +149,7 @@ describe("zconfig, in CZMQ's self-test", () => {
     })
   })
 
-  it('loses items with what is below them', () => {
+  it('removes items with their children', () => {
     const root = zconfig.strLoad(NODES)
     const remove = (path: string) => zconfig.remove(at(root, path))
     remove('A2/B2/C3')
@@ -186,7 +186,7 @@ describe('zconfig', () => {
     })
   })
 
-  it('keeps handles of what stays when something is removed', () => {
+  it('keeps the handles of remaining items valid after a removal', () => {
     using(zconfig.strLoad(NODES), (root) => {
       const removed = at(root, 'A2/B2')
       const below = at(root, 'A2/B2/C1/hwm')
@@ -203,7 +203,7 @@ describe('zconfig', () => {
     })
   })
 
-  it('makes items on the way to a path, and changes those that are there', () => {
+  it('creates missing items along a path, and updates existing ones', () => {
     using(zconfig.new('root'), (root) => {
       zconfig.put(root, '/a/b/c', '1')
       zconfig.put(root, 'a/b/d', '2')
@@ -217,7 +217,7 @@ describe('zconfig', () => {
     })
   })
 
-  it('keeps the comments that begin a line, as those of the root', () => {
+  it('keeps unindented comments as comments of the root', () => {
     using(zconfig.strLoad('# one\n\na = 1 # lost\n#two \n    # lost\n'), (root) => {
       assert.deepEqual(zconfig.comments(root), [' one', 'two'])
       assert.equal(zconfig.strSave(root), '# one\n#two\n\na = "1"\n')
@@ -226,7 +226,7 @@ describe('zconfig', () => {
     assert.throws(() => zconfig.strLoad('#\n'.repeat(20_001)), { code: 'EMSGSIZE' })
   })
 
-  it('takes text as it is, never for a format', () => {
+  it('never treats text as a format string', () => {
     using(zconfig.new('root'), (root) => {
       zconfig.put(root, 'a', '%s%n%s')
       zconfig.setComment(root, '%n%s')
@@ -238,7 +238,7 @@ describe('zconfig', () => {
     })
   })
 
-  it('walks through all items, and stops when it is told to', () => {
+  it('walks through all items, and can stop early', () => {
     using(zconfig.strLoad(MALAMUTE), (root) => {
       const seen = [...zconfig.walk(root)].map(({ item, depth }) => `${depth} ${zconfig.name(item)}`)
       assert.deepEqual(seen.slice(0, 5), ['0 root', '1 malamute', '2 endpoint', '2 producer', '2 consumer'])
@@ -270,7 +270,7 @@ describe('zconfig', () => {
     })
   })
 
-  it('may be changed while somebody walks through it', () => {
+  it('may be changed during a walk', () => {
     const root = zconfig.strLoad(NODES)
     const seen: string[] = []
     for (const { item } of zconfig.walk(root)) {
@@ -289,7 +289,7 @@ describe('zconfig', () => {
     assert.throws(destroying, { code: 'ERR_CZMQ_DESTROYED' })
   })
 
-  it('writes what can be read again, whatever quotes are in it', () => {
+  it('round-trips values with any quotes', () => {
     using(zconfig.new('root'), (root) => {
       const values = ['', ' a ', "it's", 'say "hi"', `a"b'c`, '#', 'a # b', '=', '\t', 'ä€😀', '%s']
       for (const [index, each] of values.entries()) zconfig.put(root, `v${index}`, each)
@@ -299,7 +299,7 @@ describe('zconfig', () => {
     })
   })
 
-  it('refuses what ZPL cannot hold, and stays as it was', () => {
+  it('refuses names and values that ZPL cannot hold, and stays unchanged', () => {
     using(zconfig.new('root'), (root) => {
       const wrong = { code: 'ERR_INVALID_ARG_VALUE' }
       for (const each of ['', '/', '/a', 'a/', 'a b', 'ä', 'a=b', 'a#', 'a\n', 'a:b', '"a"'])
@@ -314,7 +314,7 @@ describe('zconfig', () => {
     })
   })
 
-  it('refuses lines that C would cut, at the very byte', () => {
+  it('refuses lines that C would truncate, at exactly that length', () => {
     using(zconfig.new('root'), (root) => {
       const room = 1024 - '    b = ""'.length
       zconfig.put(root, 'a/b', 'ä'.repeat(room / 2))
@@ -355,7 +355,7 @@ describe('zconfig', () => {
     })
   })
 
-  it('says in which line text is not ZPL', () => {
+  it('reports the line of a ZPL syntax error', () => {
     for (const [text, line] of [
       ['a = 1\n  b = 2\n', 2],
       ['a\n        b\n', 2],

@@ -19,19 +19,19 @@ describe('zctx', () => {
     return found
   }
 
-  it('makes the 0MQ context with the first socket', () => {
+  it('creates the ZeroMQ context with the first socket', () => {
     assert.equal(zctx.underlying(context), null)
     zsocket.new(context, PUSH)
     assert.equal(typeof zctx.underlying(context), 'bigint')
   })
 
-  it('makes the 0MQ context with the first shadow, which shares it', () => {
+  it('creates the ZeroMQ context with the first shadow, which shares it', () => {
     const shadow = zctx.shadow(context)
     assert.equal(zctx.underlying(shadow), underlying(context))
     zctx.destroy(shadow)
   })
 
-  it('is destroyed once, however often that is asked', () => {
+  it('can be destroyed repeatedly', () => {
     zctx.destroy(context)
     zctx.destroy(context)
     context.destroy()
@@ -60,19 +60,19 @@ describe('zctx', () => {
     for (const attempt of attempts) assert.throws(attempt, { name: 'CzmqError', code: 'ERR_CZMQ_DESTROYED' })
   })
 
-  it('ends its shadows, too', () => {
+  it('destroys its shadows with it', () => {
     const shadow = zctx.shadow(context)
     const socket = zsocket.new(shadow, PUSH)
     zctx.destroy(context)
     assert.ok(shadow.destroyed && socket.destroyed)
   })
 
-  it('gives sockets 1000 as high-water marks', () => {
+  it('defaults the high-water marks of sockets to 1000', () => {
     const socket = zsocket.new(context, PUSH)
     assert.deepEqual([zsocket.sndhwm(socket), zsocket.rcvhwm(socket)], [1000, 1000])
   })
 
-  it('gives its high-water marks to sockets made afterwards, and to those of a shadow', () => {
+  it('applies its high-water marks to later sockets, including those of a shadow', () => {
     const before = zsocket.new(context, PUSH)
     zctx.setSndhwm(context, 7)
     zctx.setRcvhwm(context, 8)
@@ -84,7 +84,7 @@ describe('zctx', () => {
     assert.equal(zsocket.sndhwm(before), 1000)
   })
 
-  it('takes the number of I/O threads before the first socket', () => {
+  it('accepts the number of I/O threads only before the first socket', () => {
     zctx.setIothreads(context, 2)
     zsocket.new(context, PUSH)
     zctx.setIothreads(context, 5)
@@ -105,7 +105,7 @@ describe('zctx', () => {
     zctx.destroy(other)
   })
 
-  it('shares inproc endpoints with its shadow, whose end closes its own sockets only', () => {
+  it('shares inproc endpoints with its shadow, which closes only its own sockets', () => {
     const shadow = zctx.shadow(context)
     const [receiver, sender] = [zsocket.new(context, PULL), zsocket.new(shadow, PUSH)]
     zsocket.setRcvtimeo(receiver, 30_000)
@@ -118,7 +118,7 @@ describe('zctx', () => {
     assert.equal(zsocket.type(receiver), PULL)
   })
 
-  it('wraps a foreign 0MQ context, which it does not terminate', () => {
+  it('wraps a foreign ZeroMQ context, which it does not terminate', () => {
     const foreign = C.zmq_ctx_new()
     const wrapped = zctx.shadowZmqCtx(foreign)
     zsocket.new(wrapped, PUSH)
@@ -128,7 +128,7 @@ describe('zctx', () => {
     C.zmq_ctx_term(foreign)
   })
 
-  it('throws EMFILE when the context has all the sockets it may have', () => {
+  it("throws EMFILE at the context's socket limit", () => {
     zsocket.new(context, PUSH)
     const limited = C.zmq_ctx_new()
     C.zmq_ctx_set(limited, MAX_SOCKETS, 2)
@@ -144,7 +144,7 @@ describe('zctx', () => {
     C.zmq_ctx_term(limited)
   })
 
-  it('throws ETERM for sockets of a 0MQ context that is ending', () => {
+  it('throws ETERM for sockets of a terminating ZeroMQ context', () => {
     const foreign = C.zmq_ctx_new()
     const wrapped = zctx.shadowZmqCtx(foreign)
     const socket = zsocket.new(wrapped, PUSH)
@@ -157,7 +157,7 @@ describe('zctx', () => {
     C.zmq_ctx_term(foreign)
   })
 
-  it('reaches the process-wide context, where a zsock can be spoken to by inproc', () => {
+  it('exposes the global context, which shares inproc endpoints with zsock', () => {
     const global = zctx.global()
     const receiver = zsock.newPull('@inproc://global-meeting')
     const sender = zsocket.new(global, PUSH)
@@ -171,7 +171,7 @@ describe('zctx', () => {
     assert.ok(zctx.global().pointer)
   })
 
-  it('lets its linger win over that of a socket', async () => {
+  it('overrides the linger of its sockets', async () => {
     const outcome = await runCode(`
       import { zctx, zsocket, zstr } from '$src/index.ts'
       const context = zctx.new()
@@ -184,7 +184,7 @@ describe('zctx', () => {
     assert.deepEqual(outcome, { code: 0, signal: null, stdout: 'done\n', stderr: '' })
   })
 
-  it('waits as long as its linger says for a message that nobody receives', () => {
+  it('waits for an undeliverable message for its linger time', () => {
     zctx.setLinger(context, 100)
     const socket = zsocket.new(context, PUSH)
     zsocket.setLinger(socket, 0)
@@ -195,7 +195,7 @@ describe('zctx', () => {
     assert.ok(performance.now() - start >= 90)
   })
 
-  it('lets the process end when sockets of the process-wide context are left open', async () => {
+  it('lets the process exit with open sockets in the global context', async () => {
     const outcome = await runCode(`
       import { zctx, zsocket } from '$src/index.ts'
       const socket = zsocket.new(zctx.global(), ${PULL})
@@ -204,7 +204,7 @@ describe('zctx', () => {
     assert.deepEqual(outcome, { code: 0, signal: null, stdout: 'done\n', stderr: '' })
   })
 
-  it('tells whether CZMQ was told to stop', () => {
+  it("reports CZMQ's interrupted flag", () => {
     assert.equal(zctx.interrupted(), false)
     C.zctx_interrupted = 1
     assert.equal(zctx.interrupted(), true)
@@ -222,14 +222,14 @@ describe('zctx', () => {
     assert.throws(() => zctx.setLinger(context, -2), { code: 'ERR_OUT_OF_RANGE' })
   })
 
-  it('refuses addresses that cannot be any', () => {
+  it('refuses invalid addresses', () => {
     for (const value of [0n, -1n, 2n ** 64n]) {
       assert.throws(() => zctx.shadowZmqCtx(value as Pointer), { code: 'ERR_OUT_OF_RANGE' })
     }
     assert.throws(() => zctx.shadowZmqCtx(1 as unknown as Pointer), { code: 'ERR_INVALID_ARG_TYPE' })
   })
 
-  it('works as its example says', () => {
+  it('works as in its example', () => {
     const sender = zsocket.new(context, PUSH)
     zctx.destroy(context)
     assert.ok(sender.destroyed)

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { runCode } from '../helpers/child.ts'
 import { skipWithout } from '../helpers/skip.ts'
 
-describe('A frame for which there is no memory', () => {
-  it('throws ENOMEM, whoever wants to copy it', async function () {
+describe('A frame that exceeds the available memory', () => {
+  it('throws ENOMEM in every function that copies it', async function () {
     if (process.platform !== 'linux') skipWithout(this, 'Linux')
     const outcome = await runCode(
       `import { execFileSync } from 'node:child_process'

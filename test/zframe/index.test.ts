@@ -22,7 +22,7 @@ describe('zframe', () => {
     })
     afterEach(() => closePair(pair))
 
-    it('counts frames sent with MORE, taken and reused, up to the last', () => {
+    it('sends frames with MORE, with and without REUSE, and receives them all', () => {
       for (let count = 0; count < 5; count++) zframe.send(zframe.from('Hi'), pair.output, zframe.MORE)
       const kept = zframe.from('Hi')
       for (let count = 0; count < 5; count++) zframe.send(kept, pair.output, zframe.MORE + zframe.REUSE)
@@ -42,7 +42,7 @@ describe('zframe', () => {
       assert.equal(count, 10)
     })
 
-    it('knows the properties of the connection', () => {
+    it('returns the metadata of the connection', () => {
       zframe.send(zframe.from('Hi'), pair.output)
       using frame = received(pair)
       assert.equal(zframe.meta(frame, 'Socket-Type'), 'PAIR')
@@ -62,11 +62,11 @@ describe('zframe', () => {
       }
     })
 
-    it('receives null without waiting when nothing has come', () => {
+    it('returns null from recvNowait if there is no frame', () => {
       assert.equal(zframe.recvNowait(pair.input), null)
     })
 
-    it('receives without waiting what has come', () => {
+    it('returns a waiting frame from recvNowait', () => {
       zframe.send(zframe.from('a'), pair.output, zframe.MORE)
       zframe.send(zframe.from('b'), pair.output)
       zframe.destroy(received(pair))
@@ -75,7 +75,7 @@ describe('zframe', () => {
       assert.equal(zframe.strdup(frame), 'b')
     })
 
-    it('receives null when rcvtimeo is over', () => {
+    it('returns null after rcvtimeo', () => {
       setTimeouts(pair.input, 1)
       assert.equal(zframe.recv(pair.input), null)
     })
@@ -102,7 +102,7 @@ describe('zframe', () => {
       assert.equal(zframe.dataInto(frame, new Uint8Array(0)), 0)
     })
 
-    it('throws ERR_OUT_OF_RANGE for a target that is too small, whatever its properties say', () => {
+    it('throws ERR_OUT_OF_RANGE for a target that is too small, even with a forged length', () => {
       using frame = zframe.from('abc')
       const target = Object.defineProperties(new Uint8Array(2), {
         length: { value: 3 },
@@ -133,12 +133,12 @@ describe('zframe', () => {
       assert.deepEqual(zframe.data(frame), Buffer.from('abc'))
     })
 
-    it('takes the part of its memory that an array views', () => {
+    it('copies only the range of a subarray', () => {
       using frame = zframe.new(new Uint8Array(Buffer.from('abcdef')).subarray(2, 4))
       assert.equal(zframe.strdup(frame), 'cd')
     })
 
-    it('is empty without bytes, with none, and with those of a detached array', () => {
+    it('creates an empty frame from no argument, an empty string or a detached array', () => {
       const detached = new Uint8Array(8)
       structuredClone(detached.buffer, { transfer: [detached.buffer] })
       for (const make of [
@@ -155,7 +155,7 @@ describe('zframe', () => {
       }
     })
 
-    it('trusts no property that a caller can redefine', () => {
+    it('ignores a forged length or byteLength', () => {
       const bytes = new Uint8Array([1, 2, 3])
       Object.defineProperty(bytes, 'byteLength', { value: 1e9 })
       Object.defineProperty(bytes, 'length', { value: 1e9 })
@@ -163,7 +163,7 @@ describe('zframe', () => {
       assert.equal(zframe.size(frame), 3)
     })
 
-    it('refuses what is neither', () => {
+    it('refuses arguments of the wrong type', () => {
       for (const each of ['text', null, 1, new ArrayBuffer(1), new Uint16Array(1), [1]]) {
         assert.throws(() => Reflect.apply(zframe.new, null, [each]), { code: 'ERR_INVALID_ARG_TYPE' })
       }
@@ -172,7 +172,7 @@ describe('zframe', () => {
       }
     })
 
-    it('keeps NUL and text beyond ASCII', () => {
+    it('keeps NUL and non-ASCII text', () => {
       const text = 'a\0ü€😀%s%n'
       using frame = zframe.from(text)
       assert.equal(zframe.size(frame), Buffer.byteLength(text))
@@ -220,7 +220,7 @@ describe('zframe', () => {
       assert.equal(zframe.size(frame), 0)
     })
 
-    it('shows bytes that are no UTF-8 as U+FFFD', () => {
+    it('decodes invalid UTF-8 as U+FFFD', () => {
       using frame = zframe.new(Buffer.from([0x41, 0xff, 0x42]))
       assert.equal(zframe.strdup(frame), 'A\ufffdB')
       assert.equal(zframe.strhex(frame), '41FF42')
@@ -272,7 +272,7 @@ describe('zframe', () => {
   })
 
   describe('is', () => {
-    it('is true of living frames only', () => {
+    it('is true only for live frames', () => {
       const frame = zframe.from('Hi')
       assert.equal(zframe.is(frame), true)
       zframe.destroy(frame)
@@ -289,14 +289,14 @@ describe('zframe', () => {
       zframe_set_group: (frame) => zframe.setGroup(frame, 'group'),
     }
     for (const [name, call] of Object.entries(drafts)) {
-      it(`${name} works where the library has it, and throws ERR_CZMQ_SYMBOL elsewhere`, () => {
+      it(`${name} works if the library has it, and otherwise throws ERR_CZMQ_SYMBOL`, () => {
         using frame = zframe.from('Hi')
         if (name in C) assert.doesNotThrow(() => call(frame))
         else assert.throws(() => call(frame), { code: 'ERR_CZMQ_SYMBOL' })
       })
     }
 
-    it('refuses ids and groups that cannot be', () => {
+    it('refuses invalid routing ids and groups', () => {
       using frame = zframe.from('Hi')
       assert.throws(() => zframe.setRoutingId(frame, -1), { code: 'ERR_OUT_OF_RANGE' })
       assert.throws(() => zframe.setRoutingId(frame, 2 ** 32), { code: 'ERR_OUT_OF_RANGE' })
@@ -306,7 +306,7 @@ describe('zframe', () => {
     })
   })
 
-  it('gives C the frame that its handle shows', () => {
+  it('exposes a pointer that C can use', () => {
     using frame = zframe.from('Hi')
     const pointer = cast<'zframe_t'>(frame.pointer)
     const data = C.zframe_data(pointer)

@@ -20,12 +20,12 @@ describe('zframe.fprint', () => {
     'text of 71 bytes': Buffer.alloc(71, 'x'),
     'more than 999 bytes': Buffer.alloc(10_000, 'y'),
     'control characters': Buffer.from('\t\n\x0b\x1f\x7f'),
-    'text beyond ASCII': Buffer.from('é€'),
+    'non-ASCII text': Buffer.from('é€'),
     'bytes below 9': Buffer.from([8, 65]),
     'binary of 35 bytes': Buffer.alloc(35, 1),
     'binary of 36 bytes': Buffer.alloc(36, 0xfe),
-    'one binary byte behind what is shown': Buffer.concat([Buffer.alloc(100, 'z'), Buffer.from([0])]),
-    'what looks like a format': Buffer.from('%s%n%s%n'),
+    'a binary byte after the displayed part': Buffer.concat([Buffer.alloc(100, 'z'), Buffer.from([0])]),
+    'text that looks like a format string': Buffer.from('%s%n%s%n'),
   }
   for (const [what, bytes] of Object.entries(contents)) {
     it(`shows ${what} as C does`, () => {
@@ -37,13 +37,13 @@ describe('zframe.fprint', () => {
     })
   }
 
-  it('has finished with the frame when it writes', () => {
+  it('lets write destroy the frame', () => {
     const frame = zframe.from('Hi')
     zframe.fprint(frame, '', { write: () => zframe.destroy(frame) })
     assert.equal(frame.destroyed, true)
   })
 
-  it('passes on what write throws', () => {
+  it('rethrows an error from write', () => {
     using frame = zframe.from('Hi')
     const error = new Error('full')
     const write = () => {
@@ -52,7 +52,7 @@ describe('zframe.fprint', () => {
     assert.throws(() => zframe.fprint(frame, '', { write }), error)
   })
 
-  it('refuses what cannot be written to', () => {
+  it('refuses a target without a write method', () => {
     using frame = zframe.from('Hi')
     for (const file of [null, undefined, {}, 'text', 1, { write: true }]) {
       assert.throws(() => Reflect.apply(zframe.fprint, null, [frame, '', file]), {
@@ -63,7 +63,7 @@ describe('zframe.fprint', () => {
 })
 
 describe('zframe.print', () => {
-  it('writes to the log of CZMQ, and takes nothing for a format', async () => {
+  it("writes to CZMQ's log, and treats nothing as a format string", async () => {
     const outcome = await runCode(
       `import * as zframe from '$src/zframe/index.ts'
        import { C } from '$src/raw/index.ts'

@@ -28,7 +28,7 @@ describe('zgossip and other peers', () => {
     return [0, 1, 2].map(() => C.zstr_recv(actor) ?? '').slice(1)
   }
 
-  it("a node of CZMQ's connects, publishes and hears", () => {
+  it('exchanges tuples with a CZMQ node that connects', () => {
     const actor = C.zactor_new(C.zgossip, null)
     zgossip.publish(node, 'before', 'it came')
     assert.deepEqual(news(), ['before', 'it came'])
@@ -42,7 +42,7 @@ describe('zgossip and other peers', () => {
     C.zactor_destroy([actor])
   })
 
-  it("connects to a node of CZMQ's, which forgets those that are silent", () => {
+  it('stays connected to a CZMQ node that expires silent clients', () => {
     const actor = C.zactor_new(C.zgossip, null)
     C.zstr_sendx(actor, 'SET', 'server/timeout', '1200', null)
     C.zstr_sendx(actor, 'BIND', 'tcp://127.0.0.1:*', null)
@@ -61,7 +61,7 @@ describe('zgossip and other peers', () => {
     C.zactor_destroy([actor])
   })
 
-  it('answers a client that speaks the protocol by hand', () => {
+  it('replies to handcrafted protocol messages', () => {
     const client = zsock.newDealer(address)
     zsock.setRcvtimeo(client, 30_000)
     const say = (hex: string) => zsock.send(client, 'b', Buffer.from(hex, 'hex'))
@@ -78,7 +78,7 @@ describe('zgossip and other peers', () => {
     zsock.destroy(client)
   })
 
-  it('goes on whatever strangers send, as clients and as servers', () => {
+  it('survives random messages from clients and servers', () => {
     const random = new Random(20261120)
     const client = zsock.newDealer(address)
     const server = zsock.newRouter('tcp://127.0.0.1:*')

@@ -33,7 +33,7 @@ describe('zgossip', () => {
     for (const each of nodes) zgossip.destroy(each)
   })
 
-  it('spreads what nodes publish to all of them', () => {
+  it('spreads published tuples to all nodes', () => {
     const base = node('base')
     zgossip.bind(base, 'inproc://gossip-base')
     const alpha = node('alpha')
@@ -99,7 +99,7 @@ describe('zgossip', () => {
     for (const each of ring) assert.equal(zgossip.recvNowait(each), null)
   })
 
-  it('finds a node again that was gone', async () => {
+  it('reconnects to a restarted node', async () => {
     const first = node()
     // Another process would take the first free port as soon as it is free again
     const port = await freePort('tcp')
@@ -114,7 +114,7 @@ describe('zgossip', () => {
     assert.deepEqual(news(second), ['key', 'value'])
   })
 
-  it('never waits, however little of its news is received', () => {
+  it('never blocks, even if its tuples are not received', () => {
     const base = node()
     zgossip.bind(base, 'inproc://gossip-flood')
     const other = node()
@@ -124,7 +124,7 @@ describe('zgossip', () => {
     assert.equal(zgossip.status(other), 3000)
   })
 
-  it('encrypts, and lets in only who knows its key', () => {
+  it('encrypts, and accepts only nodes that know its key', () => {
     const keys = zmq.curveKeypair()
     const base = node()
     zgossip.setPublickey(base, keys.publicKey)
@@ -144,7 +144,7 @@ describe('zgossip', () => {
     assert.equal(zgossip.status(base), 1)
   })
 
-  it('refuses an endpoint that is taken, and goes on', () => {
+  it('refuses an endpoint in use, and remains usable', () => {
     const first = node()
     const second = node()
     zgossip.bind(first, 'inproc://gossip-taken')
@@ -168,7 +168,7 @@ describe('zgossip', () => {
     'a CURVE key that is none': [(self) => zgossip.setSecretkey(self, 'x'.repeat(39)), misuse],
     'a domain without a name': [(self) => zgossip.zapDomain(self, ''), misuse],
   }
-  it('refuses what cannot be', () => {
+  it('refuses invalid arguments', () => {
     const self = node()
     for (const [what, [attempt, code]] of Object.entries(refused))
       assert.throws(() => attempt(self), { code }, what)
@@ -177,7 +177,7 @@ describe('zgossip', () => {
     assert.equal(zgossip.status(self), 1)
   })
 
-  it('can be used no more when it was destroyed', () => {
+  it('throws after it is destroyed', () => {
     const self = node()
     zgossip.destroy(self)
     const uses = [zgossip.recv, zgossip.recvNowait, zgossip.status, zgossip.port, zgossip.verbose]
@@ -186,7 +186,7 @@ describe('zgossip', () => {
     zgossip.destroy(self)
   })
 
-  it('is a socket from which DELIVER, the key and the value come', () => {
+  it('works as a socket that delivers DELIVER, the key and the value', () => {
     const self = node()
     zgossip.publish(self, 'key', 'value')
     assert.deepEqual(zstr.recvx(self), ['DELIVER', 'key', 'value'])

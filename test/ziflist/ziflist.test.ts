@@ -29,12 +29,12 @@ describe('ziflist', () => {
     return found
   }
 
-  it('has as many interfaces as it says, step by step and all at once', () => {
+  it('lists the same interfaces by cursor and as an array, matching its size', () => {
     assert.equal(walk().length, ziflist.size(list))
     assert.deepEqual(walk(), ziflist.interfaces())
   })
 
-  it('lists what the system has, with addresses', () => {
+  it("lists the system's interfaces with their addresses", () => {
     for (const { name, address, broadcast, netmask } of ziflist.interfaces()) {
       const found = os.networkInterfaces()[name]?.find((each) => each.address === address)
       assert.equal(netmask, found?.netmask)
@@ -48,14 +48,14 @@ describe('ziflist', () => {
     for (const call of [ziflist.address, ziflist.broadcast, ziflist.netmask]) assert.equal(call(list), null)
   })
 
-  it('can be read again', () => {
+  it('can be reloaded', () => {
     const before = ziflist.size(list)
     ziflist.reload(list)
     assert.equal(ziflist.size(list), before)
     assert.deepEqual(walk(), ziflist.interfaces())
   })
 
-  it('is gone when it was destroyed, and can be destroyed again', () => {
+  it('throws after it is destroyed, and can be destroyed again', () => {
     ziflist.destroy(list)
     ziflist.destroy(list)
     const { reload, size, first, next, address, broadcast, netmask } = ziflist
@@ -84,7 +84,7 @@ describeNetwork('ziflist in a network', () => {
     ])
   })
 
-  it('knows after reading again that an interface has vanished or come', () => {
+  it('reflects added and removed interfaces after a reload', () => {
     const host = network().hosts[0] ?? assert.fail()
     const list = ziflist.new()
     unplug(host)

@@ -74,7 +74,7 @@ describe('handlers of a zloop', () => {
       assert.equal(zloop.start(loop), -1)
     })
 
-    it(`may add and end everything, in ${way}`, () => {
+    it(`may add and remove any handler, in ${way}`, () => {
       const calls: string[] = []
       handle(() => {
         if (calls.push('first') > 1) return -1
@@ -92,7 +92,7 @@ describe('handlers of a zloop', () => {
       assert.ok(calls.includes('first'))
     })
 
-    it(`may not start the loop again, in ${way}, but another one`, () => {
+    it(`may start another loop, but not their own, in ${way}`, () => {
       const other = zloop.new()
       zloop.timer(other, 1, 1, () => -1)
       handle(() => {
@@ -105,7 +105,7 @@ describe('handlers of a zloop', () => {
     })
   }
 
-  it('may end a timer that is due at the same time', () => {
+  it('may remove a timer that is due at the same time', () => {
     const calls: number[] = []
     const first = zloop.timer(loop, 1, 1, () => zloop.timerEnd(loop, second))
     const second = zloop.timer(loop, 1, 1, (_, id) => calls.push(id))
@@ -113,7 +113,7 @@ describe('handlers of a zloop', () => {
     assert.deepEqual([calls, first < second], [[], true])
   })
 
-  it('may end a reader that has a message at the same time', () => {
+  it('may remove a reader that is ready at the same time', () => {
     const other = zsocket.new(context, zmq.PULL)
     const sender = zsocket.new(context, zmq.PUSH)
     zsocket.bind(other, 'inproc://other')
@@ -125,7 +125,7 @@ describe('handlers of a zloop', () => {
     assert.equal(zloop.start(loop), -1)
   })
 
-  it('may destroy the loop that waits for the end of theirs', () => {
+  it('may destroy an outer loop from a nested one', () => {
     const other = zloop.new()
     zloop.timer(other, 1, 1, () => {
       zloop.destroy(loop)

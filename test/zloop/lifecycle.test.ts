@@ -65,7 +65,7 @@ describe('zloop in all its states', () => {
     }
   }
 
-  it('leaves its sockets usable when it ends first', () => {
+  it('leaves its sockets usable when it is destroyed first', () => {
     const { context, socket, loop } = open()
     zloop.destroy(loop)
     zloop.destroy(loop)
@@ -101,8 +101,8 @@ async function told(code: string): Promise<string> {
   return outcome.stdout.trim()
 }
 
-describe('zloop and the collector', () => {
-  it('collects loops together with their sockets and handlers when nobody has them', async () => {
+describe('garbage collection of zloop', () => {
+  it('frees unreferenced loops with their sockets and handlers', async () => {
     const stdout = await told(`
       const drop = () => {
         const loop = zloop.new()
@@ -118,7 +118,7 @@ describe('zloop and the collector', () => {
     assert.equal(stdout, '0 0')
   })
 
-  it('keeps sockets that nobody else has as long as the loop lives, and no longer', async () => {
+  it('keeps otherwise unreferenced sockets exactly as long as the loop', async () => {
     const stdout = await told(`
       const loop = (() => {
         const loop = zloop.new()
@@ -150,9 +150,9 @@ describe('a zloop that is interrupted', () => {
 
   for (const [what, source] of [
     ['sockets', 'zloop.reader(loop, zsocket.new(zctx.new(), zmq.PULL), () => 0)'],
-    ['times alone', 'zloop.timer(loop, 1_000_000, 1, () => 0)'],
+    ['timers only', 'zloop.timer(loop, 1_000_000, 1, () => 0)'],
   ] as const) {
-    it(`ends with 0, so that the listener can run, when it waits for ${what}`, async () => {
+    it(`returns 0, so that the listener can run, when it waits for ${what}`, async () => {
       const { stdout, code } = await signalled(`${PRELUDE}
         ${source}
         process.on('SIGTERM', () => { console.log('listener'); process.exit(0) })
@@ -164,7 +164,7 @@ describe('a zloop that is interrupted', () => {
     })
   }
 
-  it('ends with the process when there is no listener', async () => {
+  it('is killed with the process if there is no listener', async () => {
     const { stdout, signal } = await signalled(`${PRELUDE}
       zloop.reader(loop, zsocket.new(zctx.new(), zmq.PULL), () => 0)
       writeSync(1, 'waiting\\n')
@@ -173,13 +173,13 @@ describe('a zloop that is interrupted', () => {
     assert.equal(signal, 'SIGTERM')
   })
 
-  it('ends with a worker that is terminated, and works in one', async () => {
+  it('works in a worker, and stops when the worker is terminated', async () => {
     const { code, signal, stdout, stderr } = await runChild('test/zloop/children/zloop-worker.ts')
     assert.deepEqual({ code, signal, stderr }, { code: 0, signal: null, stderr: '' })
     assert.deepEqual(JSON.parse(stdout), { calls: 3, ERR: 'ERR_INVALID_ARG_TYPE', terminated: 1 })
   })
 
-  it('ends with the process when a handler ends that', async () => {
+  it('stops when a handler calls process.exit', async () => {
     const { stdout, stderr, code } = await runCode(`${PRELUDE}
       zloop.reader(loop, zsocket.new(zctx.new(), zmq.PULL), () => 0)
       zloop.timer(loop, 1, 1, () => process.exit(7))
@@ -187,7 +187,7 @@ describe('a zloop that is interrupted', () => {
     assert.deepEqual([stdout, stderr, code], ['', '', 7])
   })
 
-  it('refuses more sockets than files may be open, which would end the process', async function () {
+  it('refuses more sockets than the descriptor limit, which would abort the process', async function () {
     if (process.platform !== 'linux') skipWithout(this, 'Linux')
     const { stdout, stderr } = await runCode(`
       import { execFileSync } from 'node:child_process'

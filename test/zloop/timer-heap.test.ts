@@ -6,8 +6,8 @@ function scheduled(id: number, isTicket: boolean): ScheduledCall {
   return { id, isTicket, delay: 0, left: 1, order: 0, call: () => 0 }
 }
 
-describe('the timers of a zloop', () => {
-  it('keeps the order of a sorted list, whatever is put, moved and removed', () => {
+describe('the timer heap of a zloop', () => {
+  it('matches a sorted list under random inserts, moves and removals', () => {
     const step = fc.record({ id: fc.nat(30), when: fc.nat(50), remove: fc.boolean() })
     fc.assert(
       fc.property(fc.array(step, { maxLength: 400 }), (steps) => {

@@ -49,7 +49,7 @@ describe('zloop', () => {
     assert.deepEqual(calls, ['PING'])
   })
 
-  it("passes CZMQ's self-test: the flag that tells CZMQ to stop, and a loop that goes on", () => {
+  it("passes CZMQ's self-test: the interrupted flag, and nonstop", () => {
     let calls = 0
     zloop.timer(loop, 1, 1, () => {
       calls++
@@ -77,7 +77,7 @@ describe('zloop', () => {
     assert.equal(calls, 0)
   })
 
-  it('gives handlers the loop and the very socket', () => {
+  it('passes the loop and the same socket object to handlers', () => {
     zstr.send(output, 'hello')
     zloop.reader(loop, input, (itself, socket) => {
       assert.equal(itself, loop)
@@ -87,7 +87,7 @@ describe('zloop', () => {
     assert.equal(zloop.start(loop), -1)
   })
 
-  it('ends by itself when nothing is left', () => {
+  it('returns when no handlers are left', () => {
     assert.equal(zloop.start(loop), 0)
     let calls = 0
     zloop.timer(loop, 1, 3, () => calls++)
@@ -98,7 +98,7 @@ describe('zloop', () => {
     assert.equal(zloop.start(loop), 0)
   })
 
-  it('calls timers in the order of their times, and those of the same time as they were made', () => {
+  it('calls timers by due time, and then in order of creation', () => {
     const calls: number[] = []
     for (const delay of [30, 0, 10, 0, 20]) zloop.timer(loop, delay, 1, (_, id) => calls.push(id))
     zloop.start(loop)
@@ -112,7 +112,7 @@ describe('zloop', () => {
     assert.ok(performance.now() - before >= 100)
   })
 
-  it('calls a timer of 0 times until it ends itself, and readers between', () => {
+  it('repeats a timer with a count of 0 until it ends itself, and runs readers in between', () => {
     let calls = 0
     zloop.reader(loop, input, (_, socket) => void zstr.recv(socket))
     zloop.timer(loop, 0, 0, (itself, id) => {
@@ -125,7 +125,7 @@ describe('zloop', () => {
     assert.equal(zstr.recvNowait(input), null)
   })
 
-  it('starts again, and delays begin anew', () => {
+  it('can be restarted, which restarts the delays', () => {
     let calls = 0
     const count = () => {
       calls++
@@ -136,7 +136,7 @@ describe('zloop', () => {
     assert.equal(calls, 2)
   })
 
-  it('throws what a handler throws, and can go on', () => {
+  it("rethrows a handler's error, and can be restarted", () => {
     const error = new RangeError('from a handler')
     zloop.reader(loop, input, () => {
       throw error
@@ -149,12 +149,12 @@ describe('zloop', () => {
     assert.equal(zloop.start(loop), -1)
   })
 
-  it('refuses async handlers, of which nobody would see the end', () => {
+  it('refuses async handlers', () => {
     zloop.timer(loop, 0, 1, async () => {})
     assert.throws(() => zloop.start(loop), { code: 'ERR_INVALID_ARG_TYPE' })
   })
 
-  it('has many thousand timers and tickets', () => {
+  it('supports many thousands of timers and tickets', () => {
     let calls = 0
     zloop.setTicketDelay(loop, 1)
     for (let each = 0; each < 20_000; each++) zloop.timer(loop, each % 50, 1, () => calls++)
@@ -163,7 +163,7 @@ describe('zloop', () => {
     assert.equal(calls, 40_000)
   })
 
-  it('makes one timer after the other, more than C has room for callbacks', () => {
+  it('chains more timers than there are C callback slots', () => {
     let calls = 0
     const again = () => void (++calls < 20_000 && zloop.timer(loop, 0, 1, again))
     zloop.timer(loop, 0, 1, again)
@@ -171,7 +171,7 @@ describe('zloop', () => {
     assert.equal(calls, 20_000)
   })
 
-  it('takes several readers of one socket, and ends them together', () => {
+  it('supports several readers on one socket, and removes them together', () => {
     const calls: string[] = []
     for (const name of ['one', 'two'])
       zloop.reader(loop, input, (_, socket) => void calls.push(`${name} ${zstr.recvNowait(socket)}`))
@@ -185,7 +185,7 @@ describe('zloop', () => {
     zloop.readerEnd(loop, input)
   })
 
-  it('polls sockets for writing, and readers come first', () => {
+  it('polls sockets for writing, and calls readers first', () => {
     const calls: unknown[] = []
     const item = zmq.pollitem({ socket: output, events: zmq.POLLOUT | zmq.POLLIN })
     zloop.poller(loop, item, (_, got) => {
@@ -227,7 +227,7 @@ describe('zloop', () => {
     assert.equal(calls, 5)
   })
 
-  it('ends when the context of a socket is ending', () => {
+  it('returns when the context of a socket is terminating', () => {
     const other = zctx.new()
     zloop.reader(loop, zsocket.new(other, zmq.PULL), () => 0)
     const underlying = zctx.underlying(other)
@@ -266,7 +266,7 @@ describe('zloop', () => {
       assert.throws(() => zloop.setTicketDelay(loop, delay), { code: 'ERR_OUT_OF_RANGE' })
   })
 
-  it('makes no more timers than it may', () => {
+  it('enforces setMaxTimers', () => {
     zloop.setMaxTimers(loop, 2)
     const first = zloop.timer(loop, 0, 1, () => 0)
     zloop.timer(loop, 0, 1, () => 0)

@@ -86,7 +86,7 @@ for (const [what, open] of Object.entries(scenes)) {
       scene.end()
     })
 
-    it('tells of what was asked for', () => {
+    it('reports the requested events', () => {
       const clientMonitor = zmonitor.new(scene.client)
       zmonitor.listen(monitor, 'LISTENING', 'ACCEPTED')
       zmonitor.start(monitor)
@@ -104,7 +104,7 @@ for (const [what, open] of Object.entries(scenes)) {
       zmonitor.destroy(clientMonitor)
     })
 
-    it('answers null once the socket is gone', () => {
+    it('returns null once the socket is destroyed', () => {
       zmonitor.listen(monitor, 'LISTENING')
       zmonitor.start(monitor)
       scene.bind()
@@ -114,7 +114,7 @@ for (const [what, open] of Object.entries(scenes)) {
       assert.equal(zmonitor.recv(monitor), null)
     })
 
-    it('tells of its end when that was asked for', () => {
+    it('reports MONITOR_STOPPED on request', () => {
       zmonitor.listen(monitor, 'MONITOR_STOPPED')
       zmonitor.start(monitor)
       scene.server.destroy()
@@ -122,7 +122,7 @@ for (const [what, open] of Object.entries(scenes)) {
       assert.equal(zmonitor.recv(monitor), null)
     })
 
-    it('never makes the socket wait, however few events are received', () => {
+    it('never blocks the socket, even if events are not received', () => {
       const clientMonitor = zmonitor.new(scene.client)
       zmonitor.listen(clientMonitor, 'CONNECT_DELAYED')
       zmonitor.start(clientMonitor)
@@ -137,7 +137,7 @@ for (const [what, open] of Object.entries(scenes)) {
       zmonitor.destroy(clientMonitor)
     })
 
-    it('lets another one take its place when it ends', () => {
+    it('can be replaced by another monitor after it is destroyed', () => {
       zmonitor.listen(monitor, 'LISTENING')
       zmonitor.start(monitor)
       const other = zmonitor.new(scene.server)
@@ -164,12 +164,12 @@ describe('zmonitor', () => {
     zsock.destroy(socket)
   })
 
-  it('refuses what is no socket', () => {
+  it('refuses values that are not sockets', () => {
     for (const value of [undefined, null, 1, {}, zmq])
       assert.throws(() => Reflect.apply(zmonitor.new, undefined, [value]), { code: 'ERR_INVALID_ARG_TYPE' })
   })
 
-  it('refuses a socket whose context nobody knows', () => {
+  it('refuses a socket whose context is unknown', () => {
     const wrapped = zsocket.wrap(zsock.resolve(socket))
     assert.throws(() => zmonitor.new(wrapped), { code: 'ERR_INVALID_ARG_VALUE' })
   })
@@ -182,41 +182,41 @@ describe('zmonitor', () => {
     assert.throws(() => zmonitor.start(monitor), { code: 'EINVAL' }, 'none of the names counted')
   })
 
-  it('starts once, and then cannot be told to listen to more', () => {
+  it('throws EALREADY for start and listen once it has started', () => {
     zmonitor.listen(monitor, 'ALL')
     zmonitor.start(monitor)
     assert.throws(() => zmonitor.start(monitor), { code: 'EALREADY' })
     assert.throws(() => zmonitor.listen(monitor, 'ALL'), { code: 'EALREADY' })
   })
 
-  it('answers null before it is started, and when nothing has happened', () => {
+  it('returns null before it is started, and if there is no event', () => {
     assert.equal(zmonitor.recv(monitor), null)
     zmonitor.listen(monitor, 'ALL')
     zmonitor.start(monitor)
     assert.equal(zmonitor.recvNowait(monitor), null)
   })
 
-  it('cannot be started when the socket is gone', () => {
+  it('cannot be started after the socket is destroyed', () => {
     zmonitor.listen(monitor, 'ALL')
     zsock.destroy(socket)
     assert.throws(() => zmonitor.start(monitor), { code: 'ERR_CZMQ_DESTROYED' })
   })
 
-  it('can be used no more when it was destroyed', () => {
+  it('throws after it is destroyed', () => {
     zmonitor.destroy(monitor)
     for (const use of [zmonitor.recv, zmonitor.recvNowait, zmonitor.start, zmonitor.listen, zmonitor.verbose])
       assert.throws(() => use(monitor), { code: 'ERR_CZMQ_DESTROYED' })
     zmonitor.destroy(monitor)
   })
 
-  it('is a socket for zstr, too', () => {
+  it('works as a socket for zstr', () => {
     zmonitor.listen(monitor, 'LISTENING')
     zmonitor.start(monitor)
     zsock.bind(socket, 'tcp://127.0.0.1:*')
     assert.equal(zstr.recvx(monitor)?.[1], zsock.endpoint(socket))
   })
 
-  it('logs what it tells when it is verbose', async () => {
+  it('logs events in verbose mode', async () => {
     const code = `
       import { zmonitor, zmq, zsock } from '$src/index.ts'
       const socket = zsock.new(zmq.PULL)
@@ -230,7 +230,7 @@ describe('zmonitor', () => {
     assert.match(stderr, /zmonitor: LISTENING \d+ tcp:\/\/127\.0\.0\.1:\d+/)
   })
 
-  it('ends with the context of its socket', () => {
+  it('is destroyed with the context of its socket', () => {
     const context = zctx.new()
     const inside = zmonitor.new(zsocket.new(context, zmq.PULL))
     zmonitor.listen(inside, 'ALL')

@@ -10,7 +10,7 @@ describe('zmq, when libzmq fails', () => {
   ] as const
 
   for (const [name, result, call] of calls) {
-    it(`throws what ${name} says`, async () => {
+    it(`throws the error of ${name}`, async () => {
       assert.equal(await thrownWhenFailing(name, result, call), `CzmqError EINVAL ${name}`)
     })
   }

@@ -4,13 +4,13 @@ import { runCode } from '../helpers/child.ts'
 import { isWindows } from '../helpers/system.ts'
 
 describe('zmq', () => {
-  it('tells the version of libzmq', () => {
+  it('returns the version of libzmq', () => {
     const { major, minor, patch } = zmq.version()
     assert.equal(major, 4)
     assert.ok(Number.isInteger(minor) && Number.isInteger(patch))
   })
 
-  it('tells errno of the last call, also as its first function', async () => {
+  it('returns the errno of the last call, even if it is the first function used', async () => {
     const { stdout } = await runCode(`
       import { C, zmq } from '$src/index.ts'
       C.zmq_ctx_set(C.zmq_ctx_new(), -1, 0)
@@ -20,14 +20,14 @@ describe('zmq', () => {
     assert.equal(zmq.errno(), zmq.EINVAL)
   })
 
-  it('says what an errno value means', () => {
+  it('describes errno values', () => {
     assert.equal(zmq.strerror(zmq.EAGAIN), 'Resource temporarily unavailable')
     assert.equal(zmq.strerror(zmq.EFSM), 'Operation cannot be accomplished in current state')
     assert.match(zmq.strerror(-5), /-5|^Unknown error$|^No error information$/)
     assert.throws(() => zmq.strerror(1.5), { code: 'ERR_OUT_OF_RANGE' })
   })
 
-  it('tells what libzmq can do', () => {
+  it('reports the capabilities of libzmq', () => {
     assert.equal(zmq.has('ipc'), !isWindows)
     assert.equal(zmq.has('no such thing'), false)
     assert.throws(() => zmq.has('ipc\0'), { code: 'ERR_INVALID_ARG_VALUE' })

@@ -32,7 +32,7 @@ describe('zmq.getsockopt and zmq.setsockopt', () => {
     }
   })
 
-  it('get text with a NUL at its end', () => {
+  it('get strings with a trailing NUL', () => {
     const address = `inproc://${'x'.repeat(200)}`
     zsocket.bind(socket, address)
     assert.deepEqual(zmq.getsockopt(socket, zmq.LAST_ENDPOINT), Buffer.from(`${address}\0`))
@@ -46,7 +46,7 @@ describe('zmq.getsockopt and zmq.setsockopt', () => {
     assert.throws(() => zmq.getsockopt(socket, zmq.SUBSCRIBE), { code: 'EINVAL' })
   })
 
-  it('throw ETERM when the context is ending', () => {
+  it('throw ETERM when the context is terminating', () => {
     const underlying = zctx.underlying(context)
     assert.ok(underlying)
     C.zmq_ctx_shutdown(underlying)
@@ -55,7 +55,7 @@ describe('zmq.getsockopt and zmq.setsockopt', () => {
     assert.throws(() => zmq.setsockopt(socket, zmq.RCVHWM, int(1)), { code: 'ETERM' })
   })
 
-  it('refuse what ends the process later', () => {
+  it('refuse options that would abort the process later', () => {
     for (const option of [zmq.USE_FD, zmq.SOCKS_PROXY]) {
       assert.throws(() => zmq.setsockopt(socket, option, int(0)), { code: 'ERR_INVALID_ARG_VALUE' })
     }

@@ -16,7 +16,7 @@ describe('zmq.poll', () => {
   })
   afterEach(() => zctx.destroy(context))
 
-  it('answers how many items something happened to, and writes what', () => {
+  it('returns the number of ready items, and sets revents', () => {
     const items = [
       zmq.pollitem({ socket: receiver }),
       zmq.pollitem({ socket: sender, events: zmq.POLLIN | zmq.POLLOUT }),
@@ -44,12 +44,12 @@ describe('zmq.poll', () => {
     closeSync(fd)
   })
 
-  it('answers 0 at once for nothing, and refuses to wait for it for ever', () => {
+  it('returns 0 for an empty list, and refuses to wait for it indefinitely', () => {
     assert.equal(zmq.poll([], 0), 0)
     assert.throws(() => zmq.poll([], -1), { code: 'ERR_INVALID_ARG_VALUE' })
   })
 
-  it('refuses what is no item', () => {
+  it('refuses invalid items', () => {
     assert.throws(() => Reflect.apply(zmq.poll, undefined, [{}, 0]), { code: 'ERR_INVALID_ARG_TYPE' })
     assert.throws(() => Reflect.apply(zmq.poll, undefined, [[1], 0]), { code: 'ERR_INVALID_ARG_TYPE' })
     assert.throws(() => Reflect.apply(zmq.pollitem, undefined, [7]), { code: 'ERR_INVALID_ARG_TYPE' })
@@ -73,7 +73,7 @@ describe('zmq.poll', () => {
     assert.throws(() => zmq.poll([item], 0), { code: 'ERR_CZMQ_DESTROYED' })
   })
 
-  it('throws EINVAL for a socket that cannot be polled, ETERM when its context is ending', () => {
+  it('throws EINVAL for a socket that cannot be polled, and ETERM if its context is terminating', () => {
     const underlying = zctx.underlying(context)
     assert.ok(underlying)
     const draft = C.zmq_socket(underlying, zmq.SERVER)

@@ -13,12 +13,12 @@ describe('Z85', () => {
     assert.deepEqual(zmq.z85Decode('HelloWorld'), DATA)
   })
 
-  it('encodes and decodes nothing', () => {
+  it('encodes and decodes empty input', () => {
     assert.equal(zmq.z85Encode(new Uint8Array(0)), '')
     assert.deepEqual(zmq.z85Decode(''), Buffer.alloc(0))
   })
 
-  it('encodes and decodes anything', () => {
+  it('round-trips random data', () => {
     for (let size = 4; size < 400; size += 4) {
       const data = randomBytes(size)
       assert.deepEqual(zmq.z85Decode(zmq.z85Encode(data)), data)
@@ -27,7 +27,7 @@ describe('Z85', () => {
     assert.deepEqual(zmq.z85Decode(zmq.z85Encode(most)), most)
   })
 
-  it('refuses bytes whose number is no multiple of four', () => {
+  it('refuses data whose length is not a multiple of four', () => {
     for (const size of [1, 2, 3, 5, 7]) {
       assert.throws(() => zmq.z85Encode(new Uint8Array(size)), { code: 'ERR_INVALID_ARG_VALUE' })
     }
@@ -38,13 +38,13 @@ describe('Z85', () => {
     assert.throws(() => zmq.z85Encode(new Uint8Array(size)), { code: 'ERR_OUT_OF_RANGE' })
   })
 
-  it('refuses text whose length is no multiple of five', () => {
+  it('refuses text whose length is not a multiple of five', () => {
     for (const string of ['H', 'Hell', 'HelloW', 'HelloWorl']) {
       assert.throws(() => zmq.z85Decode(string), { code: 'ERR_INVALID_ARG_VALUE' })
     }
   })
 
-  it('refuses characters that it does not have, and groups above four bytes', () => {
+  it('refuses invalid characters, and groups that exceed 32 bits', () => {
     for (const string of [
       'Hell"',
       'Hell ',
@@ -67,14 +67,14 @@ describe('CURVE keys', () => {
     if (!zmq.has('curve')) skipWithout(this, 'CURVE in libzmq')
   })
 
-  it('are made in pairs of 40 characters', () => {
+  it('are generated as pairs of 40 characters each', () => {
     const { publicKey, secretKey } = zmq.curveKeypair()
     assert.equal(zmq.z85Decode(publicKey).length, 32)
     assert.equal(zmq.z85Decode(secretKey).length, 32)
     assert.notEqual(zmq.curveKeypair().secretKey, secretKey)
   })
 
-  it('tell the public key of a secret one', () => {
+  it('derive the public key from the secret key', () => {
     const { publicKey, secretKey } = zmq.curveKeypair()
     assert.equal(zmq.curvePublic(secretKey), publicKey)
   })

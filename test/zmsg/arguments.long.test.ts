@@ -4,7 +4,7 @@ import { runCode } from '../helpers/child.ts'
 /** In a process of their own, because what they must not do is end it. */
 for (const name of ['zframe', 'zmsg']) {
   describe(`${name} with any arguments`, () => {
-    it('neither ends the process, nor throws without a code, nor leaves anything behind', async () => {
+    it('does not abort, throw without a code, or leak', async () => {
       const outcome = await runCode(
         `import * as namespace from '$src/${name}/index.ts'
          import { attack } from '$test/zmsg/attack.ts'

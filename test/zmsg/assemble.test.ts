@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { buildMessage } from '../../src/zmsg/assemble.ts'
 
-describe('A message that cannot be built to its end', () => {
-  it('is freed, with the frames that it has', () => {
+describe('A message whose construction fails', () => {
+  it('is freed with its frames', () => {
     const data = new Uint8Array(8 * 2 ** 20)
     const error = new Error('no more')
     const before = process.memoryUsage().rss

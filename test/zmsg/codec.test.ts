@@ -34,7 +34,7 @@ describe('zmsg.encode and zmsg.decode', () => {
     assert.equal(zmsg.eq(message, decoded), true)
   })
 
-  it('understand C, and C them', () => {
+  it('are compatible with C in both directions', () => {
     using message = ofSizes(sizes)
     using frame = zmsg.encode(message)
     const decoded = decodeInC(frame)
@@ -70,7 +70,7 @@ describe('zmsg.encode and zmsg.decode', () => {
   })
 
   const broken = {
-    'less than the length says': [5, 65],
+    'a frame shorter than its length': [5, 65],
     'a length without its frame': [1],
     'half a long length': [1, 65, 255, 0, 0],
     'a long length without its frame': [255, 0, 0, 0, 1],
@@ -79,7 +79,7 @@ describe('zmsg.encode and zmsg.decode', () => {
     'good frames before a bad one': [1, 65, 1, 66, 9, 67],
   }
   for (const [what, bytes] of Object.entries(broken)) {
-    it(`answer null to ${what}`, () => assert.equal(decodeBytes(Buffer.from(bytes)), null))
+    it(`return null for ${what}`, () => assert.equal(decodeBytes(Buffer.from(bytes)), null))
   }
 
   it('refuse millions of frames within a second', () => {
@@ -100,7 +100,7 @@ describe('zmsg.encode and zmsg.decode', () => {
     assert.throws(() => decodeBytes(new Uint8Array(100_001)), { code: 'EMSGSIZE' })
   })
 
-  it('survive whatever bytes a stranger sends', () => {
+  it('survive random bytes', () => {
     const bytes = fc.oneof(
       fc.uint8Array({ maxLength: 64 }),
       fc
@@ -132,7 +132,7 @@ describe('zmsg.encode and zmsg.decode', () => {
 })
 
 describe('zmsg.addmsg and zmsg.popmsg', () => {
-  it('carry messages within messages', () => {
+  it('nest messages', () => {
     using message = messageOf('outer')
     const inner = messageOf('a', 'b')
     const lent = zmsg.first(inner)
@@ -147,7 +147,7 @@ describe('zmsg.addmsg and zmsg.popmsg', () => {
     assert.equal(zmsg.popmsg(message), null)
   })
 
-  it('drop a frame that holds something else, and end its handle', () => {
+  it('drop a frame that is not a nested message, and invalidate its handle', () => {
     using message = messageOf('matter', 'rest')
     const frame = zmsg.first(message)
     assert.ok(frame)
@@ -156,7 +156,7 @@ describe('zmsg.addmsg and zmsg.popmsg', () => {
     assert.deepEqual(textsOf(message), ['rest'])
   })
 
-  it('leave a frame that means too many frames where it is', () => {
+  it('leave a frame in place if it would decode to too many frames', () => {
     using message = zmsg.new()
     zmsg.addmem(message, new Uint8Array(8 * 2 ** 20))
     zmsg.addstr(message, 'rest')

@@ -36,7 +36,7 @@ describe('zmsg.save and zmsg.load', () => {
     }
   })
 
-  it('replace what was in the file', () => {
+  it("replace the file's content", () => {
     using long = messageOf('x'.repeat(1_000))
     using short = messageOf('a')
     zmsg.save(long, path)
@@ -93,7 +93,7 @@ describe('zmsg.save and zmsg.load', () => {
     assert.throws(() => zmsg.save(message, '/dev/full'), { code: 'ENOSPC' })
   })
 
-  it('wait for nobody at the other end of a pipe', function () {
+  it('do not block on a FIFO', function () {
     if (process.platform === 'win32') skipWithout(this, 'a POSIX system')
     execFileSync('mkfifo', [path])
     using message = messageOf('a')
@@ -101,7 +101,7 @@ describe('zmsg.save and zmsg.load', () => {
     assert.throws(() => zmsg.load(path), { code: 'EINVAL', syscall: 'zmsg_load' })
   })
 
-  it('refuse a device without end', function () {
+  it('refuse an endless device', function () {
     if (!existsSync('/dev/zero')) skipWithout(this, '/dev/zero')
     assert.throws(() => zmsg.load('/dev/zero'), { code: 'EINVAL' })
   })
@@ -130,9 +130,9 @@ describe('zmsg.save and zmsg.load', () => {
   const broken = {
     'a frame that is cut off': [5, 0, 0, 0, 0, 0, 0, 0, 65],
     'a length that is cut off': [1, 0, 0, 0, 0, 0, 0, 0, 65, 5, 0],
-    'a length that no memory has': [255, 255, 255, 255, 255, 255, 255, 255, 65],
-    'a length of 2 to the 63rd': [0, 0, 0, 0, 0, 0, 0, 128, 65],
-    'something else': [...Buffer.from('this is text and no message')],
+    'a length that exceeds any memory': [255, 255, 255, 255, 255, 255, 255, 255, 65],
+    'a length of 2^63': [0, 0, 0, 0, 0, 0, 0, 128, 65],
+    'a file in another format': [...Buffer.from('this is text and no message')],
   }
   for (const [what, bytes] of Object.entries(broken)) {
     it(`throw EBADMSG for ${what}`, () => {
@@ -141,7 +141,7 @@ describe('zmsg.save and zmsg.load', () => {
     })
   }
 
-  it('refuse paths that are none', () => {
+  it('refuse invalid paths', () => {
     using message = messageOf('a')
     assert.throws(() => zmsg.save(message, `${path}\0`), { code: 'ERR_INVALID_ARG_VALUE' })
     assert.throws(() => zmsg.load(`${path}\0`), { code: 'ERR_INVALID_ARG_VALUE' })

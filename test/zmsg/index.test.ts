@@ -23,7 +23,7 @@ describe('zmsg', () => {
     })
     afterEach(() => closePair(pair))
 
-    it('sends one frame, and takes frame and message', () => {
+    it('sends one frame, and takes ownership of frame and message', () => {
       const message = zmsg.new()
       const frame = zframe.from('alone')
       zmsg.prepend(message, frame)
@@ -59,7 +59,7 @@ describe('zmsg', () => {
       assert.deepEqual(textsOf(answer), ['a', 'b', 'c'])
     })
 
-    it('receives without waiting what has come', () => {
+    it('returns a waiting message from recvNowait', () => {
       zframe.send(zframe.from('first'), pair.output)
       zmsg.send(messageOf('a', 'b'), pair.output)
       using _first = received(pair)
@@ -69,7 +69,7 @@ describe('zmsg', () => {
       assert.deepEqual(textsOf(answer), ['a', 'b'])
     })
 
-    it('sends nothing of an empty message, and takes it', () => {
+    it('takes ownership of an empty message, and sends nothing', () => {
       for (const send of [zmsg.send, zmsg.sendm]) {
         const message = zmsg.new()
         send(message, pair.output)
@@ -78,7 +78,7 @@ describe('zmsg', () => {
       assert.equal(zmsg.recvNowait(pair.input), null)
     })
 
-    it('receives null when rcvtimeo is over', () => {
+    it('returns null after rcvtimeo', () => {
       setTimeouts(pair.input, 1)
       assert.equal(zmsg.recv(pair.input), null)
     })
@@ -163,7 +163,7 @@ describe('zmsg', () => {
       assert.deepEqual(textsOf(message), ['0', '3'])
     })
 
-    it('are left alone by remove of a frame that is not in the message', () => {
+    it('are unchanged by the removal of a frame that is not in the message', () => {
       using message = messageOf('a', 'bc')
       using other = messageOf('a')
       using stranger = zframe.from('a')
@@ -176,7 +176,7 @@ describe('zmsg', () => {
       assert.deepEqual(textsOf(other), ['a'])
     })
 
-    it('are put to both ends and taken from the front', () => {
+    it('are added at both ends, and popped from the front', () => {
       using message = messageOf('body')
       zmsg.pushstr(message, 'b')
       zmsg.pushmem(message, Buffer.from('a'))
@@ -196,7 +196,7 @@ describe('zmsg', () => {
       assert.equal(zmsg.popstr(message), null)
     })
 
-    it('keep NUL and text beyond ASCII', () => {
+    it('keep NUL and non-ASCII text', () => {
       const text = 'a\0ü€😀'
       using message = messageOf(text)
       zmsg.pushstr(message, text)
@@ -234,7 +234,7 @@ describe('zmsg', () => {
       assert.deepEqual(textsOf(message), ['body'])
     })
 
-    it('are walked with a cursor that begins again behind the last', () => {
+    it('are walked with a cursor that restarts after the last frame', () => {
       using message = messageOf('a', 'b')
       const walk = [zmsg.next, zmsg.next, zmsg.next, zmsg.next, zmsg.last, zmsg.next].map((step) => {
         const frame = step(message)
@@ -243,7 +243,7 @@ describe('zmsg', () => {
       assert.deepEqual(walk, ['a', 'b', null, 'a', 'b', null])
     })
 
-    it('are not there in an empty message', () => {
+    it('are not found in an empty message', () => {
       using message = zmsg.new()
       assert.equal(zmsg.size(message), 0)
       assert.equal(zmsg.contentSize(message), 0)
@@ -299,14 +299,14 @@ describe('zmsg', () => {
       assert.equal(zmsg.signal(empty), null)
     })
 
-    it('refuses a status that is no byte', () => {
+    it('refuses a status that is not a byte', () => {
       for (const status of [-1, 256, 0.5])
         assert.throws(() => zmsg.newSignal(status), { code: 'ERR_OUT_OF_RANGE' })
     })
   })
 
   describe('is', () => {
-    it('is true of living messages only', () => {
+    it('is true only for live messages', () => {
       const message = zmsg.new()
       assert.equal(zmsg.is(message), true)
       zmsg.destroy(message)
@@ -321,14 +321,14 @@ describe('zmsg', () => {
       zmsg_set_routing_id: (message) => zmsg.setRoutingId(message, 1),
     }
     for (const [name, call] of Object.entries(drafts)) {
-      it(`${name} works where the library has it, and throws ERR_CZMQ_SYMBOL elsewhere`, () => {
+      it(`${name} works if the library has it, and otherwise throws ERR_CZMQ_SYMBOL`, () => {
         using message = zmsg.new()
         if (name in C) assert.doesNotThrow(() => call(message))
         else assert.throws(() => call(message), { code: 'ERR_CZMQ_SYMBOL' })
       })
     }
 
-    it('refuses ids that cannot be', () => {
+    it('refuses invalid routing ids', () => {
       using message = zmsg.new()
       for (const id of [-1, 2 ** 32]) {
         assert.throws(() => zmsg.setRoutingId(message, id), { code: 'ERR_OUT_OF_RANGE' })

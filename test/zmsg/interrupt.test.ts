@@ -33,7 +33,7 @@ const program = `
   }`
 
 describe('A signal with a listener', () => {
-  it('interrupts what receives, which answers null, and what sends, which throws EINTR', async function () {
+  it('makes a receive return null, and a send throw EINTR', async function () {
     if (process.platform === 'win32') skipWithout(this, 'a POSIX system')
     const outcome = await runCode(program)
     const expected = [null, null, ['EINTR', 'zframe_send'], ['EINTR', 'zmsg_send']]

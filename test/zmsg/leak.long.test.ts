@@ -25,7 +25,7 @@ function sampleAfter(round: () => void): number {
 
 describe('30 000 messages', function () {
   this.timeout(180_000)
-  it('made, sent, received, taken apart and destroyed leave nothing behind', () => {
+  it('leak nothing when they are built, sent, received, split and destroyed', () => {
     const pair = openPair()
     const round = () => {
       const message = zmsg.new()
@@ -45,7 +45,7 @@ describe('30 000 messages', function () {
     assert.ok(grown < ALLOWED, `${grown} bytes more`)
   })
 
-  it('copied, encoded and decoded leave nothing behind', () => {
+  it('leak nothing when they are copied, encoded and decoded', () => {
     const round = () => {
       using message = zmsg.new()
       zmsg.addmem(message, payload)

@@ -79,7 +79,7 @@ describe('Ownership', () => {
       make: frameAfter((frame) => zframe.send(frame, pair.output, zframe.REUSE)),
     },
     popped: { ...owned, make: lentAfter((message, frame) => assert.equal(zmsg.pop(message), frame)) },
-    'popped without having been lent': {
+    'popped without having been borrowed': {
       ...owned,
       make: () => zmsg.pop(keep(messageOf('text'))) ?? assert.fail(),
     },
@@ -261,8 +261,8 @@ describe('Ownership', () => {
     })
   }
 
-  describe('of lent frames', () => {
-    it('is shown by one object for each frame', () => {
+  describe('of borrowed frames', () => {
+    it('is tracked with one handle per frame', () => {
       using message = messageOf('a', 'b')
       const first = lentBy(message)
       assert.equal(zmsg.first(message), first)
@@ -296,7 +296,7 @@ describe('Ownership', () => {
       assert.equal(zmsg.size(other), 0)
     })
 
-    it('is not mistaken when C uses the memory of a dropped frame again', () => {
+    it('stays correct when C reuses the address of a dropped frame', () => {
       using message = messageOf('a')
       for (let count = 0; count < 1_000; count++) {
         const frame = lentBy(message)

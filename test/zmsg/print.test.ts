@@ -20,14 +20,14 @@ describe('zmsg.fprint', () => {
     })
   }
 
-  it('refuses what cannot be written to', () => {
+  it('refuses a target without a write method', () => {
     using message = messageOf('a')
     assert.throws(() => Reflect.apply(zmsg.fprint, null, [message, null]), { code: 'ERR_INVALID_ARG_TYPE' })
   })
 })
 
 describe('zmsg.print', () => {
-  it('writes to the log of CZMQ, and takes nothing for a format', async () => {
+  it("writes to CZMQ's log, and treats nothing as a format string", async () => {
     const outcome = await runCode(
       `import * as zmsg from '$src/zmsg/index.ts'
        import { C } from '$src/raw/index.ts'

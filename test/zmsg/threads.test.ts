@@ -20,7 +20,7 @@ describe('Frames and messages in a Worker', () => {
     })
   })
 
-  it('wait as long as the socket says, and its timeouts stay as they were', async () => {
+  it("honour the socket's timeouts, and leave them unchanged", async () => {
     const nothing = [null, true, 120, 120]
     const again = ['EAGAIN', true, 120, 120]
     assert.deepEqual(await run('timeout'), {

@@ -19,8 +19,8 @@ async function told(code: string): Promise<string> {
   return outcome.stdout.trim()
 }
 
-describe('zpoller and the collector', () => {
-  it('collects pollers together with their readers when nobody has either', async () => {
+describe('garbage collection of zpoller', () => {
+  it('frees unreferenced pollers with their readers', async () => {
     const stdout = await told(`
       const drop = (each) => {
         const readers = [pull('inproc://a' + each), pull('inproc://b' + each)]
@@ -34,7 +34,7 @@ describe('zpoller and the collector', () => {
     assert.equal(stdout, '0 0')
   })
 
-  it('collects a poller whose reader is still used', async () => {
+  it('frees a poller whose reader is still in use', async () => {
     const stdout = await told(`
       const reader = pull('inproc://reader')
       ;(() => { zpoller.new(reader) })()
@@ -45,7 +45,7 @@ describe('zpoller and the collector', () => {
     assert.equal(stdout, '1 1 null true')
   })
 
-  it('keeps readers that nobody else has as long as the poller lives, and no longer', async () => {
+  it('keeps otherwise unreferenced readers exactly as long as the poller', async () => {
     const stdout = await told(`
       let poller = (() => zpoller.new(pull('inproc://reader')))()
       await collectRepeatedly(50)

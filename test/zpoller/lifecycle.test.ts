@@ -63,7 +63,7 @@ describe('zpoller in all its states', () => {
     }
   }
 
-  it('leaves a reader usable when the poller ends first', () =>
+  it('leaves a reader usable when the poller is destroyed first', () =>
     inScene(({ context, reader, poller }) => {
       zpoller.destroy(poller)
       const sender = zsocket.new(context, zmq.PUSH)

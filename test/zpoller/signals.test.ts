@@ -6,7 +6,7 @@ function signalled(code: string): Promise<Outcome> {
 }
 
 describe('a wait for sockets that a signal interrupts', () => {
-  it('ends with null, so that the listener can run', async () => {
+  it('returns null, so that the listener can run', async () => {
     const { stdout, code } = await signalled(`
       import { writeSync } from 'node:fs'
       import { zctx, zmq, zpoller, zsocket } from '$src/index.ts'
@@ -19,7 +19,7 @@ describe('a wait for sockets that a signal interrupts', () => {
     assert.equal(code, 0)
   })
 
-  it('ends zmq.poll with 0', async () => {
+  it('returns 0 from zmq.poll', async () => {
     const { stdout, code } = await signalled(`
       import { writeSync } from 'node:fs'
       import { zctx, zmq, zsocket } from '$src/index.ts'
@@ -32,7 +32,7 @@ describe('a wait for sockets that a signal interrupts', () => {
     assert.equal(code, 0)
   })
 
-  it('ends the process without a listener', async () => {
+  it('is killed with the process if there is no listener', async () => {
     const { stdout, signal } = await signalled(`
       import { writeSync } from 'node:fs'
       import { zctx, zmq, zpoller, zsocket } from '$src/index.ts'

@@ -43,7 +43,7 @@ describe('zpoller', () => {
     }
   }
 
-  it('answers the very reader that has a message, and the next one when that was read', () => {
+  it('returns the first reader that has a message, and the next one after a read', () => {
     polling([first, second], (poller) => {
       zstr.send(toSecond, 'two')
       assert.equal(zpoller.wait(poller, 1000), second)
@@ -54,7 +54,7 @@ describe('zpoller', () => {
     })
   })
 
-  it('answers null when the time is over, and says why', () => {
+  it('returns null on timeout, and sets expired', () => {
     polling([first], (poller) => {
       assert.equal(zpoller.wait(poller, 0), null)
       assert.equal(zpoller.expired(poller), true)
@@ -76,7 +76,7 @@ describe('zpoller', () => {
     })
   })
 
-  it('begins without readers and takes them later', () => {
+  it('starts without readers, and accepts them later', () => {
     polling([], (poller) => {
       zstr.send(toFirst, 'one')
       assert.equal(zpoller.wait(poller, 0), null)
@@ -96,7 +96,7 @@ describe('zpoller', () => {
     })
   })
 
-  it('refuses a reader that it has', () => {
+  it('refuses a duplicate reader', () => {
     polling([first], (poller) => {
       assert.throws(() => zpoller.add(poller, first), { code: 'ERR_INVALID_ARG_VALUE' })
     })
@@ -109,7 +109,7 @@ describe('zpoller', () => {
     })
   })
 
-  it('refuses to wait for ever without readers', () => {
+  it('refuses to wait indefinitely without readers', () => {
     polling([], (poller) => {
       assert.throws(() => zpoller.wait(poller, -1), { code: 'ERR_INVALID_ARG_VALUE' })
     })
@@ -125,7 +125,7 @@ describe('zpoller', () => {
     C.zmq_close(pointer)
   })
 
-  it('lets several pollers have the same reader', () => {
+  it('lets several pollers share a reader', () => {
     polling([first], (one) => {
       polling([first], (other) => {
         zstr.send(toFirst, 'one')
@@ -136,7 +136,7 @@ describe('zpoller', () => {
     })
   })
 
-  it('ends its wait when the context of a reader is ended', () => {
+  it('stops waiting when the context of a reader is shut down', () => {
     const other = zctx.new()
     const reader = zsocket.new(other, zmq.PULL)
     polling([reader], (poller) => {
@@ -150,11 +150,11 @@ describe('zpoller', () => {
     zctx.destroy(other)
   })
 
-  describe('when CZMQ was told to stop', () => {
+  describe('when the interrupted flag is set', () => {
     beforeEach(() => zsys.setInterrupted(true))
     afterEach(() => zsys.setInterrupted(false))
 
-    it('waits no more', () => {
+    it('returns without waiting', () => {
       polling([first], (poller) => {
         zstr.send(toFirst, 'one')
         assert.equal(zpoller.wait(poller, 1000), null)
@@ -166,7 +166,7 @@ describe('zpoller', () => {
       })
     })
 
-    it('waits as ever with nonstop', () => {
+    it('waits as usual with nonstop', () => {
       polling([first], (poller) => {
         zpoller.setNonstop(poller, true)
         zstr.send(toFirst, 'one')

@@ -57,7 +57,7 @@ describe('zproxy in all its states', () => {
     })
   }
 
-  it('loses nothing and keeps the order when an end is made anew while messages pass', () => {
+  it('loses nothing and keeps the order when a socket is replaced under traffic', () => {
     const proxy = zproxy.new()
     both(proxy)
     const faucet = zsock.newPush('>inproc://lifecycle-front')
@@ -74,7 +74,7 @@ describe('zproxy in all its states', () => {
     finish(proxy, faucet, sink)
   })
 
-  it('passes on what waited when the sink comes late', () => {
+  it('forwards queued messages to a sink that connects late', () => {
     const proxy = zproxy.new()
     both(proxy)
     const faucet = zsock.newPush('>inproc://lifecycle-front')
@@ -85,7 +85,7 @@ describe('zproxy in all its states', () => {
     finish(proxy, faucet, sink)
   })
 
-  it('waits for a capture that has no room, and goes on when it has', () => {
+  it('waits for a full capture socket, and then continues', () => {
     const proxy = zproxy.new()
     both(proxy)
     const capture = zsock.new(zmq.PULL)

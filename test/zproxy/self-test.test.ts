@@ -20,7 +20,7 @@ const DEADLINE = 30_000
 const REFUSAL = 250
 
 /** What CZMQ 4's self-test of zproxy shows of authentication, step by step; the rest is in zproxy.test.ts. */
-describe('zproxy shows what its self-test in CZMQ 4 shows', () => {
+describe('zproxy, as in the self-test of CZMQ 4:', () => {
   let proxy: Zproxy
   let auth: Zauth | null
   let folder: string
@@ -78,13 +78,13 @@ describe('zproxy shows what its self-test in CZMQ 4 shows', () => {
     zsock.setPlainPassword(client, password)
   }
 
-  it('without an authenticator, and without a domain, everybody is let in', () => {
+  it('without an authenticator or a domain, all clients are accepted', () => {
     assert.ok(connects(true))
     authenticate()
     assert.ok(connects(true))
   })
 
-  it('with a domain everybody is let in whose address is not denied', () => {
+  it('with a domain, clients are accepted unless their address is denied', () => {
     const policy = authenticate()
     inDomain()
     assert.ok(connects(true))
@@ -94,7 +94,7 @@ describe('zproxy shows what its self-test in CZMQ 4 shows', () => {
     assert.ok(connects(true))
   })
 
-  it('PLAIN lets in who is in the file with this password', () => {
+  it('PLAIN accepts a user whose password is in the file', () => {
     const policy = authenticate()
     inDomain()
     zproxy.plain(proxy, 'frontend')
@@ -107,7 +107,7 @@ describe('zproxy shows what its self-test in CZMQ 4 shows', () => {
     assert.ok(!connects(false, plain('Bogus')))
   })
 
-  it('CURVE lets in whom the policy lets in', () => {
+  it('CURVE accepts the clients that zauth allows', () => {
     const policy = authenticate()
     const server = zmq.curveKeypair()
     const client = zmq.curveKeypair()

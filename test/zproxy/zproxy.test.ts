@@ -26,13 +26,13 @@ describe('zproxy', () => {
     return [use(zsock.newPush('>inproc://zproxy-front')), use(zsock.newPull('>inproc://zproxy-back'))]
   }
 
-  it('passes whole messages', () => {
+  it('forwards whole messages', () => {
     const [faucet, sink] = pipeline()
     zstr.sendx(faucet, 'Hello', 'World')
     assert.deepEqual(zstr.recvx(sink), ['Hello', 'World'])
   })
 
-  it('works while this thread blocks, and both ways', () => {
+  it('forwards in both directions while this thread blocks', () => {
     const front = zproxy.frontend(proxy, zmq.ROUTER, 'tcp://127.0.0.1:*')
     const back = zproxy.backend(proxy, zmq.DEALER, 'tcp://127.0.0.1:*')
     assert.ok(front >= 49152 && back >= 49152 && front !== back)
@@ -44,7 +44,7 @@ describe('zproxy', () => {
     assert.equal(zstr.recv(client), 'answer')
   })
 
-  it('lets messages wait while it pauses', () => {
+  it('holds messages while it is paused', () => {
     const [faucet, sink] = pipeline()
     zproxy.pause(proxy)
     zstr.send(faucet, 'late')
@@ -55,7 +55,7 @@ describe('zproxy', () => {
     assert.equal(zstr.recv(sink), 'late')
   })
 
-  it('captures what passes', () => {
+  it('captures forwarded messages', () => {
     const [faucet, sink] = pipeline()
     const capture = use(zsock.newPull('inproc://zproxy-capture'))
     zproxy.capture(proxy, 'inproc://zproxy-capture')
@@ -64,7 +64,7 @@ describe('zproxy', () => {
     assert.deepEqual(zstr.recvx(capture), ['Hello', 'World'])
   })
 
-  it('counts what passes', () => {
+  it('counts forwarded messages and bytes', () => {
     const [faucet, sink] = pipeline()
     for (const each of ['a', 'bc']) zstr.sendx(faucet, each, 'xyz')
     assert.deepEqual(
@@ -82,7 +82,7 @@ describe('zproxy', () => {
     })
   })
 
-  it('passes subscriptions, however many are made in a row', () => {
+  it('forwards any number of consecutive subscriptions', () => {
     zproxy.frontend(proxy, zmq.XSUB, 'inproc://zproxy-front')
     zproxy.backend(proxy, zmq.XPUB, 'inproc://zproxy-back')
     const publisher = use(zsock.new(zmq.XPUB))
@@ -107,7 +107,7 @@ describe('zproxy', () => {
     assert.equal(next === '\x00a' ? zstr.recv(publisher) : next, '\x01')
   })
 
-  it('ends although nobody takes its messages', () => {
+  it('can be destroyed while messages are undeliverable', () => {
     zproxy.frontend(proxy, zmq.PULL, 'inproc://zproxy-front')
     zproxy.backend(proxy, zmq.PUSH, 'inproc://zproxy-back')
     const faucet = use(zsock.newPush('>inproc://zproxy-front'))
@@ -116,7 +116,7 @@ describe('zproxy', () => {
     assert.equal(proxy.destroyed, true)
   })
 
-  it('throws EADDRINUSE for a port that is taken, and keeps the end that it had', () => {
+  it('throws EADDRINUSE for a port in use, and keeps its previous socket', () => {
     const [faucet, sink] = pipeline()
     const other = use(zsock.newPull('tcp://127.0.0.1:*'))
     const address = zsock.endpoint(other) ?? ''
@@ -137,7 +137,7 @@ describe('zproxy', () => {
     assert.equal(zstr.recv(sink), 'bound')
   })
 
-  it('lets in only clients that know its key', () => {
+  it('accepts only clients that know its key', () => {
     const server = zmq.curveKeypair()
     zproxy.curve(proxy, 'frontend', server.publicKey, server.secretKey)
     const port = zproxy.frontend(proxy, zmq.PULL, 'tcp://127.0.0.1:*')
@@ -169,22 +169,22 @@ describe('zproxy', () => {
     'a type that no proxy can use': [() => zproxy.frontend(proxy, zmq.STREAM, 'tcp://127.0.0.1:*'), misuse],
     'a malformed endpoint': [() => zproxy.frontend(proxy, zmq.PULL, 'bogus'), misuse],
     'no endpoint': [() => zproxy.backend(proxy, zmq.PULL, ''), misuse],
-    'the endpoint of authentication': [
-      () => zproxy.frontend(proxy, zmq.PULL, 'inproc://zeromq.zap.01'),
-      misuse,
-    ],
+    'the ZAP endpoint': [() => zproxy.frontend(proxy, zmq.PULL, 'inproc://zeromq.zap.01'), misuse],
     'an unknown transport': [() => zproxy.frontend(proxy, zmq.PULL, 'bogus://x'), 'EPROTONOSUPPORT'],
     'an address of another machine': [
       () => zproxy.frontend(proxy, zmq.PULL, 'tcp://192.0.2.1:*'),
       'EADDRNOTAVAIL',
     ],
-    'topics of another type': [() => zproxy.frontend(proxy, zmq.PULL, 'inproc://x', 'a'), misuse],
+    'topics for a socket type other than SUB': [
+      () => zproxy.frontend(proxy, zmq.PULL, 'inproc://x', 'a'),
+      misuse,
+    ],
     'a malformed capture': [() => zproxy.capture(proxy, 'bogus'), misuse],
-    'a capture that cannot be': [() => zproxy.capture(proxy, 'bogus://x'), 'EPROTONOSUPPORT'],
-    'a domain without a name': [() => zproxy.domain(proxy, 'frontend', ''), misuse],
+    'an unusable capture endpoint': [() => zproxy.capture(proxy, 'bogus://x'), 'EPROTONOSUPPORT'],
+    'an empty domain': [() => zproxy.domain(proxy, 'frontend', ''), misuse],
     'a domain that is too long': [() => zproxy.domain(proxy, 'frontend', 'x'.repeat(256)), misuse],
-    'a key that is none': [() => zproxy.curve(proxy, 'backend', 'x', 'y'), misuse],
-    'a side that is none': [() => Reflect.apply(zproxy.plain, undefined, [proxy, 'side']), misuse],
+    'an invalid key': [() => zproxy.curve(proxy, 'backend', 'x', 'y'), misuse],
+    'an invalid side': [() => Reflect.apply(zproxy.plain, undefined, [proxy, 'side']), misuse],
   }
   for (const [what, [attempt, code]] of Object.entries(refused)) {
     it(`refuses ${what}`, () => {

@@ -69,7 +69,7 @@ describe('zsock.bsend and brecv', () => {
     assert.deepEqual(zstr.recvx(input), ['', 'x', 'a', 'b'])
   })
 
-  it('take packed values after a message', () => {
+  it('accept packed values after a message', () => {
     using message = messageOf('a')
     zsock.bsend(output, 'm1', message, 7)
     const received = zsock.brecv(input, 'm1')
@@ -79,7 +79,7 @@ describe('zsock.bsend and brecv', () => {
     assert.deepEqual(messageTexts(gotMessage), ['a'])
   })
 
-  it('answer an empty message where no frames follow', () => {
+  it('return an empty message if no frames follow', () => {
     using empty = messageOf()
     zsock.bsend(output, '1m', 1, empty)
     using message = zsock.brecv(input, '1m')?.[1] as Zmsg
@@ -125,7 +125,7 @@ describe('zsock.bsend and brecv', () => {
     })
   }
 
-  it('refuse pictures that are wrong before anything is sent or received', () => {
+  it('refuse invalid pictures before anything is sent or received', () => {
     const any = zsock as unknown as Record<'bsend' | 'brecv', (...args: unknown[]) => unknown>
     for (const picture of ['', 'i', 'b', 'z', 'h', 'U', 's\0']) {
       assert.throws(() => any.bsend(output, picture, 'a'), { code: 'ERR_INVALID_ARG_VALUE' }, picture)
@@ -166,7 +166,7 @@ describe('zsock.bsend and brecv', () => {
     ['fm1', ['0101', '02', '03']],
     ['m', ['01', '02']],
   ] as const) {
-    it(`give a message ${JSON.stringify(frames)} that is no '${picture}' with the error`, () => {
+    it(`attach the frames ${JSON.stringify(frames)} to the error if they do not match '${picture}'`, () => {
       const sent = frames.map((each) => Buffer.from(each, 'hex'))
       zsock.send(output, 'b'.repeat(sent.length) as string, ...sent)
       zsock.bsend(output, 's', 'next')

@@ -23,7 +23,7 @@ const CONSTRUCTORS = [
 
 describe('zsock constructors', () => {
   for (const [type, construct, otherwise] of CONSTRUCTORS) {
-    it(`make a ${type} that ${otherwise}s where nothing else is said`, () => {
+    it(`create a ${type} that ${otherwise}s by default`, () => {
       using peer = zsock.newPair()
       const port = zsock.bind(peer, 'tcp://127.0.0.1:*')
       const address = otherwise === 'bind' ? 'tcp://127.0.0.1:*' : `tcp://127.0.0.1:${port}`
@@ -32,7 +32,7 @@ describe('zsock constructors', () => {
       assert.equal(zsock.endpoint(self) !== null, otherwise === 'bind')
     })
 
-    it(`make a ${type} without endpoints, and with a prefix that says it otherwise`, () => {
+    it(`create a ${type} without endpoints, or with a prefix that overrides the default`, () => {
       using self = construct()
       assert.equal(zsock.endpoint(self), null)
       using bound = construct('@tcp://127.0.0.1:*')
@@ -70,7 +70,7 @@ describe('zsock constructors', () => {
     }
   })
 
-  it('refuse a draft type where the library has no drafts: a peer would make it abort', function () {
+  it('refuse a draft type if the library has no drafts, because a peer could abort it', function () {
     if (capability.draft) skipWithout(this, 'a libzmq that lacks draft sockets')
     for (const type of [zmq.SERVER, zmq.DGRAM, zmq.PEER, 20]) {
       try {
@@ -87,7 +87,7 @@ describe('zsock constructors', () => {
 const WITHOUT_FILES = { env: { NODE_V8_COVERAGE: '' } }
 
 describe('zsock at the limit', () => {
-  it('throws EMFILE when the context has no room, and goes on when there is room again', async () => {
+  it("throws EMFILE at the context's socket limit, and works again below it", async () => {
     const { code, stdout, stderr } = await runCode(`
       import { zsock, C } from '$src/index.ts'
       C.zsys_set_max_sockets(20)
@@ -110,7 +110,7 @@ describe('zsock at the limit', () => {
 
   for (const [when, before] of [
     ['before the first socket', ''],
-    ['after it', 'zsock.destroy(zsock.newPush())'],
+    ['after the first socket', 'zsock.destroy(zsock.newPush())'],
   ]) {
     it(`throws EMFILE when no file descriptor is left ${when}`, async () => {
       const { code, stdout, stderr } = await runCode(
@@ -151,7 +151,7 @@ describe('zsock.destroy', () => {
 })
 
 describe('zsock.wrap', () => {
-  it('makes a handle for a zsock_t that someone else destroys', () => {
+  it('creates a handle for a zsock_t that it does not own', () => {
     const pointer = C.zsock_new(zmq.PAIR)
     const wrapped = zsock.wrap(pointer)
     assert.equal(zsock.bind(wrapped, 'inproc://zsock.wrap'), 0)
@@ -162,7 +162,7 @@ describe('zsock.wrap', () => {
     C.zsock_destroy([pointer])
   })
 
-  it('refuses what is no address', () => {
+  it('refuses invalid addresses', () => {
     for (const value of [0n, -1n, 2n ** 64n]) {
       assert.throws(() => zsock.wrap(value as never), { code: 'ERR_OUT_OF_RANGE' })
     }

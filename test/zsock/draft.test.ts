@@ -25,7 +25,7 @@ const ARGUMENTS: Record<string, unknown[]> = {
 
 describe('draft functions of zsock', () => {
   for (const [name, construct] of Object.entries(CONSTRUCTORS)) {
-    it(`${construct.name} makes a socket, or tells that the library has none`, () => {
+    it(`${construct.name} creates a socket, or reports that the library lacks it`, () => {
       if (name === 'zsock_new_dgram' && C.zmq_has('draft') === 1) {
         assert.throws(() => construct(), { code: 'ENOTSUP', message: /Datagram/ })
         return
@@ -40,7 +40,7 @@ describe('draft functions of zsock', () => {
   }
 
   for (const [name, method] of Object.entries(METHODS)) {
-    it(`${method.name} works, or tells that the library has none`, () => {
+    it(`${method.name} works, or reports that the library lacks it`, () => {
       using self = zsock.newPull()
       const call = method as (...args: unknown[]) => unknown
       try {

@@ -27,14 +27,14 @@ describe('zsock.bind', () => {
     ['![60000-60500]', 60000, 60500],
     ['*[-]', FIRST, LAST],
   ] as const) {
-    it(`finds a port for ${ports}, and endpoint tells it`, () => {
+    it(`finds a port for ${ports}, and endpoint returns it`, () => {
       const port = zsock.bind(self, `tcp://127.0.0.1:${ports}`)
       assert.ok(port >= first && port <= last, String(port))
       assert.equal(zsock.endpoint(self), `tcp://127.0.0.1:${port}`)
     })
   }
 
-  it('answers the port that the system chose for 0', () => {
+  it('returns the port that the system chose for 0', () => {
     const port = zsock.bind(self, 'tcp://127.0.0.1:0')
     assert.ok(port > 0 && port <= LAST)
     using peer = zsock.new(PULL)
@@ -44,7 +44,7 @@ describe('zsock.bind', () => {
     assert.deepEqual(zsock.recv(peer, 's'), ['hello'])
   })
 
-  it('answers the given port, and 0 for a transport without ports', () => {
+  it('returns the given port, and 0 for a transport without ports', () => {
     const port = zsock.bind(self, 'tcp://127.0.0.1:*')
     zsock.unbind(self, `tcp://127.0.0.1:${port}`)
     assert.throws(() => zsock.unbind(self, `tcp://127.0.0.1:${port}`), { code: 'ENOENT' })
@@ -53,7 +53,7 @@ describe('zsock.bind', () => {
     assert.equal(zsock.bind(self, 'inproc://zsock.bind:5'), 0)
   })
 
-  it('takes text as it is', () => {
+  it('does not treat the endpoint as a format string', () => {
     assert.equal(zsock.bind(self, 'inproc://zsock.%s%n%d'), 0)
     assert.equal(zsock.endpoint(self), 'inproc://zsock.%s%n%d')
     assert.equal(zsock.bind(self, `inproc://${'x'.repeat(10_000)}`), 0)
@@ -80,13 +80,13 @@ describe('zsock.bind', () => {
     })
   }
 
-  it('goes on to the next port of a range', () => {
+  it('tries the next port of a range', () => {
     const port = zsock.bind(self, 'tcp://127.0.0.1:*[50000-50100]')
     using other = zsock.new(PUSH)
     assert.ok(zsock.bind(other, `tcp://127.0.0.1:*[${port}-]`) > port)
   })
 
-  it('fails at once when no port would mend it', () => {
+  it('fails at once if the error does not depend on the port', () => {
     assert.throws(() => zsock.bind(self, 'tcp://192.0.2.1:*'), { code: 'EADDRNOTAVAIL' })
     assert.throws(() => zsock.bind(self, 'tcp://no..such:!'), { code: 'ENODEV' })
     assert.equal(zsock.endpoint(self), null)
@@ -115,7 +115,7 @@ describe('zsock.bind', () => {
     }
   })
 
-  it('leaves the endpoint of authentication to sockets that can serve it', () => {
+  it('reserves the ZAP endpoint for socket types that can serve it', () => {
     assert.throws(() => zsock.bind(self, 'inproc://zeromq.zap.01'), { code: 'ERR_INVALID_ARG_VALUE' })
     assert.throws(() => zsock.attach(self, '@inproc://zeromq.zap.01', 'connect'), {
       code: 'ERR_INVALID_ARG_VALUE',
@@ -136,7 +136,7 @@ describe('zsock.bind', () => {
 })
 
 describe('zsock.unbind, connect and disconnect', () => {
-  it('do, and undo, what they say', () => {
+  it('attach and detach endpoints', () => {
     const { output, input } = openSockets()
     const address = zsock.endpoint(input) ?? ''
     zsock.disconnect(output, address)
@@ -150,7 +150,7 @@ describe('zsock.unbind, connect and disconnect', () => {
     closeSockets({ output, input })
   })
 
-  it('throw what libzmq says of an endpoint', () => {
+  it("throw libzmq's error for an invalid endpoint", () => {
     using self = zsock.new(PULL)
     const unknown = 'txp://127.0.0.1:5560'
     assert.throws(() => zsock.connect(self, unknown), {
@@ -180,7 +180,7 @@ describe('zsock.attach', () => {
   })
   afterEach(() => zsock.destroy(self))
 
-  it('binds and connects as the prefixes say, and else as it is told', () => {
+  it('binds or connects according to each prefix, or else the default', () => {
     zsock.attach(self, '@inproc://attach.a,tcp://127.0.0.1:*,inproc://attach.b', 'bind')
     assert.equal(zsock.endpoint(self), 'inproc://attach.b')
     using peer = zsock.new(PAIR)
@@ -194,12 +194,12 @@ describe('zsock.attach', () => {
     assert.equal(zsock.endpoint(peer), 'inproc://attach.c')
   })
 
-  it('attaches to nothing when nothing is named', () => {
+  it('does nothing for an empty list', () => {
     zsock.attach(self, '', 'bind')
     assert.equal(zsock.endpoint(self), null)
   })
 
-  it('finds ports in lists', () => {
+  it('supports port ranges in lists', () => {
     zsock.attach(self, '@tcp://127.0.0.1:![50000-],@tcp://127.0.0.1:*[-60000]', 'connect')
     assert.match(zsock.endpoint(self) ?? '', /^tcp:/)
   })
@@ -216,7 +216,7 @@ describe('zsock.attach', () => {
     assert.equal(zsock.endpoint(self), null)
   })
 
-  it('keeps what was attached before one fails', () => {
+  it('keeps earlier endpoints attached if one fails', () => {
     assert.throws(() => zsock.attach(self, '@inproc://attach.e,>txp://x', 'bind'), {
       code: 'EPROTONOSUPPORT',
       address: 'txp://x',
@@ -224,7 +224,7 @@ describe('zsock.attach', () => {
     assert.equal(zsock.endpoint(self), 'inproc://attach.e')
   })
 
-  it('wants to be told whether to bind or to connect', () => {
+  it('requires the default to be bind or connect', () => {
     for (const otherwise of [true, false, undefined, null, 'Bind', 1]) {
       assert.throws(() => zsock.attach(self, '@inproc://x', otherwise as never), {
         code: 'ERR_INVALID_ARG_TYPE',

@@ -43,7 +43,7 @@ describe('messages from hostile peers', () => {
     ['recv', (self: Zsock, which: string) => zsock.recv(self, which), 'i1248usbcfhUpzm'],
     ['brecv', (self: Zsock, which: string) => zsock.brecv(self, which), '1248sScufpm'],
   ] as const) {
-    it(`are values or ERR_CZMQ_PICTURE with all frames to ${name}`, () => {
+    it(`make ${name} return values, or throw ERR_CZMQ_PICTURE with all frames`, () => {
       const outcomes = { values: 0, misfits: 0 }
       fc.assert(
         fc.property(picture(letters), frames, (which, sent) => {
@@ -66,7 +66,7 @@ describe('messages from hostile peers', () => {
     })
   }
 
-  it('are what was sent when that was a picture', () => {
+  it('round-trip if they match the picture', () => {
     const value = fc.record({
       i: fc.integer(),
       8: fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }),

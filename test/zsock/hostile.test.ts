@@ -94,7 +94,7 @@ describe('zsock with hostile arguments', () => {
   for (const [name, call] of FUNCTIONS) {
     const makes = name === 'new' || /^new[A-Z]/.test(name)
 
-    it(`${name} takes nothing but its own class for a socket`, () => {
+    it(`${name} accepts only its own socket class`, () => {
       // With drafts, newDgram refuses every call
       if (NO_SOCKET.includes(name) || (name === 'newDgram' && capability.draft)) return
       using context = zctx.new()
@@ -144,7 +144,7 @@ describe('zsock with hostile arguments', () => {
     })
   }
 
-  it('zsockets are taken where every socket is, and nowhere else', () => {
+  it('only the polymorphic functions accept a zsocket', () => {
     using context = zctx.new()
     const other = zsocket.new(context, PULL)
     setTimeouts(other, 0)
@@ -167,7 +167,7 @@ describe('zsock with hostile arguments', () => {
     }
   })
 
-  it('nothing of that ends the process, or writes to it', async () => {
+  it('no call aborts the process or prints anything', async () => {
     const { code, stdout, stderr } = await runCode(`
       import { zsock } from '$src/index.ts'
       const values = [undefined, null, -1, NaN, 1n, '', 'tcp://127.0.0.1:*', '%s%n', Symbol(), {}, new Uint8Array(3)]
@@ -186,7 +186,7 @@ describe('zsock with hostile arguments', () => {
     assert.deepEqual({ code, stdout, stderr }, { code: 0, stdout: '', stderr: '' })
   })
 
-  it('and everything throws, answers or does nothing after the context was shut down', async () => {
+  it('every function throws or returns after the context is shut down', async () => {
     const { code, stdout, stderr } = await runCode(`
       import { C, zsock } from '$src/index.ts'
       const self = zsock.newPair('@inproc://zsock.ending')

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { runCode } from '../helpers/child.ts'
 import { skipWithout } from '../helpers/skip.ts'
 
-describe('A received message for whose handles there is no memory', () => {
+describe('A received message without memory for its handles', () => {
   it('throws ENOMEM with its frames, and leaves no handle', async function () {
     if (process.platform !== 'linux') skipWithout(this, 'Linux')
     const outcome = await runCode(

@@ -67,7 +67,7 @@ describe('zsock.send and recv', () => {
     ])
   })
 
-  it('carry frames and messages, which stay the sender’s and are the receiver’s', () => {
+  it('copy frames and messages, so that each side owns its own', () => {
     using frame = frameOf('WORLD')
     using message = messageOf('frame 1', '')
     zsock.send(output, 'fszm', frame, 'header', message)
@@ -82,13 +82,13 @@ describe('zsock.send and recv', () => {
     assert.deepEqual(messageTexts(gotMessage), ['frame 1', ''])
   })
 
-  it('let a message stand in the middle of what is sent', () => {
+  it('accept a message in the middle of a picture', () => {
     using message = messageOf('b', 'c')
     zsock.send(output, 'sms', 'a', message, 'd')
     assert.deepEqual(zstr.recvx(input), ['a', 'b', 'c', 'd'])
   })
 
-  it('answer an empty message where no frames are left for it', () => {
+  it('return an empty message if no frames are left for it', () => {
     using empty = messageOf()
     zsock.send(output, 'sm', 'a', empty)
     using message = zsock.recv(input, 'sm')?.[1] as Zmsg
@@ -115,7 +115,7 @@ describe('zsock.send and recv', () => {
     })
   }
 
-  it('take what is equal to another form', () => {
+  it('accept alternative forms of numbers and UUIDs', () => {
     zsock.send(
       output,
       '8UUUi',
@@ -134,7 +134,7 @@ describe('zsock.send and recv', () => {
     assert.deepEqual(zsock.recv(input, 'ss'), ['a\0b', 'a\uFFFD'])
   })
 
-  it('copy bytes of arrays whose properties lie', () => {
+  it('ignore forged properties of arrays', () => {
     const lying = Buffer.from('truth')
     Object.defineProperties(lying, {
       byteLength: { value: 1e9 },
@@ -152,7 +152,7 @@ describe('zsock.send and recv', () => {
     assert.deepEqual(zsock.recv(input, 'sss'), ['truth', 'A', ''])
   })
 
-  it('answer null when nothing comes in time', () => {
+  it('return null on timeout', () => {
     setTimeouts(input, 0)
     assert.equal(zsock.recv(input, 's'), null)
   })
@@ -178,7 +178,7 @@ describe('zsock.send and recv', () => {
     assert.deepEqual(zsock.recv(receiver, 'si'), ['a', 1])
   })
 
-  it('refuse pictures that are wrong before anything is sent or received', () => {
+  it('refuse invalid pictures before anything is sent or received', () => {
     const any = zsock as unknown as Record<'send' | 'recv', (...args: unknown[]) => unknown>
     for (const picture of ['', 'x', 's s', 'l', 'S', 'n', '😀', 's\0']) {
       assert.throws(() => any.send(output, picture, 'a'), { code: 'ERR_INVALID_ARG_VALUE' }, picture)
@@ -270,7 +270,7 @@ describe('zsock.send and recv', () => {
     ['h', ['\0\0\0\x01\x01k\x7f\x7f\x7f\x7fv']],
     ['h', ['\0\0\0\x02\x01k\0\0\0\x01v\x01k\0\0\0\x01w']],
   ] as const) {
-    it(`give a message ${JSON.stringify(frames)} that is no '${picture}' with the error`, () => {
+    it(`attach the frames ${JSON.stringify(frames)} to the error if they do not match '${picture}'`, () => {
       const sent = frames.map((each) => Buffer.from(each, 'latin1'))
       zsock.send(output, 'b'.repeat(sent.length) as string, ...sent)
       zsock.send(output, 's', 'next')
@@ -287,7 +287,7 @@ describe('zsock.send and recv', () => {
     })
   }
 
-  it('take numbers as C reads them', () => {
+  it('parse numbers as C does', () => {
     zsock.send(output, 'sss', '+7', '007', '-0')
     assert.deepEqual(zsock.recv(input, '1ii'), [7, 7, 0])
   })

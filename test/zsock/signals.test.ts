@@ -25,7 +25,7 @@ describe('zsock.signal and wait', () => {
     })
   }
 
-  it('take no other message for a signal', () => {
+  it('do not mistake other messages for a signal', () => {
     const { output, input } = sockets
     const magic = Buffer.from('0011223344556677', 'hex')
     zstr.send(output, '12345678')
@@ -41,13 +41,13 @@ describe('zsock.signal and wait', () => {
     assert.equal(zsock.wait(input), 0)
   })
 
-  it('refuse a status that is no byte', () => {
+  it('refuse a status that is not a byte', () => {
     for (const status of [-1, 256, 1.5, Number.NaN]) {
       assert.throws(() => zsock.signal(sockets.output, status), { code: 'ERR_OUT_OF_RANGE' })
     }
   })
 
-  it('throw EAGAIN when the time is over', () => {
+  it('throw EAGAIN on timeout', () => {
     setTimeouts(sockets.input, 0)
     assert.throws(() => zsock.wait(sockets.input), { code: 'EAGAIN', syscall: 'zsock_wait' })
     using lonely = zsock.newPush()
@@ -55,7 +55,7 @@ describe('zsock.signal and wait', () => {
     assert.throws(() => zsock.signal(lonely, 0), { code: 'EAGAIN', syscall: 'zsock_signal' })
   })
 
-  it('throw ENOTSUP on sockets that cannot', () => {
+  it('throw ENOTSUP on sockets of the wrong direction', () => {
     assert.throws(() => zsock.wait(sockets.output), { code: 'ENOTSUP' })
     assert.throws(() => zsock.signal(sockets.input, 0), { code: 'ENOTSUP' })
   })
@@ -113,7 +113,7 @@ describe('zsock.setUnbounded', () => {
 })
 
 describe('zsock.is, resolve and typeStr', () => {
-  it('tell a living zsock from everything else', () => {
+  it('distinguish a live zsock from other values', () => {
     const self = zsock.newPush()
     assert.equal(zsock.is(self), true)
     assert.equal(zsock.resolve(self), C.zsock_resolve(self.pointer))
@@ -131,7 +131,7 @@ describe('zsock.is, resolve and typeStr', () => {
   })
 })
 
-describe('a signal of the system with a listener', () => {
+describe('an operating system signal with a listener', () => {
   it('interrupts zsock.recv and brecv with null, zsock.wait with EINTR', async () => {
     const { code, stdout, stderr } = await runCode(`
       import { spawn } from 'node:child_process'

@@ -75,7 +75,7 @@ function compiled(self: Zsock, anyPicture: string): void {
 }
 
 describe('the types of pictures', () => {
-  it('are those that the compiler has checked', () => {
+  it('are checked at compile time', () => {
     assert.equal(typeof compiled, 'function')
   })
 })

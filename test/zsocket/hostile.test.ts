@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { runChild } from '../helpers/child.ts'
 
 describe('zctx, zsocket and the options of zsock', () => {
-  it('survive every argument, and say what is wrong with it', async () => {
+  it('survive every argument, and explain invalid ones', async () => {
     const outcome = await runChild('test/zsocket/children/hostile-options.ts')
     assert.deepEqual(outcome, { code: 0, signal: null, stdout: 'survived\n', stderr: '' })
   })

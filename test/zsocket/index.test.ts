@@ -75,7 +75,7 @@ describe('zsocket', () => {
   })
 
   describe('destroy', () => {
-    it('closes the socket once, however often that is asked', () => {
+    it('can be called repeatedly', () => {
       zsocket.destroy(context, sender)
       zsocket.destroy(context, sender)
       assert.ok(sender.destroyed)
@@ -91,7 +91,7 @@ describe('zsocket', () => {
       zctx.destroy(other)
     })
 
-    it('leaves nothing to use', () => {
+    it('makes all later calls throw', () => {
       zsocket.destroy(context, sender)
       const attempts = [
         () => zsocket.bind(sender, 'inproc://a'),
@@ -143,12 +143,12 @@ describe('zsocket', () => {
       }
     })
 
-    it('answers the port that the system chose', () => {
+    it('returns the port that the system chose', () => {
       const port = zsocket.bind(receiver, 'tcp://127.0.0.1:0')
       assert.equal(zsocket.lastEndpoint(receiver), `tcp://127.0.0.1:${port}`)
     })
 
-    it('answers 0 where there are no ports', () => {
+    it('returns 0 for a transport without ports', () => {
       assert.equal(zsocket.bind(receiver, 'inproc://number:5'), 0)
     })
 
@@ -159,19 +159,19 @@ describe('zsocket', () => {
       assert.throws(() => zsocket.bind(other, address), { name: 'CzmqError', code: 'EADDRINUSE', address })
     })
 
-    it('throws for what libzmq cannot bind', () => {
+    it("throws libzmq's error for an endpoint that cannot be bound", () => {
       assert.throws(() => zsocket.bind(receiver, 'bogus://here'), { code: 'EPROTONOSUPPORT' })
       assert.throws(() => zsocket.bind(receiver, 'tcp://no..such:*'), { code: 'ENODEV' })
     })
 
-    it('takes an endpoint as it is, whatever printf would make of it', () => {
+    it('does not treat the endpoint as a format string', () => {
       zsocket.bind(receiver, 'inproc://%s%n%d')
       zsocket.connect(sender, 'inproc://%s%n%d')
       zstr.send(sender, '%s%n')
       assert.equal(zstr.recv(receiver), '%s%n')
     })
 
-    it('refuses what is no endpoint', () => {
+    it('refuses invalid endpoints', () => {
       for (const address of ['', 'bogus', '://x', 'inproc://a\0b']) {
         assert.throws(() => zsocket.bind(receiver, address), { code: 'ERR_INVALID_ARG_VALUE' }, address)
         assert.throws(() => zsocket.connect(sender, address), { code: 'ERR_INVALID_ARG_VALUE' }, address)
@@ -179,14 +179,14 @@ describe('zsocket', () => {
       assert.throws(() => zsocket.bind(receiver, 'tcp://*:65536'), { code: 'ERR_OUT_OF_RANGE' })
     })
 
-    it('keeps the endpoint of authentication for sockets that can serve it', () => {
+    it('reserves the ZAP endpoint for socket types that can serve it', () => {
       assert.throws(() => zsocket.bind(receiver, 'inproc://zeromq.zap.01'), { code: 'ERR_INVALID_ARG_VALUE' })
       assert.equal(zsocket.bind(zsocket.new(context, REP), 'inproc://zeromq.zap.01'), 0)
     })
   })
 
   describe('unbind and disconnect', () => {
-    it('end what was bound and connected', () => {
+    it('detach bound and connected endpoints', () => {
       zsocket.bind(receiver, 'tcp://127.0.0.1:*')
       const endpoint = zsocket.lastEndpoint(receiver)
       zsocket.connect(sender, endpoint)
@@ -198,14 +198,14 @@ describe('zsocket', () => {
   })
 
   describe('poll', () => {
-    it('tells whether there is something to receive', () => {
+    it('reports whether a message is waiting', () => {
       join()
       assert.equal(zsocket.poll(receiver, 0), false)
       zstr.send(sender, 'hello')
       assert.equal(zsocket.poll(receiver, 5000), true)
     })
 
-    it('refuses times that are none', () => {
+    it('refuses invalid timeouts', () => {
       for (const time of [-2, 0.5, Number.NaN]) {
         assert.throws(() => zsocket.poll(receiver, time), { code: 'ERR_OUT_OF_RANGE' })
       }
@@ -230,12 +230,12 @@ describe('zsocket', () => {
       assert.throws(() => zsocket.sendmem(receiver, Buffer.alloc(1)), { code: 'ENOTSUP' })
     })
 
-    it('refuses flags that do not exist and what is not binary', () => {
+    it('refuses unknown flags, and data that is not binary', () => {
       assert.throws(() => zsocket.sendmem(sender, Buffer.alloc(1), 8), { code: 'ERR_OUT_OF_RANGE' })
       assert.throws(() => zsocket.sendmem(sender, 'text' as never), { code: 'ERR_INVALID_ARG_TYPE' })
     })
 
-    it('sends nothing of a buffer that was detached', () => {
+    it('sends an empty frame for a detached buffer', () => {
       join()
       const detached = new Uint8Array(8)
       structuredClone(detached.buffer, { transfer: [detached.buffer] })
@@ -245,7 +245,7 @@ describe('zsocket', () => {
   })
 
   describe('signal and wait', () => {
-    it('are an empty frame', () => {
+    it('use an empty frame', () => {
       join()
       zsocket.signal(sender)
       zsocket.wait(receiver)
@@ -253,7 +253,7 @@ describe('zsocket', () => {
       assert.equal(zstr.recv(receiver), '')
     })
 
-    it('throw when nothing comes or nothing can be sent', () => {
+    it('throw EAGAIN on timeout', () => {
       zsocket.setRcvtimeo(receiver, 1)
       zsocket.setSndtimeo(sender, 1)
       assert.throws(() => zsocket.wait(receiver), { name: 'CzmqError', code: 'EAGAIN' })
@@ -265,7 +265,7 @@ describe('zsocket', () => {
     })
   })
 
-  it('sends to the peer of an identity', () => {
+  it('routes a message to a peer by its identity', () => {
     const [router, dealer] = [zsocket.new(context, ROUTER), zsocket.new(context, DEALER)]
     zsocket.setIdentity(dealer, 'dealer')
     zsocket.setRouterMandatory(router, true)
@@ -289,7 +289,7 @@ describe('zsocket', () => {
     assert.equal(zstr.recv(dealer), 'hello')
   })
 
-  it('does not take a zsock, nor zsock a zsocket', () => {
+  it("and zsock refuse each other's sockets", () => {
     const other = zsock.new(PUSH)
     assert.throws(() => zsocket.sndhwm(other as never), { code: 'ERR_INVALID_ARG_TYPE' })
     assert.throws(() => zsock.sndhwm(sender as never), { code: 'ERR_INVALID_ARG_TYPE' })

@@ -46,7 +46,7 @@ for (const space of spaces) {
     find(space, setterName(name))(socket, value)
 
   describe(`options of ${space.name}`, () => {
-    it('exist in the directions of the table', () => {
+    it('have getters and setters only as the option table allows', () => {
       for (const name of names) {
         assert.equal(camel(name) in space.functions, option(name).access.includes('r'), name)
         assert.equal(setterName(name) in space.functions, option(name).access.includes('w'), `set ${name}`)
@@ -139,14 +139,14 @@ for (const space of spaces) {
       })
     }
 
-    it('says what is missing when an XPUB cannot be subscribed', () => {
+    it('names xpub_manual when subscribing an XPUB fails', () => {
       withSocket(zmq.XPUB, (socket) => {
         for (const name of ['subscribe', 'unsubscribe'] as const)
           assert.throws(() => set(name, socket, 'a'), { code: 'EINVAL', message: /xpub_manual/ })
       })
     })
 
-    it('throws ENOTSUP with the successor of what libzmq 4 does not have', () => {
+    it('throws ENOTSUP and names the successor of an option that libzmq 4 has removed', () => {
       withSocket(zmq.SUB, (socket) => {
         for (const name of ['swap', 'recovery_ivl_msec', 'mcast_loop'] as const) {
           const successor = new RegExp(option(name).successor ?? '-')
@@ -156,7 +156,7 @@ for (const space of spaces) {
       })
     })
 
-    it('throws ENOTSUP for what the loaded libzmq was built without', () => {
+    it('throws ENOTSUP for options that the loaded libzmq was built without', () => {
       withSocket(zmq.DEALER, (socket) => {
         const has = C.zmq_has('vmci') === 1
         const attempt = () => set('vmci_buffer_size', socket, 65_536n)
@@ -166,14 +166,14 @@ for (const space of spaces) {
       })
     })
 
-    it('throws ENOTSUP for the getters that libzmq never answers', () => {
+    it('throws ENOTSUP for getters that libzmq does not implement', () => {
       withSocket(zmq.SUB, (socket) => {
         assert.throws(() => get('tcp_accept_filter', socket), { code: 'ENOTSUP' })
         assert.throws(() => get('metadata', socket), { code: 'ENOTSUP' })
       })
     })
 
-    it('sets both marks with hwm and reads the one for sending', () => {
+    it('sets both high-water marks with hwm, and reads back the send mark', () => {
       withSocket(zmq.DEALER, (socket) => {
         set('hwm', socket, 7)
         set('rcvhwm', socket, 8)
@@ -208,7 +208,7 @@ for (const space of spaces) {
       })
     })
 
-    it('takes an identity of bytes, which it reads only when it is text', () => {
+    it('accepts a binary identity, but reads it back only if it is text', () => {
       withSocket(zmq.DEALER, (socket) => {
         assert.equal(get('identity', socket), '')
         set('identity', socket, Buffer.from('größe'))
@@ -251,7 +251,7 @@ for (const space of spaces) {
       })
     })
 
-    it('sets a routing id for the next peer once, and none like those of libzmq', () => {
+    it('refuses a connect routing id that is in use or reserved by libzmq', () => {
       withSocket(zmq.ROUTER, (socket) => {
         const bin = find(space, 'setConnectRidBin')
         set('connect_rid', socket, 'peer')
@@ -264,7 +264,7 @@ for (const space of spaces) {
       })
     })
 
-    it('takes text with % as it is, and refuses NUL', () => {
+    it('does not treat % as a format, and refuses NUL', () => {
       withSocket(zmq.SUB, (socket) => {
         for (const name of ['plain_username', 'plain_password', 'zap_domain', 'socks_proxy'] as const) {
           set(name, socket, '%s%n')
@@ -274,14 +274,14 @@ for (const space of spaces) {
       })
     })
 
-    it('refuses an address filter that is none', () => {
+    it('refuses an invalid address filter', () => {
       withSocket(zmq.SUB, (socket) => {
         set('tcp_accept_filter', socket, '10.0.0.0/8')
         assert.throws(() => set('tcp_accept_filter', socket, '%s%n'), { code: 'EINVAL' })
       })
     })
 
-    it('does not bind a descriptor that is no listening socket', () => {
+    it('does not bind a descriptor that is not a listening socket', () => {
       withSocket(zmq.PUSH, (socket) => {
         for (const [fd, code] of [[0x7fffffff, 'EBADF'] as const, [get('fd', socket), 'ENOTSOCK'] as const]) {
           set('use_fd', socket, fd)
@@ -290,7 +290,7 @@ for (const space of spaces) {
       })
     })
 
-    it('throw ERR_CZMQ_DESTROYED for a socket that is gone', () => {
+    it('throw ERR_CZMQ_DESTROYED for a destroyed socket', () => {
       const gone: unknown[] = []
       withSocket(zmq.ROUTER, (socket) => gone.push(socket))
       for (const name of names) {
@@ -302,7 +302,7 @@ for (const space of spaces) {
       }
     })
 
-    it('does not convert: what is of another type is refused', () => {
+    it('refuses values of another type instead of converting them', () => {
       const strange = [undefined, null, {}, [], () => 0, Symbol('x'), new Proxy({}, {}), new Uint16Array(4)]
       for (const name of names.filter((each) => option(each).access !== 'r')) {
         withSocket(samples[name][0], (socket) => {
@@ -317,7 +317,7 @@ for (const space of spaces) {
       }
     })
 
-    it('never runs code of the value', () => {
+    it('never calls valueOf or toString of a value', () => {
       const trap = { valueOf: () => assert.fail('valueOf'), toString: () => assert.fail('toString') }
       withSocket(zmq.PUSH, (socket) => {
         assert.throws(() => set('sndhwm', socket, trap), { code: 'ERR_INVALID_ARG_TYPE' })

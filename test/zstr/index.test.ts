@@ -33,7 +33,7 @@ const PAIRS = {
 }
 
 for (const [kind, open] of Object.entries(PAIRS)) {
-  describe(`zstr between two of class ${kind}`, () => {
+  describe(`zstr between two sockets of class ${kind}`, () => {
     let pair: { output: AnySocket; input: AnySocket; end: () => void }
 
     beforeEach(() => {
@@ -43,7 +43,7 @@ for (const [kind, open] of Object.entries(PAIRS)) {
     })
     afterEach(() => pair.end())
 
-    it('sends single strings and a message of many, which arrive one by one', () => {
+    it('sends single strings and a multipart message, and receives them one by one', () => {
       for (let count = 0; count < 10; count++) zstr.send(pair.output, `this is string ${count}`)
       zstr.sendx(pair.output, 'This', 'is', 'almost', 'the', 'very', 'END')
       const strings: (string | null)[] = []
@@ -70,13 +70,13 @@ for (const [kind, open] of Object.entries(PAIRS)) {
     })
 
     for (const text of ['', 'grüße, 世界 😀', '%s%n%p', 'x'.repeat(2 ** 20), '\u0001\u007f']) {
-      it(`carries ${JSON.stringify(text.slice(0, 20))} of ${text.length}`, () => {
+      it(`carries ${JSON.stringify(text.slice(0, 20))} of length ${text.length}`, () => {
         zstr.send(pair.output, text)
         assert.equal(zstr.recv(pair.input), text)
       })
     }
 
-    it('replaces lone surrogates, as everything that writes UTF-8 does', () => {
+    it('replaces lone surrogates with U+FFFD', () => {
       zstr.sendx(pair.output, 'a\uD800b', '\uDC00')
       assert.deepEqual(zstr.recvx(pair.input), ['a\uFFFDb', '\uFFFD'])
     })
@@ -109,21 +109,21 @@ for (const [kind, open] of Object.entries(PAIRS)) {
       assert.deepEqual(zstr.recvx(pair.input), [large])
     })
 
-    it('answers null when nothing comes in time', () => {
+    it('returns null on timeout', () => {
       assert.equal(zstr.recvNowait(pair.input), null)
       setTimeouts(pair.input, 1)
       assert.equal(zstr.recv(pair.input), null)
       assert.equal(zstr.recvx(pair.input), null)
     })
 
-    it('receives without waiting what has come', () => {
+    it('returns a waiting frame from recvNowait', () => {
       zstr.sendx(pair.output, 'first', 'second')
       assert.equal(zstr.recv(pair.input), 'first')
       assert.equal(zstr.recvNowait(pair.input), 'second')
       assert.equal(zstr.recvNowait(pair.input), null)
     })
 
-    it('speaks with zstr of C', () => {
+    it("interoperates with C's zstr", () => {
       C.zstr_sendx(pair.output.pointer, 'from', 'C', null)
       assert.deepEqual(zstr.recvx(pair.input), ['from', 'C'])
       zstr.sendx(pair.output, 'to', 'C')
@@ -133,7 +133,7 @@ for (const [kind, open] of Object.entries(PAIRS)) {
   })
 }
 
-describe('zstr where it fails', () => {
+describe('errors of zstr:', () => {
   const sends = {
     send: (socket: AnySocket) => zstr.send(socket, 'x'),
     sendm: (socket: AnySocket) => zstr.sendm(socket, 'x'),
@@ -142,7 +142,7 @@ describe('zstr where it fails', () => {
   const receives = { recv: zstr.recv, recvNowait: zstr.recvNowait, recvx: zstr.recvx }
 
   for (const [name, call] of Object.entries(sends)) {
-    it(`${name} throws EAGAIN when sndtimeo is over, ENOTSUP on a PULL, EFSM on a REP`, () => {
+    it(`${name} throws EAGAIN after sndtimeo, ENOTSUP on a PULL, EFSM on a REP`, () => {
       using lonely = zsock.newPush()
       setTimeouts(lonely, 1)
       const syscall = `zstr_${name}`
@@ -164,7 +164,7 @@ describe('zstr where it fails', () => {
     })
   }
 
-  it('throws ETERM when the context is ending', async () => {
+  it('throws ETERM when the context is terminating', async () => {
     const { code, stdout, stderr } = await runCode(`
       import { C, zctx, zmq, zsocket, zstr } from '$src/index.ts'
       const context = zctx.new()
@@ -194,7 +194,7 @@ describe('zstr where it fails', () => {
   })
 
   for (const [name, call] of Object.entries(zstr) as [string, (...args: unknown[]) => unknown][]) {
-    it(`${name} refuses what is no living socket`, () => {
+    it(`${name} refuses values that are not live sockets`, () => {
       using context = zctx.new()
       const gone = zsock.newPair()
       zsock.destroy(gone)
@@ -206,7 +206,7 @@ describe('zstr where it fails', () => {
   }
 
   for (const name of ['send', 'sendm', 'sendx'] as const) {
-    it(`${name} refuses what is no string`, () => {
+    it(`${name} refuses values that are not strings`, () => {
       using self = zsock.newPair()
       setTimeouts(self, 0)
       const call = zstr[name] as (...args: unknown[]) => void

@@ -6,8 +6,8 @@ import { skipWithout } from '../helpers/skip.ts'
 
 const ADDON = join(import.meta.dirname, '../../native/build/Release/czmq.node')
 
-describe('zstr, by the addon and without it', () => {
-  it('exchanges the same and fails alike', async function () {
+describe('zstr, with and without the addon,', () => {
+  it('has the same results and errors', async function () {
     if (!existsSync(ADDON)) skipWithout(this, 'the addon')
     const [byAddon, byKoffi] = await Promise.all(
       ['addon', 'poll'].map((way) =>
@@ -18,7 +18,7 @@ describe('zstr, by the addon and without it', () => {
     assert.deepEqual(JSON.parse(byAddon?.stdout ?? ''), JSON.parse(byKoffi?.stdout ?? ''))
   })
 
-  it('keeps a frame that is larger than text can be', async () => {
+  it('keeps a frame that is too large for a string', async () => {
     const { code, stderr, stdout } = await runChild('test/zstr/children/text-too-long.ts')
     assert.deepEqual([code, stderr, stdout], [0, '', 'EMSGSIZE 536870889\n300000000\n'])
   })

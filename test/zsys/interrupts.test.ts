@@ -3,7 +3,7 @@ import { runCode } from '../helpers/child.ts'
 
 describe('zsys.catchInterrupts', () => {
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {
-    it(`lets ${signal} tell CZMQ to stop, until that is undone`, async () => {
+    it(`makes ${signal} set the interrupted flag, until it is undone`, async () => {
       const outcome = await runCode(`
         import { writeSync } from 'node:fs'
         import { setImmediate } from 'node:timers/promises'

@@ -10,7 +10,7 @@ function untimed(log: string): string {
 }
 
 describe('the log of zsys', () => {
-  it('is written nowhere at first, then to the stream that is set, each line with its level', async () => {
+  it('is off by default, and then writes each line with its level to the configured stream', async () => {
     const { stdout, stderr } = await runCode(`
       import { zsys } from '$src/index.ts'
       zsys.error('nobody reads this')
@@ -31,7 +31,7 @@ describe('the log of zsys', () => {
     assert.equal(untimed(stdout), 'I: (program %s) on stdout\n')
   })
 
-  it('ends lines after 1023 bytes, as C does', async () => {
+  it('truncates lines after 1023 bytes, as C does', async () => {
     const { stderr } = await runCode(`
       import { zsys } from '$src/index.ts'
       zsys.setLogstream('stderr')
@@ -47,7 +47,7 @@ describe('the log of zsys', () => {
     }
   })
 
-  it('says that the process has no such stream', async () => {
+  it('throws if the log stream is closed', async () => {
     const { stdout } = await runCode(`
       import { closeSync, writeSync } from 'node:fs'
       import { zsys } from '$src/index.ts'
@@ -58,7 +58,7 @@ describe('the log of zsys', () => {
     assert.equal(stdout, 'EBADF fdopen')
   })
 
-  it('goes to syslog without a word when that is missing', async () => {
+  it('writes to syslog, and ignores a missing daemon', async () => {
     const { stderr, code } = await runCode(`
       import { zsys } from '$src/index.ts'
       zsys.setLogstream('stderr')
@@ -127,7 +127,7 @@ describe('zsys.setLogsender', () => {
     })
   })
 
-  it('throws EADDRINUSE when the port is taken, by its own socket too', async () => {
+  it('throws EADDRINUSE when the port is in use, even by its own socket', async () => {
     const server = createServer().listen(0, '127.0.0.1')
     await once(server, 'listening')
     const address = server.address()
@@ -144,14 +144,14 @@ describe('zsys.setLogsender', () => {
     assert.throws(() => zsys.setLogsender('inproc://own-log'), { code: 'EADDRINUSE' })
   })
 
-  it('throws what binding and connecting throw', () => {
+  it('throws the errors of bind and connect', () => {
     assert.throws(() => zsys.setLogsender('bogus://x'), { code: 'EPROTONOSUPPORT' })
     assert.throws(() => zsys.setLogsender('>bogus://x'), { code: 'EPROTONOSUPPORT' })
     assert.throws(() => zsys.setLogsender('tcp://no..such:5555'), { code: 'ENODEV' })
     assert.throws(() => zsys.setLogsender('udp://127.0.0.1:5555'), { code: 'ENOCOMPATPROTO' })
   })
 
-  it('throws EMFILE when CZMQ has as many sockets as it may', async () => {
+  it("throws EMFILE at CZMQ's socket limit", async () => {
     const { stdout, code } = await runCode(`
       import { C, zsys } from '$src/index.ts'
       zsys.setMaxSockets(1)
@@ -164,7 +164,7 @@ describe('zsys.setLogsender', () => {
     assert.equal(code, 0)
   })
 
-  it('refuses what CZMQ would not take as it is', () => {
+  it('refuses endpoints that CZMQ would not use literally', () => {
     const long = `inproc://${'x'.repeat(250)}`
     const bad = [
       '',
@@ -180,11 +180,11 @@ describe('zsys.setLogsender', () => {
     assert.throws(() => zsys.setLogsender('tcp://127.0.0.1:65536'), { code: 'ERR_OUT_OF_RANGE' })
   })
 
-  it('takes endpoints with %s%n, and as long as they may be', () => {
+  it('accepts an endpoint of maximum length that contains %s%n', () => {
     zsys.setLogsender(`inproc://%s%n${'x'.repeat(240)}`)
   })
 
-  it('lets the process end while it is on', async () => {
+  it('lets the process exit while it is active', async () => {
     const { stdout, stderr, code } = await runCode(`
       import { zsys } from '$src/index.ts'
       zsys.setLogsender('inproc://log')

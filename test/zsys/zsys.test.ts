@@ -16,23 +16,23 @@ function madeWith(option: number): number {
 }
 
 describe('zsys', () => {
-  it('tells the version of libczmq', () => {
+  it('returns the version of libczmq', () => {
     const { major, minor, patch } = zsys.version()
     assert.equal(major, 4)
     assert.ok(Number.isInteger(minor) && Number.isInteger(patch))
   })
 
-  it('answers the context that zctx.global is around, always the same', () => {
+  it('always returns the context that zctx.global wraps', () => {
     assert.equal(zsys.init(), zctx.underlying(zctx.global()))
     assert.equal(zsys.init(), zsys.init())
   })
 
-  it('tells the name of this machine, or null when it cannot be looked up', () => {
+  it('returns the host name, or null if it cannot be looked up', () => {
     const name = zsys.hostname()
     assert.ok(name === null || name === os.hostname(), String(name))
   })
 
-  it('tells whether libzmq has CURVE', () => {
+  it('reports whether libzmq has CURVE', () => {
     assert.equal(zsys.hasCurve(), zmq.has('curve'))
   })
 
@@ -41,7 +41,7 @@ describe('zsys', () => {
     for (const type of [-1, 12, 99]) assert.throws(() => zsys.sockname(type), { code: 'ERR_OUT_OF_RANGE' })
   })
 
-  it('remembers where beacons go', () => {
+  it('stores the interface and addresses for beacons', () => {
     const settings = [
       [zsys.setInterface, zsys.interface, 'some%s%n'],
       [zsys.setIpv6Address, zsys.ipv6Address, '2001:db8::1'],
@@ -58,7 +58,7 @@ describe('zsys', () => {
     }
   })
 
-  it('refuses settings over which a beacon would end the process', () => {
+  it('refuses settings on which a beacon would abort', () => {
     const wrong = { code: 'ERR_INVALID_ARG_VALUE' }
     const missing = { code: 'ENODEV' }
     for (const each of ['a', '%s%n', '127.0.0.1', '::1%lo', 'fe80::1%']) {
@@ -78,7 +78,7 @@ describe('zsys', () => {
     }
   })
 
-  it('gives its defaults to the sockets made afterwards', () => {
+  it('applies its defaults to sockets created later', () => {
     try {
       zsys.setLinger(-1)
       zsys.setSndhwm(11)
@@ -106,7 +106,7 @@ describe('zsys', () => {
     zsys.setAutoUseFd(before[2])
   })
 
-  it('refuses defaults that would end the process when a socket is made', () => {
+  it('refuses defaults that would abort the process when a socket is created', () => {
     for (const set of [zsys.setSndhwm, zsys.setRcvhwm, zsys.setPipehwm]) {
       for (const value of [-1, 2 ** 31, 2 ** 32 - 1])
         assert.throws(() => set(value), { code: 'ERR_OUT_OF_RANGE' })
@@ -115,7 +115,7 @@ describe('zsys', () => {
     assert.throws(() => Reflect.apply(zsys.setIpv6, undefined, [7]), { code: 'ERR_OUT_OF_RANGE' })
   })
 
-  it('remembers that CZMQ was told to stop, and tells zctx', () => {
+  it('shares the interrupted flag with zctx', () => {
     assert.equal(zsys.interrupted(), false)
     zsys.setInterrupted(true)
     assert.deepEqual([zsys.interrupted(), zctx.interrupted()], [true, true])
@@ -125,7 +125,7 @@ describe('zsys', () => {
 })
 
 describe("the settings of CZMQ's own context", () => {
-  it('are refused when this thread has a zsock, and never end the process', async () => {
+  it('are refused while this thread has a zsock, and never abort the process', async () => {
     const { stdout, code } = await runCode(`
       import { C, liveHandles, zsock, zsys } from '$src/index.ts'
       const raw = C.zsock_new(0) // nobody knows of this one: too late without a word
@@ -141,7 +141,7 @@ describe("the settings of CZMQ's own context", () => {
     assert.equal(code, 0)
   })
 
-  it('hold from the first socket on', async () => {
+  it('take effect with the first socket', async () => {
     const { stdout } = await runCode(`
       import { C, zmq, zsys } from '$src/index.ts'
       import { threadIds } from '$test/helpers/system.ts'
@@ -157,7 +157,7 @@ describe("the settings of CZMQ's own context", () => {
     assert.match(stdout, /^true null 4\n-1 10 true\n$/, 'three I/O threads and the reaper')
   })
 
-  it('are refused when no context could have them', () => {
+  it('are refused if they are out of range', () => {
     const limit = zsys.socketLimit()
     assert.throws(() => zsys.setMaxSockets(limit + 1), { code: 'ERR_OUT_OF_RANGE' })
     assert.throws(() => zsys.setIoThreads(65), { code: 'ERR_OUT_OF_RANGE' })

@@ -14,7 +14,7 @@ describe('zuuid', () => {
   })
   afterEach(() => zuuid.destroy(uuid))
 
-  it('is 16 bytes, 32 digits, and another one each time', () => {
+  it('has 16 bytes or 32 digits, and differs each time', () => {
     assert.equal(zuuid.size(uuid), 16)
     assert.equal(zuuid.data(uuid).length, 16)
     assert.match(zuuid.str(uuid), /^[0-9A-F]{32}$/)
@@ -22,12 +22,12 @@ describe('zuuid', () => {
     assert.notEqual(zuuid.str(other), zuuid.str(uuid))
   })
 
-  it('is written as the same text that Node writes', () => {
+  it('is formatted as the hex digits of its bytes', () => {
     assert.equal(zuuid.str(uuid), zuuid.data(uuid).toString('hex').toUpperCase())
     assert.equal(zuuid.strCanonical(uuid).replaceAll('-', ''), zuuid.str(uuid).toLowerCase())
   })
 
-  it('has a copy that is equal and not the same', () => {
+  it('creates an equal, independent copy', () => {
     const copy = zuuid.dup(uuid)
     assert.ok(zuuid.eq(uuid, zuuid.data(copy)))
     assert.ok(!zuuid.neq(uuid, zuuid.data(copy)))
@@ -61,7 +61,7 @@ describe('zuuid', () => {
     'a'.repeat(1e6),
     '%s%n',
   ]) {
-    it(`refuses ${source.slice(0, 40) || 'nothing'}, and stays as it is`, () => {
+    it(`refuses ${source.slice(0, 40) || 'an empty string'}, and stays unchanged`, () => {
       zuuid.setStr(uuid, DIGITS)
       assert.throws(() => zuuid.setStr(uuid, source), invalid)
       assert.equal(zuuid.str(uuid), DIGITS)
@@ -81,13 +81,13 @@ describe('zuuid', () => {
     }
   })
 
-  it('answers a copy of its bytes', () => {
+  it('returns a copy of its bytes', () => {
     const data = zuuid.data(uuid)
     data.fill(0)
     assert.ok(zuuid.neq(uuid, data))
   })
 
-  it('writes its bytes into memory that has room', () => {
+  it('exports its bytes to a buffer that is large enough', () => {
     const target = Buffer.alloc(20)
     zuuid.export(uuid, target)
     assert.ok(zuuid.eq(uuid, target.subarray(0, 16)))
@@ -95,7 +95,7 @@ describe('zuuid', () => {
     assert.throws(() => zuuid.export(uuid, Buffer.alloc(15)), invalid)
   })
 
-  it('is gone when it was destroyed, and can be destroyed again', () => {
+  it('throws after it is destroyed, and can be destroyed again', () => {
     zuuid.destroy(uuid)
     zuuid.destroy(uuid)
     const calls = [zuuid.data, zuuid.size, zuuid.str, zuuid.strCanonical, zuuid.dup]

@@ -10,19 +10,19 @@ export const NATIVE_SUITE =
  * @type {Record<string, string>}
  */
 const SKIPPED_TESTS = {
-  'to go on without CURVE in libzmq': "links with the system's libczmq",
-  'by an addon that is not there': 'the native package always has the addon',
+  'to work without CURVE in libzmq': "links with the system's libczmq",
+  'if the addon is required but missing': 'the native package always has the addon',
 }
 
 /** Tests that need /proc, /dev/full or Linux's loader. */
 const LINUX_ONLY_TESTS = [
-  'also while this thread blocks',
-  'beacons that nobody refers to are collected',
+  'even while this thread blocks',
+  'unreferenced beacons are garbage-collected',
   'leaves neither threads nor descriptors behind',
-  'for their owner alone from the first moment',
+  'owner-only permissions from the moment of creation',
   'from files whose size is not known',
-  'say why a file cannot be used',
-  'say why they cannot be used',
+  'report why a file cannot be used',
+  'report why they cannot be used',
   'Worker threads may load the library first',
 ]
 const skippedTitles = [

@@ -36,11 +36,11 @@ async function collectAll(least: number): Promise<string> {
 
 const situations: Record<string, () => unknown> = {
   'announces and listens': announce,
-  'waits for what comes': async () => {
+  'waits for an announcement': async () => {
     await announce().receive()
     writeSync(1, 'found\n')
   },
-  'waits with a time': () =>
+  'waits with a timeout': () =>
     open()
       .receive({ timeout: 50 })
       .catch(({ code }) => writeSync(1, `${code}\n`)),
@@ -50,7 +50,7 @@ const situations: Record<string, () => unknown> = {
   },
   'is a worker': () => announce().receive(),
   'is a terminated worker': () => announce().receive(),
-  'drops it': async () => {
+  'drops its beacon': async () => {
     open().close()
     await setImmediate()
     const before = descriptors()

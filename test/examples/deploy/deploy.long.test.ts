@@ -47,7 +47,7 @@ function testCommands(unitsOf: (folder: string) => Unit[]): void {
     }
   })
 
-  it('restart the service and the nameservers under load, and make each call once', async () => {
+  it('restart the service and the nameservers under load, and execute each call once', async () => {
     const load = deployment.runAsAdmin('node', LOAD, GATEWAY, key)
     const moreOrders = (): Promise<void> => {
       const wanted = load.stdout.length + 20
@@ -74,13 +74,13 @@ function testCommands(unitsOf: (folder: string) => Unit[]): void {
     )
   })
 
-  it('require the key of the gateway, and keep the engines from its users', async () => {
+  it("require the gateway's API key, and do not expose the engines through it", async () => {
     assert.match(await get('/health'), /200$/)
     assert.match(await get('/services'), /401$/)
     assert.match(await get('/call/org.czmq.engines/$meta', '--oauth2-bearer', key), /40[34]$/)
   })
 
-  it('refuse a name to a key that the rules do not allow it', async () => {
+  it('refuse to register a name for a key that the rules do not allow', async () => {
     const register = [
       'nsc',
       'register',
@@ -94,7 +94,7 @@ function testCommands(unitsOf: (folder: string) => Unit[]): void {
     )
   })
 
-  it('start a killed nameserver with its journal', async () => {
+  it('restart a killed nameserver from its journal', async () => {
     const units = deployment.unitsOf('names').slice(0, 1)
     for (const unit of units) await deployment.sandboxOf(unit).stop('SIGKILL')
     await deployment.start(units)

@@ -42,7 +42,7 @@ describe('C', () => {
     assert.ok(Object.hasOwn(C, 'zframe_new'))
   })
 
-  it('throws an error with a code for what cannot be an argument, before C is entered', () => {
+  it('throws an error with a code for an invalid argument, before it calls C', () => {
     const raw = C as unknown as Record<string, (...args: unknown[]) => unknown>
     const frame = C.zframe_new(Buffer.from('abc'), 3)
     const wrong: [name: string, code: string, ...args: unknown[]][] = [
@@ -82,7 +82,7 @@ describe('C', () => {
     C.zframe_destroy([frame])
   })
 
-  it('tells which functions there are', () => {
+  it('reports available functions through the in operator', () => {
     assert.ok('zframe_new' in C)
     assert.ok('zctx_new' in C)
     assert.ok('fopen' in C)
@@ -100,7 +100,7 @@ describe('C', () => {
     assert.throws(() => C.zframe_routing_id, isSymbolError)
   })
 
-  it('has no property for what no header declares', () => {
+  it('has no property for a name that no header declares', () => {
     const names: string[] = ['zframe_nonsense', 'then', 'toString', 'constructor', '__proto__x', 'printf']
     for (const name of names) assert.equal(C[name as keyof typeof C], undefined, name)
     assert.equal(C[Symbol.iterator as unknown as keyof typeof C], undefined)
@@ -115,7 +115,7 @@ describe('C', () => {
     }
   })
 
-  it('shows the library what was written to a variable', () => {
+  it('makes a write to a variable visible to the library', () => {
     const poller = C.zpoller_new(null)
     C.zsys_interrupted = 1
     assert.equal(C.zpoller_wait(poller, -1), null)
@@ -124,7 +124,7 @@ describe('C', () => {
     C.zpoller_destroy([poller])
   })
 
-  it('writes out parameters', () => {
+  it('fills output parameters', () => {
     const [major, minor, patch] = [[0], [0], [0]]
     C.zsys_version(major, minor, patch)
     assert.deepEqual([major[0], minor[0]], [4, 2])
@@ -133,7 +133,7 @@ describe('C', () => {
     assert.equal(typeof patch[0], 'number')
   })
 
-  it('writes null for what a destructor destroyed', () => {
+  it('sets the reference to null after a destructor', () => {
     const frame: [Pointer<'zframe_t'> | null] = [C.zframe_new(Buffer.from('abc'), 3)]
     C.zframe_destroy(frame)
     assert.deepEqual(frame, [null])
@@ -141,7 +141,7 @@ describe('C', () => {
     assert.deepEqual(frame, [null])
   })
 
-  it('writes null for what a function took, and only then', () => {
+  it('sets the reference to null only if the function took ownership', () => {
     withPair((one) => {
       const message = [C.zmsg_new()]
       C.zmsg_addstr(message[0] as Pointer<'zmsg_t'>, 'text')
@@ -211,7 +211,7 @@ describe('C', () => {
     })
   })
 
-  it('reads options whose size C writes back', () => {
+  it('reads options whose size is an output parameter', () => {
     withPair((one) => {
       const [value, size] = [Buffer.alloc(255), [255]]
       assert.equal(C.zmq_getsockopt(one, 32, value, size), 0)
@@ -219,7 +219,7 @@ describe('C', () => {
     })
   })
 
-  it('polls an array of items, and writes what happened', () => {
+  it('polls an array of items, and sets revents', () => {
     withPair((one, other) => {
       const items = [
         { socket: one, fd: 0, events: POLLIN | POLLOUT, revents: 0 },
@@ -239,7 +239,7 @@ describe('C', () => {
     })
   })
 
-  it('moves messages of a mebibyte in a zmq_msg_t', () => {
+  it('transfers 1 MiB messages in a zmq_msg_t', () => {
     const size = 2 ** 20
     withPair((one, other) => {
       const [sent, received] = [Buffer.alloc(MSG_T_SIZE), Buffer.alloc(MSG_T_SIZE)]
@@ -258,7 +258,7 @@ describe('C', () => {
     })
   })
 
-  it('gives C a FILE', () => {
+  it('passes a FILE to C', () => {
     const folder = temporaryFolder()
     const path = join(folder, 'message')
     const message = C.zmsg_new()
@@ -277,7 +277,7 @@ describe('C', () => {
     for (const each of [message, loaded]) C.zmsg_destroy([each])
   })
 
-  it('makes a poller of any number of readers', () => {
+  it('creates a poller with any number of readers', () => {
     withPair((one, other) => {
       const poller = C.zpoller_new(one, other)
       C.zstr_send(one, 'text')
@@ -286,7 +286,7 @@ describe('C', () => {
     })
   })
 
-  it('gives errno to zmq_strerror', () => {
+  it('passes errno to zmq_strerror', () => {
     const context = C.zctx_new()
     const socket = C.zsocket_new(context, PULL)
     assert.equal(C.zmq_connect(socket, 'nonsense'), -1)

@@ -4,8 +4,8 @@ import { retryOnEintr, withEintrRetry } from '../../../src/raw/binding/eintr.ts'
 import { DONTWAIT } from '../../../src/raw/generated/constants.ts'
 import { koffi } from '../../../src/raw/library/koffi.ts'
 
-describe('a function of libzmq that does not wait', () => {
-  it('is called again when a signal has interrupted it', () => {
+describe('the retry on EINTR', () => {
+  it('calls an interrupted function again', () => {
     const answers = [-1, -1, 0]
     const call = retryOnEintr(() => {
       koffi.errno(constants.errno.EINTR)
@@ -24,7 +24,7 @@ describe('a function of libzmq that does not wait', () => {
     return call('socket', last) as number
   }
 
-  it('is any that looks first what has arrived for its socket', () => {
+  it("applies to non-blocking functions that process a socket's pending commands", () => {
     for (const name of [
       'zmq_bind',
       'zmq_connect',
@@ -35,7 +35,7 @@ describe('a function of libzmq that does not wait', () => {
       assert.equal(answer(name), 0, name)
   })
 
-  it('is one that sends or receives with ZMQ_DONTWAIT, and one that polls for no time', () => {
+  it('applies to sends and receives with ZMQ_DONTWAIT, and to polls with a timeout of 0', () => {
     for (const name of ['zmq_send', 'zmq_recv', 'zmq_msg_send', 'zmq_msg_recv', 'zmq_sendmsg'])
       assert.deepEqual([answer(name, DONTWAIT), answer(name, 0)], [0, -1], name)
     for (const name of ['zmq_poll', 'zmq_poller_wait'])

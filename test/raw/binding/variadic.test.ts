@@ -100,7 +100,7 @@ describe('printf formats', () => {
     C.zconfig_destroy([config])
   })
 
-  it('make endpoints', () => {
+  it('build endpoints', () => {
     const socket = C.zsock_new(7)
     const port = C.zsock_bind(socket, 'tcp://%s:*', '127.0.0.1')
     assert.ok(port > 0)
@@ -108,7 +108,7 @@ describe('printf formats', () => {
     C.zsock_destroy([socket])
   })
 
-  it('make endpoints of composed functions', () => {
+  it('build endpoints in composed functions', () => {
     const context = C.zctx_new()
     const [one, other] = [C.zsocket_new(context, 0), C.zsocket_new(context, 0)]
     assert.equal(C.zsocket_bind(one, 'inproc://%s-%d', 'name', 7), 0)
@@ -121,7 +121,7 @@ describe('printf formats', () => {
 })
 
 describe('lists of strings', () => {
-  it('end where they end, or with null', () => {
+  it('end at the last argument, or at null', () => {
     withPair((one, other) => {
       assert.equal(C.zstr_sendx(one, 'a', 'b', 'c'), 0)
       assert.equal(C.zstr_sendx(one, 'd', null), 0)
@@ -139,7 +139,7 @@ describe('lists of strings', () => {
     })
   })
 
-  it('are received into references, and those too many become null', () => {
+  it('are received into references, and surplus references become null', () => {
     withPair((one, other) => {
       C.zstr_sendx(one, 'a', 'b', null)
       const refs: Ref<string>[] = [['x'], ['y'], ['z']]
@@ -149,7 +149,7 @@ describe('lists of strings', () => {
     })
   })
 
-  it('give back their memory', async () => {
+  it('do not leak memory', async () => {
     const { stdout } = await runCode(`import { C } from '$src/raw/index.ts'
       const one = C.zsock_new_pair('@inproc://strings'), other = C.zsock_new_pair('>inproc://strings')
       const text = 'x'.repeat(2000)
@@ -162,7 +162,7 @@ describe('lists of strings', () => {
     assert.equal(stdout, 'true true\n')
   })
 
-  it('come from matches of an expression', () => {
+  it('are fetched from the matches of a zrex', () => {
     const expression = C.zrex_new('(\\w+)-(\\w+)')
     assert.equal(C.zrex_matches(expression, 'left-right'), true)
     const [left, right, none]: [Ref<string>, Ref<string>, Ref<string>] = [[''], [''], ['']]
@@ -209,7 +209,7 @@ describe('pictures', () => {
     })
   })
 
-  it('leave out what is received into null', () => {
+  it('skip values whose reference is null', () => {
     withPair((one, other) => {
       C.zsock_send(one, 'is', 7, 'text')
       const text: Ref<string> = ['']
@@ -218,7 +218,7 @@ describe('pictures', () => {
     })
   })
 
-  it('leave the references alone when nothing came', () => {
+  it('leave the references unchanged if nothing is received', () => {
     withPair((_, other) => {
       C.zsock_set_rcvtimeo(other, 0)
       const [number, text]: [Ref<number>, Ref<string>] = [[1], ['as it was']]

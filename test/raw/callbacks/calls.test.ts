@@ -46,7 +46,7 @@ function itemsOf(list: Pointer<'zlist_t'>): bigint[] {
 }
 
 describe('JavaScript functions that C calls', () => {
-  it('run as timers of a reactor, as often as they shall', () => {
+  it('run as reactor timers, the given number of times', () => {
     withLoop((loop) => {
       const calls: unknown[][] = []
       const id = C.zloop_timer(
@@ -80,7 +80,7 @@ describe('JavaScript functions that C calls', () => {
     })
   })
 
-  it('run as pollers of a reactor, and are told what happened', () => {
+  it('run as reactor pollers, and receive the poll events', () => {
     withLoop((loop) => {
       withPair((one, other) => {
         C.zstr_send(one, 'text')
@@ -97,7 +97,7 @@ describe('JavaScript functions that C calls', () => {
     })
   })
 
-  it('that throw end the reactor, and the call throws what they threw', () => {
+  it('stop the reactor if they throw, and the call rethrows the error', () => {
     withLoop((loop) => {
       let calls = 0
       C.zloop_timer(
@@ -138,7 +138,7 @@ describe('JavaScript functions that C calls', () => {
     })
   })
 
-  it('may call functions that call back themselves', () => {
+  it('may call functions that use callbacks themselves', () => {
     withLoop((loop) => {
       const list = C.zlist_new()
       for (const each of [3n, 1n, 2n]) C.zlist_append(list, tag(each))
@@ -153,7 +153,7 @@ describe('JavaScript functions that C calls', () => {
     })
   })
 
-  it('that throw in a call within a call are heard by the inner one', () => {
+  it('throw from the innermost of nested calls', () => {
     withLoop((loop) => {
       const list = C.zlist_new()
       for (const each of [2n, 1n]) C.zlist_append(list, tag(each))
@@ -183,7 +183,7 @@ describe('JavaScript functions that C calls', () => {
     C.zlist_destroy([list])
   })
 
-  it('may be forgotten after the call that they were for', async () => {
+  it('are released after the call that used them', async () => {
     const { stdout, stderr, code } = await runCode(
       `import { C } from '$src/index.ts'
       const list = C.zlist_new()
@@ -195,7 +195,7 @@ describe('JavaScript functions that C calls', () => {
     assert.deepEqual({ stdout, stderr, code }, { stdout: 'done\n', stderr: '', code: 0 })
   })
 
-  it('destroy the items of a table, at the latest with the table itself', () => {
+  it('destroy the items of a table, at the latest when the table is destroyed', () => {
     const hash = C.zhashx_new()
     const destroyed: bigint[] = []
     C.zhashx_set_destructor(hash, (item: Pointer) => {
@@ -209,7 +209,7 @@ describe('JavaScript functions that C calls', () => {
     assert.deepEqual(destroyed, [1n, 2n])
   })
 
-  it('that throw while an object is destroyed are heard after that', () => {
+  it('have their errors rethrown after the object is destroyed', () => {
     const hash = C.zhashx_new()
     const fail = () => {
       throw new Error('from the destructor')
@@ -221,7 +221,7 @@ describe('JavaScript functions that C calls', () => {
     assert.deepEqual(ref, [null])
   })
 
-  it('are given back with the object that calls them', async () => {
+  it('are released with the object that calls them', async () => {
     const { stdout, stderr, code } = await runCode(
       `import { C } from '$src/index.ts'
       for (let i = 0; i < 10_000; i++) {
@@ -243,8 +243,8 @@ describe('JavaScript functions that C calls', () => {
   })
 })
 
-describe('functions of C that C calls', () => {
-  it('are actors', () => {
+describe('C functions as callbacks', () => {
+  it('run as actors', () => {
     const actor = C.zactor_new(C.zproxy, null)
     assert.equal(typeof actor, 'bigint')
     assert.equal(C.zstr_sendx(actor, 'VERBOSE', null), 0)

@@ -37,7 +37,7 @@ function recordIn(destroyed: (string | null)[]): (item: Pointer<'void *'>) => vo
 }
 
 describe('the callbacks of containers', () => {
-  it('are unlimited in number, and work after the callback that has set them', () => {
+  it('are unlimited in number, and outlive the callback that set them', () => {
     const table = C.zhash_new()
     const lists = Array.from({ length: MORE_THAN_TRAMPOLINES }, () => C.zlistx_new())
     let sum = 0
@@ -156,7 +156,7 @@ describe('the callbacks of containers', () => {
 })
 
 describe('strings in containers', () => {
-  it('are keys of zhashx, and so are bytes without a NUL', () => {
+  it('work as zhashx keys, as do buffers without a NUL', () => {
     const table = C.zhashx_new()
     C.zhashx_insert(table, Buffer.from('keys').subarray(0, 3), 'item')
     assert.equal(readString(C.zhashx_lookup(table, 'key')), 'item')

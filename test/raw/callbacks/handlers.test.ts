@@ -9,7 +9,7 @@ describe('the handlers of C.zloop', () => {
   })
   afterEach(() => C.zloop_destroy([loop]))
 
-  it('can be added and ended more often than koffi has trampolines', () => {
+  it('can be added and removed more often than koffi has trampolines', () => {
     const socket = C.zsock_new(zmq.PULL)
     const item = { socket: C.zsock_resolve(socket), events: zmq.POLLIN, revents: 0 }
     let calls = 0
@@ -28,7 +28,7 @@ describe('the handlers of C.zloop', () => {
     C.zsock_destroy([socket])
   })
 
-  it('do not stop the loop by a result that is not a number', () => {
+  it('do not stop the loop by returning a value that is not a number', () => {
     const results: unknown[] = [
       true,
       false,
@@ -60,7 +60,7 @@ describe('the handlers of C.zloop', () => {
     C.zloop_timer(loop, 1, 1, async () => 0, null)
   })
 
-  it('keep their argument as long as they can be called, and warn once of promises', async () => {
+  it('keep their argument alive while they can be called, and warn once about promises', async () => {
     const program = `
       import { setImmediate } from 'node:timers/promises'
       import { C, readString } from '$src/index.ts'

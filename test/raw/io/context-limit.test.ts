@@ -7,7 +7,7 @@ async function disconnected(socket: Socket): Promise<void> {
   for await (const { type } of socket.events) if (type === 'disconnect') return
 }
 
-describe('the largest message size of a context', () => {
+describe('the maxMessageSize of a context', () => {
   it('limits what peers send to its sockets', async () => {
     using context = new Context({ maxMessageSize: 1000 })
     using receiver = new Dealer({ context })
@@ -21,7 +21,7 @@ describe('the largest message size of a context', () => {
     assert.equal(receiver.readable, false)
   })
 
-  it('is for sockets made afterwards that are given none of their own', () => {
+  it('is the default for sockets that are created later', () => {
     using context = new Context()
     using before = new Pull({ context })
     context.maxMessageSize = 1000
@@ -35,7 +35,7 @@ describe('the largest message size of a context', () => {
     assert.equal(unlimited.maxMessageSize, -1)
   })
 
-  it('leaves messages within the process alone', async () => {
+  it('does not apply to inproc', async () => {
     using context = new Context({ maxMessageSize: 10 })
     using receiver = new Dealer({ context })
     using sender = new Dealer({ context, linger: 0 })
@@ -44,7 +44,7 @@ describe('the largest message size of a context', () => {
     assert.equal((await receiver.receive({ timeout: 30_000 }))[0]?.length, 1000)
   })
 
-  it('counts for sockets of a zctx', () => {
+  it('applies to the sockets of a zctx', () => {
     using context = zctx.new()
     zsocket.new(context, zmq.PULL)
     const underlying = zctx.underlying(context)
@@ -53,7 +53,7 @@ describe('the largest message size of a context', () => {
     assert.equal(zsocket.maxmsgsize(zsocket.new(context, zmq.PULL)), 1000)
   })
 
-  it("counts in CZMQ's own context for a zsock and a zsocket", async () => {
+  it("applies to a zsock and a zsocket in CZMQ's global context", async () => {
     const { stdout } = await runCode(`
       import { zctx, zmq, zsock, zsocket, zsys } from '$src/index.ts'
       zsys.setMaxMsgsz(1000)

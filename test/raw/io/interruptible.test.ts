@@ -69,7 +69,7 @@ const expected = {
 }
 
 describe('a call that a signal interrupts', () => {
-  it('goes on when a signal comes that nobody listens to, and one that does not wait does its work', async function () {
+  it('continues if the signal has no listener, and completes if it is non-blocking', async function () {
     if (!hasAddon) skipWithout(this, 'the addon')
     const { stdout, stderr } = await runCode(program)
     assert.deepEqual(JSON.parse(stdout || '{}'), expected, stderr)

@@ -81,7 +81,7 @@ describe('the library', () => {
     assert.equal(await print(program, { env: { CZMQ_LIBRARY: copy } }), 'true false\n')
   })
 
-  it('is looked for nowhere else when CZMQ_LIBRARY is wrong', async () => {
+  it('is not searched for elsewhere if CZMQ_LIBRARY is wrong', async () => {
     const wrong = join(folder, 'absent.so')
     const text = await print(FAILING, { env: { CZMQ_LIBRARY: wrong } })
     assert.match(text, /^ERR_CZMQ_LIBRARY /)
@@ -90,13 +90,13 @@ describe('the library', () => {
     assert.doesNotMatch(text, /libczmq\.so/)
   })
 
-  it('is refused when it is no library', async () => {
+  it('is refused if the file is not a library', async () => {
     const text = join(folder, 'text.so')
     writeFileSync(text, 'this is no library')
     assert.match(await print(FAILING, { env: { CZMQ_LIBRARY: text } }), /^ERR_CZMQ_LIBRARY .*\n.*text\.so/)
   })
 
-  it('is refused when it is another library', async () => {
+  it('is refused if the file is a different library', async () => {
     const libc = readFileSync('/proc/self/maps', 'utf8')
       .split('\n')
       .find((each) => /\/libm\.so/.test(each))
@@ -104,7 +104,7 @@ describe('the library', () => {
     assert.match(await print(FAILING, { env: { CZMQ_LIBRARY: path } }), /^ERR_CZMQ_LIBRARY .*\n.*libm\.so/)
   })
 
-  it('that cannot be found is reported with every place and the command that installs it', async () => {
+  it('is reported as missing with every path tried and the install command', async () => {
     const text = await print(HIDE_LIBRARIES)
     assert.match(text, /^ERR_CZMQ_LIBRARY /)
     for (const name of ['libczmq.so.4', 'libczmq.so.3', 'libczmq.so'])
@@ -113,7 +113,7 @@ describe('the library', () => {
     assert.match(text, /CZMQ_LIBRARY/)
   })
 
-  it('that was not found is looked for again', async () => {
+  it('is searched for again after a failure', async () => {
     const program = `import { C } from '$src/raw/index.ts'
       process.env.CZMQ_LIBRARY = '/absent.so'
       try { C.zsys_init() } catch (error) { console.log(error.code) }
@@ -122,7 +122,7 @@ describe('the library', () => {
     assert.equal(await print(program), 'ERR_CZMQ_LIBRARY\nbigint\n')
   })
 
-  itWithC('uses functions of CZMQ 3 where it exports them', async () => {
+  itWithC('uses the functions of CZMQ 3 if it exports them', async () => {
     const [source, shim] = [join(folder, 'shim.c'), join(folder, 'shim.so')]
     writeFileSync(source, SHIM)
     execFileSync('cc', ['-shared', '-fPIC', '-Wl,--no-as-needed', '-o', shim, source, realPath()])
@@ -147,7 +147,7 @@ describe('the library', () => {
   })
 
   for (const order of ['before', 'after']) {
-    it(`leaves listeners alone that were installed ${order} it was loaded`, async () => {
+    it(`keeps signal listeners that were installed ${order} it was loaded`, async () => {
       const listen = "process.on('SIGINT', () => { console.log('heard'); process.exit(4) })"
       const use = 'C.zsock_destroy([C.zsock_new(8)])'
       const program = `import { C } from '$src/raw/index.ts'
@@ -159,21 +159,21 @@ describe('the library', () => {
     })
   }
 
-  it('logs nothing by itself', async () => {
+  it('logs nothing by default', async () => {
     const program = `import { C } from '$src/raw/index.ts'
       C.zsys_error('%s', 'a line'); C.zsock_new(8)
       console.log(process.env.ZSYS_LOGSTREAM)`
     assert.equal(await print(program), 'undefined\n')
   })
 
-  it('logs where ZSYS_LOGSTREAM says', async () => {
+  it('logs to the stream that ZSYS_LOGSTREAM names', async () => {
     const program = "import { C } from '$src/raw/index.ts'\nC.zsys_error('%s', 'a line')"
     const { stdout, stderr, code } = await run(program, { env: { ZSYS_LOGSTREAM: 'stderr' } })
     assert.deepEqual({ stdout, code }, { stdout: '', code: 0 })
     assert.match(stderr, /^E: .* a line\n$/)
   })
 
-  it('logs where zsys_set_logstream says', async () => {
+  it('logs to the stream passed to zsys_set_logstream', async () => {
     const path = join(folder, 'log')
     const program = `import { C } from '$src/raw/index.ts'
       const file = C.fopen(${JSON.stringify(path)}, 'w')
@@ -185,7 +185,7 @@ describe('the library', () => {
     assert.match(readFileSync(path, 'utf8'), /^E: .* a line\n$/)
   })
 
-  it('is one for all functions', () => {
+  it('is loaded only once', () => {
     assert.equal(library(), library())
     assert.equal(C.zsys_init(), C.zsys_init())
   })

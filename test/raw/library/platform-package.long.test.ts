@@ -72,25 +72,25 @@ describeWithC('the package for the platform', () => {
     file = install('good')
   })
 
-  it('is where library and addon are looked for first', async () => {
+  it('is searched first for the library and the addon', async () => {
     const text = await print(REPORT, { NODE_PATH: join(folder, 'good') })
     // What its functions are part of is the library that the stand-in needs.
     assert.equal(text, `arrived package ${libraryFile()} package ${file}\n`)
   })
 
-  it('lends its addon to the library that CZMQ_LIBRARY names', async () => {
+  it('provides the addon for the library that CZMQ_LIBRARY names', async () => {
     const env = { NODE_PATH: join(folder, 'good'), CZMQ_LIBRARY: libraryFile() }
     assert.equal(await print(REPORT, env), `arrived CZMQ_LIBRARY ${libraryFile()} package ${file}\n`)
   })
 
-  it('is passed over when it is damaged', async () => {
+  it('is skipped if it is damaged', async () => {
     writeFileSync(install('damaged'), 'this is no library')
     const text = await print(REPORT, { NODE_PATH: join(folder, 'damaged') })
     assert.ok(text.startsWith(`arrived system ${libraryFile()} `), text)
     assert.doesNotMatch(text, / package /)
   })
 
-  it('has no addon for sources of another version', async () => {
+  it('does not provide an addon with a different interface version', async () => {
     install('other', (source) => source.replace(/INTERFACE_VERSION = \d+ /, 'INTERFACE_VERSION = 999 '))
     const text = await print(REPORT, { NODE_PATH: join(folder, 'other') })
     assert.ok(text.startsWith(`arrived package ${libraryFile()} `), text)
@@ -122,12 +122,12 @@ describeWithC('the error without a library', () => {
     assert.match(await failure(old), /zmq\.so: its libzmq is too old; 4\.1 or later is needed\n/)
   })
 
-  it('says that there are no functions of libzmq', async () => {
+  it('says that the functions of libzmq are missing', async () => {
     const bare = libraryWith('bare', ['zsys_init'])
     assert.match(await failure(bare), /bare\.so: it does not export the functions of libzmq\n/)
   })
 
-  it('says what to run on musl, and has a package of its own there', async () => {
+  it('names the install command and the native package for musl', async () => {
     const musl = `import fs from 'node:fs'
       import { syncBuiltinESMExports } from 'node:module'
       const { existsSync, readFileSync } = fs

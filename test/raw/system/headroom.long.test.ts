@@ -27,13 +27,13 @@ describe('a process without free descriptors or threads', () => {
     )
   })
 
-  it('is told so before libzmq is asked', () => {
+  it('is detected before libzmq is called', () => {
     assert.equal(hasRoomForContext(2 ** 31 - 1), false)
     assert.equal(lastErrno(), EMFILE)
     assert.equal(hasRoomForContext(1), true)
   })
 
-  it('does not make the socket of a context with too many I/O threads', () => {
+  it('gets no socket from a context with too many I/O threads', () => {
     const context = C.zctx_new()
     C.zctx_set_iothreads(context, 2 ** 31 - 1)
     assert.equal(C.zsocket_new(context, 8), null)

@@ -16,7 +16,7 @@ describe('an observed call', () => {
     call.destroy()
   })
 
-  it('is not made if it is destroyed without a thread', () => {
+  it('does not run if it is destroyed before a thread starts', () => {
     const counter = C.zmq_atomic_counter_new() ?? assert.fail()
     createObservedCall('zmq_atomic_counter_inc', counter).destroy()
     assert.equal(C.zmq_atomic_counter_value(counter), 0)

@@ -60,8 +60,8 @@ describe('zproxy and zgossip whose thread ends', () => {
   })
 })
 
-describe('where Node refuses threads', () => {
-  it('agents are refused with its code, and leave nothing that holds up the end', async () => {
+describe("if Node's permission model forbids threads,", () => {
+  it("agents throw Node's error code, and do not delay process exit", async () => {
     const [flag = ''] = ['--permission', '--experimental-permission'].filter((each) =>
       process.allowedNodeEnvironmentFlags.has(each),
     )

@@ -18,7 +18,7 @@ async function assertEnds(situation: string, place: string): Promise<void> {
   }
 }
 
-describe('a process with proxies, gossip nodes and monitors ends as Node ends it, and prints nothing', function () {
+describe('a process with proxies, gossip nodes and monitors exits normally and silently', function () {
   this.timeout(180_000)
   // The first test compiles the sources
   for (const situation of SITUATIONS)
@@ -38,7 +38,7 @@ describe('a process with proxies, gossip nodes and monitors ends as Node ends it
     })
 
   for (const wait of WAITS)
-    it(`by a signal while it is ${wait}, or lets its listener run`, async () => {
+    it(`by a signal while it is ${wait}, or runs the listener`, async () => {
       for (const listener of ['', '1']) {
         const { code, signal, stdout } = await runChild('test/system/agents/children/agent-exit.ts', {
           args: [wait, 'none', 'the main thread'],
@@ -52,7 +52,7 @@ describe('a process with proxies, gossip nodes and monitors ends as Node ends it
       }
     })
 
-  it('and agents that nobody refers to are collected, with their threads', async () => {
+  it('and unreferenced agents are garbage-collected, with their threads', async () => {
     const { stdout, stderr, code } = await runCode(
       `
       import { liveHandles, zctx, zgossip, zmonitor, zmq, zproxy, zsock, zsocket } from '$src/index.ts'

@@ -12,8 +12,8 @@ const SCARCE = `
   const takeAll = () => { try { for (;;) open.push(openSync('/dev/null')) } catch {} }
 `
 
-describe('zproxy and zgossip where there is no room', () => {
-  it('throw EMFILE while descriptors are missing, however many, and work again afterwards', async () => {
+describe('zproxy and zgossip without enough descriptors', () => {
+  it('throw EMFILE for any shortage, and work again afterwards', async () => {
     const { stdout, stderr, code } = await runCode(
       `
       ${SCARCE}
@@ -35,7 +35,7 @@ describe('zproxy and zgossip where there is no room', () => {
     assert.deepEqual({ stdout, stderr, code }, { stdout: 'EMFILE\ntrue\n', stderr: '', code: 0 })
   })
 
-  it('throw EMFILE when an end cannot be made, and go on', async () => {
+  it('throw EMFILE if a socket cannot be created, and remain usable', async () => {
     const { stdout, stderr, code } = await runCode(`
       ${SCARCE}
       import { zgossip, zmq, zproxy } from '$src/index.ts'

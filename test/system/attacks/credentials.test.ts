@@ -20,7 +20,7 @@ import { CurvePeer } from './curve-peer.ts'
 import { Peer } from './peer.ts'
 import * as zmtp from './zmtp.ts'
 
-describe('whoever has not the right credentials stays out', () => {
+describe('a server rejects clients without valid credentials', () => {
   const folder = freshFolder()
   const own = Certificate.generate()
   const known = Certificate.generate()
@@ -95,7 +95,7 @@ describe('whoever has not the right credentials stays out', () => {
   describe('over CURVE', () => {
     beforeEach(async () => serve(curve))
 
-    it('with the right ones a client comes in', async () => comesIn(client(curveClient(known))))
+    it('but accepts a client with valid ones', async () => comesIn(client(curveClient(known))))
 
     it("with another server's key", async () => {
       client(curveClient(known, stranger.publicKey))
@@ -112,18 +112,18 @@ describe('whoever has not the right credentials stays out', () => {
         assert.equal(await fails(client(curveClient(each))), 'handshake:error:auth')
     })
 
-    it('with its secret key as public one, and the other way round', async () => {
+    it("with the client's public and secret keys swapped", async () => {
       const { publicKey, secretKey } = known
       client({ curveServerKey: own.publicKey, curvePublicKey: secretKey, curveSecretKey: publicKey })
       await fails(server)
     })
 
-    it("with somebody else's public key", async () => {
+    it("with another client's public key", async () => {
       client({ ...curveClient(stranger), curvePublicKey: known.publicKey })
       await fails(server)
     })
 
-    it("with somebody else's public key in INITIATE, by hand", async () => {
+    it("with another client's public key in a handcrafted INITIATE", async () => {
       const peer = new Peer(address)
       const curvePeer = new CurvePeer(
         peer,
@@ -137,7 +137,7 @@ describe('whoever has not the right credentials stays out', () => {
       await peer.end()
     })
 
-    it('by saying again what somebody has said who came in', async () => {
+    it('with a replayed handshake', async () => {
       const chunks: Buffer[] = []
       const intercepted = await intercept((bytes) => {
         chunks.push(bytes)
@@ -159,7 +159,7 @@ describe('whoever has not the right credentials stays out', () => {
       assert.equal(server.tryReceive(), null)
     })
 
-    it('when somebody between makes it another mechanism', async () => {
+    it('if an intermediary downgrades the mechanism', async () => {
       for (const mechanism of ['NULL', 'PLAIN']) {
         const intercepted = await intercept((bytes) =>
           Buffer.from(bytes.toString('latin1').replace('CURVE', mechanism.padEnd(5, '\0')), 'latin1'),
@@ -168,7 +168,7 @@ describe('whoever has not the right credentials stays out', () => {
       }
     })
 
-    it('when somebody between changes what is said', async () => {
+    it('if an intermediary modifies the handshake', async () => {
       const intercepted = await intercept((bytes) => {
         const changed = Buffer.from(bytes)
         const last = changed.length - 1
@@ -193,7 +193,7 @@ describe('whoever has not the right credentials stays out', () => {
           await fails(server)
         })
 
-  it('from clients of ZMTP 1 and 2, which have no mechanisms', async () => {
+  it('from ZMTP 1 and 2, which have no mechanisms', async () => {
     for (const options of [{}, plain, curve]) {
       await serve(options)
       for (const start of [zmtp.frame1(Buffer.alloc(0)), zmtp.greeting2(8)]) {
@@ -206,7 +206,7 @@ describe('whoever has not the right credentials stays out', () => {
     }
   })
 
-  it('over PLAIN with another name or password', async () => {
+  it('over PLAIN with a wrong name or password', async () => {
     await serve(plain)
     for (const [plainUsername, plainPassword] of [
       ['user', 'passwor'],
@@ -217,7 +217,7 @@ describe('whoever has not the right credentials stays out', () => {
       await fails(client({ plainUsername, plainPassword }))
   })
 
-  it('but over PLAIN with what was overheard, until the password is another one', async () => {
+  it('but accepts a replayed PLAIN handshake until the password changes', async () => {
     const file = join(folder(), 'passwords')
     writeFileSync(file, 'user=password\n', { mode: 0o600 })
     authenticator.plain(file)

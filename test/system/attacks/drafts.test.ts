@@ -19,7 +19,7 @@ describe(`hostile bytes (seed ${SEED}) on bound draft sockets`, () => {
   afterEach(closeAll)
 
   for (const kind of ['Server', 'Client', 'Radio', 'Dish', 'Gather', 'Scatter', 'Peer', 'Channel'])
-    it(`${kind} lets nobody in, and others go on`, async () => {
+    it(`${kind} accepts no attacker, and other sockets keep working`, async () => {
       const env = { SINGLE: JSON.stringify({ seed: SEED, count: COUNT, kinds: [kind] }) }
       const { stdout, ...end } = await runCode("import '$test/system/attacks/victims/single.ts'", { env })
       assert.deepEqual(end, { code: 0, signal: null, stderr: '' })
@@ -27,7 +27,7 @@ describe(`hostile bytes (seed ${SEED}) on bound draft sockets`, () => {
       assert.deepEqual(report, { done: COUNT, leaks: [], breaches: [], answers: true })
     })
 
-  it('a Datagram takes any bytes, from anybody', async () => {
+  it('a Datagram accepts any bytes from any sender', async () => {
     const random = new Random(SEED)
     const datagram = open(new Datagram())
     const port = Number((await datagram.bind('udp://127.0.0.1:*')).split(':').at(-1))

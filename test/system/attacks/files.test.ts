@@ -31,12 +31,12 @@ describe('hostile files', () => {
 
   /** What can be in the place of a file. */
   const impostors: Record<string, (path: string) => void> = {
-    'a pipe that nobody writes to': (path) => void execFileSync('mkfifo', [path]),
-    'a device without an end': (path) => symlinkSync('/dev/zero', path),
+    'a FIFO without a writer': (path) => void execFileSync('mkfifo', [path]),
+    'an endless device': (path) => symlinkSync('/dev/zero', path),
     'a terminal': (path) => symlinkSync('/dev/tty', path),
     'a directory': (path) => mkdirSync(path),
     'a link to itself': (path) => symlinkSync(path, path),
-    'a link to nothing': (path) => symlinkSync('/nonexistent/file', path),
+    'a dangling link': (path) => symlinkSync('/nonexistent/file', path),
     'a file of 8 GiB': (path) => {
       writeFileSync(path, 'user=password\n')
       truncateSync(path, 8 * 1024 ** 3)
@@ -47,7 +47,7 @@ describe('hostile files', () => {
   }
 
   for (const [what, make] of Object.entries(impostors)) {
-    it(`let nobody in as passwords, nor hold up others: ${what}`, () => {
+    it(`as a password file grant no access and block no other client: ${what}`, () => {
       const path = join(folder(), 'passwords')
       make(path)
       zauth.configurePlain(auth, '*', path)
@@ -57,7 +57,7 @@ describe('hostile files', () => {
       assert.ok(comesIn('PLAIN', 'user', 'password'))
     })
 
-    it(`let nobody in as certificates, nor hold up others: ${what}`, () => {
+    it(`as a certificate grant no access and block no other client: ${what}`, () => {
       const known = Certificate.generate()
       const directory = join(folder(), 'clients')
       mkdirSync(directory)
@@ -70,7 +70,7 @@ describe('hostile files', () => {
     })
   }
 
-  it('let nobody in by lines that only look like passwords', () => {
+  it('grant no access through malformed password lines', () => {
     const path = join(folder(), 'passwords')
     writeFileSync(path, '=empty\nuser\n#comment=x\n user=space\r\nlong='.concat('x'.repeat(300), '\n'))
     zauth.configurePlain(auth, '*', path)
@@ -89,7 +89,7 @@ describe('hostile files', () => {
       assert.ok(!comesIn('PLAIN', user, password), user)
   })
 
-  it('cannot be reached by the names of clients: a name is never a path', () => {
+  it("cannot be reached by path traversal in a client's name", () => {
     const outside = Certificate.generate()
     const directory = join(folder(), 'clients')
     mkdirSync(directory)
@@ -101,7 +101,7 @@ describe('hostile files', () => {
       assert.ok(!comesIn('PLAIN', user, ''), user)
   })
 
-  it('have no names with NUL, and none that are too long for CZMQ', () => {
+  it('are refused if their path contains NUL or is too long for CZMQ', () => {
     using certificate = zcert.new()
     for (const path of ['a\0b', 'x'.repeat(300), ''])
       for (const call of [
@@ -113,7 +113,7 @@ describe('hostile files', () => {
         assert.throws(call, { code: 'ERR_INVALID_ARG_VALUE' })
   })
 
-  it('bring no metadata that would not fit into a reply, nor formats', () => {
+  it('cannot overflow a reply or inject format strings through metadata', () => {
     const directory = join(folder(), 'clients')
     mkdirSync(directory)
     const { publicKey } = Certificate.generate()

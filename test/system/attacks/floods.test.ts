@@ -52,7 +52,7 @@ describe('an honest client is served', () => {
 
   const descriptors = () => readdirSync('/proc/self/fd').length
 
-  it('while hundreds say half a greeting and nothing more, who are thrown out in time', async () => {
+  it('while hundreds of peers stall mid-greeting until they time out', async () => {
     const { server, address } = await serve({ handshakeInterval: 2000 })
     const before = descriptors()
     peers = Array.from({ length: CROWD }, () => new Peer(address))
@@ -65,7 +65,7 @@ describe('an honest client is served', () => {
     server.close()
   })
 
-  it('while hundreds begin a handshake of CURVE with noise', async () => {
+  it('while hundreds of peers start a CURVE handshake with garbage', async () => {
     const { server, address, authenticator } = await serve()
     peers = Array.from({ length: CROWD }, () => new Peer(address))
     const noise = Buffer.alloc(194, 7)
@@ -79,7 +79,7 @@ describe('an honest client is served', () => {
     server.close()
   })
 
-  it('while others are put off because they ask too often', async () => {
+  it('while others are temporarily refused by the rate limit', async () => {
     const authenticator = new Authenticator({
       context,
       limits: { rate: 50 },
@@ -101,7 +101,7 @@ describe('an honest client is served', () => {
     assert.equal(authenticator.counters.accepted, 1)
   })
 
-  it('after messages that are larger than maxMessageSize, whose senders are thrown out', async () => {
+  it('after peers were disconnected for exceeding maxMessageSize', async () => {
     using server = new Reply({ context, linger: 0, maxMessageSize: 1000 })
     const address = await server.bind('tcp://127.0.0.1:*')
     const before = process.memoryUsage.rss()

@@ -42,10 +42,10 @@ describe(`hostile bytes (seed ${SEED}) on bound sockets`, function () {
   })
 
   for (const [what, program, share] of [
-    ['of the event loop', 'sockets.ts', 0.7],
-    ['of namespaces', 'namespaces.ts', 0.3],
+    ['of the asynchronous API', 'sockets.ts', 0.7],
+    ['of the namespaces', 'namespaces.ts', 0.3],
   ] as const)
-    it(`${what} let nobody in, leave nothing behind, and honest clients go on`, async () => {
+    it(`${what} accept no attacker, leak nothing, and keep serving honest clients`, async () => {
       const count = Math.ceil(COUNT * share)
       victim = await Victim.start(program, folder(), honest.publicKey, zmq.z85Encode(INSIDER_KEYS.publicKey))
       const { descriptors } = await victim.health()
@@ -68,7 +68,7 @@ describe(`hostile bytes (seed ${SEED}) on bound sockets`, function () {
       assert.deepEqual(await victim.end(), { code: 0, signal: null, printed: '' })
     })
 
-  it('of types for one peer let nobody in, and others of that type go on', async () => {
+  it('of single-peer types accept no attacker, and other sockets of that type keep working', async () => {
     const env = { SINGLE: JSON.stringify({ seed: SEED, count: SINGLE, kinds: ['Pair'] }) }
     const outcome = await runCode("import '$test/system/attacks/victims/single.ts'", { env })
     const { stdout, ...end } = outcome

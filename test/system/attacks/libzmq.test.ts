@@ -78,7 +78,7 @@ describe('libzmq', () => {
     return peer
   }
 
-  it('4.3.4 ends the process of a ROUTER when a peer has taken the next id that it gives', async function () {
+  it('4.3.4 aborts if a peer has taken the next routing id that a ROUTER generates', async function () {
     if (!KNOWN) return skipWithout(this, 'an unpatched libzmq 4.3.4')
     const { signal, stderr } = await runCode(`
       import { C, Dealer, Router, zmq } from '$src/index.ts'
@@ -99,7 +99,7 @@ describe('libzmq', () => {
     assert.match(stderr, /^Assertion failed: ok \(.*socket_base.cpp:\d+\)\n$/)
   })
 
-  it('4.3.4 ends the process over a message of several frames, when the socket conflates', async function () {
+  it('4.3.4 aborts on a multipart message with conflate', async function () {
     if (!KNOWN) return skipWithout(this, 'an unpatched libzmq 4.3.4')
     const { signal, stderr } = await runCode(`
       import { Pull, Push } from '$src/index.ts'
@@ -113,20 +113,20 @@ describe('libzmq', () => {
     assert.match(stderr, /^Assertion failed: !_more \(.*fq.cpp:112\)\n$/)
   })
 
-  it('4.3.4 ends the process over a PING behind more messages than fit, when the peer has reset', async function () {
+  it('4.3.4 aborts on a PING after a full queue if the peer has reset', async function () {
     if (!KNOWN) return skipWithout(this, 'an unpatched libzmq 4.3.4')
     const outcome = await afterFlood({ pings: 50, full: true, reads: true, options: FULL })
     assert.deepEqual(outcome, PATCHED ? ALIVE : ABORTED)
   })
 
-  it('4.3.4 ends the process over a heartbeat of its own, when more messages came than fit and the peer has reset', async function () {
+  it('4.3.4 aborts on its own heartbeat if the queue is full and the peer has reset', async function () {
     if (!KNOWN) return skipWithout(this, 'an unpatched libzmq 4.3.4')
     const options = { ...FULL, heartbeatInterval: 500, heartbeatTimeout: 30_000 }
     const outcome = await afterFlood({ pings: 0, full: true, reads: PATCHED, options })
     assert.deepEqual(outcome, PATCHED ? ALIVE : ABORTED)
   })
 
-  it('of our packages ends when a bound socket is closed in the same moment as its peer', async function () {
+  it('of the native packages terminates if a bound socket and its peer close at the same time', async function () {
     // Another one waits for ever in one round of fifty or so
     if (!PATCHED) return skipWithout(this, 'the native package')
     const { code, stderr } = await runCode(`
@@ -147,16 +147,16 @@ describe('libzmq', () => {
     assert.deepEqual({ code, stderr }, { code: 0, stderr: '' })
   })
 
-  it('goes on when there are neither PINGs nor heartbeats', async () => {
+  it('survives a reset without PINGs and heartbeats', async () => {
     assert.deepEqual(await afterFlood({ pings: 0, full: true, reads: true, options: FULL }), ALIVE)
   })
 
-  it('goes on when the number of messages is not limited', async () => {
+  it('survives a reset without a high-water mark', async () => {
     const options = { receiveHighWaterMark: 0, heartbeatInterval: 500 }
     assert.deepEqual(await afterFlood({ pings: 50, full: false, reads: true, options }), ALIVE)
   })
 
-  it('goes on when clients reset that somebody is just deciding about, whatever is decided', async () => {
+  it('survives clients that reset during authentication, whatever the decision', async () => {
     const { code, stdout, stderr } = await runCode(
       `
       import { Authenticator, Context, Pull } from '$src/index.ts'
@@ -199,7 +199,7 @@ describe('libzmq', () => {
     assert.deepEqual({ code, stdout, stderr }, { code: 0, stdout: expected, stderr: '' })
   })
 
-  it('4.3.4 loses an answer of a REP after a request without an envelope whose peer has gone', async function () {
+  it("4.3.4 loses a REP's reply after a request without an envelope from a disconnected peer", async function () {
     if (!KNOWN) return skipWithout(this, 'an unpatched libzmq 4.3.4')
     using server = new Reply({ context, linger: 0 })
     const { events } = server
@@ -223,7 +223,7 @@ describe('libzmq', () => {
     assert.equal(await ask(30_000), 'question')
   })
 
-  it('says that a REP can be read after a request without an envelope, when there is nothing', async () => {
+  it('wrongly reports a REP as readable after a request without an envelope', async () => {
     const owner = zctx.new()
     const server = zsocket.new(owner, zmq.REP)
     const port = zsocket.bind(server, 'tcp://127.0.0.1:*')
@@ -237,7 +237,7 @@ describe('libzmq', () => {
     zctx.destroy(owner)
   })
 
-  it('4.3.4 keeps connections to a PAIR that has a peer, if they say something, as long as the socket lives', async function () {
+  it('4.3.4 keeps surplus connections to a PAIR that have sent data until the socket is closed', async function () {
     if (!KNOWN) return skipWithout(this, 'an unpatched libzmq 4.3.4')
     const first = new Pair({ context, linger: 0 })
     using server = new Pair({ context, linger: 0 })
@@ -274,7 +274,7 @@ describe('libzmq', () => {
     await until(() => readdirSync('/proc/self/fd').length < before)
   })
 
-  it('4.3.4 answers a PING without a time to live with bytes of messages before', async function () {
+  it('4.3.4 leaks earlier message bytes in its reply to a PING without a TTL', async function () {
     if (!KNOWN) return skipWithout(this, 'an unpatched libzmq 4.3.4')
     using server = new Pull({ context, linger: 0 })
     const peer = await peerTo(await server.bind('tcp://127.0.0.1:*'), 'PUSH')
@@ -287,7 +287,7 @@ describe('libzmq', () => {
     assert.equal(peer.received.length, before + 2 + 5 + 16)
   })
 
-  it('takes a subscription of 1 MB apart when its peer goes', async () => {
+  it('frees a 1 MB subscription when its peer disconnects', async () => {
     const { code, stdout, stderr } = await runCode(
       `
       import { XPublisher } from '$src/index.ts'

@@ -26,25 +26,25 @@ describe('authentication', () => {
     }
   }
 
-  it('is not asked about clients without a mechanism where there is no domain: they come in', async () => {
+  it('is skipped for NULL clients if the socket has no domain', async () => {
     const authenticator = new Authenticator({ context, deny: '127.0.0.1' })
     assert.equal(await outcome({}), 'handshake')
     assert.equal(await outcome({ zapDomain: 'x' }), 'handshake:error:auth')
     assert.deepEqual([authenticator.counters.accepted, authenticator.counters.refused], [0, 1])
   })
 
-  it('that is not there lets everybody in, but where it is enforced', async () => {
+  it('accepts all clients without an authenticator, unless the domain is enforced', async () => {
     assert.equal(await outcome({ zapDomain: 'x' }), 'handshake')
     assert.match(await outcome({ zapDomain: 'x', zapEnforceDomain: true }), /^handshake:error/)
   })
 
-  it('that has gone lets everybody in, but where it is enforced', async () => {
+  it('accepts all clients after the authenticator is closed, unless the domain is enforced', async () => {
     new Authenticator({ context, deny: '127.0.0.1' }).close()
     assert.equal(await outcome({ zapDomain: 'x' }), 'handshake')
     assert.match(await outcome({ zapDomain: 'x', zapEnforceDomain: true }), /^handshake:error/)
   })
 
-  it('that is not there, or has gone, keeps clients with passwords out', async () => {
+  it('rejects PLAIN clients if the authenticator is missing or closed', async () => {
     assert.match(await outcome({ plainServer: true }, PASSWORD), /^handshake:error/)
     new Authenticator({ context, plain: new Map([['ada', 'secret']]) }).close()
     assert.match(await outcome({ plainServer: true }, PASSWORD), /^handshake:error/)
@@ -74,7 +74,7 @@ describe('authentication', () => {
     'metadata of noise': ['1.0', '1', '200', 'OK', 'user', Buffer.alloc(1000, 0x80)],
   }
 
-  it("by a handler of somebody else's that answers what makes no sense lets nobody in, and ends no process", async () => {
+  it('accepts no client and does not abort if a foreign handler sends malformed replies', async () => {
     const replies = Object.entries(malformed).map(([what, frames]) => [
       what,
       frames.map((each) => Buffer.from(each).toString('hex')),

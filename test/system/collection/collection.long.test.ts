@@ -32,14 +32,14 @@ function assertClean({ code, signal, stderr }: Outcome): void {
   assert.deepEqual({ code, signal, stderr }, { code: 0, signal: null, stderr: '' })
 }
 
-describe('the collector', function () {
+describe('the garbage collector', function () {
   this.timeout(180_000)
-  it('takes 4000 contexts with sockets, and descriptors, threads and memory stay flat', async () => {
+  it('frees 4000 contexts with sockets, and descriptors, threads and memory stay flat', async () => {
     const { rss } = await collect('contexts with sockets', 40)
     assert.ok(rss < 16 * MEBIBYTE, `${rss} bytes more`)
   })
 
-  it('takes 1000 contexts with sockets that were made without a turn of the event loop', async () => {
+  it('frees 1000 contexts with sockets that were created in one event loop iteration', async () => {
     await collect('many contexts in one turn', 2)
   })
 
@@ -50,20 +50,20 @@ describe('the collector', function () {
     'sockets in the global context',
     'zsocks',
   ]) {
-    it(`takes ${each}`, async () => {
+    it(`frees ${each}`, async () => {
       await collect(each, 5)
     })
   }
 
-  it('leaves a context alone whose sockets are in use', async () => {
+  it('keeps a context whose sockets are in use', async () => {
     assert.equal((await collect('sockets alone', 2)).result, 'still there')
   })
 
-  it('takes the sockets of a context that is in use', async () => {
+  it('frees the unreferenced sockets of a context that is in use', async () => {
     assert.equal((await collect('contexts alone', 2)).result, '0 PULL')
   })
 
-  it('leaves a context alone whose shadow is in use', async () => {
+  it('keeps a context whose shadow is in use', async () => {
     assert.equal((await collect('shadows alone', 2)).result, '2 PULL')
   })
 
@@ -71,7 +71,7 @@ describe('the collector', function () {
     assert.equal((await collect('bound ports', 2)).result, true)
   })
 
-  it('lets messages linger without holding up the event loop', async () => {
+  it('lets messages linger without blocking the event loop', async () => {
     const { longestTurn } = await collect('messages that linger', 6)
     assert.ok(longestTurn < 400, `${longestTurn} ms; the messages linger for 500`)
   })
@@ -81,7 +81,7 @@ describe('the collector', function () {
   })
 
   for (const kept of ['nothing', 'sockets', 'contexts', 'both']) {
-    it(`may be at work when the process ends with ${kept} in use`, async () => {
+    it(`may be running when the process exits with ${kept} in use`, async () => {
       assertClean(
         await runChild('test/system/collection/children/collection-at-exit.ts', {
           args: [kept],

@@ -45,14 +45,14 @@ async function assertEnds({ situation, place, ending, listener, code }: Case): P
   assert.match(stderr, code === 1 ? /Error: boom\n(?: {4}at .*\n)+\nNode\.js .*\n$/ : /^$/)
 }
 
-describe('a process with everything that lives on the event loop', function () {
+describe('a process that uses every asynchronous class', function () {
   this.timeout(180_000)
   for (const each of cases.filter(({ long }) => LONG || !long)) {
     const how = `${each.ending}${each.listener ? ' that is listened to' : ''}`
-    it(`ends as Node ends it: ${each.situation}, of ${each.place}, by ${how}`, () => assertEnds(each))
+    it(`exits normally: ${each.situation}, in ${each.place}, by ${how}`, () => assertEnds(each))
   }
 
-  it('stays while it waits', async () => {
+  it('stays alive while calls are pending', async () => {
     const { signal, stdout } = await runChild('test/helpers/children/sockets-exit.ts', {
       args: [busy, 'a natural end', 'the main thread'],
       onOutput: (_, child) => setTimeout(() => child.kill('SIGKILL'), 700),

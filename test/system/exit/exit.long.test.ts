@@ -67,7 +67,7 @@ function countDelivered(): number {
   return count
 }
 
-describe('a process ends as Node ends it, and prints nothing', function () {
+describe('a process exits normally and silently', function () {
   this.timeout(180_000)
   beforeEach(() => {
     const context = zctx.new()
@@ -82,12 +82,12 @@ describe('a process ends as Node ends it, and prints nothing', function () {
     'nothing',
     ...Object.keys(situations).filter((each) => !each.startsWith('blocked')),
   ]) {
-    it(`with ${situation} of the main thread`, () => assertEndsAsNodeDoes(situation, 'the main thread'))
+    it(`with ${situation} in the main thread`, () => assertEndsAsNodeDoes(situation, 'the main thread'))
   }
 
   for (const place of ['a worker', 'a terminated worker', 'a worker that exits']) {
-    it(`with nothing of ${place}`, () => assertEndsAsNodeDoes('nothing', place))
-    it(`with everything of ${place}`, () => assertEndsAsNodeDoes('everything', place))
+    it(`with nothing open in ${place}`, () => assertEndsAsNodeDoes('nothing', place))
+    it(`with everything open in ${place}`, () => assertEndsAsNodeDoes('everything', place))
   }
 
   for (const situation of Object.keys(situations).filter((each) => each.startsWith('blocked'))) {
@@ -112,7 +112,7 @@ describe('a process ends as Node ends it, and prints nothing', function () {
 
   for (const situation of ['a message that lingers', 'a message that lingers for ever']) {
     for (const place of ['the main thread', 'a worker that exits']) {
-      it(`and delivers ${situation} of ${place}, however it ends but by the signal itself`, async () => {
+      it(`and delivers ${situation} from ${place}, unless a signal kills it`, async () => {
         const graceful = endings.filter((each) => !each.signal || each.listener)
         await Promise.all(graceful.map((each) => runEnding(situation, place, each)))
         assert.equal(countDelivered(), graceful.length)
@@ -120,7 +120,7 @@ describe('a process ends as Node ends it, and prints nothing', function () {
     }
   }
 
-  it('and waits for an absent peer as long as the message lingers, but not for ever', async () => {
+  it('and waits for an absent peer only until the linger time is over', async () => {
     // The clock is the same in all processes; that of this one would begin when it has read what the other says
     const { code, stdout } = await runCode(`
       import { writeSync } from 'node:fs'

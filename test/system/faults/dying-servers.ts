@@ -16,7 +16,7 @@ async function serve(type: string, address = 'tcp://127.0.0.1:*'): Promise<{ pee
 }
 
 const push: Fault = {
-  name: 'a PULL that we send to is stopped, then killed, then there again',
+  name: 'a PULL that we send to is stopped, killed and restarted',
   promised:
     'sends wait while it is stopped, and nothing is lost; what was on its way to a killed one may be, nothing comes twice',
   run: async ({ long }) => {
@@ -56,7 +56,7 @@ function takeFrom(peer: Peer): string[] {
 }
 
 const request: Fault = {
-  name: 'a REP that we have asked is stopped, then killed, then there again',
+  name: 'a REP with our request is stopped, killed and restarted',
   promised:
     'the call waits, as long as its time-out says; a new question is answered, and by no answer to an old one',
   run: async ({ long }) => {
@@ -87,7 +87,7 @@ const request: Fault = {
 }
 
 const dealer: Fault = {
-  name: 'a ROUTER that we talk to is stopped, then killed, then there again',
+  name: 'a ROUTER that we talk to is stopped, killed and restarted',
   promised: 'answers come in order and once; the call that waits gets what its successor says',
   run: async ({ long }) => {
     let { peer, address } = await serve('router')
@@ -123,7 +123,7 @@ const dealer: Fault = {
 }
 
 const subscriber: Fault = {
-  name: 'a PUB that we have subscribed to is stopped, then killed, then there again',
+  name: 'a PUB that we have subscribed to is stopped, killed and restarted',
   promised: 'messages come in order and once, and from its successor without subscribing again',
   run: async ({ long }) => {
     let { peer, address } = await serve('pub')

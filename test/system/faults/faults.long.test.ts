@@ -3,7 +3,7 @@ import { faults } from './all.ts'
 import { Impossible } from './fault.ts'
 import { endPeers } from './peer.ts'
 
-describe('what is promised holds when', function () {
+describe('the guarantees hold when', function () {
   this.timeout(180_000)
   afterEach(endPeers)
 

@@ -110,7 +110,7 @@ async function lineOf(peer: Peer, start: string): Promise<string> {
 }
 
 const sockets: Fault = {
-  name: 'a context has as many sockets as it may',
+  name: 'a context has reached its limit of sockets',
   promised: 'EMFILE; the sockets that are there go on; another one can be made when one is closed',
   run: async ({ long }) => {
     const count = long ? 1023 : 20

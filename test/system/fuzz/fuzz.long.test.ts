@@ -43,7 +43,7 @@ async function tryEachArgument(selection: Pick<Task, 'only' | 'some'>): Promise<
   )
 }
 
-describe('everything that is exported, with hostile arguments', function () {
+describe('every export, with hostile arguments,', function () {
   this.timeout(2 * DEADLINE)
 
   for (const name of [...namespaceNames(), 'Beacon']) {
@@ -54,10 +54,10 @@ describe('everything that is exported, with hostile arguments', function () {
   }
 
   // All values would take minutes, because many of these calls start a thread or open a connection
-  it('returns or throws an error with a code for a sample of values of each argument of the classes', () =>
+  it('returns or throws an error with a code, for sampled arguments of the classes', () =>
     tryEachArgument({ only: CLASSES, some: 2 }))
 
-  it('keeps from C what cannot be an argument of its functions', async () => {
+  it('refuses invalid arguments before they reach C', async () => {
     const task = {
       plan: 'raw',
       seed: SEED,
@@ -71,7 +71,7 @@ describe('everything that is exported, with hostile arguments', function () {
     assert.ok(tally.cases > 1000, `${tally.cases} functions`)
   })
 
-  it('survives calls that follow each other by chance', async () => {
+  it('survives random sequences of calls', async () => {
     const task = {
       plan: 'random',
       seed: SEED,
@@ -85,8 +85,8 @@ describe('everything that is exported, with hostile arguments', function () {
   })
 })
 
-describe('what is tried', () => {
-  it('is everything but what is listed, and what is listed is there', () => {
+describe('the fuzzer', () => {
+  it('covers every operation except the listed ones, which all exist', () => {
     const known = new Map(operations().map((each) => [each.name, each]))
     for (const name of Object.keys(LEFT_OUT)) assert.ok(known.has(name), name)
     for (const [name, parameter] of Object.entries({ ...ADDRESSES, ...WAITING })) {

@@ -15,7 +15,7 @@ const EVERY = 11
 describe('every operation on objects in every state', function () {
   this.timeout(2 * DEADLINE)
 
-  it('answers, or throws an error with a code', async () => {
+  it('returns, or throws an error with a code', async () => {
     const { length } = tried()
     const task = {
       plan: 'lifecycle',
@@ -32,7 +32,7 @@ describe('every operation on objects in every state', function () {
     assert.ok(report.tally.calls > 1000, `${report.tally.calls} calls`)
   })
 
-  it('is about all classes, and leaves out what is there', () => {
+  it('covers all classes, and excludes only operations that exist', () => {
     const all = tried()
     const planned = all.flatMap((operation, index) =>
       [...calls(index, operation, notStarted)].map(([name]) => name),

@@ -25,7 +25,7 @@ import { compiled, Program } from './program.ts'
 
 const DEADLINE = { timeout: 60_000 }
 
-describeWithC("programs with CZMQ's C code", () => {
+describeWithC('C programs that use CZMQ', () => {
   const folder = freshFolder()
   let peers: Program[] = []
 
@@ -44,7 +44,7 @@ describeWithC("programs with CZMQ's C code", () => {
     return peer
   }
 
-  describe('and certificates made here', () => {
+  describe('with certificates from JavaScript', () => {
     const server = Certificate.generate()
     const client = Certificate.generate({ metadata: { name: 'client' } })
 
@@ -54,7 +54,7 @@ describeWithC("programs with CZMQ's C code", () => {
       await client.toPublic().save(path('clients', 'client'))
     })
 
-    it('are clients of sockets on the event loop', async () => {
+    it('work as clients of asynchronous sockets', async () => {
       const context = new Context()
       const socket = new Reply({ context, linger: 0 })
       curveServer(socket, { certificate: path('server'), allow: path('clients') })
@@ -71,7 +71,7 @@ describeWithC("programs with CZMQ's C code", () => {
       context.close()
     })
 
-    it('are servers of sockets on the event loop', async () => {
+    it('work as servers for asynchronous sockets', async () => {
       const context = new Context()
       const peer = start('server', path('server'), path('clients'))
       const socket = new Request({ context, linger: 0 })
@@ -83,7 +83,7 @@ describeWithC("programs with CZMQ's C code", () => {
       context.close()
     })
 
-    it('keep strangers out as servers', async () => {
+    it('reject unknown clients as servers', async () => {
       const context = new Context()
       const peer = start('server', path('server'), path('clients'))
       const socket = new Request({ context, linger: 0 })
@@ -98,13 +98,13 @@ describeWithC("programs with CZMQ's C code", () => {
     })
   })
 
-  describe('and certificates made by them', () => {
+  describe('with their own certificates', () => {
     beforeEach(() => {
       saveInC(path('server'))
       saveInC(path('client'), { name: 'client of C' })
     })
 
-    it('are clients of sockets of namespaces', async () => {
+    it('work as clients of zsock sockets', async () => {
       using auth = zauth.new(zctx.global())
       zauth.configureCurve(auth, '*', path())
       using own = zcert.load(path('server'))
@@ -128,7 +128,7 @@ describeWithC("programs with CZMQ's C code", () => {
       assert.equal(await peer.says(), 'answer')
     })
 
-    it('are servers of sockets of namespaces', async () => {
+    it('work as servers for zsock sockets', async () => {
       using client = zcert.load(path('client'))
       zcert.savePublic(client, path('clients', 'client'))
       const peer = start('server', path('server'), path('clients'))

@@ -69,7 +69,7 @@ describeWith('Python with the package zmq', interpreter !== null, "programs with
   const bound = async <S extends Socket & { bind(address: string): Promise<string> }>(socket: S) =>
     socket.bind('tcp://127.0.0.1:*')
 
-  it('are clients of CURVE, with the certificates that were saved here', async () => {
+  it('work as CURVE clients, with certificates from JavaScript', async () => {
     using socket = new Reply({ context, linger: 0 })
     curveServer(socket, { certificate: path('server'), allow: path('clients') })
     const peer = start('client', 'curve', await bound(socket), path('client_secret'), path('server'))
@@ -78,7 +78,7 @@ describeWith('Python with the package zmq', interpreter !== null, "programs with
     assert.equal(await peer.says(), 'answer to question')
   })
 
-  it('are servers of CURVE, and are told who we are', async () => {
+  it("work as CURVE servers, and see the client's identity", async () => {
     const peer = start('server', 'curve', path('server_secret'), path('clients'))
     using socket = new Request({ context, linger: 0 })
     curveClient(socket, { serverKey: path('server'), certificate: path('client') })
@@ -86,7 +86,7 @@ describeWith('Python with the package zmq', interpreter !== null, "programs with
     assert.equal(await peer.says(), `${client.publicKey} 127.0.0.1 REQ`)
   })
 
-  it('keep strangers out as servers of CURVE', async () => {
+  it('reject unknown clients as CURVE servers', async () => {
     const peer = start('server', 'curve', path('server_secret'), path('clients'))
     using socket = new Request({ context, linger: 0 })
     curveClient(socket, { serverKey: server.publicKey })
@@ -98,7 +98,7 @@ describeWith('Python with the package zmq', interpreter !== null, "programs with
     }
   })
 
-  it('are clients of PLAIN', async () => {
+  it('work as PLAIN clients', async () => {
     new Authenticator({ context, plain: new Map([['Jürgen', 'pass wörd']]) })
     using socket = new Reply({ context, linger: 0, plainServer: true })
     const peer = start('client', 'plain', await bound(socket), 'Jürgen', 'pass wörd')
@@ -106,7 +106,7 @@ describeWith('Python with the package zmq', interpreter !== null, "programs with
     assert.equal(await peer.says(), 'answer to question')
   })
 
-  it('are servers of PLAIN, and are told who we are', async () => {
+  it("work as PLAIN servers, and see the client's identity", async () => {
     const peer = start('server', 'plain', 'admin', 'secret')
     using socket = new Request({ context, linger: 0, plainUsername: 'admin', plainPassword: 'secret' })
     assert.equal(await asks(socket, await peer.says()), 'answer to question')
@@ -129,7 +129,7 @@ describeWith('Python with the package zmq', interpreter !== null, "programs with
     assert.deepEqual([authenticator.counters.accepted, authenticator.counters.refused], [1, 1])
   })
 
-  it('are seen shaking hands here, and failing to', async () => {
+  it('cause events for successful and failed handshakes in JavaScript', async () => {
     using socket = new Reply({ context, linger: 0 })
     const { events } = socket
     const authenticator = curveServer(socket, { certificate: server, allow: [client] })
@@ -143,7 +143,7 @@ describeWith('Python with the package zmq', interpreter !== null, "programs with
 
   const IDENTITY = Buffer.from('00ff0a007f80', 'hex').subarray(1)
 
-  it('are DEALERs with binary identities to our ROUTER', async () => {
+  it('work as DEALERs with binary identities for our ROUTER', async () => {
     using router = new Router({ context, linger: 0, mandatory: true })
     const peer = start('dealer', await bound(router), IDENTITY.toString('hex'))
     const [identity, ...frames] = await router.receive(DEADLINE)
@@ -153,7 +153,7 @@ describeWith('Python with the package zmq', interpreter !== null, "programs with
     assert.equal(await peer.says(), Buffer.from('back|\0\xff', 'latin1').toString('hex'))
   })
 
-  it('are ROUTERs to our DEALER with a binary identity', async () => {
+  it('work as ROUTERs for our DEALER with a binary identity', async () => {
     const peer = start('router')
     using dealer = new Dealer({ context, linger: 0 })
     dealer.routingId = IDENTITY
@@ -168,7 +168,7 @@ describeWith('Python with the package zmq', interpreter !== null, "programs with
     ])
   })
 
-  it('read certificates that were saved here, at both API levels', async () => {
+  it('read certificates from both API levels', async () => {
     assert.equal(
       await start('certificate', path('client_secret')).says(),
       `${client.publicKey} ${client.secretKey}`,
@@ -181,7 +181,7 @@ describeWith('Python with the package zmq', interpreter !== null, "programs with
     assert.equal(await start('certificate', path('own_secret')).says(), expected)
   })
 
-  it('write certificates that can be read here', async () => {
+  it('write certificates that JavaScript can read', async () => {
     assert.equal(await start('create', folder(), 'theirs', 'name', 'value').says(), 'done')
     // Python leaves it to the umask who can read a secret key
     chmodSync(path('theirs.key_secret'), 0o644)

@@ -29,7 +29,7 @@ describe('on every platform, process exit', () => {
     assert.equal((await peer.receive())[0]?.length, 20_000_000)
   })
 
-  it('does not wait for the authentication of a terminated worker', async () => {
+  it('does not wait for the authenticator of a terminated worker', async () => {
     const args = ['an authentication of a context that lingers', 'a normal end', 'a terminated worker']
     assert.deepEqual(await runChild('test/helpers/children/exit.ts', { args }), {
       code: 0,

@@ -31,7 +31,7 @@ async function withCtrlC(code: string): Promise<string> {
 
 if (isWindows)
   describe('on Windows', () => {
-    it('ipc:// is refused, with what to use instead', async () => {
+    it('ipc:// is refused, and the error names an alternative', async () => {
       using socket = new Pull()
       const refusal = { code: 'EPROTONOSUPPORT', message: /Windows; use tcp/ }
       await assert.rejects(socket.bind('ipc://*'), refusal)
@@ -52,7 +52,7 @@ if (isWindows)
       assert.throws(() => zsys.setLogsystem(true), { code: 'ENOTSUP', message: /Windows/ })
     })
 
-    it('zbeacon is refused, with what to use instead', () => {
+    it('zbeacon is refused, and the error names an alternative', () => {
       assert.throws(() => zbeacon.new(5670), { code: 'ENOTSUP', message: /Windows.*Beacon/ })
     })
 
@@ -80,7 +80,7 @@ if (isWindows)
       assert.equal(stdout, 'true false 0\n')
     })
 
-    it('Ctrl-C ends a process that waits for messages at exit, whatever listens to it', async () => {
+    it('Ctrl-C ends a process that waits for messages at exit, even with a listener', async () => {
       const keyboard = program(`import { pressCtrlC } from '$test/helpers/system.ts'
         process.on('SIGINT', () => {})
         setInterval(pressCtrlC, 100)`)

@@ -17,7 +17,7 @@ function series(count: number, value: (second: number) => number): { x: number; 
   return Array.from({ length: count }, (_, x) => ({ x, y: value(x) }))
 }
 
-describe('the judge of long runs', () => {
+describe('the trend analysis of soak runs', () => {
   it('finds slow growth in strong noise, and its slope', () => {
     const random = noise(1)
     const trend = trendOf(
@@ -29,7 +29,7 @@ describe('the judge of long runs', () => {
     assert.ok(Math.abs(trend.slope - 100) < 20)
   })
 
-  it('calls flat what is constant, what makes noise, and what shrinks', () => {
+  it('reports constant, noisy and shrinking series as flat', () => {
     const random = noise(2)
     const flat = [
       series(60, () => 7),
@@ -39,7 +39,7 @@ describe('the judge of long runs', () => {
     for (const each of flat) assert.equal(trendOf(each, 20).verdict, 'flat')
   })
 
-  it('does not mind one jump, nor outliers', () => {
+  it('ignores a single jump and outliers', () => {
     const random = noise(3)
     const outliers = series(60, (second) => (second % 20 === 19 ? 5e6 : 1e6 + 500 * random()))
     assert.equal(trendOf(outliers, 20).verdict, 'flat')
@@ -47,7 +47,7 @@ describe('the judge of long runs', () => {
     assert.notEqual(trendOf(jump, 200).verdict, 'grows')
   })
 
-  it('is not sure of what wanders, where independent noise of that height would be growth', () => {
+  it('rarely mistakes a random walk for growth', () => {
     let [level, wrong] = [0, 0]
     for (let seed = 1; seed <= 50; seed++) {
       const random = noise(seed * 7919)
@@ -61,7 +61,7 @@ describe('the judge of long runs', () => {
     assert.ok(wrong <= 2, `${wrong} of 50`)
   })
 
-  it('says nothing about a few samples', () => {
+  it('reports too few samples as unclear', () => {
     assert.equal(
       trendOf(
         series(5, (second) => 1e6 * second),
@@ -71,7 +71,7 @@ describe('the judge of long runs', () => {
     )
   })
 
-  it('judges thousands of samples', () => {
+  it('handles thousands of samples', () => {
     const random = noise(4)
     const points = series(10_000, (second) => 1e6 + second + 500 * random())
     assert.equal(trendOf(points, 0.5).verdict, 'grows')
@@ -95,7 +95,7 @@ describe('the baseline of worker threads', function () {
     return judged(result, baseline && judged(baseline)).trends.native?.verdict
   }
 
-  it('allows what as many threads without this package keep, however many a second there are, and no more', () => {
+  it('allows the growth per thread that bare workers have, and no more', () => {
     const bare = run('bare-workers', 20_000, 1200)
     assert.equal(verdict(run('workers', 20_000, 600), bare), 'flat')
     assert.equal(verdict(run('gossip', 40_000, 300), bare), 'flat')
@@ -103,7 +103,7 @@ describe('the baseline of worker threads', function () {
     assert.equal(verdict(run('agents', 40_000, 600), bare), 'grows')
   })
 
-  it('allows nothing to scenarios without threads', () => {
+  it('allows no growth in scenarios without threads', () => {
     const bare = run('bare-workers', 20_000, 1200)
     assert.equal(verdict(run('messages', 20_000, 600), bare), 'grows')
     assert.equal(verdict(run('messages', 0, 600), bare), 'flat')
@@ -133,7 +133,7 @@ describe('a short soak', function () {
     return JSON.parse(readFileSync(join(folder, `${name}.json`), 'utf8')) as Result
   }
 
-  it('finds what was planted: memory of C, objects, buffers, handles, descriptors', async () => {
+  it('detects planted leaks of C memory, objects, buffers, handles and descriptors', async () => {
     const planted = {
       'planted-native': 'native',
       'planted-heap': 'heap',
@@ -149,7 +149,7 @@ describe('a short soak', function () {
     }
   })
 
-  it('runs scenarios, of which each ends with no handle left, and draws what it has seen', async () => {
+  it('runs scenarios that leak no handles, and plots the samples', async () => {
     const names = ['messages', 'sockets-dropped', 'authenticators', 'workers', 'loops', 'certificates']
     const { output } = await soak(names.join(','), 3)
     for (const name of names) {
@@ -163,7 +163,7 @@ describe('a short soak', function () {
     }
   })
 
-  it('fails where a scenario is not known', async () => {
+  it('fails for an unknown scenario', async () => {
     const { code, output } = await soak('nothing', 1)
     assert.equal(code, 2)
     assert.match(output, /usage: npm run soak/)

@@ -13,50 +13,50 @@ async function run(program: string): Promise<unknown> {
 
 describe('Worker threads', function () {
   this.timeout(180_000)
-  it('share a 0MQ context by its address, and inproc:// connects them', async () => {
+  it('share a ZeroMQ context by its address, and connect over inproc', async () => {
     assert.equal(await run('inproc'), 'from a worker')
   })
 
-  it('wait for messages as long as the socket says, and its timeout stays as it was', async () => {
+  it("honour the socket's receive timeout, and leave it unchanged", async () => {
     assert.deepEqual(await run('waiting'), [[null, true, 170], 'from the main thread'])
   })
 
-  it('wait to send as long as the socket says, and its timeout stays as it was', async () => {
+  it("honour the socket's send timeout, and leave it unchanged", async () => {
     assert.deepEqual(await run('sending'), ['EAGAIN', true, 120])
   })
 
-  it('may load the library first; it stays when they end', async () => {
+  it('may load the library first, which stays loaded when they exit', async () => {
     assert.deepEqual(await run('firstInWorker'), [false, 'round trip', true, 'round trip'])
   })
 
-  it('get no handle out of a cloned one', async () => {
+  it('cannot use a cloned handle', async () => {
     assert.deepEqual(
       await run('cloning'),
       Array.from({ length: 5 }, () => 'ERR_INVALID_ARG_TYPE'),
     )
   })
 
-  it('get no handle for the address of a socket that another thread has', async function () {
+  it('cannot wrap a socket that another thread owns', async function () {
     if (addonOrigin() === null) skipWithout(this, 'the addon')
     const code = 'ERR_CZMQ_THREAD'
     assert.deepEqual(await run('wrapping'), [code, code, code, null, 'from a worker'])
   })
 
-  it('leave no threads and descriptors of contexts that they did not destroy', async () => {
+  it('leak no threads or descriptors of contexts that they did not destroy', async () => {
     assert.equal(await run('ended'), false)
   })
 
-  it('leave nothing when they are terminated, whatever they have', async function () {
+  it('leak nothing when they are terminated with open objects', async function () {
     if (addonOrigin() === null) skipWithout(this, 'the addon')
     assert.equal(await run('terminated'), false)
   })
 
-  it('leave nothing of the context that they share with workers of their own', async function () {
+  it('leak nothing of a context that they share with nested workers', async function () {
     if (addonOrigin() === null) skipWithout(this, 'the addon')
     assert.equal(await run('nested'), false)
   })
 
-  it('may be terminated while they bind functions, and leave no stack of koffi', async function () {
+  it('may be terminated while they bind functions, and leak no koffi stack', async function () {
     if (addonOrigin() === null || process.platform === 'darwin')
       skipWithout(this, 'the addon on Linux or Windows')
     assert.equal(await run('binding'), true)
@@ -68,7 +68,7 @@ describe('Worker threads', function () {
     assert.equal(await run('loading'), 'round trip')
   })
 
-  it('work side by side', async () => {
+  it('run concurrently', async () => {
     assert.deepEqual(await run('many'), [0, 0, 0, 0])
   })
 })

@@ -1,6 +1,6 @@
 /**
- * An address of this machine at which nobody listens: a port that the tests have opened and closed themselves, and give to no program.
- * `hooks.ts` chooses it, also for the programs that tests start.
+ * Returns a local address at which nothing listens. Its port was opened and closed by the tests, and is given
+ * to no other program. `hooks.ts` chooses it, and child programs inherit it.
  */
 export function absentPeer(): string {
   return process.env.CZMQ_TEST_ABSENT ?? ''

@@ -5,9 +5,9 @@ import { delimiter, join } from 'node:path'
 import type { Browser, Page } from 'puppeteer-core'
 
 const NAMES = ['chromium', 'chromium-browser', 'google-chrome']
-/** Milliseconds for any step, on a busy machine. */
+/** The time limit for any step in milliseconds, with a margin for a busy machine. */
 const DEADLINE = 40_000
-/** Without these, Chromium contacts its makers' servers. */
+/** Flags that keep Chromium from contacting Google's servers. */
 const OFFLINE = [
   '--disable-background-networking',
   '--disable-component-update',
@@ -36,7 +36,7 @@ export async function launchBrowser(): Promise<Browser> {
   })
 }
 
-/** Opens a tab. `errors` collects its uncaught exceptions and what it logs as errors, such as violations of its policy. */
+/** Opens a tab. `errors` collects its uncaught exceptions and logged errors, such as policy violations. */
 export async function openPage(browser: Browser): Promise<{ page: Page; errors: string[] }> {
   const page = await browser.newPage()
   const errors: string[] = []

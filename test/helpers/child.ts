@@ -8,7 +8,7 @@ const SLOWNESS = process.platform === 'win32' ? 5 : 1
 
 const IMPORTED = /\$((?:src|test)\/[\w./-]+\.ts)/g
 
-/** How a child process ended, and what it wrote. */
+/** The exit status and output of a child process. */
 export interface Outcome {
   code: number | null
   signal: NodeJS.Signals | null
@@ -16,7 +16,7 @@ export interface Outcome {
   stderr: string
 }
 
-/** What a test may do with a child that still runs. */
+/** Options for running a child process. */
 export interface RunOptions {
   /** Arguments of the program. */
   args?: string[]
@@ -25,7 +25,10 @@ export interface RunOptions {
   cwd?: string
   /** Options of Node itself, for example `--expose-gc`. */
   execArgv?: string[]
-  /** Milliseconds after which the child is killed and the run fails; at the latest just before the test times out. */
+  /**
+   * Milliseconds after which the child is killed and the run fails. It is capped just below the test's
+   * timeout.
+   */
   deadline?: number
   /** Sent repeatedly between the child's first and second line of output, to hit a blocking call whose start cannot be observed. */
   interrupt?: NodeJS.Signals
@@ -33,11 +36,11 @@ export interface RunOptions {
   hasOwnConsole?: boolean
   /** Called when the child has been started. */
   onStart?: (child: ChildProcess) => void
-  /** Called with everything that the child has written to stdout so far, whenever there is more. */
+  /** Called on each write to stdout, with all output so far. */
   onOutput?: (stdout: string, child: ChildProcess) => void
 }
 
-/** Runs a program, given by its path in the repository, in a process of its own. */
+/** Runs a program, given by its path in the repository, in a child process. */
 export async function runChild(path: string, options: RunOptions = {}): Promise<Outcome> {
   const file = compiledPath(path)
   return run([...(options.execArgv ?? []), file, ...(options.args ?? [])], options)
@@ -51,7 +54,7 @@ export async function runCode(code: string, options: RunOptions = {}): Promise<O
   )
 }
 
-/** JavaScript of a TypeScript module given as text, for `node --input-type=module --eval`. */
+/** Compiles a TypeScript module given as text, for `node --input-type=module --eval`. */
 export function program(code: string): string {
   const text = compiledText(code)
   const files = [...text.matchAll(IMPORTED)].map(([, file = '']) => file)
@@ -101,14 +104,17 @@ async function run(
   })
 }
 
-/** One signal too many would kill a child that is slow to exit, because czmq then removes its listeners. */
+/**
+ * Sends a signal repeatedly while it is needed. One signal too many would kill a child that is slow to exit,
+ * because czmq then removes its listeners.
+ */
 function repeatSignal(child: ChildProcess, signal: NodeJS.Signals, isNeeded: () => boolean): void {
   // Timers run before pending output is read, and setImmediate after
   const timer = setInterval(() => setImmediate(() => isNeeded() && child.kill(signal)), 20)
   child.once('close', () => clearInterval(timer))
 }
 
-/** What Node itself prints has the line ends of the system. */
+/** Normalises line endings, because Node's own output uses those of the system. */
 function withoutReturns(text: string): string {
   return text.replaceAll('\r\n', '\n')
 }

@@ -16,10 +16,10 @@ import { type BuildOptions, buildSync, transformSync, version } from 'esbuild'
 import { sourcesNamedBy } from './imports.ts'
 
 /**
- * The sources and the programs of tests as JavaScript, which plain Node runs: tsx does not work in Worker threads, and
- * each process that begins with it needs a second of processor time, where these need a seventh. Node needs most of that
- * for each module that it loads, so the sources are bundled: what programs import is a file of its own name, and
- * what these have in common is in others beside them.
+ * Compiles the sources and the test programs to JavaScript for plain Node. tsx does not work in Worker
+ * threads, and needs a second of CPU time to start, seven times as much as compiled programs. Most of the
+ * remaining time is spent per module, so the sources are bundled: each module that programs import keeps its
+ * file name, and shared code goes into chunks beside them.
  */
 
 const ROOT = join(import.meta.dirname, '../..')
@@ -41,10 +41,10 @@ const sources: BuildOptions = {
   platform: 'node',
   target: 'node20',
   chunkNames: 'src/[name]-[hash]',
-  // A class is called by its name in errors
+  // Error messages contain class names
   keepNames: true,
 }
-/** Programs of worker threads that the package starts: beside the bundle, as in the package. */
+/** The programs of the package's worker threads. They are placed beside the bundle, as in the package. */
 const OWN_PROGRAMS = {
   'src/zap-agent': 'src/zap-agent/main.ts',
   'src/actor-program': 'src/actor-program/main.ts',
@@ -64,8 +64,9 @@ const ENTRIES = { built: {}, main: MAIN_SOURCES, all: undefined }
 const outputs: Partial<Record<keyof typeof ENTRIES, string>> = {}
 
 /**
- * The path of a compiled file, for example of `src/index.ts`; compiles everything unless it has been. Where tests run that were compiled
- * themselves, `CZMQ_TEST_COMPILED` names the folder. `together` are all files that one program loads: they must share their modules.
+ * Returns the path of a compiled file, for example of `src/index.ts`, and compiles everything on first use.
+ * If the tests themselves were compiled, `CZMQ_TEST_COMPILED` names the folder. `together` lists all files
+ * that one program loads, because they must share their modules.
  */
 export function compiledPath(file: string, together: readonly string[] = [file]): string {
   return join(process.env.CZMQ_TEST_COMPILED ?? folderFor(together), file.replace(/\.ts$/, '.js'))
@@ -82,12 +83,12 @@ function chooseBundle(imported: string[]): keyof typeof ENTRIES {
   return imported.every((each) => Object.values(MAIN_SOURCES).includes(each)) ? 'main' : 'all'
 }
 
-/** Compiles some tests, too, for a system that has no tsx; returns the folder. */
+/** Also compiles the given tests, for a system without tsx. Returns the folder. */
 export function compileTests(tests: readonly string[]): string {
   return compileAll(tests)
 }
 
-/** TypeScript that is given as text, as JavaScript. */
+/** Compiles TypeScript source text to JavaScript. */
 export function compiledText(source: string): string {
   const code = process.env.CZMQ_TEST_COMPILED
     ? transpiled(source)
@@ -95,7 +96,7 @@ export function compiledText(source: string): string {
   return withNewNames(code)
 }
 
-/** Takes a second to load, but needs no program: that of esbuild does not run everywhere. */
+/** Compiles with TypeScript, which takes a second to load. Unlike esbuild, it needs no native executable. */
 function transpiled(source: string): string {
   const { ModuleKind, ScriptTarget, transpileModule } = createRequire(import.meta.url)(
     'typescript',
@@ -108,12 +109,12 @@ function transpiled(source: string): string {
   return transpileModule(source, { compilerOptions }).outputText
 }
 
-/** Files are imported by the names that they have as JavaScript. */
+/** Rewrites relative imports from `.ts` to `.js`. */
 function withNewNames(code: string): string {
   return code.replace(/((?:\bfrom |\bimport(?: |\())["']\.[^"']*)\.ts(?=["'])/g, '$1.js')
 }
 
-/** One folder for all processes of tests, named by what it was made of. */
+/** Compiles into a folder that all test processes share, and whose name is derived from the inputs. */
 function compileAll(tests: readonly string[], only?: Record<string, string>): string {
   const files = FOLDERS.flatMap(filesIn)
   const isCompiled = (file: File) => isNoTest(file) || tests.includes(file[0])
@@ -143,7 +144,7 @@ function compileAll(tests: readonly string[], only?: Record<string, string>): st
   try {
     renameSync(unfinished, folder)
   } catch (error) {
-    // Another process was at the same, and was the first
+    // Another process has finished the same compilation first
     if (!existsSync(folder)) throw error
     rmSync(unfinished, { recursive: true })
   }
@@ -168,7 +169,10 @@ function isNoTest([name]: File): boolean {
   return !name.endsWith('.test.ts')
 }
 
-/** The sources that programs import, by their names without `.ts`; those in tests, which are given as text, write `$src`. */
+/**
+ * Returns the sources that programs import, by their names without `.ts`. Inline programs in tests import
+ * them as `$src`.
+ */
 function importedSources(files: File[], isCompiled: (file: File) => boolean): Record<string, string> {
   const names = files
     .filter(([name]) => name.startsWith('test'))
@@ -184,7 +188,7 @@ function digest(value: unknown): string {
   return createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 16)
 }
 
-/** What earlier states of the sources have left, unless somebody may still be using it. */
+/** Removes the output for earlier versions of the sources, unless it may still be in use. */
 function removeOld(): void {
   if (!existsSync(COMPILED)) return
   for (const name of readdirSync(COMPILED)) {

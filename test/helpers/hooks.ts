@@ -18,7 +18,7 @@ export const mochaHooks = {
     setCurrentTest(this.currentTest)
   },
 
-  /** Every test leaves nothing behind: what it makes it destroys. */
+  /** Checks that the test has destroyed everything that it created. */
   afterEach(): void {
     setCurrentTest(undefined)
     assert.equal(liveHandles(), 0, 'handles that the test did not destroy')

@@ -3,10 +3,13 @@ import { join, posix } from 'node:path'
 
 const ROOT = join(import.meta.dirname, '../..')
 
-/** A relative path of a module in quotes: of an import, or of the program of a worker. */
+/** Matches a quoted relative module path, in an import or as the program of a worker. */
 const MODULE = /['"](\.\.?\/[\w./-]+)\.[jt]s['"]/g
 
-/** The modules of `src` that are among these files, or that they name, directly or by way of other files of `test`. */
+/**
+ * Returns the modules of `src` that are among these files, or that they import, directly or through other
+ * files of `test`.
+ */
 export function sourcesNamedBy(files: readonly string[]): string[] {
   const found = new Set(files.map((file) => file.replaceAll('\\', '/')))
   for (const file of found) {

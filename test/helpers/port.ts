@@ -2,12 +2,12 @@ import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { createServer } from 'node:net'
 
-/** Where no system takes the ports that it chooses, and CZMQ does not look for free ones. */
+/** Ports below the ephemeral range of every system, and below CZMQ's dynamic range. */
 const RANGE = { first: 10_000, last: 32_767 }
 
 /**
- * A port on this machine for a program that must be told one before it listens. Nobody gets it again as long as this
- * process lives: it keeps the port of the same number of the protocol that is not asked for.
+ * Returns a free local port, for a program that needs one before it listens. To reserve the number, this
+ * process keeps the same port of the other protocol open until it exits.
  */
 export async function freePort(protocol: 'tcp' | 'udp'): Promise<number> {
   for (;;) {

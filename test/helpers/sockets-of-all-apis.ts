@@ -3,7 +3,7 @@ import type { OptionName } from '../../src/raw/io/socket-options.ts'
 import { socketOptions } from '../../src/raw/io/socket-options.ts'
 import { camel, find, type Space, setterName, spaces } from '../zsocket/option-spaces.ts'
 
-/** A socket for tests that hold for every API. */
+/** A socket for tests that apply to every API. */
 export interface AnyApiSocket {
   set(option: OptionName, value: unknown): void
   bind(address: string): void
@@ -12,14 +12,14 @@ export interface AnyApiSocket {
   mechanism(): number
 }
 
-/** One way in which programs use sockets. */
+/** One of the socket APIs. */
 export interface Api {
   readonly name: string
   /** Runs `use` with a new socket of this type, and closes it. */
   readonly withSocket: (type: number, use: (socket: AnyApiSocket) => void) => void
 }
 
-/** The properties of asynchronous sockets that are not called as in C. */
+/** The properties of asynchronous sockets whose names differ from those in C. */
 const PROPERTIES: Partial<Record<OptionName, string>> = {
   curve_publickey: 'curvePublicKey',
   curve_secretkey: 'curveSecretKey',

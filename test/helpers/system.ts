@@ -1,4 +1,4 @@
-// What tests ask the system about their process. Wine has /proc, but `self` is its server there.
+// Queries the operating system about this process. Wine has /proc, but `self` refers to the Wine server.
 
 import { readdirSync, readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
@@ -15,7 +15,7 @@ function bound(library: string | null, prototype: string): (...args: unknown[]) 
 
 const kernel = (prototype: string) => bound('kernel32.dll', prototype)
 
-/** The system's numbers of the threads of this process. */
+/** Returns the system's ids of the threads of this process. */
 export function threadIds(): string[] {
   if (process.platform === 'darwin') return threadIdsOfMacos()
   if (!isWindows) return readdirSync('/proc/self/task')
@@ -23,7 +23,7 @@ export function threadIds(): string[] {
   const snapshot = kernel('intptr_t CreateToolhelp32Snapshot(int, int)')(TH32CS_SNAPTHREAD, 0)
   const first = kernel('int Thread32First(intptr_t, void *)')
   const next = kernel('int Thread32Next(intptr_t, void *)')
-  // THREADENTRY32: its size, a field that is not used, the thread, the process, and three more
+  // THREADENTRY32: its size, an unused field, the thread id, the process id, and three more fields
   const entry = Uint32Array.of(28, 0, 0, 0, 0, 0, 0)
   const ids: string[] = []
   for (let found = first(snapshot, entry); found; found = next(snapshot, entry))
@@ -40,7 +40,10 @@ function threadIdsOfMacos(): string[] {
   return Array.from(ids.subarray(0, bytes / ids.BYTES_PER_ELEMENT), String)
 }
 
-/** How many descriptors are open. On Windows: sockets and pipes among the first thousand handles, which are multiples of 4. */
+/**
+ * Counts the open descriptors. On Windows, it counts the sockets and pipes among the first thousand handles,
+ * which are multiples of 4.
+ */
 export function descriptorCount(): number {
   if (!isWindows) return readdirSync('/dev/fd').length
   const FILE_TYPE_PIPE = 3
@@ -56,14 +59,17 @@ export function isLibraryLoaded(): boolean {
   return /libczmq|native-[\w-]+\/czmq\.node/.test(readFileSync('/proc/self/maps', 'utf8'))
 }
 
-/** Pages that nobody may touch, one below each stack: of threads, and those that koffi has for each thread. */
+/**
+ * Counts guard pages. There is one below each stack, including the stack that koffi allocates for each
+ * thread.
+ */
 export function guardPageCount(): number {
   if (isWindows) return reservedSizes().filter((size) => size === 4096n).length
   const maps = readFileSync('/proc/self/maps', 'utf8').matchAll(/^(\w+)-(\w+) ---p 0+ 00:00 0/gm)
   return [...maps].filter(([, from, to]) => BigInt(`0x${to}`) - BigInt(`0x${from}`) === 4096n).length
 }
 
-/** For each allocation that begins with reserved memory, the size of that memory. */
+/** Returns the size of the reserved region at the start of each allocation that has one. */
 function reservedSizes(): bigint[] {
   const MEM_RESERVE = 0x2000n
   const query = kernel('size_t VirtualQuery(uintptr_t, void *, size_t)')

@@ -1,4 +1,4 @@
-// What setup installs if it may. Tests that need it are skipped for a user who has to do without.
+// Detects the tools that setup installs if it is permitted to. Tests that need a missing tool are skipped.
 
 import { spawnSync } from 'node:child_process'
 import { library } from '../../src/index.ts'

@@ -8,7 +8,7 @@ export { DEALER, encodeCommand, ROUTER } from '../../src/direct/zmtp/handshake.t
 export const bytesOf = (text: string): Buffer => Buffer.from(text, 'latin1')
 export const asBuffers = (frames: Frame[]): Buffer[] => frames.map((each) => Buffer.from(each))
 
-/** Sizes at which headers, buffers or the way of sending change. */
+/** Sizes at which the header format, the buffer or the send path changes. */
 const size = fc.oneof(fc.nat(20), fc.constantFrom(85, 86, 128, 253, 254, 255, 256, 16_383, 16_384, 21_845))
 const frame = fc.oneof(
   fc.string({ unit: 'grapheme' }),
@@ -20,7 +20,9 @@ export const message: fc.Arbitrary<Frame[]> = fc.array(frame, { minLength: 1, ma
 const SIGNATURE = '\xff\0\0\0\0\0\0\0\x03\x7f'
 const READY = '\x04\x2b\x05READY\x0bSocket-Type\0\0\0\x06DEALER\x08Identity\0\0\0\x02me'
 
-/** What a DEALER with the identity "me" sends before its first message. */
+/**
+ * The bytes that a DEALER with the identity "me" sends before its first message, for each protocol version.
+ */
 export const OPENINGS: readonly { name: string; version: Version; opening: Buffer }[] = [
   { name: '1.0', version: 1, opening: bytesOf('\x03\0me') },
   { name: '1.0 with a signature', version: 1, opening: bytesOf(`${SIGNATURE}\0\x05\x03\0me`) },

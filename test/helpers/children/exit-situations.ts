@@ -1,4 +1,7 @@
-/** What a program leaves behind when it ends; each answers what keeps it reachable, or blocks. */
+/**
+ * Situations for exit tests. Each one creates objects, and either returns them to keep them reachable, or
+ * blocks.
+ */
 
 import { writeSync } from 'node:fs'
 import { isMainThread, parentPort } from 'node:worker_threads'
@@ -12,10 +15,10 @@ type Situation = (library: Library) => unknown
 
 const PUSH = 8
 const PULL = 7
-/** Nobody listens on the port of the discard protocol. */
+/** An address at which nothing listens. */
 const ABSENT = absentPeer()
 
-/** Someone who receives what lingers. */
+/** The address of a peer that receives lingering messages. */
 const PEER = process.env.PEER ?? ABSENT
 
 function pending(endpoint: string, linger: number): Situation {
@@ -32,8 +35,8 @@ function pending(endpoint: string, linger: number): Situation {
 type Wait = (library: Library, socket: Zsocket, milliseconds: number) => unknown
 
 /**
- * Says `ready` and waits for ever; says `returned` when the waiting was interrupted. The rehearsal binds what the wait
- * needs, so that a Worker can be ended during nothing but the wait.
+ * Returns a situation that prints `ready` and blocks, and prints `returned` if it is interrupted. A first
+ * call binds the C functions that the wait needs, so that a Worker is terminated only during the wait itself.
  */
 function blocked(type: number, wait: Wait): Situation {
   return (library) => {
@@ -62,7 +65,7 @@ function oneFrame(zmsg: Library['zmsg']): ReturnType<Library['zmsg']['new']> {
   return message
 }
 
-/** A client that was let in, and what both belong to. */
+/** Returns a situation with an authenticated client, its server and their context. */
 function authenticated(linger: number): Situation {
   return ({ zauth, zctx, zsocket, zstr }) => {
     const context = zctx.new()
@@ -78,13 +81,16 @@ function authenticated(linger: number): Situation {
   }
 }
 
-/** All of the others at once. */
+/** Combines all other situations. */
 const everything: Situation = (library) =>
   Object.entries(situations).map(
     ([name, leave]) => name !== 'everything' && !name.startsWith('blocked') && leave(library),
   )
 
-/** By name; one that starts with `blocked` says `ready` by itself, because it does not return unless interrupted. */
+/**
+ * The situations by name. Those starting with `blocked` print `ready` themselves, because they return only if
+ * interrupted.
+ */
 export const situations: Record<string, Situation> = {
   'a context': ({ zctx }) => zctx.new(),
   'an open socket': ({ zctx, zsocket }) => zsocket.new(zctx.new(), PUSH),
@@ -131,7 +137,7 @@ export const situations: Record<string, Situation> = {
   'blocked in zctx.destroy': (library) => {
     library.zctx.destroy((pending(ABSENT, 0)(library) as Zsocket).owner as Zctx)
     const socket = pending(ABSENT, -1)(library) as Zsocket
-    // Before it waits the end of the process would wait for the message
+    // If the process exited before this call blocks, exit would wait for the message
     announce(threadIds())
     library.zctx.destroy(socket.owner as Zctx)
     writeSync(1, 'returned\n')
@@ -139,10 +145,10 @@ export const situations: Record<string, Situation> = {
 }
 
 /**
- * Says that the program is ready to be ended.
+ * Reports that the program is ready to be ended.
  *
- * @param before - Not before it has a thread that is none of these, some of which may be about to end; only the main thread
- *   of a worker can see to that.
+ * @param before - Delays the report until the process has a thread that is not in this list; listed threads
+ *   may be about to exit. In a worker, the main thread does this check.
  */
 export function announce(before: string[] = []): void {
   if (isMainThread) writeSync(1, 'ready\n')

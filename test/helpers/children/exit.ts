@@ -1,6 +1,7 @@
 /**
- * Arguments: what the program leaves behind, how it ends, and which thread has made it. With LISTENER in the
- * environment it listens to signals. It writes `ready` when it is about to end, or can be ended.
+ * The arguments are the situation (what stays open), the ending (how the process exits) and the place (which
+ * thread creates the objects). With LISTENER in the environment, the program listens for signals. It prints
+ * `ready` when it is about to exit, or can be ended.
  */
 
 import { writeSync } from 'node:fs'
@@ -37,7 +38,7 @@ async function inWorker(): Promise<void> {
   if (ending === 'a normal end') clearInterval(keepAlive)
 }
 
-/** The main thread ends when its worker is ready, has been terminated, or has exited. */
+/** Ends the main thread when its worker is ready, has been terminated, or has exited. */
 function inMainThread(): void {
   const worker = new Worker(new URL(import.meta.url), { argv: process.argv.slice(2) })
   const proceed = () => {

@@ -1,4 +1,7 @@
-/** Programs that asynchronous sockets are tried with; the argument names one. They print what they found out as JSON. */
+/**
+ * Peers and scenarios for testing asynchronous sockets. The first argument selects one. Results are printed
+ * as JSON.
+ */
 
 import { EventEmitter, once } from 'node:events'
 import { connect } from 'node:net'
@@ -17,7 +20,7 @@ function turn(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve))
 }
 
-/** What a ZMTP 3.0 peer says first, and that it is a DEALER. */
+/** The greeting and READY command of a ZMTP 3.0 DEALER. */
 const GREETING = Buffer.concat([
   Buffer.from([0xff, 0, 0, 0, 0, 0, 0, 0, 1, 0x7f, 3, 0]),
   Buffer.from('NULL'.padEnd(20, '\0')),
@@ -41,14 +44,14 @@ const programs: Record<string, () => Promise<unknown>> = {
     for await (const message of dealer) await dealer.send(message)
   },
 
-  /** Opens connections that say hello and no more, until it is killed. */
+  /** Opens connections that only complete the handshake, and keeps them until it is killed. */
   connections: async () => {
     const port = Number(address.split(':').at(-1))
     const opened = upTo(COUNT).map(async () => {
       const socket = connect(port, '127.0.0.1')
       socket.write(GREETING)
       socket.write(READY)
-      // Its greeting has 64 bytes, and then it is ready
+      // The peer sends a greeting of 64 bytes, and then READY
       let size = 0
       for await (const data of socket.iterator({ destroyOnReturn: false })) {
         size += (data as Buffer).length
@@ -60,7 +63,7 @@ const programs: Record<string, () => Promise<unknown>> = {
     await once(process, 'never')
   },
 
-  /** Sockets that wait for messages cost nothing. */
+  /** Measures the CPU time of sockets that wait for messages. */
   idle: async () => {
     const pulls: Pull[] = []
     for (const _ of upTo(COUNT)) {
@@ -79,7 +82,9 @@ const programs: Record<string, () => Promise<unknown>> = {
     return (user + system) / 1000
   },
 
-  /** Sockets that nobody refers to are closed, so that their number has no limit; those that wait are not. */
+  /**
+   * Checks that unreferenced sockets are closed, so that any number can be created, unless a call is pending.
+   */
   dropped: async () => {
     const pull = new Pull()
     const address = await pull.bind('tcp://127.0.0.1:*')
@@ -92,7 +97,7 @@ const programs: Record<string, () => Promise<unknown>> = {
       const push = new Push({ linger: 0 })
       push.connect(address)
       await push.send('x')
-      // Before it is dropped: without linger, a collected socket discards its message
+      // Receive before the sender is dropped: without linger, a collected socket discards its message
       await pull.receive()
       return new WeakRef(push)
     }
@@ -110,7 +115,7 @@ const programs: Record<string, () => Promise<unknown>> = {
     return [left < 200, String(frame)]
   },
 
-  /** Messages between the main thread and a worker, over the context that they share. */
+  /** Exchanges messages between the main thread and a worker over their shared context. */
   inproc: async () => {
     const pull = new Pull()
     await pull.bind('inproc://main')
@@ -131,7 +136,7 @@ const programs: Record<string, () => Promise<unknown>> = {
     return sum.sent === sum.received
   },
 
-  /** Workers that are terminated at any moment, with all that they have. */
+  /** Terminates workers with open sockets at arbitrary moments. */
   terminated: async () => {
     const pull = new Pull()
     const at = await pull.bind('tcp://127.0.0.1:*')
@@ -165,7 +170,7 @@ const programs: Record<string, () => Promise<unknown>> = {
     return [seen.size, maxSockets > 0]
   },
 
-  /** More sockets in a worker than there are thread-specific keys. */
+  /** Opens more sockets in a worker than there are thread-specific keys. */
   manyInWorker: async () => {
     const results: unknown[] = []
     for (const _ of upTo(3)) {

@@ -1,6 +1,7 @@
 /**
- * Arguments: what sockets do, how the program ends, and which thread has made them. With LISTENER in the environment
- * it listens to signals. It writes `ready` when it is about to end, or can be ended.
+ * The arguments are the situation (what the sockets do), the ending (how the process exits) and the place
+ * (which thread creates them). With LISTENER in the environment, the program listens for signals. It prints
+ * `ready` when it is about to exit, or can be ended.
  */
 import { writeSync } from 'node:fs'
 import { isMainThread, parentPort, Worker } from 'node:worker_threads'
@@ -31,7 +32,7 @@ function end(): void {
   setImmediate(endings[ending] ?? (() => kept))
 }
 
-/** The main thread ends when its worker is ready, has been terminated, or has ended. */
+/** Ends the main thread when its worker is ready, has been terminated, or has exited. */
 async function inMainThread(): Promise<void> {
   if (place !== 'a worker of a main thread without sockets') await import('../../../src/index.ts')
   const worker = new Worker(new URL(import.meta.url), { argv: process.argv.slice(2) })

@@ -1,4 +1,6 @@
-/** What asynchronous sockets do when their thread ends; each answers what keeps them reachable. */
+/**
+ * States of asynchronous sockets at thread exit. Each situation returns the objects that must stay reachable.
+ */
 
 import { isMainThread } from 'node:worker_threads'
 import { absentPeer } from '../absent.ts'
@@ -8,13 +10,13 @@ import { freePort } from '../port.ts'
 type Library = typeof import('../../../src/index.ts')
 type Situation = (library: Library) => Promise<unknown>
 
-/** Nobody listens on the port of the discard protocol. */
+/** An address at which nothing listens. */
 const ABSENT = absentPeer()
-/** Someone who receives. */
+/** The address of a peer that receives. */
 const PEER = process.env.PEER ?? ABSENT
-/** Someone who sends without an end. */
+/** The address of a peer that sends endlessly. */
 const SOURCE = process.env.SOURCE ?? ABSENT
-/** How many messages are sent to the peer. */
+/** The number of messages that are sent to the peer. */
 export const MESSAGES = 500
 
 async function sendAll(
@@ -32,7 +34,7 @@ function ignore(promise: Promise<unknown>): void {
   promise.catch(() => undefined)
 }
 
-/** Sockets that do nothing, with a peer: they do not keep the process alive. */
+/** Creates idle connected sockets, which do not keep the process alive. */
 const idle: Situation = async ({ Pull, Push }) => {
   const [pull, push] = [new Pull(), new Push()]
   push.connect(await pull.bind('tcp://127.0.0.1:*'))
@@ -45,7 +47,7 @@ const idle: Situation = async ({ Pull, Push }) => {
   return [pull, push]
 }
 
-/** Those that end by themselves. */
+/** Situations in which the process exits by itself. */
 export const idleSituations: Record<string, Situation> = {
   'idle sockets': idle,
   'an idle socket of its own context': async ({ Context, Pull }) => new Pull({ context: new Context() }),
@@ -67,7 +69,7 @@ export const idleSituations: Record<string, Situation> = {
   },
 }
 
-/** Those that authenticate, and do not keep the process alive. */
+/** Situations with an authenticator, which does not keep the process alive. */
 const authenticating: Record<string, Situation> = {
   'an authenticator': async ({ Authenticator }) => new Authenticator(),
   'a client that was let in': async (library) => {
@@ -101,7 +103,7 @@ const authenticating: Record<string, Situation> = {
 }
 Object.assign(idleSituations, authenticating)
 
-/** Those whose messages arrive. */
+/** Situations whose messages must be delivered. */
 export const lingering: Record<string, Situation> = {
   'messages of an open socket': (library) => sendAll(library, {}),
   'messages of a closed socket': async (library) => (await sendAll(library, {})).close(),
@@ -109,7 +111,7 @@ export const lingering: Record<string, Situation> = {
   'messages of a socket that lingers long enough': (library) => sendAll(library, { linger: 5000 }),
 }
 
-/** Those that keep their thread alive. */
+/** Situations that keep their thread alive. */
 export const waiting: Record<string, Situation> = {
   'a pending receive': async ({ Pull }) => {
     const pull = new Pull()
@@ -148,7 +150,7 @@ export const waiting: Record<string, Situation> = {
   },
 }
 
-/** Whatever else lives on the event loop or in threads of its own. */
+/** Creates one of each other object that uses the event loop or its own thread. */
 async function everything(library: Library) {
   const { Beacon, CertificateStore, Dealer, Gossip, Pull, Router, types, zauth, zctx, zproxy } = library
   const beacon = new Beacon({ port: await freePort('udp'), interface: '127.0.0.1' })
@@ -170,11 +172,11 @@ async function readAll(iterable: AsyncIterable<unknown>): Promise<void> {
   for await (const each of iterable) if (!each) break
 }
 
-/** Each of its calls waits for ever, or goes on for ever. */
+/** Starts a call that never finishes on each object of {@link everything}. */
 const everythingBusy: Situation = async (library) => {
   const all = await everything(library)
   const { beacon, gossip, other, proxy, pulls, observed, store, loop } = all
-  // Node 20 ends the process when a datagram comes while its worker is being terminated
+  // Node 20 aborts if a datagram arrives while its worker is being terminated
   if (isMainThread) beacon.publish('here', { interval: 10 })
   other.publish('key', 'value')
   loop.timer(5, 0, () => undefined)

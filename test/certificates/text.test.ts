@@ -69,7 +69,7 @@ describe('the text of a certificate', () => {
   })
 })
 
-/** Damages a file of CZMQ's, and has both read it. CZMQ complains on stdout. */
+/** A program that damages a CZMQ file, and reads it with both parsers. CZMQ prints its errors to stdout. */
 const DIFFERENTIAL = `
 import { readFileSync, writeFileSync } from 'node:fs'
 import { temporaryFolder } from '$test/helpers/folder.ts'

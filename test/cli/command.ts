@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { chmodSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 
-/** The command `czmq` as it is shipped, in processes of its own. */
+/** Runs the bundled `czmq` command in child processes. */
 
 const ROOT = join(import.meta.dirname, '../..')
 const FOLDER = join(ROOT, 'build', `test-cli-${process.pid}`)
@@ -11,7 +11,7 @@ const DEADLINE = 60_000
 
 let built = false
 
-/** The path of cli.js, bundled when it is first asked for. */
+/** Returns the path of cli.js, which is bundled on first use. */
 export function cliPath(): string {
   const file = join(FOLDER, 'dist/cli.js')
   if (built) return file
@@ -21,7 +21,7 @@ export function cliPath(): string {
   return file
 }
 
-/** A folder with a program `czmq`, to be put into PATH. */
+/** Returns a folder with a `czmq` executable, for PATH. */
 export function binFolder(): string {
   const folder = join(FOLDER, 'bin')
   mkdirSync(folder, { recursive: true })
@@ -30,7 +30,7 @@ export function binFolder(): string {
   return folder
 }
 
-/** How the command ended, and what it wrote. */
+/** The exit status and output of the command. */
 export interface Ended {
   code: number | null
   signal: NodeJS.Signals | null
@@ -55,13 +55,13 @@ export class Command {
     this.child.stderr.setEncoding('utf8').on('data', (chunk) => {
       this.stderr += chunk
     })
-    // One that has ended reads no more
+    // Ignore write errors after the command has exited
     this.child.stdin.on('error', () => undefined)
     this.#closed = once(this.child, 'close')
     running.add(this)
   }
 
-  /** Waits until this has been printed, and answers its first group. */
+  /** Waits until the output matches the pattern, and returns the first group. */
   async prints(pattern: RegExp, from: 'stdout' | 'stderr' = 'stdout'): Promise<string> {
     const signal = AbortSignal.timeout(DEADLINE)
     for (;;) {
@@ -77,18 +77,18 @@ export class Command {
     }
   }
 
-  /** Where it is bound. */
+  /** Resolves to the endpoint that the command has bound. */
   async endpoint(): Promise<string> {
     return this.prints(/bound to (\S+)\n/, 'stderr')
   }
 
-  /** Ends its input. */
+  /** Writes `text` to stdin, and closes it. */
   input(text: string | Uint8Array = ''): this {
     this.child.stdin.end(text)
     return this
   }
 
-  /** Waits for its end. */
+  /** Waits until the command has exited. */
   async ended(): Promise<Ended> {
     const timer = setTimeout(() => this.child.kill('SIGKILL'), DEADLINE)
     const [code, signal] = await this.#closed
@@ -108,14 +108,14 @@ export function czmq(...args: string[]): Command {
   return new Command(args)
 }
 
-/** Runs the command to its end, with nothing on stdin. */
+/** Runs the command to completion, with empty stdin. */
 export async function outcome(...args: string[]): Promise<Ended> {
   return czmq(...args)
     .input()
     .ended()
 }
 
-/** Kills what a failed test has left. */
+/** Kills the commands that a failed test has left running. */
 export async function killLeft(): Promise<void> {
   for (const each of running) {
     each.child.kill('SIGKILL')

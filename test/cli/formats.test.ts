@@ -18,7 +18,7 @@ import { linesOf } from '../../src/common/text.ts'
 const frame = fc.uint8Array({ maxLength: 40 }).map((bytes) => Buffer.from(bytes))
 const message = fc.array(frame, { minLength: 1, maxLength: 4 })
 
-/** A line as it is read: without its end. */
+/** Removes the trailing newline, as the line reader does. */
 function withoutEnd(line: Buffer): Buffer {
   assert.equal(line.at(-1), 10)
   assert.equal(line.indexOf(10), line.length - 1)

@@ -11,14 +11,14 @@ import { binFolder, czmq, killLeft, outcome } from './command.ts'
 
 const PORT = /(?<=:)55\d\d\b/g
 
-/** Free TCP ports in the place of those of the page, so that anybody may have them. */
+/** Maps the page's TCP ports to free ones, because other programs may use them. */
 async function freePorts(text: string): Promise<Map<string, string>> {
   const found = new Map<string, string>()
   for (const port of new Set(text.match(PORT))) found.set(port, String(await freePort('tcp')))
   return found
 }
 
-/** Each block of commands, and what the block behind it says that they print. */
+/** Returns each block of commands, with the output that the next block shows. */
 function steps(): { script: string; says: string }[] {
   const blocks = blocksOf('command-line.md')
   return blocks.flatMap((block, index) => {

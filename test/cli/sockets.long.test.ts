@@ -28,7 +28,7 @@ describe('sockets in the shell', () => {
 
   it('pass lines from push to pull in order, and exit', async () => {
     const lines = Array.from({ length: 20_000 }, (_, index) => `line ${index}\n`).join('')
-    // By tcp, because libzmq drops the last messages over ipc when the receiver is behind
+    // Uses TCP, because libzmq drops the last messages over IPC if the receiver is slow
     const pull = czmq('pull', ANY, '--count', '20000')
     const sent = await czmq('push', await pull.endpoint())
       .input(lines)
@@ -176,7 +176,7 @@ describe('sockets in the shell', () => {
     pull.child.stdout.removeAllListeners('data').pause()
     using socket = new Push({ linger: 0 })
     socket.connect(address)
-    // What fits into both queues, the batch and the pipes is all that is taken; 1000 messages are a queue
+    // Only as much is accepted as fits into both queues (1000 messages each), the batch and the pipes
     let taken = 0
     const isTaken = () => socket.send('x'.repeat(10_000), { timeout: 1500 }).then(() => taken++ < 10_000)
     await assert.rejects(
@@ -192,7 +192,7 @@ describe('sockets in the shell', () => {
   })
 
   it('stop reading stdin while the socket is full', async () => {
-    // Nobody receives, so what fits into the socket, the pipe and the process is all that is taken
+    // Nothing is received, so only as much is read as fits into the socket, the pipe and the process
     const line = `${'x'.repeat(1023)}\n`
     using receiver = new Pull({ receiveHighWaterMark: 1, linger: 0 })
     const push = czmq('push', await receiver.bind('tcp://127.0.0.1:*'))
@@ -299,7 +299,7 @@ describe('sockets in the shell', () => {
     assert.equal((await proxy.ended()).signal, 'SIGTERM')
   })
 
-  /** Certificates, also as files of their names. */
+  /** Creates a certificate for each name, and saves it under that name. */
   async function certificates<const Name extends string>(
     ...names: Name[]
   ): Promise<Record<Name, Certificate>> {
@@ -365,7 +365,7 @@ describe('sockets in the shell', () => {
     curveClient(pull, { serverKey: own.publicKey, certificate: worker })
     pull.connect(back)
     let copy = null
-    // Copies are published, and those before the subscription are lost
+    // Copies are published, so those before the subscription are lost
     while (copy === null) {
       await push.send('work')
       assert.equal(String(await pull.receive()), 'work')

@@ -9,7 +9,7 @@ import { binFolder } from './command.ts'
 
 const hasTmux = spawnSync('tmux', ['-V']).status === 0
 
-/** A terminal of its own, in which somebody types. */
+/** A private terminal into which a test can type. */
 class Terminal {
   readonly #socket: string
 
@@ -49,7 +49,7 @@ class Terminal {
     return this.#tmux('capture-pane', '-p').trimEnd()
   }
 
-  /** Waits until this can be seen; a screen tells nobody that it has changed. */
+  /** Polls until the screen matches the pattern, because there is no event for changes. */
   async shows(pattern: RegExp): Promise<string> {
     const end = Date.now() + 60_000
     for (;;) {
@@ -68,7 +68,7 @@ class Terminal {
 
 describeWith('tmux', hasTmux, 'the command in a terminal', () => {
   let terminal: Terminal
-  // Before its folder goes
+  // Must run before the folder is removed
   afterEach(() => terminal?.end())
   const folder = freshFolder()
 
@@ -107,7 +107,7 @@ describeWith('tmux', hasTmux, 'the command in a terminal', () => {
     socket.connect(await terminal.shows(/bound to [\s\S]*bound to (\S+)/))
     await socket.send('one')
     await terminal.shows(/^one$/m)
-    // It would be there after a second
+    // Progress would appear after a second
     await sleep(1200)
     await socket.send('two')
     assert.equal(await terminal.shows(/^(one\ntwo\nended 0)$/m), 'one\ntwo\nended 0')

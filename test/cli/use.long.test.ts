@@ -16,14 +16,14 @@ const PROXY = ['proxy', ANY, ANY]
 const COMMANDS =
   'info keygen send recv push pull pub sub req rep dealer router proxy monitor beacon bench'.split(' ')
 
-/** What a shell makes of it. */
+/** Runs a script in a shell, and returns its output. */
 async function shell(script: string): Promise<string> {
   const env = { ...process.env, PATH: `${binFolder()}:${process.env.PATH}` }
   const { stdout } = await promisify(execFile)('bash', ['-c', script], { env, timeout: 100_000 })
   return stdout
 }
 
-/** The exit code and stderr of the command with these arguments, without a process for it. */
+/** Runs the command in this process, and returns its exit code and stderr. */
 async function inProcess(...args: string[]): Promise<{ code: number; stderr: string }> {
   let stderr = ''
   const quiet = (each: Command): void => {
@@ -170,7 +170,7 @@ describe('the command czmq', function () {
     const script = (signal: string) =>
       `czmq pull ${ANY} 2> ${folder()}/${signal} & until grep -q bound ${folder()}/${signal}; do :; done
       kill -${signal} $!; wait $!; echo $?`
-    // A shell that is not interactive lets its background jobs ignore SIGINT
+    // A non-interactive shell makes its background jobs ignore SIGINT
     assert.equal(await shell(script('TERM')), '143\n')
     const pull = czmq('pull', ANY)
     await pull.endpoint()
@@ -215,7 +215,7 @@ describe('the command czmq', function () {
     const address = await push.endpoint()
     push.child.stdout.removeAllListeners('data').pause()
     const sender = czmq('push', address, '--count', '100', '-m', 'x'.repeat(100_000))
-    // Its stdout is full long before all of it has come
+    // Its stdout is full long before all messages have arrived
     await once(push.child.stdout, 'readable')
     const exited = once(push.child, 'exit')
     push.child.kill('SIGINT')

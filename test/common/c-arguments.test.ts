@@ -9,7 +9,10 @@ const { zchunk, zctx, zframe, zloop, zmq, zmsg, zsocket, zstr } = czmq
 type Callable = (...args: unknown[]) => unknown
 
 const data = Buffer.from('12345678')
-/** Stands for the arguments before those in question. The additional ones are checked first, so it is never used. */
+/**
+ * A placeholder for the leading arguments. It is never used, because the additional arguments are checked
+ * first.
+ */
 const _ = {}
 const SIZED = [_, data, 4]
 const FORMATTED = [_, 'inproc://%s', 'name']

@@ -22,7 +22,7 @@ import {
 } from '../../src/index.ts'
 import { closeAll, join as connectBoth, open } from '../sockets/ends.ts'
 
-/** Somebody else's object, which counts when its code runs. */
+/** Returns a hostile object that counts how often its code runs. */
 function hostile(): { value: object; runs: () => number } {
   let runs = 0
   const ran = () => void runs++

@@ -12,7 +12,7 @@ import {
 
 const SEED = 20_260_101
 
-/** Text as programs save it. */
+/** Returns the text in each encoding in which editors save it. */
 function saved(text: string): Record<string, Buffer> {
   const little = Buffer.from(`\ufeff${text}`, 'utf16le')
   return {

@@ -28,7 +28,7 @@ suite('a direct connection', () => {
     for (const each of closables.splice(0)) each.close()
   })
 
-  /** A listener, and a function that connects to it with `node:net`. */
+  /** Starts a listener, and returns a function that connects to it with `node:net`. */
   function serve(
     options: Partial<DirectOptions>,
     received: (text: string, waited: number, connection: Connection) => void = () => undefined,
@@ -95,7 +95,7 @@ suite('a direct connection', () => {
     await once(events, 'first')
     const start = performance.now()
     peer.write(Buffer.concat(encodeParts(['early'], 3)))
-    // In steps, so that the I/O thread gets its time also if the whole process is stalled
+    // Block in steps, so that the I/O thread gets to run even if the whole process is stalled
     for (let step = 0; step < 30; step++) block(20)
     peer.write(Buffer.concat(encodeParts(['late'], 3)))
     await once(events, 'late')

@@ -16,7 +16,7 @@ import { Peer } from '../zbeacon/peer.ts'
 const PORT = 5670
 const soon = { timeout: 30_000 }
 
-/** Says where it is, and prints whom it hears, once there are three. */
+/** A program that announces its address, and prints the hosts that it has found once there are three. */
 const NEIGHBOUR = `
   import { Beacon } from '$src/index.ts'
   const self = new Beacon({ port: ${PORT}, group: process.argv[1] })
@@ -57,7 +57,10 @@ describeNetwork('Beacon in a network', () => {
     return fresh
   }
 
-  /** A process of its own, because a beacon looks at the interfaces again and again: those of its thread. */
+  /**
+   * Starts a beacon on another host. It needs its own process, because a beacon keeps checking the interfaces
+   * of its thread.
+   */
   function neighbour(where: Host, ...args: string[]): Neighbour {
     const back = enter(where)
     try {
@@ -218,7 +221,7 @@ describeNetwork('Beacon in a network', () => {
 
 /** A process with a beacon. */
 class Neighbour {
-  /** Whom it hears. */
+  /** The hosts that it has found. */
   readonly heard: Promise<string>
   #process: ChildProcess | undefined
   readonly #ended: Promise<Outcome>

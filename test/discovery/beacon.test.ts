@@ -29,7 +29,7 @@ describe('Beacon', () => {
     return fresh
   }
 
-  /** Data of the next announcements until one is this. */
+  /** Receives announcements until one has this data, and returns the data of all. */
   async function receivedUntil(self: Beacon, data: string): Promise<string[]> {
     const seen: string[] = []
     while (seen.at(-1) !== data) seen.push(String((await self.receive(soon)).data))
@@ -51,7 +51,7 @@ describe('Beacon', () => {
     self.publish('tick', { interval: 50 })
     for (let count = 0; count < 5; count++) await self.receive(soon)
     const elapsed = performance.now() - start
-    // The first goes out at once; what is not told goes out once a second
+    // The first is sent at once. The default interval would be one second
     assert.ok(elapsed > 4 * 49 && elapsed < 4000, `${elapsed} ms`)
   })
 
@@ -67,7 +67,7 @@ describe('Beacon', () => {
     await assertNothing(self)
   })
 
-  /** What was on its way comes, and then nothing more. */
+  /** Drains the announcements in transit, and asserts that no more arrive. */
   async function assertNothing(self: Beacon): Promise<void> {
     const received = async () => self.receive({ timeout: 200 }).catch(() => null)
     for (let count = 0; await received(); count++) assert.ok(count < 100, 'announcements go on')

@@ -10,21 +10,25 @@ export interface Block {
   line: number
   language: string
   text: string
-  /** The comment in the line before it; empty where there is none. */
+  /** The comment in the preceding line, or an empty string. */
   note: string
 }
 
-/** A program of a page: a block of ts or js that is no file, or all blocks that are noted as `program: name`. */
+/**
+ * A program on a page: a ts or js block that is not marked as a file, or all blocks marked `program: name`.
+ */
 export interface Program {
-  /** For messages and as the name of a file: the page and the line of its first block. */
+  /** The page and the line of the first block. Used in messages and as the file name. */
   name: string
   language: string
   text: string
-  /** What the blocks of text behind it say that it prints; null where there are none. `…` stands for anything. */
+  /**
+   * The expected output from the text blocks that follow, or null if there are none. `…` matches anything.
+   */
   output: string | null
-  /** Whether it can run; else it is noted as `not run: reason`, and only its types are checked. */
+  /** Whether it is run. A program marked `not run: reason` is only type-checked. */
   runs: boolean
-  /** What is noted as `own process: …`: its environment, for a program that cannot run beside others. */
+  /** The environment from an `own process: …` mark, for a program that cannot share a process. */
   environment: NodeJS.ProcessEnv | null
 }
 
@@ -33,7 +37,7 @@ export function pages(): string[] {
   return readdirSync(GUIDE).filter((each) => each.endsWith('.md'))
 }
 
-/** What a page says. */
+/** Returns the text of a page. */
 export function pageText(page: string): string {
   return readFileSync(join(GUIDE, page), 'utf8')
 }
@@ -82,19 +86,21 @@ function environmentOf(note: string): NodeJS.ProcessEnv | null {
   return Object.fromEntries(settings.map((each) => each.split('='))) as NodeJS.ProcessEnv
 }
 
-/** Files that a page lets its reader write, by their names: blocks noted as `file: name`. */
+/**
+ * Returns the files that a page asks its reader to create, by name. They are the blocks marked `file: name`.
+ */
 export function filesOf(page: string): Map<string, string> {
   const named = blocksOf(page).filter(({ note }) => note.startsWith('file: '))
   return new Map(named.map(({ note, text }) => [note.slice('file: '.length), text]))
 }
 
-/** Whether something is what a page says, in which `…` stands for anything in a line. */
+/** Returns whether output matches the text from a page, in which `…` matches anything within a line. */
 export function isSaid(actual: string, said: string): boolean {
   const parts = said.split('…').map((each) => each.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'))
   return new RegExp(`^${parts.join('.*')}$`).test(actual)
 }
 
-/** The anchors of a page's headings, as the reference and the forges make them. */
+/** Returns the anchors of a page's headings, as the reference and Git hosts generate them. */
 export function anchorsOf(text: string): string[] {
   return [...text.matchAll(/^#+ (.*)$/gm)].map(([, heading = '']) =>
     heading

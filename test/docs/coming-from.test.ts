@@ -12,16 +12,16 @@ function rowsOf(page: string): string[][] {
 
 const namesIn = (cell = ''): string[] => [...cell.matchAll(/`([\w.]+)`/g)].map(([, name = '']) => name)
 
-/** Whether the package exports this: `zsocket.bind`, `C.zctx_test`, `Push`. */
+/** Returns whether the package exports a name such as `zsocket.bind`, `C.zctx_test` or `Push`. */
 function isExported(path: string): boolean {
   const [space = '', member] = path.split('.')
   const exported: unknown = Reflect.get(czmq, space)
   return member === undefined ? exported !== undefined : Reflect.has(Object(exported) as object, member)
 }
 
-/** Drafts, which the page about JavaScript has, and libzmq. */
+/** Matches libzmq, and the draft classes, which the page about JavaScript alternatives lists. */
 const ELSEWHERE = /^(zargs|zproc|zosc|ztimerset|ztrie|zhttp_\w+|zmq)$/
-/** Names that are JavaScript's. */
+/** Names of JavaScript's built-in classes. */
 const BUILT_IN = ['Array', 'Buffer', 'Map']
 
 describe('the migration page for pyczmq', () => {

@@ -6,7 +6,7 @@ import type { Example } from './examples-of-reference.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
 
-/** As in the tsconfig that a user has; programs of pages may declare what only the next page uses. */
+/** Options as in a user's tsconfig. Unused declarations are allowed, because the next page may use them. */
 const options: ts.CompilerOptions = {
   target: ts.ScriptTarget.ES2022,
   lib: ['lib.es2023.d.ts', 'lib.esnext.disposable.d.ts'],
@@ -18,22 +18,22 @@ const options: ts.CompilerOptions = {
   skipLibCheck: true,
 }
 
-/** Programs of pages as files that Node runs. */
+/** The programs of the pages, compiled to files that Node runs. */
 export interface Compiled {
-  /** Where they are; to be removed. */
+  /** The output folder, which the caller must remove. */
   folder: string
-  /** The file of each. */
+  /** The compiled file of each program. */
   files: Map<Program, string>
-  /** What TypeScript does not like of them. */
+  /** TypeScript's errors. */
   problems: string[]
 }
 
-/** TypeScript's numbers for a name that nobody has declared. */
+/** TypeScript's error codes for an undeclared name. */
 const UNKNOWN_NAMES = [2304, 2552, 18004]
 
 /**
- * Checks the types of programs, and makes JavaScript of them that imports the built package. Examples are checked with them,
- * which costs less than by themselves; they may speak of a `socket` or an `order` that their reader has.
+ * Type-checks programs, and compiles them to JavaScript that imports the built package. Examples are checked
+ * in the same pass, which is cheaper. They may use undeclared variables such as `socket` or `order`.
  */
 export function compilePrograms(programs: Program[], examples: Example[] = []): Compiled {
   mkdirSync(join(ROOT, 'build'), { recursive: true })
@@ -61,7 +61,10 @@ export function compilePrograms(programs: Program[], examples: Example[] = []): 
   return { folder, files, problems: problems.map(described) }
 }
 
-/** Whether it is about a name that only the reader of an example has: those of classes are ours, or wrong. */
+/**
+ * Returns whether an error is about a variable that an example leaves to its reader. An unknown class name is
+ * a real error.
+ */
 function isOfReader({ code, messageText }: ts.Diagnostic): boolean {
   return UNKNOWN_NAMES.includes(code) && /'[a-z]\w*'/.test(ts.flattenDiagnosticMessageText(messageText, ' '))
 }

@@ -4,7 +4,7 @@ import * as czmq from '../../src/index.ts'
 
 const SOURCES = join(import.meta.dirname, '../../src')
 
-/** An example in a comment of the sources, with the imports that its reader thinks of. */
+/** An example from a source comment, with the imports that it implies. */
 export interface Example {
   /** The file and the line of the comment's code. */
   name: string
@@ -27,7 +27,7 @@ function examplesIn(file: string): Example[] {
   })
 }
 
-/** One line, so that lines are those of the example but for this one. */
+/** Returns the imports as a single line, so that the example's line numbers shift only by one. */
 function importsFor(code: string): string {
   if (/^import /m.test(code)) return ''
   const declared = new Set(

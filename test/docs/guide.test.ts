@@ -9,10 +9,11 @@ import { examplesOfReference } from './examples-of-reference.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
 const GUIDE = join(ROOT, 'docs/guide')
-/** Its programs have worker threads, and a test of their own. */
+/** Pages whose programs use worker threads, and have their own test. */
 const TESTED_ELSEWHERE = ['threads.md']
-/** Languages that no test reads: programs of others, files, and what is seen in a terminal. */
+/** Matches the port of a local TCP endpoint. */
 const PORT = /(?<=tcp:\/\/127\.0\.0\.1:)\d+/g
+/** The languages of blocks that no test runs: foreign programs, data files and terminal output. */
 const NOT_RUN = ['', 'c', 'console', 'json', 'python', 'text']
 
 const programs = pages()
@@ -26,7 +27,7 @@ interface Report {
   error: string | null
 }
 
-/** All in one process, which costs a tenth of what one for each would. */
+/** Runs the programs in one process, which costs a tenth of one process each. */
 async function runTogether({ folder, files }: Compiled): Promise<Map<string, Report>> {
   const paths = together.map((each) => files.get(each) ?? '')
   const child = spawn(process.execPath, [join(import.meta.dirname, 'run-programs.mjs'), folder, ...paths], {
@@ -43,7 +44,7 @@ async function runTogether({ folder, files }: Compiled): Promise<Map<string, Rep
   )
 }
 
-/** The TCP ports of pages, and free ones in their place. */
+/** Returns a function that replaces the TCP ports in the text with free ones. */
 async function freePorts(text: string): Promise<(text: string) => string> {
   const free = new Map<string, string>()
   for (const port of new Set(text.match(PORT))) free.set(port, String(await freePort('tcp')))

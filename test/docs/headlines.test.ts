@@ -5,7 +5,7 @@ import { ROOT } from './files.ts'
 
 const read = (page: string): string => readFileSync(join(ROOT, page), 'utf8')
 
-/** Returns the numbers at which the cells of a benchmark's first row with this title begin. */
+/** Returns the leading number of each cell in the first row of a benchmark that has this title. */
 function numbersOf(benchmark: string, title: string): number[] {
   const lines = read(`benchmark/${benchmark}/README.md`).split('\n')
   const row = lines.find((line) => line.startsWith(`| ${title}`)) ?? assert.fail(`no row ${title}`)

@@ -21,7 +21,7 @@ const classes = [
   ...[Request, Reply, Dealer, Router, Stream],
 ]
 
-/** The rows of the page: an option, the classes that have it if not all do, its name in C. */
+/** The rows of the page: the option, its classes unless all have it, and its name in C. */
 const rows = [
   ...pageText('options.md').matchAll(/^\| `(\w+)` \| (?:(`(?!ZMQ_)[^|]*`) \| )?(?:`ZMQ_\w+`|none \|)/gm),
 ].map(([, name = '', on]) => ({ name, on: on?.match(/\w+/g) ?? null }))

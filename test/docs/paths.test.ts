@@ -6,7 +6,7 @@ import { FOLDERS, files, markdownFiles as pages, ROOT } from './files.ts'
 
 const PATH = /^[\w@./-]+$/
 const SOURCE = /\.(?:c|h|json|md|mjs|py|ts)$/
-/** They are absent before a build. */
+/** Matches files that exist only after a build. */
 const BUILT = /\.node$|\.d\.ts$/
 /** These pages name sources by the end of their paths. On other pages, such names are the reader's own files. */
 const FOR_CONTRIBUTORS = /^(?:ARCHITECTURE|CONTRIBUTING|docs\/internals\/)/

@@ -1,5 +1,5 @@
 // Runs the programs of the guide one after the other, in one process: node run-programs.mjs FOLDER FILE…
-// For each of them it writes a line of JSON: what was printed, and the error that has ended it.
+// For each one, it writes a line of JSON with the output and the error, if any.
 
 import { mkdtempSync } from 'node:fs'
 import { join } from 'node:path'

@@ -12,7 +12,7 @@ const blocks = markdownFiles.flatMap((page) =>
 )
 const shellBlocks = blocks.filter(({ language }) => language === 'sh')
 
-/** What an interactive zsh or bash does not take as a script would, outside quotes. */
+/** Syntax that an interactive zsh or bash treats differently from a script, outside quotes. */
 const PITFALLS = {
   'a comment': /(?:^|\s)#/,
   'a pattern, which is an error in zsh if no file matches': /(?<!\$)[*?]|\S\[/,

@@ -6,7 +6,7 @@ import { promisify } from 'node:util'
 import { Dealer, Pull, Push, zctx, zmonitor, zmq, zsock, zsocket } from '../../src/index.ts'
 import { freshFolder } from '../helpers/folder.ts'
 
-/** What all three ways to sockets have in common when they bind and connect. */
+/** Binding and connecting, as far as the three socket APIs behave alike. */
 
 /** A socket of one API. */
 interface Tried {
@@ -68,7 +68,7 @@ const ways: Record<string, (type: TypeName) => Tried> = {
   },
 }
 
-/** Whether anybody can listen on a port of this machine. */
+/** Returns whether the port of a local address is free. */
 async function isFree(address: string): Promise<boolean> {
   const server = createServer().listen(Number(portOf(address)), '127.0.0.1')
   const isListening = await once(server, 'listening').then(
@@ -131,7 +131,7 @@ describe('binding and connecting', () => {
       const own = await sender.bind('tcp://127.0.0.1:*')
       const start = performance.now()
       for (let round = 0; round < 15; round++) for (const each of [address, own]) sender.connect(each)
-      // To wait for a command that libzmq does not send takes a tenth of a second
+      // Waiting for a command that libzmq does not send would take 100 ms each time
       assert.ok(performance.now() - start < 1500)
     })
 
@@ -194,7 +194,7 @@ describe('binding and connecting', () => {
       zmonitor.listen(monitor, 'ALL')
       zmonitor.start(monitor)
       const code = await plain.bind(address).catch((error) => error.code)
-      // An errno that survives does so by chance, so once is not enough
+      // A correct errno can survive by chance, so try several times
       for (let round = 0; round < 10; round++) {
         await assert.rejects(observed.bind(address), { code })
         assert.throws(() => zsock.bind(monitored, address), { code })

@@ -6,7 +6,9 @@ import { Spinner } from '../../src/event-loop/spinner.ts'
 const LIMIT = 100
 
 describe('a spinner', () => {
-  /** In microseconds. Only yielding and the tests advance it, so that a busy machine changes nothing. */
+  /**
+   * A fake clock in microseconds. Only yielding and the tests advance it, so that machine load has no effect.
+   */
   let now = 0
   let arrivesAt = Number.POSITIVE_INFINITY
   let yields = 0
@@ -35,7 +37,9 @@ describe('a spinner', () => {
     return true
   }
 
-  /** Waits for a message that takes so many microseconds. Returns how long the spinner has spun. */
+  /**
+   * Waits for a message that arrives after `duration` microseconds. Returns how long the spinner has spun.
+   */
   async function wait(duration: number): Promise<number> {
     const start = now
     arrivesAt = now + duration

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { newPoolMemory, PoolUser } from '../../src/event-loop/thread-pool.ts'
 import { runCode } from '../helpers/child.ts'
 
-/** Threads of a process whose libuv has four. */
+/** Creates `count` users of a libuv pool of four threads. */
 function threads(count: number): PoolUser[] {
   const pool = newPoolMemory()
   return Array.from({ length: count }, () => new PoolUser(pool, 4))

@@ -137,7 +137,7 @@ for (const [way, make] of loops) {
   })
 }
 
-/** Some turns of the event loop. */
+/** Waits for several event loop iterations. */
 async function turns(): Promise<void> {
   for (let turn = 0; turn < 20; turn++) await new Promise((resolve) => setTimeout(resolve, 1))
 }

@@ -15,7 +15,7 @@ describe('the broker example', () => {
     await early.endsWith(0)
     const client = start('broker/client', clientsAt, 4000)
 
-    // Requests go round: one of the two that follow is the stuck worker's, which is killed at it
+    // Requests are dealt round-robin, so one of the next two goes to the stuck worker, which is then killed
     const bob = start('broker/worker', workersAt, 'Bob', 600_000)
     let asked = 0
     const taken = bob.line(/working on (.*)/)

@@ -8,7 +8,7 @@ import { describeNetwork } from '../zbeacon/network.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
 const EXAMPLES = join(ROOT, 'examples')
-/** Commands, perhaps what is typed then, and lines that are printed, among others. */
+/** Matches a block of commands, optional typed input, and a block with some of the output lines. */
 const SHOWN = /^```sh\n(.*?)^```\n+(?:Type `(.*?)`:\n+)?```text\n(.*?)^```$/ms
 
 /** The commands of `deploy` are in the guide, and have their own test. */
@@ -22,7 +22,10 @@ const shown = folders
     return commands && lines ? [{ page, commands, typed, lines: lines.trimEnd().split('\n') }] : []
   })
 
-/** Runs commands until they have printed these lines, in a network of their own, where their ports are free. */
+/**
+ * Runs commands until they have printed these lines. They get their own network, in which their ports are
+ * free.
+ */
 async function prints(commands: string, typed: string, lines: string[]): Promise<void> {
   // The tests have built the examples. The shell stays, so that its process group exists when it is killed
   const script = `ip link set lo up\n${commands.replace('npm run build\n', '')}wait\nexec sleep infinity >&-`

@@ -10,7 +10,7 @@ function node(name: string, ...args: string[]): Promise<Outcome> {
   return runExample('discovery/main.js', [name, '--patience', '10', ...args])
 }
 
-/** Each has found two others, and both have said hello. */
+/** Asserts that each node has found the two others, and was greeted by both. */
 function assertMet(outcomes: Outcome[], endpoints: RegExp): void {
   for (const [index, { code, stdout, stderr }] of outcomes.entries()) {
     const self = NAMES[index]

@@ -8,11 +8,11 @@ import { addresses, endPrograms, newFolder, start } from './program.ts'
 const CHUNK = 256 * 1024
 const CREDIT = 8
 
-/** A server that sends some chunks and then no more, and sees how many the client asks for ahead. */
+/** A server that stops after a few chunks, and records how far ahead the client requests. */
 class StingyServer {
   readonly #socket: Router
   readonly #content: Buffer
-  /** Offsets that were asked for. */
+  /** The requested offsets. */
   readonly asked: number[] = []
 
   constructor(context: Context, content: Buffer) {
@@ -20,7 +20,7 @@ class StingyServer {
     this.#content = content
   }
 
-  /** Serves so many chunks, then waits until the client has used up its credit. */
+  /** Serves `most` chunks, and then waits until the client has used up its credit. */
   async serve(address: string, most: number): Promise<void> {
     await this.#socket.bind(address)
     let left = most
@@ -40,7 +40,7 @@ class StingyServer {
     }
   }
 
-  /** Whether the client asks for still more. */
+  /** Whether the client has requested more. */
   get wantsMore(): boolean {
     return this.#socket.readable
   }
@@ -84,7 +84,7 @@ describe('the file transfer example', () => {
     )
     stingy.close()
 
-    // Fewer than were sent may have been written
+    // The client may have written fewer chunks than were sent
     const { size } = statSync(`${target}.part`)
     const dying = new StingyServer(context, content)
     const client = start('file-transfer/client', 'big', target, second, 3000, 100)
@@ -126,7 +126,8 @@ describe('the file transfer example', () => {
     const folder = newFolder()
     const [address = ''] = addresses(1)
     const path = join(folder, 'later')
-    // A folder cannot be read, by root neither; then there is a file of the same name, size and time
+    // Even root cannot read a folder as a file. It is then replaced by a file with the same name, size and
+    // time
     mkdirSync(path)
     const time = new Date(1_000_000_000_000)
     utimesSync(path, time, time)

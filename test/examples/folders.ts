@@ -8,7 +8,7 @@ export type Files = Record<string, string | Buffer>
 
 const made: string[] = []
 
-/** A new folder with these files, until {@link removeFolders}. */
+/** Creates a folder with these files. {@link removeFolders} removes it. */
 export function makeFolder(files: Files = {}): string {
   const folder = mkdtempSync(join(tmpdir(), 'czmq pipeline '))
   made.push(folder)
@@ -19,19 +19,19 @@ export function makeFolder(files: Files = {}): string {
   return folder
 }
 
-/** For `afterEach`. */
+/** Removes all created folders. Use it in `afterEach`. */
 export function removeFolders(): void {
   for (const folder of made.splice(0)) rmSync(folder, { recursive: true, force: true })
 }
 
-/** So many small files. */
+/** Returns `number` small files. */
 export function manyFiles(number: number): Files {
   return Object.fromEntries(
     Array.from({ length: number }, (_, index) => [`${index}.txt`, `content of ${index}\n`]),
   )
 }
 
-/** What the table should say about these files: computed here, in one process and another way. */
+/** Computes the expected totals for these files, independently of the pipeline. */
 export function expected(files: Files): { files: string; bytes: string; lines: string; digest: string } {
   const sorted = Object.entries(files)
     .map(([name, content]) => ({ name: Buffer.from(name), content: Buffer.from(content) }))

@@ -12,13 +12,13 @@ describe('the freelance example', () => {
     await bob.printed(1)
     const client = start('freelance/client', 3000, 60_000, one, two)
     client.say('one')
-    // On a busy machine it may be the second one
+    // On a busy machine, the second server may reply first
     const isAda = (await client.line(/^one: answered by (.*)/)) === 'Ada'
     const [first, other] = isAda ? [ada, bob] : [bob, ada]
     first.child.kill('SIGSTOP')
     client.say('two')
     await client.line(/^two: answered by/)
-    // It answers what it has missed; nobody listens
+    // It replies to the request that it has missed, but the client ignores that
     first.child.kill('SIGCONT')
     await first.line(/: two$/)
     await other.kill()

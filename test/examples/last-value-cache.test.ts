@@ -19,7 +19,7 @@ describe('the last-value cache example', () => {
     publisher.say('weather.rome fog')
     await late.line(/^weather.rome: fog$/)
 
-    // The publisher is killed; what it said last is known all the same
+    // The last values stay cached after the publisher is killed
     await publisher.kill()
     const later = start('last-value-cache/subscriber', output, '')
     assert.deepEqual((await later.printed(3)).sort(), [
@@ -28,7 +28,7 @@ describe('the last-value cache example', () => {
       'weather.rome: fog',
     ])
 
-    // A new cache knows nothing until something is published, and subscribers find it by themselves
+    // A new cache is empty until something is published. Subscribers reconnect to it by themselves
     await cache.kill()
     const anew = start('last-value-cache/cache', input, output)
     const other = start('last-value-cache/publisher', input)

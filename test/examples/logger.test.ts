@@ -4,7 +4,7 @@ import { watch } from 'node:fs/promises'
 import { join } from 'node:path'
 import { addresses, endPrograms, newFolder, start } from './program.ts'
 
-/** The numbers of each source's lines in their order, and the numbers that are told to be missing. */
+/** Returns the line numbers of each source in order, and the numbers that are reported as missing. */
 function readLog(file: string): Map<string, { lines: number[]; missing: number[] }> {
   const sources = new Map<string, { lines: number[]; missing: number[] }>()
   for (const line of readFileSync(file, 'utf8').trimEnd().split('\n')) {
@@ -19,7 +19,7 @@ function readLog(file: string): Map<string, { lines: number[]; missing: number[]
   return sources
 }
 
-/** When all sources of `a` have written to a file that is being written, behind its first `size` bytes. */
+/** Waits until the log has a line from each of the sources `a.1` to `a.5` after its first `size` bytes. */
 async function written(file: string, size = 0): Promise<void> {
   for await (const _ of watch(file, { signal: AbortSignal.timeout(40_000) })) {
     const text = readFileSync(file, 'utf8').slice(size)

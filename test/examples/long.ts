@@ -1,4 +1,4 @@
-/** The examples with more of everything: `npm run test:examples`. */
+/** Runs the examples at large scale: `npm run test:examples`. */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
@@ -11,7 +11,7 @@ import { addresses, endPrograms, newFolder, type Program, start } from './progra
 
 const MIB = 1024 * 1024
 
-/** A file in which no two blocks are the same; answers its digest. */
+/** Writes a file of distinct blocks, and returns its digest. */
 function writeBlocks(file: string, blocks: number): string {
   const hash = createHash('sha256')
   const descriptor = openSync(file, 'w')
@@ -31,7 +31,7 @@ async function digestOf(file: string): Promise<string> {
   return hash.digest('hex')
 }
 
-/** The most memory that a running process has had, in bytes. */
+/** Returns the peak memory of a running process, in bytes. */
 function peakOf({ child }: Program): number {
   const status = readFileSync(`/proc/${child.pid}/status`, 'utf8')
   return Number(/^VmHWM:\s+(\d+) kB$/m.exec(status)?.[1]) * 1024
@@ -42,7 +42,7 @@ describe('the examples at large scale', function () {
   afterEach(endPrograms)
 
   it('write the lines of 3000 sources in order', async function () {
-    // Node raises its limit of descriptors as far as the system lets it
+    // Node raises its descriptor limit to the hard limit
     const limit = execFileSync('sh', ['-c', 'ulimit -Hn'], { encoding: 'utf8' }).trim()
     if (limit !== 'unlimited' && Number(limit) < 5000) skipWithout(this, 'a higher limit of file descriptors')
     const [address = ''] = addresses(1)
@@ -95,7 +95,7 @@ describe('the examples at large scale', function () {
     for (let question = 0; question < 100; question++) for (const each of clients) each.say(`q${question}`)
     for (let kill = 0; kill < 6; kill++) {
       const victim = workers.shift()
-      // At its work, which has just begun
+      // Kill it just after it has started a request
       await victim?.line(/working/, victim.lines.length)
       await victim?.kill()
       workers.push(worker())

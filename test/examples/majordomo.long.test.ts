@@ -4,7 +4,7 @@ import { addresses, endPrograms, start } from './program.ts'
 
 const HEARTBEAT = 400
 
-/** Frames as RFC 7 has them, for people: text, and `\x01` for a command. */
+/** Converts RFC 7 frames to readable strings, such as `\x01` for a command. */
 function shown(frames: Buffer[]): string[] {
   return frames.map((each) => each.toString('latin1'))
 }
@@ -23,7 +23,7 @@ describe('the majordomo example', () => {
     await endPrograms()
   })
 
-  /** The next message that is no heartbeat. */
+  /** Receives the next message that is not a heartbeat. */
   async function next(socket: Router | Dealer): Promise<Buffer[]> {
     for (;;) {
       const frames = await socket.receive({ timeout: 40_000 })
@@ -75,7 +75,7 @@ describe('the majordomo example', () => {
     assert.deepEqual(shown(await next(client)), ['', 'MDPC01', 'mmi.service', '200'])
     await worker.send(['', 'MDPW01', '\x03', 'client', '', 'ONE', '', 'TWO'])
     assert.deepEqual(shown(await next(client)), ['', 'MDPC01', 'echo', 'ONE', '', 'TWO'])
-    // What is no MDP does no harm; who is not known, or is ready twice, is sent away
+    // Invalid messages are ignored. A worker that is unknown or sends READY twice is disconnected
     await client.send(['nonsense'])
     await client.send(['', 'MDPW01', '\x04'])
     assert.deepEqual(shown(await next(client)), ['', 'MDPW01', '\x05'])

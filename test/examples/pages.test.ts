@@ -7,21 +7,24 @@ const ROOT = join(import.meta.dirname, '../..')
 const EXAMPLES = join(ROOT, 'examples')
 const { scripts } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { scripts: object }
 
-/** All pages in the folder, by their paths in it. */
+/** The relative paths of all pages in the examples folder. */
 const pages = readdirSync(EXAMPLES, { recursive: true, encoding: 'utf8' }).filter((each) =>
   each.endsWith('.md'),
 )
 
-/** The commands of a page, and what it says of them. */
+/** Returns the shell commands of a page. */
 function commandsOf(page: string): string {
   const text = readFileSync(join(EXAMPLES, page), 'utf8')
   return [...text.matchAll(/^```sh\n(.*?)^```$/gms)].map(([, code = '']) => code).join('')
 }
 
-/** What is after its program in each command that starts an example: the words to the end, a pipe or an `&`. */
+/**
+ * Matches a command that starts an example. Captures the program, and its arguments up to the line end, a
+ * pipe or an `&`.
+ */
 const STARTED = /node build\/examples\/(\S+)\.js([^|&\n]*)/g
 
-/** How many words the program of an example takes, by its first comment, where there is such a line. */
+/** Returns the maximum number of arguments of an example, from the usage line in its first comment. */
 function mostWords(source: string): number {
   const [, usage] = /^ \* +(?:\S.* \| )?node build\/examples\/\S+\.js(.*)$/m.exec(source) ?? []
   if (usage === undefined || usage.includes('...')) return Number.POSITIVE_INFINITY

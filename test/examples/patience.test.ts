@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { setImmediate } from 'node:timers/promises'
 import { Patience } from '../../examples/pipeline/patience.ts'
 
-/** A worker that says when it is given up. */
+/** A worker that emits an event when it is given up. */
 class FakeWorker extends EventTarget {
   readonly owesAnswers: boolean
   reason: string | null = null
@@ -45,7 +45,7 @@ describe('the worker timeout of the pipeline example', () => {
   it('does not count the time in which the process did not run', async () => {
     const worker = new FakeWorker(true)
     patience = new Patience([worker], 100)
-    // Timers that are due run before what comes next.
+    // Timers that are due run before the code after the awaits.
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 250)
     await setImmediate()
     await setImmediate()

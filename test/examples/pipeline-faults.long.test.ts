@@ -19,7 +19,10 @@ type Name = ServerName | (typeof WORKERS)[number]
 const TASK_TIMEOUT_MS = 700
 const WORK_MS = 40
 const MISSING_FOLDER = /The directory of clients .* does not exist/g
-/** What a program may print to stderr. The second is of a worker that stops while the sink is away. */
+/**
+ * The messages that a program may print to stderr. The second is from a worker that stops while the sink is
+ * down.
+ */
 const EXPECTED_STDERR = /does not exist\. Until|--trace-warnings|^czmq: .*messages|^$/
 
 /** The running pipeline, and the events that can happen to it. */
@@ -148,10 +151,13 @@ function pick<Item>(items: readonly Item[], choice: number): Item {
 const KINDS = Object.keys(EVENTS)
 const SEED = Number(process.env.PIPELINE_SEED ?? 1)
 const COUNT = Number(process.env.PIPELINE_EVENTS ?? KINDS.length)
-/** More than any run finishes, so that every event meets tasks in flight. */
+/** More tasks than any run finishes, so that tasks are in flight during every event. */
 const TASKS = 10_000 + COUNT * 1000
 
-/** Returns rounds of all kinds of events, each in a new order. Half of the events meet an unfinished recovery. */
+/**
+ * Returns rounds of all kinds of events, each in a new order. Half of the events occur during an unfinished
+ * recovery.
+ */
 function plan(): { kind: string; choice: number; awaitsRecovery: boolean }[] {
   const sampling = { seed: SEED, numRuns: COUNT, unbiased: true }
   const kinds = fc.sample(fc.shuffledSubarray(KINDS, { minLength: KINDS.length }), sampling).flat()

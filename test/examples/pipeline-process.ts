@@ -5,10 +5,10 @@ import { pathToFileURL } from 'node:url'
 const ROOT = join(import.meta.dirname, '../..')
 const SABOTAGE = pathToFileURL(join(import.meta.dirname, 'sabotage.mjs')).href
 
-/** Long enough on a busy machine, in milliseconds; what takes longer hangs. */
+/** Milliseconds after which a run counts as hung, even on a busy machine. */
 const DEADLINE = 90_000
 
-/** How the pipeline ended, and what it wrote. */
+/** The exit status and output of the pipeline. */
 export interface Outcome {
   code: number | null
   signal: NodeJS.Signals | null
@@ -18,26 +18,26 @@ export interface Outcome {
 
 export interface RunOptions {
   env?: NodeJS.ProcessEnv
-  /** What goes wrong, for sabotage.mjs. */
+  /** The fault to inject; see sabotage.mjs. */
   sabotage?: Record<string, unknown>
   /** Called when the main program or a worker has written to stderr. */
   onError?: (stderr: string, child: ChildProcess) => void
 }
 
-/** The programs under `examples`, compiled. */
+/** Returns the path of a compiled program under `examples`. */
 export function exampleFile(name: string): string {
   return join(ROOT, 'build/examples', name)
 }
 
 /**
- * Runs the compiled pipeline to its end, which is when the workers have ended, too: they write to the same stderr.
- * After a while it fails.
+ * Runs the compiled pipeline until it and its workers, which share its stderr, have exited. Fails at the
+ * deadline.
  */
 export async function runPipeline(args: string[], options: RunOptions = {}): Promise<Outcome> {
   return runExample('pipeline/main.js', args, options)
 }
 
-/** Runs a compiled example to its end. */
+/** Runs a compiled example to completion. */
 export async function runExample(
   name: string,
   args: string[] = [],
@@ -76,7 +76,7 @@ function environment({ env, sabotage }: RunOptions): NodeJS.ProcessEnv {
   return { ...own, ...saboteur, ...env }
 }
 
-/** What the first part of the table says under this name. */
+/** Returns the value with this name from the first part of the table. */
 export function cell({ stdout }: Outcome, name: string): string | undefined {
   return new RegExp(`^${name} +(.*)$`, 'm').exec(stdout)?.[1]
 }

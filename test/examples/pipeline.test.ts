@@ -8,7 +8,7 @@ import { cell, type Outcome, runPipeline, shares } from './pipeline-process.ts'
 
 const PART = 256 * 1024
 
-/** Files that are easily got wrong. */
+/** Files that cover edge cases. */
 const ODD_FILES: Files = {
   'a.txt': 'one\ntwo\n',
   'a/b.txt': 'no newline at the end',
@@ -150,7 +150,8 @@ describe('the pipeline example', () => {
     const small = await peakMemory(1)
     const large = await peakMemory(128 * 1024 * 1024)
     for (const [process, memory] of large) {
-      // V8 frees received parts at the latest when they have 64 MiB; a process that kept the file would need twice that
+      // V8 frees received chunks once they total 64 MiB at the latest. A process that kept the file would
+      // need twice that
       assert.ok(
         memory - (small.get(process) ?? 0) < 72 * 1024,
         `process ${process}: ${small.get(process)} KiB, then ${memory}`,
@@ -159,7 +160,10 @@ describe('the pipeline example', () => {
   })
 })
 
-/** In KiB, of the main program (0) and of the worker (1), when they hash a file of this size. */
+/**
+ * Returns the peak memory in KiB of the main program (0) and the worker (1) when they hash a file of this
+ * size.
+ */
 async function peakMemory(size: number): Promise<Map<number, number>> {
   const folder = makeFolder()
   const descriptor = openSync(join(folder, 'file'), 'w')

@@ -7,13 +7,13 @@ import { join } from 'node:path'
 import type { Readable, Writable } from 'node:stream'
 import { exampleFile } from './pipeline-process.ts'
 
-/** So long a line or an end may take on a machine that is busy with other things. */
+/** Milliseconds to wait for a line or an exit, with a margin for a busy machine. */
 const DEADLINE = 90_000
 
 const running = new Set<Program>()
 const folders: string[] = []
 
-/** A running example: what it prints, and how it ends. */
+/** A running example, with its output and exit status. */
 export class Program {
   readonly name: string
   /** The lines on stdout so far. */
@@ -59,12 +59,12 @@ export class Program {
     this.child.stdin.write(`${line}\n`)
   }
 
-  /** The end of its stdin. */
+  /** Closes its stdin. */
   finish(): void {
     this.child.stdin.end()
   }
 
-  /** The first line, of those from `from` on, that matches: what its first group has, or all of it. */
+  /** Waits for a matching line from index `from` on. Returns its first group, or else the whole line. */
   async line(pattern: RegExp, from = 0): Promise<string> {
     return this.#when(String(pattern), () => {
       const match = this.lines
@@ -75,7 +75,7 @@ export class Program {
     })
   }
 
-  /** When it has printed so many lines. */
+  /** Waits until it has printed `count` lines. */
   async printed(count: number): Promise<string[]> {
     return this.#when(`${count} lines`, () => (this.lines.length >= count ? [...this.lines] : null))
   }
@@ -103,24 +103,24 @@ export class Program {
     })
   }
 
-  /** Kills it, as no program can prevent, and waits until it is gone. */
+  /** Kills it with SIGKILL, and waits until it has exited. */
   async kill(): Promise<void> {
     this.child.kill('SIGKILL')
     await this.ended
   }
 
-  /** Asks it to end, and checks that it does so without a complaint. */
+  /** Sends a signal, and asserts that it exits cleanly. */
   async end(signal: NodeJS.Signals = 'SIGTERM', code = 0): Promise<void> {
     this.child.kill(signal)
     await this.endsWith(code)
   }
 
-  /** Waits until it has ended by itself. */
+  /** Waits until it exits by itself, and asserts the exit code. */
   async endsWith(code: number): Promise<void> {
     const timer = setTimeout(() => this.child.kill('SIGKILL'), DEADLINE)
     const ending = await this.ended
     clearTimeout(timer)
-    // That is said after half a second, which is nothing on a busy machine
+    // This warning appears after half a second, which is easily reached on a busy machine
     const stderr = this.stderr.replace(/^czmq: waiting for queued messages .*\n/m, '')
     assert.deepEqual([...ending, stderr], [code, null, ''], `${this.name}: ${this.lines.join('\n')}`)
   }
@@ -131,20 +131,20 @@ export function start(name: string, ...args: (string | number)[]): Program {
   return new Program(name, args.map(String))
 }
 
-/** Addresses for what is bound, killed, and bound again: `ipc://` in a new folder. */
+/** Returns `ipc://` addresses in a new folder, which can be bound again after a program is killed. */
 export function addresses(count: number): string[] {
   const folder = newFolder()
   return Array.from({ length: count }, (_, index) => `ipc://${join(folder, String(index))}`)
 }
 
-/** A new folder, until {@link endPrograms}. */
+/** Creates a folder. {@link endPrograms} removes it. */
 export function newFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'czmq-example-'))
   folders.push(folder)
   return folder
 }
 
-/** For `afterEach`: ends what a test that failed has left running, and removes the folders. */
+/** Kills the programs that a failed test has left running, and removes the folders. Use it in `afterEach`. */
 export async function endPrograms(): Promise<void> {
   await Promise.all([...running].map(async (each) => each.kill()))
   for (const folder of folders.splice(0)) rmSync(folder, { recursive: true, force: true })

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { Progress } from '../../examples/pipeline/progress.ts'
 
-/** A stream that remembers what was written. */
+/** Returns a stream that records its output. */
 function stream(isTTY: boolean): { isTTY: boolean; text: string; write: (text: string) => boolean } {
   return {
     isTTY,

@@ -13,7 +13,7 @@ const programs = [...readme.matchAll(/<!-- examples\/(\S+)\.ts -->\n```ts\n(.*?)
 )
 
 const SHOWN = ['push-pull/socket', 'push-pull/namespace', 'push-pull/raw', 'sockets/curve']
-/** What the short examples print. */
+/** The expected output of the short examples. */
 const sayings: Record<string, string> = {
   ...Object.fromEntries(SHOWN.map((name) => [name, 'hello\n'])),
   'sockets/request-reply': 'hello Ada\n',

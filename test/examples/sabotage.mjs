@@ -1,5 +1,5 @@
-// Loaded into the processes of the pipeline before their own code: lets happen at a certain point, and so every time,
-// what happens in real life at any time. `SABOTAGE` says what, in JSON.
+// Preloaded into the pipeline's processes to inject a fault at a fixed point, so that it is reproducible. The
+// variable `SABOTAGE` describes the fault as JSON.
 
 import crypto from 'node:crypto'
 import fs from 'node:fs'
@@ -7,13 +7,13 @@ import { syncBuiltinESMExports } from 'node:module'
 
 /**
  * @typedef {object} Sabotage
- * @property {number[]} [processes] whom it strikes: numbers of workers, 0 is the main program
- * @property {number} [at] when they begin with their how-manieth file; 0 is before they begin at all
- * @property {NodeJS.Signals} [signal] what they get; without it they end with exit code 3
- * @property {boolean} [tell] whether they say so on stderr before
- * @property {string} [file] the end of the name of a file or folder that is spoiled
- * @property {'vanish' | 'fifo' | 'forbid' | 'break'} [fate] what becomes of it when it is about to be read
- * @property {boolean} [memory] whether every process says when it ends how much memory it had at most, in KiB
+ * @property {number[]} [processes] the affected processes: worker numbers, or 0 for the main program
+ * @property {number} [at] the number of the file at which the fault occurs; 0 is at startup
+ * @property {NodeJS.Signals} [signal] the signal that they receive; without one, they exit with code 3
+ * @property {boolean} [tell] whether they announce the fault on stderr first
+ * @property {string} [file] the end of the name of the file or folder to damage
+ * @property {'vanish' | 'fifo' | 'forbid' | 'break'} [fate] the damage, applied just before it is read
+ * @property {boolean} [memory] whether every process prints its peak memory in KiB at exit
  */
 
 /** @type {Sabotage} */

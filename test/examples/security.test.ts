@@ -26,7 +26,7 @@ describe('the guide to security', () => {
 
     afterEach(() => context.close())
 
-    /** The first failed handshake: its event and its code or status. */
+    /** The event and code of a handshake that failed because the connection was closed. */
     const LOST = 'handshake:error:other EPIPE'
 
     const failureAt = async (
@@ -49,13 +49,13 @@ describe('the guide to security', () => {
       curveServer(server, { certificate: own, allow: [known] })
       const client = new Push({ context, linger: 0 })
       secure(client)
-      // Kept from the first use on
+      // Events are buffered from the first use on
       const seen = [failureAt(client, isPassing), failureAt(server, isPassing)] as const
       client.connect(await server.bind('tcp://127.0.0.1:*'))
       return Promise.all(seen)
     }
 
-    /** The row of the table in which all of this is. */
+    /** Asserts that one row of the guide's table contains all parts. */
     const told = (...parts: string[]): void => {
       const row = guide
         .split('\n')

@@ -7,7 +7,7 @@ const hasIpv6 = Object.values(networkInterfaces()).some((each) =>
   each?.some(({ address }) => address === '::1'),
 )
 
-/** Whether the server accepts a client from this machine, by the first event of its listening socket. */
+/** Returns whether the server accepts a local client, judged by the first event of its listening socket. */
 async function accepts(context: Context, server: Pull, host = '127.0.0.1'): Promise<boolean> {
   const { events } = server
   using client = new Push({ context, linger: 0, ipv6: true })

@@ -23,7 +23,7 @@ const mechanisms = {
   },
 }
 
-/** Waits for the end of the first connection. */
+/** Waits for the first disconnect. */
 async function disconnected(socket: Socket): Promise<void> {
   for await (const { type } of socket.events) if (type === 'disconnect') return
 }
@@ -73,7 +73,7 @@ it('maxMessageSize can be lower for a Request, because the handshake of a Reply 
   assert.equal(String(await requester.receive({ timeout: 30_000 })), 'answer')
 })
 
-/** What the error of a smaller limit names. */
+/** Returns the smallest valid maxMessageSize, as stated in the error for a smaller one. */
 function leastOf(Class: typeof Pull | typeof Reply | typeof Request, options: object): number {
   using socket = new Class({ ...options, maxMessageSize: 1 })
   try {

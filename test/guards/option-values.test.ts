@@ -6,7 +6,7 @@ import { classProperties, generalProperties, type OptionProperty } from '../../s
 const { CzmqError, Pull, Push, zctx, zmq, zsock, zsocket } = czmq
 const INT_MAX = 2 ** 31 - 1
 
-/** The numeric options that a Push has, with the numbers at the ends of their range. */
+/** The numeric options of a Push, each with its minimum and maximum. */
 const extremes = Object.entries<OptionProperty>({ ...generalProperties, ...classProperties }).flatMap(
   ([name, { option, valueNames }]): [string, number][] => {
     const { type, access, special, min, max = INT_MAX }: SocketOption = option
@@ -16,7 +16,7 @@ const extremes = Object.entries<OptionProperty>({ ...generalProperties, ...class
   },
 )
 
-/** A socket with these options; null if the loaded libzmq lacks them, or they need a privilege. */
+/** Returns a socket with these options, or null if the loaded libzmq lacks them or they need a privilege. */
 function pushWith(options: Record<string, unknown>): czmq.Push | null {
   try {
     return new Push({ linger: 0, ...options })
@@ -44,7 +44,7 @@ describe('the limits of numeric options', () => {
       if (!push) return
       using pull = new Pull({ tcpKeepalive: 1, ...(name in Pull.prototype && { [name]: value }) })
       push.connect(await pull.bind('tcp://127.0.0.1:*'))
-      // A short timeout would end before there is a connection
+      // A short timeout would expire before the connection is made
       if (name === 'sendTimeout') push.sendTimeout = -1
       await push.send('hello')
       const [message] = await pull.receive({ timeout: 20_000 })

@@ -6,7 +6,7 @@ import { runCode } from '../helpers/child.ts'
 import { isPatched } from '../helpers/patched.ts'
 import { skipWithout } from '../helpers/skip.ts'
 
-/** What libzmq 4.3.4 without drafts answers with an abort. */
+/** These calls abort libzmq 4.3.4 without drafts. */
 describe('calls on which libzmq would abort', () => {
   const drafts = C.zmq_has('draft') === 1
 
@@ -49,7 +49,7 @@ describe('calls on which libzmq would abort', () => {
   })
 })
 
-/** What ended the process before it was refused; each in a process of its own. */
+/** These calls aborted the process before they were guarded, so each runs in its own process. */
 describe('calls that used to abort the process', () => {
   const attacks: Record<string, [string, string]> = {
     'setting a high-water mark after a peer has disconnected': [

@@ -7,7 +7,7 @@ import { skipWithout } from '../helpers/skip.ts'
 const isLinux = process.platform === 'linux'
 const isRoot = process.getuid?.() === 0
 
-/** Makes a socket in a process without privileges, and tells the code of the error or what it threw. */
+/** Runs code in an unprivileged process, and returns its output or the code of its error. */
 async function unprivileged(code: string): Promise<string> {
   const { stdout, signal, stderr } = await runCode(`
     import { Context, Push } from '$src/index.ts'

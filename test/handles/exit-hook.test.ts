@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { runCode } from '../helpers/child.ts'
 
-/** What a program prints that imports the lifecycle. */
+/** Runs a program that imports the exit hook functions, and returns its output and exit code. */
 async function run(program: string): Promise<{ stdout: string; stderr: string; code: number | null }> {
   return runCode(`import { addExitHook, removeExitHook } from '$src/handles/exit-hook.ts'
     const ending = (name) => ({ end: () => console.log(name) })

@@ -24,7 +24,7 @@ import type { Pointer } from '../../src/raw/types.ts'
 import { program, runCode } from '../helpers/child.ts'
 import { skipWithout } from '../helpers/skip.ts'
 
-/** No C object: nothing here gives a pointer to C. */
+/** A fake address. No test here passes a pointer to C. */
 const ADDRESS = 0x1234n as Pointer
 const OTHER = 0x5678n as Pointer
 

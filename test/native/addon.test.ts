@@ -6,7 +6,7 @@ import { skipWithout } from '../helpers/skip.ts'
 
 type Addon = Record<string, (...values: unknown[]) => unknown>
 
-/** The one that setup builds. */
+/** The folder of the addon that setup builds. */
 const FOLDER = process.env.CZMQ_PREBUILD ?? join(import.meta.dirname, '../../native')
 const FILE = join(FOLDER, 'build/Release/czmq.node')
 
@@ -33,7 +33,7 @@ describe('the addon, given invalid arguments,', () => {
     const values = [[], [null], [{}], ['x'], [new Uint8Array(8)], [1n, new Int32Array(1), 0, {}, [], 1]]
     for (const name of ['configure', 'watch', 'start', 'stop', 'reference', 'unreference', 'close', 'drain'])
       for (const each of [...values, [1n]]) assert.throws(() => addon[name]?.(...each), Error, name)
-    // To these any number is an address, once the addon was configured
+    // Once the addon is configured, these functions treat any number as an address
     for (const name of [
       'closeSocket',
       'setLinger',

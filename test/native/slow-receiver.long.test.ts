@@ -29,7 +29,7 @@ async function receiveTasks(socket: Pull | Dealer, count: number): Promise<strin
   return received
 }
 
-/** Returns how often the connection ended while the receiver was behind. */
+/** Counts the disconnects while the receiver is behind. */
 async function countDisconnects(receiver: Pull, sender: Push, address: string): Promise<number> {
   let disconnects = 0
   sender.events.on('disconnect', () => disconnects++)
@@ -57,7 +57,7 @@ async function connectPeer(socket: Dealer, address = 'tcp://127.0.0.1:*') {
 describePatched('a slow receiver with a native package', () => {
   afterEach(async () => {
     closeAll()
-    // Monitors end after their sockets
+    // Monitors close after their sockets
     await until(() => liveHandles() === 0)
   })
 

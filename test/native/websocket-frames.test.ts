@@ -25,7 +25,7 @@ function clientFrame(first: number, data: Uint8Array | string = ''): Buffer {
 const serverFrame = (first: number, data: Uint8Array): Buffer => Buffer.of(first, data.length, ...data)
 const ROUTING_ID = clientFrame(FINAL | BINARY, '\0')
 
-/** Sends frames, and resolves to all that the server sends until it closes the connection. */
+/** Sends frames, and resolves to everything that the server sends until it closes the connection. */
 async function exchange(endpoint: string, frames: Buffer[], protocol = 'ZWS2.0'): Promise<Buffer> {
   const headers = {
     Connection: 'Upgrade',

@@ -8,7 +8,7 @@ import { dataSymbols } from '../../src/raw/library/data-symbols.ts'
 import { describeWithC } from '../helpers/tools.ts'
 import { pyczmqFunctions } from './pyczmq-functions.ts'
 
-/** The file of a library that this process has loaded. */
+/** Returns the path of a library that this process has loaded. */
 function loadedPath(name: string): string {
   C.zsys_init()
   const line = readFileSync('/proc/self/maps', 'utf8')
@@ -17,7 +17,7 @@ function loadedPath(name: string): string {
   return line?.slice(line.indexOf('/')) ?? ''
 }
 
-/** Names by the letter of their kind: T for code, B and D for data. */
+/** Returns the exported symbols of the given `nm` kinds: T for code, B and D for data. */
 function exportsOf(library: string, kinds: string): string[] {
   const lines = execFileSync('nm', ['-D', '--defined-only', loadedPath(library)], { encoding: 'utf8' }).split(
     '\n',

@@ -4,7 +4,7 @@ import { classes } from '../../src/raw/generated/index.ts'
 import { runChild } from '../helpers/child.ts'
 import { temporaryFolder } from '../helpers/folder.ts'
 
-/** They take seconds, or take part in the network; `zsock_test` binds a port again that another process may take. */
+/** These take seconds or use the network. `zsock_test` rebinds a port that another process may take. */
 const SKIPPED = [
   'zauth_test',
   'zbeacon_test',

@@ -28,7 +28,7 @@ describe("C's zarmour, as in CZMQ's self-test", () => {
     return C.zarmour_encode(armour, data.length === 0 ? Buffer.alloc(1) : data, data.length)
   }
 
-  /** C puts a NUL behind what it decodes, except for nothing in Z85. */
+  /** Decodes text, and removes the NUL that C appends unless the input is empty Z85. */
   function decode(text: string): Buffer {
     const chunk = C.zarmour_decode(armour, text)
     assert.ok(chunk)

@@ -7,7 +7,7 @@ type Context = Pointer<'zctx_t'>
 type Beacon = Pointer<'zbeacon_t'>
 
 const PORT = 9999
-/** Enough for many beacons of 20 ms. */
+/** The receive timeout in milliseconds, which covers many beacon intervals of 20 ms. */
 const PATIENCE = 30_000
 
 describe('C.zbeacon', () => {
@@ -68,21 +68,21 @@ describeNetwork('C.zbeacon in a network', () => {
     C.zbeacon_subscribe(self, Buffer.from(filter), filter.length)
   }
 
-  /** The next beacon: the sender's address and the data. */
+  /** Receives the next beacon, as the sender's address and the data. */
   function received(self: Beacon): (string | null)[] {
     const socket = C.zbeacon_socket(self)
     const address = C.zstr_recv(socket)
     return [address, address && C.zstr_recv(socket)]
   }
 
-  /** Reads until the next beacon of a kind that was not sent before. */
+  /** Receives beacons until one has this data, and returns the data that was received. */
   function receivedUntil(self: Beacon, data: string): string[] {
     const seen: string[] = []
     while (seen.at(-1) !== data) seen.push(received(self)[1] ?? assert.fail(`no ${data} among ${seen}`))
     return seen
   }
 
-  /** What was on its way comes, and then nothing for ten intervals. */
+  /** Drains the beacons in transit, and asserts that none arrives for ten intervals. */
   function assertSilent(self: Beacon): void {
     setPatience(self, 200)
     for (let count = 0; received(self)[0] !== null; count++) assert.ok(count < 100, 'beacons go on')

@@ -6,7 +6,7 @@ import type { Pointer } from '../../src/raw/types.ts'
 import { runCode } from '../helpers/child.ts'
 import { freshFolder } from '../helpers/folder.ts'
 
-/** The keys of metadata, as C lists them. */
+/** Counts the metadata keys that C lists. */
 function countOfKeys(cert: Pointer<'zcert_t'>): number {
   const keys = C.zcert_meta_keys(cert)
   const size = C.zlist_size(keys)

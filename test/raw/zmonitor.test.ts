@@ -14,7 +14,7 @@ function event(monitor: Monitor): string[] {
   return frames.map(String)
 }
 
-/** Passes over events until this one comes. */
+/** Skips events until this one arrives. */
 function until(monitor: Monitor, number: number): string[] {
   for (;;) {
     const frames = event(monitor)

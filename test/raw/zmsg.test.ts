@@ -8,7 +8,7 @@ import { closePair, openPair, type Pair } from '../zmsg/pair.ts'
 type Message = Pointer<'zmsg_t'>
 type Reference<T> = [T | null]
 
-/** A message of text frames; C's contract: the test destroys it. */
+/** Creates a message of text frames. The caller must destroy it. */
 function messageOf(...texts: string[]): Message {
   const message = C.zmsg_new()
   for (const each of texts) assert.equal(C.zmsg_addstr(message, each), 0)
@@ -19,7 +19,7 @@ function frameOf(text: string): Pointer<'zframe_t'> {
   return C.zframe_new(Buffer.from(text), Buffer.byteLength(text))
 }
 
-/** Takes a message apart. */
+/** Returns the frames of a message as strings, and destroys it. */
 function textsOf(message: Message | null): string[] {
   assert.ok(message)
   const texts: string[] = []

@@ -23,7 +23,7 @@ describe('C.zsocket', () => {
   })
   afterEach(() => C.zctx_destroy([context]))
 
-  /** The endpoint with its real port. */
+  /** Binds the receiver, and returns the endpoint with its actual port. */
   function bound(endpoint = 'tcp://127.0.0.1:*'): string {
     assert.notEqual(C.zsocket_bind(receiver, endpoint), -1)
     return C.zsocket_last_endpoint(receiver)
@@ -41,7 +41,7 @@ describe('C.zsocket', () => {
 
   it('binds the first dynamic port that is free', () => {
     const ports = Array.from({ length: 3 }, () => C.zsocket_bind(receiver, 'tcp://127.0.0.1:*'))
-    // Others have some ports, and may free them between two calls, but never so many
+    // Other processes use some ports and may free them between two calls, but never this many
     assert.ok(
       ports.every((port) => port >= 49152 && port < 50_000),
       String(ports),

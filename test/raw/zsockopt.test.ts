@@ -26,7 +26,10 @@ function withSocket(type: number, use: (socket: Pointer) => void): void {
 
 const names = Object.keys(socketOptions) as OptionName[]
 const option = (name: OptionName): SocketOption => socketOptions[name]
-/** What Debian's libzmq 4.3.4 does not have: drafts and what needs other libraries. */
+/**
+ * Detects the error for an option that Debian's libzmq 4.3.4 lacks: drafts, and options that need other
+ * libraries.
+ */
 const isMissing = (error: unknown) => error instanceof Error && 'code' in error && error.code === 'EINVAL'
 
 /** Every option function of CZMQ 2. */

@@ -1,6 +1,6 @@
 import { zmq } from '../../src/index.ts'
 
-/** The keys of a client, and the options by which it and a server use CURVE. */
+/** Generates a client key, and the CURVE options for that client and a server. */
 export function keysOf(): { publicKey: string; options: { server: object; client: object } } {
   const server = zmq.curveKeypair()
   const client = zmq.curveKeypair()

@@ -36,7 +36,7 @@ describe('an authenticator', () => {
     return authenticator
   }
 
-  /** A server whose clients are asked about. */
+  /** Binds a server that authenticates its clients. */
   const serve = async (options: object = {}): Promise<[Pull, string]> => {
     const server = new Pull({ context, zapDomain: 'test', linger: 0, ...options })
     return [server, await server.bind('tcp://127.0.0.1:*')]
@@ -48,7 +48,7 @@ describe('an authenticator', () => {
     return push
   }
 
-  /** What a message of a client tells about it; null when it is kept out. */
+  /** Returns the metadata of a client's message, or null if the client is rejected. */
   const tell = async (
     options: { server?: object; client?: object },
     ...names: string[]

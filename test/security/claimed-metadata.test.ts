@@ -4,7 +4,7 @@ import { connect } from 'node:net'
 import { Authenticator, Context, Pull, types } from '../../src/index.ts'
 import { command, frame, greeting, property } from '../system/attacks/zmtp.ts'
 
-/** A client by hand, which says about itself what it likes. */
+/** The metadata that a handcrafted client claims. */
 const CLAIMS = Buffer.concat([
   property('Socket-Type', 'PUSH'),
   property('User-Id', 'admin'),
@@ -22,7 +22,7 @@ describe('metadata that a client claims', () => {
 
   afterEach(() => context.close())
 
-  /** What a message of the client tells. */
+  /** Returns the metadata that the server sees on the client's message. */
   const told = async (): Promise<(string | null)[]> => {
     const server = new Pull({ context, zapDomain: 'test', linger: 0 })
     const { port } = new URL(await server.bind('tcp://127.0.0.1:*'))

@@ -27,7 +27,7 @@ describe('a CURVE server and client', () => {
   const stranger = Certificate.generate()
   let context: Context
   let folder: string
-  /** One that nobody refers to would be closed. */
+  /** Keeps the clients referenced, because they would otherwise be garbage-collected and closed. */
   let clients: Push[] = []
 
   beforeEach(() => {
@@ -57,7 +57,7 @@ describe('a CURVE server and client', () => {
     return client
   }
 
-  /** What the server is told about a client that gets in. */
+  /** Returns the metadata that the server sees for an accepted client. */
   const nameOf = async (server: Pull, client: Push, ...properties: string[]) => {
     await client.send('hello')
     using message = await types.Message.recv(server, { timeout: 30_000 })
@@ -253,7 +253,7 @@ describe('a CURVE server and client', () => {
     it('a secret key in place of the public key', async () => {
       assert.throws(asClient({ serverKey: own }), { code: invalid })
       assert.throws(asClient({ serverKey: known.secretKey, certificate: known }), { code: invalid })
-      // The curve has a quarter of all secret keys as well
+      // A quarter of all secret keys are also points on the curve, so they look like public keys
       const secrets = Array.from({ length: 50 }, () => Certificate.generate().secretKey ?? '')
       const refusals = secrets.map((serverKey) => {
         try {
@@ -278,7 +278,7 @@ describe('a CURVE server and client', () => {
     })
 
     it('quoted keys, hexadecimal keys and file contents, without showing them', () => {
-      // One in a hundred keys has as few digits that are rare in paths as the second
+      // The second key has few characters that are unusual in paths, like one key in a hundred
       const secrets = [own.secretKey ?? '', '8I1B8NQGxr2GAt-vXidWjy5kDzt+vIiTUPiBNFw?']
       const texts = secrets.flatMap((secret) => [
         `"${secret}"`,

@@ -22,7 +22,7 @@ export const guest: Certificate = Certificate.generate()
 export class Scene {
   readonly context: Context = new Context()
   readonly warnings: Error[] = []
-  /** A socket that nothing refers to would be closed. */
+  /** Keeps the sockets referenced, because they would otherwise be garbage-collected and closed. */
   readonly #sockets: Socket[] = []
   readonly #listeners = process.listeners('warning')
 

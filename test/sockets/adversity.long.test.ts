@@ -25,11 +25,11 @@ async function kill(child: ChildProcess): Promise<void> {
   children.delete(child)
 }
 
-/** Sees to it that what comes from each source is complete, in order, and comes once. */
+/** Checks that the messages from each source arrive completely, in order and once. */
 class Ledger {
   readonly #last = new Map<string, number>()
 
-  /** How many messages came from a source. */
+  /** Returns the number of messages from a source. */
   countOf(source: ChildProcess): number {
     return (this.#last.get(String(source.pid)) ?? -1) + 1
   }
@@ -318,7 +318,7 @@ describe('asynchronous sockets under adverse conditions', function () {
             env: { CZMQ_EVENT_LOOP: way },
             execArgv: ['--expose-gc'],
           })
-          // To end thousands of sockets takes a busy machine longer than the process ends without a word
+          // On a busy machine, closing thousands of sockets takes long enough to trigger this warning
           const stderr = outcome.stderr.replace(/^czmq: waiting for queued messages .*\n/, '')
           assert.deepEqual([outcome.code, outcome.signal, stderr], [0, null, ''])
           check(JSON.parse(outcome.stdout))
@@ -332,12 +332,12 @@ function isJust(expected: unknown): (result: unknown) => void {
   return (result) => assert.deepEqual(result, expected)
 }
 
-/** What comes within a moment, else null. */
+/** Returns a message that arrives within 30 ms, or null. */
 function codeless(socket: Pull | Subscriber): Promise<Buffer[] | null> {
   return socket.receive({ timeout: 30 }).catch(() => null)
 }
 
-/** How many descriptors this process may have, less what it needs itself. */
+/** Returns the descriptor limit of this process, minus a reserve for its own use. */
 async function roomForConnections(): Promise<number> {
   const { readFile } = await import('node:fs/promises')
   const limits = await readFile('/proc/self/limits', 'utf8').catch(() => '')

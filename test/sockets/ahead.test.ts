@@ -23,7 +23,7 @@ class NumberedSubscriber extends Subscriber {
   }
 }
 
-/** Answers those who subscribe itself. */
+/** An XPublisher that handles subscriptions manually. */
 class Manual extends XPublisher {
   constructor(options?: SocketOptions<XPublisher>) {
     super({ ...options, manual: true })
@@ -76,7 +76,7 @@ describe('prefetched messages', () => {
   })
 
   it('are scanned only once for any number of unsubscribe calls', async function () {
-    // Linear: a second; to look through them for each of these would take minutes
+    // This takes a second. Scanning the messages for each unsubscribe would take minutes
     this.timeout(60_000)
     const [publisher, subscriber] = [open(new Publisher()), open(new Subscriber({ receiveTimeout: 30_000 }))]
     const address = await publisher.bind(freeAddress('inproc'))
@@ -124,7 +124,7 @@ describe('prefetched messages', () => {
       try {
         port1.postMessage(frame, [frame?.buffer as ArrayBuffer])
       } catch (error) {
-        // Later versions of Node refuse what earlier ones copy
+        // Newer versions of Node refuse the transfer, and older ones copy the buffer
         assert.equal((error as Error).name, 'DataCloneError')
       }
     }

@@ -240,7 +240,7 @@ describe('XPublisher and XSubscriber', () => {
     await one.send('\x01a')
     await see()
     other.connect(endpoint)
-    // What is marked is always seen, and comes after what is asked about.
+    // The marker is always delivered, and follows the subscriptions under test.
     for (const each of ['\x01a', '\x01mark', '\x00a', '\x00mark']) await other.send(each)
     do await see()
     while (seen.at(-1) !== '\x00mark')
@@ -261,7 +261,7 @@ describe('XPublisher and XSubscriber', () => {
     assert.deepEqual(texts(await publisher.receive(wait)), ['\x01a'])
     publisher.subscribe('b', 'c')
     publisher.unsubscribe('c')
-    // The subscriber itself lets through only what begins with a
+    // The subscriber's own filter so far accepts only the prefix "a"
     subscriber.subscribe('b', 'c')
     for (const _ of 'bc') await publisher.receive(wait)
     for (const topic of ['a', 'c', 'b']) await publisher.send(topic)
@@ -400,7 +400,7 @@ describe('Stream', () => {
     assert.deepEqual(await stream.receive(wait), [id, Buffer.from('bye')])
     const end = new Promise((resolve) => tcp.once('close', resolve))
     await stream.send([id, ''])
-    // libzmq closes the connection when the socket is looked at again, as a waiting call does.
+    // libzmq closes the connection on the next use of the socket, such as a pending receive.
     const rest = assert.rejects(stream.receive(wait), { code: 'EAGAIN' })
     await end
     stream.close()

@@ -8,7 +8,7 @@ async function pipeline(): Promise<[Pull, Push]> {
   return [pull, push]
 }
 
-/** Consumes until so many messages have come, then closes the socket. */
+/** Consumes `count` messages, and then closes the socket. */
 async function consumed(pull: Pull, count: number): Promise<string[]> {
   const all: string[] = []
   await pull.consume((messages) => {

@@ -27,7 +27,7 @@ describe('Datagram', () => {
     for (const each of sockets.splice(0)) each.close()
   })
 
-  /** A UDP socket of Node's own. */
+  /** Binds a plain `node:dgram` socket. */
   async function stranger(): Promise<[UdpSocket, address: string]> {
     const socket = createSocket('udp4')
     sockets.push(socket)
@@ -36,7 +36,9 @@ describe('Datagram', () => {
     return [socket, `127.0.0.1:${socket.address().port}`]
   }
 
-  /** Sends until that arrives: UDP may lose a datagram, and this brings others twice. */
+  /**
+   * Resends until the expected message arrives, because UDP may lose a datagram. This can cause duplicates.
+   */
   async function until<T>(
     arrives: (message: T) => boolean,
     receive: () => Promise<T>,
@@ -53,7 +55,7 @@ describe('Datagram', () => {
     }
   }
 
-  /** The message of a Datagram that has this content. */
+  /** Resends until a Datagram receives this content, and returns the message. */
   function brings(
     datagram: Datagram,
     wanted: Uint8Array | string,
@@ -67,7 +69,7 @@ describe('Datagram', () => {
     )
   }
 
-  /** The same for a socket of Node's. */
+  /** Resends until a `node:dgram` socket receives this content. */
   async function hears(peer: UdpSocket, wanted: Uint8Array | string, send: () => unknown): Promise<void> {
     const receive = async () => (await once(peer, 'message'))[0] as Buffer
     await until((data) => data.equals(Buffer.from(wanted)), receive, send)

@@ -7,7 +7,7 @@ const { Channel, Client, Dish, Gather, Peer, Radio, Scatter, Server } = draft
 type Radio = InstanceType<typeof Radio>
 type Dish = InstanceType<typeof Dish>
 
-/** A radio that a dish hears: groups are joined in the background. */
+/** Returns a connected radio and dish, once the groups have been joined in the background. */
 async function tuned(transport: Transport, groups: string[]): Promise<[Radio, Dish]> {
   const [radio, dish] = [open(new Radio()), open(new Dish())]
   dish.join(...groups)
@@ -15,7 +15,7 @@ async function tuned(transport: Transport, groups: string[]): Promise<[Radio, Di
   const heard = dish.receive({ timeout: 30_000 })
   const calling = setInterval(() => radio.trySend('hello', { group: groups[0] ?? '' }), 5)
   await heard.finally(() => clearInterval(calling))
-  // More greetings may be on their way
+  // More probe messages may be in transit
   await radio.send('tuned', { group: groups[0] ?? '' })
   while (String((await dish.receive())[0]) !== 'tuned');
   return [radio, dish]
@@ -108,7 +108,7 @@ describe('draft sockets', () => {
       open(new Channel({ receiveHighWaterMark: 5 })),
     ]
     await join(left, right)
-    // More than the system has room for
+    // More than the system's buffers can hold
     const messages = upTo(200).map((index) => Buffer.alloc(100_000, index))
     const sent = messages.map((each) => left.send(each))
     assert.equal(left.trySend('too much'), false)
@@ -154,7 +154,7 @@ describe('draft sockets', () => {
   it('a Dish leaves a group', async () => {
     const [radio, dish] = await tuned('tcp', ['one', 'two'])
     for (const group of ['one', 'one', 'two', 'one', 'two']) await radio.send(`for ${group}`, { group })
-    // Takes others ahead
+    // This also prefetches later messages
     let [message, { group }] = await dish.receive()
     while (String(message) === 'hello') [message, { group }] = await dish.receive()
     assert.deepEqual([String(message), String(group)], ['for one', 'one'])

@@ -2,22 +2,22 @@ import { randomUUID } from 'node:crypto'
 import { addonOrigin } from '../../src/raw/library/addon.ts'
 import type { Socket } from '../../src/sockets/base/socket.ts'
 
-/** Sockets of tests, and how they reach each other. */
+/** Helpers that open, connect and close the sockets of tests. */
 
 export const transports = ['tcp', 'ipc', 'inproc'] as const
 export type Transport = (typeof transports)[number]
 
 const opened = new Set<Socket>()
 
-/** A socket that {@link closeAll} closes. */
+/** Registers a socket for {@link closeAll}, and returns it. */
 export function open<S extends Socket>(socket: S): S {
   opened.add(socket)
   return socket
 }
 
 /**
- * Closes what a test has opened; nobody waits for its messages. With a linger, libzmq 4.3.4 may wait for ever for a peer that ends at the
- * same moment, and the test process with it.
+ * Closes the sockets that a test has opened, and discards their messages. With a linger, libzmq 4.3.4 may
+ * wait forever for a peer that closes at the same moment, which would hang the test process.
  */
 export function closeAll(): void {
   for (const each of opened) {
@@ -27,7 +27,7 @@ export function closeAll(): void {
   opened.clear()
 }
 
-/** An address that nobody else has. */
+/** Returns an unused address. */
 export function freeAddress(transport: Transport): string {
   return { tcp: 'tcp://127.0.0.1:*', ipc: 'ipc://*', inproc: `inproc://${randomUUID()}` }[transport]
 }
@@ -39,17 +39,17 @@ export async function join(bound: Socket, connected: Socket, transport: Transpor
   return address
 }
 
-/** Numbers from 0. */
+/** Returns the numbers from 0 to `count` - 1. */
 export function upTo(count: number): number[] {
   return Array.from({ length: count }, (_, index) => index)
 }
 
-/** The next turn of the event loop, after its timers and I/O. */
+/** Waits for the next event loop iteration, after its timers and I/O. */
 export function turn(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve))
 }
 
-/** The code of the error with which a promise rejects; undefined when it does not. */
+/** Resolves to the code of the promise's error, or to undefined if it is fulfilled. */
 export function codeOf(promise: Promise<unknown>): Promise<string | undefined> {
   return promise.then(
     () => undefined,

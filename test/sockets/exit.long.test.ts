@@ -16,7 +16,7 @@ const PLACES = [
 ]
 const boom = /^\S+sockets-exit\.js:\d+\n.*\n.*\^\n\nError: boom\n(?: {4}at .*\n)+\nNode\.js .*\n$/
 
-/** A way to end, and what Node makes of it. */
+/** A way to end the process, and the expected outcome. */
 interface Ending {
   name: string
   signal?: true
@@ -41,7 +41,10 @@ const listened: Ending = {
 
 const env: { PEER?: string; SOURCE?: string } = {}
 
-/** Eight processes at once, most with a second thread or a third, have taken 57 s each beside two dozen others on two cores. */
+/**
+ * Eight concurrent processes, most with two or three threads, have taken 57 s each on two cores shared with
+ * two dozen others.
+ */
 const DEADLINE = 110_000
 
 async function run(way: string, situation: string, ending: Ending, place: string, options: RunOptions = {}) {
@@ -67,24 +70,27 @@ function assertEnds(outcome: Outcome, ending: Ending, what: string): void {
   assert.match(stderr, ending.stderr, what)
 }
 
-/** Whether a worker has gone before the process ends. */
+/** Returns whether the worker has exited before the process exits. */
 function isOver(place: string): boolean {
   return place === 'a terminated worker' || place === 'a worker that exits'
 }
 
-/** The endings that matter where nothing waits. */
+/** Returns the endings to test if no call is pending. */
 function endingsOf(place: string): Ending[] {
   if (place === 'the main thread') return [natural, exit, exception]
   return place === 'a worker' ? [natural, exit] : [natural]
 }
 
-/** The endings where something waits. */
+/** Returns the endings to test if a call is pending. */
 function interruptionsOf(place: string): Ending[] {
   if (place === 'the main thread') return [exit, exception, ...(hasSignals ? [interrupted, listened] : [])]
   return isOver(place) ? [natural] : [exit]
 }
 
-/** Without the addon nobody is left to wait for a context that a worker has for itself, unless the worker can do it. */
+/**
+ * Returns whether exit waits for the messages. Without the addon, only the worker itself can wait for its
+ * private context.
+ */
 function isWaitedFor(name: string, place: string): boolean {
   if (addonOrigin() !== null) return true
   if (place === 'a worker of a main thread without sockets') return false
@@ -104,7 +110,7 @@ async function assertAllEnd(way: string, name: string, endings: (place: string) 
   )
 }
 
-/** Repeats something that waits until the signal comes. */
+/** Repeats an asynchronous step until the signal is aborted. */
 async function endlessly(signal: AbortSignal, step: () => Promise<unknown>): Promise<void> {
   while (!signal.aborted) await step().catch(() => undefined)
 }

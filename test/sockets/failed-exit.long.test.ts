@@ -10,7 +10,7 @@ import { freePort } from '../helpers/port.ts'
 import { together } from '../helpers/together.ts'
 
 const DISCARDED = /^czmq: queued messages were discarded, because no peer took them[^\n]*\n$/
-/** Longer than the 5 s for an absent peer. */
+/** Longer than the 5 s for which a failed exit waits for an absent peer. */
 const LATE = 6500
 const hasSignals = process.platform !== 'win32'
 
@@ -35,7 +35,9 @@ function run(
   return runCode(`${PRELUDE}\n${code}`, { env, deadline: 50_000, onOutput: (_, child) => onOutput?.(child) })
 }
 
-/** Resolves to what a peer receives that appears only after the limit. */
+/**
+ * Runs a program whose peer appears only after that limit. Resolves to the outcome and the received message.
+ */
 async function withLatePeer(code: (address: string) => string): Promise<Outcome & { received: string }> {
   const address = `tcp://127.0.0.1:${await freePort('tcp')}`
   using peer = new Pull()

@@ -1,4 +1,5 @@
-// libzmq writes and reads in batches of 8 KiB, and the native packages patch how. Small system buffers force partial writes.
+// libzmq writes and reads in batches of 8 KiB, and the native packages patch that code. Small system buffers
+// force partial writes.
 
 import assert from 'node:assert/strict'
 import { createHash } from 'node:crypto'
@@ -7,7 +8,7 @@ import { closeAll, join, open } from './ends.ts'
 
 const SIZES = [0, 255, 256, 8182, 8183, 8184, 8191, 8192, 8193, 16_375, 65_536, 300_000]
 const NOISE = createHash('shake256', { outputLength: 2 ** 19 }).digest()
-/** Each size follows each other size. */
+/** One two-frame message for each pair of sizes. */
 const MESSAGES = SIZES.flatMap((first) => SIZES.map((second) => [first, second])).map((sizes, index) =>
   sizes.map((size) => NOISE.subarray(index, index + size)),
 )

@@ -197,7 +197,7 @@ describe('the handle of an asynchronous socket', () => {
     for (let each = 0; each < 4; each++) await right.send([String(each), ...frames])
     assert.equal((await left.receive()).length, 4)
     const { handle } = left
-    // The second had been begun; the others have not been touched
+    // The second message was partly prefetched; the others are untouched
     assert.deepEqual(
       left.tryReceive()?.map((frame) => frame.length),
       [1, 4000, 4000, 4000],
@@ -213,7 +213,7 @@ describe('the handle of an asynchronous socket', () => {
     right.connect(await left.bind('inproc://missed'))
     const message = left.receive({ timeout: 30_000 })
     await right.send('hello')
-    // Takes in the command that the descriptor would tell of
+    // This consumes the command that would have signalled the descriptor
     assert.equal(zsocket.poll(left.handle, 1000), true)
     assert.equal(String(await message), 'hello')
     left.close()

@@ -10,17 +10,20 @@ import * as zmtp from '../system/attacks/zmtp.ts'
 import { join, upTo } from './ends.ts'
 
 const HANDSHAKE = [zmtp.greeting('NULL', { minor: 1 }), zmtp.command('READY', zmtp.metadata('DEALER'))]
-/** Each is written on its own. Linux buffers 208 KiB by default, so one of these counts fills the buffer with nothing left in the queue. */
+/**
+ * Each filler is written separately. Linux buffers 208 KiB by default, so one of these counts fills the
+ * buffer exactly and leaves the queue empty.
+ */
 const FILLER = Buffer.alloc(7000, 'x')
 const COUNTS = upTo(8).map((each) => 22 + each)
 
-/** The library of our packages, with packages/native/patches. */
+/** Whether libzmq is from a native package, and so has packages/native/patches. */
 const PATCHED = library.path.endsWith('czmq.node')
 const LINGER = 30_000
 
 let context: Context
 
-/** Each message passes through libzmq's only I/O thread, which does its earlier work first. */
+/** Waits for a message through libzmq's only I/O thread, which finishes its earlier work first. */
 async function ioThreadCaughtUp(): Promise<void> {
   using push = new Push({ context, linger: 0 })
   using pull = new Pull({ context, linger: 0 })
@@ -126,7 +129,7 @@ describe("a connection over ipc that fills the system's buffer", () => {
   })
 
   it('closes if the peer has disconnected while the receive queue was full', async function () {
-    // The system's libzmq waits as long as linger says
+    // The system's libzmq waits for the whole linger time
     if (!PATCHED) skipWithout(this, 'the native package')
     const [socket, peer] = await filled(joinPath(folder(), 'socket'), 0)
     peer.write(Buffer.concat(upTo(20).map(() => zmtp.frame('unread'))))

@@ -10,7 +10,7 @@ async function result(scenario: string, way: string, place = 'main'): Promise<st
     execArgv: ['--expose-gc'],
     env: { CZMQ_EVENT_LOOP: way },
   })
-  // Closing many sockets can take so long that the process says that it waits
+  // Closing many sockets can take long enough to trigger this warning
   assert.deepEqual([code, stderr.replace(/^czmq: waiting for queued messages .*\n/, '')], [0, ''])
   return stdout.trim()
 }

@@ -135,7 +135,7 @@ describe('Message', () => {
       for (const name of ['push', 'append', 'remove', 'equals', 'metadata', 'save'] as const)
         assert.throws(() => Reflect.apply(message[name], message, [each]), { code: 'ERR_INVALID_ARG_TYPE' })
     }
-    // A proxy has the frames of its message, which are lent
+    // A Proxy yields the frames of its message, which are borrowed
     assert.throws(() => new Message(new Proxy(message, {})), { code: 'ERR_CZMQ_BORROWED' })
     assert.throws(() => Message.load('/nonsense/file'), { code: 'ENOENT' })
   })
@@ -207,7 +207,7 @@ describe('a Message between sockets', () => {
     curveClient(dealer, { serverKey: own.publicKey, certificate: ada })
     dealer.connect(await router.bind('tcp://127.0.0.1:*'))
     for (const each of ['1', '2']) await dealer.send(['', each])
-    // Whoever has asked has had libzmq fetch the id of the client, which knows nothing then
+    // Checking `readable` makes libzmq prefetch the client's routing id frame, which then has no metadata
     for (const expected of ['1', '2']) {
       for (const end = Date.now() + 60_000; !router.readable; await setImmediate()) assert(Date.now() < end)
       using message = await Message.recv(router)

@@ -13,7 +13,7 @@ import {
 import { isPatched } from '../helpers/patched.ts'
 import { closeAll, codeOf, join, open, turn } from './ends.ts'
 
-/** As the README of zeromq.js has it. */
+/** The subclass from the README of zeromq.js. */
 class MyDealer extends Dealer {
   override get sendHighWaterMark(): number {
     return this.getInt32Option(23)
@@ -24,7 +24,7 @@ class MyDealer extends Dealer {
   }
 }
 
-/** What makes the protected methods of a socket public. */
+/** The protected option methods of a socket, made public. */
 interface Numbered {
   getBoolOption: (option: number) => boolean
   setBoolOption: (option: number, value: unknown) => void

@@ -3,7 +3,7 @@ import { errnoName } from '../../src/common/errors.ts'
 import * as zmq from '../../src/raw/generated/constants.ts'
 import { decodeEvent } from '../../src/sockets/monitor/decode.ts'
 
-/** The frames as libzmq makes them, at an odd place in memory. */
+/** Builds the frames of an event as libzmq does, at an unaligned address. */
 function frames(event: number, value: number, address = 'tcp://127.0.0.1:1'): Buffer[] {
   const header = Buffer.alloc(7).subarray(1)
   Buffer.from(Uint16Array.of(event).buffer).copy(header, 0)

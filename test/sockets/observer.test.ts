@@ -9,7 +9,7 @@ import { collectRepeatedly } from '../helpers/gc.ts'
 
 const DEADLINE = { timeout: 30_000 }
 
-/** Events up to the first of a type. */
+/** Collects events up to the first one of this type. */
 async function until(observer: Observer, last: EventType): Promise<Event[]> {
   const events: Event[] = []
   do events.push(await observer.receive(DEADLINE))
@@ -165,7 +165,7 @@ describe('the end of events', () => {
     await assert.rejects(waiting, { code: 'EAGAIN' })
     assert.deepEqual(await iterating, { value: undefined, done: true })
     await assert.rejects(events.receive(), { code: 'EBADF' })
-    // libzmq would block here if it had to tell someone who is gone
+    // libzmq would block here if it still sent events to the closed observer
     client.connect(await server.bind('tcp://127.0.0.1:*'))
     await client.send('on')
     assert.equal(String(await server.receive(DEADLINE)), 'on')

@@ -18,12 +18,12 @@ const {
 } = classes
 type SocketClass = (typeof classes)[keyof typeof classes]
 
-/** What is to be seen of an option. */
+/** The expected behaviour of an option. */
 export interface Sample {
   /** The classes that have it. */
   on: readonly SocketClass[]
   initial: unknown
-  /** Values that it can have. */
+  /** Valid values. */
   values: readonly unknown[]
   /** Values that are refused, and the code of the error. */
   bad: readonly (readonly [unknown, string])[]
@@ -143,7 +143,7 @@ function lacking(sample: Sample): Sample {
   return { ...sample, initial: undefined, lacking: true }
 }
 
-/** By the names of the table. */
+/** The samples, keyed by the names in the option table. */
 export const samples: Record<string, Sample> = {
   linger: number(-1, [0, 1000, -1], -2),
   affinity: number(0, [1, 2 ** 40], -1),
@@ -261,7 +261,7 @@ export const samples: Record<string, Sample> = {
   },
 }
 
-/** How many messages a socket may take from libzmq before they are asked for. */
+/** The expected prefetch limits of various sockets. */
 export const receiveHighWaterMarkCases = [
   ['a Pull', () => new Pull(), 256],
   ['a Pull whose high-water mark is 5', () => new Pull({ receiveHighWaterMark: 5 }), 5],

@@ -14,9 +14,9 @@ const { Dealer, Publisher, Pull, Push, Reply, Request, Router, Stream, Subscribe
 const all = Object.values(classes)
 const table: Record<string, OptionProperty> = { ...generalProperties, ...classProperties }
 
-/** Properties under another name than in the table. */
+/** Properties whose names differ from those in the table. */
 const renamed: Record<string, string> = { routerNotify: 'notify', streamNotify: 'notify' }
-/** Entries that stand behind `verbosity`. */
+/** Table entries that are exposed only through `verbosity`. */
 const hidden = ['verbose', 'verboser']
 
 function get(socket: object, name: string): unknown {

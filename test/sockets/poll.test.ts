@@ -125,7 +125,8 @@ describe('poll', () => {
     const iteration = poll([a, b], { timeout: 1 })
     await assert.rejects(iteration.next(), { code: 'EAGAIN' })
     await toA.send('x')
-    // From then on it looks itself; to be told by the system may take longer than a millisecond
+    // After this, the poll checks the socket directly. A notification from the system may take more than a
+    // millisecond
     await turn()
     assert.equal((await iteration.next()).value?.socket, a)
     await iteration.return?.()

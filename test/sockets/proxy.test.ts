@@ -8,7 +8,7 @@ import { runCode } from '../helpers/child.ts'
 const DEADLINE = { timeout: 30_000 }
 const ANY = 'tcp://127.0.0.1:*'
 
-/** A proxy of a pipeline, with one who pushes and one who pulls. */
+/** A pipeline proxy with a source and a target socket. */
 class Line {
   readonly source = new Push()
   readonly target = new Pull()

@@ -3,7 +3,10 @@ import { Queue } from '../../src/sockets/io/queue.ts'
 import { Random } from '../helpers/random.ts'
 import { turn, upTo } from './ends.ts'
 
-/** Processor time in microseconds, of the quickest of some rounds: others make some slower, and none quicker. */
+/**
+ * Returns the CPU time of the fastest of several rounds, in microseconds. Other processes can only slow a
+ * round down.
+ */
 function cost(work: () => void): number {
   const rounds = upTo(3).map(() => {
     const before = process.cpuUsage()
@@ -49,7 +52,8 @@ describe('a queue', () => {
     }
     for (const order of [(items: object[]) => items, (items: object[]) => items.toReversed()]) {
       const [few, many] = [cost(leave(2000, order)), cost(leave(120_000, order))]
-      // Some sixty times as much for sixty times as many, and more for the collector; what looks at all others takes thousands of times
+      // Linear cost is about 60 times as much, plus garbage collection. Quadratic cost would be thousands of
+      // times as much
       assert.ok(many < few * 1200, `${few} µs for 2,000, ${many} µs for 120,000`)
     }
   })

@@ -394,7 +394,7 @@ describe('receive', () => {
   ] as const) {
     it(`does not starve timers under a flood: ${name}`, async () => {
       const [pull, push] = await pipeline('inproc')
-      // In processor time: other processes may hold up this one for any time
+      // Measure CPU time, because other processes can delay this one indefinitely
       const worked = () => process.cpuUsage().user / 1000
       let [ticks, ended, longest, last] = [0, false, 0, worked()]
       const tick = () => {

@@ -3,7 +3,7 @@ import { capability, Pull, Push } from '../../src/index.ts'
 import * as draft from '../../src/sockets/draft/index.ts'
 import { closeAll, codeOf, join, open, upTo } from './ends.ts'
 
-/** A promise, and what resolves it. */
+/** Returns a promise with its resolve function. */
 function event() {
   let happen: () => void = () => undefined
   const happened = new Promise<void>((resolve) => {
@@ -12,7 +12,10 @@ function event() {
   return { happened, happen }
 }
 
-/** Gives some messages, then none for as long as the test runs; says when it is asked for that one, and when it was left. */
+/**
+ * Returns an iterable that yields the messages and then stalls, with promises for when it stalls and when it
+ * is closed.
+ */
 function silentAfter(...messages: string[]) {
   const left = event()
   const asked = event()
@@ -23,7 +26,7 @@ function silentAfter(...messages: string[]) {
       asked.happen()
       return new Promise(() => undefined)
     },
-    // It is as silent when it is left
+    // return() never settles either
     return() {
       left.happen()
       return new Promise(() => undefined)

@@ -6,7 +6,7 @@ import { absentPeer } from '../helpers/absent.ts'
 import { runChild } from '../helpers/child.ts'
 import { closeAll, codeOf, freeAddress, join, open, transports, turn, upTo } from './ends.ts'
 
-/** One that nobody reads from: so many messages go in, no more. */
+/** Returns a socket without a reader, which accepts only `most` messages. */
 function narrow(most = 2): Push {
   const push = open(new Push({ sendHighWaterMark: most, linger: 0 }))
   push.connect(absentPeer())
@@ -87,7 +87,7 @@ describe('send', () => {
       for (const index of upTo(40)) {
         await push.send(Buffer.alloc(65_536 * (1 + (index % 3)), index))
         const [frame = Buffer.alloc(0)] = await pull.receive()
-        // Of half of them nobody knows any more, so their memory may be used
+        // Half of the frames become unreachable, so their memory may be reused
         if (index % 2 === 0) kept.push(frame)
         else globalThis.gc?.()
       }

@@ -3,9 +3,9 @@ import { randomInt } from 'node:crypto'
 import { runChild } from '../helpers/child.ts'
 import { EVENT_LOOPS } from '../helpers/tools.ts'
 
-/** Milliseconds of random calls on each way; longer by `SEQUENCES=60000`. */
+/** Milliseconds of random calls per backend. Set `SEQUENCES=60000` for a longer run. */
 const DURATION = Number(process.env.SEQUENCES ?? 1500)
-/** To repeat what has failed: `SEED=123`. */
+/** Set `SEED=123` to reproduce a failure. */
 const SEED = Number(process.env.SEED ?? randomInt(2 ** 32))
 
 describe('random sequences of calls on sockets of all classes', function () {

@@ -44,7 +44,7 @@ describe('the option spin', () => {
     })
 
   it('polls for a message until the spin time has elapsed', async () => {
-    // Only yielding advances the clock, so that a busy machine changes nothing
+    // Only yielding advances the clock, so that machine load has no effect
     let now = process.uptime()
     mock.method(process, 'uptime', () => now)
     const yieldCore = mock.method(ioBackend(), 'yieldCore', () => {

@@ -15,7 +15,7 @@ import {
 
 let number = 0
 
-/** How many messages a sender gets rid of before its peer is read. */
+/** Counts the messages that a sender can send before its peer is read. */
 async function accepted(push: Push): Promise<number> {
   let count = 0
   for (; count < 1000 && push.trySend(String(count)); count++) if (count % 10 === 0) await turn()

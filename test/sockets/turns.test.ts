@@ -3,7 +3,7 @@ import { Pull, Push } from '../../src/sockets/classes/index.ts'
 import { closeAll, join, open, turn, upTo } from './ends.ts'
 
 describe('an event loop iteration with asynchronous sockets', () => {
-  /** How many messages of `size` bytes are sent and received until an immediate gets its turn. */
+  /** Counts the messages of `size` bytes that are sent and received before an immediate runs. */
   async function messagesInOneTurn(size: number, most: number): Promise<number> {
     using pull = new Pull({ receiveTimeout: 30_000 })
     using push = new Push({ sendTimeout: 30_000 })
@@ -55,7 +55,7 @@ describe('an event loop iteration with asynchronous sockets', () => {
     over = true
     await Promise.all(floods)
     closeAll()
-    // In the first turns nobody knows yet that there are so many
+    // Skip the first iterations, in which the number of busy sockets is not known yet
     const most = Math.max(...turns.slice(10))
     assert.ok(most > 0 && most < 6000, `${turns} messages`)
   })

@@ -14,7 +14,7 @@ import * as draft from '../../src/sockets/draft/index.ts'
 import { freePort } from '../helpers/port.ts'
 import { closeAll, join, open } from './ends.ts'
 
-/** As a program in JavaScript gives them. */
+/** Misspelt options, as untyped JavaScript can pass them. */
 const misspelt = { timout: 100 } as object
 const refusal = {
   name: 'TypeError',

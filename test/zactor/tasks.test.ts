@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { C, Push, zactor, zctx, zthread } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
 
-// Tasks run in child processes, because the bundler of the tests renames what a function imports.
+// Tasks run in child processes, because the tests' bundler renames the imports that a function uses.
 
 describe('a task', () => {
   it('runs as an actor and as a thread, with handles and with pointers, while its caller blocks', async () => {

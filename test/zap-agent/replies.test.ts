@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
 import { DONE_INDEX, waitForReply } from '../../src/raw/threads/zap-agent.ts'
 
-/** Wakes whoever waits, again and again, and says what is true only when it is told to. */
+/** A worker that sends spurious wake-ups, and sets the reply only when it gets a message. */
 const WAKER = `
 const { parentPort, workerData: reply } = require('node:worker_threads')
 let done = false

@@ -147,7 +147,7 @@ describe('a password file', () => {
       const followed = open('')
       for (const each of all) {
         writeFileSync(path, each.join(''))
-        // What was changed this moment is always read again
+        // A file that has just been modified is always read again
         utimesSync(path, new Date(), new Date())
         const fresh = new PasswordFile({ file: path, refuseExposed: true }, () => undefined)
         for (const user of ['a', 'b', 'x', '#a', ''])

@@ -3,7 +3,7 @@ import fc from 'fast-check'
 import { type Zarmour, zarmour, zchunk, zmq } from '../../src/index.ts'
 
 const BASE64 = ['', 'Zg==', 'Zm8=', 'Zm9v', 'Zm9vYg==', 'Zm9vYmE=', 'Zm9vYmFy']
-/** What RFC 4648 makes of '', 'f', 'fo', … 'foobar'. */
+/** The encodings of '', 'f', 'fo', … 'foobar' from RFC 4648. */
 const VECTORS: Record<string, [number, string[]]> = {
   base64: [zarmour.MODE_BASE64_STD, BASE64],
   base64url: [zarmour.MODE_BASE64_URL, BASE64],

@@ -1,6 +1,6 @@
 import { type Zctx, type Zsocket, zframe, zmq, zmsg, zsocket } from '../../src/index.ts'
 
-/** Somebody who speaks ZAP by hand, as libzmq does inside. */
+/** Returns a socket for handcrafted ZAP requests, like those that libzmq sends internally. */
 export function askerOf(context: Zctx): Zsocket {
   const socket = zsocket.new(context, zmq.DEALER)
   zsocket.setRcvtimeo(socket, 30_000)
@@ -8,7 +8,7 @@ export function askerOf(context: Zctx): Zsocket {
   return socket
 }
 
-/** Asks, with the envelope of a request. */
+/** Sends frames with a request envelope. */
 export function ask(socket: Zsocket, ...frames: (string | Uint8Array)[]): void {
   sendFrames(socket, '', ...frames)
 }
@@ -20,7 +20,7 @@ export function sendFrames(socket: Zsocket, ...frames: (string | Uint8Array)[]):
   zmsg.send(message, socket)
 }
 
-/** The next answer without its envelope: null when there is none. */
+/** Receives the next reply without its envelope, or null if there is none. */
 export function answer(socket: Zsocket): Buffer[] | null {
   const message = zmsg.recv(socket)
   if (!message) return null

@@ -1,6 +1,6 @@
 import { type Zctx, type Zsock, type Zsocket, zmq, zpoller, zsocket, zstr } from '../../src/index.ts'
 
-/** How long a client that is let in may take, and how long one that is kept out is given. */
+/** Milliseconds to wait for a client that should be accepted, and for one that should be rejected. */
 const DEADLINE = 30_000
 const REFUSAL = 250
 
@@ -18,7 +18,10 @@ export function pair(context: Zctx): Pair {
   return { server, client }
 }
 
-/** Whether a message passes from the server to the client; both are gone afterwards. `expected` says how long to wait. */
+/**
+ * Returns whether a message passes from the server to the client, and destroys both. `expected` selects the
+ * timeout.
+ */
 export function connects(context: Zctx, { server, client }: Pair, expected: boolean): boolean {
   if (expected) zsocket.setSndtimeo(server, DEADLINE)
   const port = zsocket.bind(server, 'tcp://127.0.0.1:*')
@@ -29,7 +32,7 @@ export function connects(context: Zctx, { server, client }: Pair, expected: bool
   return came
 }
 
-/** A PUSH has nobody to send to until a client was let in. */
+/** Returns whether a message passes. A PUSH cannot send until a client has been accepted. */
 export function passes(server: Zsocket | Zsock, client: Zsocket | Zsock, expected: boolean): boolean {
   try {
     zstr.send(server, 'Hello, World')

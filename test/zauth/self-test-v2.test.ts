@@ -6,7 +6,7 @@ import { C, type Zauth, type Zctx, zauth, zctx, zmq, zsocket } from '../../src/i
 import { temporaryFolder } from '../helpers/folder.ts'
 import { connects, pair } from './connections.ts'
 
-/** What CZMQ 2's self-test of zauth shows, step by step, on a context of one's own. */
+/** Follows CZMQ 2's self-test of zauth step by step, in a private context. */
 describe('zauth, as in the self-test of CZMQ 2:', () => {
   let context: Zctx
   let auth: Zauth

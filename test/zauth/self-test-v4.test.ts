@@ -9,7 +9,7 @@ import { passes } from './connections.ts'
 const REFUSAL = 250
 const DEADLINE = 30_000
 
-/** What CZMQ 4's self-test of zauth shows, step by step, on CZMQ's own context and its sockets. */
+/** Follows CZMQ 4's self-test of zauth step by step, with zsocks in CZMQ's global context. */
 describe('zauth, as in the self-test of CZMQ 4:', () => {
   let auth: Zauth
   let folder: string

@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict'
 import { runCode } from '../helpers/child.ts'
 
-/** A server of CURVE that lets nobody in, and a stranger who knows its key; `started` is the thread. */
+/**
+ * A prelude with a CURVE server that accepts no client, and a client that knows its key. `started` resolves
+ * to the authentication thread.
+ */
 const SCENE = `
   import { once } from 'node:events'
   import { Authenticator, Context, zauth, zcert, zctx, zmq, zsocket, zstr } from '$src/index.ts'

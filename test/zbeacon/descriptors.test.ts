@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { runCode } from '../helpers/child.ts'
 import { describeNetwork, useNetwork } from './network.ts'
 
-/** Leaves fewer and fewer descriptors, and says how making a beacon ends with each number of them. */
+/** Returns a program that creates a beacon with each number of free descriptors, and prints the outcomes. */
 function attempt(make: string): string {
   return `
     import { Beacon, zbeacon } from '$src/index.ts'

@@ -5,7 +5,7 @@ import koffi from 'koffi'
 import { C, zmq } from '../../src/index.ts'
 import { describeIf } from '../helpers/skip.ts'
 
-/** Networks of hosts for one test: network namespaces on a bridge, which nothing outside can see. */
+/** Isolated test networks, made of network namespaces on a bridge. */
 
 /** One host: a network namespace. */
 export interface Host {
@@ -14,7 +14,7 @@ export interface Host {
   readonly address: string
 }
 
-/** Its interface to the others; besides it there is `lo`. */
+/** The interface that connects a host to the others. Its only other one is `lo`. */
 export const INTERFACE = 'net0'
 export const BROADCAST = '10.77.0.255'
 const HUB = 0
@@ -28,7 +28,7 @@ function nameOf(host: number): string {
   return `czmq-${process.pid}-${host}`
 }
 
-/** Why there can be none on this machine; null when there can. */
+/** Returns why this machine cannot create networks, or null if it can. */
 function obstacle(): string | null {
   if (process.platform !== 'linux') return 'network namespaces exist on Linux only'
   if (process.getuid?.() !== 0) return 'making network namespaces needs root'
@@ -41,13 +41,13 @@ function obstacle(): string | null {
   }
 }
 
-/** A network of its own. */
+/** An isolated network. */
 export interface Network {
   readonly hosts: Host[]
   remove: () => void
 }
 
-/** Connects so many hosts: 10.77.0.1, 10.77.0.2, … */
+/** Creates a network of `count` hosts: 10.77.0.1, 10.77.0.2, … */
 export function makeNetwork(count: number): Network {
   const names = Array.from({ length: count + 1 }, (_, index) => nameOf(index))
   const remove = () => names.forEach(removeNamespace)
@@ -68,7 +68,7 @@ function removeNamespace(name: string): void {
   try {
     ip('netns', 'del', name)
   } catch {
-    // It was not made
+    // The namespace was not created
   }
 }
 
@@ -84,19 +84,20 @@ function connect(number: number): Host {
   return { name, address }
 }
 
-/** Takes a host's interface away for good. */
+/** Deletes a host's interface. */
 export function unplug(host: Host): void {
   ip('-n', host.name, 'link', 'del', INTERFACE)
 }
 
-/** Gives it back. */
+/** Restores a host's interface. */
 export function plugIn(host: Host): void {
   connect(Number(host.name.split('-').at(-1)))
 }
 
 /**
- * From here on this thread is on a host, and so are the sockets and processes that it makes. Answers how to come back.
- * libzmq's I/O threads stay where they are: those of the context that all tests share are started before.
+ * Moves this thread to a host, including the sockets and processes that it creates from now on. Returns a
+ * function that moves it back. libzmq's I/O threads do not move, so those of the shared context are started
+ * first.
  */
 export function enter(host: Host): () => void {
   C.zsock_destroy([C.zsock_new(zmq.PAIR)])

@@ -1,5 +1,6 @@
-//  A peer by CZMQ itself: announces and listens. Says what it is, then what it receives, until its stdin ends.
-//  Arguments: port, what to announce or "", what to listen for.
+//  A beacon in C that uses CZMQ itself. It prints its address, and then each beacon that it receives, until
+//  its stdin ends.
+//  Arguments: the port, the data to announce or "", and the filter.
 #include <czmq.h>
 
 int main (int argc, char **argv)

@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline'
 import { temporaryFolder } from '../helpers/folder.ts'
 import type { Host } from './network.ts'
 
-/** Programs in C that use libczmq's `zbeacon`, compiled when the first is started. */
+/** The path of a C program that uses libczmq's `zbeacon`. It is compiled on first use. */
 
 let program = ''
 
@@ -18,12 +18,12 @@ function compiled(): string {
   return program
 }
 
-/** A beacon of C, on a host. */
+/** A beacon in C, running on a host. */
 export class Peer {
   readonly #child: ChildProcess
   readonly #lines: AsyncIterator<string>
 
-  /** Announces `data`, unless that is empty, and listens for what begins with `filter`. */
+  /** Announces `data`, unless it is empty, and listens for beacons that start with `filter`. */
   constructor(host: Host, port: number, data: string, filter: string) {
     const args = ['netns', 'exec', host.name, compiled(), String(port), data, filter]
     const child = spawn('ip', args, { stdio: ['pipe', 'pipe', 'inherit'] })
@@ -31,7 +31,10 @@ export class Peer {
     this.#lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]()
   }
 
-  /** What it says next: first its address, then for each beacon its sender's address and the data in hexadecimal. */
+  /**
+   * Returns its next line: first its address, and then the sender's address and hexadecimal data of each
+   * beacon.
+   */
   async says(): Promise<string> {
     const { value, done } = await this.#lines.next()
     if (done) throw new Error('the peer has ended')

@@ -224,7 +224,7 @@ describeNetwork('zbeacon in a network', () => {
     zbeacon.publish(self, 'tick')
     for (let count = 0; count < 5; count++) received(self)
     const elapsed = performance.now() - start
-    // The first goes out at once; what is not told goes out once a second
+    // The first is sent at once. The default interval would be one second
     assert.ok(elapsed > 350 && elapsed < 4000, `${elapsed} ms`)
   })
 

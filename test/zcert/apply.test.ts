@@ -6,7 +6,7 @@ import { freshFolder } from '../helpers/folder.ts'
 import { itWithC } from '../helpers/tools.ts'
 import { thrownWhenFailing } from '../zmq/failing.ts'
 
-/** Sends `hello` from a client in C that has keys from a file, to a server with the key that is given. */
+/** A client in C that loads its keys from a file, and sends `hello` to a server with the given key. */
 const CLIENT = `
 #include <czmq.h>
 

@@ -20,7 +20,7 @@ import { isWindows } from '../helpers/system.ts'
 import { itWithC } from '../helpers/tools.ts'
 import { loadInC, saveInC } from './peer.ts'
 
-/** The time of writing is the only difference there may be. */
+/** Reads a file without its timestamp, which is the only permitted difference. */
 const withoutTime = (path: string) =>
   readFileSync(path, 'utf8').replace(/\d{4}-\d\d-\d\d \d\d:\d\d:\d\d/, 'TIME')
 const mode = (path: string) => statSync(path).mode & 0o777
@@ -288,7 +288,7 @@ describe('the files of a zcert', () => {
   })
 })
 
-/** Logs the permissions with which files are made in a folder. */
+/** A preloaded library that logs the permissions with which files are created in a folder. */
 const SHIM = `
 #define _GNU_SOURCE
 #include <dlfcn.h>

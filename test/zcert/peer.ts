@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { temporaryFolder } from '../helpers/folder.ts'
 
-/** CZMQ's own C code as the peer: it writes and reads certificates in a process of its own. */
+/** A C program that writes and reads certificates with CZMQ itself. */
 
 const SOURCE = `
 #include <czmq.h>
@@ -55,7 +55,7 @@ function compiled(): string {
   return program
 }
 
-/** A certificate as the C program tells it. */
+/** A certificate as the C program prints it. */
 export interface Told {
   publicKey: string
   secretKey: string
@@ -70,17 +70,17 @@ function run(...args: string[]): Told {
   return { publicKey, secretKey, metadata }
 }
 
-/** A new certificate that C has saved. */
+/** Creates and saves a certificate in C. */
 export function saveInC(path: string, metadata: Record<string, string> = {}): Told {
   return { ...run('save', path, ...Object.entries(metadata).flat()), metadata }
 }
 
-/** What C's `zcert_load` finds; it throws when that is nothing. */
+/** Loads a certificate with C's `zcert_load`. Throws if that fails. */
 export function loadInC(path: string): Told {
   return run('load', path)
 }
 
-/** What a `zcertstore_t` finds in a directory; it throws when that is nothing. */
+/** Looks up a key in a directory with C's `zcertstore_t`. Throws if it is not found. */
 export function lookupInC(directory: string, publicKey: string): Told {
   return run('lookup', directory, publicKey)
 }

@@ -22,7 +22,7 @@ describe('garbage collection of zcertstore', () => {
     assert.equal(stdout.trim(), '0', stderr)
   })
 
-  /** The heaps move by up to 30 MiB; one certificate of each step that is not freed would be 90 MiB. */
+  /** The heaps vary by up to 30 MiB. Leaking one certificate per step would add 90 MiB. */
   it('keeps memory flat while certificates are added and removed', async () => {
     const { stdout, stderr } = await runCode(
       `

@@ -6,7 +6,7 @@ import { freshFolder } from '../helpers/folder.ts'
 import { itWithC } from '../helpers/tools.ts'
 import { saveInC } from '../zcert/peer.ts'
 
-/** The names in the metadata of what a store has. */
+/** Returns the `name` metadata of each certificate in a store. */
 function namesIn(store: Zcertstore): (string | null)[] {
   return zcertstore.certs(store).map((cert) => {
     using copy = cert
@@ -20,7 +20,7 @@ function certificate(name: string): Zcert {
   return cert
 }
 
-/** Adds a new certificate; answers its key. */
+/** Adds a new certificate, and returns its key. */
 function insert(store: Zcertstore, name: string): string {
   const cert = certificate(name)
   const key = zcert.publicTxt(cert)

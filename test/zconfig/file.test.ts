@@ -81,7 +81,7 @@ describe('configuration files', () => {
     C.zconfig_set_value(C.zconfig_locate(byC, 'new') as typeof byC, '')
     assert.equal(C.zconfig_save(byC, file), 0)
     zconfig.save(root, join(folder, 'other'))
-    // C writes the line ends of the system
+    // C writes the system's line endings
     assert.equal(
       readFileSync(join(folder, 'other'), 'latin1').replaceAll('\n', EOL),
       readFileSync(file, 'latin1'),

@@ -16,7 +16,7 @@ const value = fc
   .string({ unit: fc.constantFrom(...'ab %\t#=ä😀"'), maxLength: 12 })
   .filter((each) => !/[\n\r]/.test(each))
 
-/** What toObject answers for a tree of its own making. */
+/** Generates objects in the form that toObject returns. */
 const { tree } = fc.letrec<{ tree: Record<string, unknown>; item: unknown }>((tie) => ({
   tree: fc.dictionary(name, fc.oneof(tie('item'), fc.array(tie('item'), { minLength: 2, maxLength: 4 })), {
     maxKeys: 5,

@@ -48,7 +48,7 @@ A3
 A4
 `
 
-/** What must be there. */
+/** Returns the item at a path, which must exist. */
 function at(self: Zconfig, path: string): Zconfig {
   const item = zconfig.locate(self, path)
   assert.ok(item, path)
@@ -63,7 +63,7 @@ function using(root: Zconfig, use: (root: Zconfig) => void): void {
   }
 }
 
-/** The names of an item and those after it, with their values. */
+/** Returns the names and values of an item and its later siblings. */
 function row(item: Zconfig | null): string[] {
   return item ? [`${zconfig.name(item)}=${zconfig.value(item)}`, ...row(zconfig.next(item))] : []
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { C, type Pointer, type Zgossip, zgossip, zmq, zpoller, zsock, zstr } from '../../src/index.ts'
 import { Random } from '../helpers/random.ts'
 
-/** CZMQ's own nodes, and peers that follow no protocol. */
+/** Tests with CZMQ's own nodes, and with peers that violate the protocol. */
 describe('zgossip and other peers', () => {
   let node: Zgossip
   let address: string
@@ -19,7 +19,7 @@ describe('zgossip and other peers', () => {
     return zstr.recvx(node)?.slice(1) ?? []
   }
 
-  /** What a native node tells next. */
+  /** Receives the next tuple from a native node. */
   function nativeNews(actor: Pointer<'zactor_t'>): string[] {
     const poller = C.zpoller_new(actor, null)
     const found = C.zpoller_wait(poller, 10_000)
@@ -52,7 +52,7 @@ describe('zgossip and other peers', () => {
     zgossip.publish(node, 'ours', 'value')
     assert.deepEqual(nativeNews(actor), ['ours', 'value'])
     assert.deepEqual(news(), ['ours', 'value'])
-    // Longer than its patience
+    // Wait longer than the CZMQ node's timeout
     const poller = zpoller.new(node)
     assert.equal(zpoller.wait(poller, 1800), null)
     zpoller.destroy(poller)
@@ -103,7 +103,10 @@ describe('zgossip and other peers', () => {
   })
 })
 
-/** Nearly messages: cut, changed, of other versions, with sizes that are not theirs, and of many frames. */
+/**
+ * Returns a malformed message: truncated, modified, of another version, with wrong sizes, or with many
+ * frames.
+ */
 function hostile(random: Random): Buffer[] {
   const kind = random.below(7)
   if (kind === 0) return [random.bytes(random.below(64))]

@@ -11,7 +11,7 @@ function node(name?: string): Zgossip {
   return made
 }
 
-/** The next news, which must come in time. */
+/** Receives the next tuple, which must arrive in time. */
 function news(self: Zgossip): [string, string] {
   const poller = zpoller.new(self)
   const found = zpoller.wait(poller, 30_000)
@@ -101,7 +101,7 @@ describe('zgossip', () => {
 
   it('reconnects to a restarted node', async () => {
     const first = node()
-    // Another process would take the first free port as soon as it is free again
+    // Use a reserved port, because another process could take a dynamic one as soon as it is released
     const port = await freePort('tcp')
     zgossip.bind(first, `tcp://127.0.0.1:${port}`)
     const other = node()
@@ -207,7 +207,7 @@ describe('zgossip', () => {
   })
 })
 
-/** The old listener may be closed a little later. */
+/** Retries the bind, because the old listener is closed with a delay. */
 function bindAgain(self: Zgossip, port: number): void {
   const deadline = Date.now() + 60_000
   for (;;) {

@@ -15,7 +15,7 @@ describe('ziflist', () => {
   })
   afterEach(() => ziflist.destroy(list))
 
-  /** All interfaces by the list's own steps. */
+  /** Returns all interfaces, using the list's cursor. */
   function walk(): unknown[] {
     const found: unknown[] = []
     for (let name = ziflist.first(list); name !== null; name = ziflist.next(list)) {

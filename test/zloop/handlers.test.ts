@@ -11,7 +11,7 @@ import {
   zstr,
 } from '../../src/index.ts'
 
-/** What handlers may do to what their loop works with. */
+/** Handlers may change or destroy the objects that their loop uses. */
 describe('handlers of a zloop', () => {
   let context: Zctx
   let input: Zsocket

@@ -29,7 +29,7 @@ const OPERATIONS: Record<string, (scene: Scene) => unknown> = {
   timer: ({ loop }) => zloop.timer(loop, 1, 1, () => 0),
   timerEnd: ({ loop, timer }) => zloop.timerEnd(loop, timer),
 }
-/** Those that take a socket, too. */
+/** Matches the operations that also take a socket. */
 const WITH_SOCKET = /^(poller|reader)/
 
 const STATES: Record<string, { enter: (scene: Scene) => void; isGone: (operation: string) => boolean }> = {

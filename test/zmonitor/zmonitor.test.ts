@@ -13,7 +13,7 @@ import {
 } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
 
-/** Receives events until one of them comes, for a while. */
+/** Receives events until the wanted one arrives, with a timeout. */
 function until(monitor: Zmonitor, wanted: string): zmonitor.ZmonitorEvent {
   const poller = zpoller.new(monitor)
   try {

@@ -1,11 +1,11 @@
 import { runCode } from '../helpers/child.ts'
 
 /**
- * What a call throws in a process in which a C function fails with EINVAL, as it does in other builds of the library
- * or when memory is short.
+ * Returns the error of a call in a process in which a C function fails with EINVAL, as it can in other builds
+ * of the library or when memory is short.
  *
  * @param name - The C function.
- * @param result - What it answers when it fails.
+ * @param result - Its return value on failure.
  * @param call - An expression; it may use the namespaces and `socket`.
  */
 export async function thrownWhenFailing(name: string, result: '-1' | 'null', call: string): Promise<string> {

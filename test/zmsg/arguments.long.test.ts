@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { runCode } from '../helpers/child.ts'
 
-/** In a process of their own, because what they must not do is end it. */
+/** The calls run in a child process, because a failure would abort it. */
 for (const name of ['zframe', 'zmsg']) {
   describe(`${name} with any arguments`, () => {
     it('does not abort, throw without a code, or leak', async () => {

@@ -9,8 +9,8 @@ import { enterFreshFolder } from '../helpers/folder.ts'
 import { openPair, setTimeouts } from './pair.ts'
 
 /**
- * Calls every function of a namespace with every combination of values that it does and does not expect. Whatever it
- * does, the process must go on, what it throws must have a code, and nothing may be left behind.
+ * Calls every function of a namespace with every combination of valid and invalid values. The process must
+ * survive, every error must have a code, and nothing may leak.
  */
 
 type Make = () => unknown
@@ -73,7 +73,7 @@ function lying(): Uint8Array {
   return bytes
 }
 
-/** A handle whose own properties say something else. */
+/** Returns a factory for a handle with forged own properties. */
 function disguised<Made extends object>(make: () => Made): () => Made {
   return () => {
     const made = make()
@@ -147,7 +147,7 @@ const values: Record<string, Make> = {
 }
 const makes = Object.entries(values)
 
-/** Calls all functions; answers how many calls there were, and what went wrong. */
+/** Calls all functions. Returns the number of calls, and the problems. */
 export function attack(namespace: Record<string, unknown>): { calls: number; wrong: string[] } {
   enterFreshFolder()
   writeFileSync('text', '')
@@ -167,7 +167,6 @@ export function attack(namespace: Record<string, unknown>): { calls: number; wro
   }
   zmsg.destroy(lender)
   zctx.destroy(pair.context)
-  // Windows does not remove the working directory
   if (liveHandles() !== 0) wrong.push(`${liveHandles()} handles are left`)
   return { calls, wrong }
 }
@@ -193,7 +192,7 @@ function* combinations(count: number, before: Chosen[] = []): Generator<Chosen[]
   for (const each of makes) yield* combinations(count, [...before, each])
 }
 
-/** `null` when it worked, an empty string when it threw as it should, else what is wrong. */
+/** Returns null if the call worked, an empty string if it threw correctly, and otherwise the problem. */
 function call(name: string, member: (...args: unknown[]) => unknown, chosen: Chosen[]): string | null {
   const args = chosen.map(([, make]) => make())
   try {
@@ -213,7 +212,7 @@ function call(name: string, member: (...args: unknown[]) => unknown, chosen: Cho
   }
 }
 
-/** What JavaScript itself throws when the caller's object is a revoked Proxy. */
+/** Detects JavaScript's own error for a revoked Proxy. */
 function isRevoked(error: unknown): boolean {
   return error instanceof TypeError && error.message.includes('has been revoked')
 }

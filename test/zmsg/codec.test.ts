@@ -17,7 +17,7 @@ function decodeBytes(bytes: Uint8Array): zmsg.Zmsg | null {
   return zmsg.decode(frame)
 }
 
-/** What the decoder of C makes of a frame. */
+/** Decodes a frame with C's decoder. */
 function decodeInC(frame: zframe.Zframe): Pointer<'zmsg_t'> {
   const message = C.zmsg_decode(cast<'zframe_t'>(frame.pointer))
   assert.ok(message)

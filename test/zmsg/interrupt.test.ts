@@ -2,7 +2,9 @@ import assert from 'node:assert/strict'
 import { runCode } from '../helpers/child.ts'
 import { skipWithout } from '../helpers/skip.ts'
 
-/** Each call waits longer than the test; a signal comes again and again, because one may come before the wait. */
+/**
+ * Each call would wait longer than the test. The signal is repeated, because one may arrive before the wait.
+ */
 const program = `
   import { spawn } from 'node:child_process'
   import * as zframe from '$src/zframe/index.ts'

@@ -6,11 +6,11 @@ import { closePair, openPair } from './pair.ts'
 
 const ROUNDS = 5_000
 const SAMPLES = 6
-/** The heaps of C and V8 move by up to 30 MB; one frame a round that is not freed would be 80 MB. */
+/** The heaps of C and V8 vary by up to 30 MB. Leaking one frame per round would add 80 MB. */
 const ALLOWED = 48 * 2 ** 20
 const payload = Buffer.alloc(4_096, 'x')
 
-/** How much more memory C uses at the end of many rounds than at their beginning. */
+/** Returns the growth of C's memory over many rounds. */
 function growth(round: () => void): number {
   const samples = Array.from({ length: SAMPLES }, () => sampleAfter(round))
   return Math.min(...samples.slice(-2)) - Math.min(...samples.slice(0, 2))

@@ -4,7 +4,7 @@ import * as zframe from '../../src/zframe/index.ts'
 import * as zmsg from '../../src/zmsg/index.ts'
 import { closePair, openPair, type Pair } from './pair.ts'
 
-/** A message must be, after every operation, what an array of buffers is after the same one. */
+/** The system under test. After every operation, its message must match an array of buffers. */
 interface Real {
   message: zmsg.Zmsg
   pair: Pair
@@ -16,7 +16,7 @@ function contents(message: zmsg.Zmsg): Buffer[] {
   return zmsg.frames(message).map(zframe.data)
 }
 
-/** An operation: what it does to the array, and to the message; both answer the same. */
+/** Defines an operation on the array and on the message. Both must return the same result. */
 function step(name: string, model: (frames: Buffer[]) => unknown, real: (real: Real) => unknown): Step {
   return {
     check: () => true,
@@ -32,7 +32,7 @@ function step(name: string, model: (frames: Buffer[]) => unknown, real: (real: R
   }
 }
 
-/** Takes what an operation answered, and ends it. */
+/** Returns the data of a frame that an operation has returned, and destroys the frame. */
 function taken(frame: zframe.Zframe | null): Buffer | null {
   if (frame === null) return null
   const data = zframe.data(frame)

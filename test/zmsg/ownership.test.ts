@@ -9,7 +9,7 @@ import { messageOf, textsOf } from './texts.ts'
 type Outcome = 'works' | 'ERR_CZMQ_TAKEN' | 'ERR_CZMQ_BORROWED' | 'ERR_CZMQ_DESTROYED'
 
 let pair: Pair
-/** What a test made besides the object that it looks at. */
+/** The other objects that a test has created, which are destroyed afterwards. */
 let litter: { destroy(): void }[]
 
 function keep<Kept extends { destroy(): void }>(object: Kept): Kept {

@@ -3,17 +3,17 @@ import { C } from '../../src/raw/index.ts'
 import * as zctx from '../../src/zctx/index.ts'
 import * as zsocket from '../../src/zsocket/index.ts'
 
-/** Two connected sockets of a context of their own. */
+/** Two connected sockets in their own context. */
 export interface Pair {
   context: zctx.Zctx
   output: zsocket.Zsocket
   input: zsocket.Zsocket
 }
 
-/** A wait that a test which fails cannot exceed, in milliseconds. */
+/** The socket timeout in milliseconds, so that a failing test does not hang. */
 export const DEADLINE = 30_000
 
-/** Opens a pair of sockets; over tcp, so that received frames know their connection. */
+/** Opens a pair of sockets. It uses TCP, so that received frames have connection metadata. */
 export function openPair(outputType: number = PAIR, inputType: number = PAIR): Pair {
   const context = zctx.new()
   const output = zsocket.new(context, outputType)
@@ -23,7 +23,7 @@ export function openPair(outputType: number = PAIR, inputType: number = PAIR): P
   return { context, output, input }
 }
 
-/** How long a socket waits, in milliseconds. */
+/** Sets a socket's send and receive timeouts. */
 export function setTimeouts(socket: zsocket.Zsocket, milliseconds: number): void {
   C.zsock_set_rcvtimeo(socket.pointer, milliseconds)
   C.zsock_set_sndtimeo(socket.pointer, milliseconds)
@@ -34,7 +34,7 @@ export function closePair(pair: Pair): void {
   zctx.destroy(pair.context)
 }
 
-/** A socket without a peer, which therefore cannot send; it does not wait. */
+/** Opens a socket without a peer, whose sends fail at once. */
 export function openLonely(type: number = PAIR): { context: zctx.Zctx; socket: zsocket.Zsocket } {
   const context = zctx.new()
   const socket = zsocket.new(context, type)

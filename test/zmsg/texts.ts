@@ -8,7 +8,7 @@ export function messageOf(...texts: string[]): zmsg.Zmsg {
   return message
 }
 
-/** The frames of a message as text; it keeps them. */
+/** Returns the frames of a message as strings, without removing them. */
 export function textsOf(message: zmsg.Zmsg): string[] {
   return zmsg.frames(message).map(zframe.strdup)
 }

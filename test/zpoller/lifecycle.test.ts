@@ -7,7 +7,7 @@ interface Scene {
   poller: Zpoller
 }
 
-/** What an operation does in a state: a value, or the code of an error. */
+/** The expected result of an operation in a state: a value, or an error code. */
 type Expected = { value: unknown } | { code: string }
 
 const OPERATIONS: Record<string, (scene: Scene) => unknown> = {

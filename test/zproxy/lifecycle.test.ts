@@ -19,7 +19,7 @@ const OPERATIONS: Record<string, Operation> = {
 const gone = Object.fromEntries(Object.keys(OPERATIONS).map((name) => [name, 'ERR_CZMQ_DESTROYED']))
 const works = Object.fromEntries(Object.keys(OPERATIONS).map((name) => [name, null]))
 
-/** What each operation throws in a state; null where it works. */
+/** The error code of each operation in each state, or null if it works. */
 const STATES: Record<string, { enter: Operation; expected: Record<string, string | null> }> = {
   fresh: { enter: () => undefined, expected: works },
   'with both ends': {

@@ -15,11 +15,11 @@ import {
 } from '../../src/index.ts'
 import { temporaryFolder } from '../helpers/folder.ts'
 
-/** How long a message that passes may take, and how long one that does not is given. */
+/** Milliseconds to wait for a message that should pass, and for one that should not. */
 const DEADLINE = 30_000
 const REFUSAL = 250
 
-/** What CZMQ 4's self-test of zproxy shows of authentication, step by step; the rest is in zproxy.test.ts. */
+/** Follows the authentication part of CZMQ 4's self-test of zproxy. The rest is in zproxy.test.ts. */
 describe('zproxy, as in the self-test of CZMQ 4:', () => {
   let proxy: Zproxy
   let auth: Zauth | null

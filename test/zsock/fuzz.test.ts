@@ -7,7 +7,7 @@ import { setTimeouts } from './sockets.ts'
 
 const bytes = fc.uint8Array({ maxLength: 40 }).map((each) => Buffer.from(each))
 const digits = fc.oneof(fc.bigInt(), fc.integer(), fc.double()).map((each) => Buffer.from(String(each)))
-/** Sizes that lie, before some bytes. */
+/** Generates bytes with a wrong size prefix. */
 const sized = fc
   .tuple(fc.constantFrom('00', '01', 'ff', '00000000', '00000001', '7fffffff', 'ffffffff'), bytes)
   .map(([size, rest]) => Buffer.concat([Buffer.from(size, 'hex'), rest]))

@@ -10,7 +10,10 @@ const FUNCTIONS = Object.entries(zsock).filter(([, value]) => typeof value === '
   (...args: unknown[]) => unknown,
 ][]
 const MISUSE = ['ERR_INVALID_ARG_TYPE', 'ERR_INVALID_ARG_VALUE', 'ERR_OUT_OF_RANGE', 'ERR_CZMQ_SYMBOL']
-/** What is answered and not thrown; or what reads memory at an address that only C can check. */
+/**
+ * Functions that are skipped: `is` returns false instead of throwing, and `wrap` takes an address that cannot
+ * be validated.
+ */
 const NO_SOCKET = ['is', 'wrap']
 
 function throwing(): object {
@@ -82,7 +85,7 @@ function codeOf(call: () => unknown): unknown {
   }
 }
 
-/** Calls a function and ends what it made. */
+/** Calls a function, and destroys the handles that it returns. */
 function ended(call: () => unknown): unknown {
   return codeOf(() => {
     const made = call()

@@ -2,7 +2,7 @@ import type { AnySocket, Zsock } from '../../src/handles/socket-kinds.ts'
 import { zsock } from '../../src/index.ts'
 import { C } from '../../src/raw/index.ts'
 
-/** A wait that a test which fails cannot exceed, in milliseconds. */
+/** The socket timeout in milliseconds, so that a failing test does not hang. */
 export const DEADLINE = 30_000
 
 /** Two connected sockets. */
@@ -11,7 +11,7 @@ export interface Sockets {
   input: Zsock
 }
 
-/** A PUSH and a PULL over tcp, or whatever else is asked for. */
+/** Opens two sockets that are connected over TCP, by default a PUSH and a PULL. */
 export function openSockets(makeOutput = zsock.newPush, makeInput = zsock.newPull): Sockets {
   const input = makeInput('@tcp://127.0.0.1:*')
   const output = makeOutput(`>${zsock.endpoint(input)}`)
@@ -19,7 +19,7 @@ export function openSockets(makeOutput = zsock.newPush, makeInput = zsock.newPul
   return { output, input }
 }
 
-/** How long a socket waits, in milliseconds. */
+/** Sets a socket's send and receive timeouts. */
 export function setTimeouts(socket: AnySocket, milliseconds: number): void {
   C.zsock_set_rcvtimeo(socket.pointer, milliseconds)
   C.zsock_set_sndtimeo(socket.pointer, milliseconds)

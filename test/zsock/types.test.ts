@@ -6,10 +6,10 @@ import type { Pointer } from '../../src/raw/types.ts'
 
 type Same<A, B> = (<T>() => T extends A ? 1 : 2) extends <T>() => T extends B ? 1 : 2 ? true : false
 
-/** Compiles only where both types are the same. */
+/** Compiles only if both types are the same. */
 function same<A, B>(..._proof: Same<A, B> extends true ? [] : [never]): void {}
 
-/** Is compiled and not called: what a picture's text says of its values. */
+/** Checks the value types that a picture implies. It is compiled, but never called. */
 function compiled(self: Zsock, anyPicture: string): void {
   const all = zsock.recv(self, 'i1248usbcUhpz')
   same<

@@ -8,12 +8,12 @@ import { SOCKET_TYPE_NAMES } from '../helpers/socket-types.ts'
 type Zctx = ReturnType<typeof zctx.new>
 type Zsocket = ReturnType<typeof zsocket.new>
 
-/** The first free dynamic port is among these, however many of them other programs have. */
+/** The range that contains the first free dynamic port, even if other programs use some ports. */
 const LOW = { from: 49152, below: 50_000 }
 
 /**
- * Binds a socket until it has been given a port above this one. Other programs may free ports below it at any time, and
- * those are given first.
+ * Binds a socket until it gets a port above this one. Other programs may free lower ports at any time, and
+ * those are assigned first.
  */
 function bindAbove(socket: Zsocket, port: number): number {
   for (;;) {
@@ -23,7 +23,7 @@ function bindAbove(socket: Zsocket, port: number): number {
   }
 }
 
-/** Listens on the port after one that the socket binds. Where another program has that port already, the next is taken. */
+/** Listens on the port after one that the socket binds. Tries again if another program uses that port. */
 async function listenBehind(socket: Zsocket, server: Server): Promise<number> {
   for (;;) {
     const port = zsocket.bind(socket, 'tcp://127.0.0.1:*') + 1
@@ -136,7 +136,7 @@ describe('zsocket', () => {
       const server = createServer()
       try {
         const used = await listenBehind(receiver, server)
-        // To get there it has to try the port, and to go on
+        // To get a higher port, it must try the used one and continue
         assert.ok(bindAbove(receiver, used) > used)
       } finally {
         server.close()

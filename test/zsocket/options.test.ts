@@ -16,13 +16,13 @@ const option = (name: OptionName): SocketOption => socketOptions[name]
 const INT_MAX = 2 ** 31 - 1
 const CODES = ['ERR_INVALID_ARG_TYPE', 'ERR_INVALID_ARG_VALUE', 'ERR_OUT_OF_RANGE']
 
-/** The value to try an option with, as the namespace takes it. */
+/** Returns the sample value for an option, in the form that the namespace takes. */
 function sample(name: OptionName): unknown {
   const value = samples[name][1]
   return option(name).type === 'frame' ? Buffer.from(String(value)) : value
 }
 
-/** What the namespace answers for it. */
+/** Returns the value that the getter must return for the sample. */
 function expected(name: OptionName): unknown {
   return option(name).type === 'uint64' ? BigInt(samples[name][1] ?? 0) : samples[name][1]
 }
@@ -359,7 +359,7 @@ function zmqType(
   return { PAIR, PUB, SUB, REQ, REP, DEALER, ROUTER, PULL, PUSH, XPUB, XSUB, STREAM }[name]
 }
 
-/** Node tells the descriptor of a handle only inside. */
+/** Returns the descriptor of a socket, which Node exposes only internally. */
 function descriptor(of: Server | Socket): number {
   return (of as unknown as { _handle: { fd: number } })._handle.fd
 }

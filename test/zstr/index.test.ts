@@ -15,7 +15,7 @@ function sendRaw(socket: AnySocket, bytes: Uint8Array): void {
   assert.notEqual(sendBytes(zsock.resolve(socket), bytes, bytes.length, 0), -1)
 }
 
-/** Two connected sockets of each class, and how to end them. */
+/** Factories for two connected sockets of each class, with their cleanup. */
 const PAIRS = {
   zsock: () => {
     const output = zsock.newPair('@tcp://127.0.0.1:*')

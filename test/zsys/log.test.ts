@@ -4,7 +4,7 @@ import { createServer } from 'node:net'
 import { type Zsocket, zctx, zmq, zsocket, zstr, zsys } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
 
-/** What the log functions wrote, without the times. */
+/** Removes the timestamps from log output. */
 function untimed(log: string): string {
   return log.replace(/\d\d-\d\d-\d\d \d\d:\d\d:\d\d /g, '')
 }
@@ -89,7 +89,7 @@ describe('zsys.setLogsender', () => {
     }
   }
 
-  /** Subscriptions take their time: logs until a line arrives. */
+  /** Logs until a line arrives, because a subscription takes time to propagate. */
   function firstLine(socket: Zsocket): string | null {
     const deadline = Date.now() + 60_000
     let line: string | null = null

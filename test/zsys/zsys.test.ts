@@ -4,7 +4,7 @@ import { C, zctx, zmq, zsys } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
 import { SOCKET_TYPE_NAMES } from '../helpers/socket-types.ts'
 
-/** The value of an option of a zsock made now, a C int. */
+/** Creates a zsock, and returns the value of one of its integer options. */
 function madeWith(option: number): number {
   const self = C.zsock_new(zmq.PUSH)
   const socket = C.zsock_resolve(self)

@@ -1,4 +1,4 @@
-/** Argument: what the program does with an asynchronous beacon before it ends. */
+/** The argument selects what the program does with a Beacon before it exits. */
 
 import { readdirSync, writeSync } from 'node:fs'
 import { setImmediate } from 'node:timers/promises'
@@ -24,7 +24,7 @@ function dropSome(): void {
   for (let count = 0; count < 20; count++) open()
 }
 
-/** Descriptors of this process. */
+/** Counts the descriptors of this process. */
 function descriptors(): number {
   return readdirSync('/dev/fd').length
 }

@@ -6,7 +6,7 @@ import { ADDRESSES, Sandbox, type Site, type Unit } from './sandbox.ts'
 
 /** The running processes of a deployment. */
 export class Deployment {
-  /** All that were started, also those that have ended. */
+  /** All processes that were started, including those that have exited. */
   readonly started: { unit: Unit; sandbox: Sandbox }[] = []
   readonly #others: Sandbox[] = []
   readonly #site: Site

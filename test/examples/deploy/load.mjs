@@ -1,4 +1,5 @@
-// Orders through a gateway until stdin ends: node load.mjs URL KEY. Prints a dot for each right response, and exits with 1 at the first wrong one.
+// Sends orders through a gateway until stdin ends: node load.mjs URL KEY. Prints a dot for each correct
+// response, and exits with 1 at the first wrong one.
 
 import assert from 'node:assert/strict'
 

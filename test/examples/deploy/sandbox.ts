@@ -25,7 +25,7 @@ export interface Mount {
 export interface Unit {
   role: string
   machine: Machine
-  /** The name by which the platform lets others find it. */
+  /** The host name that the platform gives it. */
   hostName?: string
   command: string[]
   healthCheck?: string[] | undefined
@@ -112,7 +112,10 @@ export class Sandbox {
     return this.stdout
   }
 
-  /** Sends a signal to the command, and waits for its end. bubblewrap does not forward signals. */
+  /**
+   * Sends a signal to the command itself, because bubblewrap does not forward signals, and waits until it
+   * exits.
+   */
   async stop(signal: NodeJS.Signals): Promise<void> {
     const [, pid] = /"child-pid": (\d+)/.exec(await this.#info) ?? []
     try {

@@ -7,7 +7,7 @@ import { parseAllDocuments } from 'yaml'
 import { link, readText, runTool, write } from './files.ts'
 import { ADDRESSES, MACHINES, type Machine, type Mount, type Unit } from './sandbox.ts'
 
-/** An id of the range that systemd has for `DynamicUser`. */
+/** A user id from systemd's range for `DynamicUser`. */
 const DYNAMIC_USER = 61_184
 
 function makeFolder(folder: string, user: number): string {
@@ -101,7 +101,7 @@ export function composeUnits(folder: string): Unit[] {
     assert.ok(service.read_only)
     const user = Number.parseInt(service.user, 10)
     const secrets = service.secrets.map(({ source, target }) => ({
-      // The guide has the files made readable, because Compose keeps their owner
+      // The guide tells users to make the files readable, because Compose keeps their owner
       source: write(
         join(makeFolder(folder, 0), source),
         readText(compose.secrets[source]?.file ?? ''),
@@ -173,7 +173,7 @@ class Cluster {
     return found?.data ?? assert.fail(`There is no ${kind} ${name}`)
   }
 
-  /** As the kubelet does it: root owns the files, which are links into the folder `..data`. */
+  /** Prepares a volume as the kubelet does: root owns the files, which are links into the folder `..data`. */
   mount({ securityContext, volumes }: Pod, name: string, target: string): Mount {
     const { secret, configMap } = volumes.find((each) => each.name === name) ?? {}
     if (!secret && !configMap) return writableMount(this.#folder, securityContext.runAsUser, target)

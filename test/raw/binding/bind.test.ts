@@ -15,7 +15,7 @@ const POLLOUT = 2
 const RCVTIMEO = 27
 const SNDMORE = 2
 
-/** Two connected sockets in a context of their own; receiving waits a second at most. */
+/** Calls `use` with two connected sockets in a new context. A receive waits at most a second. */
 function withPair(use: (one: Pointer<'void'>, other: Pointer<'void'>) => void): void {
   const context = C.zctx_new()
   const [one, other] = [C.zsocket_new(context, PAIR), C.zsocket_new(context, PAIR)]
@@ -29,7 +29,7 @@ function withPair(use: (one: Pointer<'void'>, other: Pointer<'void'>) => void): 
   }
 }
 
-/** A view whose memory was given away. */
+/** Returns a view of a detached buffer. */
 function detached(): DataView {
   const view = new DataView(new ArrayBuffer(8))
   structuredClone(view.buffer, { transfer: [view.buffer] })

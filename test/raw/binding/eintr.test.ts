@@ -14,7 +14,7 @@ describe('the retry on EINTR', () => {
     assert.equal(call(), 0)
   })
 
-  /** What a function answers that a signal interrupts once, called with this last argument. */
+  /** Returns the result of a function that is interrupted once, when it is called with this last argument. */
   function answer(name: string, last?: number): number {
     const answers = [-1, 0]
     const call = withEintrRetry(name, () => {

@@ -7,9 +7,9 @@ const invalid = (code: string) => ({ name: 'TypeError', code })
 
 let pairs = 0
 
-/** Two connected sockets of CZMQ 4. */
+/** Calls `use` with two connected zsocks. */
 function withPair(use: (one: Pointer<'zsock_t'>, other: Pointer<'zsock_t'>) => void): void {
-  // The name of one that was destroyed is free a little later
+  // The endpoint of a destroyed socket is released with a delay
   const address = `inproc://variadic-${pairs++}`
   const one = C.zsock_new_pair(`@${address}`)
   const other = C.zsock_new_pair(`>${address}`)

@@ -8,7 +8,7 @@ import { runCode } from '../../helpers/child.ts'
 const POLLIN = 1
 const POLLOUT = 2
 
-/** An address that C only carries around. */
+/** Returns an opaque pointer that C never dereferences. */
 function tag(value: bigint): Pointer {
   return readPointer(BigUint64Array.of(value)) as Pointer
 }
@@ -24,7 +24,10 @@ function withLoop(use: (loop: Pointer<'zloop_t'>) => void): void {
 
 let pairs = 0
 
-/** The name of each pair is its own: libzmq forgets one some time after its socket was closed. */
+/**
+ * Calls `use` with two connected sockets. Each pair gets a new endpoint, because libzmq releases endpoints
+ * with a delay.
+ */
 function withPair(use: (one: Pointer<'zsock_t'>, other: Pointer<'zsock_t'>) => void): void {
   const endpoint = `inproc://callbacks-${pairs++}`
   const one = C.zsock_new_pair(`@${endpoint}`)
@@ -38,7 +41,7 @@ function withPair(use: (one: Pointer<'zsock_t'>, other: Pointer<'zsock_t'>) => v
   }
 }
 
-/** The list's own order, by address. */
+/** Returns the addresses of a list's items, in order. */
 function itemsOf(list: Pointer<'zlist_t'>): bigint[] {
   const items: bigint[] = []
   for (let item = C.zlist_first(list); item !== null; item = C.zlist_next(list)) items.push(item)

@@ -21,7 +21,7 @@ function textsOf(list: Pointer<'zlistx_t'>): string[] {
   return texts
 }
 
-/** Copies strings, and throws for one of them. */
+/** Returns a duplicator that copies strings, and throws for one of them. */
 function copyExcept(refused: () => string): (item: Pointer) => Pointer | null {
   return (item) => {
     if (readString(item) === refused()) throw new Error('not copied')

@@ -1,8 +1,11 @@
-/** Runs the self-tests that the argument lists in the working directory, and prints the name of each when it is over. */
+/**
+ * Runs the self-tests that the arguments name in the working directory, and prints each name when it has
+ * finished.
+ */
 import { mkdirSync } from 'node:fs'
 import { C } from '../../../src/raw/index.ts'
 
-/** Where the self-tests read and write. */
+/** The self-tests read and write these folders. */
 for (const folder of ['src/selftest-ro', 'src/selftest-rw']) mkdirSync(folder, { recursive: true })
 
 for (const name of process.argv.slice(2)) {

@@ -16,7 +16,10 @@ const SENDS: readonly Send[] = [
 
 let endpointCount = 0
 
-/** Returns the first frame that the remaining peer gets, after the other has left in the middle of a message. */
+/**
+ * Returns the first frame that the remaining peer receives after the other has disconnected in the middle of
+ * a message.
+ */
 function breakMessage(sendFirst: Send, sendLast: Send): string | null {
   const endpoint = `inproc://broken-${endpointCount++}`
   using sender = zsock.newPush(`@${endpoint}`)

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { C, Context, Dealer, Pull, type Socket, zctx, zmq, zsocket } from '../../../src/index.ts'
 import { runCode } from '../../helpers/child.ts'
 
-/** Waits for the end of the first connection. */
+/** Waits for the first disconnect. */
 async function disconnected(socket: Socket): Promise<void> {
   for await (const { type } of socket.events) if (type === 'disconnect') return
 }

@@ -3,7 +3,10 @@ import { runCode } from '../../helpers/child.ts'
 import { skipWithout } from '../../helpers/skip.ts'
 import { hasAddon } from '../../helpers/tools.ts'
 
-/** A profiler interrupts every call that waits, and now and then one that does not; so does a child that ends. */
+/**
+ * A profiler interrupts every blocking call, and occasionally a non-blocking one. So does a child process
+ * that exits.
+ */
 const program = `
   import { spawn } from 'node:child_process'
   import { Session } from 'node:inspector'

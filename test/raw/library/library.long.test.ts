@@ -20,7 +20,7 @@ const HIDE_LIBRARIES = `import koffi from 'koffi'
   const { C } = await import('$src/raw/index.ts')
   try { C.zsys_init() } catch (error) { console.log(error.code, error.message) }`
 
-/** Calls of CZMQ 3 that only count, in a library that depends on the real one. */
+/** A library that depends on the real one, and exports CZMQ 3 functions that only count their calls. */
 const SHIM = `
 static int contexts = 0, sockets = 0, destroyed = 0;
 static char context;
@@ -35,7 +35,7 @@ int count_destroyed (void) { return destroyed; }
 
 let folder = ''
 
-/** The file of the loaded library, whatever name the loader found it by. */
+/** Returns the real path of the loaded library. */
 function realPath(): string {
   library()
   const line = readFileSync('/proc/self/maps', 'utf8')

@@ -22,7 +22,10 @@ const FAILING = `import { C } from '$src/raw/index.ts'
 
 let folder = ''
 
-/** Installs a package, for those who look in `modules`. Its file is made of the addon's sources and needs the system's libczmq. */
+/**
+ * Installs a stand-in package into `modules`. Its binary is built from the addon's sources, and links to the
+ * system's libczmq.
+ */
 function install(modules: string, change: (source: string) => string = (source) => source): string {
   const place = join(folder, modules, PACKAGE)
   cpSync(join(PROJECT, 'native'), place, { recursive: true })
@@ -38,7 +41,7 @@ function install(modules: string, change: (source: string) => string = (source) 
   return file
 }
 
-/** Compiles a library of these functions, which all answer 0. */
+/** Compiles a library with these functions, which all return 0. */
 function libraryWith(name: string, functions: string[]): string {
   const [source, file] = [join(folder, `${name}.c`), join(folder, `${name}.so`)]
   writeFileSync(source, functions.map((each) => `int ${each} (void) { return 0; }\n`).join(''))
@@ -74,7 +77,7 @@ describeWithC('the package for the platform', () => {
 
   it('is searched first for the library and the addon', async () => {
     const text = await print(REPORT, { NODE_PATH: join(folder, 'good') })
-    // What its functions are part of is the library that the stand-in needs.
+    // The reported library is the one that contains the functions, which the stand-in links to.
     assert.equal(text, `arrived package ${libraryFile()} package ${file}\n`)
   })
 

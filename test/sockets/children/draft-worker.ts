@@ -5,7 +5,7 @@ import { Client, context, Gather, Server } from '../../../src/index.ts'
 import { descriptorCount } from '../../helpers/system.ts'
 
 const ROUNDS = 10
-/** What a worker had is closed on a thread of its own, which a busy machine holds up. */
+/** A worker's sockets are closed in a background thread, which a busy machine delays. */
 const DEADLINE = 60_000
 
 async function receiveForEver(): Promise<void> {
@@ -14,7 +14,7 @@ async function receiveForEver(): Promise<void> {
   client.connect(await server.bind('tcp://127.0.0.1:*'))
   await client.send('hello')
   await server.receive()
-  // One that was closed, so that both ends of a socket in a worker are tried
+  // Close one socket explicitly, so that both ways of ending a worker's socket are tested
   new Gather().close()
   void client.receive()
   const waiting = server.receive()

@@ -18,7 +18,7 @@ function delay(milliseconds: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, milliseconds))
 }
 
-/** Long enough for the I/O thread of the sockets to answer three times, and for a timer that looks at idle sockets. */
+/** Waits for three round trips through the I/O thread, and for the timer that checks idle sockets. */
 async function settled(): Promise<void> {
   const [pull, push] = [new Pull(), new Push()]
   push.connect(await pull.bind('tcp://127.0.0.1:*'))
@@ -31,7 +31,7 @@ async function settled(): Promise<void> {
   push.close()
 }
 
-/** A port may be free only some time after its socket was closed. */
+/** Retries the bind, because a port is released some time after its socket was closed. */
 async function bindAgain(socket: Socket, address: string): Promise<void> {
   for (const end = Date.now() + LIMIT.timeout; ; await delay(5)) {
     try {
@@ -42,7 +42,7 @@ async function bindAgain(socket: Socket, address: string): Promise<void> {
   }
 }
 
-/** Bytes in Buffers, and in memory altogether, once nothing is left to be collected. */
+/** Returns the bytes in Buffers and in total, after a full garbage collection. */
 async function used(): Promise<[buffers: number, all: number]> {
   for (let count = 0; count < 5; count++) {
     globalThis.gc?.()
@@ -120,7 +120,7 @@ const scenarios: Record<string, () => Promise<unknown>> = {
     return first && Number(String(first[0])) < 99
   },
 
-  /** Milliseconds of CPU time while there are messages that nobody reads. */
+  /** Measures the CPU time in milliseconds while messages stay unread. */
   async 'unread messages'() {
     const sockets: Socket[] = []
     for (let count = 0; count < 50; count++) {
@@ -137,7 +137,9 @@ const scenarios: Record<string, () => Promise<unknown>> = {
     return (user + system) / 1000 < 300
   },
 
-  /** Whether less than 1 MB stays after each way to receive 8 MB in messages of each size. */
+  /**
+   * Checks that less than 1 MB is retained after receiving 8 MB, for each receive method and message size.
+   */
   async 'dropped messages'() {
     const results: boolean[] = []
     for (const drop of drops) {
@@ -154,7 +156,7 @@ const scenarios: Record<string, () => Promise<unknown>> = {
     return results.join(' ')
   },
 
-  /** Whether memory that subscribers of the same process share is freed when all have received it. */
+  /** Checks that memory shared by subscribers in one process is freed once all have received the message. */
   async 'a shared message'() {
     using publisher = new XPublisher()
     const address = await publisher.bind('inproc://shared')

@@ -1,4 +1,6 @@
-/** Sockets while thousands of signals a second interrupt calls of libzmq; run as `interrupted.ts <scenario>`. */
+/**
+ * Uses sockets while thousands of signals per second interrupt libzmq. Run as `interrupted.ts <scenario>`.
+ */
 import { constants } from 'node:os'
 // biome-ignore lint/suspicious/noShadowRestrictedNames: this is its name in ZeroMQ
 import { Proxy, Pull, Push, pollOnce } from '../../../src/index.ts'
@@ -8,7 +10,7 @@ const SIGALRM = constants.signals.SIGALRM
 const FRAMES = 10
 const LIMIT = { timeout: 60_000 }
 
-/** Has the system send a signal that nobody listens to, every `microseconds`; 0 stops it. */
+/** Starts a timer that sends a signal without a listener every `microseconds`. 0 stops it. */
 function interrupt(microseconds: bigint): void {
   const libc = koffi.load(null)
   const harmless: unknown = libc.func('void *dlsym(void *, const char *)')(null, 'labs')
@@ -18,7 +20,7 @@ function interrupt(microseconds: bigint): void {
 }
 
 const scenarios: Record<string, () => Promise<unknown>> = {
-  /** How often a socket without a message or a peer was ready. */
+  /** Counts how often a socket without a message or a peer was reported as ready. */
   async questions() {
     using pull = new Pull()
     using push = new Push()
@@ -31,7 +33,7 @@ const scenarios: Record<string, () => Promise<unknown>> = {
     return wrong
   },
 
-  /** How many messages have passed whole. */
+  /** Counts the messages that pass a proxy intact. */
   async proxy() {
     const [source, front, back, sink] = [new Push(), new Pull(), new Push(), new Pull()]
     source.connect(await front.bind('inproc://front'))
@@ -56,7 +58,7 @@ const scenarios: Record<string, () => Promise<unknown>> = {
     return whole
   },
 
-  /** How many messages have reached a call that waited for them. */
+  /** Counts the messages that reach a pending receive. */
   async receive() {
     using pull = new Pull()
     using push = new Push()

@@ -1,4 +1,7 @@
-/** A worker is terminated while one of its sockets is observed and has peers; the main thread's sockets must go on. */
+/**
+ * Terminates a worker while one of its sockets is observed and has peers. The main thread's sockets must keep
+ * working.
+ */
 import { isMainThread, parentPort, Worker } from 'node:worker_threads'
 import { Pull, Push } from '../../../src/index.ts'
 

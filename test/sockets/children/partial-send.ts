@@ -3,8 +3,8 @@ import { isMainThread, Worker, workerData } from 'node:worker_threads'
 import { Context, Pull, Push } from '../../../src/index.ts'
 
 /**
- * Prints how many of three messages arrive after a peer, in another thread, has disconnected while a message of many frames
- * was sent to it. That takes luck, so there are several rounds, and it disconnects at another moment in each.
+ * Prints how many of three messages arrive after a peer in another thread has disconnected in the middle of a
+ * multipart message. That depends on timing, so there are several rounds, each with a different delay.
  */
 
 const ROUNDS = 8
@@ -12,7 +12,7 @@ const FRAMES = Array.from({ length: 40 }, () => Buffer.alloc(2 << 20))
 
 interface Task {
   address: string
-  /** The first is 1 when the message is about to be sent. */
+  /** The first cell becomes 1 just before the message is sent. */
   cells: Int32Array
   delay: number
 }

@@ -1,4 +1,4 @@
-/** Receives into memory of its own whatever comes, and prints what became of it as JSON. */
+/** Receives various messages with `receiveInto`, and prints the results as JSON. */
 import { Pull, Push } from '../../../src/index.ts'
 
 const pull = new Pull({ receiveTimeout: 30_000 })
@@ -46,7 +46,7 @@ const tooLarge = await refused(Buffer.alloc(100_000))
 const parts = await refused(['a', 'b', ''])
 const largeParts = await refused([Buffer.alloc(100_000), 'abc'])
 
-// The last has come when all have, so that the first receive takes them all from libzmq
+// Once the last message has arrived, all have, so the first receive prefetches them all
 await push.sendMany(['one', 'two', ['three parts', '', 'x'], 'it fits!'])
 const first = await pull.receive()
 const afterPrefetch = [

@@ -1,7 +1,7 @@
 /**
- * Random calls on a handful of sockets of all classes. Arguments: the seed, and for how many milliseconds. The process
- * must survive, every error must be one of ours, and every promise must be settled once all sockets are closed. Writes
- * what went wrong, or how much was done.
+ * Makes random calls on a few sockets of all classes. The arguments are the seed and the duration in
+ * milliseconds. The process must survive, every error must be one of ours, and every promise must be settled
+ * once all sockets are closed. Prints the failure, or the number of calls.
  */
 import { setTimeout as sleep, setImmediate as turn } from 'node:timers/promises'
 import * as czmq from '../../../src/index.ts'
@@ -64,7 +64,7 @@ function message(random: Random): unknown {
   return random.chance(10) ? [random.pick<unknown>('127.0.0.1:9', 'a', Buffer.of(0, 1)), ...frames] : frames
 }
 
-/** Options of a call that waits. */
+/** Returns random options for a call that waits. */
 function waiting(random: Random): object {
   const options: Record<string, unknown> = {}
   if (random.chance(60)) options.timeout = random.pick(0, 1, 5, 20, 50)
@@ -76,7 +76,7 @@ function waiting(random: Random): object {
   return options
 }
 
-/** A label where the class wants one. */
+/** Returns a routing id or group option if the socket's class needs one. */
 function labelled(socket: Target, random: Random): object {
   const { type } = socket
   const { Server, Peer, Radio } = { Server: 12, Peer: 19, Radio: 14 }
@@ -87,7 +87,7 @@ function labelled(socket: Target, random: Random): object {
 let known = 1
 let received = 0
 
-/** What was received, and who sent it. */
+/** Records a received message and its sender. */
 function note(message: unknown): void {
   if (!Array.isArray(message)) return
   received++
@@ -132,7 +132,10 @@ const OPTIONS: Record<string, readonly unknown[]> = {
   verbosity: ['allSubs', null],
 }
 
-/** A PAIR that binds where several wait may end the process, see the guide to reliability. */
+/**
+ * Returns inproc endpoints to bind. A PAIR gets none, because binding with several waiting peers may abort;
+ * see the reliability guide.
+ */
 function insideFor(socket: Target): string[] {
   return socket instanceof czmq.Pair ? [] : ['inproc://a', 'inproc://b']
 }
@@ -195,7 +198,7 @@ function anEndpoint(random: Random): string {
 }
 
 function setOption(socket: Target, random: Random): void {
-  // A peer's message of several frames is too much for a socket that conflates, see the guide to attacks
+  // A multipart message from a peer aborts a socket that conflates; see the guide to attacks
   const names = Object.keys(OPTIONS).filter(
     (name) => name in socket && !(name === 'conflate' && 'receive' in socket),
   )
@@ -204,7 +207,7 @@ function setOption(socket: Target, random: Random): void {
   Reflect.set(socket, name, values[random.below(values.length)])
 }
 
-/** The namespaces use the same socket. */
+/** Uses the same socket through the namespaces. */
 function useHandle(socket: Target, random: Random): void {
   const { handle } = socket
   random.pick<(socket: czmq.Zsocket) => unknown>(
@@ -246,7 +249,7 @@ function make(type: number): Target {
 
 const MATES = [0, 2, 1, 4, 3, 6, 5, 8, 7, 10, 9, 11, 13, 12, 15, 14, 17, 16, 18, 19, 20]
 
-/** Two that can talk, so that there is something to receive. */
+/** Connects a compatible peer, so that there is something to receive. */
 async function joined(socket: Target, random: Random): Promise<void> {
   const mate = make(MATES[socket.type] ?? 0)
   const inside =
@@ -277,7 +280,7 @@ function step(): void {
   try {
     if (open < 2 || (open < MOST && random.chance(10))) create(random)
   } catch (error) {
-    // libzmq's reaper is behind on a busy machine
+    // libzmq's reaper thread lags on a busy machine
     check('create', error)
     if (sockets.length === 0) return
   }
@@ -296,8 +299,8 @@ function step(): void {
 }
 
 /**
- * libzmq keeps a closed socket as long as nobody has been bound where it was connected inside the process; there are
- * 1023 sockets.
+ * Binds all inproc endpoints. libzmq keeps a closed socket until the inproc endpoint to which it connected is
+ * bound, and a context has only 1023 sockets.
  */
 function release(): void {
   const names = ['inproc://a', 'inproc://b', ...Array.from({ length: 20 }, (_, index) => `inproc://${index}`)]

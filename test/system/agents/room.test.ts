@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { runCode } from '../../helpers/child.ts'
 
-/** Takes all descriptors, of which there are few. */
+/** A prelude that lowers the descriptor limit, and can use up all descriptors. */
 const SCARCE = `
   import { closeSync, openSync } from 'node:fs'
   import koffi from 'koffi'

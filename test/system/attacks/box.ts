@@ -1,15 +1,15 @@
 import { createHash, createPrivateKey, createPublicKey, diffieHellman, type KeyObject } from 'node:crypto'
 
 /**
- * NaCl's `crypto_box` (X25519, XSalsa20, Poly1305), which CURVE uses and Node has not: an attacker who speaks CURVE by
- * hand can put anything into its boxes.
+ * NaCl's `crypto_box` (X25519, XSalsa20, Poly1305), which CURVE uses and Node lacks. With it, a handcrafted
+ * CURVE peer can put anything into its boxes.
  */
 
 const PRIVATE = Buffer.from('302e020100300506032b656e04220420', 'hex')
 const PUBLIC = Buffer.from('302a300506032b656e032100', 'hex')
 const CONSTANTS = words(Buffer.from('expand 32-byte k'))
 const TAG = 16
-/** Which words of the state are mixed, by columns and by rows. */
+/** The indices of the state words that each quarter round mixes, by columns and then by rows. */
 const QUARTERS = [
   [0, 4, 8, 12],
   [5, 9, 13, 1],
@@ -21,13 +21,13 @@ const QUARTERS = [
   [15, 12, 13, 14],
 ] as const
 
-/** Both keys of one end, 32 bytes each. */
+/** The key pair of one side, 32 bytes each. */
 export interface BoxKeys {
   publicKey: Buffer
   secretKey: Buffer
 }
 
-/** The same keys for the same seed. */
+/** Derives a key pair deterministically from a seed. */
 export function keysFrom(seed: Uint8Array): BoxKeys {
   const secretKey = createHash('sha256').update(seed).digest()
   const exported = createPublicKey(privateKey(secretKey)).export({ format: 'der', type: 'spki' })
@@ -38,7 +38,7 @@ function privateKey(secretKey: Uint8Array): KeyObject {
   return createPrivateKey({ key: Buffer.concat([PRIVATE, secretKey]), format: 'der', type: 'pkcs8' })
 }
 
-/** What two ends share; both compute the same. */
+/** Computes the key that both sides share. */
 export function sharedKey(publicKey: Uint8Array, secretKey: Uint8Array): Buffer {
   const other = createPublicKey({ key: Buffer.concat([PUBLIC, publicKey]), format: 'der', type: 'spki' })
   return hsalsa(diffieHellman({ privateKey: privateKey(secretKey), publicKey: other }), Buffer.alloc(16))
@@ -51,7 +51,7 @@ export function seal(plain: Uint8Array, nonce: Buffer, key: Buffer): Buffer {
   return Buffer.concat([poly1305(secret, stream), secret])
 }
 
-/** Decrypts; null when the box was made by somebody else, or changed. */
+/** Decrypts a box. Returns null if it was sealed with another key, or modified. */
 export function unseal(box: Uint8Array, nonce: Buffer, key: Buffer): Buffer | null {
   const secret = box.subarray(TAG)
   const stream = keystream(32 + secret.length, nonce, key)

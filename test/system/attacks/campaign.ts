@@ -4,19 +4,22 @@ import { boxed, dialogue, hostile, type Input } from './inputs.ts'
 import { Peer } from './peer.ts'
 import { SECRET, type Target } from './victims/report.ts'
 
-/** How many attackers are at work at once, and how many only keep their connections. */
+/** The number of concurrent attackers, and the number that only hold idle connections. */
 const CROWD = 96
 const IDLE = 100
 
-/** So many milliseconds after its client has ended a connection is taken to be kept. */
+/** A connection counts as leaked this many milliseconds after its client has closed it. */
 const KEPT = 30_000
-/** How many a server may keep: libzmq 4.3.4 does that now and then with a REP's client that says something wrong. */
+/**
+ * The number of leaked connections that is tolerated. libzmq 4.3.4 occasionally leaks one for a REP's client
+ * that sends invalid data.
+ */
 const MOST_KEPT = 5
 
 /** The keys of the insider, which the victims know. */
 export const INSIDER_KEYS: BoxKeys = keysFrom(Buffer.from('insider'))
 
-/** How one input goes out. */
+/** The target and manner of delivery for one input. */
 interface Delivery {
   target: Target
   input: Input
@@ -25,16 +28,16 @@ interface Delivery {
   farewell: 'end' | 'reset' | 'destroy'
 }
 
-/** Inputs for some targets: the same for the same seed. */
+/** Delivers seeded, reproducible inputs to some targets. */
 export class Campaign {
   readonly #targets: readonly [Target, ...Target[]]
   readonly #random: Random
   #stopped = false
-  /** How many were delivered, by what they are. */
+  /** The number of delivered inputs, by kind. */
   readonly delivered: Map<string, number> = new Map()
-  /** Strangers who were told what only clients may know. */
+  /** The cases in which an unauthenticated peer received protected data. */
   readonly leaks: string[] = []
-  /** Connections that the server has kept although the client has ended them. */
+  /** Connections that the server has kept although the client has closed them. */
   readonly kept: string[] = []
 
   constructor(targets: readonly Target[], seed: number) {
@@ -48,7 +51,7 @@ export class Campaign {
     return [...this.delivered.values()].reduce((sum, each) => sum + each, 0)
   }
 
-  /** Delivers so many at random. */
+  /** Delivers `count` random inputs. */
   async attack(count: number): Promise<void> {
     await this.#deliver(
       (function* (campaign: Campaign) {
@@ -57,7 +60,7 @@ export class Campaign {
     )
   }
 
-  /** Delivers a whole dialogue of each mechanism and transport, cut off at every byte. */
+  /** Delivers a complete dialogue for each mechanism and transport, truncated at every byte. */
   async truncate(): Promise<void> {
     const targets = this.#targets.filter(({ type }) => type === 'Router')
     const seed = this.#random.next()
@@ -71,7 +74,7 @@ export class Campaign {
     await this.#deliver(deliveries)
   }
 
-  /** Connects, says half a greeting or nothing, and waits to be thrown out. */
+  /** Connects, sends half a greeting or nothing, and waits to be disconnected. */
   async idle(): Promise<void> {
     const targets = this.#targets.filter(({ type }) => type !== 'Stream')
     const waiting = Array.from({ length: IDLE }, async (_, index) => {
@@ -84,7 +87,7 @@ export class Campaign {
     this.#count('idle', IDLE)
   }
 
-  /** No more is delivered. */
+  /** Stops delivering. */
   stop(): void {
     this.#stopped = true
   }
@@ -122,7 +125,7 @@ export class Campaign {
     this.#count(input.name.replace(/ .*/, ''), 1)
   }
 
-  /** More than a few of them would be a way to use up all descriptors. */
+  /** Records a leaked connection. More than a few would let an attacker use up all descriptors. */
   #keep(peer: Peer, { message }: Error, { address }: Target, { name }: Input): void {
     this.kept.push(`${message}: ${name}, ${address}`)
     peer.destroy()
@@ -134,7 +137,7 @@ export class Campaign {
   }
 }
 
-/** Changes, adds or takes away some bytes of what is said. */
+/** Returns a function that changes, inserts or removes a few bytes of the output. */
 function spoiler(random: Random): Peer['spoil'] {
   const at = random.below(random.pick(70, 300, 600))
   const change = random.pick('flip', 'flip', 'insert', 'remove', 'repeat')

@@ -67,7 +67,7 @@ describe('a server rejects clients without valid credentials', () => {
     curveSecretKey: certificate.secretKey,
   })
 
-  /** Waits until an end has seen the handshake fail; nobody was let in before. */
+  /** Waits until a socket reports a failed handshake, and asserts that none succeeded before. */
   const fails = async ({ events }: Pull | Push) => {
     let type: EventType = 'connect'
     while (!type.startsWith('handshake:error')) {
@@ -147,7 +147,7 @@ describe('a server rejects clients without valid credentials', () => {
       const recorded = Buffer.concat(chunks)
       assert.ok(recorded.includes('INITIATE') && !recorded.includes('hello'))
       const before = authenticator.counters
-      // All at once, and in the server's own time
+      // One replay is sent all at once, and the other at the server's pace
       const replays = [new Peer(address), new Peer(address)]
       replays[0]?.write(recorded)
       const initiate = recorded.indexOf('\x08INITIATE', 0, 'latin1') - 2

@@ -3,20 +3,20 @@ import { type BoxKeys, keysFrom, seal, sharedKey, unseal } from './box.ts'
 import type { Peer } from './peer.ts'
 import { COMMAND, commandBody, frame, greeting } from './zmtp.ts'
 
-/** What an attacker does otherwise than CURVE says (RFC 26). */
+/** The ways in which an attacker deviates from CURVE (RFC 26). */
 export interface Deviations {
   helloVersion?: Buffer
   signature?: Buffer
   vouch?: Buffer
   cookie?: Buffer
-  /** The public key that INITIATE says, when it is not the client's. */
+  /** The public key to claim in INITIATE instead of the client's own. */
   claims?: Buffer
 }
 
-/** Where WELCOME ends behind the server's greeting. */
+/** The offset at which WELCOME ends, counted from the start of the server's greeting. */
 const WELCOME = 64 + 2 + 168
 
-/** The client of CURVE, by hand. */
+/** A handcrafted CURVE client. */
 export class CurvePeer {
   readonly #peer: Peer
   readonly #serverKey: Buffer
@@ -34,7 +34,7 @@ export class CurvePeer {
     this.#transient = keysFrom(random.bytes(32))
   }
 
-  /** Greeting, HELLO and INITIATE: whether the server has answered HELLO with WELCOME. */
+  /** Sends the greeting, HELLO and INITIATE. Returns whether the server replied to HELLO with WELCOME. */
   async shake(metadata: Uint8Array, deviations: Deviations = {}): Promise<boolean> {
     this.#peer.write(greeting('CURVE'))
     this.hello(deviations)
@@ -50,7 +50,7 @@ export class CurvePeer {
     this.#peer.write(frame(commandBody('HELLO', Buffer.concat(body)), COMMAND))
   }
 
-  /** Whether WELCOME was one. */
+  /** Sends INITIATE. Returns whether the server's WELCOME was valid. */
   initiate(metadata: Uint8Array, { vouch, cookie, claims }: Deviations = {}): boolean {
     const welcome = this.#peer.received.subarray(WELCOME - 160, WELCOME)
     const key = sharedKey(this.#serverKey, this.#transient.secretKey)
@@ -73,7 +73,7 @@ export class CurvePeer {
     return Buffer.concat([nonce, box])
   }
 
-  /** Sends a message in a box; bit 0 of its flags says that more follow, bit 1 that it is a command. */
+  /** Sends a boxed message. Bit 0 of the flags means that more frames follow, and bit 1 marks a command. */
   message(content: Uint8Array | string, flags = 0, nonce: Buffer = this.#next()): void {
     const plain = Buffer.concat([Buffer.from([flags]), Buffer.from(content as string)])
     const box = seal(plain, Buffer.concat([Buffer.from('CurveZMQMESSAGEC'), nonce]), this.#shared)

@@ -21,7 +21,7 @@ describe('hostile files', () => {
 
   afterEach(() => zctx.destroy(context))
 
-  /** Whether a client comes in; a thread that hangs in a file would not answer at all. */
+  /** Returns whether a client is accepted. A thread that blocks on a file would not reply at all. */
   const comesIn = (...credentials: (string | Uint8Array)[]) => {
     ask(asker, '1.0', 'id', '', '127.0.0.1', '', ...credentials)
     const [, , status] = answer(asker) ?? []
@@ -29,7 +29,7 @@ describe('hostile files', () => {
     return String(status) === '200'
   }
 
-  /** What can be in the place of a file. */
+  /** Things that can be put in place of a file. */
   const impostors: Record<string, (path: string) => void> = {
     'a FIFO without a writer': (path) => void execFileSync('mkfifo', [path]),
     'an endless device': (path) => symlinkSync('/dev/zero', path),

@@ -31,7 +31,7 @@ describe('an honest client is served', () => {
   })
 
   const serve = async (options: object = {}) => {
-    // With more connections waiting than the backlog has room for, TCP tries again after seconds
+    // If the backlog overflows, TCP retries only after seconds
     const server = new Reply({ context, linger: 0, backlog: 2 * CROWD, ...options })
     const authenticator = curveServer(server, { certificate, allow: '*' })
     const address = await server.bind('tcp://127.0.0.1:*')
@@ -93,7 +93,7 @@ describe('an honest client is served', () => {
     await until(() => authenticator.counters.limited > 0)
     for (const peer of peers) peer.destroy()
     using client = new Request({ context, linger: 0, plainUsername: 'user', plainPassword: 'password' })
-    // Whoever is put off waits until the handshake has taken too long, and tries again
+    // A temporarily refused client retries after its handshake has timed out
     client.handshakeInterval = 500
     client.connect(address)
     await client.send('question')

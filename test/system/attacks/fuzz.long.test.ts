@@ -7,21 +7,30 @@ import { Honest } from './honest.ts'
 import { Victim } from './victim.ts'
 import type { Health } from './victims/report.ts'
 
-/** libzmq 4.3.4 forgets a connection now and then, and its descriptor stays; what is lost with each input would be thousands. */
+/**
+ * The number of leaked descriptors that is tolerated. libzmq 4.3.4 occasionally leaks a connection; a leak
+ * per input would be thousands.
+ */
 const FORGOTTEN = 4
 
-/** At random; `CZMQ_ATTACKS` makes it longer, `CZMQ_ATTACK_SEED` makes it another one. 3960 more are systematic. */
+/**
+ * The number of random inputs, in addition to 3960 systematic ones. `CZMQ_ATTACKS` sets it, and
+ * `CZMQ_ATTACK_SEED` sets the seed.
+ */
 const COUNT = Number(process.env.CZMQ_ATTACKS ?? 9000)
 const SEED = Number(process.env.CZMQ_ATTACK_SEED ?? 20_240_229)
-/** On sockets that are made for one of them. */
+/** The number of inputs for sockets that are created for a single input. */
 const SINGLE = Math.ceil(COUNT / 15)
-/** Before memory is looked at, so that caches are full. */
+/** The number of inputs before memory is measured, so that caches are full. */
 const WARM_UP = 2000
-/** What allocators keep, up to 30 MB where the machine is busy; with more inputs (`CZMQ_ATTACKS`) smaller leaks are seen. */
+/**
+ * The tolerated memory growth. Allocators keep up to 30 MB on a busy machine. More inputs (`CZMQ_ATTACKS`)
+ * reveal smaller leaks.
+ */
 const GROWTH = 48 * 1024 * 1024
-/** Until closed connections are gone, in milliseconds. */
+/** Milliseconds to wait for closed connections to be released. */
 const SETTLING = 15_000
-/** What is still there when none has gone for so long is forgotten. */
+/** The remaining connections count as leaked if none is released for this many milliseconds. */
 const QUIET = 3000
 
 describe(`hostile bytes (seed ${SEED}) on bound sockets`, function () {
@@ -63,7 +72,7 @@ describe(`hostile bytes (seed ${SEED}) on bound sockets`, function () {
       const most = descriptors + campaign.kept.length + FORGOTTEN
       assert.ok(after.descriptors <= most, `${after.descriptors} descriptors, ${descriptors} at first`)
       assert.ok(after.rss - before.rss < GROWTH, `${after.rss} bytes, ${before.rss} after warming up`)
-      // The attacker knows how to come in: what he has tried was understood
+      // The insiders were accepted, which proves that the inputs were well-formed enough to be parsed
       assert.ok((after.insiders.PLAIN ?? 0) > 0 && (after.insiders.CURVE ?? 0) > 0)
       assert.deepEqual(await victim.end(), { code: 0, signal: null, printed: '' })
     })

@@ -1,34 +1,34 @@
 import { Context, Dealer, Request, zmq } from '../../../src/index.ts'
 import { HONEST, PASSWORDS, type Target } from './victims/report.ts'
 
-/** How long an honest client waits for its answer in milliseconds, and how long before it asks a REP again, first. */
+/** Milliseconds for which an honest client waits for a reply, and before it first resends to a REP. */
 const PATIENCE = 90_000
 const AGAIN = 3000
 
 type Exchange = (target: Target) => Promise<void>
 
-/** Clients who ask every server that answers again and again, as long as the attack goes on. */
+/** Honest clients that keep sending requests to every replying server during the attack. */
 export class Honest {
   readonly #context = new Context()
   readonly #keys = zmq.curveKeypair()
   readonly #running: Promise<void>[] = []
   #stopped = false
-  /** Comes when the attack is over: an answer that it has cost is not waited for any longer. */
+  /** Aborted when the attack is over, to stop waiting for a reply that the attack has lost. */
   readonly #over = new AbortController()
-  /** How many answers each of them has got. */
+  /** The number of replies that each client has received. */
   readonly answers: Map<string, number> = new Map()
-  /** Whoever was not served any more. */
+  /** Reports of clients that were no longer served. */
   readonly complaints: string[] = []
-  /** How many answers a REP has lost. */
+  /** The number of replies that a REP has lost. */
   lost = 0
-  /** The longest time that one has waited, in milliseconds. */
+  /** The longest wait for a reply, in milliseconds. */
   slowest = 0
 
   get publicKey(): string {
     return this.#keys.publicKey
   }
 
-  /** Starts a client for each server that answers. */
+  /** Starts a client for each server that replies. */
   begin(targets: readonly Target[]): void {
     const exchanges: Record<string, Exchange> = {
       Reply: (target) => this.#byRequest(target),
@@ -40,7 +40,7 @@ export class Honest {
     }
   }
 
-  /** Waits for the last answers. */
+  /** Waits for the last replies. */
   async end(): Promise<void> {
     this.#stopped = true
     this.#over.abort()
@@ -56,14 +56,17 @@ export class Honest {
     }
   }
 
-  /** A connection of its own for every tenth question, so that handshakes have to succeed, too. */
+  /** Sends requests with a DEALER. Every tenth uses a new connection, so that handshakes are tested, too. */
   async #byDealer(target: Target): Promise<void> {
     using socket = new Dealer({ context: this.#context, linger: 0, ...this.#credentials(target) })
     socket.connect(target.address)
     for (let count = 0; count < 10 && !this.#stopped; count++) await this.#exchange(socket, target, PATIENCE)
   }
 
-  /** libzmq's REP loses one answer when a stranger asks without an envelope and goes: so ask again. */
+  /**
+   * Sends requests with a REQ, and resends: libzmq's REP loses a reply if a peer sends a request without an
+   * envelope and disconnects.
+   */
   async #byRequest(target: Target): Promise<void> {
     const end = performance.now() + PATIENCE
     for (let patience = AGAIN; ; patience *= 2) {

@@ -5,11 +5,11 @@ import type { Peer } from './peer.ts'
 import { INSIDER, PASSWORDS, type Target } from './victims/report.ts'
 import * as zmtp from './zmtp.ts'
 
-/** What an attacker knows and does. */
+/** One attack on a socket. */
 export interface Input {
-  /** For reports. */
+  /** The name for reports. */
   name: string
-  /** Whether it uses credentials that are right. */
+  /** Whether it uses valid credentials. */
   insider: boolean
   run(peer: Peer): Promise<void>
 }
@@ -29,7 +29,7 @@ const STABLE: Record<string, string> = {
   Stream: 'STREAM',
 }
 const TYPES = Object.values(STABLE) as [string, ...string[]]
-/** What speaks to each type of socket. */
+/** The compatible peer type for each socket type. */
 const PARTNERS: Record<string, string> = {
   ...STABLE,
   Server: 'CLIENT',
@@ -43,7 +43,7 @@ const PARTNERS: Record<string, string> = {
 }
 const { MORE, LONG, COMMAND } = zmtp
 
-/** A dialogue as it should be, with the credentials of an insider or of nobody. */
+/** Returns a well-formed dialogue, with the credentials of an insider or with invalid ones. */
 export function dialogue(target: Target, random: Random, insider: BoxKeys | null): Input {
   const name = `${insider ? 'insider' : 'stranger'} ${target.mechanism} ${target.type}`
   const metadata = zmtp.metadata(PARTNERS[target.type] ?? 'DEALER', random.bytes(random.below(4)))
@@ -86,7 +86,7 @@ async function shakeCurve(
   await peer.has(64 + 170 + 10)
 }
 
-/** Messages, subscriptions and heartbeats as they may be: content and flags. */
+/** Returns valid messages, subscriptions and heartbeats, as content and flags. */
 function contents(random: Random): [Buffer, number][] {
   return Array.from({ length: 1 + random.below(4) }, () => {
     const body = random.pick(
@@ -108,7 +108,7 @@ function traffic(random: Random): Buffer[] {
   return contents(random).map(([body, flags]) => zmtp.frame(body, (flags & MORE) | (flags & 2 ? COMMAND : 0)))
 }
 
-/** Bytes that no honest peer would send. */
+/** Returns an input that no honest peer would send. */
 export function hostile(target: Target, random: Random): Input {
   const kinds = { noise, greetings, lies, commands, storms, older, errors }
   const kind = random.pick('noise', 'greetings', 'lies', 'commands', 'storms', 'older', 'errors')
@@ -148,7 +148,7 @@ function greetingOf({ mechanism }: Target): Buffer {
   return zmtp.greeting(mechanism)
 }
 
-/** Sizes that are not those of what follows. */
+/** Returns frames whose declared sizes are wrong. */
 function lies(random: Random, target: Target): Buffer[] {
   const size = random.pick(
     0n,
@@ -179,7 +179,7 @@ function lies(random: Random, target: Target): Buffer[] {
   return [greetingOf(target), ...(random.chance(50) ? ready : []), lying, body]
 }
 
-/** Commands in the wrong place, with nothing or with anything in them. */
+/** Returns misplaced commands, with empty or arbitrary bodies. */
 function commands(random: Random, target: Target): Buffer[] {
   const some = Array.from({ length: 1 + random.below(6) }, () => {
     const names = [
@@ -207,7 +207,7 @@ function commands(random: Random, target: Target): Buffer[] {
   return [greetingOf(target), ...some]
 }
 
-/** Many small ones at once. */
+/** Returns a burst of many small frames. */
 function storms(random: Random, target: Target): Buffer[] {
   const one = random.pick(
     zmtp.frame(Buffer.alloc(0)),
@@ -221,7 +221,7 @@ function storms(random: Random, target: Target): Buffer[] {
   return [greetingOf(target), ready, Buffer.concat(Array.from({ length: 200 }, () => one))]
 }
 
-/** ZMTP 1.0 and 2.0, of clients that know of no mechanism. */
+/** Returns ZMTP 1.0 and 2.0 input, which has no security mechanism. */
 function older(random: Random): Buffer[] {
   const identity = random.bytes(random.pick(0, 1, 5, 255, 256, 300))
   const body = random.bytes(random.below(300))
@@ -235,7 +235,7 @@ function older(random: Random): Buffer[] {
   ]
 }
 
-/** ERROR says a status of three digits, or something else. */
+/** Returns ERROR commands with valid and invalid status codes. */
 function errors(random: Random, target: Target): Buffer[] {
   const reason = random.pick('', '4', '400', '999', 'abc', '400'.repeat(80), '\0\0\0')
   const size = random.pick(reason.length, 0, 255)
@@ -243,7 +243,7 @@ function errors(random: Random, target: Target): Buffer[] {
   return [greetingOf(target), zmtp.command('ERROR', data), ...traffic(random)]
 }
 
-/** Well sealed boxes with bad content, of insiders and strangers. */
+/** Returns correctly sealed boxes with invalid content, from an insider or an unknown client. */
 export function boxed(target: Target, random: Random, insider: BoxKeys | null): Input {
   const keys = insider ?? keysFrom(random.bytes(32))
   const metadata = random.pick(

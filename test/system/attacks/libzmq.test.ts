@@ -20,7 +20,7 @@ import { Peer } from './peer.ts'
 import * as zmtp from './zmtp.ts'
 
 const KNOWN = Object.values(zmq.version()).join('.') === '4.3.4'
-/** The library of our packages, in which packages/native/patches fixes some of this. */
+/** Whether libzmq is from a native package, where packages/native/patches fixes some of these defects. */
 const PATCHED = library.path.endsWith('czmq.node')
 const ABORTED = {
   code: null,
@@ -39,7 +39,10 @@ interface Flood {
   options: object
 }
 
-/** How a PULL fares whose peer sends more than fits, perhaps PINGs behind, and resets. */
+/**
+ * Returns the outcome for a PULL whose peer overfills its queue, optionally sends PINGs, and resets the
+ * connection.
+ */
 async function afterFlood(flood: Flood) {
   const env = { FLOOD: JSON.stringify(flood) }
   const { code, signal, stdout, stderr } = await runCode("import '$test/system/attacks/victims/flooded.ts'", {
@@ -53,8 +56,8 @@ const ALIVE = { code: 0, signal: null, stdout: 'alive\n', stderr: '' }
 const FULL = { receiveHighWaterMark: 8 }
 
 /**
- * Defects of libzmq 4.3.4 that a peer can use, and nothing here can mend: each is in docs/guide/security-attacks.md. When a
- * test fails with another version, what the guide says of it must be looked at again.
+ * Defects of libzmq 4.3.4 that a peer can exploit and this package cannot fix. docs/guide/security-attacks.md
+ * lists each one. If a test fails with another version, review that page.
  */
 describe('libzmq', () => {
   let context: Context
@@ -127,7 +130,7 @@ describe('libzmq', () => {
   })
 
   it('of the native packages terminates if a bound socket and its peer close at the same time', async function () {
-    // Another one waits for ever in one round of fifty or so
+    // An unpatched libzmq hangs in about one round in fifty
     if (!PATCHED) return skipWithout(this, 'the native package')
     const { code, stderr } = await runCode(`
       import { Context, Dealer, Router } from '$src/index.ts'
@@ -217,7 +220,7 @@ describe('libzmq', () => {
       await server.send(await server.receive({ timeout: 30_000 }))
       return await client.receive({ timeout }).then(String, ({ code }) => code)
     }
-    // Not each time, where libzmq's own thread has to wait for a processor
+    // Repeat, because this can miss if libzmq's thread has to wait for a CPU
     do await strike()
     while ((await ask(500)) !== 'EAGAIN')
     assert.equal(await ask(30_000), 'question')
@@ -231,7 +234,7 @@ describe('libzmq', () => {
     peer.write(zmtp.frame('no envelope'))
     const poller = zpoller.new(server)
     assert.equal(zpoller.wait(poller, 5000), server)
-    // What waits here would wait until somebody else asks
+    // A blocking receive would wait here until the next request
     assert.equal(zmsg.recvNowait(server), null)
     zpoller.destroy(poller)
     zctx.destroy(owner)

@@ -1,9 +1,9 @@
 import { connect, type Socket } from 'node:net'
 
-/** The longest time that a server may keep a connection that its client has ended. */
+/** The longest time for which a server may keep a connection that its client has closed. */
 const DEADLINE = 90_000
 
-/** A TCP or ipc connection to a ZeroMQ socket, over which anything can be written. */
+/** A raw TCP or IPC connection to a ZeroMQ socket, over which any bytes can be written. */
 export class Peer {
   readonly #socket: Socket
   readonly #closed: Promise<void>
@@ -12,12 +12,12 @@ export class Peer {
   #wake: () => void = () => {}
   #isClosed = false
   #written = 0
-  /** How many bytes are written; what comes behind them is lost, and the connection ends. */
+  /** The maximum number of bytes to write. The rest is dropped, and the connection is closed. */
   limit: number = Number.POSITIVE_INFINITY
-  /** Changes what is written; `at` is how much was written before. */
+  /** Modifies the bytes to write. `at` is the number of bytes written before. */
   spoil: (bytes: Buffer, at: number) => Buffer = (bytes) => bytes
 
-  /** @param address - As ZeroMQ has it: `tcp://127.0.0.1:5555`, `ipc:///tmp/socket`. */
+  /** @param address - A ZeroMQ endpoint, such as `tcp://127.0.0.1:5555` or `ipc:///tmp/socket`. */
   constructor(address: string) {
     const [, host = '', port] = /^tcp:\/\/(.*):(\d+)$/.exec(address) ?? []
     this.#isTcp = port !== undefined
@@ -27,7 +27,7 @@ export class Peer {
       this.#received = Buffer.concat([this.#received, bytes])
       this.#wake()
     })
-    // A server may reset what is hostile
+    // A server may reset a hostile connection
     this.#socket.on('error', () => {})
     this.#closed = new Promise((resolve) => {
       this.#socket.once('close', () => {
@@ -54,7 +54,7 @@ export class Peer {
     if (this.#written >= this.limit && this.#socket.writable) this.#socket.end()
   }
 
-  /** Waits until so much has come, but no longer than `patience` milliseconds: whether it has. */
+  /** Waits at most `patience` milliseconds for `size` bytes. Returns whether they have arrived. */
   async has(size: number, patience = 250): Promise<boolean> {
     const end = performance.now() + patience
     while (this.#received.length < size && !this.#isClosed && performance.now() < end)
@@ -68,13 +68,13 @@ export class Peer {
     return this.#received.length >= size
   }
 
-  /** Ends this side and waits until the server does, too. */
+  /** Closes this side, and waits until the server closes its side. */
   async end(deadline = DEADLINE): Promise<void> {
     this.#socket.end()
     await this.gone(deadline)
   }
 
-  /** Ends without a farewell. */
+  /** Resets the connection. */
   reset(): void {
     if (this.#isTcp) this.#socket.resetAndDestroy()
     else this.#socket.destroy()

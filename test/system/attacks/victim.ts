@@ -6,7 +6,7 @@ import type { Health, News, Order, Target } from './victims/report.ts'
 
 const DEADLINE = 90_000
 
-/** A process that is attacked, so that a crash is seen and does not end the tests. */
+/** The process under attack. It is separate, so that a crash is detected and does not end the tests. */
 export class Victim {
   readonly #child: ChildProcess
   readonly #ending: Promise<unknown[]>
@@ -26,7 +26,7 @@ export class Victim {
       })
   }
 
-  /** The process, when its sockets are bound. */
+  /** Starts the process, and resolves when its sockets are bound. */
   static async start(program: string, ...args: string[]): Promise<Victim> {
     const victim = new Victim(program, args)
     await victim.#within('be ready', (resolve) => {
@@ -48,7 +48,7 @@ export class Victim {
     })
   }
 
-  /** Ends it: exit code, signal and everything that it has printed. */
+  /** Ends the process. Resolves to its exit code, signal and output. */
   async end(): Promise<unknown> {
     if (this.#child.connected) this.#child.send('end' satisfies Order)
     const timer = setTimeout(() => this.#child.kill('SIGKILL'), DEADLINE)
@@ -57,12 +57,12 @@ export class Victim {
     return { code, signal, printed: this.#stderr }
   }
 
-  /** Ends it at once, where a test has failed. */
+  /** Kills the process, after a test has failed. */
   kill(): void {
     this.#child.kill('SIGKILL')
   }
 
-  /** Rejects when the process ends before. */
+  /** Waits for `work`, but rejects if the process exits first. */
   async watch<Result>(work: Promise<Result>): Promise<Result> {
     const ended = this.#ending.then(([code, signal]) => {
       throw new Error(`the victim has ended: ${code} ${signal} ${this.#stderr}`)

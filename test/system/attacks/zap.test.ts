@@ -14,7 +14,7 @@ describe('authentication', () => {
 
   afterEach(() => context.close())
 
-  /** How the handshake of a client ends for a server. */
+  /** Returns the server's event for the end of a client's handshake. */
   const outcome = async (options: object, credentials = {}) => {
     using server = new Pull({ context, linger: 0, ...options })
     using client = new Push({ context, linger: 0, ...credentials })

@@ -1,10 +1,10 @@
-/** The bytes of ZMTP (RFC 13, 15, 23, 37), made by hand: well-formed ones, and parts to make others of. */
+/** Handcrafted ZMTP bytes (RFC 13, 15, 23, 37): well-formed ones, and parts for malformed ones. */
 
 export const MORE = 1
 export const LONG = 2
 export const COMMAND = 4
 
-/** ZMTP 3.x: signature, version, mechanism, who is the server, padding. */
+/** Returns a ZMTP 3.x greeting: signature, version, mechanism, as-server flag and padding. */
 export function greeting(mechanism: string, { asServer = 0, major = 3, minor = 0 } = {}): Buffer {
   const bytes = Buffer.alloc(64)
   bytes[0] = 0xff
@@ -16,12 +16,18 @@ export function greeting(mechanism: string, { asServer = 0, major = 3, minor = 0
   return bytes
 }
 
-/** ZMTP 2.0: signature, revision, socket type; the identity comes as the first message. */
+/**
+ * Returns a ZMTP 2.0 greeting: signature, revision and socket type. The identity follows as the first
+ * message.
+ */
 export function greeting2(socketType: number, revision = 1): Buffer {
   return Buffer.from([0xff, 0, 0, 0, 0, 0, 0, 0, 1, 0x7f, revision, socketType])
 }
 
-/** ZMTP 1.0: no greeting; a length that counts the flags, flags, body. */
+/**
+ * Returns a ZMTP 1.0 frame: a length that includes the flags, the flags and the body. That version has no
+ * greeting.
+ */
 export function frame1(body: Uint8Array, flags = 0): Buffer {
   const size = body.length + 1
   if (size < 255) return Buffer.concat([Buffer.from([size, flags]), body])
@@ -32,7 +38,7 @@ export function frame1(body: Uint8Array, flags = 0): Buffer {
   return Buffer.concat([head, body])
 }
 
-/** A frame of ZMTP 2 and 3, which may say another size than it has. */
+/** Returns a ZMTP 2 or 3 frame. `size` may differ from the actual size. */
 export function frame(body: Uint8Array | string, flags = 0, size: number | bigint = body.length): Buffer {
   const content = Buffer.from(body as string, 'latin1')
   if (!(flags & LONG) && size < 256) return Buffer.concat([Buffer.from([flags, Number(size)]), content])
@@ -42,7 +48,7 @@ export function frame(body: Uint8Array | string, flags = 0, size: number | bigin
   return Buffer.concat([head, content])
 }
 
-/** The body of a command, which may say another length of its name than that has. */
+/** Returns the body of a command. `length` may differ from the actual length of the name. */
 export function commandBody(name: string, data: Uint8Array = Buffer.alloc(0), length = name.length): Buffer {
   return Buffer.concat([Buffer.from([length]), Buffer.from(name, 'latin1'), data])
 }
@@ -51,7 +57,7 @@ export function command(name: string, data?: Uint8Array): Buffer {
   return frame(commandBody(name, data), COMMAND)
 }
 
-/** Metadata as READY and INITIATE have it; sizes may lie. */
+/** Returns a metadata property for READY or INITIATE. `size` may differ from the actual size. */
 export function property(name: string, value: Uint8Array | string, size: number = value.length): Buffer {
   const content = Buffer.from(value as string, 'latin1')
   const head = Buffer.alloc(4)
@@ -63,7 +69,7 @@ export function metadata(socketType: string, identity: Uint8Array | string = '')
   return Buffer.concat([property('Socket-Type', socketType), property('Identity', identity)])
 }
 
-/** What PLAIN's HELLO says. */
+/** Returns the body of a PLAIN HELLO. */
 export function credentials(username: string, password: string): Buffer {
   const sized = (text: string) => Buffer.concat([Buffer.from([text.length]), Buffer.from(text, 'latin1')])
   return Buffer.concat([sized(username), sized(password)])

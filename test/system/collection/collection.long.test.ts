@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict'
 import { type Outcome, runChild } from '../../helpers/child.ts'
 
-/** What the child has more at the end than after the first round. */
+/** The growth of the child's resources since the first round. */
 interface Report {
   result: unknown
   live: number
   descriptors: number
   threads: number
   rss: number
-  /** How long the event loop was held up in the round in which that was shortest, in milliseconds. */
+  /** The longest event loop stall of the best round, in milliseconds. */
   longestTurn: number
 }
 

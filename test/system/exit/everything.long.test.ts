@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict'
 import { runChild } from '../../helpers/child.ts'
 
-/** Beacons, gossip, proxies, reactors, polls, events, stores and agents, all at once, which one process for each ending tries. */
+/**
+ * One ending of a process that has beacons, gossip, proxies, reactors, polls, events, stores and agents at
+ * once.
+ */
 
 interface Case {
   situation: 'everything else, idle' | 'everything else, busy'
@@ -9,7 +12,7 @@ interface Case {
   ending: string
   listener?: true
   code: number | null
-  /** Left to `npm run test:runtimes`. */
+  /** Whether only `npm run test:runtimes` runs it. */
   long?: true
 }
 

@@ -8,7 +8,7 @@ type Zsocket = Handle<'zsocket'>
 
 const PULL = 7
 
-/** A way to end, and what Node makes of it. */
+/** A way to end the process, and the expected outcome. */
 interface Ending {
   name: string
   signal?: 'SIGINT' | 'SIGTERM'
@@ -33,7 +33,7 @@ const endings: Ending[] = [
   ]),
 ]
 
-/** The blocking call returns, so that the listener can run. */
+/** Returns the ending for a blocking call that returns, so that the listener can run. */
 function interrupted(ending: Ending): Ending {
   return { ...ending, expected: { ...ending.expected, stdout: 'ready\nreturned\nlistener\n' } }
 }
@@ -121,7 +121,7 @@ describe('a process exits normally and silently', function () {
   }
 
   it('and waits for an absent peer only until the linger time is over', async () => {
-    // The clock is the same in all processes; that of this one would begin when it has read what the other says
+    // The child reads the shared clock itself, because this process would see its output only with a delay
     const { code, stdout } = await runCode(`
       import { writeSync } from 'node:fs'
       import * as library from '$src/index.ts'

@@ -6,7 +6,6 @@ import { loads } from './loads.ts'
 import { network } from './network.ts'
 import { resources } from './resources.ts'
 
-/** All of them. */
 export const faults: Fault[] = [
   ...dyingClients,
   ...dyingServers,

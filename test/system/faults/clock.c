@@ -1,5 +1,5 @@
-//  Preloaded: the time of day is off by as many seconds as the file says that CZMQ_TEST_CLOCK names. The monotonic clock is
-//  left alone, as it is when somebody sets the clock.
+//  A preloaded library that shifts the wall clock by the number of seconds in the file named by
+//  CZMQ_TEST_CLOCK. The monotonic clock is unaffected, as when the system clock is set.
 
 #define _GNU_SOURCE
 #include <dlfcn.h>

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { type Fault, Impossible } from './fault.ts'
 import { Peer } from './peer.ts'
 
-/** The time of day of a process, which is set by a preloaded library; the system's is everybody's. */
+/** Jumps of one process's wall clock. A preloaded library fakes them, because the system clock is shared. */
 
 const SOURCE = join(import.meta.dirname, 'clock.c')
 const DAY = 86_400
@@ -23,7 +23,7 @@ function compile(folder: string): string {
   return library
 }
 
-/** What was seen of each thing, for one jump after the other. */
+/** Returns the observations of each part, one per jump. */
 function readings(lines: string[]): Map<string, string[]> {
   const found = new Map<string, string[]>()
   for (const line of lines) {
@@ -42,7 +42,7 @@ const expected: Record<string, (seen: number) => boolean> = {
   'a worker is terminated': isAbout(0),
 }
 
-/** Not before its time, and much sooner than the clock would say. */
+/** Returns a check that a duration is at least `time`, and far shorter than the clock jump. */
 function isAbout(time: number): (seen: number) => boolean {
   return (seen) => seen >= time - 10 && seen < 30_000
 }
@@ -75,7 +75,7 @@ async function run(): Promise<string> {
   }
 }
 
-/** In a process of its own. */
+/** The clock faults, which run in a child process. */
 export const clocks: Fault[] = [
   {
     name: 'the clock jumps a day ahead, and a day back',

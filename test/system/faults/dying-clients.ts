@@ -6,12 +6,12 @@ import { type Fault, settled } from './fault.ts'
 import { Ledger } from './ledger.ts'
 import { Peer } from './peer.ts'
 
-/** Peers that connect to this process, are stopped, go on, and are killed. */
+/** Peers that connect to this process, and are then stopped, resumed and killed. */
 
 const ANY = 'tcp://127.0.0.1:*'
 const PADDING = ' '.repeat(20_000)
 
-/** What has come, until nothing comes for a while; a peer that was stopped or killed sends no more. */
+/** Receives until nothing arrives for a while. A peer that was stopped or killed sends no more. */
 async function drain(socket: Pull, note: (text: string) => void): Promise<void> {
   for (;;) {
     const message = await socket.receive({ timeout: 100 }).catch(() => null)
@@ -127,7 +127,7 @@ const publisher: Fault = {
     const publish = async (what: string, count: number) => {
       for (const index of upTo(count)) {
         await settled('publishing', socket.send(`${what} ${index}${PADDING}`))
-        // Twenty at most are on their way to the one that keeps up
+        // Keep at most twenty messages in transit to the healthy peer
         if (index % 20 === 19) await other.says(`${what} ${index}`)
       }
     }
@@ -152,7 +152,7 @@ function countOf(peer: Peer, what: string): number {
   return peer.lines.filter((each) => each.startsWith(what)).length
 }
 
-/** They leave nothing open. */
+/** Each fault closes its sockets afterwards. */
 export const dyingClients: Fault[] = [pull, reply, router, publisher].map((each) => ({
   ...each,
   run: (extent) => each.run(extent).finally(closeAll),

@@ -5,7 +5,10 @@ import { type Fault, settled } from './fault.ts'
 import { Ledger } from './ledger.ts'
 import { Peer } from './peer.ts'
 
-/** Peers that this process connects to, that are stopped, go on, are killed, and come again under the same address. */
+/**
+ * Peers to which this process connects, and which are then stopped, resumed, killed and restarted at the same
+ * address.
+ */
 
 const PADDING = ' '.repeat(20_000)
 
@@ -50,7 +53,7 @@ const push: Fault = {
   },
 }
 
-/** What it has printed since, without what it says of itself. */
+/** Takes the messages that the peer has printed since the last call, without its status lines. */
 function takeFrom(peer: Peer): string[] {
   return peer.lines.splice(0).filter((each) => each.startsWith('us '))
 }
@@ -105,7 +108,7 @@ const dealer: Fault = {
       await peer.kill()
       const waiting = answer()
       ;({ peer } = await serve('router', address))
-      // What is sent before the break is noticed may be lost; so it is said until it is heard
+      // A message sent before the disconnect is noticed may be lost, so repeat it until it is received
       let heard = false
       void waiting.then(() => {
         heard = true
@@ -151,7 +154,7 @@ const subscriber: Fault = {
   },
 }
 
-/** They leave nothing open. */
+/** Each fault closes its sockets afterwards. */
 export const dyingServers: Fault[] = [push, request, dealer, subscriber].map((each) => ({
   ...each,
   run: (extent) => each.run(extent).finally(closeAll),

@@ -1,23 +1,29 @@
-/** What goes wrong, what is promised then, and how to see whether it is kept. */
+/** A fault, the guarantee that applies to it, and a check of that guarantee. */
 export interface Fault {
   readonly name: string
   readonly promised: string
-  /** Answers what was seen; throws when the promise was broken, {@link Impossible} when the fault cannot be made here. */
+  /**
+   * Resolves to the observations. Throws if the guarantee was broken, or {@link Impossible} if the fault
+   * cannot be injected here.
+   */
   readonly run: (extent: Extent) => Promise<string>
 }
 
-/** How much is done: `npm test` does the short form, `npm run faults` the long one. */
+/** The size of a run: the tests use the short form, and `npm run faults` the long one. */
 export interface Extent {
   readonly long: boolean
 }
 
-/** A fault that this machine cannot make, and why. */
+/** The error for a fault that cannot be injected on this machine. */
 export class Impossible extends Error {}
 
-/** Far more than anything takes on a busy machine: what is not there by then never comes. */
+/** Milliseconds after which a step counts as hung, even on a busy machine. */
 export const DEADLINE = 60_000
 
-/** Rejects where a promise is not settled in time: nothing may be pending for ever. `what` is asked then. */
+/**
+ * Rejects if a promise is not settled by the deadline. `what` describes it in the error, and is called only
+ * then.
+ */
 export async function settled<T>(what: string | (() => string), promise: Promise<T>): Promise<T> {
   let timer: NodeJS.Timeout | undefined
   const late = new Promise<never>((_, reject) => {

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
 
-/** Sees to it that what comes from each source comes in order and once, and counts what did not come. */
+/** Checks that the messages from each source arrive in order and once, and counts the missing ones. */
 export class Ledger {
   readonly #last = new Map<string, number>()
   lost = 0
   count = 0
 
-  /** Takes a message, `<source> <number>…`; answers its number. */
+  /** Records a message of the form `<source> <number>…`, and returns its number. */
   note(text: string): number {
     const [source = '', number = ''] = text.split(' ')
     const [index, last] = [Number(number), this.#last.get(source) ?? -1]
@@ -18,7 +18,7 @@ export class Ledger {
     return index
   }
 
-  /** Takes a message that must be the next of its source. */
+  /** Records a message that must be the next from its source. */
   next(text: string): number {
     const index = this.note(text)
     assert.equal(this.lost, 0, `something before ${text} was lost`)

@@ -7,13 +7,13 @@ import { type Extent, type Fault, Impossible, settled } from './fault.ts'
 import { Ledger } from './ledger.ts'
 import { Peer } from './peer.ts'
 
-/** More than somebody can take: who is slow must cost neither memory nor the others. */
+/** Overload faults. A slow peer must neither increase memory use nor delay other peers. */
 
 const ANY = 'tcp://127.0.0.1:*'
 const SIZE = 50_000
 const PADDING = ' '.repeat(SIZE)
 const MIB = 2 ** 20
-/** What fits into the queue is 2.5 MB; the rest is the allocator's. */
+/** The queue holds 2.5 MB; the rest is a margin for the allocator. */
 const MOST_GROWN = 40 * MIB
 
 /** Resident memory in bytes, after a collection. */
@@ -22,7 +22,7 @@ function resident(): number {
   return process.memoryUsage().rss
 }
 
-/** How often a timer comes while something is done. */
+/** Starts a timer, and returns a function that reports how often it has fired. */
 function heart(): () => number {
   let beats = 0
   const timer = setInterval(() => beats++, 5)
@@ -69,7 +69,8 @@ const slow: Fault = {
   promised: 'sends wait, the event loop goes on, memory stays; all comes, in order and once',
   run: async ({ long }) => {
     const socket = open(new Push({ sendHighWaterMark: 50 }))
-    // In the long form it takes 50 messages a second, for three minutes; else some 4000
+    // The peer receives 50 messages per second for three minutes in the long form, and otherwise about 4000
+    // per second
     const [count, pause] = long ? [9000, '400'] : [2000, '5']
     const peer = new Peer({ args: ['slow', await socket.bind(ANY), pause] })
     const [before, beating, ledger] = [resident(), heart(), new Ledger()]
@@ -91,7 +92,7 @@ const slow: Fault = {
   },
 }
 
-/** How many connections this process may have. */
+/** Returns the number of connections that the descriptor limit allows. */
 function roomForConnections(): number {
   const [, limit] = /Max open files\s+(\d+)/.exec(readFileSync('/proc/self/limits', 'utf8')) ?? []
   return Number(limit) - 1000
@@ -127,7 +128,7 @@ const crowd: Fault = {
   },
 }
 
-/** They leave nothing open. */
+/** Each fault closes its sockets afterwards. */
 export const loads: Fault[] = [stuck, slow, crowd].map((each) => ({
   ...each,
   run: (extent) => each.run(extent).finally(closeAll),

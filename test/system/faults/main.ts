@@ -1,6 +1,7 @@
 /**
- * `npm run faults -- [--minutes 5] [--only word,word]`: makes each fault in its long form, again and again while there is time, and
- * prints what was promised and what was seen. Exit code 1 when a promise was broken.
+ * `npm run faults -- [--minutes 5] [--only word,word]`: injects each fault in its long form, repeatedly until
+ * the time is over, and prints the guarantees and the observations. The exit code is 1 if a guarantee was
+ * broken.
  */
 import { parseArgs } from 'node:util'
 import { faults } from './all.ts'

@@ -5,10 +5,13 @@ import { type Host, INTERFACE, makeNetwork, type Network, plugIn, unplug } from 
 import { type Fault, Impossible } from './fault.ts'
 import { Peer } from './peer.ts'
 
-/** What becomes of a TCP connection whose packets do not arrive: nobody says goodbye. */
+/** Faults in which the packets of a TCP connection are lost, so that neither side is notified. */
 
 const PROGRAM = 'test/system/faults/children/fault-network.ts'
-/** As the program has them: a peer is given up when so much time has passed since it was heard of. */
+/**
+ * The program's heartbeat interval plus its timeout, in milliseconds. A silent peer is disconnected after
+ * this time.
+ */
 const PROMISE = 100 + 300
 
 interface Situation {
@@ -61,7 +64,7 @@ function count(peer: Peer, line: string): number {
   return peer.lines.filter((each) => each === line).length
 }
 
-/** Milliseconds until a process says once more that its connection has broken. */
+/** Returns the milliseconds until a process reports its next disconnect. */
 async function noticed(peer: Peer, before: number): Promise<number> {
   const start = performance.now()
   await until(() => count(peer, 'beating disconnect') > before, {
@@ -70,7 +73,7 @@ async function noticed(peer: Peer, before: number): Promise<number> {
   return performance.now() - start
 }
 
-/** Does something to the network, and answers how long it takes until both ends have noticed. */
+/** Changes the network, and returns the time until both sides have noticed. */
 async function breaking({ serving, asking }: Situation, step: () => void): Promise<number> {
   const [one, other] = [count(serving, 'beating disconnect'), count(asking, 'beating disconnect')]
   step()
@@ -84,7 +87,7 @@ async function answered(asking: Peer, text: string): Promise<void> {
   assert.equal(count(asking, `answer ${text}`), 1)
 }
 
-/** Something that breaks connections, and what mends them; answers how long it took until that was noticed. */
+/** Breaks connections and restores them. Resolves to the time until the break was noticed. */
 type Break = (situation: Situation, round: number) => Promise<number>
 
 const cut: Break = async (situation, round) => {
@@ -118,7 +121,7 @@ const halfOpen: Break = async (situation, round) => {
   return time
 }
 
-/** They share a network, because making one takes longer than breaking it. */
+/** The network faults. They share a network, because creating one takes longer than breaking it. */
 export const network: Fault[] = [
   {
     name: 'a network is cut, an interface vanishes, a client dies meanwhile (half-open connection)',

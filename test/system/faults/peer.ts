@@ -7,12 +7,12 @@ import { settled } from './fault.ts'
 
 const running = new Set<Peer>()
 
-/** How to start a process of its own. */
+/** Options for starting a peer process. */
 export interface PeerOptions {
   /** The path of the program in the repository. */
   program?: string
   args?: string[]
-  /** What starts it, for example `['ip', 'netns', 'exec', 'host']`. */
+  /** A command prefix, for example `['ip', 'netns', 'exec', 'host']`. */
   by?: string[]
   env?: NodeJS.ProcessEnv
   /** Options of Node. */
@@ -22,7 +22,7 @@ export interface PeerOptions {
 /** Another process, which prints lines and can be stopped and killed. */
 export class Peer {
   readonly #child: ChildProcess
-  /** All that it has printed. */
+  /** All lines that it has printed. */
   readonly lines: string[] = []
   #rest = ''
   #read = 0
@@ -61,7 +61,7 @@ export class Peer {
     return this.#child.exitCode !== null || this.#child.signalCode !== null
   }
 
-  /** The next line that was not read. */
+  /** Waits for the next unread line. */
   async line(): Promise<string> {
     while (this.#read >= this.lines.length) {
       if (this.ended) throw new Error(`${this.#child.spawnargs.join(' ')} ended: ${this.#child.exitCode}`)
@@ -86,7 +86,7 @@ export class Peer {
     this.#child.stdin?.write(`${line}\n`)
   }
 
-  /** SIGSTOP; resolves when it has stopped. */
+  /** Sends SIGSTOP, and resolves when the process has stopped. */
   async stop(): Promise<void> {
     this.#child.kill('SIGSTOP')
     await until(() => / T /.test(readFileSync(`/proc/${this.pid}/stat`, 'utf8')), {
@@ -94,18 +94,18 @@ export class Peer {
     })
   }
 
-  /** SIGCONT. */
+  /** Sends SIGCONT. */
   goOn(): void {
     this.#child.kill('SIGCONT')
   }
 
-  /** SIGKILL; resolves when it has gone, and all that it said was read. */
+  /** Sends SIGKILL, and resolves when the process has exited and all its output was read. */
   async kill(): Promise<void> {
     this.#child.kill('SIGKILL')
     await this.end()
   }
 
-  /** Waits for its end. */
+  /** Waits until the process exits. */
   async end(): Promise<number | null> {
     if (!this.ended || !this.#child.stdout?.destroyed)
       await settled(() => `its end; it has said: ${this.lines.join(', ')}`, once(this.#child, 'close'))
@@ -114,7 +114,7 @@ export class Peer {
   }
 }
 
-/** Kills all that still run. */
+/** Kills all peers that are still running. */
 export async function endPeers(): Promise<void> {
   for (const each of running) await each.kill()
 }

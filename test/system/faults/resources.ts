@@ -8,9 +8,9 @@ import { closeAll, codeOf, open, turn, upTo } from '../../sockets/ends.ts'
 import { type Fault, Impossible, settled } from './fault.ts'
 import { Peer } from './peer.ts'
 
-/** What is used up: disks, descriptors, sockets, ports. */
+/** Faults that exhaust a resource: disk space, descriptors, sockets or ports. */
 
-/** Starts a command with a disk of its own of 64 KiB, which goes away with it. */
+/** Returns a command prefix that mounts a private 64 KiB disk for the lifetime of the command. */
 function onSmallDisk(folder: string): string[] {
   const mount = ['sh', '-c', `mount -t tmpfs -o size=64k none '${folder}' && exec "$@"`, 'sh']
   const by = ['unshare', '--mount', ...(process.getuid?.() === 0 ? [] : ['--map-root-user']), ...mount]
@@ -101,7 +101,7 @@ const descriptors: Fault = {
   },
 }
 
-/** The next line that begins so. */
+/** Waits for the next line with this prefix. */
 async function lineOf(peer: Peer, start: string): Promise<string> {
   for (;;) {
     const line = await peer.line()
@@ -152,7 +152,10 @@ const sockets: Fault = {
   },
 }
 
-/** A socket that was closed gives its place back as soon as libzmq's thread has taken it apart. */
+/**
+ * Retries creating a socket, because a closed socket frees its slot only after libzmq's thread has destroyed
+ * it.
+ */
 async function roomFor(context: Context): Promise<Push> {
   for (;;) {
     try {
@@ -185,7 +188,7 @@ const ports: Fault = {
   },
 }
 
-/** They leave nothing open. */
+/** Each fault closes its sockets afterwards. */
 export const resources: Fault[] = [disk, descriptors, sockets, ports].map((each) => ({
   ...each,
   run: (extent) => each.run(extent).finally(closeAll),

@@ -4,10 +4,10 @@ import { hostileNames } from './hostile.ts'
 import { handles, KEY, objects, STATES, type State } from './objects.ts'
 import type { Operation } from './surface.ts'
 
-/** What is given to a call, as data: it can be made again, and shown without touching the value. */
+/** A description of an argument, from which it can be recreated, and printed without touching the value. */
 export type Spec =
   | { readonly hostile: string }
-  /** One of fast-check's. */
+  /** The index of a value from fast-check. */
   | { readonly anything: number }
   | { readonly plain: string | number | boolean | null }
   | { readonly bytes: number }
@@ -18,7 +18,7 @@ export type Spec =
   | { readonly list: readonly Spec[] }
   | { readonly record: Readonly<Record<string, Spec>> }
 
-/** What a function of the caller does when it is called. */
+/** The behaviours of callback arguments. */
 export const CALLBACKS = [
   'returns 0',
   'ends',
@@ -36,7 +36,7 @@ export interface Step {
   readonly args: readonly Spec[]
 }
 
-/** So many values of fast-check there are to choose from. */
+/** The number of fast-check values to choose from. */
 export const ANYTHING = 1500
 
 const plain = (...values: (string | number | boolean | null)[]): Spec[] =>
@@ -82,7 +82,7 @@ const FILES = plain(
 )
 const CALLS: Spec[] = CALLBACKS.map((callback) => ({ callback }))
 
-/** By the name of a parameter; where a name is not here, anything of them may come. */
+/** Plausible values by parameter name. A parameter that is not listed may get any of them. */
 const BY_NAME: Record<string, readonly Spec[]> = {
   address: [...ENDPOINTS, ...plain('127.0.0.1', '10.0.0.0/8', '::1')],
   endpoint: ENDPOINTS,
@@ -202,13 +202,13 @@ const KINDS_BY_NAME: Record<string, readonly string[]> = {
   location: ['zcertstore', 'CertificateStore'],
   clients: ['zcertstore', 'CertificateStore'],
 }
-/** Actors are what `zactor` is about; it makes none of its own. */
+/** The kinds of `self` for namespaces without handles of their own, such as `zactor`. */
 const SELF: Record<string, readonly string[]> = {
   zactor: ['zproxy', 'zgossip', 'zmonitor'],
   zsocket: ['zsocket'],
 }
 
-/** Of what kinds a parameter may be an object. */
+/** Returns the kinds of objects that a parameter may take. */
 export function kindsOf({ group }: Operation, parameter: string): readonly string[] {
   const name = parameter.replace('...', '')
   if (name === 'self' || (name === 'socket' && group === 'zsocket')) return SELF[group] ?? [group]
@@ -269,7 +269,7 @@ export function hostileSpec(random: Random): Spec {
   return { hostile: any(random, hostileNames) }
 }
 
-/** Something that this parameter could well be given. */
+/** Returns a plausible value for a parameter. */
 export function fitting(random: Random, operation: Operation, parameter: string): Spec {
   const { group, way } = operation
   const name = parameter.replace('...', '')
@@ -315,7 +315,7 @@ export function unfitting(random: Random): Spec {
   return any(random, PLAUSIBLE)
 }
 
-/** The arguments of one call: mostly such as fit, so that it comes past the first check. */
+/** Returns the arguments of one call. Most are plausible, so that the call gets past the first check. */
 export function argumentsFor(random: Random, operation: Operation): Spec[] {
   const { parameters } = operation
   const count = random.chance(6) ? random.below(parameters.length + 3) : parameters.length

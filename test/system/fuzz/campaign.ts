@@ -6,17 +6,17 @@ import { compiledPath } from '../../helpers/compiled.ts'
 import { canMakeNetworks, type Host, INTERFACE, makeNetwork } from '../../zbeacon/network.ts'
 import type { Finding, Tally, Task } from './task.ts'
 
-/** Runs {@link Task}s in processes of their own, and tells what became of them. */
+/** Runs {@link Task}s in child processes, and reports their outcomes. */
 
-/** What a process found, or how it ended. */
+/** The findings of a process, and how it exited. */
 export interface Report {
   readonly findings: readonly Finding[]
   readonly tally: Tally
-  /** What went wrong with the process itself, with the last calls; null when it ended well. */
+  /** The failure of the process itself, with its last calls, or null if it exited normally. */
   readonly end: string | null
 }
 
-/** So long a process may take for its last case, and to end. */
+/** The time that a process gets to finish its last case and exit. */
 const GRACE_MILLISECONDS = 30_000
 const NO_TALLY: Tally = { calls: 0, cases: 0, situations: 0, outcomes: {} }
 const MOST_OUTPUT = 4000
@@ -103,7 +103,7 @@ function parsed(line: string): { findings: Finding[]; tally: Tally } | null {
   }
 }
 
-/** What is wrong, with how to repeat it; nothing when all is well. */
+/** Returns each problem with a command that reproduces it. The list is empty if there are none. */
 export function complaints(task: Omit<Task, 'trace'>, { findings, end }: Report): string[] {
   const found = findings.map(({ index, complaint }) => `${complaint}\n${howToRepeat(task, index)}`)
   if (end === null) return found

@@ -1,7 +1,7 @@
 /**
- * Makes calls that nobody should make, in a process that may die of it. The argument is a {@link Task} as JSON. What is
- * about to be called is written to a file before, so that who started the process knows it afterwards. The last line of
- * output says what was found.
+ * Makes invalid calls in a process that may crash. The argument is a {@link Task} as JSON. Each call is
+ * written to a file beforehand, so that the parent knows it after a crash. The last line of output has the
+ * findings.
  */
 import { ftruncateSync, openSync, writeSync } from 'node:fs'
 import { setImmediate as turn } from 'node:timers/promises'
@@ -90,7 +90,7 @@ function count(name: string, answered: boolean): void {
   tally.calls++
 }
 
-/** One operation in every state. */
+/** Runs one operation in every state. */
 async function runStates(index: number): Promise<void> {
   const operation = all[index] as Operation
   if (isKnown(index, all)) return
@@ -123,7 +123,7 @@ function otherThread(): OtherThread {
   return other
 }
 
-/** One of `some`, each in its turn. */
+/** Selects one in `some` cases, with an offset that rotates. */
 function sampled(count: number, index: number, some: number): boolean {
   return (count + index) % some === 0
 }

@@ -1,9 +1,9 @@
 import { types } from 'node:util'
 import * as czmq from '../../../src/index.ts'
 
-/** How objects end, and how they are kept from making a call, or their end, take long. */
+/** Destroys objects, and keeps their calls and their destruction from blocking. */
 
-/** Destroys or closes; what was promised meanwhile is settled by it. */
+/** Destroys or closes an object, which settles its pending promises. */
 export function endObject(value: unknown): void {
   if (typeof value !== 'object' || value === null || types.isProxy(value)) return
   calm(value)
@@ -29,7 +29,7 @@ function closeEnds(proxy: czmq.Proxy<czmq.Socket, czmq.Socket>): void {
   }
 }
 
-/** A call may block as long as a socket says, and its end may; so sockets are told not to. */
+/** Sets a socket's timeouts and linger, so that neither its calls nor its closing block. */
 export function calm(value: unknown): void {
   if (typeof value !== 'object' || value === null || types.isProxy(value)) return
   try {
@@ -37,7 +37,7 @@ export function calm(value: unknown): void {
     else if (value instanceof czmq.Socket) value.linger = 0
     else if (value instanceof czmq.Handle && !value.destroyed) CALMING[value.kind]?.(value)
   } catch {
-    // A socket of a context that is ending
+    // The socket's context is terminating
   }
 }
 
@@ -56,11 +56,11 @@ function patience(namespace: typeof czmq.zsocket | typeof czmq.zsock, socket: ne
   namespace.setSndtimeo(socket, 3)
 }
 
-/** A loop without end is none that is tried. */
+/** Makes a loop stop soon, because an endless one would block the fuzzer. */
 export function endSoon(loop: unknown): void {
   try {
     czmq.zloop.timer(loop as czmq.Zloop, 5, 1, () => -1)
   } catch {
-    // No loop, or one that is gone
+    // The value is not a loop, or was destroyed
   }
 }

@@ -1,4 +1,7 @@
-/** What is not called by chance, or not with everything, and why. A test proves that each entry is still there. */
+/**
+ * The operations that are excluded from fuzzing or restricted, with the reasons. A test checks that each one
+ * still exists.
+ */
 
 /** Not called at all. */
 export const LEFT_OUT: Readonly<Record<string, string>> = {
@@ -10,7 +13,7 @@ export const LEFT_OUT: Readonly<Record<string, string>> = {
   'Certificate#Symbol(nodejs.util.inspect.custom)': 'node:util calls it, with a function that it has itself',
 }
 
-/** An address is taken on trust, because nothing can tell whether something is there; so it gets no bigint. */
+/** Parameters that get no bigint, because an address cannot be validated. */
 export const ADDRESSES: Readonly<Record<string, string>> = {
   'zactor.wrap': 'pointer',
   'zsock.wrap': 'pointer',
@@ -18,14 +21,14 @@ export const ADDRESSES: Readonly<Record<string, string>> = {
   'zctx.shadowZmqCtx': 'zmqctx',
 }
 
-/** These may block as long as they are told, so they are not told to for long. */
+/** Timeout parameters, which get only short values. */
 export const WAITING: Readonly<Record<string, string>> = {
   'zmq.poll': 'timeout',
   'zpoller.wait': 'timeout',
   'zsocket.poll': 'msecs',
 }
 
-/** What these promise may never come: nothing but a signal ends it. */
+/** Promises that may stay pending until a signal aborts them. */
 export const WITHOUT_END: Readonly<Record<string, string>> = {
   'CertificateStore#changes, next': 'it watches a directory',
 }

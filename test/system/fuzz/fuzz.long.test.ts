@@ -8,7 +8,7 @@ import { CLASSES, namespaceNames, tried } from './plan.ts'
 import { classes, namespaces, operations } from './surface.ts'
 import type { Task } from './task.ts'
 
-/** Long enough on a busy machine; what takes longer hangs. */
+/** Milliseconds after which a run counts as hung, even on a busy machine. */
 const DEADLINE = 120_000
 const SEED = 20_260
 /** The share of operations that must accept a call. The others need draft sockets, or very specific arguments. */

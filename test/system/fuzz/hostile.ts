@@ -2,9 +2,9 @@ import fc from 'fast-check'
 import { zarmour, zmq, zsock } from '../../../src/index.ts'
 import { detached, lyingAboutItsSize, outOfBounds } from './views.ts'
 
-/** What nobody should give to a function. Every value is made anew, so that nothing which happens to one reaches another. */
+/** Hostile argument values. Each is created anew for every use, so that calls cannot affect each other. */
 
-/** Thrown by what belongs to the caller: getters, traps, callbacks. It comes back as it is. */
+/** The error that the caller's getters, traps and callbacks throw. It must propagate unchanged. */
 export class CallersError extends Error {
   readonly code = 'CALLERS'
 }
@@ -15,7 +15,7 @@ function throwing(): never {
 
 const traps = { get: throwing, has: throwing, getPrototypeOf: throwing, ownKeys: throwing } as const
 
-/** A view whose size changes with its buffer, when somebody asks for the property. */
+/** Returns a view whose buffer is resized when a property is read. */
 function resizable(): Uint8Array {
   const buffer: ArrayBuffer = Reflect.construct(ArrayBuffer, [16, { maxByteLength: 4096 }])
   return Object.defineProperty(new Uint8Array(buffer), 'length', {
@@ -57,7 +57,7 @@ function endless(): Iterable<string> {
   return { [Symbol.iterator]: () => ({ next: throwing }) }
 }
 
-/** Numbers that are no use anywhere; as a time none of them is long to wait. */
+/** Numbers that are invalid almost everywhere. None of them is a long timeout. */
 const NUMBERS = [
   Number.NaN,
   Number.POSITIVE_INFINITY,
@@ -96,7 +96,7 @@ const TEXTS: Record<string, string> = {
   'a prototype': '__proto__',
 }
 
-/** By name, so that a call can be told and repeated. */
+/** The values by name, so that a call can be printed and reproduced. */
 export const hostile: Readonly<Record<string, () => unknown>> = {
   undefined: () => undefined,
   null: () => null,
@@ -189,7 +189,7 @@ export const hostile: Readonly<Record<string, () => unknown>> = {
 
 export const hostileNames: readonly string[] = Object.keys(hostile)
 
-/** Anything that fast-check thinks of; always the same for the same seed. */
+/** Returns arbitrary values from fast-check, which depend only on the seed. */
 export function anything(seed: number, count: number): readonly unknown[] {
   const arbitrary = fc.anything({
     maxDepth: 2,

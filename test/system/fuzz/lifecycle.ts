@@ -8,20 +8,23 @@ import type { Scene } from './scene.ts'
 import type { Operation } from './surface.ts'
 import type { OtherThread } from './threads.ts'
 
-/** Every operation on an object in every state in which a program may come upon it. */
+/** Calls every operation on objects in every state that a program can encounter. */
 
-/** Calls the operation with this object in its place. */
+/** Calls the operation with this object as the argument under test. */
 type Call = (object: unknown) => void
 
-/** Has another thread call the operation with what arrives there of the object, while this one polls; false if it cannot be sent. */
+/**
+ * Calls the operation in another thread with a clone of the object, while this thread polls. Returns false if
+ * the object cannot be sent.
+ */
 type CallElsewhere = (object: unknown, polled: czmq.AnySocket | null) => boolean
 
-/** Brings an object about and calls; false where such an object cannot be. */
+/** Puts an object into a state, and makes the call. Returns false if the kind has no such state. */
 type Situation = (kind: string, scene: Scene, call: Call, callElsewhere: CallElsewhere) => boolean
 
 const { zctx, zsocket, zmq, zframe, zmsg, zloop, zcert, zcertstore, zconfig, zpoller } = czmq
 
-/** Objects that are gone; they stay so, and are good for any number of calls. */
+/** Destroyed objects, which are cached because any number of calls can share them. */
 const gone = new Map<string, unknown>()
 
 function onceGone(name: string, make: () => unknown): unknown {
@@ -37,7 +40,7 @@ function destroyed(kind: string, scene: Scene): unknown {
   })
 }
 
-/** How a function takes what it is given. */
+/** For each kind, a function that returns an object whose ownership was taken. */
 const TAKING: Record<string, () => unknown> = {
   zframe: () => {
     const frame = zframe.from('taken')
@@ -59,7 +62,7 @@ const TAKING: Record<string, () => unknown> = {
   },
 }
 
-/** How an object calls a function of the program. */
+/** For each kind, a function that makes the call from within one of the object's callbacks. */
 const CALLING_BACK: Record<string, (scene: Scene, call: Call) => void> = {
   zloop: (scene, call) => {
     const loop = scene.own(zloop.new())
@@ -89,7 +92,7 @@ const CALLING_BACK: Record<string, (scene: Scene, call: Call) => void> = {
   },
 }
 
-/** The handler of a loop is called because the socket has a message. */
+/** Makes the call from a loop's reader, which runs because the socket has a message. */
 function inReader(scene: Scene, socket: unknown, call: Call): void {
   const loop = scene.own(zloop.new())
   zloop.reader(loop, socket as czmq.Zsocket, () => {
@@ -105,7 +108,7 @@ const isSocketClass = (kind: string) =>
   isClass(kind) && (Reflect.get(czmq, kind)?.prototype instanceof czmq.Socket || kind === 'Socket')
 const isCostly = (kind: string) => handles[kind]?.costly === true || objects[kind]?.costly === true
 
-/** What can be called and then waits. */
+/** Starts a call that waits, if the object has one. */
 function wait(object: object): Promise<unknown> | null {
   const receive: unknown = Reflect.get(object, 'receive')
   if (typeof receive === 'function') return Reflect.apply(receive, object, [])
@@ -224,7 +227,7 @@ function withoutContext(kind: string, scene: Scene): unknown {
   return socket
 }
 
-/** Calls an operation with an object in one place, where -1 is the receiver, and what fits in the others. */
+/** Returns a call with the object at `position` (-1 is the receiver), and plausible values elsewhere. */
 export function onObject(scene: Scene, index: number, operation: Operation, position: number): Call {
   const random = new Random(index + 1)
   return (object) => {
@@ -253,7 +256,7 @@ export function* calls(
   }
 }
 
-/** Where an operation takes objects: -1 is its receiver. */
+/** Returns the positions at which an operation takes objects. -1 is the receiver. */
 function places(operation: Operation): [number, string][] {
   const { way, group, parameters, name } = operation
   if (name in LASTING) return []

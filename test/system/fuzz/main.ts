@@ -1,6 +1,6 @@
 /**
- * `npm run fuzz -- [--seconds 60] [--seed 1] [--only zframe] [--plan random|each|lifecycle|raw] [--case 12]`: calls with
- * hostile arguments, for as long as is asked for. Exit code 1 when something was found.
+ * `npm run fuzz -- [--seconds 60] [--seed 1] [--only zframe] [--plan random|each|lifecycle|raw] [--case 12]`:
+ * makes calls with hostile arguments for the given time. The exit code is 1 if there are findings.
  */
 import { randomInt } from 'node:crypto'
 import { parseArgs } from 'node:util'
@@ -17,9 +17,9 @@ const { values } = parseArgs({
   },
 })
 
-/** One process lasts so long, so that what one has spoilt does not spoil the rest. */
+/** The lifetime of one process, which is limited so that corrupted state does not affect the whole run. */
 const ROUND_MILLISECONDS = 15_000
-/** More are one thing over and over again. */
+/** The limit of reported findings. Further ones are usually repetitions. */
 const MOST_COMPLAINTS = 20
 const seed = Number(values.seed ?? randomInt(2 ** 31))
 const until = performance.now() + Number(values.seconds) * 1000
@@ -31,7 +31,7 @@ const found = new Set<string>()
 const never = new Map<string, boolean>()
 let calls = 0
 
-/** Answers where the next process goes on. */
+/** Runs one process, and returns the case at which the next one continues. */
 async function round(plan: Task['plan'], from: number): Promise<number> {
   const [first, last] =
     values.case === undefined ? [from, 2 ** 31] : [Number(values.case), Number(values.case) + 1]
@@ -39,7 +39,7 @@ async function round(plan: Task['plan'], from: number): Promise<number> {
   const task = { plan, seed, first, last, stride: 1, milliseconds, only: values.only }
   const report = await runTask(task)
   for (const each of complaints(task, report)) {
-    // What differs in the stack alone is told once
+    // Findings that differ only in their stack are reported once
     const key = each.split('\n')[0] ?? ''
     if (!found.has(key)) console.log(`\n${each}`)
     found.add(key)

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import * as czmq from '../../../src/index.ts'
 
-/** How objects of each kind are made, in the ways that calls may meet them. `n` chooses among variants. */
+/** Factories for objects of each kind, in each state. `n` selects a variant. */
 
 /** A state in which a call may find an object. */
 export type State = 'fresh' | 'used' | 'destroyed' | 'borrowed' | 'orphaned'
@@ -9,11 +9,11 @@ export const STATES: readonly State[] = ['fresh', 'used', 'destroyed', 'borrowed
 
 interface Factory {
   readonly fresh: (n: number) => object
-  /** As it is after some work. */
+  /** Creates an object that has been used. */
   readonly used?: (n: number) => object
-  /** One that belongs to another, and its owner. */
+  /** Creates a borrowed object, and its owner. */
   readonly owned?: (n: number) => readonly [object, czmq.Handle]
-  /** It has a thread, so there is one for many calls. */
+  /** Whether the object has a thread, and is therefore shared by many calls. */
   readonly costly?: true
 }
 
@@ -40,13 +40,13 @@ export function freshName(): string {
   return `inproc://fuzz-${names++}`
 }
 
-/** In one that ends with the case. */
+/** Returns a context that is destroyed at the end of the case. */
 function contextOfCase(): czmq.Zctx {
   if (!shared || shared.destroyed) shared = zctx.new()
   return shared
 }
 
-/** Ends the sockets of a case that nobody has destroyed. */
+/** Destroys the remaining sockets of a case. */
 export function endShared(): void {
   shared?.destroy()
   shared = undefined
@@ -66,7 +66,7 @@ function freshSocket(n: number): czmq.Zsocket {
   return patient(zsocket.new(contextOfCase(), typesOf(n)[0]))
 }
 
-/** With a peer, and where it can receive with a message. */
+/** Returns a socket with a peer, and with a waiting message if it can receive. */
 function usedSocket(n: number): czmq.Zsocket {
   const [type, mate] = typesOf(n)
   const socket = patient(zsocket.new(contextOfCase(), type))
@@ -100,7 +100,7 @@ function message(n: number): czmq.Zmsg {
   return made
 }
 
-/** The last, or every `n`th of them, so that most calls meet what was there before. */
+/** The factories for handles, by kind. */
 export const handles: Readonly<Record<string, Factory>> = {
   zctx: {
     fresh: () => zctx.new(),
@@ -219,7 +219,7 @@ export const handles: Readonly<Record<string, Factory>> = {
   zgossip: { fresh: () => czmq.zgossip.new(), costly: true },
 }
 
-/** A free one; found before the first call. */
+/** A free UDP port, which is set before the first call. */
 let udpPort = 0
 export function useUdpPort(port: number): void {
   udpPort = port
@@ -242,7 +242,7 @@ function directory(): string {
 
 type SocketClass = new (options: object) => czmq.Socket
 
-/** A socket class makes its own: whatever `Socket` is above of. */
+/** Returns the factory for a subclass of `Socket`, or null for any other name. */
 export function socketFactory(name: string): Factory | null {
   const found: unknown = Reflect.get(czmq, name)
   if (typeof found !== 'function' || !(found.prototype instanceof czmq.Socket)) return null

@@ -1,11 +1,16 @@
 import { CzmqError } from '../../../src/index.ts'
 import { CallersError } from './hostile.ts'
 
-/** What values throw that are looked at or called: they are the caller's, as a getter is, and it comes back as it is. */
+/**
+ * Matches the errors that hostile values themselves throw on access. Like a getter's error, they propagate
+ * unchanged.
+ */
 const OWN =
   /on a proxy that has been revoked|^this is not a typed array|on a detached ArrayBuffer|^Class constructors cannot be invoked/
 
-/** Whether something that was thrown, or that a promise was rejected with, can be told from others. Else what is wrong. */
+/**
+ * Returns null if a thrown value or rejection reason is identifiable, and otherwise describes the problem.
+ */
 export function complaint(error: unknown): string | null {
   if (error instanceof CallersError) return null
   if (!(error instanceof Error)) return `threw no Error but a ${typeof error}`

@@ -1,6 +1,6 @@
 /**
- * A worker that calls operations on what another thread has sent it. It says by a socket that it is done, so that the other
- * thread can wait in a poll meanwhile.
+ * A worker that calls operations on objects that another thread has sent. It signals completion over a
+ * socket, so that the other thread can wait in a poll meanwhile.
  */
 import { type MessagePort, workerData } from 'node:worker_threads'
 import { type Pointer, zctx, zmq, zsocket, zstr } from '../../../src/index.ts'
@@ -11,25 +11,25 @@ import { useUdpPort } from './objects.ts'
 import { tried } from './plan.ts'
 import { endCostly, Scene } from './scene.ts'
 
-/** What the worker is told at first. */
+/** The worker's initial data. */
 export interface Beginning {
   readonly seed: number
   readonly only: string | undefined
   readonly udpPort: number
   readonly port: MessagePort
-  /** Of a 0MQ context that both have, and where it is waited for an answer. */
+  /** The address of a shared ZeroMQ context. `endpoint` is where the other thread waits for the reply. */
   readonly context: Pointer
   readonly endpoint: string
 }
 
-/** A call: of an operation, on the object in this place, where -1 is the receiver. */
+/** A request to call an operation with the object at a position. -1 is the receiver. */
 export interface Request {
   readonly index: number
   readonly position: number
   readonly object: unknown
 }
 
-/** What was wrong, and how the operation ended. */
+/** The problems that were found, and the outcome of the operation. */
 export interface Answer {
   readonly complaints: readonly string[]
   readonly outcome: Scene['outcome']

@@ -5,7 +5,7 @@ import { LEFT_OUT } from './exceptions.ts'
 import { hostileNames } from './hostile.ts'
 import { classes, type Operation, operations } from './surface.ts'
 
-/** Which calls are made: the same for the same seed, each case by itself. */
+/** Plans the calls. Each case depends only on the seed and its index. */
 
 const MOST_STEPS = 10
 const PLAUSIBLE_CALL_COUNT = 60
@@ -22,10 +22,10 @@ function isNamespaceName(group: string): boolean {
   return group.startsWith('z')
 }
 
-/** What is tried, in a fixed order; with `only`, what begins with it or belongs to it. */
+/** Returns the operations to try, in a fixed order. `only` selects them by name prefix or group. */
 export function tried(only = ''): Operation[] {
   const wanted = operations().filter(({ name }) => !(name in LEFT_OUT))
-  // What classes share is tried with the first, which must be one that can be made
+  // Shared methods are tried with the first class, so that class must be constructible
   const missing = missingClasses()
   const all = [
     ...wanted.filter(({ group }) => !missing.has(group)),
@@ -37,7 +37,7 @@ export function tried(only = ''): Operation[] {
   return exact.length > 0 ? exact : all.filter(({ name }) => name.includes(only))
 }
 
-/** Draft sockets, where the library has none. */
+/** Returns the draft socket classes if the library lacks them. */
 function missingClasses(): Set<string> {
   const missing = [...classes()].filter(([, each]) => {
     if (!(each.prototype instanceof Socket)) return false
@@ -51,7 +51,7 @@ function missingClasses(): Set<string> {
   return new Set(missing.map(([name]) => name))
 }
 
-/** One of many random cases. */
+/** Returns the random case with this index. */
 export function randomCase(seed: number, index: number, all: readonly Operation[]): Step[] {
   const random = new Random(Math.imul(seed ^ 0x9e3779b9, index + 1) ^ index)
   const group = all[random.below(all.length)]?.group
@@ -99,7 +99,7 @@ export function hostileCalls(base: Step, all: readonly Operation[], some = hosti
   return [[], ...argumentLists].map((args) => ({ ...base, args }))
 }
 
-/** Whether another class has had it before. */
+/** Returns whether an earlier class has the same method. */
 export function isKnown(index: number, all: readonly Operation[]): boolean {
   return all.findIndex(({ call }) => call === all[index]?.call) < index
 }

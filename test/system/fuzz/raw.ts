@@ -1,6 +1,6 @@
 /**
- * Gives the functions of `C` values that cannot be their arguments: in each position, behind others of the right type. None may
- * reach C, so the pointers beside them may be wrong. The argument is a {@link Task} as JSON, as in child.ts.
+ * Passes invalid values to the functions of `C`, in each position, after values of the right type. No call
+ * may reach C, so the other pointers may be bogus. The argument is a {@link Task} as JSON, as in child.ts.
  */
 import { ftruncateSync, openSync, writeSync } from 'node:fs'
 import { types } from 'node:util'
@@ -18,12 +18,15 @@ const trace = openSync(task.trace, 'w')
 const findings: Finding[] = []
 const tally: Tally = { calls: 0, cases: 0, situations: 0, outcomes: {} }
 const stopAt = performance.now() + task.milliseconds
-/** No parameter takes it. */
+/** A value that no parameter accepts. */
 const NEVER = Symbol('never')
-/** More than any function has. */
+/** More arguments than any function has. */
 const MANY = 12
 
-/** What an error calls the types of parameters: a value of the type, and whether another one may be taken for it. */
+/**
+ * The parameter types as error messages name them, each with a valid value, and a test for other acceptable
+ * values.
+ */
 const TYPES: readonly [RegExp, unknown, (value: unknown) => boolean][] = [
   [/an array.* a number/, [0], isList],
   [/an array/, [null], isList],
@@ -54,7 +57,7 @@ const values: [string, unknown][] = [
   ...anything(task.seed, ANYTHING).map((value, index): [string, unknown] => [`anything ${index}`, value]),
 ]
 
-/** The error of a call that must not come to C. */
+/** Returns the error of a call that must not reach C. */
 function refusal(call: Callable, args: readonly unknown[]): Error & { code?: unknown } {
   tally.calls++
   try {
@@ -65,7 +68,7 @@ function refusal(call: Callable, args: readonly unknown[]): Error & { code?: unk
   throw new CallersError('it came to C')
 }
 
-/** How many parameters it has; null where there may be any number. */
+/** Returns the number of parameters, or null for a variadic function. */
 function countOf(call: Callable): number | null {
   const { message } = refusal(
     call,
@@ -110,7 +113,7 @@ function note(index: number, text: string): void {
   writeSync(trace, `${task.plan} ${index}\n${text}\n`, 0)
 }
 
-/** Those of the headers and ours, as far as the library has them. */
+/** Returns the names of the declared and composed functions that the library has. */
 async function names(): Promise<string[]> {
   const [{ classes }, { composedNames, compositionOf }] = await Promise.all([
     import('../../../src/raw/generated/index.ts'),

@@ -8,11 +8,14 @@ import { endShared, handles, objects, type State, socketFactory } from './object
 import { complaint } from './oracle.ts'
 import { classes, type Operation } from './surface.ts'
 
-/** The objects of a few calls that follow each other: what one call answers, the next may be given. */
+/** The objects of a sequence of calls. The result of one call may be an argument of the next. */
 
-/** So many of what has a thread are made in one process; then the last one is used again, whatever its state. */
+/**
+ * The number of objects with a thread that one process creates. After that, the last one is reused in any
+ * state.
+ */
 const MOST_COSTLY = 6
-/** A call that waits is over when all is closed; it has this long for it. */
+/** The time in which pending calls must settle after everything is closed. */
 const SETTLE_MILLISECONDS = 5000
 const costly = new Map<string, object[]>()
 const COSTLY = Object.entries({ ...handles, ...objects }).flatMap(([name, each]) =>
@@ -28,7 +31,7 @@ export class Scene {
   readonly #pending = new Map<Promise<unknown>, string>()
   readonly #complaints: string[] = []
   readonly #nested: () => void
-  /** How often a call answered, and how often it threw. */
+  /** How often a call returned, and how often it threw. */
   readonly outcome = { answered: 0, threw: 0 }
 
   constructor(anything: readonly unknown[], nested: () => void) {
@@ -36,7 +39,7 @@ export class Scene {
     this.#nested = nested
   }
 
-  /** Does one call; what it should not have done is in what {@link end} answers. */
+  /** Makes one call. {@link end} returns any problems. */
   call(operation: Operation, { self, args }: Step): void {
     let receiver: unknown
     let values: unknown[]
@@ -44,14 +47,14 @@ export class Scene {
       receiver = self && this.#value(self)
       values = args.map((each) => this.#value(each))
     } catch (error) {
-      // Not what is tried here: there may be no more sockets, or a setting of before does not allow it
+      // This is not the call under test: sockets may be exhausted, or an earlier setting may forbid it
       this.#judge(`making the arguments of ${operation.name}`, error)
       return
     }
     this.invoke(operation, receiver, values)
   }
 
-  /** Calls with values that are there. */
+  /** Makes a call with existing values. */
   invoke(operation: Operation, receiver: unknown, values: unknown[]): void {
     this.#restrict(operation, values)
     for (const each of [receiver, ...values]) calm(each)
@@ -69,7 +72,7 @@ export class Scene {
     }
   }
 
-  /** Destroys everything, waits for what is pending, and answers what was wrong. */
+  /** Destroys everything, waits for pending calls, and returns the problems. */
   async end(): Promise<string[]> {
     for (const each of this.#objects.reverse()) {
       if (!isCostly(each)) this.#guard('the end', () => endObject(each))
@@ -102,30 +105,30 @@ export class Scene {
     }
   }
 
-  /** What a description stands for. */
+  /** Returns the value for a description. */
   value(spec: Spec): unknown {
     return this.#value(spec)
   }
 
-  /** An object of a kind in a state; it ends with the case. */
+  /** Returns an object of a kind in a state. It is destroyed at the end of the case. */
   object(kind: string, state: State, n: number): unknown {
     return this.#object(kind, state, n, false)
   }
 
-  /** Something that ends with the case. */
+  /** Registers an object for destruction at the end of the case. */
   own<T extends object>(made: T): T {
     this.#objects.push(made)
     return made
   }
 
-  /** Takes what has come of calls elsewhere for its own. */
+  /** Adds the results of calls in another thread. */
   include(complaints: readonly string[], { answered, threw }: Scene['outcome']): void {
     this.#complaints.push(...complaints)
     this.outcome.answered += answered
     this.outcome.threw += threw
   }
 
-  /** A promise that must be settled at the end. */
+  /** Registers a promise that must be settled at the end. */
   follow(name: string, promise: Promise<unknown>): void {
     this.#follow(name, promise)
   }
@@ -203,13 +206,13 @@ export class Scene {
       (value) => this.#keep(name, value),
       (error: unknown) => this.#judge(name, error),
     )
-    // What waits at an object that stays is not over with the case
+    // A pending call on a shared object outlives the case
     if (COSTLY.some((each) => name.startsWith(each)) || name in WITHOUT_END) return
     this.#pending.set(followed, name)
     void followed.then(() => this.#pending.delete(followed))
   }
 
-  /** Streams and iterators are asked for one thing, and ended with the rest. */
+  /** Reads one item from a stream or iterator, and ends it with the other objects. */
   #use(name: string, answer: object): void {
     if ('destroy' in answer && 'on' in answer && typeof answer.on === 'function') {
       answer.on('error', (error: unknown) => this.#judge(name, error))
@@ -234,7 +237,7 @@ export class Scene {
     }
   }
 
-  /** No address that nobody made; no waiting that is meant. */
+  /** Replaces bogus addresses and long timeouts. */
   #restrict({ name, parameters }: Operation, values: unknown[]): void {
     const pointer = parameters.indexOf(ADDRESSES[name] ?? '')
     if (pointer >= 0 && typeof values[pointer] === 'bigint') values[pointer] = 0n
@@ -246,19 +249,19 @@ export class Scene {
 
 const receivers = new Map(exported)
 
-/** Whether a method is called on what is not of its class. */
+/** Returns whether a method's receiver is of the wrong class. */
 function isWrong(operation: Operation, receiver: unknown): boolean {
   if (!hasReceiver(operation)) return false
   const owner = receivers.get(operation.group)
   return owner === undefined || types.isProxy(receiver) || !(receiver instanceof owner)
 }
 
-/** What stays from case to case, because it has a thread. */
+/** Returns whether an object is shared between cases because it has a thread. */
 function isCostly(value: object): boolean {
   return [...costly.values()].some((each) => each.includes(value))
 }
 
-/** Ends what has a thread, at the end of all. */
+/** Destroys the objects that have a thread, after the last case. */
 export function endCostly(): void {
   for (const each of [...costly.values()].flat()) endObject(each)
 }

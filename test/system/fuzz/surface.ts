@@ -1,6 +1,6 @@
 import * as czmq from '../../../src/index.ts'
 
-/** What the package offers, found by looking: nothing here names a function, so a new one is tried as soon as it is there. */
+/** Discovers the package's API by reflection, so that a new function is fuzzed as soon as it exists. */
 
 /** Something that a program can call, read or set. */
 export interface Operation {
@@ -9,11 +9,11 @@ export interface Operation {
   /** The namespace or class. */
   readonly group: string
   readonly way: 'function' | 'construct' | 'static' | 'method' | 'get' | 'set'
-  /** The names of its parameters, as far as its text says them. */
+  /** The names of its parameters, as far as its source text shows them. */
   readonly parameters: readonly string[]
-  /** What is called: the same for methods that classes share. */
+  /** The underlying function, which is the same for methods that classes share. */
   readonly call: unknown
-  /** Does it; `self` is the receiver of a method. */
+  /** Runs the operation. `self` is the receiver of a method. */
   readonly run: (self: unknown, args: readonly unknown[]) => unknown
 }
 
@@ -21,19 +21,20 @@ export interface Operation {
 export type Constructor = new (...args: never[]) => object
 
 /**
- * `C` and its pointers are raw by contract; what crashes there is its caller's business. The API of version 5 calls only the sockets, and
- * reports failures as `error` events, which throw without a listener.
+ * Exports that are not fuzzed. `C` and its pointers are raw by contract, so a crash is the caller's
+ * responsibility. The API of version 5 only calls the sockets, and reports failures as `error` events, which
+ * throw without a listener.
  */
 const NOT_WALKED = ['C', 'cast', 'readBytes', 'readPointer', 'readString', 'v5']
 
-/** Everything that can be done, in a fixed order. */
+/** Returns all operations, in a fixed order. */
 export function operations(): Operation[] {
   return Object.entries(czmq).flatMap(([name, value]) =>
     NOT_WALKED.includes(name) ? [] : operationsOf(name, value),
   )
 }
 
-/** The exported classes by name; those in an object as `types.Message`. */
+/** Returns the exported classes by name. Nested ones have names such as `types.Message`. */
 export function classes(): Map<string, Constructor> {
   const found = new Map<string, Constructor>()
   for (const [name, value] of Object.entries(czmq)) {
@@ -87,7 +88,7 @@ function ofClass(name: string, value: Constructor): Operation[] {
   return [construct, ...statics, ...prototypesOf(value).flatMap((each) => ofPrototype(name, each))]
 }
 
-/** Its own prototype, and those above that no other exported class has. */
+/** Returns the class's prototype, and the inherited ones that no other exported class has. */
 function prototypesOf(value: Constructor): object[] {
   const found: object[] = []
   const known = new Set<unknown>(Object.values(czmq))
@@ -131,7 +132,10 @@ function ownFunctions(value: object): [string, Callable][] {
   })
 }
 
-/** `...strings`, `address`: without defaults, and without the digits that a bundler adds. */
+/**
+ * Returns parameter names such as `...strings` or `address`, without defaults and without the digits that a
+ * bundler adds.
+ */
 function parametersOf(call: Callable | Constructor): string[] {
   const source = Function.prototype.toString.call(call)
   const list = source.startsWith('class')
@@ -152,7 +156,7 @@ function isFunction(value: unknown): value is Callable {
   return typeof value === 'function'
 }
 
-/** Classes have an upper-case name here, and functions have not. */
+/** Recognises a class by its upper-case name. */
 function isClass(value: unknown): value is Constructor {
   if (!isFunction(value)) return false
   return /^\s*class\b/.test(Function.prototype.toString.call(value)) || /^[A-Z]/.test(value.name)
@@ -162,7 +166,9 @@ function isNamespace(value: unknown): value is object {
   return typeof value === 'object' && value !== null
 }
 
-/** Of a class; its methods are found there. */
+/**
+ * Returns whether a value is an instance of an exported class, whose methods are found through that class.
+ */
 function isInstance(value: object): boolean {
   return [...classes().values()].some((each) => value instanceof each)
 }

@@ -1,9 +1,9 @@
-/** What one process is to do, and what it tells. */
+/** The task of one fuzzer process, and the types of its results. */
 export interface Task {
   /** Hostile values in every position, random calls, every operation in every state; or the functions of `C`. */
   readonly plan: 'each' | 'random' | 'lifecycle' | 'raw'
   readonly seed: number
-  /** The first case, the one after the last, and how far from one to the next. */
+  /** The first case. The range ends before `last`, and advances by `stride`. */
   readonly first: number
   readonly last: number
   readonly stride: number
@@ -12,22 +12,22 @@ export interface Task {
   readonly some?: number
   /** A namespace, a class, `classes`, or a part of the names of operations. */
   readonly only?: string
-  /** The file that says what is being called. */
+  /** The file that records the current call. */
   readonly trace: string
 }
 
 export interface Finding {
   readonly plan: Task['plan']
-  /** The case; -1 when that cannot be told. */
+  /** The index of the case, or -1 if it is unknown. */
   readonly index: number
   readonly complaint: string
 }
 
-/** How often each operation answered, and threw. */
+/** How often each operation returned, and how often it threw. */
 export interface Tally {
   calls: number
   cases: number
-  /** Of the plan `lifecycle`. */
+  /** The number of situations in the plan `lifecycle`. */
   situations: number
   readonly outcomes: Record<string, [number, number]>
 }

@@ -3,16 +3,16 @@ import { MessageChannel, receiveMessageOnPort, Worker } from 'node:worker_thread
 import { type AnySocket, type Pointer, zctx, zmq, zpoller, zsocket, zstr } from '../../../src/index.ts'
 import type { Answer, Beginning, Request } from './other-thread.ts'
 
-/** Another thread, which is given objects of this one while this one waits. */
+/** A second thread that receives objects from this one while this one waits. */
 
-/** So long a call may take there; longer is a hang. */
+/** Milliseconds after which a call in the other thread counts as hung. */
 const DEADLINE = 30_000
 
 export class OtherThread {
   readonly #port
   readonly #ended: Promise<unknown>
   readonly #context = zctx.new()
-  /** Has a message when the other thread is done. */
+  /** Receives a message when the other thread is done. */
   readonly #done = zsocket.new(this.#context, zmq.PULL)
 
   constructor(given: Pick<Beginning, 'seed' | 'only' | 'udpPort'>) {
@@ -30,8 +30,8 @@ export class OtherThread {
   }
 
   /**
-   * Has it call an operation on an object of this thread, which meanwhile waits in a poll: also for that object, where it is
-   * a socket. Answers null where the object cannot be sent.
+   * Calls an operation in the other thread on an object of this one. This thread polls meanwhile, including
+   * that object if it is a socket. Returns null if the object cannot be sent.
    */
   call(request: Request, polled: AnySocket | null): Answer | null {
     try {
@@ -50,7 +50,7 @@ export class OtherThread {
     return receiveMessageOnPort(this.#port)?.message as Answer
   }
 
-  /** Ends it, and waits for that. */
+  /** Stops the thread, and waits until it has exited. */
   async end(): Promise<void> {
     this.#port.postMessage(null)
     await this.#ended

@@ -1,4 +1,4 @@
-/** Views of memory that are not what they seem. */
+/** Returns a view of a detached buffer. */
 
 export function detached(): Uint8Array {
   const bytes = new Uint8Array(8)
@@ -6,7 +6,7 @@ export function detached(): Uint8Array {
   return bytes
 }
 
-/** A view that lies outside of its buffer since that was made smaller. */
+/** Returns a view that is out of bounds because its buffer has shrunk. */
 export function outOfBounds(): Uint8Array {
   const buffer: ArrayBuffer = Reflect.construct(ArrayBuffer, [16, { maxByteLength: 16 }])
   const view = new Uint8Array(buffer, 8, 8)

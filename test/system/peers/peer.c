@@ -1,4 +1,4 @@
-//  A peer in C with CZMQ's own certificates and authentication: says on stdout, line by line, what it sees.
+//  A peer in C that uses CZMQ's own certificates and authentication. It prints its observations line by line.
 #include <czmq.h>
 
 static int s_say (const char *text)

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { temporaryFolder } from '../../helpers/folder.ts'
 
-/** Programs in other languages that use ZeroMQ; each says what it sees, line by line. */
+/** Runs ZeroMQ programs in other languages, which print their observations line by line. */
 
 const DEADLINE = 90_000
 
@@ -32,7 +32,7 @@ export class Program {
     return value
   }
 
-  /** It ends when its input does; one that does not is killed. */
+  /** Closes its stdin, which ends it, and kills it if that fails. */
   async end(): Promise<void> {
     if (this.#child.exitCode !== null || this.#child.signalCode !== null) return
     this.#child.stdin?.end()
@@ -42,7 +42,7 @@ export class Program {
   }
 }
 
-/** The Python that has the package zmq; null where there is none. */
+/** Returns the Python interpreter that has the package zmq, or null if there is none. */
 export function python(): string | null {
   const candidates = ['python3', '/usr/bin/python3']
   return candidates.find((each) => spawnSync(each, ['-c', 'import zmq']).status === 0) ?? null
@@ -50,7 +50,7 @@ export function python(): string | null {
 
 let program = ''
 
-/** The path of peer.c, compiled when it is first asked for. */
+/** Returns the path of the executable for peer.c, which is compiled on first use. */
 export function compiled(): string {
   if (program) return program
   const folder = temporaryFolder()

@@ -35,7 +35,7 @@ describeWith('Python with the package zmq', interpreter !== null, "programs with
     mkdirSync(path('clients'))
     await server.save(path('server'))
     await client.save(path('client'))
-    // Python reads nothing else of a directory
+    // Python reads only the `.key` files of a directory
     await client.toPublic().save(path('clients', 'client.key'))
   })
 
@@ -53,7 +53,7 @@ describeWith('Python with the package zmq', interpreter !== null, "programs with
     return peer
   }
 
-  /** Answers one question, and tells who has asked. */
+  /** Replies to one request, and returns the sender's metadata. */
   const answerOne = async (socket: Reply, ...names: string[]) => {
     using message = await types.Message.recv(socket, DEADLINE)
     await socket.send(`answer to ${message.frames[0]?.data}`)
@@ -183,7 +183,7 @@ describeWith('Python with the package zmq', interpreter !== null, "programs with
 
   it('write certificates that JavaScript can read', async () => {
     assert.equal(await start('create', folder(), 'theirs', 'name', 'value').says(), 'done')
-    // Python leaves it to the umask who can read a secret key
+    // Python leaves the permissions of a secret key to the umask
     chmodSync(path('theirs.key_secret'), 0o644)
     await assert.rejects(Certificate.load(path('theirs.key')), { code: 'ERR_CZMQ_EXPOSED' })
     chmodSync(path('theirs.key_secret'), 0o600)

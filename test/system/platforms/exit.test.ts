@@ -1,4 +1,4 @@
-// One case for each way in which the system takes part in the end of a process or thread. The long tests have all combinations.
+// One case for each platform-specific part of process and thread exit. The long tests have all combinations.
 
 import assert from 'node:assert/strict'
 import { Pull } from '../../../src/index.ts'

@@ -1,4 +1,4 @@
-// What is sampled, and how fast each may seem to grow before that is called a leak.
+// The sampled quantities, and the growth rate above which each counts as a leak.
 
 /**
  * @typedef {'rss' | 'native' | 'heap' | 'external' | 'buffers' | 'descriptors' | 'threads' | 'handles'} Column
@@ -6,9 +6,10 @@
  */
 
 /**
- * Bytes, or things, a second. Resident memory moves in steps of what malloc asks the system for, so a line through it is
- * never quite level; what malloc has given away (`native`) has no such steps, where the C library tells it. V8 lets its heap grow by some KiB a second while it works, feedback and code among them, and throws
- * that away after half a minute or so.
+ * The allowed growth, in bytes or items per second. Resident memory moves in the steps that malloc requests
+ * from the system, so its trend is never exactly flat. The memory that malloc has allocated (`native`) has no
+ * such steps, if the C library reports it. V8's heap grows by a few KiB per second with feedback and code,
+ * which it discards after about half a minute.
  *
  * @type {Record<Column, { unit: 'bytes' | 'count', allowed: number }>}
  */
@@ -25,7 +26,7 @@ export const COLUMNS = {
 
 export const columnNames = /** @type {Column[]} */ (Object.keys(COLUMNS))
 
-/** What is sampled before this part of the rounds is over is warm-up: compiling, caches, pools of malloc. */
+/** The share of the rounds that counts as warm-up, for compilation, caches and malloc's pools. */
 export const WARM_UP = 0.4
 
 /**
@@ -39,8 +40,8 @@ export function amount(value, unit) {
 }
 
 /**
- * Samples by their rounds, as if all had taken the same time: on a machine that others use, too, what a scenario does in a
- * second differs ten times, and what leaks does so by the round.
+ * Places samples on a time axis by their round, as if all rounds took equally long. Leaks grow per round, and
+ * on a shared machine the rounds per second vary tenfold.
  *
  * @param {readonly Sample[]} samples
  * @returns {{ at: number, sample: Sample }[]} in seconds

@@ -1,22 +1,22 @@
-// Is a column level? The slope of Theil and Sen with Kendall's confidence bound, instead of least squares with Student's t:
-// memory grows in steps and has outliers, so residuals are not normal, and one late jump tilts a line of least squares.
-// The median of all slopes between two samples does not mind. Neighbouring samples resemble each other, which makes any
-// bound too narrow; so it is widened by the correlation of the residuals.
+// Decides whether a column is flat, using the Theil-Sen slope with Kendall's confidence bound. Least squares
+// with Student's t would not fit: memory grows in steps and has outliers, so residuals are not normal, and
+// one late jump tilts the line. The median of all pairwise slopes is robust to both. Neighbouring samples are
+// correlated, which makes the bound too narrow, so it is widened by the correlation of the residuals.
 
 /** @typedef {'flat' | 'grows' | 'unclear'} Verdict */
 /** @typedef {{ slope: number, lower: number, upper: number, level: number, verdict: Verdict }} Trend */
 /** @typedef {{ x: number, y: number }} Point */
 
-/** Of the normal distribution: 99 % in the middle. A run judges a hundred columns. */
+/** The normal quantile for a two-sided 99% interval, because a run judges a hundred columns. */
 const QUANTILE = 2.576
-/** More points would take pairs by the million; they are put together. */
+/** More points would give millions of pairs, so they are merged. */
 const MOST_POINTS = 400
-/** With fewer there is no bound to speak of. */
+/** Fewer points give no meaningful bound. */
 const LEAST_POINTS = 6
 
 /**
- * @param {readonly Point[]} samples those after the warm-up
- * @param {number} allowed the slope that is no leak yet
+ * @param {readonly Point[]} samples the samples after the warm-up
+ * @param {number} allowed the largest slope that does not count as a leak
  * @returns {Trend}
  */
 export function trendOf(samples, allowed) {
@@ -37,7 +37,7 @@ export function trendOf(samples, allowed) {
 }
 
 /**
- * It grows when even the least slope that can be believed is too much; it is flat when the most is not.
+ * A column grows if even the lower bound exceeds the allowed slope. It is flat if the upper bound does not.
  *
  * @param {number} lower
  * @param {number} upper
@@ -68,7 +68,7 @@ function variance(count) {
 }
 
 /**
- * How much less a series says whose neighbours resemble each other, as in a process of first order.
+ * Returns the factor by which first-order autocorrelation of the residuals inflates the variance.
  *
  * @param {readonly number[]} residuals
  */
@@ -83,7 +83,7 @@ function inflation(residuals) {
 }
 
 /**
- * At most {@link MOST_POINTS}: medians of neighbours.
+ * Reduces the samples to at most {@link MOST_POINTS} medians of neighbours.
  *
  * @param {readonly Point[]} samples
  */

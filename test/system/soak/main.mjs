@@ -1,6 +1,7 @@
-// Long runs that must not grow: `node test/system/soak/main.mjs [--minutes N] [--only NAME,…] [--jobs N]`. Each scenario has a process
-// of its own, which is sampled every second. Prints a line for each scenario and column; pictures and samples go to
-// build/soak. Exit code: 0 when everything is flat, 1 when something grows or fails, 2 when a longer run must tell.
+// Soak tests for leaks: `node test/system/soak/main.mjs [--minutes N] [--only NAME,…] [--jobs N]`. Each
+// scenario runs in its own process, which is sampled every second. Prints a line for each scenario and
+// column, and writes plots and samples to build/soak. The exit code is 0 if everything is flat, 1 if
+// something grows or fails, and 2 if a longer run is needed.
 
 import { parseArgs } from 'node:util'
 import { soak } from './run.mjs'

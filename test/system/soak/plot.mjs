@@ -1,4 +1,4 @@
-// A picture of a scenario, by hand: a small diagram for each column, with the line of its trend.
+// Plots a scenario as SVG: a small diagram for each column, with its trend line.
 
 import { amount, COLUMNS, columnNames, paced, WARM_UP } from './columns.mjs'
 

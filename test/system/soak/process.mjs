@@ -1,5 +1,6 @@
-// Runs one scenario and prints a sample a second, each a line of JSON: `process.mjs NAME SECONDS INTERVAL SAMPLES`, of which
-// there are so many at least. It ends with exit code 1 when handles are left after the scenario has ended.
+// Runs one scenario, and prints a sample per second as a line of JSON: `process.mjs NAME SECONDS INTERVAL
+// SAMPLES`. SAMPLES is the minimum number of samples. The exit code is 1 if handles are left after the
+// scenario has ended.
 
 import { readdirSync } from 'node:fs'
 import { createRequire } from 'node:module'
@@ -22,7 +23,7 @@ for (let next = 0; ; ) {
   if (spent < next) continue
   console.log(JSON.stringify(await sample()))
   samples++
-  // Sampling takes time itself, in which nothing grows
+  // Exclude the time for sampling, in which nothing grows
   next = performance.now() - start + Number(interval)
   if (spent >= Number(seconds) * 1000 && samples >= Number(least)) break
 }
@@ -54,8 +55,9 @@ function count(folder) {
 }
 
 /**
- * Of glibc: `malloc_trim` gives back what is free, because what malloc keeps for later would hide what is lost; `mallinfo2` tells how
- * many bytes are not free, in all threads. Elsewhere they do nothing, and there are 0.
+ * Binds two functions of glibc. `malloc_trim` releases free memory, which would otherwise hide a leak.
+ * `mallinfo2` reports the allocated bytes of all threads. With other C libraries, the functions do nothing
+ * and report 0.
  */
 function findMalloc() {
   try {
@@ -73,7 +75,7 @@ function findMalloc() {
   }
 }
 
-/** What was dropped is collected, and libzmq's threads have ended what was closed: nothing changes any more. */
+/** Waits until dropped objects are collected, and libzmq's threads have destroyed the closed sockets. */
 async function settle() {
   const deadline = performance.now() + 1000
   let before = ''

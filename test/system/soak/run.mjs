@@ -1,4 +1,4 @@
-// Runs scenarios in processes of their own, judges what they have sampled, and says so.
+// Runs scenarios in child processes, evaluates their samples, and prints the verdicts.
 
 import { spawn } from 'node:child_process'
 import { mkdirSync, writeFileSync } from 'node:fs'
@@ -15,7 +15,7 @@ import { BASELINE, broadcasting, threads } from './scenarios.mjs'
 /** @typedef {{ name: string, samples: Sample[], failure: string, trends: Partial<Record<Column, Trend>> }} Result */
 
 const PROGRAM = join(import.meta.dirname, 'process.mjs')
-/** More than its time a scenario needs for starting and ending; then it hangs. */
+/** Extra milliseconds for starting and ending a scenario, after which it counts as hung. */
 const PATIENCE = 60_000
 
 /**
@@ -28,7 +28,7 @@ export async function soak(names, options) {
   const left = [...names]
   /** @type {number[]} */
   const codes = []
-  // First, because others are judged by it; that it grows itself is no news
+  // The baseline runs first, because others are compared with it. Its own growth is expected
   const baseline = names.some((name) => name in threads) ? judged(await run(BASELINE, options)) : null
   if (baseline) publish(baseline, options)
   const work = async () => {
@@ -54,7 +54,8 @@ function publish(result, { folder }) {
 }
 
 /**
- * A command in a network namespace with one interface that can broadcast. Nothing leaves the machine, and no other program takes its ports.
+ * Wraps a command in a network namespace with one broadcast interface. Nothing leaves the machine, and no
+ * other program takes its ports.
  *
  * @param {string[]} command
  */
@@ -136,7 +137,7 @@ function allowedOf({ name, samples }, column, baseline) {
 }
 
 /**
- * What a worker thread without this package keeps at most.
+ * Returns the upper bound of what a worker thread leaks without this package.
  *
  * @param {Result} baseline
  * @param {Column} column

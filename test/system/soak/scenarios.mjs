@@ -1,4 +1,4 @@
-// What is done again and again, by name.
+// The soak scenarios, by name.
 
 import * as background from './scenarios/background.mjs'
 import * as messages from './scenarios/messages.mjs'
@@ -8,8 +8,8 @@ import * as sockets from './scenarios/sockets.mjs'
 
 /**
  * @typedef {object} Scenario
- * @property {(round: number) => unknown} step leaves nothing behind but what the next step uses
- * @property {() => unknown} [end] ends what all steps share
+ * @property {(round: number) => unknown} step leaves only objects that the next step uses
+ * @property {() => unknown} [end] destroys the objects that all steps share
  */
 
 /** @type {Record<string, () => Scenario | Promise<Scenario>>} */
@@ -22,20 +22,20 @@ export const scenarios = {
 }
 
 /**
- * How many worker threads a round starts. koffi does not give back what it has taken in a thread, so these may lose as much as
- * as many threads of {@link BASELINE}, and no more.
+ * The number of worker threads that a round starts. koffi does not free its per-thread memory, so these
+ * scenarios may leak as much per thread as {@link BASELINE}, and no more.
  *
  * @type {Record<string, number>}
  */
 export const threads = { workers: 1, 'terminated-workers': 1, agents: 1, gossip: 2 }
 
-/** Worker threads that know nothing of this package, and use koffi once. */
+/** The scenario with worker threads that use koffi once, and do not load this package. */
 export const BASELINE = 'bare-workers'
 
-/** Those of a run, without the leaks that were planted to test the judge. */
+/** The scenarios of a normal run, without the planted leaks that test the trend analysis. */
 export const ordinary = Object.keys(scenarios).filter(
   (name) => name !== BASELINE && !name.startsWith('planted-'),
 )
 
-/** Those that need a network of their own, because zbeacon cannot use the loopback interface. */
+/** The scenarios that need their own network, because zbeacon cannot use the loopback interface. */
 export const broadcasting = ['actor-beacons']

@@ -81,7 +81,7 @@ describe('the trend analysis of soak runs', () => {
 
 describe('the baseline of worker threads', function () {
   this.timeout(180_000)
-  /** A run of a minute; each round keeps so many bytes of malloc. */
+  /** Returns a fake run of one minute in which each round leaks `kept` bytes of malloc memory. */
   function run(name: string, kept: number, rounds: number): Result {
     const samples = Array.from({ length: 60 }, (_, index) => {
       const done = ((index + 1) * rounds) / 60

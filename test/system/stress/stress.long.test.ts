@@ -2,10 +2,14 @@ import assert from 'node:assert/strict'
 import { runChild, runCode } from '../../helpers/child.ts'
 import { EVENT_LOOPS } from '../../helpers/tools.ts'
 
-/** With STRESS in the environment (`npm run stress`) it is fifty times as much, and the numbers are printed. */
+/**
+ * With STRESS in the environment (`npm run stress`), the run is fifty times as long and prints its results.
+ */
 const LONG = process.env.STRESS !== undefined
 
-/** What may be taken for growth of memory, in bytes for each message or socket: less than any leak would be. */
+/**
+ * The runs. `most` is the tolerated growth in bytes per message or socket, which is less than any real leak.
+ */
 const runs = [
   { what: 'messages', count: LONG ? 10_000_000 : 200_000, most: LONG ? 1 : 50 },
   { what: 'sockets', count: LONG ? 100_000 : 5_000, most: LONG ? 300 : 1_500 },
@@ -32,7 +36,7 @@ describe('the memory of asynchronous sockets does not grow', function () {
   }
 })
 
-/** It takes 5 GiB of memory. */
+/** This test needs 5 GiB of memory. */
 if (LONG) {
   describe('a frame of more than 2 GiB', function () {
     this.timeout(300_000)

@@ -1,10 +1,10 @@
-/** A worker with a beacon is terminated: says whether the beacon falls silent. */
+/** Terminates a worker that has a beacon, and prints whether the beacon stops sending. */
 import { isMainThread, parentPort, Worker } from 'node:worker_threads'
 import { Beacon, zbeacon, zsocket } from '../../../src/index.ts'
 
 const PORT = 9999
 
-/** Terminates a worker while its beacon announces, and waits until nothing is heard of it. */
+/** Terminates a worker while its beacon announces, and waits until the announcements stop. */
 async function terminateOne(listener: Beacon): Promise<string> {
   const worker = new Worker(new URL(import.meta.url))
   await listener.receive({ timeout: 30_000 })

@@ -1,6 +1,6 @@
 /**
- * Reads generated ZPL text in both ways, by this library and by C, and prints how often they agreed, or the first text
- * about which they did not. The argument is a seed.
+ * Parses generated ZPL text with this library and with C. Prints how often they agreed, or the first text on
+ * which they differed. The argument is a seed.
  */
 
 import { writeSync } from 'node:fs'
@@ -24,7 +24,7 @@ function generated(): string {
   return text
 }
 
-/** A line of a tree for each item. */
+/** Parses text with C, and returns the tree with one line per item. */
 function seenByC(text: string): string | null {
   const root = C.zconfig_str_load(text)
   if (root === null) return null

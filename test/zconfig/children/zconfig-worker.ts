@@ -1,4 +1,4 @@
-/** Makes and ends the widest and the deepest tree in a worker of the smallest usual stack. */
+/** Creates and destroys the widest and the deepest tree in a worker with the smallest usual stack. */
 import { once } from 'node:events'
 import { isMainThread, parentPort, Worker } from 'node:worker_threads'
 import { zconfig } from '../../../src/index.ts'

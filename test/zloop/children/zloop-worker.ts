@@ -1,4 +1,7 @@
-/** Loops in a worker: one that ends, one with what another thread sent, and one that is terminated while it waits. */
+/**
+ * Runs loops in a worker: one that ends, one with an object from another thread, and one that is terminated
+ * while it waits.
+ */
 import { once } from 'node:events'
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads'
 import { zctx, zloop, zmq, zsocket } from '../../../src/index.ts'

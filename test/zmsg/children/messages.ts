@@ -1,4 +1,6 @@
-/** Frames and messages in Worker threads: each blocks in one call, and posts what came of it. Prints JSON. */
+/**
+ * Frames and messages in Worker threads. Each worker blocks in one call, and posts the result. Prints JSON.
+ */
 import { once } from 'node:events'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads'
@@ -20,7 +22,7 @@ function message(): zmsg.Zmsg {
   return made
 }
 
-/** There is no other end: a send waits, too. */
+/** The blocking calls. The socket has no peer, so sends block, too. */
 const calls: Record<string, Call> = {
   'zframe.recv': zframe.recv,
   'zmsg.recv': zmsg.recv,
@@ -32,7 +34,7 @@ const calls: Record<string, Call> = {
 function block(): void {
   const { name, timeout } = workerData as { name: string; timeout: number }
   const socket = zsocket.new(zctx.new(), PAIR)
-  // Once without waiting: koffi may end the process when it binds a function while a worker is being terminated
+  // Call once without waiting: koffi may abort if it binds a function while a worker is being terminated
   setTimeouts(socket, 0)
   attempt(() => calls[name]?.(socket))
   setTimeouts(socket, timeout)
@@ -67,7 +69,7 @@ async function run(timeout: number): Promise<unknown> {
   for (const name of Object.keys(calls)) {
     const worker = new Worker(new URL(import.meta.url), { workerData: { name, timeout } })
     await once(worker, 'message')
-    // While it waits, that is, and not on the way there: koffi may crash when a worker is terminated in the middle of a call
+    // Terminate it only once it waits: koffi may crash if a worker is terminated in the middle of a call
     if (timeout < 0) await sleep(3 * TIME_SLICE_MS)
     found[name] = timeout < 0 ? await worker.terminate() : (await once(worker, 'message'))[0]
   }

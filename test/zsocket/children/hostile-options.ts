@@ -1,14 +1,14 @@
 /**
- * Calls every function of zctx, zsocket and the options of zsock with arguments that nobody would give, in a process
- * of its own: whatever happens, it throws an Error with a code or returns.
+ * Calls every function of zctx and zsocket, and the options of zsock, with hostile arguments. Each call must
+ * return or throw an Error with a code.
  */
 import { CzmqError, zctx, zframe, zsock, zsocket } from '../../../src/index.ts'
 import * as zsockOptions from '../../../src/zsock/options.ts'
 
 const MISUSE = ['ERR_INVALID_ARG_TYPE', 'ERR_INVALID_ARG_VALUE', 'ERR_OUT_OF_RANGE', 'ERR_MISSING_ARGS']
-/** Waits for ever when it is asked to. */
+/** Functions that can block indefinitely. */
 const BLOCKING = ['wait', 'poll']
-/** Trusts its caller, as its documentation says. */
+/** Functions that trust their caller, as documented. */
 const UNSAFE = ['wrap', 'shadowZmqCtx']
 
 const context = zctx.new()
@@ -99,7 +99,7 @@ for (const [space, functions] of Object.entries(spaces)) {
     if (name === 'destroy' || BLOCKING.includes(name) || name === 'new') continue
     const self = space === 'zctx' ? context : space === 'zsock' ? other : socket
     for (const second of hostile) {
-      // nothing may be left that makes a later call wait, or the end of the process
+      // No setting may remain that blocks a later call or process exit
       attempt(`${space}.${name}`, call, [self, second])
       calls++
     }

@@ -1,7 +1,7 @@
 /**
- * Sets random options to random values, connects and talks in between; the seed is the argument. The process must
- * survive, and every error must be one of ours. Left out is what libzmq 4.3.4 itself does not survive: a SOCKS proxy
- * that cannot be reached.
+ * Sets random options to random values, and connects and sends in between. The argument is the seed. The
+ * process must survive, and every error must be one of ours. The SOCKS proxy is excluded, because libzmq
+ * 4.3.4 aborts if it is unreachable.
  */
 import fc from 'fast-check'
 import { CzmqError, zctx, zsocket } from '../../../src/index.ts'

@@ -1,4 +1,4 @@
-/** Exchanges frames of text in every way in which they can be odd, and prints what came of each as JSON. */
+/** Exchanges text frames in all edge cases, and prints the results as JSON. */
 import { C, CzmqError, zctx, zmq, zsocket, zstr } from '../../../src/index.ts'
 import { sendBytes } from '../../../src/raw/io/messages.ts'
 
@@ -68,7 +68,7 @@ answers.push(
 )
 answers.push(codeOf(() => zstr.send(left, 'a\0b')))
 
-/** More sockets than there are lines kept, each used in turn. */
+/** More sockets than the per-socket cache holds, each used in turn. */
 const many = Array.from({ length: 300 }, () => zsocket.new(context, zmq.REQ))
 for (const each of many) zsocket.setSndtimeo(each, 0)
 answers.push(new Set(many.map((each) => String(codeOf(() => zstr.recv(each))))).size)

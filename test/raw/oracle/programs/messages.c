@@ -1,4 +1,4 @@
-//  Who owns a message and its frames, before and after it is sent.
+//  The ownership of a message and its frames, before and after it is sent.
 
 static void
 messages (void)

@@ -1,6 +1,6 @@
 /**
- * The argument says what is scarce, `descriptors` or `threads`. Makes contexts with sockets until that fails, at every
- * number of descriptors that are left, and prints the codes of the errors.
+ * The argument names the scarce resource, `descriptors` or `threads`. The program creates contexts with
+ * sockets until that fails, for each number of free descriptors, and prints the error codes.
  */
 import { closeSync, openSync } from 'node:fs'
 import koffi from 'koffi'
@@ -20,7 +20,7 @@ function limit(resource: number, to: number): void {
     throw new Error('setrlimit failed')
 }
 
-/** What it answers, or null when it failed in a way that was asked for. */
+/** Returns the result of `step`, or null if it fails with an expected error. */
 function attempt<T>(step: () => T): T | null {
   try {
     return step()
@@ -42,7 +42,7 @@ function makeUntilFailure(): number {
   return made.length
 }
 
-/** Opens files until only so many descriptors are left; answers what must be closed. */
+/** Opens files until only `free` descriptors are left. Returns the descriptors to close. */
 function leave(free: number): number[] {
   const opened: number[] = []
   try {

@@ -7,7 +7,7 @@ import {
   type Situations,
 } from '../../../helpers/children/exit-scenario.ts'
 
-/** Messages wait on both sides of it. */
+/** Creates a proxy with messages waiting on both sides. */
 function stuckProxy({ zmq, zproxy, zsock, zstr }: Library): unknown {
   const proxy = zproxy.new()
   const port = zproxy.frontend(proxy, zmq.PULL, 'tcp://127.0.0.1:*')

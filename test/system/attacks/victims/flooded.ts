@@ -1,6 +1,6 @@
 /**
- * A PULL that gets more messages than fit before it reads any, and PINGs behind them; then its peer resets. What libzmq's
- * thread has noticed is seen in the list of what it polls.
+ * A PULL that gets more messages than fit into its queue, followed by PINGs, before its peer resets. The set
+ * of polled descriptors shows what libzmq's thread has noticed.
  */
 
 import { Pull, type SocketOptions } from '../../../../src/index.ts'

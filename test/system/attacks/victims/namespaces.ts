@@ -1,4 +1,4 @@
-/** A process that uses `zsocket` and `zsock` with `zauth`, and blocks; to be attacked. */
+/** A process under attack that uses blocking `zsocket` and `zsock` calls with `zauth`. */
 import {
   type AnySocket,
   zauth,
@@ -48,7 +48,7 @@ for (const each of authentications) {
   zauth.configureCurve(each, '*', [honestKey, insiderKey])
 }
 
-/** What both kinds of sockets have. */
+/** The functions that both kinds of sockets have. */
 interface Options<Kind> {
   setMaxmsgsize(socket: Kind, size: number): void
   setHandshakeIvl(socket: Kind, milliseconds: number): void
@@ -101,11 +101,13 @@ let ended = false
 
 const OTHER = { type: '', mechanism: 'NULL' } as const
 
-/** A request without an envelope makes a REP readable, and there is nothing to read: so this must not block. */
+/**
+ * Receives without blocking, because a request without an envelope makes a REP readable with nothing to read.
+ */
 function take(socket: AnySocket): void {
   const message = zmsg.recvNowait(socket)
   if (!message) return
-  // The routing id that ROUTER puts in front says nothing
+  // The routing id frame that a ROUTER prepends has no metadata
   const last = zmsg.last(message)
   const { type, mechanism } = uses.get(socket) ?? OTHER
   judge({ type, mechanism }, last && zframe.meta(last, 'User-Id'), known)
@@ -133,7 +135,7 @@ process.on('message', (order: Order) => {
   else end()
 })
 
-// Whoever attacks may end by a failure
+// Exit if the attacking process has died
 process.on('disconnect', () => process.exit(1))
 
 function end(): void {

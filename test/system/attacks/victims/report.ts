@@ -5,31 +5,31 @@ export interface Target {
   type: string
   mechanism: 'NULL' | 'PLAIN' | 'CURVE'
   address: string
-  /** In hexadecimal digits, of CURVE. */
+  /** The server's CURVE key, in hexadecimal. */
   serverKey: string
 }
 
-/** How a victim is. */
+/** The state of a victim. */
 export interface Health {
-  /** Bytes of memory. */
+  /** Resident memory in bytes. */
   rss: number
   descriptors: number
-  /** Who got in, or what went wrong inside: must be empty. */
+  /** Unauthorised clients that were accepted, and internal errors. Must be empty. */
   breaches: string[]
-  /** How many messages of insiders came, by mechanism. */
+  /** The number of messages from insiders, by mechanism. */
   insiders: Record<string, number>
-  /** How many handshakes failed, where somebody observes. */
+  /** The number of failed handshakes on observed sockets. */
   observed: number
 }
 
-/** What the honest, and those who are honest only until they are inside, are called. */
+/** The user names of honest clients, and of insiders, which authenticate correctly and then attack. */
 export const HONEST = 'honest'
 export const INSIDER = 'insider'
 export const PASSWORDS: ReadonlyMap<string, string> = new Map([
   [HONEST, 'correct horse'],
   [INSIDER, 'battery staple'],
 ])
-/** What publishers publish, and nobody outside may read. */
+/** The message that publishers send, and that no unauthenticated peer may read. */
 export const SECRET = 'the secret of the publisher'
 
 export type Order = 'measure' | 'end'
@@ -38,13 +38,13 @@ export type News = { targets: Target[] } | { health: Health }
 export const breaches: string[] = []
 export const insiders: Record<string, number> = {}
 
-/** Judges from whom a message came: `known` maps what sockets tell as User-Id to names. */
+/** Checks the sender of a message. `known` maps User-Id values to names. */
 export function judge(
   { mechanism, type }: Pick<Target, 'mechanism' | 'type'>,
   userId: string | null,
   known: ReadonlyMap<string, string>,
 ): void {
-  // libzmq itself tells a publisher of what those were subscribed to who have gone
+  // libzmq itself sends a publisher the unsubscriptions of disconnected peers
   if (mechanism === 'NULL' || (type === 'XPublisher' && userId === null)) return
   const name = known.get(userId ?? '')
   if (name === INSIDER) insiders[mechanism] = (insiders[mechanism] ?? 0) + 1

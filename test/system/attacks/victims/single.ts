@@ -1,6 +1,6 @@
 /**
- * Sockets of which each meets one input, because they are for one peer, or drafts. `SINGLE` in the environment says the seed, how
- * many inputs there are, and the types. The attackers are in the same process; beside them two honest sockets talk.
+ * Attacks single-peer and draft sockets, with a new socket for each input. `SINGLE` in the environment holds
+ * the seed, the number of inputs and the types. The attackers run in this process, beside two honest sockets.
  */
 import * as czmq from '../../../../src/index.ts'
 import { Random } from '../../../helpers/random.ts'
@@ -59,7 +59,10 @@ async function read(socket: czmq.Socket, type: string, mechanism: Mechanism): Pr
   }
 }
 
-/** Of a PAIR it can be seen who has come in: on a busy machine few are quick enough, and then there are more inputs. */
+/**
+ * Returns whether more inputs are needed. For a PAIR, both kinds of insiders must have connected, which few
+ * manage on a busy machine.
+ */
 function mustGoOn(): boolean {
   const isUnderstood = !kinds.includes('Pair') || Object.keys(insiders).length === 2
   return begun < count || (!isUnderstood && begun < 20 * count)
@@ -75,7 +78,7 @@ async function attack(): Promise<void> {
     const reading = read(socket, type, mechanism)
     const campaign = new Campaign([{ type, mechanism, address, serverKey }], random.next())
     await campaign.attack(1)
-    // What has come by now is read first
+    // Read the messages that have already arrived
     await new Promise(setImmediate)
     socket.close()
     await reading
@@ -84,7 +87,7 @@ async function attack(): Promise<void> {
   }
 }
 
-/** Two who know each other, as long as the others are attacked. */
+/** Exchanges messages between two honest sockets while the others are attacked. */
 async function talk(): Promise<number> {
   const [left, right] = [new czmq.Pair({ linger: 0 }), new czmq.Pair({ linger: 0 })]
   left.connect(await right.bind('tcp://127.0.0.1:*'))

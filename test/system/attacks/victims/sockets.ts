@@ -1,4 +1,4 @@
-/** A process with sockets of all types on the event loop and an authenticator for each mechanism, to be attacked. */
+/** A process under attack with asynchronous sockets of all types, and an authenticator for each mechanism. */
 import { setInterval } from 'node:timers/promises'
 import {
   Authenticator,
@@ -41,7 +41,7 @@ const known = new Map([
 const { publicKey, secretKey } = zmq.curveKeypair()
 const serverKey = Buffer.from(zmq.z85Decode(publicKey)).toString('hex')
 
-/** All but PAIR, which keeps what its second peers leave behind: see security-attacks.md. */
+/** All classes except PAIR, which leaks the connections of surplus peers; see security-attacks.md. */
 const CLASSES = {
   Router,
   Reply,
@@ -60,10 +60,10 @@ const MECHANISMS = {
   PLAIN: { plainServer: true },
   CURVE: { curveServer: true, curveSecretKey: secretKey },
 }
-/** Short, so that those who say nothing have to go while the test watches. */
+/** The handshake interval is short, so that silent peers are disconnected during the test. */
 const LIMITS = { maxMessageSize: 100_000, handshakeInterval: 3000, linger: 0 }
 
-/** Also without a mechanism clients are asked about where there is a domain. */
+/** A domain enables authentication even without a mechanism. */
 const EXTRAS: Record<string, object> = { Router: { zapDomain: 'x' } }
 
 const sockets: Socket[] = []
@@ -88,7 +88,7 @@ async function serve(mechanism: Mechanism): Promise<void> {
   }
 }
 
-/** Nobody but those who are known may be let in, where there are names. */
+/** Checks that only known users are accepted, for mechanisms that have user names. */
 async function watch(authenticator: Authenticator, mechanism: Mechanism): Promise<void> {
   for await (const { status, userId } of authenticator)
     if (status === 200 && mechanism !== 'NULL' && !known.has(userId)) breach(`${userId} was let in`)
@@ -131,7 +131,7 @@ process.on('message', (order: Order) => {
   else end()
 })
 
-// Whoever attacks may end by a failure
+// Exit if the attacking process has died
 process.on('disconnect', () => process.exit(1))
 
 function end(): void {

@@ -1,4 +1,4 @@
-/** Ends in the middle of a collection. The argument says what is in use then. */
+/** Exits in the middle of a garbage collection. The argument names what is still in use. */
 import { setImmediate as turn } from 'node:timers/promises'
 import { liveHandles, zctx, zsocket } from '../../../../src/index.ts'
 

@@ -1,4 +1,4 @@
-/** One round of making and dropping each; what it answers must not keep what it made. */
+/** Each scenario creates and drops objects for one round. Its result must not refer to them. */
 
 import { C, type Handle, liveHandles, zctx, zsock, zsocket, zstr } from '../../../../src/index.ts'
 import { absentPeer } from '../../../helpers/absent.ts'
@@ -7,7 +7,7 @@ import { collectUntil } from '../../../helpers/gc.ts'
 const PUSH = 8
 const PULL = 7
 const LOCAL = 'tcp://127.0.0.1:*'
-/** Nobody listens on the port of the discard protocol. */
+/** An address at which nothing listens. */
 const ABSENT = absentPeer()
 
 type Zctx = Handle<'zctx'>
@@ -21,7 +21,7 @@ function boundAndDropped(): number {
   return zsocket.bind(zsocket.new(zctx.new(), PULL), LOCAL)
 }
 
-/** The only reference to its context is the socket's own. */
+/** Returns two sockets that hold the only references to their context. */
 function pair(): [Zsocket, Zsocket] {
   const context = zctx.new()
   const sockets: [Zsocket, Zsocket] = [zsocket.new(context, PULL), zsocket.new(context, PUSH)]
@@ -63,7 +63,10 @@ function pending(linger: number, endpoint: string): void {
   zstr.send(socket, 'last words')
 }
 
-/** Who waits for the message is C, so that it is not collected itself. */
+/**
+ * Returns the message of a collected socket. The receiver is a raw C socket, so that it is not collected
+ * itself.
+ */
 async function delivered(): Promise<string | null> {
   const context = C.zctx_new()
   const socket = C.zsocket_new(context, PULL)
@@ -89,7 +92,7 @@ async function shadowOutlivesVariables(): Promise<string> {
   return `${liveHandles('zctx')} ${zsocket.typeStr(zsocket.new(shadow, PULL))}`
 }
 
-/** By name. */
+/** The scenarios by name. */
 export const scenarios: Record<string, (round: number) => unknown> = {
   'contexts with sockets': () => times(100, () => void zsocket.new(zctx.new(), PUSH)),
   'contexts without sockets': () => times(100, () => void zctx.new()),

@@ -1,12 +1,12 @@
 /**
- * The argument names what is made and dropped. Prints one line of JSON: what the scenario found out, and how many
- * handles, descriptors, threads and bytes there are more at the end than after the first round.
+ * The argument names a scenario. Prints one line of JSON with its result, and with the growth in handles,
+ * descriptors, threads and bytes since the first round.
  */
 import { readdirSync } from 'node:fs'
 import { C, liveHandles } from '../../../../src/index.ts'
 import { scenarios } from './collection-scenarios.ts'
 
-/** What the process has. */
+/** The resources that the process holds. */
 interface Holdings {
   handles: number
   descriptors: number
@@ -28,7 +28,7 @@ function holdings(): Holdings {
   }
 }
 
-/** Collects until everything is given back that was taken since `before`, one turn of the event loop after another. */
+/** Collects garbage in each event loop iteration until all resources acquired since `before` are released. */
 async function settle(before: Holdings): Promise<Holdings> {
   const deadline = performance.now() + DEADLINE
   for (;;) {
@@ -41,7 +41,7 @@ async function settle(before: Holdings): Promise<Holdings> {
   }
 }
 
-/** How long the event loop was held up at most, in milliseconds. */
+/** The longest time for which the event loop was blocked, in milliseconds. */
 let longestTurn = 0
 let last = performance.now()
 setInterval(() => {
@@ -58,7 +58,7 @@ const first = await settle({
   threads: Number.POSITIVE_INFINITY,
 })
 const start = await settle({ ...first, descriptors: unused.descriptors + 10, threads: unused.threads + 2 })
-/** {@link longestTurn} of the best round: other processes hold up some of them. */
+/** The {@link longestTurn} of the best round, because other processes delay some rounds. */
 let calmest = Number.POSITIVE_INFINITY
 for (let index = 1; index < rounds; index++) {
   longestTurn = 0

@@ -1,6 +1,6 @@
 /**
- * A program whose time of day is set, a day ahead and a day back, while it works: `fault-clock <file of the clock> <folder>`. It
- * prints what each part of it has seen, and ends while a message lingers.
+ * A program whose wall clock jumps a day ahead and a day back while it works: `fault-clock <clock file>
+ * <folder>`. It prints what each part has observed, and exits while a message lingers.
  */
 import { writeFileSync, writeSync } from 'node:fs'
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads'
@@ -27,7 +27,7 @@ const [, , clock = '', folder = ''] = process.argv
 /** Nobody listens on the port of the discard protocol. */
 const ABSENT = 'tcp://127.0.0.1:9'
 
-/** The file is mapped, so it must stay the same one. */
+/** Sets the clock offset. The file is memory-mapped, so it must be overwritten in place. */
 function jump(seconds: number): void {
   writeFileSync(clock, new Uint8Array(BigInt64Array.of(BigInt(seconds)).buffer), { flag: 'r+' })
 }
@@ -40,14 +40,14 @@ function pause(milliseconds: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, milliseconds))
 }
 
-/** How many milliseconds something takes. */
+/** Returns the duration of `step` in milliseconds. */
 async function duration(step: () => unknown): Promise<number> {
   const start = performance.now()
   await step()
   return Math.round(performance.now() - start)
 }
 
-/** A context whose message nobody takes. */
+/** Returns a context with a message that cannot be delivered. */
 function lingering(milliseconds: number): ReturnType<typeof zctx.new> {
   const context = zctx.new()
   zctx.setLinger(context, milliseconds)
@@ -133,7 +133,7 @@ async function authentication(seconds: number): Promise<void> {
   authenticator.close()
 }
 
-/** One waits for a message that lingers, the other one for ever, until it is terminated. */
+/** Runs two workers: one waits for a lingering message, and the other blocks until it is terminated. */
 async function workers(seconds: number): Promise<void> {
   const data = (linger: number) => ({ argv: [clock], workerData: { jump: seconds, linger } })
   const waiting = new Worker(new URL(import.meta.url), data(150))
@@ -141,19 +141,19 @@ async function workers(seconds: number): Promise<void> {
   say('a worker whose message lingers 150 ms', elapsed)
   const stuck = new Worker(new URL(import.meta.url), data(-1))
   await new Promise((resolve) => stuck.once('message', resolve))
-  // Nothing tells that it has entered the call
+  // There is no event for entering the call
   await pause(200)
   say('a worker is terminated', await duration(() => stuck.terminate()))
 }
 
-/** Sets the clock while the main thread blocks, or lets a message linger itself. */
+/** Sets the clock while the main thread blocks, or while a message of this worker lingers. */
 async function inWorker({ jump: seconds, linger }: { jump: number; linger?: number }): Promise<void> {
   if (linger === undefined) {
     parentPort?.once('message', () => setTimeout(() => jump(seconds), 50))
     parentPort?.postMessage('ready')
     return
   }
-  // Binds what is needed
+  // Binds the C functions in advance
   lingering(0).destroy()
   jump(seconds)
   if (linger < 0) parentPort?.postMessage('waits')

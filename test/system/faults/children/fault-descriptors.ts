@@ -1,6 +1,6 @@
 /**
- * A server that runs out of descriptors: `fault-descriptors <address of another server>`. It answers what it is asked, and obeys
- * `exhaust`, `release` and `end` from stdin.
+ * A server that runs out of descriptors: `fault-descriptors <address of another server>`. It replies to
+ * requests, and takes the commands `exhaust`, `release` and `end` from stdin.
  */
 import { closeSync, openSync, writeSync } from 'node:fs'
 import { createInterface } from 'node:readline'
@@ -39,7 +39,7 @@ function exhaust(): void {
   }
 }
 
-/** What happens to whoever wants another descriptor now. */
+/** Tries each operation that needs a new descriptor, and prints the outcome. */
 async function want(): Promise<void> {
   const wishes: Record<string, () => unknown> = {
     'a context': () => new Pull({ context: new Context() }),
@@ -96,7 +96,7 @@ const commands: Record<string, () => unknown> = {
   },
   'say hello': () => client.send('hello again'),
   end: async () => {
-    // A socket that could not be bound or connected is good for it later
+    // A socket that failed to bind or connect can do so later
     say(`bind ${(await spare.bind('tcp://127.0.0.1:*')).replace(/\d+$/, 'port')}`)
     for (const each of [spare, spareDealer, client, server]) each.close()
     await serving

@@ -1,6 +1,6 @@
 /**
- * In a folder on a small disk: fills it, tries to save everything that can be saved, and prints as JSON what was said, what
- * was then in the folder, and what could be saved once there was room again.
+ * Fills a small disk, and tries to save everything that can be saved. Prints as JSON the errors, the folder's
+ * content afterwards, and what could be saved once there was space again.
  */
 import { appendFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -25,7 +25,7 @@ function fill(): void {
   }
 }
 
-/** The text of each file but the filler. */
+/** Returns the text of each file except the filler. */
 function content(): Record<string, string> {
   const names = readdirSync(folder, { recursive: true, withFileTypes: true })
   const files = names.filter((each) => each.isFile() && each.name !== 'filler')
@@ -56,7 +56,7 @@ const third = Certificate.generate()
 const inC = zcert.new()
 zcert.setMeta(inC, 'name', long.slice(0, 500))
 
-/** Each writes what is longer than what is there. */
+/** Each step writes more than the existing file holds. */
 const steps: Record<string, () => unknown> = {
   'Certificate.save': () => second.save(at('certificate')),
   'Certificate.save of a new file': () => second.save(at('new')),
@@ -65,7 +65,7 @@ const steps: Record<string, () => unknown> = {
   'zcert.savePublic': () => zcert.savePublic(inC, at('zcert-public')),
   'zcert.saveSecret': () => zcert.saveSecret(inC, at('zcert-secret')),
 }
-/** As in C these write in place, so what was in the file before is lost. */
+/** As in C, these steps write in place, so the file's previous content is lost. */
 const inPlace: Record<string, () => unknown> = {
   'zconfig.save': () => zconfig.save(config(40), at('config')),
   'zmsg.save': () => {

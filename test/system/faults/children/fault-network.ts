@@ -1,6 +1,7 @@
 /**
- * `fault-network server <address> <address>`, `fault-network client <address> <address>`: two connections, the first with
- * heartbeats and the second without. The client asks over the first one what it is told on stdin. Both print what happens.
+ * `fault-network server <address> <address>`, `fault-network client <address> <address>`: two connections,
+ * the first with heartbeats and the second without. The client sends each line of stdin as a request over the
+ * first. Both print their events.
  */
 import { writeSync } from 'node:fs'
 import { createInterface } from 'node:readline'

@@ -1,6 +1,6 @@
 /**
- * A peer that is stopped and killed: `fault-peer <type> <address>`. It prints `bound <address>` if it binds, and then each
- * message. Messages say who they come from and which one they are.
+ * A peer that is stopped and killed: `fault-peer <type> <address>`. It prints `bound <address>` if it binds,
+ * and then each message. Messages contain their source and a sequence number.
  */
 import { writeSync } from 'node:fs'
 import { Dealer, Publisher, Pull, Push, Reply, Request, Router, Subscriber } from '../../../../src/index.ts'
@@ -29,7 +29,7 @@ async function send(socket: { send: (text: string) => Promise<void> }): Promise<
   for (let index = 0; ; index++) await socket.send(`${process.pid} ${index}`)
 }
 
-/** The start of each message, as those that fill buffers are long. */
+/** Prints only the start of each message, because those that fill buffers are long. */
 async function print(socket: AsyncIterable<Buffer[]>): Promise<void> {
   for await (const [frame] of socket) say(String(frame?.subarray(0, 40)).trimEnd())
 }
@@ -38,7 +38,7 @@ const peers: Record<string, () => Promise<void>> = {
   push: () => send(connected(new Push())),
   pull: async () => print(await bound(new Pull({ receiveHighWaterMark: 10 }))),
 
-  /** Takes its time after 20 messages, so that who sends faster must wait. */
+  /** Pauses after 20 messages, so that a faster sender must wait. */
   slow: async () => {
     let count = 0
     for await (const [frame] of connected(new Pull({ receiveHighWaterMark: 10 }))) {

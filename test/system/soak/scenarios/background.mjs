@@ -1,4 +1,4 @@
-// What has a life of its own: beacons, proxies, gossip, reactors, worker threads.
+// Scenarios with background activity: beacons, proxies, gossip, reactors and worker threads.
 
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
@@ -34,7 +34,11 @@ async function freePort() {
   return port
 }
 
-/** They find each other and go. @returns {Promise<Scenario>} */
+/**
+ * Beacons that find each other and close.
+ *
+ * @returns {Promise<Scenario>}
+ */
 async function beacons() {
   const port = await freePort()
   const step = async (/** @type {number} */ round) => {
@@ -51,7 +55,11 @@ async function beacons() {
   return { step }
 }
 
-/** CZMQ's own, with a thread each. @returns {Promise<Scenario>} */
+/**
+ * CZMQ's own beacons, each with a thread.
+ *
+ * @returns {Promise<Scenario>}
+ */
 async function actorBeacons() {
   const port = await freePort()
   const step = () => {
@@ -65,7 +73,11 @@ async function actorBeacons() {
   return { step }
 }
 
-/** On the event loop. @returns {Scenario} */
+/**
+ * Proxies on the event loop.
+ *
+ * @returns {Scenario}
+ */
 function proxies() {
   const step = async () => {
     const proxy = new czmq.Proxy(new Router(), new Dealer())
@@ -86,7 +98,11 @@ function proxies() {
   return { step }
 }
 
-/** In threads of their own, with a monitor. @returns {Scenario} */
+/**
+ * Proxies in their own threads, with a monitor.
+ *
+ * @returns {Scenario}
+ */
 function agents() {
   const step = async () => {
     const proxy = zproxy.new()
@@ -171,7 +187,11 @@ import('czmq').then(async ({ Context, Pair, Pull, zctx, zmq, zsock, zsocket }) =
   return left
 })`
 
-/** Half of them end, half are terminated while they wait. @returns {Promise<Scenario>} */
+/**
+ * Workers, of which half exit and half are terminated while they wait.
+ *
+ * @returns {Promise<Scenario>}
+ */
 async function workers() {
   const step = async (/** @type {number} */ round) => {
     const pair = new Pair({ linger: 0 })
@@ -201,7 +221,11 @@ const BUSY_WORKER = `import('czmq').then(async ({ Context, Pull, Push, zctx, zmq
   }
 })`
 
-/** Terminated at any moment of their beginning, while they load the package and use everything for the first time. @returns {Scenario} */
+/**
+ * Workers that are terminated at arbitrary moments while they load the package and first use it.
+ *
+ * @returns {Scenario}
+ */
 function terminated() {
   const step = async () => {
     const worker = new Worker(BUSY_WORKER, { eval: true })

@@ -1,4 +1,4 @@
-// Messages of all sizes and by all ways.
+// Scenarios with messages of all sizes, and all ways to send and receive them.
 
 import { Pair, Pull, Push, zchunk, zconfig, zctx, zframe, zmq, zmsg, zsocket, zstr, zuuid } from 'czmq'
 
@@ -7,7 +7,7 @@ import { Pair, Pull, Push, zchunk, zconfig, zctx, zframe, zmq, zmsg, zsocket, zs
 const LARGEST = 8 * 2 ** 20
 const SMALL = Buffer.alloc(2 ** 16, 'x')
 
-/** Every order of magnitude is as likely as the others: 1 B to 8 MiB. */
+/** Returns a random size from 1 B to 8 MiB, with every order of magnitude equally likely. */
 function anySize() {
   return Math.floor(2 ** (Math.random() * Math.log2(LARGEST + 1)))
 }
@@ -51,7 +51,11 @@ async function intoMemory(receiver, count) {
   for (let left = count; left > 0; left--) await receiver.receiveInto(room).catch(allowParts)
 }
 
-/** @param {{ code?: string }} error a message of several frames does not go into one piece of memory */
+/**
+ * Ignores the error for a multipart message, which does not fit into one buffer.
+ *
+ * @param {{ code?: string }} error
+ */
 function allowParts(error) {
   if (error.code !== 'EMSGSIZE') throw error
 }
@@ -111,7 +115,11 @@ function values() {
   zuuid.new().destroy()
 }
 
-/** Calls that end without a message, over and over with the same signal, too. @returns {Promise<Scenario>} */
+/**
+ * Calls that end without a message, some of which share one signal.
+ *
+ * @returns {Promise<Scenario>}
+ */
 async function aborted() {
   const [pull, push] = [new Pull(), new Push({ sendHighWaterMark: 1, linger: 0 })]
   await pull.bind('tcp://127.0.0.1:*')

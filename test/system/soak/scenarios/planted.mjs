@@ -1,4 +1,4 @@
-// Leaks, to prove that they are found: some hundred steps a second, each of which loses a little.
+// Deliberate leaks that prove that leaks are detected. Each of a few hundred steps per second leaks a little.
 
 import { closeSync, openSync } from 'node:fs'
 import { setTimeout as wait } from 'node:timers/promises'
@@ -29,7 +29,7 @@ const descriptors = []
 
 /** @type {Record<string, () => Scenario>} */
 export const scenarios = {
-  /** Memory of C, of which JavaScript knows nothing. */
+  /** Leaks C memory, which JavaScript does not track. */
   'planted-native': losing(() => C.zframe_new(data, data.length)),
   'planted-heap': losing((round) => kept.push(Array.from({ length: 500 }, (_, index) => ({ round, index })))),
   'planted-buffers': losing(() => kept.push(Buffer.alloc(9000))),

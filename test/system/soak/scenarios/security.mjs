@@ -20,7 +20,12 @@ import {
 
 /** @typedef {import('../scenarios.mjs').Scenario} Scenario */
 
-/** Clients are let in, some by a handler, in a context of its own. @param {(authenticator: Authenticator, context: Context) => void} leave @returns {Scenario} */
+/**
+ * Authenticates clients in a new context, some of them with a handler.
+ *
+ * @param {(authenticator: Authenticator, context: Context) => void} leave
+ * @returns {Scenario}
+ */
 function authenticators(leave) {
   const [server, client] = [Certificate.generate(), Certificate.generate()]
   const step = async (/** @type {number} */ round) => {
@@ -52,7 +57,11 @@ function agents() {
   return { step }
 }
 
-/** Made, written, read, found, changed. @returns {Scenario} */
+/**
+ * Creates, saves, loads, looks up and changes certificates.
+ *
+ * @returns {Scenario}
+ */
 function certificates() {
   const folder = mkdtempSync(join(tmpdir(), 'czmq-soak-'))
   const step = async (/** @type {number} */ round) => {

@@ -1,4 +1,4 @@
-// Sockets and contexts that come and go, with and without an end.
+// Scenarios that create sockets and contexts, and either close or drop them.
 
 import { readdirSync } from 'node:fs'
 import { setImmediate as turn, setTimeout as wait } from 'node:timers/promises'
@@ -27,7 +27,7 @@ const CLASSES = /** @type {(new (options?: object) => import('czmq').Socket)[]} 
 
 let dropped = 0
 
-/** Now and then enough turns for what was dropped to be ended: there is room for a thousand sockets. */
+/** Occasionally waits until the dropped sockets are closed, because a context holds only about a thousand. */
 async function collect() {
   dropped += 1
   if (dropped % 10 !== 0) return turn()
@@ -38,8 +38,8 @@ async function collect() {
 }
 
 /**
- * A closed socket keeps its place in the context, of which there are a thousand, until libzmq has taken it apart. On a busy machine
- * that is later than the next ones are closed.
+ * Waits for free socket slots. A closed socket keeps its slot, one of about a thousand, until libzmq has
+ * destroyed it. On a busy machine, that is slower than new sockets are closed.
  */
 async function room() {
   do await wait(1)
@@ -57,7 +57,8 @@ function some(address, options) {
 }
 
 /**
- * A socket hears only while it is used that peers have gone, so the server is: else what is left of them stays.
+ * Runs a scenario with a server that is used regularly. A socket notices disconnects only while it is used,
+ * and would otherwise keep the state of its former peers.
  *
  * @param {(address: string) => unknown} make
  * @returns {Promise<Scenario>}
@@ -88,7 +89,11 @@ function namespaceSockets(address) {
   return [context, zsock.newDealer(`>${address}`)]
 }
 
-/** Peers that lose each other: the server goes and comes, clients look for it again and again. @returns {Promise<Scenario>} */
+/**
+ * Restarts a server repeatedly while its clients reconnect.
+ *
+ * @returns {Promise<Scenario>}
+ */
 async function reconnects() {
   const clients = Array.from(
     { length: 20 },
@@ -101,7 +106,7 @@ async function reconnects() {
   const step = async () => {
     const router = new Router({ linger: 0 })
     await bindAgain(router, address)
-    // What a client has given to the connection of before is lost
+    // Messages that a client has passed to the previous connection are lost
     do for (const each of clients) each.trySend('here')
     while (!(await router.receive({ timeout: 200 }).catch(() => null)))
     router.close()
@@ -110,7 +115,12 @@ async function reconnects() {
   return { step, end: () => clients.forEach((each) => void each.close()) }
 }
 
-/** libzmq closes the listener of before in the background. @param {Router} router @param {string} address */
+/**
+ * Retries the bind, because libzmq closes the previous listener in the background.
+ *
+ * @param {Router} router
+ * @param {string} address
+ */
 async function bindAgain(router, address) {
   for (;;) {
     try {

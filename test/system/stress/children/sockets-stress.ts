@@ -1,4 +1,7 @@
-/** Arguments: `messages` or `sockets`, and how many. Prints how resident memory grew, in bytes for each of them. */
+/**
+ * The arguments are `messages` or `sockets`, and a count. Prints the growth of resident memory in bytes per
+ * item.
+ */
 
 import { Dealer, Pull, Push } from '../../../../src/index.ts'
 import { collectRepeatedly } from '../../../helpers/gc.ts'
@@ -8,7 +11,7 @@ const COUNT = Number(amount)
 const SAMPLES = 40
 const BURST = 250
 
-/** The slope of the straight line through the samples of the second half, when everything has found its size. */
+/** Returns the slope of a line through the second half of the samples, after the warm-up. */
 function slope(samples: readonly number[], step: number): number {
   const rest = samples.slice(samples.length / 2)
   const middle = (rest.length - 1) / 2
@@ -17,7 +20,7 @@ function slope(samples: readonly number[], step: number): number {
   return above / rest.reduce((sum, _, index) => sum + (index - middle) ** 2, 0) / step
 }
 
-/** Each goes out and comes in again, in bursts. */
+/** Sends messages on a round trip, in bursts. */
 async function messages(count: number, [one, other]: [Dealer, Dealer]): Promise<void> {
   for (let done = 0; done < count; done += BURST) {
     for (let index = 0; index < BURST; index++)
@@ -26,7 +29,10 @@ async function messages(count: number, [one, other]: [Dealer, Dealer]): Promise<
   }
 }
 
-/** libzmq ends sockets in the background, and has room for a thousand. */
+/**
+ * Retries creating a socket, because libzmq destroys sockets in the background and holds only about a
+ * thousand.
+ */
 async function makePush(): Promise<Push> {
   for (;;) {
     try {
@@ -38,7 +44,7 @@ async function makePush(): Promise<Push> {
   }
 }
 
-/** Half of them are closed, the others are left to the collector. */
+/** Creates sockets. Half of them are closed, and the others are left to the garbage collector. */
 async function sockets(count: number): Promise<void> {
   const pull = new Pull()
   const address = await pull.bind('tcp://127.0.0.1:*')

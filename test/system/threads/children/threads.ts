@@ -1,4 +1,4 @@
-/** Programs of several threads; the argument names one. Each prints what it found out as JSON. */
+/** Multi-threaded programs. The argument selects one, and each prints its result as JSON. */
 
 import { once } from 'node:events'
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads'
@@ -16,7 +16,9 @@ const PUSH = 8
 const PULL = 7
 const INPROC = 'inproc://between-threads'
 
-/** What the main thread and its worker do; the worker gets `data`, and its answer is posted. */
+/**
+ * The code of the main thread and of its worker. The worker receives `data`, and its result is posted back.
+ */
 interface Program {
   main: () => Promise<unknown>
   worker: (data: unknown) => Promise<unknown>
@@ -53,7 +55,7 @@ const inproc: Program = {
   },
 }
 
-/** The worker waits in C, longer than a slice, for what the main thread sends. */
+/** The worker blocks in C for longer than a time slice, until the main thread sends. */
 const waiting: Program = {
   main: async () => {
     const { zctx, zsocket, zstr } = await library()
@@ -86,7 +88,7 @@ const waiting: Program = {
   },
 }
 
-/** Nobody is connected, so that a send waits. */
+/** The worker sends without a peer, so that it blocks. */
 const sending: Program = {
   main: async () => {
     const [results] = await once(start('sending'), 'message')
@@ -110,7 +112,7 @@ const sending: Program = {
   },
 }
 
-/** The worker is given addresses: of sockets that the main thread has open, and of one that C has opened for whoever uses it. */
+/** The worker wraps the addresses of the main thread's sockets, and of a raw C socket that no thread owns. */
 const wrapping: Program = {
   main: async () => {
     const { C, zctx, zsock, zsocket, zstr } = await library()
@@ -148,7 +150,7 @@ function codeOf(use: () => unknown): unknown {
   }
 }
 
-/** The library must stay where it is when the only thread that has loaded it ends. */
+/** The library must stay loaded when the only thread that has loaded it exits. */
 const firstInWorker: Program = {
   main: async () => {
     const before = isLibraryLoaded()
@@ -172,7 +174,7 @@ async function roundTrip(): Promise<string | null> {
   return text
 }
 
-/** A handle is more than its properties: what arrives in the worker is none. */
+/** A handle that is cloned to a worker is not a handle there. */
 const cloning: Program = {
   main: async () => {
     const { zctx, zsocket } = await library()
@@ -198,7 +200,7 @@ const cloning: Program = {
   },
 }
 
-/** One context each, all at once. */
+/** Concurrent workers with one context each. */
 const many: Program = {
   main: async () => {
     const workers = Array.from({ length: 4 }, () => start('many'))
@@ -211,28 +213,28 @@ const many: Program = {
   },
 }
 
-/** What the process has: threads, and descriptors. */
+/** Counts the threads and descriptors of this process. */
 function holdings(): number[] {
   return [threadIds().length, descriptorCount()]
 }
 
-/** Whether the process has more threads or descriptors after workers have run some times more. */
+/** Returns whether further runs increase the number of threads or descriptors. */
 async function leavesSomething(run: () => Promise<unknown>, times = 4): Promise<boolean> {
   await run()
   const before = holdings()
   for (let count = 0; count < times; count++) await run()
-  // A context ends on a thread of its own
+  // A context is terminated in a background thread
   const deadline = performance.now() + 60_000
   const isMore = () => holdings().some((each, index) => each > (before[index] ?? 0))
   while (isMore() && performance.now() < deadline) await new Promise((resolve) => setTimeout(resolve, 5))
   return isMore()
 }
 
-/** Workers that leave contexts of their own open when they end. */
+/** Workers that leave their own contexts open when they exit. */
 const ended: Program = {
   main: async () =>
     leavesSomething(async () => {
-      // It may come together with the message
+      // The exit event may arrive together with the message
       await once(start('ended'), 'exit')
     }),
   worker: async () => {
@@ -275,7 +277,10 @@ const terminated: Program = {
     return true
   },
 }
-/** Workers whose own worker makes the context that both share. Some use it, too; some are terminated, others end. */
+/**
+ * Workers whose nested worker creates their shared context. Some use it, too. Some are terminated, and others
+ * exit.
+ */
 const nested: Program = {
   main: async () => {
     const run = async (uses: boolean, terminated: boolean) => {
@@ -300,7 +305,10 @@ const nested: Program = {
   },
 }
 
-/** Workers that are terminated while koffi binds functions, which they do all the time. Answers whether nothing is left of koffi's stacks. */
+/**
+ * Workers that are terminated while koffi binds functions in a loop. Returns whether all of koffi's stacks
+ * were freed.
+ */
 const binding: Program = {
   main: async () => {
     let first: number | undefined
@@ -322,8 +330,9 @@ const binding: Program = {
 }
 
 /**
- * Workers that are terminated while koffi begins: it puts what it has into an object, and a setter of that goes on until the worker has
- * ended. This thread does not import the package, so nothing was loaded before them. Answers what another worker does after them.
+ * Workers that are terminated while koffi initialises: koffi assigns its exports to an object, and a setter
+ * blocks until the worker has ended. This thread does not import the package, so nothing is loaded before
+ * them. Returns the result of a later worker.
  */
 const loading: Program = {
   main: async () => {

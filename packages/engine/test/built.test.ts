@@ -1,5 +1,8 @@
 import { deepEqual, match } from 'node:assert/strict'
-import { spawnSync } from 'node:child_process'
+import { spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
+import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
 import { buildSync } from 'esbuild'
 
 const PROGRAM = `const { Engines } = require('@czmq/engine')
@@ -21,6 +24,12 @@ describe('the built package', () => {
       timeout: 60_000,
     })
     deepEqual([status, stdout, stderr], [0, '1 4 9\n', ''])
+  })
+
+  it('has a command that exits quietly if the reader of its output has exited', async () => {
+    const child = spawn(process.execPath, [join(import.meta.dirname, '../dist/cli/main.js'), '--help'])
+    child.stdout.destroy()
+    deepEqual(await Promise.all([text(child.stderr), once(child, 'exit')]), ['', [0, null]])
   })
 
   for (const format of ['cjs', 'esm'] as const)

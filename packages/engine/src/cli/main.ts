@@ -12,6 +12,14 @@ function reportError(error: unknown): number {
   return name === 'ConfigurationError' ? EXIT_USAGE : EXIT_FAILURE
 }
 
+/** Ignores EPIPE, which means that a reader such as `head` has exited. That must not stop a host. */
+function onOutputError(error: NodeJS.ErrnoException): void {
+  if (error.code !== 'EPIPE') process.exit(reportError(error))
+}
+
+// With --stdio, the host opens the descriptor itself, and process.stdout would make it blocking
+if (!process.argv.includes('--stdio')) process.stdout.on('error', onOutputError)
+
 let code = 0
 try {
   await createProgram().parseAsync()

@@ -33,6 +33,9 @@ const EXIT_TEST_FILE = 'exit.long.test.ts'
 /** The nice value of the exit tests, so that they do not starve concurrent tests of timeouts. */
 const EXIT_TESTS_NICE = 5
 
+/** This file takes minutes, so it starts early and has a process of its own. */
+const FUZZ_TEST_FILE = 'fuzz.long.test.ts'
+
 /** Reads mocha's options and test file patterns. */
 export function readMochaConfig() {
   return JSON.parse(readFileSync('.mocharc.json', 'utf8'))
@@ -68,11 +71,15 @@ export function expandPattern(pattern) {
  */
 export function planJobs(files) {
   const exits = files.filter((file) => basename(file) === EXIT_TEST_FILE)
-  const long = files.filter((file) => file.endsWith(LONG_SUFFIX) && !exits.includes(file))
+  const fuzz = files.filter((file) => basename(file) === FUZZ_TEST_FILE)
+  const long = files.filter((file) => file.endsWith(LONG_SUFFIX) && ![...exits, ...fuzz].includes(file))
   const quick = files.filter((file) => !file.endsWith(LONG_SUFFIX))
-  const others = [...splitIntoGroups(long, GROUP_SIZES.long), ...splitIntoGroups(quick)].map((group) => ({
-    files: group,
-  }))
+  const groups = [
+    ...splitIntoGroups(fuzz),
+    ...splitIntoGroups(long, GROUP_SIZES.long),
+    ...splitIntoGroups(quick),
+  ]
+  const others = groups.map((group) => ({ files: group }))
   return exits.length > 0 ? [{ files: exits, nice: EXIT_TESTS_NICE }, ...others] : others
 }
 

@@ -3,7 +3,10 @@ import { runCode } from '../helpers/child.ts'
 
 /** The calls run in a child process, because a failure would abort it. */
 for (const name of ['zframe', 'zmsg']) {
-  describe(`${name} with any arguments`, () => {
+  describe(`${name} with any arguments`, function () {
+    // Several hundred thousand calls throw, which takes over a minute on a busy machine
+    this.timeout(240_000)
+
     it('does not abort, throw without a code, or leak', async () => {
       const outcome = await runCode(
         `import * as namespace from '$src/${name}/index.ts'

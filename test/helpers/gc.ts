@@ -3,7 +3,7 @@ import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { until } from './until.ts'
 
-let gc: (() => void) | undefined = globalThis.gc
+let gc: (() => void) | undefined = globalThis.gc as (() => void) | undefined
 
 /** Runs the garbage collector once, even if Node was started without `--expose-gc`. */
 export function collectGarbage(): void {

@@ -60,7 +60,7 @@ export class ClaimedDevices {
     return [...this.#managed.keys()].filter((name) => this.#claims.isHeld(name))
   }
 
-  /** The devices that {@link driving} names. */
+  /** The devices that this agent currently drives; see {@link driving} for their names. */
   get held(): ManagedDevice[] {
     return this.driving.flatMap((name) => this.#managed.get(name) ?? [])
   }

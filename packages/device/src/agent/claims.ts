@@ -19,8 +19,8 @@ export const DEVICE_PREFIX = '/device/'
  */
 const SAFE_LEASE_FRACTION = 2 / 3
 /**
- * A claim is renewed after this fraction of the lease. It is below 1/3, the interval at which claims are
- * checked.
+ * A claim is renewed after this fraction of the lease. Claims are checked after each third of the lease, so
+ * the fraction must be smaller than that.
  */
 const RENEW_FRACTION = 1 / 4
 

@@ -34,7 +34,10 @@ export class Holders {
     return moment === undefined ? [] : [[device, elapsedSince(moment)]]
   }
 
-  /** Returns the nameserver's uptime in ms, or 0 if it does not reply. It grants no names in that case. */
+  /**
+   * Returns the nameserver's uptime in ms. Returns 0 if it does not reply, because it then grants no names
+   * either.
+   */
   async #fetchUptime(): Promise<number> {
     try {
       return (await call(this.#context.nameserver(), { timeout: this.#lease / 3 }).stat()).uptime

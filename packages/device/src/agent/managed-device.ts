@@ -4,7 +4,7 @@ import { guardDevice, hangUp } from '../device/guard.ts'
 import { Queue } from '../device/queue.ts'
 import { ConnectionLost, DeviceError } from '../target/errors.ts'
 
-/** What an agent knows about a device. */
+/** The information that an agent publishes about a device. */
 export interface PublishedFacts {
   readonly facts: Readonly<Record<string, unknown>>
   /** The error message, if the last attempt to read the facts failed. */

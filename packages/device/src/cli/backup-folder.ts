@@ -15,7 +15,7 @@ const OWNER_ONLY_MODE = 0o600
 export interface Change {
   readonly file: string
   readonly change: 'new' | 'changed' | 'unchanged'
-  /** `added` and `removed` count lines. A line that only moved counts as neither. */
+  /** The number of added lines. A line that only moved counts as neither added nor removed. */
   readonly added: number
   readonly removed: number
 }

@@ -29,8 +29,8 @@ export interface Configuration {
   /** The command that commits the candidate configuration, on devices that have one. */
   commit?: string
   /**
-   * The command for a trial commit, which the device rolls back after `%m` minutes (or `%s` seconds, or `%t`
-   * as hh:mm:ss) unless `accept` follows.
+   * The command for a trial commit, which the device rolls back unless `accept` follows in time. The
+   * placeholders for that time are `%m` (minutes), `%s` (seconds) and `%t` (hh:mm:ss).
    */
   confirm?: string
   /** The command that confirms a trial commit; `commit` by default. */

@@ -16,7 +16,7 @@ export const END_LINE: RegExp = /^\s*(end|return)\s*$/
 const TOP_LEVEL_LINE = /\[(edit|\/|\w+:\/)?\]\n/
 /** The prefix of the candidate names that this package creates. */
 const CANDIDATE_PREFIX = 'czmq-'
-/** Replies that are not failures if no line was sent. */
+/** Matches the replies to an empty commit, which are not failures if no line was sent. */
 const NOTHING_TO_DO = [/^No (configuration to commit|confirm pending)/]
 /** Matches the refusal of `session` by a device that has no named candidates. */
 const UNKNOWN_COMMAND = /\b(invalid|incomplete|unavailable|unknown|unrecognized)\b/i

@@ -82,8 +82,8 @@ export class SessionStateTracker {
   }
 
   /**
-   * Returns the lost state and forgets it. If `next` is the only command that moved the shell, running it
-   * restores that move.
+   * Returns the lost state and forgets it. A change of directory or user does not count as lost if `next` is
+   * the only command that caused it, because that command is about to run again.
    */
   takeLostState(next: string): LostState | null {
     const lost = this.#unrestored ?? this.#computeLostState(next)

@@ -23,7 +23,7 @@ export interface ReplyContext {
 export interface RawReply {
   readonly command: string
   readonly output: Output
-  /** In ms. */
+  /** The time that the command took, in ms. */
   readonly duration: number
 }
 

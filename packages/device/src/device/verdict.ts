@@ -13,7 +13,7 @@ export type Verdict = 'accepted' | 'refused' | 'likely refused' | 'unclear'
  * change.
  */
 const DISPLAY_COMMAND = /^\s*((do|run)\s+)?((sho?|dis(p\w*)?|more)\s|(show|get|info|compare|pwd|where)(\s|$))/
-/** Only the beginning of a line is matched, because a device can send lines of any length. */
+/** The number of characters at the start of a line that are matched. Devices can send lines of any length. */
 const MAX_LINE_LENGTH = 2000
 
 /**

@@ -23,7 +23,7 @@ const ANSIBLE_TAGS = /^!(vault|unsafe)\b/
 const MAX_VALUES = 5_000_000
 const MAX_DEPTH = 200
 
-/** The differences in how a tool interprets YAML. */
+/** The hooks for the cases in which tools interpret YAML differently. */
 export interface Dialect {
   /** Converts an unquoted, untagged scalar. `standard` is its value in YAML 1.2. */
   plain(text: string, standard: unknown, key: string): unknown

@@ -50,7 +50,9 @@ export class Conversation {
   readonly prompts: Prompts
   /** Whether a trial commit's countdown line was shown above the last prompt. */
   hasCountdown = false
-  /** How long lines are delivered to the current shell, and the length up to which that has been tested. */
+  /**
+   * The delivery method for long lines in the current shell, and the length up to which it has been tested.
+   */
   longLines: { readonly delivery: Delivery; readonly bytes: number } | null = null
   readonly #options: ConversationOptions
   readonly #shell = createShellPrompt()

@@ -11,7 +11,7 @@ const NOT_ASCII = /\P{ASCII}/gu
 const PROMPT_END = /[>#$%\]:)]$/
 /** Matches the visible part of a horizontally scrolled line, where a marker replaces the hidden part. */
 const SCROLLED_LINE = /[$<]([^$<]{8,})$|[>#\]]([^$>#]{8,})[$>]$/
-/** A longer line cannot be an echo, even if it was redrawn after every character. */
+/** The maximum length of an echo, allowing for a device that redraws the line after every character. */
 const MAX_ECHO_LENGTH = 262_144
 /** A line that begins with this many characters of a long command is its echo. */
 const IDENTIFYING_LENGTH = 100
@@ -19,9 +19,10 @@ const IDENTIFYING_LENGTH = 100
 const MAX_ROW_WIDTH = 1000
 
 /**
- * What is known about the peer's echo. After a device has echoed once, its echo is `always` awaited. A
- * shell's echo is `optional`, because our prompt already marks the reply. In fish, the `first line` is the
- * echo, whatever it contains.
+ * Whether the peer echoes typed text:
+ * - `always`: the device has echoed before, so its echo is awaited.
+ * - `optional`: a shell's echo is not needed, because our prompt already marks the reply.
+ * - `first line`: in fish, the first line is the echo, whatever it contains.
  */
 export type Echoing = 'unknown' | 'always' | 'optional' | 'first line'
 

@@ -15,9 +15,12 @@ const INVISIBLE = new RegExp(String.raw`${ESCAPE_SEQUENCE}|[\x00\x07]`, 'g')
 const UNFINISHED = new RegExp(
   String.raw`${ESCAPE}(?:\][^\x07${ESCAPE}]*${ESCAPE}?|\[[0-?]*[ -/]*|[()*+#%])?$`,
 )
-/** Next line, index, and insert line: ProCurve switches send them instead of a line feed. */
+/**
+ * Matches the sequences "next line", "index" and "insert line", which ProCurve switches send instead of a
+ * line feed.
+ */
 const LINE_BREAK = new RegExp(String.raw`^${ESCAPE}(?:[DE]|\[\d*[EL])$`)
-/** A longer incomplete sequence is treated as text. */
+/** The maximum length of an incomplete sequence. A longer one is treated as text. */
 const MAX_SEQUENCE_LENGTH = 4096
 
 /** Returns whether an escape sequence starts a new line. */

@@ -1,6 +1,6 @@
 import { escapeRegExp } from '../common/text.ts'
 
-/** Matches the end of a prompt. Questions with the same ending are distinguished by their words. */
+/** Matches the end of a prompt. Some questions end in the same way; `isQuestion` recognises those. */
 const PROMPT_END = /[>#$%\]:)] ?$/
 /** Matches the end of a mode's prompt. It excludes ":" and ")", which also end questions. */
 const MODE_PROMPT_END = /[>#$%\]] ?$/

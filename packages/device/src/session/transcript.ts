@@ -30,7 +30,9 @@ const ESCAPES: Readonly<Record<string, string>> = { '\\': '\\', r: '\r', n: '\n'
 /** Formats a transcript incrementally. */
 export class TranscriptWriter {
   readonly #time: () => string
-  /** Where the text so far ends: inside a received line, after one, or (null) after something else. */
+  /**
+   * Where the transcript currently ends: inside a received line, after a received line, or elsewhere (null).
+   */
   #place: 'line' | 'next line' | null = null
   #rest = ''
   #mark: '<' | '*' = '<'

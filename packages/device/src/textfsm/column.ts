@@ -16,7 +16,10 @@ export class Column {
   readonly #fillsDown: boolean
   readonly #fillsUp: boolean
   readonly #isRequired: boolean
-  /** With `Required,List`, the last match must be non-empty. With `List,Required`, the list must be. */
+  /**
+   * Whether the list itself must be non-empty (`List,Required`), rather than the last match
+   * (`Required,List`).
+   */
   readonly #needsList: boolean
   /** The last match; null if there is none. */
   #text: string | null = null

@@ -74,7 +74,7 @@ function hostOptions(options: SshOptions & SshHost, use: ConnectionUse, version:
     `Host ${host}`,
     // The debug log shows how far a connection got
     'LogLevel DEBUG1',
-    // Since version 10, User expands tokens too
+    // Since OpenSSH 10, the User option also expands % tokens
     ...(user === null ? [] : [`User ${version < 1000 ? quoteArgument(user) : quoteWithTokens(user)}`]),
     ...(port === null ? [] : [`Port ${port}`]),
     ...(identity === undefined ? [] : [`IdentityFile ${quoteWithTokens(identity)}`, 'IdentitiesOnly yes']),

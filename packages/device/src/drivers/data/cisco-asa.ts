@@ -24,7 +24,7 @@ export const ciscoAsa: DriverData = {
     diff: false,
   },
   backup: {
-    // Only the first command shows tunnel keys, and only the second works in a security context
+    // Only `more` shows tunnel keys, and only `show` works in a security context
     commands: ['more system:running-config', 'show running-config'],
     end: /^: ?end$/,
     volatile: [/^: Written by /],

@@ -3,8 +3,8 @@ import type { DriverData } from '../types.ts'
 import { refusals } from './failures.ts'
 
 /**
- * With `TO_CONTINUE`, matches "Press any key to continue", but not a prompt that mentions aborting, rebooting
- * or erasing.
+ * The first half of the pattern for "Press any key to continue". The second half, `TO_CONTINUE`, excludes
+ * prompts that mention aborting, rebooting or erasing.
  */
 const PRESS = '\\b(press|hit|strike|type)( the)?'
 const TO_CONTINUE =

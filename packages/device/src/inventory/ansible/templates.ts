@@ -5,7 +5,10 @@ import { Vault } from './vault.ts'
 const VARIABLE_PATH = /^[A-Za-z_]\w*(\.\w+)*$/
 const ENV_LOOKUP = /^lookup\(\s*(["'])(?:ansible\.builtin\.)?env\1\s*,\s*(["'])(\w+)\2\s*\)$/
 const TEMPLATE_START = /\{[{%#]/
-/** The message omits the variable's name, because an apparent template may be a password. */
+/**
+ * The value of a template that uses an unset variable. The message omits the variable's name, because text
+ * that looks like a template may be a password.
+ */
 const UNSET_VARIABLE = new Unevaluated('is a template with a variable that is not set')
 const [MAX_VALUE_LENGTH, MAX_REFERENCE_DEPTH] = [65_536, 50]
 

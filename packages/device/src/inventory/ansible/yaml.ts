@@ -40,8 +40,7 @@ function plain(text: string, standard: unknown, key: string): unknown {
   const isInteger = /^(0|[1-9]\d*|0x[\da-fA-F]+|0b[01]+)$/.test(bare) || /^0[0-7_]+$/.test(digits)
   if (isInteger) return Number.isSafeInteger(Number(bare)) ? Number(bare) * (sign === '-' ? -1 : 1) : text
   if (/^\d+\.\d*([eE][-+]\d+)?$/.test(bare)) return Number(`${sign}${bare}`)
-  // 12e3 stays a string: serial numbers of this form are more common than JSON exponents without a decimal
-  // point
+  // Keep a value like 12e3 as a string: it is more likely a serial number than a JSON number with an exponent
   return typeof standard === 'number' && digits === '' ? standard : text
 }
 

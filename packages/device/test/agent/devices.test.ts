@@ -180,7 +180,7 @@ describe('devices that an agent drives', () => {
     await (await startAgent(free)).close()
   })
 
-  it('receive no commands once the agent has not renewed its lease for two thirds of it', async () => {
+  it("receive no commands once two thirds of the agent's lease have passed without a renewal", async () => {
     await agent.close()
     const lease = 900
     agent = await startAgent({ lease })

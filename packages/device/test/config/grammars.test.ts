@@ -246,7 +246,7 @@ describe('the grammar of a driver', () => {
       throws(() => difference(driver, running, wanted), { name: 'InvalidTemplate', message })
     })
 
-  it('is missing for all other drivers, whose diff throws', () => {
+  it('is required for diff, which throws for a driver without one', () => {
     const others = builtInDrivers.filter(
       ({ name }) => !/^(frr|cisco-(ios|nxos)|arista-eos|junos)$/.test(name),
     )

@@ -36,7 +36,7 @@ describe('the diff of random configurations', () => {
     fc.assert(property, RUNS)
   })
 
-  it('either returns or rejects an added line, and never drops it', () => {
+  it('never silently drops an added line', () => {
     const line = fc
       .stringMatching(/^[ -~]{1,12}$/)
       .filter((text) => /^ ?[^ !#]/.test(text) && !/^ ?(end|exit) *$/.test(text))

@@ -106,7 +106,7 @@ describe('template', () => {
     throws(() => template(join(folder.path, 'none.txt')), invalid(/none\.txt cannot be read: ENOENT/))
   })
 
-  it('leaves other dollars alone, and lets ${ be written', () => {
+  it('keeps other dollar signs, and supports an escaped placeholder', () => {
     const hash = template(save('enable secret 5 $1$mERr$\necho $HOME $$ $${HOME} ${x}', 'hash'))
     deepEqual(hash({ x: '$&' }), ['enable secret 5 $1$mERr$', 'echo $HOME $$ ${HOME} $&'])
   })

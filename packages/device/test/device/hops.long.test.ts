@@ -54,7 +54,7 @@ describeWith('sshd', HAS_SSHD, 'a device reached through jump hosts', () => {
     return made
   }
 
-  it('gets its own password, as does the jump host', async () => {
+  it('and its jump host each get their own password', async () => {
     const gate = await passwords({ user: 'ops', password: 'opensesame' })
     const target = await passwords()
     const host = through([
@@ -68,7 +68,7 @@ describeWith('sshd', HAS_SSHD, 'a device reached through jump hosts', () => {
     deepEqual(gate.forwarded, [`127.0.0.1:${target.port}`])
   })
 
-  it('is named as the hop if its password is wrong, which is tried only once', async () => {
+  it('is named in the error if its password is wrong, and the password is tried only once', async () => {
     const gate = await passwords({ user: 'ops', password: 'opensesame' })
     const target = await passwords()
     const host = through([

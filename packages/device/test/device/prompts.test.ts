@@ -75,7 +75,7 @@ describe('the prompt of a device', () => {
       deepEqual(box.typed, ['', `ask ${question}`])
     })
 
-  it('is recognised after a refused command, which is reported as failed', async () => {
+  it('is recognised after a refused command', async () => {
     const { host } = await start({ prompt: 'sw1#' })
     equal((await host.run('bogus')).ok, false)
     await rejects(host('bogus'), CommandFailed)

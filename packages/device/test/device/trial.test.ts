@@ -44,7 +44,7 @@ describe('a trial commit of Junos', () => {
         })
       })
 
-  it('is refused if its lines contain a commit, and a later change warns that it confirms it', () =>
+  it('is refused if its lines contain a commit, and causes a warning if a later change confirms it', () =>
     withScript(junos(), { driver: 'junos' }, async ({ host, typed }) => {
       await rejects(host.configure(['set a', 'commit'], { confirm: 5 }), /would be permanent/)
       equal(typed.includes('set a'), false)

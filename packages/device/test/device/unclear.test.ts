@@ -135,7 +135,7 @@ describe('an unclear reply that begins like an error', () => {
       }),
     )
 
-  it('prevents the commit on IOS XR, and fails the commit if it is the reply to it', () =>
+  it('prevents the commit on IOS XR, and is a failure if the commit itself gets it', () =>
     warningsOf(async () => {
       const { outcome, typed } = await configured('cisco-xr', outputs)
       deepEqual([outcome, typed.slice(0, 3)], [failure, ['line', 'next', 'abort']])

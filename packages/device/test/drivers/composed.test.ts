@@ -8,7 +8,7 @@ const TRANSCRIPTS = join(import.meta.dirname, '../transcripts')
  * Transcripts written from vendor documentation. They show that a driver matches the documentation, not a
  * real device.
  */
-describe('a handwritten transcript', () => {
+describe('replaying a handwritten transcript', () => {
   const opened: Device[] = []
   afterEach(async () => {
     await Promise.all(opened.splice(0).map((each) => each.close()))
@@ -19,7 +19,7 @@ describe('a handwritten transcript', () => {
     return made
   }
 
-  it('of Cisco IOS passes through its modes', async () => {
+  it('changes modes on Cisco IOS', async () => {
     const sw1 = play('cisco-ios', 'cisco-ios')
     equal(await sw1('show running-config | include hostname'), 'hostname sw1')
     equal(sw1.mode, 'privileged')
@@ -38,18 +38,18 @@ describe('a handwritten transcript', () => {
     equal(sw1.mode, null)
   })
 
-  it('of Cisco IOS times out at an unanswered question', async () => {
+  it('times out at an unanswered question on Cisco IOS', async () => {
     const sw1 = play('cisco-ios', 'cisco-ios')
     await rejects(sw1('reload', { timeout: 300 }), { name: 'Timeout', screen: /\[confirm\]$/ })
   })
 
-  it('of Cisco IOS yields paged output without the pager lines', async () => {
+  it('returns paged output without the pager lines on Cisco IOS', async () => {
     const version = await play('cisco-ios', 'common')('show version')
     deepEqual(version.split('\n').length, 3)
     match(version, /^Cisco IOS .*\nsw1 uptime .*\nConfiguration register is 0xF$/)
   })
 
-  it('of Junos passes through its modes', async () => {
+  it('changes modes on Junos', async () => {
     const mx1 = play('junos', 'junos')
     match(await mx1('show system uptime'), /^Current time: .*\nSystem booted: .* ago\)$/)
     equal(mx1.mode, 'exec')

@@ -101,7 +101,7 @@ describe('an Ansible inventory', () => {
     '__encrypt__YQ==',
     '!vault "$ANSIBLE_VAULT;1.1"',
   ])
-    it(`never lets ${value} be sent`, async () => {
+    it(`never sends the unevaluated value ${value} to a device`, async () => {
       const files = {
         'a.yml': `all:\n  hosts:\n    r1: {v: ${value}, deep: [{v: ${value}}]}\n    r2: {ansible_password: ${value}}`,
       }
@@ -149,7 +149,7 @@ describe('an Ansible inventory', () => {
     ])
   })
 
-  it('is refused before its ranges add up to too many hosts', async () => {
+  it('is refused if its ranges would expand to too many hosts', async () => {
     await rejects(read({ hosts: 'a[1:99999]\nb[1:99999]\nc[1:99999]' }), /hosts:2: at most 100000 devices/)
   })
 })

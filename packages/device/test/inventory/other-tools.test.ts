@@ -22,7 +22,7 @@ oslo: {platform: eos, port: 2022, data: {site: oslo, rack: 1}}`,
     'defaults.yaml': 'username: ada\npassword: 0123\ndata: {ntp: 192.0.2.9}',
   }
 
-  it('inherits from each group with its parents, then from the defaults', async () => {
+  it('inherits values from each group and its parents, then from the defaults', async () => {
     const { r1, r2, r3 } = await read(files)
     equal(loginOf(r1), 'ssh://ada@192.0.2.1:2022 junos 0123')
     deepEqual(r1?.data, { rack: 4, role: 'edge', site: 'none', ntp: '192.0.2.9' })

@@ -29,7 +29,7 @@ const outputs = [
   'one|two|three|unknown command',
 ]
 
-describe('a device that has no driver', () => {
+describe('without a specific driver, a reply', () => {
   let box: Box
   let host: Device
   before(async () => {
@@ -46,9 +46,9 @@ describe('a device that has no driver', () => {
   })
 
   for (const text of refusals)
-    it(`has refused a command with: ${text}`, async () => equal((await host.run(`print ${text}`)).ok, false))
+    it(`is recognised as a refusal: ${text}`, async () => equal((await host.run(`print ${text}`)).ok, false))
 
   for (const text of outputs)
-    it(`has not refused a command with: ${text}`, async () =>
+    it(`is not mistaken for a refusal: ${text}`, async () =>
       equal((await host.run(`print ${text}`)).ok, true))
 })

@@ -72,7 +72,7 @@ describe('dialogue rules', () => {
       deepEqual(box.typed, [])
     })
 
-  it('wake a silent device once', async () => {
+  it('can wake a silent device, and do so only once', async () => {
     const silent =
       (times: number) =>
       async ({ ask }: Talk) => {

@@ -44,7 +44,7 @@ function problemsOf(folder: string, platform: string): Promise<string[]> {
   })
 }
 
-describe('the templates of ntc-templates give the recorded rows through a device', function () {
+describe('parsing the recorded outputs of ntc-templates', function () {
   if (!NTC_TEMPLATES_TESTS) return void itIf('NTC_TEMPLATES_TESTS', false)('of each platform', () => {})
   this.timeout(300_000)
   const top = join(NTC_TEMPLATES_TESTS, 'tests')
@@ -60,7 +60,7 @@ describe('the templates of ntc-templates give the recorded rows through a device
     else process.env.NTC_TEMPLATES_DIR = NTC_TEMPLATES_DIR
   })
 
-  it('finds at least one platform', () => ok(platforms.length > 0))
+  it('covers at least one platform', () => ok(platforms.length > 0))
   for (const platform of platforms)
     it(platform, async () => deepEqual(await problemsOf(join(top, platform), platform), []))
 })

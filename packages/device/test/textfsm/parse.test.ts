@@ -43,7 +43,7 @@ describe('parse', () => {
     )
   })
 
-  it('collects lists, of objects if the pattern has named groups', () => {
+  it('collects List values, whose items are objects if the pattern has named groups', () => {
     const rules = ['  ^$NAME: -> Continue', '  ^.*: $IP', '  ^ $IP', '  ^$$ -> Record']
     const output = 'a: 10.0.0.1/8\n 10.0.0.2\n\nb: 10.0.0.3'
     deepEqual(rows(['NAME (\\w+)', 'List IP (\\S+)'], rules, output), [

@@ -150,7 +150,7 @@ for (const protocol of ['sftp', 'scp'] as const)
       })
 
       if (protocol === 'scp')
-        it("wait for the acknowledgement after a device's image check report", async () => {
+        it('are confirmed even if the device first reports on an image check', async () => {
           const take = `printf '\\0'; read -r mode size name; printf '\\0'; head -c $((size + 1)) >/dev/null`
           const upload = (end: string) => {
             server.install('scp', `${take}; printf 'Computed Hash SHA2: 1f\\r\\n${end}'`)

@@ -53,7 +53,7 @@ describeWith('sshd', HAS_FILE_SERVER, 'files', () => {
     ok(readFileSync(copy).equals(content))
   })
 
-  it('are uploaded by the command, with a progress bar on a terminal', async () => {
+  it('are uploaded by czmq-device, with a progress bar on a terminal', async () => {
     const args = ['upload', image, 'one', '--host', `${server.place.url}/linux`, ...flags]
     const { code, out } = await czmqDevice(args, { terminal: true })
     match(out, /\[[#-]{20}\] \d+%.*3000001 bytes copied by SFTP, verified by sha256:/s)
@@ -61,7 +61,7 @@ describeWith('sshd', HAS_FILE_SERVER, 'files', () => {
     equal((await czmqDevice(['upload', `${image}.none`, 'a', '--host', server.place.url])).code, 2)
   })
 
-  it('are downloaded by the command into a folder for each device, whatever its name', async () => {
+  it('are downloaded by czmq-device into a folder for each device, whatever its name', async () => {
     const hosts = join(path, 'hosts.json')
     writeFileSync(join(server.home, 'log'), 'text')
     writeFileSync(hosts, JSON.stringify(['../a', '..'].map((name) => ({ name, url: server.place.url }))))

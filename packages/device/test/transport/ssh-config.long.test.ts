@@ -189,7 +189,7 @@ describeWith('sshd', HAS_SSHD, "the system's ssh configuration", () => {
     return (await resolveConfig(text, host))?.log ?? ''
   }
 
-  it("is read after a file that replaces the user's, but not with none", async () => {
+  it("is read after a custom sshConfig file, but not with sshConfig: 'none'", async () => {
     // A file with such a name is not included, but copied
     const file = join(path, '[own]')
     writeFileSync(file, 'Host other\n')

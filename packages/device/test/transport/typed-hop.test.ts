@@ -67,7 +67,7 @@ describeNeeding(
       equal(await host('echo b'), 'b')
     })
 
-    it('can follow a hop without a shell, whose prompt is never mistaken for its own', async () => {
+    it('can be reached from a hop without a shell, and the two prompts are never confused', async () => {
       const hop = await run(startTerminalServer('gate>'))
       const login = { user: 'ada', password: 'lovelace' }
       const box = await run(startBox({ prompt: 'sw1#', login }))
@@ -97,7 +97,7 @@ describeNeeding(
       deepEqual(hop.typed, ['', `telnet 127.0.0.1 ${box.port}`])
     })
 
-    it('can follow an ssh hop that sets onward to shell', async () => {
+    it("can be reached from an ssh hop with onward: 'shell'", async () => {
       const hop = await run(startPasswordServer({ programs }))
       const target = await run(startPasswordServer({ password: 'byron' }))
       const next = `ssh://ada:byron@127.0.0.1:${target.port}`

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 
 /** The native code that a process has loaded after an import. */
-async function nativeCodeOf(entry: string): Promise<string[]> {
+async function listLoadedNativeCode(entry: string): Promise<string[]> {
   const program = `import(process.argv[1]).then(() => console.log(JSON.stringify(process.report.getReport().sharedObjects)))`
   const file = join(import.meta.dirname, '../src', entry)
   const { stdout } = await promisify(execFile)(process.execPath, ['--import', 'tsx', '-e', program, file])
@@ -13,8 +13,8 @@ async function nativeCodeOf(entry: string): Promise<string[]> {
 
 describe('programs that import @czmq/device', () => {
   it('load no native code, unless they import its agents', async () => {
-    deepEqual(await nativeCodeOf('index.ts'), [])
+    deepEqual(await listLoadedNativeCode('index.ts'), [])
     // This proves that the check would detect @czmq/remote, which needs czmq
-    notDeepEqual(await nativeCodeOf('agent.ts'), [])
+    notDeepEqual(await listLoadedNativeCode('agent.ts'), [])
   })
 })

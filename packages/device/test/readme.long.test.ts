@@ -14,14 +14,14 @@ const ROOT = join(import.meta.dirname, '..')
 const BUILD = join(ROOT, '../../build')
 const readme = readFileSync(join(ROOT, 'README.md'), 'utf8')
 const pages = readdirSync(join(ROOT, 'docs')).map((name) => readFileSync(join(ROOT, 'docs', name), 'utf8'))
-const shown = [
+const examples = [
   ...[readme, ...pages].join('\n').matchAll(/<!-- examples\/(\S+)\.ts -->\n```ts\n(.*?)```/gs),
 ].map(([, name = '', text = '']) => ({ name, text }))
 
 const [, hosts = ''] = /```csv\n(.*?)```/s.exec(readme) ?? []
 
 /** The expected output of the examples. */
-const printed: Readonly<Record<string, RegExp>> = {
+const expectedOutputs: Readonly<Record<string, RegExp>> = {
   uname: /^Linux .*\n$/,
   failures: /^false 1\n2 ls: .*\n$/,
   router: /^ip route 10\.9\.0\.0\/16 Null0$/m,
@@ -61,8 +61,8 @@ describeNeeding(SSH_LOGIN, 'the documentation of @czmq/device', function () {
   })
 
   it('shows all examples verbatim', () => {
-    deepEqual(shown.map(({ name }) => `${name}.ts`).sort(), readdirSync(join(ROOT, 'examples')).sort())
-    for (const { name, text } of shown)
+    deepEqual(examples.map(({ name }) => `${name}.ts`).sort(), readdirSync(join(ROOT, 'examples')).sort())
+    for (const { name, text } of examples)
       equal(text, readFileSync(join(ROOT, 'examples', `${name}.ts`), 'utf8'))
   })
 
@@ -80,7 +80,7 @@ describeNeeding(SSH_LOGIN, 'the documentation of @czmq/device', function () {
     deepEqual(await Promise.all(outputs), ['Linux\n', `${file}: 2 devices (1 linux, 1 cisco-ios)\n`])
   })
 
-  for (const { name, text } of shown)
+  for (const { name, text } of examples)
     it(`has an example ${name} that runs and exits`, async function () {
       if (text.includes('router.example.org') && router === undefined) skipWithout(this, 'frr')
       if (text.includes('files.example.org') && files === undefined) skipWithout(this, 'sshd')
@@ -104,6 +104,6 @@ describeNeeding(SSH_LOGIN, 'the documentation of @czmq/device', function () {
         cwd: folder,
         timeout: 60_000,
       })
-      match(stdout, printed[name] ?? /^$/)
+      match(stdout, expectedOutputs[name] ?? /^$/)
     })
 })

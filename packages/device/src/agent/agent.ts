@@ -54,12 +54,12 @@ const DEFAULT_FACTS_INTERVAL_MS = 300_000
 export class Agent implements AsyncDisposable {
   readonly #daemon: Daemon
   readonly #context: Context
-  readonly #claimed: ClaimedDevices
+  readonly #claimedDevices: ClaimedDevices
 
   private constructor(daemon: Daemon, context: Context, claimed: ClaimedDevices) {
     this.#daemon = daemon
     this.#context = context
-    this.#claimed = claimed
+    this.#claimedDevices = claimed
   }
 
   /**
@@ -120,7 +120,7 @@ export class Agent implements AsyncDisposable {
 
   /** The names of the devices that this agent currently drives. */
   get driving(): string[] {
-    return this.#claimed.driving
+    return this.#claimedDevices.driving
   }
 
   #createApi(devices: Inventory): AgentApi & TablesApi {
@@ -133,7 +133,7 @@ export class Agent implements AsyncDisposable {
       try {
         // Throws if the device's inventory entry is invalid
         if (names.has(name)) devices.get(name)
-        const value = await this.#claimed
+        const value = await this.#claimedDevices
           .deviceFor(name)
           .run(
             (device, signal) => collectWarnings(device, warnings, () => work(device, signal)),
@@ -153,7 +153,7 @@ export class Agent implements AsyncDisposable {
     return {
       version: () => API_VERSION,
       has: (name) => names.has(name),
-      tables: () => buildTables(this.#claimed.held, names.size),
+      tables: () => buildTables(this.#claimedDevices.held, names.size),
       call: (name, command, options) =>
         drive(name, (device, signal) => device(command, restoreOptions(options, signal))),
       run: (name, command, options) =>
@@ -194,7 +194,7 @@ export class Agent implements AsyncDisposable {
    */
   async close(): Promise<void> {
     // The other agents must first learn that this one no longer takes devices
-    await Promise.all([this.#daemon.close(), this.#claimed.end()])
+    await Promise.all([this.#daemon.close(), this.#claimedDevices.end()])
     await this.#context.close()
   }
 

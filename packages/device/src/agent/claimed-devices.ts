@@ -3,7 +3,7 @@ import type { Inventory } from '../inventory/inventory.ts'
 import { chooseAgent, hashInventory } from './choice.ts'
 import { Claims, DEVICE_PREFIX } from './claims.ts'
 import { type FactsOptions, FactsReader } from './facts.ts'
-import { Holders } from './holders.ts'
+import { HolderTracker } from './holders.ts'
 import { ManagedDevice } from './managed-device.ts'
 import { DEVICE_INTERFACE } from './messages.ts'
 import { RecordMirror } from './records.ts'
@@ -26,18 +26,18 @@ export interface ClaimedDevicesOptions extends FactsOptions {
  */
 export class ClaimedDevices {
   readonly #options: ClaimedDevicesOptions
-  readonly #group: string
+  readonly #inventoryHash: string
   readonly #claims: Claims
-  readonly #holders: Holders
-  readonly #managed = new Map<string, ManagedDevice>()
+  readonly #holders: HolderTracker
+  readonly #managedDevices = new Map<string, ManagedDevice>()
   readonly #facts: FactsReader
   readonly #agents = new RecordMirror(() => this.#requestReconcile())
   readonly #deviceRecords = new RecordMirror((record, isPresent) => this.#onDeviceRecord(record, isPresent))
   readonly #reconciler = new CoalescedTask(() => this.#reconcile())
   /** Devices whose last command has finished and that can now be released. */
-  readonly #finished = new Set<string>()
+  readonly #releasableDevices = new Set<string>()
   readonly #handovers = new Set<Promise<void>>()
-  readonly #warned = new Set<string>()
+  readonly #reportedWarnings = new Set<string>()
   #timers: readonly NodeJS.Timeout[] = []
   #ownRecord: NameRecord | undefined
   #assignment: { readonly by: string; readonly names: ReadonlySet<string> } = { by: '', names: new Set() }
@@ -45,10 +45,10 @@ export class ClaimedDevices {
 
   constructor(options: ClaimedDevicesOptions) {
     this.#options = options
-    this.#group = hashInventory(options.devices)
+    this.#inventoryHash = hashInventory(options.devices)
     this.#claims = new Claims(options.context, options.lease)
-    this.#holders = new Holders(options.context, options.lease)
-    this.#facts = new FactsReader(options, this.#managed, (name) => this.#renewSoon(name))
+    this.#holders = new HolderTracker(options.context, options.lease)
+    this.#facts = new FactsReader(options, this.#managedDevices, (name) => this.#renewSoon(name))
   }
 
   /** Returns the registration data by which other agents recognise one with the same inventory. */
@@ -57,12 +57,12 @@ export class ClaimedDevices {
   }
 
   get driving(): string[] {
-    return [...this.#managed.keys()].filter((name) => this.#claims.isHeld(name))
+    return [...this.#managedDevices.keys()].filter((name) => this.#claims.isHeld(name))
   }
 
   /** The devices that this agent currently drives; see {@link driving} for their names. */
   get held(): ManagedDevice[] {
-    return this.driving.flatMap((name) => this.#managed.get(name) ?? [])
+    return this.driving.flatMap((name) => this.#managedDevices.get(name) ?? [])
   }
 
   start(): void {
@@ -79,7 +79,7 @@ export class ClaimedDevices {
 
   /** @throws Moved if another agent drives the device */
   deviceFor(name: string): ManagedDevice {
-    const managed = this.#managed.get(name)
+    const managed = this.#managedDevices.get(name)
     if (managed === undefined) throw new Moved(`This agent does not drive ${JSON.stringify(name)}`)
     return managed
   }
@@ -106,18 +106,18 @@ export class ClaimedDevices {
 
   async #reconcile(): Promise<void> {
     const { service, boot } = this.#options
-    await Promise.all([...this.#finished].map((name) => this.#release(name)))
+    await Promise.all([...this.#releasableDevices].map((name) => this.#release(name)))
     const record = this.#agents.get(service)
     if (record?.boot === boot) this.#ownRecord = record
     const self = this.#ownRecord
     // This agent is not registered yet, so the others cannot see it
     if (self === undefined) return
     const wanted = this.#assignedDevices()
-    for (const [name, managed] of this.#managed)
+    for (const [name, managed] of this.#managedDevices)
       if (!wanted.has(name) && !managed.isEnding) this.#handOver(name, managed)
-    const others = [...wanted].filter((name) => !this.#managed.has(name))
+    const others = [...wanted].filter((name) => !this.#managedDevices.has(name))
     const forgotten = await this.#holders.findForgotten(others)
-    const all = [...this.#managed.keys(), ...others.filter((name) => !forgotten.has(name))]
+    const all = [...this.#managedDevices.keys(), ...others.filter((name) => !forgotten.has(name))]
     await Promise.all(all.map((name) => this.#renew(name, self)))
     this.#facts.read()
   }
@@ -129,7 +129,7 @@ export class ClaimedDevices {
   #assignedDevices(): ReadonlySet<string> {
     const { service, devices } = this.#options
     if (this.#isEnding) return new Set()
-    const others = [...this.#agents].filter(({ data }) => data?.inventory === this.#group)
+    const others = [...this.#agents].filter(({ data }) => data?.inventory === this.#inventoryHash)
     const agents = [...new Set([service, ...others.map((each) => each.service)])].sort()
     const by = JSON.stringify(agents)
     if (by !== this.#assignment.by) {
@@ -143,14 +143,14 @@ export class ClaimedDevices {
 
   async #renew(name: string, { address, key }: NameRecord): Promise<void> {
     const { service, boot, devices } = this.#options
-    const managed = this.#managed.get(name)
+    const managed = this.#managedDevices.get(name)
     if (managed !== undefined && this.#claims.isFresh(name)) return
     try {
       const data = { agent: service, ...managed?.about }
       const isOurs = await this.#claims.renew(name, { address, key, boot, data })
       if (!isOurs) this.#drop(name)
       else if (managed === undefined && this.#claims.isHeld(name))
-        this.#managed.set(name, new ManagedDevice(devices.get(name), () => this.#claims.isHeld(name)))
+        this.#managedDevices.set(name, new ManagedDevice(devices.get(name), () => this.#claims.isHeld(name)))
     } catch (error) {
       this.#drop(name)
       this.#warn(error)
@@ -160,33 +160,33 @@ export class ClaimedDevices {
   #handOver(name: string, managed: ManagedDevice): void {
     const leaving = managed.end(this.#options.grace).then(() => {
       this.#handovers.delete(leaving)
-      if (this.#managed.get(name) === managed) this.#finished.add(name)
+      if (this.#managedDevices.get(name) === managed) this.#releasableDevices.add(name)
       this.#requestReconcile()
     })
     this.#handovers.add(leaving)
   }
 
   async #release(name: string): Promise<void> {
-    this.#finished.delete(name)
-    this.#managed.delete(name)
+    this.#releasableDevices.delete(name)
+    this.#managedDevices.delete(name)
     await this.#claims.release(name, this.#options.boot)
   }
 
   #dropExpired(): void {
-    for (const name of this.#managed.keys()) if (!this.#claims.isHeld(name)) this.#drop(name)
+    for (const name of this.#managedDevices.keys()) if (!this.#claims.isHeld(name)) this.#drop(name)
   }
 
   /** Stops driving a device that another agent holds or may soon hold. */
   #drop(name: string): void {
-    const managed = this.#managed.get(name)
-    this.#managed.delete(name)
+    const managed = this.#managedDevices.get(name)
+    this.#managedDevices.delete(name)
     void managed?.stop()
   }
 
   #warn(problem: unknown): void {
     const why = problem instanceof Error ? `${problem.name}: ${problem.message}` : String(problem)
-    if (this.#warned.has(why) || this.#isEnding) return
-    this.#warned.add(why)
+    if (this.#reportedWarnings.has(why) || this.#isEnding) return
+    this.#reportedWarnings.add(why)
     process.emitWarning(`${this.#options.service} cannot drive all of its devices: ${why}`, {
       type: 'AgentWarning',
     })

@@ -35,7 +35,7 @@ export class Claims {
   readonly #context: Context
   readonly #lease: number
   readonly #renewedAt = new Map<string, Moment>()
-  readonly #due = new Set<string>()
+  readonly #dueForRenewal = new Set<string>()
 
   constructor(context: Context, lease: number) {
     this.#context = context
@@ -51,13 +51,15 @@ export class Claims {
   isFresh(device: string): boolean {
     const renewed = this.#renewedAt.get(device)
     return (
-      renewed !== undefined && !this.#due.has(device) && elapsedSince(renewed) < this.#lease * RENEW_FRACTION
+      renewed !== undefined &&
+      !this.#dueForRenewal.has(device) &&
+      elapsedSince(renewed) < this.#lease * RENEW_FRACTION
     )
   }
 
   /** Marks a claim for renewal, because its data changed or a nameserver lost it. */
   renewSoon(device: string): void {
-    this.#due.add(device)
+    this.#dueForRenewal.add(device)
   }
 
   /**
@@ -69,7 +71,7 @@ export class Claims {
    */
   async renew(device: string, { data, ...about }: Claimant): Promise<boolean> {
     const startedAt = now()
-    this.#due.delete(device)
+    this.#dueForRenewal.delete(device)
     const { address, ...options } = { ...about, ...(data && { data }) }
     const claim = { ...options, lease: this.#lease, safe: true, exclusive: true }
     const answers = await this.#callNameservers((each) =>
@@ -95,14 +97,14 @@ export class Claims {
   }
 
   #callNameservers<Result>(
-    request: (nameserver: ReturnType<Claims['nameserverAt']>) => PromiseLike<Result>,
+    request: (nameserver: ReturnType<Claims['getNameserver']>) => PromiseLike<Result>,
   ): Promise<PromiseSettledResult<Awaited<Result>>[]> {
     // Skip nameservers that discovery has not found yet: they have no address
     const known = this.#context.nameservers.filter((each) => each.includes('://'))
-    return Promise.allSettled(known.map(async (each) => request(this.nameserverAt(each))))
+    return Promise.allSettled(known.map(async (each) => request(this.getNameserver(each))))
   }
 
-  private nameserverAt(address: string) {
+  private getNameserver(address: string) {
     const nameserver = this.#context.connect<NameserverApi>(address, NAMESERVER)
     return call(nameserver, { timeout: this.#lease / 3, idempotent: true })
   }

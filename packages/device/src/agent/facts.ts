@@ -16,11 +16,11 @@ const MAX_FACTS_LENGTH = 16_000
 /** Reads the facts of each device when the agent claims it, and periodically after that. */
 export class FactsReader {
   readonly #options: FactsOptions
-  readonly #managed: ReadonlyMap<string, ManagedDevice>
+  readonly #managedDevices: ReadonlyMap<string, ManagedDevice>
   readonly #onChange: (device: string) => void
   readonly #reader = new CoalescedTask(() => this.#readDue())
   readonly #readAt = new WeakMap<ManagedDevice, number>()
-  readonly #ended = new AbortController()
+  readonly #abortController = new AbortController()
   #timer: NodeJS.Timeout | undefined
 
   /** @param changed called when a device's facts have changed and must be published */
@@ -30,26 +30,26 @@ export class FactsReader {
     changed: (device: string) => void,
   ) {
     this.#options = options
-    this.#managed = managed
+    this.#managedDevices = managed
     this.#onChange = changed
   }
 
   /** Reads the facts that are due, and starts the timer for later reads. */
   read(): void {
-    if (this.#options.facts === undefined || this.#ended.signal.aborted) return
+    if (this.#options.facts === undefined || this.#abortController.signal.aborted) return
     void this.#reader.request()
     this.#timer ??= setInterval(() => this.read(), this.#options.every)
   }
 
   async #readDue(): Promise<void> {
     const { facts, devices, every } = this.#options
-    const due = [...this.#managed].filter(
+    const due = [...this.#managedDevices].filter(
       ([, each]) => performance.now() - (this.#readAt.get(each) ?? -every) >= every * 0.9,
     )
-    if (facts === undefined || due.length === 0 || this.#ended.signal.aborted) return
+    if (facts === undefined || due.length === 0 || this.#abortController.signal.aborted) return
     const names = new Map(due)
     for (const each of names.values()) this.#readAt.set(each, performance.now())
-    const { signal } = this.#ended
+    const { signal } = this.#abortController
     const some = devices.filter(({ name }) => names.has(name))
     for await (const { device, value, error } of some.run(async (each) => validateFacts(await facts(each)), {
       signal,
@@ -65,7 +65,7 @@ export class FactsReader {
 
   async end(): Promise<void> {
     clearInterval(this.#timer)
-    this.#ended.abort()
+    this.#abortController.abort()
     await this.#reader.request()
   }
 }

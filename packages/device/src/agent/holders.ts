@@ -5,7 +5,7 @@ import { elapsedSince, type Moment, now } from './clock.ts'
  * Tracks when other agents were last seen holding each device. After a restart, an in-memory nameserver
  * grants any name, although the previous holders still rely on their leases.
  */
-export class Holders {
+export class HolderTracker {
   readonly #context: Context
   readonly #lease: number
   readonly #seenAt = new Map<string, Moment>()
@@ -22,14 +22,14 @@ export class Holders {
 
   /** Returns the devices that another agent may still hold without the nameserver's knowledge. */
   async findForgotten(devices: readonly string[]): Promise<ReadonlySet<string>> {
-    const ages = new Map(devices.flatMap((each) => this.#ageEntry(each)))
+    const ages = new Map(devices.flatMap((each) => this.#toAgeEntry(each)))
     if (ages.size === 0) return new Set()
     const uptime = await this.#fetchUptime()
     if (uptime >= this.#lease) return new Set()
     return new Set([...ages].flatMap(([device, age]) => (age > uptime ? [device] : [])))
   }
 
-  #ageEntry(device: string): [string, number][] {
+  #toAgeEntry(device: string): [string, number][] {
     const moment = this.#seenAt.get(device)
     return moment === undefined ? [] : [[device, elapsedSince(moment)]]
   }

@@ -18,7 +18,7 @@ export class ManagedDevice {
   readonly device: Device
   readonly #isHeld: () => boolean
   readonly #queue = new Queue()
-  readonly #ended = new AbortController()
+  readonly #abortController = new AbortController()
   #isEnding = false
 
   /** @param isHeld returns whether this agent's lease on the device is still valid */
@@ -35,7 +35,7 @@ export class ManagedDevice {
   }
 
   #maySend(): boolean {
-    return !this.#ended.signal.aborted && this.#isHeld()
+    return !this.#abortController.signal.aborted && this.#isHeld()
   }
 
   /**
@@ -50,7 +50,7 @@ export class ManagedDevice {
       // driven
       const combined = new AbortController()
       const abort = () => combined.abort()
-      const sources = [signal, this.#ended.signal]
+      const sources = [signal, this.#abortController.signal]
       for (const each of sources) each.addEventListener('abort', abort)
       if (signal.aborted) abort()
       try {
@@ -85,12 +85,12 @@ export class ManagedDevice {
     // Also waits for this process's own commands, such as those that read facts
     await this.device.close().catch(() => {})
     clearTimeout(timer)
-    this.#ended.abort()
+    this.#abortController.abort()
   }
 
   /** Disconnects at once and blocks any further sending. */
   async stop(): Promise<void> {
-    this.#ended.abort()
+    this.#abortController.abort()
     await hangUp(this.device).catch(() => {})
   }
 }

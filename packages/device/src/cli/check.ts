@@ -1,5 +1,5 @@
 import { isGeneric } from '../drivers/registry.ts'
-import { originalPlatform } from '../inventory/entry.ts'
+import { getOriginalPlatform } from '../inventory/entry.ts'
 import { readEntries } from '../inventory/read.ts'
 import { DeviceError } from '../target/errors.ts'
 import { secret } from '../target/secret.ts'
@@ -42,7 +42,7 @@ async function checkInventory(file: string, vaultPasswordFile: string | undefine
     markFailure()
   }
   const counts = [...drivers].map(([name, count]) => `${count} ${name}`).join(', ')
-  const platforms = new Set([...entries.values()].flatMap((entry) => originalPlatform(entry) ?? []))
+  const platforms = new Set([...entries.values()].flatMap((entry) => getOriginalPlatform(entry) ?? []))
   const others = [...platforms]
     .filter(isGeneric)
     .map(

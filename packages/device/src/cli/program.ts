@@ -15,7 +15,7 @@ import { explainMissing } from './missing.ts'
 import { collectPairs, collectValues, parseDuration, parseExistingFile, parseMinutes } from './parsing.ts'
 import type { AnswerFlags } from './record.ts'
 import type { OutputFlags } from './run.ts'
-import { transferCommands } from './transfer-commands.ts'
+import { createTransferCommands } from './transfer-commands.ts'
 
 const HELP_FOOTER = `
 Examples:
@@ -39,15 +39,15 @@ export function createProgram(): Command {
     .configureOutput({ outputError: (text, write) => write(text.replace(/(option '[^=']*=).*'/s, "$1…'")) })
     .addHelpText('after', HELP_FOOTER)
   const commands = [
-    runCommand(),
-    pollCommand(),
-    configureCommand(),
-    confirmCommand(),
-    ...transferCommands(),
-    backupCommand(),
-    recordCommand(),
-    checkCommand(),
-    agentCommand(),
+    createRunCommand(),
+    createPollCommand(),
+    createConfigureCommand(),
+    createConfirmCommand(),
+    ...createTransferCommands(),
+    createBackupCommand(),
+    createRecordCommand(),
+    createCheckCommand(),
+    createAgentCommand(),
   ]
   for (const each of commands) all.addCommand(each.copyInheritedSettings(all))
   for (const each of all.commands.filter(({ registeredArguments: [first] }) => first?.name() === 'command'))
@@ -61,7 +61,7 @@ function readVersion(): string {
   return (JSON.parse(readFileSync(file, 'utf8')) as { version: string }).version
 }
 
-function runCommand(): Command {
+function createRunCommand(): Command {
   return addAnswerOption(addOutputOptions(addDeviceOptions(new Command('run'))))
     .description('Run a command on all devices, and print what they return.')
     .argument('<command...>', 'the command; its words are joined by spaces')
@@ -71,7 +71,7 @@ function runCommand(): Command {
     })
 }
 
-function pollCommand(): Command {
+function createPollCommand(): Command {
   return addOutputOptions(addDeviceOptions(new Command('poll')))
     .description('Run a command periodically until Ctrl-C, keeping the sessions open.')
     .argument('<command...>', 'the command; its words are joined by spaces')
@@ -86,7 +86,7 @@ function pollCommand(): Command {
     })
 }
 
-function configureCommand(): Command {
+function createConfigureCommand(): Command {
   return addChangeOptions(new Command('configure'))
     .description(
       'Fill in a template with values from the inventory, and send its lines in configuration mode.',
@@ -116,7 +116,7 @@ function configureCommand(): Command {
     })
 }
 
-function confirmCommand(): Command {
+function createConfirmCommand(): Command {
   return addChangeOptions(new Command('confirm'))
     .description('Confirm the trial commits of configure --confirm, so that the devices keep them.')
     .action(async (flags: ConfigureFlags) => {
@@ -125,7 +125,7 @@ function confirmCommand(): Command {
     })
 }
 
-function backupCommand(): Command {
+function createBackupCommand(): Command {
   return addBatchOptions(addDeviceOptions(new Command('backup')))
     .description('Save the configuration of each device in a file, and print what has changed.')
     .argument('<folder>', 'the folder for the files; created if necessary')
@@ -143,7 +143,7 @@ function backupCommand(): Command {
     })
 }
 
-function recordCommand(): Command {
+function createRecordCommand(): Command {
   return addAnswerOption(addDeviceOptions(new Command('record')))
     .description('Run the commands from stdin, and append a transcript to a file.')
     .argument('<file>', 'the transcript; --host replay:///PATH plays it')
@@ -153,7 +153,7 @@ function recordCommand(): Command {
     })
 }
 
-function checkCommand(): Command {
+function createCheckCommand(): Command {
   return new Command('check')
     .description(
       'Check inventories and drivers. Drivers are exported by a module (.ts, .mjs, .js) or stored in a .json file.',
@@ -166,7 +166,7 @@ function checkCommand(): Command {
     })
 }
 
-function agentCommand(): Command {
+function createAgentCommand(): Command {
   return addDeviceOptions(new Command('agent'))
     .description(
       'Drive devices for remote programs until Ctrl-C. Agents with the same devices share them. Needs the packages czmq and @czmq/remote.',

@@ -4,19 +4,19 @@ const BAR_WIDTH = 20
 
 /** A one-line progress bar for the transfers of all devices. */
 export class ProgressBar {
-  readonly #count: number
+  readonly #deviceCount: number
   readonly #running = new Map<string, TransferProgress>()
-  #start: number | null = null
-  #ended = 0
+  #startTime: number | null = null
+  #endedCount = 0
   #endedBytes = 0
 
   /** @param count the number of devices */
   constructor(count: number) {
-    this.#count = count
+    this.#deviceCount = count
   }
 
   set(device: string, progress: TransferProgress): void {
-    this.#start ??= performance.now()
+    this.#startTime ??= performance.now()
     this.#running.set(device, progress)
   }
 
@@ -24,7 +24,7 @@ export class ProgressBar {
   end(device: string): void {
     this.#endedBytes += this.#running.get(device)?.bytes ?? 0
     this.#running.delete(device)
-    this.#ended++
+    this.#endedCount++
   }
 
   /**
@@ -34,12 +34,12 @@ export class ProgressBar {
   get text(): string {
     const running = [...this.#running.values()]
     const share =
-      running.reduce((sum, { bytes, total }) => sum + (total === 0 ? 1 : bytes / total), this.#ended) /
-      this.#count
+      running.reduce((sum, { bytes, total }) => sum + (total === 0 ? 1 : bytes / total), this.#endedCount) /
+      this.#deviceCount
     const bytes = running.reduce((sum, each) => sum + each.bytes, this.#endedBytes)
     const bar = `[${'#'.repeat(Math.floor(share * BAR_WIDTH)).padEnd(BAR_WIDTH, '-')}] ${Math.floor(share * 100)}%`
-    if (this.#start === null) return `${bar} connecting`
-    const seconds = Math.max(performance.now() - this.#start, 1) / 1000
+    if (this.#startTime === null) return `${bar} connecting`
+    const seconds = Math.max(performance.now() - this.#startTime, 1) / 1000
     const isVerifying = running.length > 0 && running.every((each) => each.bytes === each.total)
     return `${bar} ${formatSize(bytes)}, ${isVerifying ? 'verifying' : `${formatSize(bytes / seconds)}/s`}`
   }

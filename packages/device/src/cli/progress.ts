@@ -1,36 +1,36 @@
 /** Shows the progress of work on many devices as one line on stderr, if stderr is a terminal. */
 export class Progress {
-  readonly #count: number
+  readonly #deviceCount: number
   readonly #isShown: boolean
   readonly #detail: (() => string) | undefined
-  #running = 0
-  #done = 0
-  #failed = 0
+  #runningCount = 0
+  #doneCount = 0
+  #failedCount = 0
   #timer: NodeJS.Timeout | null = null
 
   /** @param detail returns the start of the line, such as a bar; it is polled on every redraw */
   constructor(count: number, detail?: () => string) {
     this.#detail = detail
-    this.#count = count
+    this.#deviceCount = count
     this.#isShown = process.stderr.isTTY === true && (count > 1 || detail !== undefined)
   }
 
   /** Records that work on a device has started. */
   markStarted(): void {
-    this.#running++
+    this.#runningCount++
     this.#scheduleRedraw()
   }
 
   /** Records the outcome of a device. */
   recordOutcome(isFailure: boolean): void {
-    this.#done++
-    if (isFailure) this.#failed++
+    this.#doneCount++
+    if (isFailure) this.#failedCount++
     this.#scheduleRedraw()
   }
 
   /** Records that work on a device is no longer running. */
   markStopped(): void {
-    this.#running--
+    this.#runningCount--
   }
 
   /** Erases the line, so that something else can be printed. */
@@ -51,11 +51,13 @@ export class Progress {
     this.#timer ??= setTimeout(() => {
       this.#timer = null
       const parts = [
-        `${this.#done} of ${this.#count} done`,
-        `${this.#failed} failed`,
-        `${this.#running} running`,
+        `${this.#doneCount} of ${this.#deviceCount} done`,
+        `${this.#failedCount} failed`,
+        `${this.#runningCount} running`,
       ]
-      const line = [...(this.#detail ? [this.#detail()] : []), ...(this.#count > 1 ? parts : [])].join(', ')
+      const line = [...(this.#detail ? [this.#detail()] : []), ...(this.#deviceCount > 1 ? parts : [])].join(
+        ', ',
+      )
       // Truncate the line, because a wrapped line cannot be overwritten
       process.stderr.write(`\r\x1b[K${line.slice(0, (process.stderr.columns || 200) - 1)}`)
       if (this.#detail) this.#scheduleRedraw()

@@ -3,7 +3,7 @@ import { addBatchOptions, addDeviceOptions } from './command-options.ts'
 import type { TransferFlags } from './transfer.ts'
 
 /** Builds the commands `upload` and `download`. */
-export function transferCommands(): Command[] {
+export function createTransferCommands(): Command[] {
   return [
     addTransferOptions(new Command('upload'))
       .description('Copy a file to all devices, and verify it.')

@@ -1,5 +1,5 @@
 import { type Edit, wrapInBlock } from './edits.ts'
-import { type Dialect, firstMatch } from './grammar.ts'
+import { type Dialect, findFirstMatch } from './grammar.ts'
 import { moveAfterResets, type Pairs, pairOrderedBlock, pairStatements } from './pairs.ts'
 import { findRemovedOwners, findReplaced } from './replacements.ts'
 import { checkText } from './source.ts'
@@ -40,7 +40,7 @@ export class Comparison {
     const owners = this.#findRemovedOwners(surviving, wanted)
     const lost = owners.size === 0 ? outer : new PrefixSet(owners.keys(), outer)
     const running = surviving.filter(({ line }) => !lost?.prefixesOf(line).length)
-    const pair = block !== null && firstMatch(block, ordered) !== null ? pairOrderedBlock : pairStatements
+    const pair = block !== null && findFirstMatch(block, ordered) !== null ? pairOrderedBlock : pairStatements
     const pairs: Pairs = new Map(
       [...pair(running, wanted, dialect.grammar)].filter(([from, to]) => !this.#mustRebuild(from, to)),
     )
@@ -57,7 +57,7 @@ export class Comparison {
       ...running.toReversed().flatMap((each) => {
         const to = pairs.get(each)
         if (to) return wrapInBlock(each, changes.get(to)?.remove ?? [])
-        return replaced.has(each) ? [] : this.#removalEdits(each, lost)
+        return replaced.has(each) ? [] : this.#buildRemovals(each, lost)
       }),
       ...[...owners].reverse().map(([name, statement]) => ({ line: this.#negate(name), statement })),
     ])
@@ -68,8 +68,8 @@ export class Comparison {
       if (change) return wrapInBlock(each, change.add)
       const isDone =
         (sent.has(each.line) && !each.isBlock && !this.#mayBeReset(each)) ||
-        (all.length > 0 && firstMatch(each.line, implied) !== null)
-      return isDone ? [] : [this.#additionEdit(each)]
+        (all.length > 0 && findFirstMatch(each.line, implied) !== null)
+      return isDone ? [] : [this.#buildAddition(each)]
     })
     return { remove, add }
   }
@@ -87,14 +87,17 @@ export class Comparison {
    */
   #mustRebuild(from: Statement, to: Statement): boolean {
     const { lasting, basic } = this.#dialect.grammar
-    if ((from.children.length === 0 && to.children.length === 0) || firstMatch(from.line, lasting) !== null)
+    if (
+      (from.children.length === 0 && to.children.length === 0) ||
+      findFirstMatch(from.line, lasting) !== null
+    )
       return false
     const [removed, added] = [subtract(from.children, to.children), subtract(to.children, from.children)]
     const replaced = findReplaced(removed, added, this.#dialect)
     return (
       removed.some(
-        (each) => !each.isBlock && firstMatch(each.line, lasting) !== null && !replaced.has(each),
-      ) || [...removed, ...added].some(({ line }) => firstMatch(line, basic) !== null)
+        (each) => !each.isBlock && findFirstMatch(each.line, lasting) !== null && !replaced.has(each),
+      ) || [...removed, ...added].some(({ line }) => findFirstMatch(line, basic) !== null)
     )
   }
 
@@ -103,14 +106,17 @@ export class Comparison {
     return this.#dialect.grammar.resets?.some(({ lost }) => lost.test(line)) ?? false
   }
 
-  #removalEdits(statement: Statement, lost: PrefixSet | undefined): Edit[] {
+  #buildRemovals(statement: Statement, lost: PrefixSet | undefined): Edit[] {
     const { line, written, children } = statement
     const { implied, lasting, short, together } = this.#dialect.grammar
-    if (firstMatch(line, implied) !== null) return []
-    if (firstMatch(line, lasting) !== null)
+    if (findFirstMatch(line, implied) !== null) return []
+    if (findFirstMatch(line, lasting) !== null)
       return wrapInBlock(statement, this.compare(children, [], line, lost).remove)
     return [
-      { line: this.#negate(firstMatch(line, short) ?? firstMatch(line, together) ?? written), statement },
+      {
+        line: this.#negate(findFirstMatch(line, short) ?? findFirstMatch(line, together) ?? written),
+        statement,
+      },
     ]
   }
 
@@ -123,7 +129,7 @@ export class Comparison {
     })
   }
 
-  #additionEdit(statement: Statement): Edit {
+  #buildAddition(statement: Statement): Edit {
     const { written: line, text, children, isBlock, source } = statement
     checkText(source)
     if (!isBlock) return { line, statement, text }
@@ -131,7 +137,7 @@ export class Comparison {
       line,
       statement,
       text,
-      inside: moveAfterResets(children, this.#dialect.grammar).map((each) => this.#additionEdit(each)),
+      inside: moveAfterResets(children, this.#dialect.grammar).map((each) => this.#buildAddition(each)),
     }
   }
 

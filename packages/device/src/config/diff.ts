@@ -1,7 +1,7 @@
 import { type Change, Comparison } from './comparison.ts'
 import { type Edit, renderEdits } from './edits.ts'
 import { moveEnablingLast } from './enabling.ts'
-import { type Dialect, firstMatch, type Grammar } from './grammar.ts'
+import { type Dialect, findFirstMatch, type Grammar } from './grammar.ts'
 import { emptyConfigurationError, formatExcerpt, invalidLineError } from './source.ts'
 import { groupStatements, type Statement, subtract } from './statement.ts'
 import { parseStatements } from './tree.ts'
@@ -21,7 +21,7 @@ export function diffBlocks(running: string, wanted: string, dialect: Dialect): s
     parseStatements(running, 'running', dialect),
     parseStatements(wanted, 'desired', dialect),
   ]
-  const isWritable = ({ line }: Statement) => firstMatch(line, grammar.generated) === null
+  const isWritable = ({ line }: Statement) => findFirstMatch(line, grammar.generated) === null
   const [from, to] = [allFrom.filter(isWritable), allTo.filter(isWritable)]
   if (to.length === 0) throw emptyConfigurationError()
   checkChangedLines(subtract(from, to), subtract(to, from), grammar)
@@ -35,7 +35,7 @@ export function diffBlocks(running: string, wanted: string, dialect: Dialect): s
  * check.
  */
 function checkChangedLines(removed: Statements, added: Statements, { misplaced }: Grammar): void {
-  const stray = [...added, ...removed].find(({ line }) => firstMatch(line, misplaced) !== null)
+  const stray = [...added, ...removed].find(({ line }) => findFirstMatch(line, misplaced) !== null)
   if (stray)
     throw invalidLineError(
       stray.source,

@@ -80,7 +80,7 @@ export interface Grammar {
 }
 
 /** Returns the text matched by the first pattern that matches the line, or null. */
-export function firstMatch(line: string, patterns: readonly RegExp[] = []): string | null {
+export function findFirstMatch(line: string, patterns: readonly RegExp[] = []): string | null {
   for (const pattern of patterns) {
     const found = pattern.exec(line)
     if (found !== null) return found[0]

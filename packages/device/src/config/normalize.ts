@@ -1,4 +1,4 @@
-import { firstMatch, type Grammar } from './grammar.ts'
+import { findFirstMatch, type Grammar } from './grammar.ts'
 import { invalidLineError } from './source.ts'
 import { type Statement, withLine } from './statement.ts'
 
@@ -30,14 +30,14 @@ export function normalize(root: readonly Statement[], grammar: Grammar): Stateme
     })
     const unique = mergeDuplicates(
       addSequenceNumbers(all, grammar),
-      (each) => isOrdered || firstMatch(each.line, grammar.together) !== null,
+      (each) => isOrdered || findFirstMatch(each.line, grammar.together) !== null,
     )
     for (const each of unique)
       if (each.children.length > 0)
         each.children = normalizeLevel(
           each.children,
-          firstMatch(each.line, grammar.ordered) !== null ||
-            firstMatch(each.line, grammar.generated) !== null,
+          findFirstMatch(each.line, grammar.ordered) !== null ||
+            findFirstMatch(each.line, grammar.generated) !== null,
           isInRange || each.range !== undefined,
         )
     return unique
@@ -47,8 +47,8 @@ export function normalize(root: readonly Statement[], grammar: Grammar): Stateme
 
 /** Expands a range into one statement per number. Any other statement is returned unchanged. */
 function expandRange(statement: Statement, { lists, spans }: Grammar): Statement[] {
-  const list = firstMatch(statement.line, lists)
-  const prefix = list ?? firstMatch(statement.line, spans)
+  const list = findFirstMatch(statement.line, lists)
+  const prefix = list ?? findFirstMatch(statement.line, spans)
   if (prefix === null) return [statement]
   const rest = statement.line.slice(prefix.length)
   const numbers = (list === null ? NUMBER_SPAN : NUMBER_LIST).exec(rest)?.[0]
@@ -98,7 +98,7 @@ function addSequenceNumbers(
 ): Statement[] {
   const highest = new Map<string, number>()
   return statements.map((statement) => {
-    const list = firstMatch(statement.line, lists)
+    const list = findFirstMatch(statement.line, lists)
     if (list === null) return statement
     const rest = statement.line.slice(list.length)
     const number = /^ seq (\d+) /.exec(rest)?.[1]

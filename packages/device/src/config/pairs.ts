@@ -1,4 +1,4 @@
-import { firstMatch, type Grammar } from './grammar.ts'
+import { findFirstMatch, type Grammar } from './grammar.ts'
 import { groupStatements, type Statement, subtract } from './statement.ts'
 
 /** Maps each running statement that is kept to the equal wanted statement. */
@@ -23,7 +23,7 @@ export function pairOrderedBlock(running: Statements, wanted: Statements, gramma
 export function pairStatements(running: Statements, wanted: Statements, grammar: Grammar): Pairs {
   const byKey = new Map(wanted.map((each) => [each.key, each]))
   const isListed = ({ line }: Statement) =>
-    (firstMatch(line, grammar.together) ?? firstMatch(line, grammar.appended)) !== null
+    (findFirstMatch(line, grammar.together) ?? findFirstMatch(line, grammar.appended)) !== null
   const pairs: Pairs = new Map()
   for (const from of running) {
     const to = byKey.get(from.key)
@@ -45,7 +45,7 @@ function groupLists(
   patterns: readonly RegExp[] = [],
 ): [Statements, Statements][] {
   const [runningLists, wantedLists] = [running, wanted].map((all) =>
-    groupStatements(all, ({ line }) => firstMatch(line, patterns)),
+    groupStatements(all, ({ line }) => findFirstMatch(line, patterns)),
   )
   return [...(runningLists ?? [])].map(([name, list]) => [list, wantedLists?.get(name) ?? []])
 }

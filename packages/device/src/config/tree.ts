@@ -1,4 +1,4 @@
-import { type Dialect, firstMatch, type Grammar } from './grammar.ts'
+import { type Dialect, findFirstMatch, type Grammar } from './grammar.ts'
 import { normalize } from './normalize.ts'
 import { invalidLineError, type Side, type SourceLine, splitSourceLines } from './source.ts'
 import type { Statement } from './statement.ts'
@@ -54,7 +54,7 @@ export function parseStatements(
 
 /** Header lines are ignored only at the top level: `version 2` under `router rip` is an ordinary setting. */
 function isIgnored({ line }: Statement, parent: Statement | undefined, { ignored }: Grammar): boolean {
-  return firstMatch(line, ignored) !== null && !(parent && HEADER_LINE.test(line))
+  return findFirstMatch(line, ignored) !== null && !(parent && HEADER_LINE.test(line))
 }
 
 function toStatement({ lines, content, isClosed }: CommandLines, source: SourceLine): Statement {

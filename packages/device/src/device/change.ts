@@ -1,5 +1,5 @@
 import type { Configuration } from '../config/configuration.ts'
-import { newMark } from '../session/shell-prompt.ts'
+import { createMark } from '../session/shell-prompt.ts'
 import { InvalidDriver, NothingToConfirm } from '../target/errors.ts'
 import { ChangeLog } from './change-log.ts'
 import type { Connection } from './connection.ts'
@@ -17,7 +17,7 @@ const TOP_LEVEL_LINE = /\[(edit|\/|\w+:\/)?\]\n/
 /** The prefix of the candidate names that this package creates. */
 const CANDIDATE_PREFIX = 'czmq-'
 /** Matches the replies to an empty commit, which are not failures if no line was sent. */
-const NOTHING_TO_DO = [/^No (configuration to commit|confirm pending)/]
+const EMPTY_COMMIT_REPLIES = [/^No (configuration to commit|confirm pending)/]
 /** Matches the refusal of `session` by a device that has no named candidates. */
 const UNKNOWN_COMMAND = /\b(invalid|incomplete|unavailable|unknown|unrecognized)\b/i
 
@@ -28,7 +28,7 @@ export class Change {
   readonly #options: ConfigureOptions
   readonly #log: ChangeLog
   /** The name of the candidate, on devices that name them. */
-  #name = `${CANDIDATE_PREFIX}${newMark()}`
+  #name = `${CANDIDATE_PREFIX}${createMark()}`
   #hasCandidate = false
 
   constructor(connection: Connection, configuration: Configuration, options: ConfigureOptions) {
@@ -65,7 +65,10 @@ export class Change {
       if (name === null || accept === undefined) return this.#edit([], before, now)
       this.#name = name
       await (session === undefined ? this.#enter() : this.#enterStartMode())
-      await this.#log.sendCommand(this.#fillPlaceholders(accept), ifNone === 'commit' ? NOTHING_TO_DO : [])
+      await this.#log.sendCommand(
+        this.#fillPlaceholders(accept),
+        ifNone === 'commit' ? EMPTY_COMMIT_REPLIES : [],
+      )
       trial.set(null)
       await this.#leave(before)
     })
@@ -222,7 +225,7 @@ export class Change {
     this.#log.checkBefore('committed')
     await this.#log.sendCommand(
       this.#fillPlaceholders(minutes === undefined ? commit : confirm),
-      hasLines ? [] : NOTHING_TO_DO,
+      hasLines ? [] : EMPTY_COMMIT_REPLIES,
     )
     if (minutes !== undefined)
       return trial.set({

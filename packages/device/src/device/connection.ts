@@ -41,7 +41,7 @@ export class Connection {
   readonly #target: Destination
   readonly #options: Required<DeviceOptions>
   readonly #driverChoice: DriverChoice
-  readonly #continuity = new SessionStateTracker()
+  readonly #stateTracker = new SessionStateTracker()
   readonly endpoint: Endpoint
   readonly observer: Observer
   readonly replies: ReplyFactory
@@ -59,7 +59,7 @@ export class Connection {
     const { name, redactor } = this.endpoint
     this.name = name
     this.trial = new TrialTracker(name, (message) => this.warn('CZMQ_DEVICE_ROLLED_BACK', message))
-    this.observer = new Observer(this.#title(), to.address.user, redactor)
+    this.observer = new Observer(this.#formatTitle(), to.address.user, redactor)
     this.replies = new ReplyFactory({
       name,
       hide: (text) => redactor.hideAll(text),
@@ -101,7 +101,7 @@ export class Connection {
 
   /** Opens a session without restoring the state of an earlier one. */
   openFresh(): Promise<Session> {
-    if (this.mode === null) this.#continuity.forget()
+    if (this.mode === null) this.#stateTracker.forget()
     return this.open()
   }
 
@@ -114,13 +114,13 @@ export class Connection {
   async open(signal?: AbortSignal, command = ''): Promise<Session> {
     if (this.#session !== null && this.mode !== null) return this.#session
     this.trial.release()
-    const lost = this.#continuity.takeLostState(command)
+    const lost = this.#stateTracker.takeLostState(command)
     if (lost !== null && 'what' in lost) throw this.#stateLostError(lost.what)
     const session = await this.#logIn(signal).catch((error: unknown) => {
-      this.#continuity.putBack(lost)
+      this.#stateTracker.putBack(lost)
       throw error
     })
-    this.#continuity.begin(session.position)
+    this.#stateTracker.begin(session.position)
     if (lost !== null && lost.mode !== this.mode) await this.enter(lost.mode)
     for (const each of lost?.commands ?? [])
       if (!(await this.run(each, signal ? { signal } : {})).ok)
@@ -143,15 +143,15 @@ export class Connection {
     this.reached = null
     let isUsable = true
     try {
-      await session.logIn(signal, this.#rules())
+      await session.logIn(signal, this.#listRules())
       if (!this.#driverChoice.isFinal) {
         await this.#driverChoice.finalize(session, () => this.#detect(session, signal), replay?.driver)
-        this.observer.title = this.#title()
+        this.observer.title = this.#formatTitle()
         session.use(this.profile.behaviour)
         // The prompt that was set in the shell would hide the driver's modes, so log in again
         isUsable = !(session.position.isShell && this.profile.hidesShell)
       }
-      const refused = isUsable ? await session.setUp(signal, this.#rules()) : null
+      const refused = isUsable ? await session.setUp(signal, this.#listRules()) : null
       this.reached = this.#target.hop
       if (refused !== null) throw this.replies.refusedStepError(refused)
     } catch (error) {
@@ -173,7 +173,7 @@ export class Connection {
     return this.#options.timeout
   }
 
-  #title(): string {
+  #formatTitle(): string {
     return `${this.#target.address.protocol}://${this.#target.hop}/${this.#driverChoice.name}`
   }
 
@@ -187,7 +187,7 @@ export class Connection {
 
   #detect(session: Session, signal?: AbortSignal): Promise<string> {
     const { maxOutput, timeout } = this.#options
-    const run = (command: string) => session.run(command, this.#rules(), { maxOutput, timeout, signal })
+    const run = (command: string) => session.run(command, this.#listRules(), { maxOutput, timeout, signal })
     return detect(run, session.position)
   }
 
@@ -200,7 +200,7 @@ export class Connection {
   async close(): Promise<void> {
     const session = this.#session
     this.#session = null
-    this.#continuity.forget()
+    this.#stateTracker.forget()
     this.trial.release()
     await session?.close()
   }
@@ -222,8 +222,8 @@ export class Connection {
     const start = performance.now()
     const { maxOutput = this.#options.maxOutput, timeout = this.#options.timeout } = options
     try {
-      const output = await session.run(command, this.#rules(), { ...options, maxOutput, timeout })
-      this.#continuity.recordCommand(
+      const output = await session.run(command, this.#listRules(), { ...options, maxOutput, timeout })
+      this.#stateTracker.recordCommand(
         session.mode === null ? null : session.position,
         command,
         output.status === 0,
@@ -240,7 +240,7 @@ export class Connection {
     const session = await this.open(signal)
     try {
       for (const each of commands)
-        await session.checkLength(each, this.#rules(), { timeout: this.timeout, signal })
+        await session.checkLength(each, this.#listRules(), { timeout: this.timeout, signal })
     } catch (error) {
       throw await this.#handleCommandFailure(session, error)
     }
@@ -258,24 +258,24 @@ export class Connection {
     const session = await this.open()
     let refused: RefusedStep | null
     try {
-      refused = await session.enter(mode, this.#rules(), { timeout: this.#options.timeout, onStep })
+      refused = await session.enter(mode, this.#listRules(), { timeout: this.#options.timeout, onStep })
     } catch (error) {
       // Nothing was sent
       if (error instanceof ModeUnreachable)
         throw Object.assign(error, this.endpoint.describeState(session, false))
       throw await this.#closeAfterFailure(session, error, 'unknown')
     }
-    this.#continuity.recordCommand(session.position)
+    this.#stateTracker.recordCommand(session.position)
     if (this.mode !== 'config') this.trial.release()
     if (refused !== null) throw this.replies.refusedStepError(refused)
   }
 
   /** Runs `work`. If the session is lost meanwhile, only the state from before `work` counts as lost. */
   preserveState<T>(work: () => Promise<T>): Promise<T> {
-    return this.#continuity.preserveDuring(work, () => this.mode === null)
+    return this.#stateTracker.preserveDuring(work, () => this.mode === null)
   }
 
-  #rules(): readonly Rule[] {
+  #listRules(): readonly Rule[] {
     return [...this.rules.values()]
   }
 
@@ -290,7 +290,7 @@ export class Connection {
     await session.abandon()
     const error = cause instanceof SessionEnded ? (cause.failure ?? loginEndedError(session.screen)) : cause
     if (!(error instanceof DeviceError)) return error
-    if (this.#continuity.takeVariables())
+    if (this.#stateTracker.takeVariables())
       error.message += ". The session is closed, and the shell's variables are lost"
     // Keep the error's own hop, because the failure may have occurred on a jump host
     return Object.assign(error, about, { hop: error.hop ?? about.hop })

@@ -4,7 +4,7 @@ import type { Position } from '../session/session.ts'
 /** Matches a command that only changes the directory, and is safe to repeat. */
 const PLAIN_CD = /^\s*cd( +([\w~/.@+,:=][\w~/.@+,:=-]*|'[^'\n]*'|"[^"$`\n]*"))?\s*$/
 /** Matches commands that change a shell's directory or user. */
-const MOVING_COMMAND = /(^|[;&\n])\s*(cd|pushd|popd|su|newgrp|sudo +(su|-[is]))(\s|;|$)/
+const DIRECTORY_OR_USER_COMMAND = /(^|[;&\n])\s*(cd|pushd|popd|su|newgrp|sudo +(su|-[is]))(\s|;|$)/
 /** Matches commands that set variables or options of a shell. */
 const SETTING_COMMAND = /(^|[;&\n])\s*((export|setenv|source|\.|set|unset|umask|alias)\s|\w+=\S*\s*(;|$))/
 /** The maximum number of `cd` commands that are repeated in a new session. */
@@ -24,18 +24,18 @@ export type LostState =
  */
 export class SessionStateTracker {
   /** The positions after the login and after the last command. */
-  #afterLogin: Position | null = null
-  #last: Position | null = null
+  #loginPosition: Position | null = null
+  #lastPosition: Position | null = null
   /** The `cd` commands that lead to the shell's current directory. */
   #cdCommands: string[] = []
   /** The first two distinct commands that changed the directory or user in a way that cannot be replayed. */
-  #moves = new Set<string>()
+  #unrepeatableCommands = new Set<string>()
   #hasVariables = false
-  #unrestored: LostState | null = null
+  #pendingLostState: LostState | null = null
 
   begin(home: Position): void {
     this.forget()
-    this.#afterLogin = home
+    this.#loginPosition = home
   }
 
   /**
@@ -47,28 +47,29 @@ export class SessionStateTracker {
     if (position === null && EXIT_COMMAND.test(command)) this.forget()
     if (position === null) return
     // A different prompt may mean another user's shell, which has its own directory
-    if (this.#cdCommands.length > 0 && position.prompt !== this.#last?.prompt) this.#recordMove('cd')
-    this.#last = position
+    if (this.#cdCommands.length > 0 && position.prompt !== this.#lastPosition?.prompt)
+      this.#recordUnrepeatable('cd')
+    this.#lastPosition = position
     if (!position.isShell) return
     this.#hasVariables ||= SETTING_COMMAND.test(command)
     if (!PLAIN_CD.test(command) || this.#cdCommands.length === MAX_CD_STEPS) {
-      if (MOVING_COMMAND.test(command)) this.#recordMove(command)
+      if (DIRECTORY_OR_USER_COMMAND.test(command)) this.#recordUnrepeatable(command)
     } else if (isOk)
       this.#cdCommands = /^\s*cd(\s*$| +['"]?\/| +~)/.test(command)
         ? [command]
         : [...this.#cdCommands, command]
   }
 
-  #recordMove(command: string): void {
-    if (this.#moves.size < 2) this.#moves.add(command)
+  #recordUnrepeatable(command: string): void {
+    if (this.#unrepeatableCommands.size < 2) this.#unrepeatableCommands.add(command)
   }
 
   forget(): void {
-    this.#last = null
+    this.#lastPosition = null
     this.#cdCommands = []
-    this.#moves = new Set()
+    this.#unrepeatableCommands = new Set()
     this.#hasVariables = false
-    this.#unrestored = null
+    this.#pendingLostState = null
   }
 
   /**
@@ -86,14 +87,14 @@ export class SessionStateTracker {
    * the only command that caused it, because that command is about to run again.
    */
   takeLostState(next: string): LostState | null {
-    const lost = this.#unrestored ?? this.#computeLostState(next)
+    const lost = this.#pendingLostState ?? this.#computeLostState(next)
     this.forget()
     return lost
   }
 
   /** Puts the lost state back, after the login that should have restored it failed. */
   putBack(lost: LostState | null): void {
-    this.#unrestored = lost
+    this.#pendingLostState = lost
   }
 
   /**
@@ -101,21 +102,22 @@ export class SessionStateTracker {
    * state.
    */
   async preserveDuring<T>(work: () => Promise<T>, isLost: () => boolean): Promise<T> {
-    const before = this.#last
+    const before = this.#lastPosition
     try {
       return await work()
     } finally {
-      if (isLost()) this.#last = before
+      if (isLost()) this.#lastPosition = before
     }
   }
 
   #computeLostState(next: string): LostState | null {
-    const [home, last] = [this.#afterLogin, this.#last]
+    const [home, last] = [this.#loginPosition, this.#lastPosition]
     if (home === null || last === null) return null
-    if ([...this.#moves].some((each) => each !== next)) return { what: "the shell's directory or user" }
+    if ([...this.#unrepeatableCommands].some((each) => each !== next))
+      return { what: "the shell's directory or user" }
     if (this.#hasVariables) return { what: "the shell's variables" }
     const isRestorable =
-      positionKey(home) === positionKey(last) ||
+      toPositionKey(home) === toPositionKey(last) ||
       (last.mode !== home.mode && !['config', 'other'].includes(last.mode))
     return isRestorable
       ? { mode: last.mode, commands: this.#cdCommands }
@@ -127,6 +129,6 @@ export class SessionStateTracker {
  * Returns a key for comparing positions. It ignores digits, which may be a clock, and the asterisk that marks
  * unsaved changes.
  */
-function positionKey({ mode, prompt }: Position): string {
+function toPositionKey({ mode, prompt }: Position): string {
   return `${mode} ${prompt.replace(/[\d*]/g, '')}`
 }

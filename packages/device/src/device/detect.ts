@@ -1,4 +1,4 @@
-import { allDrivers, ancestry, behaviourOf } from '../drivers/registry.ts'
+import { allDrivers, behaviourOf, getDriverChain } from '../drivers/registry.ts'
 import type { Driver } from '../drivers/types.ts'
 import type { Output, Position } from '../session/session.ts'
 
@@ -17,7 +17,7 @@ export async function detect(run: (command: string) => Promise<Output>, position
     )
     // Prefer a driver to the one that it extends, because it is more specific
     const [best, other] = found.filter(
-      (one) => !found.some((each) => each !== one && ancestry(each).includes(one)),
+      (one) => !found.some((each) => each !== one && getDriverChain(each).includes(one)),
     )
     if (best !== undefined) return other === undefined ? best.name : 'common'
   }
@@ -38,7 +38,7 @@ function orderCommands(drivers: readonly Driver[]): string[] {
   const weights = new Map<string, number>()
   for (const driver of drivers) {
     const { command = '', prompt } = driver.detect ?? {}
-    const isGeneral = drivers.some((each) => each !== driver && ancestry(each).includes(driver))
+    const isGeneral = drivers.some((each) => each !== driver && getDriverChain(each).includes(driver))
     const weight = prompt !== undefined ? drivers.length : isGeneral ? 0 : 1
     weights.set(command, (weights.get(command) ?? 0) + weight)
   }

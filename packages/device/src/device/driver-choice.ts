@@ -81,7 +81,7 @@ export class DriverChoice {
  * Returns the spellings to look up. The ntc-templates index uses netmiko's: lower case, and mostly without a
  * protocol suffix.
  */
-function platformSpellings(platform: string): string[] {
+function listPlatformSpellings(platform: string): string[] {
   const key = normalizeDriverName(platform)
   return key === AUTODETECT ? [] : [platform, key]
 }
@@ -91,7 +91,7 @@ function buildProfile(driver: Driver, platform: string): Profile {
   const { modes } = behaviour
   return {
     name: driver.name,
-    platforms: [...new Set([...platformSpellings(platform), driver.name, ...(driver.aliases ?? [])])],
+    platforms: [...new Set([...listPlatformSpellings(platform), driver.name, ...(driver.aliases ?? [])])],
     behaviour,
     configuration: configurationOf(driver),
     backup: backupOf(driver),

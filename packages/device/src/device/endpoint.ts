@@ -57,7 +57,7 @@ export class Endpoint {
 
   /** @throws InvalidTemplate if the text has a character that the device's encoding cannot represent */
   checkEncoding(text: string): void {
-    const missing = this.#encoding.missingIn(text)
+    const missing = this.#encoding.findUnencodable(text)
     if (missing === null) return
     const message = `The encoding ${this.route.target.encoding} has no ${JSON.stringify(missing)}. Nothing was sent`
     throw new InvalidTemplate(message, this.describeState(null, false))

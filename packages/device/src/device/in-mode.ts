@@ -2,7 +2,7 @@ import { ModeUnreachable } from '../target/errors.ts'
 import type { Connection } from './connection.ts'
 
 /** Enters a mode. */
-export type Enter = (mode: string) => Promise<void>
+export type ModeSwitcher = (mode: string) => Promise<void>
 
 /**
  * Runs `work` in `mode`, or in the current mode if `mode` is null. Then returns to the previous mode, even
@@ -14,7 +14,7 @@ export async function runInMode<T>(
   connection: Connection,
   mode: string | null,
   work: () => Promise<T>,
-  enter: Enter = (next) => connection.enter(next),
+  enter: ModeSwitcher = (next) => connection.enter(next),
 ): Promise<T> {
   await connection.open()
   const before = connection.mode
@@ -44,7 +44,7 @@ export async function runInMode<T>(
 export async function returnTo(
   connection: Connection,
   mode: string | null,
-  enter: Enter = (next) => connection.enter(next),
+  enter: ModeSwitcher = (next) => connection.enter(next),
 ): Promise<void> {
   const now = connection.mode
   if (mode === null || now === null || now === mode) return

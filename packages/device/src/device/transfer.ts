@@ -2,7 +2,7 @@ import { createHash, type Hash } from 'node:crypto'
 import { DeviceError, TransferFailed } from '../target/errors.ts'
 import { copy, type Job } from '../transfer/copier.ts'
 import { isFolderName, joinRemotePath, quoteFileName } from '../transfer/names.ts'
-import type { Report, Sink, Source, TransferOptions, Transferred } from '../transfer/types.ts'
+import type { ProgressCallback, Sink, Source, TransferOptions, Transferred } from '../transfer/types.ts'
 import type { Connection } from './connection.ts'
 import { runInMode } from './in-mode.ts'
 import { hasOnlyGrown, readDeviceChecksum } from './verification.ts'
@@ -33,7 +33,7 @@ export async function transfer(
     if (checksum) quoteFileName(remote, data)
     const hash = checksum && createHash(checksum.algorithm)
     const throttled = throttle(progress)
-    const report: Report = (bytes, total) => {
+    const report: ProgressCallback = (bytes, total) => {
       delivered = 'unknown'
       throttled(bytes, total)
     }
@@ -95,7 +95,7 @@ function addHashing(end: LocalEnd, hash: Hash): LocalEnd {
 /**
  * Limits the rate of progress reports. Completion is reported separately, once the device has confirmed it.
  */
-function throttle(progress: TransferOptions['progress']): Report {
+function throttle(progress: TransferOptions['progress']): ProgressCallback {
   let last = Number.NEGATIVE_INFINITY
   return (bytes, total) => {
     if (progress === undefined || bytes === total || performance.now() - last < PROGRESS_INTERVAL_MS) return

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { TransferFailed } from '../target/errors.ts'
 import { type CopyOptions, copy } from '../transfer/copier.ts'
 import { quoteFileName } from '../transfer/names.ts'
-import type { Copied, Sink, Transfer } from '../transfer/types.ts'
+import type { CopyResult, Sink, Transfer } from '../transfer/types.ts'
 import type { Reply } from './reply.ts'
 
 /**
@@ -12,7 +12,7 @@ import type { Reply } from './reply.ts'
  * @throws TransferFailed if the output contains no checksum
  */
 export async function readDeviceChecksum(
-  { places, bytes }: Copied,
+  { places, bytes }: CopyResult,
   own: string,
   data: Transfer & { command: string },
   run: (command: string) => Promise<Reply>,

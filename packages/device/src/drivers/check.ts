@@ -31,7 +31,7 @@ const DRIVER_FIELDS: readonly string[] = [
 const DRIVER_NAME = /^[a-z0-9][\w.-]*$/i
 
 /** The modes and rules that a driver inherits. */
-export interface Inherited {
+export interface InheritedFields {
   readonly modes: Readonly<Record<string, Mode>>
   readonly rules: readonly Rule[]
 }
@@ -41,12 +41,12 @@ export interface Inherited {
  *
  * @throws InvalidDriver naming the first invalid field
  */
-export function checkDriver(data: DriverData, inherited: Inherited): void {
+export function checkDriver(data: DriverData, inherited: InheritedFields): void {
   for (const [field, problem] of validateDriver(data, inherited))
     throw new InvalidDriver(`The driver ${JSON.stringify(data.name)} is invalid: ${field} ${problem}`)
 }
 
-function* validateDriver(data: DriverData, inherited: Inherited): Iterable<FieldError> {
+function* validateDriver(data: DriverData, inherited: InheritedFields): Iterable<FieldError> {
   if (typeof data.name !== 'string' || !DRIVER_NAME.test(data.name))
     yield ['name', 'must consist of letters, digits and "-"']
   const unknown = Object.keys(data).find((field) => !DRIVER_FIELDS.includes(field))

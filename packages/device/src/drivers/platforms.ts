@@ -1,19 +1,21 @@
-const words = (text: string): readonly string[] => text.trim().split(/\s+/)
+const splitWords = (text: string): readonly string[] => text.trim().split(/\s+/)
 
 /**
  * The platform names of netmiko, ntc-templates, Ansible, NAPALM and NetBox, grouped by the driver that
  * handles them. Those under `common` have no dedicated driver. A driver's own name or alias takes precedence.
  */
 export const PLATFORMS: Readonly<Record<string, readonly string[]>> = {
-  'cisco-nxos': words('cisco_nexus'),
-  'watchguard-fireware': words('watchguard_firebox'),
-  'huawei-vrp': words('cloudengine'),
-  'nokia-sros': words('nokia.sros.classic'),
-  vyos: words('vyos.vyos.vyos vyatta_vyos brocade_vyos ubiquiti_edgerouter edgeos community.network.edgeos'),
-  linux: words(`
+  'cisco-nxos': splitWords('cisco_nexus'),
+  'watchguard-fireware': splitWords('watchguard_firebox'),
+  'huawei-vrp': splitWords('cloudengine'),
+  'nokia-sros': splitWords('nokia.sros.classic'),
+  vyos: splitWords(
+    'vyos.vyos.vyos vyatta_vyos brocade_vyos ubiquiti_edgerouter edgeos community.network.edgeos',
+  ),
+  linux: splitWords(`
     cisco_apic corelight_linux edgecore_sonic f5_linux
     almalinux centos debian fedora rhel rocky ubuntu`),
-  common: words(`
+  common: splitWords(`
     a10 accedian adtran_os adva_fsp150f2 adva_fsp150f3 alaxala_ax26s alaxala_ax36s
     allied_telesis_awplus apresia_aeos arris_cer asterfusion_asternos audiocode_66 audiocode_72
     audiocode_shell avaya_ers avaya_vsp bintec_boss brocade_fos brocade_netiron

@@ -12,14 +12,14 @@ import { PLATFORMS } from './platforms.ts'
 import type { Backup, Driver, DriverData } from './types.ts'
 
 const drivers = new Map<string, Driver>()
-const families = new Map(
+const familyByPlatform = new Map(
   Object.entries(PLATFORMS).flatMap(([family, names]) =>
     names.map((name) => [normalizeDriverName(name), family] as const),
   ),
 )
 /** Maps a name without hyphens to the key of its driver or platform. */
-const keysWithoutHyphens = new Map([...families.keys()].map((key) => [key.replaceAll('-', ''), key]))
-const behaviours = new WeakMap<Driver, Behaviour>()
+const keysWithoutHyphens = new Map([...familyByPlatform.keys()].map((key) => [key.replaceAll('-', ''), key]))
+const behaviourCache = new WeakMap<Driver, Behaviour>()
 const parents = new WeakMap<Driver, Driver>()
 for (const each of [common, ...builtInDrivers]) register(each)
 
@@ -34,7 +34,7 @@ export function driver(data: DriverData): Driver {
     throw new InvalidDriver(
       `The driver "${data.name}" is invalid: extends names "${data.extends}", ${suggestDrivers(String(data.extends))}`,
     )
-  const { modes, rules } = inherit(ancestry(parent))
+  const { modes, rules } = inherit(getDriverChain(parent))
   checkDriver(data, { modes: modes ?? {}, rules: rules.flat() })
   return register(data)
 }
@@ -88,7 +88,7 @@ function lookUpDriver(name: string): Driver | undefined {
 }
 
 function lookUpFamily(name: string): Driver | undefined {
-  const family = lookUp(families, normalizeDriverName(name))
+  const family = lookUp(familyByPlatform, normalizeDriverName(name))
   return family === undefined ? undefined : (drivers.get(family) ?? drivers.get(common.name))
 }
 
@@ -103,15 +103,15 @@ function lookUp<T>(all: ReadonlyMap<string, T>, key: string): T | undefined {
 
 /** Returns a driver's session behaviour, including inherited fields. */
 export function behaviourOf(driver: Driver): Behaviour {
-  const behaviour = behaviours.get(driver) ?? buildBehaviour(driver)
-  behaviours.set(driver, behaviour)
+  const behaviour = behaviourCache.get(driver) ?? buildBehaviour(driver)
+  behaviourCache.set(driver, behaviour)
   return behaviour
 }
 
 function buildBehaviour(driver: Driver): Behaviour {
-  const { modes, start = null, setUp = [], tearDown = [], rules, ...lines } = inherit(ancestry(driver))
+  const { modes, start = null, setUp = [], tearDown = [], rules, ...lines } = inherit(getDriverChain(driver))
   const { refusals = [], checks = [], relearn = [], logs = [] } = lines
-  const remarks = ancestry(driver).flatMap((each) => each.remarks ?? [])
+  const remarks = getDriverChain(driver).flatMap((each) => each.remarks ?? [])
   const countdown = lines.configuration?.countdown
   return {
     modes: new Modes(modes),
@@ -135,17 +135,19 @@ function inherit(chain: readonly Driver[]): Omit<DriverData, 'name' | 'rules'> &
 
 /** Returns the driver's own or inherited `configuration`, or null. */
 export function configurationOf(driver: Driver): Configuration | null {
-  return ancestry(driver).find(({ configuration }) => configuration !== undefined)?.configuration ?? null
+  return (
+    getDriverChain(driver).find(({ configuration }) => configuration !== undefined)?.configuration ?? null
+  )
 }
 
 /** Returns the driver's own or inherited `backup`, or null. */
 export function backupOf(driver: Driver): Backup | null {
-  return ancestry(driver).find(({ backup }) => backup !== undefined)?.backup ?? null
+  return getDriverChain(driver).find(({ backup }) => backup !== undefined)?.backup ?? null
 }
 
 /** Returns the driver's own or inherited `transfer`, or null. */
 export function transferOf(driver: Driver): Transfer | null {
-  return ancestry(driver).find(({ transfer }) => transfer !== undefined)?.transfer ?? null
+  return getDriverChain(driver).find(({ transfer }) => transfer !== undefined)?.transfer ?? null
 }
 
 /** Returns all registered drivers. */
@@ -164,14 +166,14 @@ function collectRules(chain: readonly Driver[]): Rules {
 }
 
 /** Returns the driver followed by its ancestors. */
-export function ancestry(driver: Driver): Driver[] {
+export function getDriverChain(driver: Driver): Driver[] {
   const parent = parents.get(driver)
-  return parent === undefined ? [driver] : [driver, ...ancestry(parent)]
+  return parent === undefined ? [driver] : [driver, ...getDriverChain(parent)]
 }
 
 function suggestDrivers(name: string): string {
   const names = new Set([...drivers.values()].map((each) => each.name))
-  const similar = findClosest(normalizeDriverName(name), [...drivers.keys(), ...families.keys()])
+  const similar = findClosest(normalizeDriverName(name), [...drivers.keys(), ...familyByPlatform.keys()])
   const advice = similar === undefined ? 'Most devices work with "common".' : `Did you mean "${similar}"?`
   return `which does not exist. ${advice} Available drivers: ${[...names].join(', ')}`
 }

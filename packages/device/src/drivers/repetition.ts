@@ -19,11 +19,11 @@ const QUANTIFIER = /(?:[*+?]|\{(\d+)(,?)(\d*)\})\??/y
 export function findSlowPart({ source }: RegExp): string | null {
   const reader = new PatternReader(source)
   reader.readAlternatives()
-  return reader.slow
+  return reader.slowPart
 }
 
 class PatternReader {
-  slow: string | null = null
+  slowPart: string | null = null
   readonly #source: string
   #position = 0
 
@@ -49,7 +49,7 @@ class PatternReader {
       const isRepeated = this.#readRepetition()
       if (at === start) first = atom
       if (isRepeated && (parts.some((part) => part.repeats) || isAmbiguous(parts)))
-        this.slow ??= this.#source.slice(at, this.#position)
+        this.slowPart ??= this.#source.slice(at, this.#position)
       repeats ||= isRepeated || parts.some((part) => part.repeats)
     }
     return { repeats, first }

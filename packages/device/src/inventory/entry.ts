@@ -75,7 +75,7 @@ function pickDriver(platform = 'common'): Pick<Place, 'driver'> {
 }
 
 /** Returns a device's platform as its inventory spells it. */
-export function originalPlatform({ data }: Entry): string | undefined {
+export function getOriginalPlatform({ data }: Entry): string | undefined {
   return toTrimmedString(originalFields.get(data)?.get('driver'))
 }
 
@@ -83,7 +83,7 @@ export function originalPlatform({ data }: Entry): string | undefined {
  * Returns the original value of a field that is not in `data`. Secrets, and URLs that may contain one, yield
  * undefined.
  */
-export function originalValue({ data }: Entry, name: string): unknown {
+export function getOriginalValue({ data }: Entry, name: string): unknown {
   const isPublic = ['name', 'host', 'protocol', 'port', 'driver', 'username'].includes(fieldOf(name) ?? '')
   const value = isPublic ? originalFields.get(data)?.getByName(normalizeName(name)) : undefined
   return typeof value === 'string' && /:.*@/s.test(value) ? undefined : value
@@ -123,7 +123,7 @@ export function indexByName(
   return new Map(
     drafts.map(({ line, isNamed, ...entry }) => {
       const isShared = !isNamed && (counts.get(entry.name) ?? 0) > 1
-      const name = isShared ? `${entry.name}${disambiguatingSuffix(entry, line)}` : entry.name
+      const name = isShared ? `${entry.name}${buildUniqueSuffix(entry, line)}` : entry.name
       const other = lines.get(name)
       if (other !== undefined) throw complain(name, [other, line])
       lines.set(name, line)
@@ -132,7 +132,7 @@ export function indexByName(
   )
 }
 
-function disambiguatingSuffix({ target, error }: Entry, line: number): string {
+function buildUniqueSuffix({ target, error }: Entry, line: number): string {
   if (error) return ` (line ${line})`
   const { port } = parseUrl(target.url)
   return port === null ? '' : `:${port}`

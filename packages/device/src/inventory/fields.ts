@@ -89,13 +89,13 @@ export function normalizeName(name: string): string {
 
 /** The fields of one device in an inventory. */
 export class Fields {
-  readonly #given: ReadonlyMap<string, unknown>
+  readonly #givenFields: ReadonlyMap<string, unknown>
   /** All fields that the login does not use. Values with a secret's name are wrapped as secrets. */
   readonly data: Values
 
   constructor(fields: Values) {
     const given = Object.entries(fields).filter(([, value]) => !isEmpty(value))
-    this.#given = new Map(given.map(([name, value]) => [normalizeName(name), value]))
+    this.#givenFields = new Map(given.map(([name, value]) => [normalizeName(name), value]))
     const others = given.filter(([name]) => fieldOf(name) === null)
     // nornir nests these fields under `data`
     const flat = others.flatMap(([name, value]) =>
@@ -111,15 +111,15 @@ export class Fields {
    * encrypted.
    */
   get(field: Field): unknown {
-    const name = FIELD_ALIASES[field].find((each) => this.#given.has(each))
-    const value = name === undefined ? undefined : resolveValue(this.#given.get(name))
+    const name = FIELD_ALIASES[field].find((each) => this.#givenFields.has(each))
+    const value = name === undefined ? undefined : resolveValue(this.#givenFields.get(name))
     if (field !== 'host' || !(name === undefined || this.#isLabel(name, value))) return value
     return this.#findAddress() ?? value
   }
 
   /** Returns the value of the column or key with this normalised name. */
   getByName(name: string): unknown {
-    return resolveValue(this.#given.get(name))
+    return resolveValue(this.#givenFields.get(name))
   }
 
   /**
@@ -128,7 +128,7 @@ export class Fields {
    */
   #isLabel(name: string, value: unknown): boolean {
     const isAddress = typeof value === 'string' && isIP(stripPrefixLength(value)) !== 0
-    return FIELD_ALIASES.label.includes(name) && !this.#given.has('name') && !isAddress
+    return FIELD_ALIASES.label.includes(name) && !this.#givenFields.has('name') && !isAddress
   }
 
   /**
@@ -136,7 +136,7 @@ export class Fields {
    * may be a street address.
    */
   #findAddress(): unknown {
-    const found = [...this.#given].filter(
+    const found = [...this.#givenFields].filter(
       ([name, value]) =>
         ADDRESS_COLUMN.test(name) &&
         (name !== 'address' || /^[\w-]*[.:][\w.:/-]+$/.test(String(resolveValue(value)))),

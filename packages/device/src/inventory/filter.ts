@@ -1,7 +1,7 @@
 import { findDriver, isPlatformOnly, normalizeDriverName } from '../drivers/registry.ts'
 import { parseRoute } from '../target/place.ts'
 import { parseUrl } from '../target/url.ts'
-import { type Entry, originalPlatform, originalValue } from './entry.ts'
+import { type Entry, getOriginalPlatform, getOriginalValue } from './entry.ts'
 import { fieldOf, normalizeName } from './fields.ts'
 import { Unevaluated } from './values.ts'
 
@@ -22,14 +22,14 @@ export function createMatcher(which: Readonly<Record<string, string>>): (entry: 
 function createDriverTest(wanted: string): (entry: Entry) => boolean {
   const { name } = findDriver(wanted)
   if (isPlatformOnly(wanted))
-    return (entry) => normalizeDriverName(originalPlatform(entry) ?? '') === normalizeDriverName(wanted)
+    return (entry) => normalizeDriverName(getOriginalPlatform(entry) ?? '') === normalizeDriverName(wanted)
   return ({ target: { driver } }) => driver !== undefined && findDriver(driver).name === name
 }
 
 function createValueTest(name: string, wanted: string): (entry: Entry) => boolean {
   const field = fieldOf(name)
   return (entry) =>
-    [getBuiltInField(entry, field) ?? getDataField(entry, name) ?? originalValue(entry, name)]
+    [getBuiltInField(entry, field) ?? getDataField(entry, name) ?? getOriginalValue(entry, name)]
       .flat()
       .some((each) => !(each instanceof Unevaluated) && String(each) === wanted)
 }
@@ -43,7 +43,7 @@ export function getField(entry: Entry, name: string): unknown {
   const value = getDataField(entry, name)
   return value !== undefined
     ? value
-    : (originalValue(entry, name) ?? getBuiltInField(entry, fieldOf(name)) ?? undefined)
+    : (getOriginalValue(entry, name) ?? getBuiltInField(entry, fieldOf(name)) ?? undefined)
 }
 
 function getBuiltInField({ name, groups, target, error }: Entry, field: string | null): unknown {

@@ -67,7 +67,7 @@ export function buildPlace(fields: Fields, row: Row, defaults: PlaceDefaults): P
       host: written.includes('://') || given !== 'local' ? address.host : '',
       port: ownPort ?? port ?? null,
     }),
-    ...driverFields(named),
+    ...resolveDriverFields(named),
     ...(password !== undefined && { password: secret(password) }),
     ...(Object.keys(own).length > 0 && { secrets: { ...others.secrets, ...own } }),
     ...(identity !== undefined && { identity }),
@@ -96,7 +96,7 @@ export function normalizeTarget(target: Target, defaults: PlaceDefaults): Place 
       host: address.host,
       port: address.port ?? port ?? null,
     }),
-    ...driverFields((isDefault ? others.driver : undefined) ?? driver),
+    ...resolveDriverFields((isDefault ? others.driver : undefined) ?? driver),
     ...(place.platform !== undefined && { platform: place.platform }),
     ...(Object.keys(secrets).length > 0 && { secrets }),
     ...(password !== null && { password: secret(password) }),
@@ -114,7 +114,7 @@ function pickEncoding(data: Fields['data']): Pick<Place, 'encoding'> {
 }
 
 /** Resolves the driver, and keeps the inventory's name as `platform` if the two differ. */
-function driverFields(name: string): Pick<Place, 'driver' | 'platform'> {
+function resolveDriverFields(name: string): Pick<Place, 'driver' | 'platform'> {
   const driver = resolveDriverName(name)
   return normalizeDriverName(name) === driver ? { driver } : { driver, platform: name }
 }

@@ -49,19 +49,19 @@ export async function* pollDevices(job: PollJob): AsyncGenerator<Outcome<Reply>,
 
 class Poller {
   readonly #job: PollJob
-  readonly #stopped = new AbortController()
+  readonly #abortController = new AbortController()
   readonly #signal: AbortSignal
   readonly #timers = new Set<NodeJS.Timeout>()
-  readonly #due = new Set<ScheduledPoll>()
+  readonly #duePolls = new Set<ScheduledPoll>()
   readonly #running = new Set<Promise<void>>()
-  readonly #finished: { turn: ScheduledPoll; outcome: Outcome<Reply> }[] = []
+  readonly #unreadOutcomes: { turn: ScheduledPoll; outcome: Outcome<Reply> }[] = []
   /** The devices whose sessions this poller opened. */
-  readonly #opened = new Set<Device>()
+  readonly #openedDevices = new Set<Device>()
   #wake = () => {}
 
   constructor(job: PollJob) {
     this.#job = job
-    this.#signal = combineSignals(job.signal, this.#stopped.signal)
+    this.#signal = combineSignals(job.signal, this.#abortController.signal)
     this.#signal.addEventListener('abort', () => this.#wake())
     const entries = [...job.entries]
     const gap = Math.min(STAGGER_MS, job.every / entries.length)
@@ -72,13 +72,13 @@ class Poller {
   /** Resolves to the next outcome, or to null if the signal was aborted or there are no devices. */
   async next(): Promise<Outcome<Reply> | null> {
     for (;;) {
-      const done = this.#finished.shift()
+      const done = this.#unreadOutcomes.shift()
       if (done !== undefined) {
         const at = Math.max(done.turn.at + this.#job.every, performance.now())
         this.#schedule({ entry: done.turn.entry, at })
         return done.outcome
       }
-      const isOver = this.#signal.aborted || this.#timers.size + this.#due.size === 0
+      const isOver = this.#signal.aborted || this.#timers.size + this.#duePolls.size === 0
       if (isOver && this.#running.size === 0) return null
       await new Promise<void>((resolve) => {
         this.#wake = resolve
@@ -88,17 +88,17 @@ class Poller {
 
   /** Cancels the running polls, and closes the sessions. */
   async end(): Promise<void> {
-    this.#stopped.abort()
+    this.#abortController.abort()
     for (const timer of this.#timers) clearTimeout(timer)
     await Promise.all(this.#running)
-    await Promise.all([...this.#opened].map((device) => device.close()))
+    await Promise.all([...this.#openedDevices].map((device) => device.close()))
   }
 
   #schedule(turn: ScheduledPoll): void {
     const delay = Math.max(turn.at - performance.now(), 0)
     const timer = setTimeout(() => {
       this.#timers.delete(timer)
-      this.#due.add(turn)
+      this.#duePolls.add(turn)
       this.#startDue()
     }, delay)
     this.#timers.add(timer)
@@ -106,14 +106,14 @@ class Poller {
   }
 
   #startDue(): void {
-    for (const turn of this.#due) {
-      if (this.#signal.aborted || this.#running.size + this.#finished.length >= this.#job.limit) return
-      this.#due.delete(turn)
+    for (const turn of this.#duePolls) {
+      if (this.#signal.aborted || this.#running.size + this.#unreadOutcomes.length >= this.#job.limit) return
+      this.#duePolls.delete(turn)
       const done = this.#poll(turn.entry).then((outcome) => {
         this.#running.delete(done)
         // A cancelled poll yields no outcome
         if (!(this.#signal.aborted && outcome.error instanceof Cancelled))
-          this.#finished.push({ turn, outcome })
+          this.#unreadOutcomes.push({ turn, outcome })
         this.#wake()
       })
       this.#running.add(done)
@@ -123,7 +123,7 @@ class Poller {
   async #poll(entry: Entry): Promise<Outcome<Reply>> {
     try {
       const device = this.#job.deviceOf(entry)
-      if (device.mode === null) this.#opened.add(device)
+      if (device.mode === null) this.#openedDevices.add(device)
       return { device: entry.name, value: await device.run(this.#job.command, { signal: this.#signal }) }
     } catch (error) {
       return { device: entry.name, error: toDeviceError(error, entry.name) }

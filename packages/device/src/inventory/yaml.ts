@@ -26,9 +26,9 @@ const MAX_DEPTH = 200
 /** The hooks for the cases in which tools interpret YAML differently. */
 export interface Dialect {
   /** Converts an unquoted, untagged scalar. `standard` is its value in YAML 1.2. */
-  plain(text: string, standard: unknown, key: string): unknown
+  convertPlainScalar(text: string, standard: unknown, key: string): unknown
   /** Called for a duplicate key. Unless it throws, the last value wins. */
-  twice(key: string, line: number): void
+  onDuplicateKey(key: string, line: number): void
 }
 
 /** A parsed YAML or JSON file. */
@@ -64,22 +64,27 @@ export async function parseYaml(source: Source): Promise<Yaml> {
     )
   }
   const lines: Lines = new WeakMap()
-  const twice = (key: string, line: number) => {
+  const onDuplicateKey = (key: string, line: number) => {
     throw inventoryError(source, line, `${JSON.stringify(key)} appears twice`)
   }
   return {
     ...source,
     content: (dialect) =>
-      new Converter({ library, source, lines, lineAt, plain, twice, ...dialect }).convert(
-        document.contents,
-        '',
-      ),
+      new Converter({
+        library,
+        source,
+        lines,
+        lineAt,
+        convertPlainScalar,
+        onDuplicateKey,
+        ...dialect,
+      }).convert(document.contents, ''),
     lineOf: (parent, key) => lines.get(Object(parent))?.get(key) ?? 1,
   }
 }
 
 /** Keeps device fields and secrets as strings, so that the password 0123 does not become the number 123. */
-function plain(text: string, standard: unknown, key: string): unknown {
+function convertPlainScalar(text: string, standard: unknown, key: string): unknown {
   return fieldOf(key) !== null || isSecretName(key) ? text : standard
 }
 
@@ -161,7 +166,7 @@ class Converter {
     if (this.#isUnsafe || tag === '!unsafe') return typeof value === 'string' ? new Literal(value) : value
     if (value === null || type !== 'PLAIN' || tag !== undefined)
       return typeof value === 'object' && value ? source : value
-    return this.#context.plain(source, value, key)
+    return this.#context.convertPlainScalar(source, value, key)
   }
 
   #convertMap(map: YAMLMap, parent: string): unknown {
@@ -174,7 +179,7 @@ class Converter {
       const value = this.convert(node, isSecretName(parent) ? parent : name)
       if (name === '<<' && key.type === 'PLAIN') this.#merge(values, value, key)
       else {
-        if (lines.has(name)) this.#context.twice(name, this.#lineOf(key))
+        if (lines.has(name)) this.#context.onDuplicateKey(name, this.#lineOf(key))
         values.set(name, value)
         lines.set(name, this.#lineOf(key))
       }

@@ -1,7 +1,7 @@
 import { ConnectionLost } from '../target/errors.ts'
 import type { Behaviour } from './behaviour.ts'
 import { type Dialogue, UnansweredQuestion } from './dialogue.ts'
-import type { Echoing } from './echo.ts'
+import type { EchoMode } from './echo.ts'
 import { EXIT_COMMAND, Exchange, type ExchangeParts, type ReplyEnd } from './exchange.ts'
 import { learnPrompt } from './learn.ts'
 import { buildProbe, DELIVERIES, type Delivery, measureLongestLine, SHORT_LINE_BYTES } from './long-lines.ts'
@@ -57,7 +57,7 @@ export class Conversation {
   readonly #options: ConversationOptions
   readonly #shell = createShellPrompt()
   #behaviour: Behaviour
-  #echoing: Echoing = 'unknown'
+  #echoing: EchoMode = 'unknown'
   #dialect: Dialect = 'posix'
 
   constructor(options: ConversationOptions) {
@@ -91,7 +91,7 @@ export class Conversation {
     const isNew = limits.newPrompt === true || this.#behaviour.relearn.some((each) => line.search(each) >= 0)
     const isLong = this.prompts.isShell && measureLongestLine(line) > SHORT_LINE_BYTES
     if (isLong && this.longLines?.delivery === 'read') {
-      const answer = await this.exchange(this.#shell.reader(this.#dialect), rules, limits)
+      const answer = await this.exchange(this.#shell.readCommand(this.#dialect), rules, limits)
       // The reader did not start, so the line editor would receive the line and truncate it
       if (answer.status !== '+') return { ...answer, status: answer.status || 1, hasFailed: true }
     }
@@ -257,7 +257,7 @@ export class Conversation {
     const [last = ''] = lines.splice(first)
     // Output without a trailing newline shares its last line with the prompt
     if (isShellEnd(end))
-      return extractOutput(this.#dialect === 'fish' ? lines : [...lines, this.#shell.cut(last)], {
+      return extractOutput(this.#dialect === 'fish' ? lines : [...lines, this.#shell.textBefore(last)], {
         command,
         logs,
       })

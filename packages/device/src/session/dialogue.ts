@@ -76,37 +76,37 @@ export class Dialogue {
     if (!this.modes.has(this.#state)) this.enter('learning')
   }
 
-  /** Answers questions until `looker` finds a value, and resolves to that value. */
-  async until<T>(looker: WaitCondition<T>, rules: Rules, limits: Limits): Promise<T> {
+  /** Answers questions until `condition` finds a value, and resolves to that value. */
+  async until<T>(condition: WaitCondition<T>, rules: Rules, limits: Limits): Promise<T> {
     let silences = 0
     for (;;)
       try {
-        const found = await this.#options.terminal.until(() => this.#inspect(looker, rules), limits)
+        const found = await this.#options.terminal.until(() => this.#inspect(condition, rules), limits)
         if ('value' in found) return found.value
         silences = 0
         await this.#applyRule(found.rule, found.line, rules)
       } catch (error) {
         const rule = this.#findRuleForError(error, rules)
         if (rule === null || (error instanceof Timeout && ++silences > (rule.times ?? 1))) throw error
-        await this.#applyRule(rule, looker.line() ?? '', rules)
+        await this.#applyRule(rule, condition.line() ?? '', rules)
         if (error instanceof SessionEnded) throw new SessionEnded(null, true)
       }
   }
 
   #inspect<T>(
-    looker: WaitCondition<T>,
+    condition: WaitCondition<T>,
     rules: Rules,
   ): ScreenMatch<{ rule: Rule; line: string } | { value: T }> | null {
-    const line = looker.line()
+    const line = condition.line()
     if (line === null) return null
-    const least = looker.minSilence?.() ?? 0
+    const least = condition.minSilence?.() ?? 0
     const rule = line.trim() === '' ? null : findRuleForLine(this.state, line, rules)
     // Do not answer a pager twice: the rest of its line may arrive after its key was sent
     if (rule !== null && !(isKey(rule.send) && this.#options.terminal.screen.hasPager)) {
       const wait = this.#firedRules.has(rule) ? 0 : (rule.wait ?? 0)
       return { value: { rule, line }, quiet: Math.max(QUESTION_SILENCE_MS, wait, least) }
     }
-    const found = looker.find(line)
+    const found = condition.find(line)
     return found && { value: { value: found.value }, quiet: found.quiet && Math.max(found.quiet, least) }
   }
 

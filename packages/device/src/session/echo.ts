@@ -24,7 +24,7 @@ const MAX_ROW_WIDTH = 1000
  * - `optional`: a shell's echo is not needed, because our prompt already marks the reply.
  * - `first line`: in fish, the first line is the echo, whatever it contains.
  */
-export type Echoing = 'unknown' | 'always' | 'optional' | 'first line'
+export type EchoMode = 'unknown' | 'always' | 'optional' | 'first line'
 
 /**
  * Finds the echo of typed text among the lines that follow. A device may wrap or scroll the echo, redraw it
@@ -41,21 +41,21 @@ export class Echo {
   readonly #typed: readonly string[]
   readonly #lines: readonly string[]
   readonly #logs: readonly RegExp[]
-  readonly #echoing: Echoing
+  readonly #echoing: EchoMode
   readonly #isLong: boolean
   /**
    * The index of the typed line whose echo is expected next, and how many of its characters have been seen.
    */
-  #next = 0
-  #found = 0
+  #nextLineIndex = 0
+  #matchedLength = 0
 
   /** @param typed one line, or several joined by carriage returns */
   constructor(
     typed: string,
-    options: { logs?: readonly RegExp[]; echoing?: Echoing; isLong?: boolean } = {},
+    options: { logs?: readonly RegExp[]; echoing?: EchoMode; isLong?: boolean } = {},
   ) {
     this.#lines = typed.split('\r')
-    this.#typed = this.#lines.map(visibleLetters)
+    this.#typed = this.#lines.map(extractVisibleLetters)
     this.#logs = options.logs ?? []
     this.#echoing = options.echoing ?? 'unknown'
     this.#isLong = options.isLong ?? false
@@ -63,7 +63,7 @@ export class Echo {
 
   /** Whether all typed lines have been echoed. */
   get isComplete(): boolean {
-    return this.#next >= this.#typed.length
+    return this.#nextLineIndex >= this.#typed.length
   }
 
   /** Whether the first typed line has any visible characters to echo. */
@@ -72,49 +72,53 @@ export class Echo {
   }
 
   readonly watch: Watcher = (shown, written, index) => {
-    const letters = this.#typed[this.#next]
+    const letters = this.#typed[this.#nextLineIndex]
     if (letters === undefined || (shown.length > MAX_ECHO_LENGTH && !this.#isLong)) return
-    const before = this.#found
+    const before = this.#matchedLength
     const isFirst = this.#echoing === 'first line' && index === 0
     const isEnd = isFirst || this.#completesEcho(letters, shown, written)
-    if (this.start !== null && (isEnd || this.#found > before)) this.furtherLines.add(index)
+    if (this.start !== null && (isEnd || this.#matchedLength > before)) this.furtherLines.add(index)
     if (!isEnd) return
-    this.lacksCharacters ||= lacksCharacters(shown, this.#lines[this.#next] ?? '')
+    this.lacksCharacters ||= lacksCharacters(shown, this.#lines[this.#nextLineIndex] ?? '')
     const isDoubtful = !isFirst && before === 0 && written !== null && isGarbled(shown, written, letters)
     this.start ??= isDoubtful ? index : index + 1
-    this.#found = 0
-    this.#next++
+    this.#matchedLength = 0
+    this.#nextLineIndex++
   }
 
   /** Returns whether this line completes the echo. A partial echo is added to the count. */
   #completesEcho(letters: string, shown: string, written: string | null): boolean {
-    const line = visibleLetters(shown)
-    const rest = letters.slice(this.#found)
+    const line = extractVisibleLetters(shown)
+    const rest = letters.slice(this.#matchedLength)
     const before = line.endsWith(letters) ? line.slice(0, line.length - letters.length) : null
     if (before === '' || (before !== null && PROMPT_END.test(before))) return true
     if (letters === '' || line === '') return false
     // A log message without a trailing newline may precede the echo
     if (textBeforeLog(shown, this.#logs) !== null)
-      return line.endsWith(rest) && (this.#found > 0 || rest.length > 3)
-    const common = commonLength(line, rest)
+      return line.endsWith(rest) && (this.#matchedLength > 0 || rest.length > 3)
+    const common = commonPrefixLength(line, rest)
     // A terminal drops parts of a long echo if it cannot send them fast enough
     const isWrapped = common === line.length && common <= MAX_ROW_WIDTH
     if (this.#isLong && common >= IDENTIFYING_LENGTH && !isWrapped) return true
     const isInterrupted = common > 0 && isLog(textAfter(shown, common), this.#logs)
     if (common === line.length || isInterrupted) return this.#advance(common, letters)
     if (written !== null)
-      return isScrolled(line, letters) || this.#advance(countInOrder(visibleLetters(written), rest), letters)
-    if (this.#found > 0) return countInOrder(line, rest) === rest.length && line.length <= rest.length + 2
+      return (
+        isScrolled(line, letters) ||
+        this.#advance(countInOrder(extractVisibleLetters(written), rest), letters)
+      )
+    if (this.#matchedLength > 0)
+      return countInOrder(line, rest) === rest.length && line.length <= rest.length + 2
     return isScrolled(line, letters) || (this.#echoing === 'always' && isAltered(line, letters, common))
   }
 
   #advance(found: number, letters: string): boolean {
-    this.#found += found
-    return this.#found >= letters.length
+    this.#matchedLength += found
+    return this.#matchedLength >= letters.length
   }
 }
 
-function visibleLetters(text: string): string {
+function extractVisibleLetters(text: string): string {
   return text.replace(IGNORED_CHARACTERS, '').toLowerCase()
 }
 
@@ -123,7 +127,7 @@ function lacksCharacters(shown: string, typed: string): boolean {
   return ascii !== typed && shown.search(NOT_ASCII) < 0 && shown.trimEnd().endsWith(ascii.trim())
 }
 
-function commonLength(one: string, other: string): number {
+function commonPrefixLength(one: string, other: string): number {
   let length = 0
   while (length < one.length && one[length] === other[length]) length++
   return length
@@ -132,7 +136,7 @@ function commonLength(one: string, other: string): number {
 /** Returns the rest of a line after its first `count` visible characters. */
 function textAfter(line: string, count: number): string {
   let at = 0
-  for (let seen = 0; seen < count; at++) seen += visibleLetters(line[at] ?? '!').length
+  for (let seen = 0; seen < count; at++) seen += extractVisibleLetters(line[at] ?? '!').length
   return line.slice(at).trimStart()
 }
 
@@ -148,8 +152,8 @@ function countInOrder(line: string, letters: string): number {
  * a line proves that the device received the command, but it may contain output, so it is kept.
  */
 function isGarbled(shown: string, written: string, letters: string): boolean {
-  const all = visibleLetters(written)
-  return !visibleLetters(shown).endsWith(letters) && !all.includes(letters) && !/[$<*]/.test(all)
+  const all = extractVisibleLetters(written)
+  return !extractVisibleLetters(shown).endsWith(letters) && !all.includes(letters) && !/[$<*]/.test(all)
 }
 
 function isScrolled(line: string, letters: string): boolean {

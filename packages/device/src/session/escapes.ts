@@ -10,9 +10,9 @@ export const ESCAPE_SEQUENCE: string = [
   // Excludes "_", because our shell prompt starts with it and may follow output that ends with ESC
   String.raw`${ESCAPE}[0-Z\\^\x60a-~]`,
 ].join('|')
-const INVISIBLE = new RegExp(String.raw`${ESCAPE_SEQUENCE}|[\x00\x07]`, 'g')
+const INVISIBLE_SEQUENCE = new RegExp(String.raw`${ESCAPE_SEQUENCE}|[\x00\x07]`, 'g')
 /** Matches an incomplete sequence at the end of the text. */
-const UNFINISHED = new RegExp(
+const UNFINISHED_SEQUENCE = new RegExp(
   String.raw`${ESCAPE}(?:\][^\x07${ESCAPE}]*${ESCAPE}?|\[[0-?]*[ -/]*|[()*+#%])?$`,
 )
 /**
@@ -30,12 +30,12 @@ export function isLineBreak(sequence: string): boolean {
 
 /** Removes escape sequences. Those that begin a new line become line breaks. */
 export function stripEscapes(text: string): string {
-  return text.replace(INVISIBLE, (sequence) => (isLineBreak(sequence) ? '\r\n' : ''))
+  return text.replace(INVISIBLE_SEQUENCE, (sequence) => (isLineBreak(sequence) ? '\r\n' : ''))
 }
 
 /** Returns the index of a trailing incomplete escape sequence, or the length of the text if there is none. */
 export function findUnfinishedEscape(text: string): number {
   const end = text.slice(-MAX_SEQUENCE_LENGTH)
-  const at = end.includes(ESCAPE) ? end.search(UNFINISHED) : -1
+  const at = end.includes(ESCAPE) ? end.search(UNFINISHED_SEQUENCE) : -1
   return at < 0 ? text.length : text.length - end.length + at
 }

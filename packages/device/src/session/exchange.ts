@@ -1,5 +1,5 @@
 import type { Dialogue } from './dialogue.ts'
-import { Echo, type Echoing } from './echo.ts'
+import { Echo, type EchoMode } from './echo.ts'
 import { UNLIKELY_PROMPT_SILENCE_MS } from './learn.ts'
 import { findLastLine, type LastLine } from './logs.ts'
 import type { Rules } from './machine.ts'
@@ -23,7 +23,7 @@ export interface ExchangeParts {
   readonly prompts: Prompts
   readonly shell: ShellPrompt
   readonly logs: readonly RegExp[]
-  readonly echoing: Echoing
+  readonly echoing: EchoMode
   /**
    * Lets any line end the reply as a new prompt: `soon` if a new prompt is expected, `late` if it is only
    * possible.
@@ -105,7 +105,7 @@ export class Exchange {
   #findEnd(line: string): ScreenMatch<ReplyEnd> | null {
     const { shell, prompts, newPrompt } = this.#parts
     const state = shell.read(line)
-    if (state !== null) return { value: { shell: state }, quiet: this.#quietAfterShellPrompt() }
+    if (state !== null) return { value: { shell: state }, quiet: this.#silenceAfterShellPrompt() }
     if (line.trim() === '') return null
     if (this.#isRetyped(line)) return { value: 'retyped', quiet: AMBIGUOUS_SILENCE_MS }
     if (newPrompt === 'soon')
@@ -122,7 +122,7 @@ export class Exchange {
    * Returns the silence to wait for after our prompt. After a syntax error, fish first shows its prompt with
    * the previous exit status, and then the refused line.
    */
-  #quietAfterShellPrompt(): number {
+  #silenceAfterShellPrompt(): number {
     const { terminal, dialogue, echoing } = this.#parts
     const isFish = echoing === 'first line'
     if (isFish && terminal.screen.last(10).some((line) => line.startsWith('fish: ')))

@@ -1,5 +1,5 @@
 import { AuthenticationFailed, SecretMissing } from '../target/errors.ts'
-import { knownText, readSecret, type Secret, secret as secretOf } from '../target/secret.ts'
+import { getKnownText, readSecret, type Secret, secret as secretOf } from '../target/secret.ts'
 import type { Redactor } from './redact.ts'
 
 /**
@@ -10,7 +10,7 @@ export class Keyring {
   readonly #secrets: Readonly<Record<string, Secret>>
   readonly #owner: string
   readonly #redactor: Redactor
-  #used = new Set<string>()
+  #usedNames = new Set<string>()
   /**
    * The names of secrets that a transcript contains as placeholders. A placeholder is sent if the real secret
    * is missing.
@@ -23,7 +23,7 @@ export class Keyring {
     this.#owner = owner
     this.#redactor = redactor
     // Redact them from the start, because a device may print a secret before asking for it
-    for (const [name, each] of Object.entries(secrets)) this.#remember(knownText(each), name)
+    for (const [name, each] of Object.entries(secrets)) this.#remember(getKnownText(each), name)
   }
 
   #remember(text: string | undefined, name: string): void {
@@ -32,7 +32,7 @@ export class Keyring {
 
   /** Starts a new login or command, which may request each secret again. */
   begin(): void {
-    this.#used = new Set()
+    this.#usedNames = new Set()
   }
 
   /** Masks all secrets that are known so far. */
@@ -49,11 +49,11 @@ export class Keyring {
   }
 
   async take(name: string): Promise<string> {
-    if (this.has(name) && this.#used.has(name))
+    if (this.has(name) && this.#usedNames.has(name))
       throw new AuthenticationFailed(
         `The ${name} of ${this.#owner} was not accepted: the device asks for it again`,
       )
-    this.#used.add(name)
+    this.#usedNames.add(name)
     return this.lend(name)
   }
 

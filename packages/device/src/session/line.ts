@@ -10,7 +10,7 @@ export class Line {
   /** All text written to the line in order of arrival, if any was overwritten. Otherwise null. */
   written: string | null = null
   /** The start of the line, which the cursor can no longer reach. */
-  #frozen: StoredText | null = null
+  #frozenText: StoredText | null = null
   #text = ''
   #column = 0
   /**
@@ -49,7 +49,7 @@ export class Line {
     const pager = this.#pager
     const text = pager === null ? this.#text : this.#text.slice(0, pager.start) + this.#text.slice(pager.end)
     // In an edited line, trailing spaces only erase earlier text
-    return (this.#frozen?.pieces.join('') ?? '') + (this.written === null ? text : text.trimEnd())
+    return (this.#frozenText?.pieces.join('') ?? '') + (this.written === null ? text : text.trimEnd())
   }
 
   write(text: string): void {
@@ -122,8 +122,8 @@ export class Line {
     }
     const reach = Math.max(0, this.#column - MAX_CURSOR_REACH)
     const length = /[\udc00-\udfff]/.test(this.#text[reach] ?? '') ? reach + 1 : reach
-    this.#frozen ??= new StoredText()
-    this.#frozen.append(this.#text.slice(0, length))
+    this.#frozenText ??= new StoredText()
+    this.#frozenText.append(this.#text.slice(0, length))
     this.#text = this.#text.slice(length)
     this.#column -= length
     this.#margin = 0

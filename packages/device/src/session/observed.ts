@@ -13,7 +13,7 @@ export function observeTransport(
 ): Transport {
   let isClosedLocally = false
   let hasEnded = false
-  let isAsked = true
+  let isOutputExpected = true
   const end = (failure: DeviceError | null): DeviceError | null => {
     if (hasEnded) return failure
     hasEnded = true
@@ -24,7 +24,7 @@ export function observeTransport(
   const spy = (listener: Listener): Listener => ({
     data(bytes) {
       if (hasEnded) return
-      const failure = catchFailure(() => observer.received(bytes, isAsked))
+      const failure = catchFailure(() => observer.received(bytes, isOutputExpected))
       if (failure === null) return listener.data(bytes)
       listener.end(end(failure))
       void transport.close()
@@ -54,7 +54,7 @@ export function observeTransport(
       return transport.close()
     },
     keepAlive(isNeeded) {
-      isAsked = isNeeded
+      isOutputExpected = isNeeded
       transport.keepAlive(isNeeded)
     },
   }

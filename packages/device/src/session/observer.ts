@@ -41,7 +41,7 @@ export class Observer {
   #markRedaction = new StreamRedactor(this.#marks)
   /** An incomplete escape sequence or prompt, held back until the rest arrives. */
   #rest = ''
-  #isAsked = true
+  #isOutputExpected = true
 
   /**
    * @param user the user name, which is recorded as a placeholder so that another user can replay the
@@ -88,12 +88,12 @@ export class Observer {
     this.#recorder?.begin(this.title)
   }
 
-  /** @param isAsked whether output from the device is currently expected */
-  received(bytes: Uint8Array, isAsked: boolean): void {
+  /** @param isOutputExpected whether output from the device is currently expected */
+  received(bytes: Uint8Array, isOutputExpected: boolean): void {
     if (this.#recorder === null && this.#listeners.output.size === 0) return
     const text = this.#decoder.write(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength))
-    if (isAsked !== this.#isAsked) this.#flush()
-    this.#isAsked = isAsked
+    if (isOutputExpected !== this.#isOutputExpected) this.#flush()
+    this.#isOutputExpected = isOutputExpected
     this.#publish(this.#markRedaction.push(this.#redaction.push(text)))
   }
 
@@ -121,7 +121,7 @@ export class Observer {
 
   #publish(text: string): void {
     if (text === '') return
-    this.#recorder?.received(text, this.#isAsked)
+    this.#recorder?.received(text, this.#isOutputExpected)
     const all = this.#rest + text
     const prompt = all.search(PARTIAL_SHELL_PROMPT)
     const end = Math.min(findUnfinishedEscape(all), prompt < 0 ? all.length : prompt)

@@ -43,12 +43,12 @@ export function endsLikePrompt(line: string): boolean {
  * clock or counter.
  */
 export function derivePrompt(first: Sample, second: Sample): Prompt | null {
-  const pattern = commonPattern(first.line, second.line)
+  const pattern = buildCommonPattern(first.line, second.line)
   if (pattern === null) return null
   return {
     text: second.line,
     pattern: new RegExp(`^${pattern}$`),
-    name: longestWord(second.line),
+    name: findLongestWord(second.line),
     lead: second.before.filter((_, index) => index > 0 || second.before[0] !== ''),
   }
 }
@@ -57,7 +57,7 @@ export function derivePrompt(first: Sample, second: Sample): Prompt | null {
  * Returns the output that shares a line with the prompt because it lacks a trailing newline, or null.
  * Punctuation alone is not output but part of a changed prompt, as in `*A:ny-r1# `.
  */
-export function outputBefore({ name, pattern }: Prompt, line: string): string | null {
+export function findOutputBefore({ name, pattern }: Prompt, line: string): string | null {
   if (name === null) return null
   const at = line.search(new RegExp(pattern.source.slice(1)))
   const before = line.slice(0, Math.max(0, at))
@@ -67,7 +67,7 @@ export function outputBefore({ name, pattern }: Prompt, line: string): string | 
 /** Derives the prompt of another mode from a single sample. */
 export function deriveModePrompt(prompt: Prompt, line: string, kind?: 'renamed'): Prompt {
   const pattern = escapeRegExp(line).replace(/\d+/g, '\\d+')
-  const name = kind === 'renamed' ? longestWord(line) : prompt.name
+  const name = kind === 'renamed' ? findLongestWord(line) : prompt.name
   return { ...prompt, name, text: line, pattern: new RegExp(`^${pattern}$`) }
 }
 
@@ -104,7 +104,7 @@ export function isOtherModePrompt(prompt: Prompt, line: string): boolean {
   )
 }
 
-function commonPattern(first: string, second: string): string | null {
+function buildCommonPattern(first: string, second: string): string | null {
   const [one, other] = [first.split(/(\d+)/), second.split(/(\d+)/)]
   if (one.length !== other.length) return null
   const parts = one.map((part, index) => {
@@ -114,7 +114,7 @@ function commonPattern(first: string, second: string): string | null {
   return parts.includes(null) ? null : parts.join('')
 }
 
-function longestWord(line: string): string | null {
+function findLongestWord(line: string): string | null {
   const words = line.match(/[\w.@-]{2,}/g) ?? []
   return words.reduce<string | null>(
     (longest, word) => (word.length > (longest?.length ?? 0) ? word : longest),

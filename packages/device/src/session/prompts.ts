@@ -3,9 +3,9 @@ import { isContextLine } from './output.ts'
 import {
   deriveModePrompt,
   endsLikePrompt,
+  findOutputBefore,
   isOtherModePrompt,
   isRenamed,
-  outputBefore,
   type Prompt,
 } from './prompt.ts'
 import { isLikeShell, type ShellState } from './shell-prompt.ts'
@@ -108,7 +108,7 @@ export class Prompts {
     if (last.pattern.test(line)) return { prompt: last, quiet: this.#settle }
     const isShort = line.length <= MAX_PROMPT_LENGTH
     const isOther = isShort && (this.#modes.isPrompt(line) || isRenamed(last, line, command))
-    const before = outputBefore(last, line)
+    const before = findOutputBefore(last, line)
     // A new name may end with the old one
     if (before !== null && !(isOther && /[-_./]$/.test(before)))
       return { prompt: last, quiet: INLINE_PROMPT_SILENCE_MS, before }

@@ -30,9 +30,9 @@ export class Recorder {
     this.#append(this.#writer.typed(text))
   }
 
-  received(text: string, isAsked: boolean): void {
+  received(text: string, isOutputExpected: boolean): void {
     this.#updateTime()
-    this.#append(this.#writer.received(text, isAsked))
+    this.#append(this.#writer.received(text, isOutputExpected))
   }
 
   ended(): void {

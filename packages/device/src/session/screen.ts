@@ -3,7 +3,7 @@ import { Line } from './line.ts'
 import { StoredText } from './stored-text.ts'
 
 /** Matches the control characters and escape sequences that are interpreted instead of displayed. */
-const CONTROL = new RegExp(String.raw`\r?\n|[\r\x00\x07\x08]|${ESCAPE_SEQUENCE}`, 'g')
+const CONTROL_SEQUENCE = new RegExp(String.raw`\r?\n|[\r\x00\x07\x08]|${ESCAPE_SEQUENCE}`, 'g')
 /** Matches the invisible characters that devices send as keepalives. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: these are what is looked for
 const KEEPALIVE_ONLY = /^[\x00\x07]*$/
@@ -32,8 +32,8 @@ export class Screen {
   length = 0
   /** The number of completed lines. */
   count = 0
-  #older = new StoredText()
-  #recent: string[] = []
+  #olderLines = new StoredText()
+  #recentLines: string[] = []
   /** The text before the cursor of each recent line that ended with the cursor inside it, by line index. */
   #textBeforeCursor = new Map<number, string>()
   #line = new Line()
@@ -63,8 +63,8 @@ export class Screen {
     if (this.#head.length < HEAD_LENGTH) this.#head += received.slice(0, HEAD_LENGTH)
     let at = 0
     // Use exec, because matchAll would copy the pattern for every chunk
-    CONTROL.lastIndex = 0
-    for (let found = CONTROL.exec(text); found !== null; found = CONTROL.exec(text)) {
+    CONTROL_SEQUENCE.lastIndex = 0
+    for (let found = CONTROL_SEQUENCE.exec(text); found !== null; found = CONTROL_SEQUENCE.exec(text)) {
       if (found.index > at) this.#write(text.slice(at, found.index))
       this.#handleControl(found[0], found[1], found[2])
       at = found.index + found[0].length
@@ -112,7 +112,7 @@ export class Screen {
   /** Moves the cursor up, or down if `rows` is negative, but never below the last row. */
   #moveUp(rows: number): void {
     const up = this.#rowsUp
-    if (up > 0 && !this.#line.isEmpty) this.#replaceLine(this.#recent.length - up)
+    if (up > 0 && !this.#line.isEmpty) this.#replaceLine(this.#recentLines.length - up)
     this.#rowsUp = Math.max(0, up + rows)
     this.#isErased = false
   }
@@ -122,13 +122,13 @@ export class Screen {
    * which is dropped from the output.
    */
   #replaceLine(at: number): void {
-    const old = this.#recent[at]
+    const old = this.#recentLines[at]
     if (old === undefined || at === 0) {
       this.#endLine()
       return
     }
     const { shown } = this.#line
-    this.#recent[at] = this.#isErased ? shown : shown + old.slice(shown.length)
+    this.#recentLines[at] = this.#isErased ? shown : shown + old.slice(shown.length)
     this.#line = new Line()
   }
 
@@ -140,17 +140,17 @@ export class Screen {
     this.#line = new Line()
     this.#row = null
     this.#rowOfLine = null
-    this.#recent.push(shown)
-    if (this.#recent.length >= 2 * RECENT_LINE_COUNT)
-      this.#older.append(this.#recent.splice(0, RECENT_LINE_COUNT).join('\n'))
+    this.#recentLines.push(shown)
+    if (this.#recentLines.length >= 2 * RECENT_LINE_COUNT)
+      this.#olderLines.append(this.#recentLines.splice(0, RECENT_LINE_COUNT).join('\n'))
     this.#watcher?.(shown, written, this.count)
     this.count++
   }
 
   /** Empties the screen. */
   clear(watcher: Watcher | null = null): void {
-    this.#older = new StoredText()
-    this.#recent = []
+    this.#olderLines = new StoredText()
+    this.#recentLines = []
     if (this.#textBeforeCursor.size > 0) this.#textBeforeCursor.clear()
     this.#line = new Line()
     this.#head = ''
@@ -188,19 +188,25 @@ export class Screen {
 
   /** The unanswered lines above the last one, each up to its cursor; at most a few hundred. */
   get above(): string[] {
-    const above = this.#recent.slice(Math.max(0, this.#recent.length - (this.count - this.#firstUnanswered)))
+    const above = this.#recentLines.slice(
+      Math.max(0, this.#recentLines.length - (this.count - this.#firstUnanswered)),
+    )
     if (this.#textBeforeCursor.size === 0) return above
     return above.map((line, at) => this.#textBeforeCursor.get(this.count - above.length + at) ?? line)
   }
 
   /** All lines. The last one is unfinished, and may be empty. */
   get lines(): string[] {
-    return [...this.#older.pieces.flatMap((each) => each.split('\n')), ...this.#recent, this.#line.shown]
+    return [
+      ...this.#olderLines.pieces.flatMap((each) => each.split('\n')),
+      ...this.#recentLines,
+      this.#line.shown,
+    ]
   }
 
   /** Returns the last `count` lines, at most a few hundred. */
   last(count: number): string[] {
-    return [...this.#recent.slice(1 - count), this.#line.shown]
+    return [...this.#recentLines.slice(1 - count), this.#line.shown]
   }
 
   /** The start of the received text, without escape sequences but including overwritten text. */

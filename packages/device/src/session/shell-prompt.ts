@@ -57,19 +57,19 @@ export interface ShellPrompt {
    * Returns a command for POSIX shells and fish that shows the continuation prompt, reads a line, and runs
    * it.
    */
-  reader(dialect: Dialect): string
+  readCommand(dialect: Dialect): string
   /** Parses the prompt at the end of a line. */
   read(line: string): ShellState | null
   /** Returns whether a line contains the prompt anywhere. */
   isIn(line: string): boolean
   /** Returns the text before the prompt, which is output without a trailing newline. */
-  cut(line: string): string
+  textBefore(line: string): string
 }
 
 /**
  * Returns a random mark for a command that this package generates. Transcripts store a placeholder instead.
  */
-export function newMark(): string {
+export function createMark(): string {
   return randomUUID().slice(0, 8)
 }
 
@@ -107,10 +107,10 @@ const PROMPT = /(?:_|(?<!'))([\da-f]{8}):(\d+|\+):(\d*)> /g
 const PROMPT_AT_END = new RegExp(`${PROMPT.source}$`)
 
 export function createShellPrompt(): ShellPrompt {
-  const id = newMark()
+  const id = createMark()
   return {
     command: (dialect) => PROMPT_COMMANDS[dialect](id),
-    reader(dialect) {
+    readCommand(dialect) {
       // As in `command`, the quotes keep the echo from matching the prompt
       const prompt = `'_''${id}:+:> '`
       const read = 'IFS= read -r line && printf %s "$line"'
@@ -125,7 +125,7 @@ export function createShellPrompt(): ShellPrompt {
       return { status: status === '+' ? '+' : Number(status), sign: user === '0' ? '#' : '$' }
     },
     isIn: (line) => line.includes(id) && [...line.matchAll(PROMPT)].some(([, mark]) => mark === id),
-    cut(line) {
+    textBefore(line) {
       const at = line.indexOf(`${id}:`)
       return at < 0 ? line : line.slice(0, at).replace(/_$/, '')
     },

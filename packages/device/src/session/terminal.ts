@@ -40,8 +40,8 @@ export class Terminal implements Listener {
   readonly screen: Screen = new Screen()
   readonly #transport: Transport
   readonly #decoder = new StringDecoder('utf8')
-  #received = 0
-  #waiting: Waiter | null = null
+  #chunkCount = 0
+  #waiter: Waiter | null = null
   /**
    * Set when the session has ended. The `SessionEnded` error is created only on demand, because its stack
    * trace is expensive.
@@ -63,13 +63,13 @@ export class Terminal implements Listener {
   data(bytes: Uint8Array): void {
     const text = this.#decoder.write(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength))
     if (!this.screen.add(text)) return
-    this.#received++
-    this.#waiting?.look()
+    this.#chunkCount++
+    this.#waiter?.look()
   }
 
   end(failure: DeviceError | null): void {
     this.#ended = { failure }
-    this.#waiting?.fail(new SessionEnded(failure))
+    this.#waiter?.fail(new SessionEnded(failure))
   }
 
   /**
@@ -83,7 +83,7 @@ export class Terminal implements Listener {
         clearTimeout(quiet)
         clearTimeout(silence)
         limits.signal?.removeEventListener('abort', cancel)
-        this.#waiting = null
+        this.#waiter = null
         this.#transport.keepAlive(false)
       }
       const fail = (error: Error) => {
@@ -110,7 +110,7 @@ export class Terminal implements Listener {
         quiet = setTimeout(() => this.#runIfStillQuiet(waiting, () => succeed(found.value)), found.quiet)
       }
       const waiting: Waiter = { look, fail }
-      this.#waiting = waiting
+      this.#waiter = waiting
       this.#transport.keepAlive(true)
       if (this.#ended !== null) return fail(new SessionEnded(this.#ended.failure))
       if (limits.signal?.aborted) return cancel()
@@ -124,8 +124,8 @@ export class Terminal implements Listener {
    * fire before pending data has been read.
    */
   #runIfStillQuiet(waiting: Waiter, then: () => void): void {
-    const received = this.#received
-    const isQuiet = () => this.#received === received && this.#waiting === waiting
+    const received = this.#chunkCount
+    const isQuiet = () => this.#chunkCount === received && this.#waiter === waiting
     setImmediate(() => setImmediate(() => isQuiet() && then()))
   }
 }

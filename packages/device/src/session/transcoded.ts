@@ -24,7 +24,7 @@ export function transcodeTransport(transport: Transport, encoding: Encoding): Tr
     write(data, options) {
       const text = String(data)
       // Do not name the character, because the text may be a password
-      if (encoding.missingIn(text) !== null)
+      if (encoding.findUnencodable(text) !== null)
         throw new InvalidTemplate(
           `An answer has a character that the encoding ${encoding.name} does not have`,
         )

@@ -33,7 +33,7 @@ export class TranscriptWriter {
   /**
    * Where the transcript currently ends: inside a received line, after a received line, or elsewhere (null).
    */
-  #place: 'line' | 'next line' | null = null
+  #position: 'line' | 'next line' | null = null
   #rest = ''
   #mark: '<' | '*' = '<'
 
@@ -46,9 +46,9 @@ export class TranscriptWriter {
     return `${this.#finish()}${TITLE_PREFIX}${escapeText(text)}\n`
   }
 
-  /** @param isAsked whether output from the device was expected */
-  received(text: string, isAsked: boolean): string {
-    const mark = isAsked ? '<' : '*'
+  /** @param isOutputExpected whether output from the device was expected */
+  received(text: string, isOutputExpected: boolean): string {
+    const mark = isOutputExpected ? '<' : '*'
     const end = mark === this.#mark ? '' : this.#finish()
     this.#mark = mark
     return end + this.#formatReceived(text)
@@ -79,22 +79,22 @@ export class TranscriptWriter {
 
   #formatText(text: string): string {
     if (text === '') return ''
-    const start = this.#place === 'line' ? '' : `${this.#time()}${this.#mark} `
-    this.#place = 'line'
+    const start = this.#position === 'line' ? '' : `${this.#time()}${this.#mark} `
+    this.#position = 'line'
     return start + escapeText(text)
   }
 
   #formatBreak(): string {
-    const start = this.#place === 'line' ? '' : `${this.#time()}${this.#mark} `
-    this.#place = 'next line'
+    const start = this.#position === 'line' ? '' : `${this.#time()}${this.#mark} `
+    this.#position = 'next line'
     return `${start}\n`
   }
 
   #finish(): string {
     const rest = this.#formatText(this.#rest)
-    const end = this.#place === null ? '' : this.#formatBreak()
+    const end = this.#position === null ? '' : this.#formatBreak()
     this.#rest = ''
-    this.#place = null
+    this.#position = null
     return rest + end
   }
 }

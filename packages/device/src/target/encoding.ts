@@ -63,12 +63,12 @@ export class Encoding {
   }
 
   /** Returns the first character that the encoding cannot represent, or null. */
-  missingIn(text: string): string | null {
+  findUnencodable(text: string): string | null {
     if (this.name === 'utf-8') return null
     return [...text].find((letter) => this.#bytesOf(letter) === undefined) ?? null
   }
 
-  /** Encodes a text that has passed `missingIn`. */
+  /** Encodes a text that has passed `findUnencodable`. */
   encode(text: string): Buffer {
     if (this.name === 'utf-8') return Buffer.from(text)
     return Buffer.concat([...text].flatMap((letter) => this.#bytesOf(letter) ?? []))

@@ -1,5 +1,5 @@
 /** The unknown names for which a warning has been emitted. */
-const reported = new Set<string>()
+const reportedNames = new Set<string>()
 /** Limits the memory used if a program generates names dynamically. */
 const MAX_REPORTED = 1000
 
@@ -15,8 +15,8 @@ export function checkNames(what: string, given: object, known: readonly string[]
     throw new TypeError(`Each ${what} needs a name. Pass an object instead of a string`)
   for (const name of findUnknownNames(what, given, known)) {
     const message = `${JSON.stringify(name)} is not a known ${what}, and is ignored. Valid names: ${known.join(', ')}`
-    if (reported.has(message) || reported.size >= MAX_REPORTED) continue
-    reported.add(message)
+    if (reportedNames.has(message) || reportedNames.size >= MAX_REPORTED) continue
+    reportedNames.add(message)
     process.emitWarning(message, { code: 'CZMQ_DEVICE_UNKNOWN_NAME' })
   }
 }

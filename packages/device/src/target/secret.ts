@@ -90,7 +90,7 @@ async function read(source: Source, what: string): Promise<string> {
 }
 
 /** Returns the text of a secret that was given directly, and undefined for any other. */
-export function knownText(wanted: Secret): string | undefined {
+export function getKnownText(wanted: Secret): string | undefined {
   return sources.get(wanted)?.text
 }
 

@@ -31,7 +31,7 @@ const QUANTIFIER = /[*+?]|\{(?!\})(\d*)(,?)(\d*)\}/y
 const NON_EMPTY_QUANTIFIER: Readonly<Record<string, string>> = { '?': '', '*': '+' }
 /** Matches the start of a capturing group. Literal parentheses are already translated to `\u{28}`. */
 const CAPTURING_GROUP = /\((?!\?(?:[:=!]|<[=!]))/
-const UNSUPPORTED: Readonly<Record<string, string>> = {
+const UNSUPPORTED_GROUP_MESSAGES: Readonly<Record<string, string>> = {
   '>': 'atomic groups (?>…) are not supported',
   '(': 'conditions (?(…)…) are not supported',
   '<': 'a named group is written (?P<name>…)',
@@ -60,7 +60,7 @@ export function toRegExp(pattern: string, flags: Partial<Flags> = {}): RegExp {
 function translate(pattern: string, flags: Flags): { source: string; repetitions: readonly Repetition[] } {
   const translation = new Translation(pattern, flags)
   const source = translation.translateAll()
-  const { found, repetitions } = translation
+  const { globalFlags: found, repetitions } = translation
   return FLAG_NAMES.every((name) => found[name] === flags[name])
     ? { source, repetitions }
     : translate(pattern, found)
@@ -68,7 +68,7 @@ function translate(pattern: string, flags: Flags): { source: string; repetitions
 
 class Translation {
   /** The flags of the whole pattern. */
-  found: Flags
+  globalFlags: Flags
   readonly repetitions: Repetition[] = []
   readonly #source: PatternScanner
   readonly #names = new Set<string>()
@@ -76,11 +76,11 @@ class Translation {
 
   constructor(pattern: string, flags: Flags) {
     this.#source = new PatternScanner(pattern)
-    this.found = flags
+    this.globalFlags = flags
   }
 
   translateAll(): string {
-    const translated = this.#readSequence(this.found)
+    const translated = this.#readSequence(this.globalFlags)
     if (!this.#source.isAtEnd) throw new InvalidPattern('a ) has no (')
     return translated
   }
@@ -192,10 +192,12 @@ class Translation {
     const [, on = '', off = '', end] = this.#source.match(/([aimsux]*)(?:-([imsx]+))?([:)])/y) ?? []
     const isWrong = !end || (off && end === ')')
     if (isWrong)
-      throw new InvalidPattern(UNSUPPORTED[this.#source.next()] ?? 'a group that begins with (? is unknown')
+      throw new InvalidPattern(
+        UNSUPPORTED_GROUP_MESSAGES[this.#source.next()] ?? 'a group that begins with (? is unknown',
+      )
     const changes = { ...toFlags(on, true), ...toFlags(off, false) }
     if (end === ':') return this.#readGroupBody('(?:', { ...flags, ...changes })
-    this.found = { ...this.found, ...changes }
+    this.globalFlags = { ...this.globalFlags, ...changes }
     return ''
   }
 }

@@ -22,14 +22,14 @@ export class RepeatingRegExp extends RegExp {
     for (const [index, repeated] of this.#repetitions.entries()) {
       const whole = groups[`$${index}`] ?? ''
       delete groups[`$${index}`]
-      for (const [name, value] of lastMatches(repeated, whole)) groups[name] ??= value
+      for (const [name, value] of findLastMatches(repeated, whole)) groups[name] ??= value
     }
     return found
   }
 }
 
 /** Matches `repeated` repeatedly across `text`, and returns the last match of each named group. */
-function lastMatches(repeated: Repetition, text: string): Map<string, string> {
+function findLastMatches(repeated: Repetition, text: string): Map<string, string> {
   const last = new Map<string, string>()
   for (let end = 0; end < text.length; end = repeated.lastIndex) {
     repeated.lastIndex = end

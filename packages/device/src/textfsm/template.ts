@@ -41,7 +41,7 @@ export interface Template {
 const VALUE_OPTIONS = ['Required', 'Filldown', 'Fillup', 'List', 'Key'] as const
 const LINE_ACTIONS = ['Next', 'Continue', 'Error'] as const
 const RECORD_ACTIONS = ['NoRecord', 'Record', 'Clear', 'Clearall'] as const
-const RESERVED: readonly string[] = [...LINE_ACTIONS, ...RECORD_ACTIONS]
+const RESERVED_NAMES: readonly string[] = [...LINE_ACTIONS, ...RECORD_ACTIONS]
 const VALUE_LINE = /^Value\s+(?:([^\s(]+)\s+)?([^\s(]+)\s+(\(.*)$/
 const ACTION =
   /^(?:(?:(Next|Continue|Error)(?:\.(?=[CNR]))?)?(NoRecord|Record|Clearall|Clear)?(?:\s+|$))?(\w+|".*")?$/
@@ -129,7 +129,8 @@ class TemplateReader {
       if (name === '') continue
       if (/^\s*\^/.test(name))
         this.#fail('this rule belongs to no state: remove the empty line before it, or name a state')
-      if (!/^\w+$/u.test(name) || RESERVED.includes(name)) this.#fail(`"${name}" is not a valid state name`)
+      if (!/^\w+$/u.test(name) || RESERVED_NAMES.includes(name))
+        this.#fail(`"${name}" is not a valid state name`)
       if (this.#states.has(name)) this.#fail(`the state ${name} is defined twice`)
       this.#states.set(name, this.#readRules(name))
     }

@@ -4,11 +4,11 @@ import { quoteFileName } from './names.ts'
 import { scpDownload, scpRequest, scpUpload } from './scp.ts'
 import { sftpDownload, sftpUpload } from './sftp.ts'
 import { SFTP_REQUEST, SftpClient } from './sftp-client.ts'
-import type { Copied, Report, Sink, Source, Transfer, TransferProtocol } from './types.ts'
+import type { CopyResult, ProgressCallback, Sink, Source, Transfer, TransferProtocol } from './types.ts'
 import { BufferedChannel, type BufferedChannelOptions } from './wire.ts'
 
 /** A file to upload or download. */
-export type Job = { readonly remote: string; readonly report: Report } & (
+export type Job = { readonly remote: string; readonly report: ProgressCallback } & (
   | { readonly source: Source }
   | { readonly sink: Sink }
 )
@@ -21,14 +21,17 @@ export interface CopyOptions extends BufferedChannelOptions {
 }
 
 /** Copies a file by SFTP, or by SCP if the device accepts the login but does not start SFTP. */
-export async function copy(job: Job, options: CopyOptions): Promise<Copied & { protocol: TransferProtocol }> {
+export async function copy(
+  job: Job,
+  options: CopyOptions,
+): Promise<CopyResult & { protocol: TransferProtocol }> {
   const first = options.protocol === 'scp' ? null : await copyBySftp(job, options)
   if (first !== null && !(first instanceof DeviceError)) return { ...first, protocol: 'sftp' }
   return { ...(await copyByScp(job, options, first)), protocol: 'scp' }
 }
 
 /** Copies by SFTP. Resolves to an error, instead of rejecting, if SCP should be tried next. */
-async function copyBySftp(job: Job, options: CopyOptions): Promise<Copied | DeviceError> {
+async function copyBySftp(job: Job, options: CopyOptions): Promise<CopyResult | DeviceError> {
   const wire = new BufferedChannel(options.channel(SFTP_REQUEST), options)
   const client = new SftpClient(wire)
   let isStarted = false
@@ -51,7 +54,7 @@ async function copyBySftp(job: Job, options: CopyOptions): Promise<Copied | Devi
 }
 
 /** @param noSftp why SFTP was not used */
-async function copyByScp(job: Job, options: CopyOptions, noSftp: DeviceError | null): Promise<Copied> {
+async function copyByScp(job: Job, options: CopyOptions, noSftp: DeviceError | null): Promise<CopyResult> {
   const { remote, report } = job
   const request = scpRequest('source' in job ? 'upload' : 'download', quoteFileName(remote, options.transfer))
   const wire = new BufferedChannel(options.channel(request), options)

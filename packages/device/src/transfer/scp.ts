@@ -6,7 +6,7 @@
 import { TransferFailed } from '../target/errors.ts'
 import type { Request } from '../transport/channel.ts'
 import { joinRemotePath } from './names.ts'
-import type { Copied, Report, Sink, Source } from './types.ts'
+import type { CopyResult, ProgressCallback, Sink, Source } from './types.ts'
 import { type BufferedChannel, quoteDeviceText } from './wire.ts'
 
 const ACK = Buffer.of(0)
@@ -27,8 +27,8 @@ export async function scpUpload(
   wire: BufferedChannel,
   source: Source,
   name: string,
-  report: Report,
-): Promise<Copied> {
+  report: ProgressCallback,
+): Promise<CopyResult> {
   const what = `${JSON.stringify(name)} cannot be written`
   const { size, mode } = source
   await readAck(wire, what)
@@ -59,8 +59,8 @@ export async function scpDownload(
   wire: BufferedChannel,
   name: string,
   sink: Sink,
-  report: Report,
-): Promise<Copied> {
+  report: ProgressCallback,
+): Promise<CopyResult> {
   const what = `${JSON.stringify(name)} cannot be read`
   const size = await readFileSize(wire, what)
   wire.write(ACK)

@@ -42,7 +42,7 @@ export class SftpClient {
   readonly #wire: BufferedChannel
   /** The replies by request id. An entry is null until its reply has arrived. */
   readonly #replies = new Map<number, Packet | null>()
-  #next = 0
+  #nextId = 0
 
   constructor(wire: BufferedChannel) {
     this.#wire = wire
@@ -64,7 +64,7 @@ export class SftpClient {
 
   /** Sends a request, and returns its id. */
   send(type: number, ...fields: readonly Field[]): number {
-    const id = this.#next++ % 2 ** 32
+    const id = this.#nextId++ % 2 ** 32
     this.#replies.set(id, null)
     this.#wire.write(...encodePacket(type, [id, ...fields]))
     return id

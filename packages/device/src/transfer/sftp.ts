@@ -2,14 +2,14 @@ import { TransferFailed } from '../target/errors.ts'
 import { joinRemotePath } from './names.ts'
 import { SAFE_REQUEST_BYTES, type SftpClient } from './sftp-client.ts'
 import { ATTRIBUTE_FLAGS, malformedReplyError, PACKET_TYPE } from './sftp-packets.ts'
-import type { Copied, Report, Sink, Source } from './types.ts'
+import type { CopyResult, ProgressCallback, Sink, Source } from './types.ts'
 
 /** The maximum bytes in flight, which bounds memory use, and the size of each local read or write. */
 const [MAX_BYTES_IN_FLIGHT, BLOCK_BYTES] = [4 << 20, 1 << 20]
 const MAX_PENDING_REQUESTS = 64
 const OPEN_FLAGS = { read: 1, write: 2 | 8 | 16 }
 
-interface Pending {
+interface PendingRequest {
   readonly id: number
   readonly position: number
   readonly length: number
@@ -20,8 +20,8 @@ export async function sftpUpload(
   client: SftpClient,
   source: Source,
   given: string,
-  report: Report,
-): Promise<Copied> {
+  report: ProgressCallback,
+): Promise<CopyResult> {
   const name = (await client.stat(given))?.kind === 'folder' ? joinRemotePath(given, source.name) : given
   const what = `${JSON.stringify(name)} cannot be written`
   const handle = await client.open(
@@ -32,7 +32,7 @@ export async function sftpUpload(
     source.mode | 0o200,
   )
   const sizer = new RequestSizer(client)
-  const pending: Pending[] = []
+  const pending: PendingRequest[] = []
   const confirm = async (most: () => number) => {
     for (const { id, position, length } of drainTo(pending, most)) {
       await client.awaitSuccess(id, what)
@@ -72,8 +72,8 @@ export async function sftpDownload(
   client: SftpClient,
   name: string,
   sink: Sink,
-  report: Report,
-): Promise<Copied> {
+  report: ProgressCallback,
+): Promise<CopyResult> {
   const what = `${JSON.stringify(name)} cannot be read`
   const { kind = 'file', size = null } = (await client.stat(name)) ?? {}
   if (kind !== 'file')
@@ -111,12 +111,12 @@ async function* readChunks(
   { what, size }: { what: string; size: number | null },
 ): AsyncIterable<Uint8Array[]> {
   const sizer = new RequestSizer(client)
-  const request = (position: number, length: number): Pending => ({
+  const request = (position: number, length: number): PendingRequest => ({
     id: client.send(PACKET_TYPE.read, handle, BigInt(position), length),
     position,
     length,
   })
-  const pending: Pending[] = []
+  const pending: PendingRequest[] = []
   for (let next = 0; ; ) {
     // Send a single request past the known size, to detect the end of the file
     for (; pending.length < (size && next >= size ? 1 : sizer.requests); next += sizer.size)
@@ -138,13 +138,13 @@ async function* readChunks(
  * timeout.
  */
 class RequestSizer {
-  readonly #largest: number
+  readonly #maxSize: number
   readonly #start = performance.now()
   #bytes = 0
   size: number
 
   constructor({ maxRequestBytes: largest }: SftpClient) {
-    this.#largest = largest
+    this.#maxSize = largest
     this.size = Math.min(SAFE_REQUEST_BYTES, largest)
   }
 
@@ -155,7 +155,7 @@ class RequestSizer {
   add(bytes: number): void {
     this.#bytes += bytes
     const isFast = this.#bytes > BLOCK_BYTES && this.#bytes / (performance.now() - this.#start) > 500
-    this.size = isFast ? this.#largest : Math.min(SAFE_REQUEST_BYTES, this.#largest)
+    this.size = isFast ? this.#maxSize : Math.min(SAFE_REQUEST_BYTES, this.#maxSize)
   }
 }
 

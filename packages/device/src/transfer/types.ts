@@ -84,10 +84,10 @@ export interface Source {
 export type Sink = (pieces: readonly Uint8Array[]) => Promise<void>
 
 /** The progress callback of a protocol implementation. */
-export type Report = (bytes: number, total: number) => void
+export type ProgressCallback = (bytes: number, total: number) => void
 
 /** The result of a protocol implementation. */
-export interface Copied {
+export interface CopyResult {
   readonly bytes: number
   /**
    * The possible locations of the file, each by its given name and, if known, its absolute path. An SCP

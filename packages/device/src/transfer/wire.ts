@@ -23,7 +23,7 @@ export class BufferedChannel {
   readonly #channel: Channel
   readonly #options: BufferedChannelOptions
   readonly #pieces: Uint8Array[] = []
-  #unread = 0
+  #unreadBytes = 0
   #isPaused = false
   #failure: Error | null = null
   /** Called on every event. It ends the current wait if its condition is met. */
@@ -53,8 +53,8 @@ export class BufferedChannel {
   #receive(bytes: Uint8Array): void {
     this.hasReceived = true
     this.#pieces.push(bytes)
-    this.#unread += bytes.length
-    if (this.#unread > MAX_UNREAD_BYTES) this.#pause(true)
+    this.#unreadBytes += bytes.length
+    if (this.#unreadBytes > MAX_UNREAD_BYTES) this.#pause(true)
     this.#wake()
   }
 
@@ -99,15 +99,15 @@ export class BufferedChannel {
 
   /** Whether there are received bytes that have not been read. */
   get hasUnread(): boolean {
-    return this.#unread > 0
+    return this.#unreadBytes > 0
   }
 
   /** Reads between `least` and `most` bytes, in the chunks in which they arrived. */
   async readChunks(least: number, most: number = least, allowance = 0): Promise<Uint8Array[]> {
-    await this.#until(() => this.#unread >= least, allowance)
+    await this.#until(() => this.#unreadBytes >= least, allowance)
     let count = 0
-    let missing = Math.min(most, this.#unread)
-    this.#unread -= missing
+    let missing = Math.min(most, this.#unreadBytes)
+    this.#unreadBytes -= missing
     for (const { length } of this.#pieces) {
       if (length > missing) break
       missing -= length
@@ -119,7 +119,7 @@ export class BufferedChannel {
       taken.push(split.subarray(0, missing))
       this.#pieces[0] = split.subarray(missing)
     }
-    if (this.#unread <= MAX_UNREAD_BYTES / 2) this.#pause(false)
+    if (this.#unreadBytes <= MAX_UNREAD_BYTES / 2) this.#pause(false)
     return taken
   }
 

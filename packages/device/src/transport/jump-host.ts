@@ -18,17 +18,17 @@ import { errorFromLog } from './ssh-failures.ts'
 /** The shared connections to jump hosts, keyed by all of their settings. */
 const connections = new Map<string, Connection>()
 /** The number of active holds. While there are any, unused connections stay open. */
-let holds = 0
+let holdCount = 0
 let nextSocketId = 0
 /** How long to wait for a jump host's connection to end after a session through it was lost. */
 const END_DETECTION_MS = 300
 
 /** Keeps jump host connections open between devices, until the returned function is called. */
 export function holdJumpHosts(): () => Promise<void> {
-  holds++
+  holdCount++
   return async () => {
-    holds--
-    if (holds === 0) await Promise.all([...connections.values()].map((each) => each.endIfUnused()))
+    holdCount--
+    if (holdCount === 0) await Promise.all([...connections.values()].map((each) => each.endIfUnused()))
   }
 }
 
@@ -54,9 +54,9 @@ export class JumpHost implements Jump {
 
   async enter(signal: AbortSignal): Promise<JumpConnection> {
     const connection = connections.get(this.key) ?? new Connection(this.#target, this.key)
-    const passage = await connection.enter(signal)
+    const jumpConnection = await connection.enter(signal)
     this.#reached()
-    return passage
+    return jumpConnection
   }
 }
 
@@ -64,10 +64,10 @@ export class JumpHost implements Jump {
 class Connection {
   readonly #key: string
   readonly #hop: string
-  readonly #abandoned = new AbortController()
+  readonly #abortController = new AbortController()
   readonly #config: Promise<string>
   #ssh: SshProcess | null = null
-  #users = 0
+  #userCount = 0
   #reportEnd = () => {}
   readonly #ended = new Promise<void>((resolve) => {
     this.#reportEnd = resolve
@@ -81,7 +81,7 @@ class Connection {
     this.#config.catch((error) => {
       // Keep an authentication failure cached, so that a wrong password is not retried for every device of an
       // inventory
-      if (holds === 0 || !(error instanceof AuthenticationFailed)) this.#forget()
+      if (holdCount === 0 || !(error instanceof AuthenticationFailed)) this.#forget()
     })
   }
 
@@ -98,37 +98,37 @@ class Connection {
       rm(config, { force: true }).catch(() => {})
       this.#reportEnd()
     }
-    await ssh.open({ data: () => {}, end }, this.#abandoned.signal)
+    await ssh.open({ data: () => {}, end }, this.#abortController.signal)
     isOpen = true
     ssh.keepAlive(false)
     return config
   }
 
   async enter(signal: AbortSignal): Promise<JumpConnection> {
-    this.#users++
+    this.#userCount++
     try {
       const config = await unlessAborted(this.#config, signal)
       let isInside = true
       const leave = async () => {
-        if (isInside) await this.#leave()
+        if (isInside) await this.#release()
         isInside = false
       }
       return { config, leave, explain: (failure, log) => this.#explain(failure, log) }
     } catch (error) {
-      await this.#leave()
+      await this.#release()
       throw error instanceof DeviceError ? cloneError(error) : error
     }
   }
 
-  async #leave(): Promise<void> {
-    this.#users--
+  async #release(): Promise<void> {
+    this.#userCount--
     await this.endIfUnused()
   }
 
   async endIfUnused(): Promise<void> {
-    if (this.#users > 0 || holds > 0) return
+    if (this.#userCount > 0 || holdCount > 0) return
     this.#forget()
-    this.#abandoned.abort()
+    this.#abortController.abort()
     await this.#ssh?.close()
   }
 

@@ -33,8 +33,8 @@ export class Replay implements Transport {
   /** The driver that the transcript was recorded with; valid after `open`. */
   driver = 'common'
   #steps: PromptedStep[] = []
-  #at = 0
-  #later = ''
+  #stepIndex = 0
+  #unsolicitedText = ''
   #listener: Listener | null = null
 
   constructor(target: ReplayTarget) {
@@ -67,14 +67,14 @@ export class Replay implements Transport {
 
   /** Whether the recorded session set a shell prompt at this point. */
   get isShell(): boolean {
-    return this.#steps[this.#at + 1]?.typed?.includes("'_''<mark>:") === true
+    return this.#steps[this.#stepIndex + 1]?.typed?.includes("'_''<mark>:") === true
   }
 
   write(data: string | Uint8Array): void {
     const text = String(data)
     this.#sendUnsolicited()
-    const prompt = promptAfter(this.#steps[this.#at])
-    const order = [...this.#steps.slice(this.#at + 1), ...this.#steps.slice(0, this.#at + 1)]
+    const prompt = promptAfter(this.#steps[this.#stepIndex])
+    const order = [...this.#steps.slice(this.#stepIndex + 1), ...this.#steps.slice(0, this.#stepIndex + 1)]
     const next =
       order.find((recorded) => recorded.prompt === prompt && recorded.typed === text) ??
       order.find((recorded) => recorded.prompt === prompt && this.#matchesWithPlaceholders(recorded, text)) ??
@@ -98,7 +98,7 @@ export class Replay implements Transport {
    * contain them.
    */
   #ignore(text: string): void {
-    const prompt = lastLine(this.#steps[this.#at])
+    const prompt = lastLine(this.#steps[this.#stepIndex])
     setImmediate(() => this.#send(`${text}\n${prompt}`))
   }
 
@@ -116,12 +116,12 @@ export class Replay implements Transport {
   }
 
   #play(index: number): void {
-    this.#at = index
+    this.#stepIndex = index
     const recorded = this.#steps[index]
     setImmediate(() => {
       if (recorded === undefined) return
       this.#send(recorded.received)
-      this.#later = recorded.later
+      this.#unsolicitedText = recorded.later
       if (recorded.isLast) this.#end(null)
     })
   }
@@ -133,8 +133,8 @@ export class Replay implements Transport {
 
   /** Sends the recorded unsolicited output. It is delivered when no reply is awaited. */
   #sendUnsolicited(): void {
-    const text = this.#later
-    this.#later = ''
+    const text = this.#unsolicitedText
+    this.#unsolicitedText = ''
     this.#send(text)
   }
 
@@ -146,8 +146,8 @@ export class Replay implements Transport {
   }
 
   #missingReplyError(text: string): TranscriptFailed {
-    const line = lastLine(this.#steps[this.#at])
-    const prompt = promptAfter(this.#steps[this.#at])
+    const line = lastLine(this.#steps[this.#stepIndex])
+    const prompt = promptAfter(this.#steps[this.#stepIndex])
     const { file, about, keyring } = this.#target
     const known = this.#steps.flatMap((recorded) =>
       recorded.prompt === prompt && recorded.typed !== null
@@ -167,7 +167,7 @@ export class Replay implements Transport {
   }
 
   keepAlive(isNeeded: boolean): void {
-    if (!isNeeded && this.#later !== '') setImmediate(() => this.#sendUnsolicited())
+    if (!isNeeded && this.#unsolicitedText !== '') setImmediate(() => this.#sendUnsolicited())
   }
 }
 

@@ -9,18 +9,18 @@ const [IS, SEND] = [0, 1] as const
 const WINDOW_SIZE_BYTES = [1, 254, 0, 200] as const
 /** An unterminated subnegotiation is discarded after this many bytes. */
 const MAX_SUBNEGOTIATION_BYTES = 65_536
-const EMPTY = Buffer.alloc(0)
+const EMPTY_BUFFER = Buffer.alloc(0)
 
 /** Separates the text of a telnet connection from its negotiation, regardless of chunk boundaries. */
 export class TelnetDecoder {
-  #rest: Buffer = EMPTY
+  #rest: Buffer = EMPTY_BUFFER
   /** The options that are already enabled, so that none is acknowledged twice. */
-  readonly #agreed = new Set<string>()
+  readonly #enabledOptions = new Set<string>()
 
   /** Returns the text in a chunk, and the negotiation reply to send. */
   decode(received: Uint8Array): { text: Buffer; reply: Buffer } {
     const bytes = Buffer.from(received.buffer, received.byteOffset, received.byteLength)
-    if (this.#rest.length === 0 && !bytes.includes(IAC)) return { text: bytes, reply: EMPTY }
+    if (this.#rest.length === 0 && !bytes.includes(IAC)) return { text: bytes, reply: EMPTY_BUFFER }
     const input = Buffer.concat([this.#rest, bytes])
     const text: Buffer[] = []
     const reply: number[] = []
@@ -46,29 +46,29 @@ export class TelnetDecoder {
     const [verb = 0, option = 0, detail] = command
     if (verb === SB && option === TERMINAL_TYPE && detail === SEND)
       return [IAC, SB, TERMINAL_TYPE, IS, ...Buffer.from('dumb'), IAC, SE]
-    if (verb === WILL) return this.#agree(DO, DONT, option, [ECHO, SUPPRESS_GO_AHEAD])
-    if (verb === WONT) return this.#withdraw(DO, DONT, option)
-    if (verb === DONT) return this.#withdraw(WILL, WONT, option)
+    if (verb === WILL) return this.#enableOption(DO, DONT, option, [ECHO, SUPPRESS_GO_AHEAD])
+    if (verb === WONT) return this.#disableOption(DO, DONT, option)
+    if (verb === DONT) return this.#disableOption(WILL, WONT, option)
     if (verb !== DO) return []
-    const reply = this.#agree(WILL, WONT, option, [SUPPRESS_GO_AHEAD, TERMINAL_TYPE, WINDOW_SIZE])
+    const reply = this.#enableOption(WILL, WONT, option, [SUPPRESS_GO_AHEAD, TERMINAL_TYPE, WINDOW_SIZE])
     return option === WINDOW_SIZE && reply.length > 0
       ? [...reply, IAC, SB, WINDOW_SIZE, ...WINDOW_SIZE_BYTES, IAC, SE]
       : reply
   }
 
-  #agree(yes: number, no: number, option: number, known: readonly number[]): number[] {
+  #enableOption(yes: number, no: number, option: number, known: readonly number[]): number[] {
     if (!known.includes(option)) return [IAC, no, option]
     const agreement = `${yes} ${option}`
-    if (this.#agreed.has(agreement)) return []
-    this.#agreed.add(agreement)
+    if (this.#enabledOptions.has(agreement)) return []
+    this.#enabledOptions.add(agreement)
     return [IAC, yes, option]
   }
 
   /**
    * Disables an option. Only a change is acknowledged, or both sides would acknowledge each other forever.
    */
-  #withdraw(yes: number, no: number, option: number): number[] {
-    return this.#agreed.delete(`${yes} ${option}`) ? [IAC, no, option] : []
+  #disableOption(yes: number, no: number, option: number): number[] {
+    return this.#enabledOptions.delete(`${yes} ${option}`) ? [IAC, no, option] : []
   }
 }
 

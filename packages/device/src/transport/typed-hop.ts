@@ -42,31 +42,33 @@ const TAIL_LENGTH = 4096
 /** Connects to a host by typing `ssh` or `telnet` on a jump host. The jump host can read all traffic. */
 export class TypedHop implements Transport {
   readonly #options: TypedHopOptions
-  readonly #relay: Relay
+  readonly #hopTransport: SwitchableTransport
 
   constructor(options: TypedHopOptions) {
     this.#options = options
-    this.#relay = new Relay(options.session.transport)
+    this.#hopTransport = new SwitchableTransport(options.session.transport)
   }
 
   async open(listener: Listener, signal: AbortSignal): Promise<void> {
     const { session, hop, reached, about, address, isStrict } = this.#options
     try {
-      const opened = new Session({ ...session, transport: this.#relay })
+      const opened = new Session({ ...session, transport: this.#hopTransport })
       await opened.logIn(signal, [])
       await opened.setUp(signal, [])
     } catch (error) {
       throw toHopError(error, { ...about, hop })
     }
     reached()
-    const prompt = this.#relay.line
+    const prompt = this.#hopTransport.line
     const isShell = isMarked(prompt)
     const hopPrompt = new RegExp(`^${escapeRegExp(prompt).replace(/\d+/g, '\\d+')}$`)
     const command = buildClientCommand(address, { isShell, isStrict })
     const rest = await this.#startClient(command, hopPrompt, { timeout: session.connectTimeout, signal })
     // A shell exits with its client, but other devices show their prompt again
-    this.#relay.listener = isShell ? listener : new HopPromptWatcher(listener, hopPrompt, this.#relay)
-    this.#relay.listener.data(Buffer.from(rest))
+    this.#hopTransport.listener = isShell
+      ? listener
+      : new HopPromptWatcher(listener, hopPrompt, this.#hopTransport)
+    this.#hopTransport.listener.data(Buffer.from(rest))
   }
 
   /**
@@ -75,8 +77,8 @@ export class TypedHop implements Transport {
    */
   async #startClient(command: string, hopPrompt: RegExp, limits: Limits): Promise<string> {
     const { address, about, hop } = this.#options
-    const terminal = new Terminal(this.#relay)
-    this.#relay.listener = terminal
+    const terminal = new Terminal(this.#hopTransport)
+    this.#hopTransport.listener = terminal
     const echo = new Echo(command)
     const failure = () => errorFromClientOutput(textAfterEcho(terminal, echo), hop, about)
     terminal.screen.clear(echo.watch)
@@ -108,15 +110,15 @@ export class TypedHop implements Transport {
   }
 
   write(text: string | Uint8Array): void {
-    this.#relay.write(text)
+    this.#hopTransport.write(text)
   }
 
   close(): Promise<void> {
-    return this.#relay.close()
+    return this.#hopTransport.close()
   }
 
   keepAlive(isNeeded: boolean): void {
-    this.#relay.keepAlive(isNeeded)
+    this.#hopTransport.keepAlive(isNeeded)
   }
 }
 
@@ -146,7 +148,7 @@ function toHopError(error: unknown, about: Circumstances): unknown {
 }
 
 /** A transport whose listener can be replaced. */
-class Relay implements Transport {
+class SwitchableTransport implements Transport {
   readonly #transport: Transport
   #tail = ''
   listener: Listener = { data: () => {}, end: () => {} }
@@ -189,39 +191,39 @@ class Relay implements Transport {
 class HopPromptWatcher implements Listener {
   readonly #listener: Listener
   readonly #prompt: RegExp
-  readonly #relay: Relay
-  #held: Uint8Array[] = []
-  #quiet: NodeJS.Timeout | undefined
-  #isOver = false
+  readonly #hopTransport: SwitchableTransport
+  #heldChunks: Uint8Array[] = []
+  #silenceTimer: NodeJS.Timeout | undefined
+  #hasEnded = false
 
-  constructor(listener: Listener, prompt: RegExp, relay: Relay) {
+  constructor(listener: Listener, prompt: RegExp, hopTransport: SwitchableTransport) {
     this.#listener = listener
     this.#prompt = prompt
-    this.#relay = relay
+    this.#hopTransport = hopTransport
   }
 
   data(bytes: Uint8Array): void {
-    clearTimeout(this.#quiet)
-    if (this.#isOver) return
-    this.#held.push(bytes)
-    if (this.#prompt.test(this.#relay.line))
-      this.#quiet = setTimeout(() => {
+    clearTimeout(this.#silenceTimer)
+    if (this.#hasEnded) return
+    this.#heldChunks.push(bytes)
+    if (this.#prompt.test(this.#hopTransport.line))
+      this.#silenceTimer = setTimeout(() => {
         this.end(null)
-        void this.#relay.close()
+        void this.#hopTransport.close()
       }, HOP_PROMPT_SILENCE_MS)
     else this.#flush()
   }
 
   #flush(): void {
-    const all = this.#held
-    this.#held = []
+    const all = this.#heldChunks
+    this.#heldChunks = []
     for (const bytes of all) this.#listener.data(bytes)
   }
 
   end(failure: DeviceError | null): void {
-    clearTimeout(this.#quiet)
-    if (this.#isOver) return
-    this.#isOver = true
+    clearTimeout(this.#silenceTimer)
+    if (this.#hasEnded) return
+    this.#hasEnded = true
     this.#flush()
     this.#listener.end(failure)
   }

@@ -7,7 +7,7 @@ import { Reply } from '../../src/device/reply.ts'
 import { Cancelled, CommandFailed, type Device, Inventory, secret, Timeout } from '../../src/index.ts'
 import { type Box, startBox } from '../bed/box.ts'
 import { testFolder } from '../bed/folder.ts'
-import { warningsOf } from '../bed/warnings.ts'
+import { captureWarnings } from '../bed/warnings.ts'
 
 describe('devices that an agent drives', () => {
   const { path, remove } = testFolder()
@@ -93,12 +93,12 @@ describe('devices that an agent drives', () => {
   })
 
   it('are not saved after a line that was probably refused', async () => {
-    await warningsOf(() => sw7.configure('odd'))
+    await captureWarnings(() => sw7.configure('odd'))
     await rejects(sw7.save(), /Nothing was saved/)
   })
 
   it('can be configured remotely', async () => {
-    const warnings = await warningsOf(async () =>
+    const warnings = await captureWarnings(async () =>
       deepEqual(
         (await sw7.configure(['hostname sw7', 'version'])).map((each) => [
           each.command,

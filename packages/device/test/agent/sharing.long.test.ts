@@ -11,7 +11,7 @@ import { ConnectionLost } from '../../src/index.ts'
 import { type Box, startBox } from '../bed/box.ts'
 import { testFolder } from '../bed/folder.ts'
 
-const LEASE = 3000
+const LEASE_MS = 3000
 /** The built command. Loading the TypeScript sources would take most of the time. */
 const PROGRAM = join(import.meta.dirname, '../../dist/cli/main.js')
 
@@ -38,7 +38,7 @@ describe('agents that share devices', () => {
   })
   after(async () => {
     await context.close()
-    for (const each of agents) await end(each)
+    for (const each of agents) await killAgent(each)
     await names.close()
     for (const each of boxes) await each.stop()
     remove()
@@ -48,7 +48,15 @@ describe('agents that share devices', () => {
   const start = (index: number): ChildProcess => {
     const places = ['--nameserver', names.address, '--address', `ipc://${folder}/${index}`]
     const facts = ['--fact', 'version=version', '--every', '50ms']
-    const args = ['agent', '--inventory', `${folder}/boxes.csv`, ...places, ...facts, '--lease', `${LEASE}ms`]
+    const args = [
+      'agent',
+      '--inventory',
+      `${folder}/boxes.csv`,
+      ...places,
+      ...facts,
+      '--lease',
+      `${LEASE_MS}ms`,
+    ]
     return spawn(process.execPath, [PROGRAM, ...args], { stdio: ['ignore', 'ignore', 'inherit'] })
   }
 
@@ -80,7 +88,7 @@ describe('agents that share devices', () => {
     const [first, second, third] = agents
     const agentOf = await areDrivenBy(agents)
     const ended = new AbortController()
-    const traffic = boxes.map((_, index) => use(all, `box${index}`, ended.signal))
+    const traffic = boxes.map((_, index) => runCommandsInLoop(all, `box${index}`, ended.signal))
     const dying = boxes.findIndex((_, index) => pidOf(agentOf.get(`box${index}`)) === String(first?.pid))
     const asked = all.get(`box${dying}`)('wait')
     await until(() => boxes[dying]?.typed.includes('wait') === true)
@@ -112,7 +120,7 @@ describe('agents that share devices', () => {
     await names.close()
     names = await Nameserver.start({ address, grace: 10 })
     await areDrivenBy([third])
-    ok(performance.now() - stopped > (LEASE * 2) / 3)
+    ok(performance.now() - stopped > (LEASE_MS * 2) / 3)
     second?.kill('SIGCONT')
     await areDrivenBy([second, third])
     equal(conflicts(), '')
@@ -124,7 +132,7 @@ describe('agents that share devices', () => {
     await areDrivenBy([third])
     await areUsable()
     equal(conflicts(), '')
-    if (second) equal(await exitOf(second), 0)
+    if (second) equal(await waitForExit(second), 0)
   })
 })
 
@@ -134,7 +142,7 @@ function pidOf(agent = ''): string {
 }
 
 /** Runs commands in a loop, and resolves to the number that succeeded. */
-async function use(all: Devices, name: string, signal: AbortSignal): Promise<number> {
+async function runCommandsInLoop(all: Devices, name: string, signal: AbortSignal): Promise<number> {
   let count = 0
   while (!signal.aborted)
     try {
@@ -146,13 +154,13 @@ async function use(all: Devices, name: string, signal: AbortSignal): Promise<num
   return count
 }
 
-async function exitOf(agent: ChildProcess): Promise<number | null> {
+async function waitForExit(agent: ChildProcess): Promise<number | null> {
   if (agent.exitCode === null && agent.signalCode === null) await once(agent, 'exit')
   return agent.exitCode
 }
 
-async function end(agent: ChildProcess): Promise<void> {
+async function killAgent(agent: ChildProcess): Promise<void> {
   agent.kill('SIGCONT')
   agent.kill('SIGKILL')
-  await exitOf(agent)
+  await waitForExit(agent)
 }

@@ -9,9 +9,9 @@ export interface BoxOptions {
   /** The credentials to ask for before the first prompt. */
   login?: { user: string; password: string }
   /** Runs before the first prompt, in place of a login. */
-  greet?(talk: Talk): Promise<void>
+  greet?(talk: CommandContext): Promise<void>
   /** Commands in addition to the built-in ones. */
-  commands?: Readonly<Record<string, (talk: Talk, rest: string) => unknown>>
+  commands?: Readonly<Record<string, (talk: CommandContext, rest: string) => unknown>>
   /** Whether to echo typed text; `true` by default. */
   echo?: boolean
   /** Sends all output in chunks of this many bytes, each in its own packet. */
@@ -19,7 +19,7 @@ export interface BoxOptions {
 }
 
 /** The actions available to a command handler. */
-export interface Talk {
+export interface CommandContext {
   say(text: string): void
   /** Resolves to the next typed line, or to a space if only that key was pressed. */
   ask(question: string): Promise<string>
@@ -74,14 +74,15 @@ export async function startBox(options: BoxOptions): Promise<Box> {
 }
 
 /** Called with each typed line. */
-type Note = (line: string) => void
+type LineListener = (line: string) => void
 
-async function serve(socket: Socket, options: BoxOptions, note: Note): Promise<void> {
+async function serve(socket: Socket, options: BoxOptions, note: LineListener): Promise<void> {
   let count = 0
   const { prompt, other, login, greet, commands = {}, echo = true, pieces } = options
-  const say = pieces === undefined ? (text: string) => void socket.write(text) : inPieces(socket, pieces)
-  const lines = linesOf(socket, note, echo ? say : () => {})
-  const talk: Talk = {
+  const say =
+    pieces === undefined ? (text: string) => void socket.write(text) : createChunkedWriter(socket, pieces)
+  const lines = readLines(socket, note, echo ? say : () => {})
+  const talk: CommandContext = {
     say,
     ask: async (question) => {
       say(question)
@@ -105,7 +106,7 @@ async function serve(socket: Socket, options: BoxOptions, note: Note): Promise<v
     if (command === 'conf') talk.prompt = other ?? prompt
     if (command === 'version') say('Version 1\r\n a\tb  \r\nnot a prompt>\r\n')
     if (command === 'bogus') say('    ^\r\n% Invalid input detected\r\n')
-    if (command === 'page') await page(talk)
+    if (command === 'page') await printPagedOutput(talk)
     // Print output that contains prompts, like a recorded session
     if (command === 'session')
       for (let index = 0; index < 40; index++) {
@@ -121,7 +122,7 @@ async function serve(socket: Socket, options: BoxOptions, note: Note): Promise<v
 }
 
 /** Simulates a slow device, whose chunks are each received before the next is sent. */
-function inPieces(socket: Socket, length: number): (text: string) => void {
+function createChunkedWriter(socket: Socket, length: number): (text: string) => void {
   let last: Promise<unknown> = Promise.resolve()
   return (text) => {
     const bytes = Buffer.from(text)
@@ -133,7 +134,7 @@ function inPieces(socket: Socket, length: number): (text: string) => void {
   }
 }
 
-async function page({ say, ask }: Talk): Promise<void> {
+async function printPagedOutput({ say, ask }: CommandContext): Promise<void> {
   for (const line of ['one', 'two']) {
     await ask(`${line}\r\n --More-- `)
     say(`${'\b'.repeat(10)}${' '.repeat(10)}${'\b'.repeat(10)}`)
@@ -145,9 +146,9 @@ async function page({ say, ask }: Talk): Promise<void> {
  * Echoes input and yields it line by line. A single space counts as a line, because pagers read it without a
  * return.
  */
-async function* linesOf(
+async function* readLines(
   socket: Socket,
-  note: Note,
+  note: LineListener,
   echo: (text: string) => void,
 ): AsyncGenerator<string, undefined> {
   let line = ''

@@ -17,14 +17,17 @@ export interface CommandOptions {
   ready?: Promise<unknown>
 }
 
-export interface Ending {
+export interface CommandResult {
   readonly code: number | null
   readonly out: string
   readonly err: string
 }
 
 /** Runs `czmq-device`. */
-export async function czmqDevice(args: readonly string[], options: CommandOptions = {}): Promise<Ending> {
+export async function czmqDevice(
+  args: readonly string[],
+  options: CommandOptions = {},
+): Promise<CommandResult> {
   const { env = {}, input = '', terminal = false, typed = [] } = options
   const line = [process.execPath, PROGRAM, ...args]
   const quoted = line.map((each) => `'${each.replaceAll("'", `'\\''`)}'`).join(' ')

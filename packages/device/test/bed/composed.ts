@@ -1,16 +1,18 @@
-import { type Box, startBox, type Talk } from './box.ts'
+import { type Box, type CommandContext, startBox } from './box.ts'
 
 /** A device that is simulated from its vendor's documentation. */
-export interface Composed extends Box {
+export interface SimulatedDevice extends Box {
   /** The running configuration. */
   readonly running: readonly string[]
 }
 
 /** Simulates Junos, where `set` lines go into a candidate until they are committed. */
-export async function composeJunos(start: readonly string[]): Promise<Composed & { candidate: string[] }> {
+export async function startSimulatedJunos(
+  start: readonly string[],
+): Promise<SimulatedDevice & { candidate: string[] }> {
   let running = [...start]
   let candidate = [...start]
-  const edit = (talk: Talk, isOn: boolean) => {
+  const edit = (talk: CommandContext, isOn: boolean) => {
     talk.prompt = isOn ? '\r\n[edit]\r\nada@mx# ' : '\r\nada@mx> '
   }
   const box = await startBox({
@@ -55,13 +57,13 @@ export async function composeJunos(start: readonly string[]): Promise<Composed &
   return Object.defineProperties(box, {
     running: { get: () => running },
     candidate: { get: () => candidate },
-  }) as Composed & { candidate: string[] }
+  }) as SimulatedDevice & { candidate: string[] }
 }
 
 /** Simulates Cisco IOS, with multi-line banners and a question before a user is removed. */
-export async function composeIos(): Promise<Composed> {
+export async function startSimulatedIos(): Promise<SimulatedDevice> {
   const running: string[] = []
-  const take = (talk: Talk, line: string) => {
+  const take = (talk: CommandContext, line: string) => {
     running.push(line)
     if (line.startsWith('interface')) talk.prompt = 'r1(config-if)#'
   }

@@ -10,10 +10,10 @@ import { testFolder } from './folder.ts'
 
 const PROGRAMS = '/usr/lib/frr'
 /** FRRouting's own tool for comparing configurations. FRR_RELOAD overrides its path. */
-const RELOAD = process.env.FRR_RELOAD ?? join(PROGRAMS, 'frr-reload.py')
+const RELOAD_SCRIPT = process.env.FRR_RELOAD ?? join(PROGRAMS, 'frr-reload.py')
 /** FRRouting runs as its own user, so only root can start it. */
 export const HAS_FRR: boolean = existsSync(join(PROGRAMS, 'staticd')) && process.getuid?.() === 0
-export const HAS_FRR_RELOAD: boolean = HAS_FRR && existsSync(RELOAD)
+export const HAS_FRR_RELOAD: boolean = HAS_FRR && existsSync(RELOAD_SCRIPT)
 
 export type Daemon = 'staticd' | 'bgpd' | 'ospfd'
 
@@ -53,7 +53,7 @@ export async function startRouter(
       writeFileSync(at('vtysh.conf'), '')
       const folders = ['--confdir', path, '--rundir', path, '--vty_socket', path]
       const { stdout } = await promisify(execFile)('python3', [
-        RELOAD,
+        RELOAD_SCRIPT,
         '--test',
         '--daemon',
         daemon,

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { type Entry, Inventory } from '../../src/index.ts'
-import { knownText } from '../../src/target/secret.ts'
+import { getKnownText } from '../../src/target/secret.ts'
 import { testFolder } from './folder.ts'
 
 export type Files = Readonly<Record<string, string>>
@@ -11,7 +11,7 @@ type Options = Parameters<typeof Inventory.read>[1]
  * Creates helpers for the calling suite. Both write files into a new folder, and `read` then reads the first
  * file.
  */
-export function inventories(): {
+export function useInventoryFolder(): {
   save(files: Files): string
   read(files: Files, options?: Options): Promise<Record<string, Entry>>
 } {
@@ -36,10 +36,12 @@ export async function entriesOf(path: string, options?: Options): Promise<Record
 }
 
 /** Formats an entry's URL, driver, password and enable secret, or returns its error. */
-export function loginOf(entry: Entry | undefined): string {
+export function describeLogin(entry: Entry | undefined): string {
   if (entry === undefined || entry.error) return entry?.error?.message ?? 'missing'
   const { url, driver, password, secrets } = entry.target
-  return [url, driver, ...[password, secrets?.enable].flatMap((each) => (each ? knownText(each) : []))].join(
-    ' ',
-  )
+  return [
+    url,
+    driver,
+    ...[password, secrets?.enable].flatMap((each) => (each ? getKnownText(each) : [])),
+  ].join(' ')
 }

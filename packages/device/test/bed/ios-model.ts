@@ -7,10 +7,10 @@ export type Platform = 'ios' | 'nxos' | 'eos'
 type Block = Map<string, Block>
 
 const TOP_BLOCK = /^(interface|vlan|line|router|policy-map|aaa group|ip access-list) /
-const ONE_VALUE =
+const SINGLE_VALUED_LINE =
   /^(hostname|description|name|mtu|vrf (forwarding |member )?|ip access-group|banner motd|enable secret( level \d+)?|ip address(?!.*secondary)|neighbor \S+ (remote-as|description)|username \S+ (secret|autocommand))/
 /** Matches lines whose order matters, and identifies their list. */
-const IN_ORDER = /^(ip as-path access-list \S+|access-list \d+|class|server|(?=(permit|deny) ))/
+const ORDERED_LINE = /^(ip as-path access-list \S+|access-list \d+|class|server|(?=(permit|deny) ))/
 
 /**
  * A model of how the Cisco and Arista CLIs change a configuration, written from their manuals and
@@ -48,7 +48,7 @@ export class IosModel {
     // A line that the current mode does not know is tried in the parent mode
     if (this.#open[0]?.line.startsWith('vlan') && !/^(no )?name\b/.test(line)) this.#open = []
     const { line: mode = '', blocks = [this.#root] } = this.#open.at(-1) ?? {}
-    const lines = spelledOut(line)
+    const lines = expandRanges(line)
     if (mode === '' ? TOP_BLOCK.test(line) : /^(class|address-family) /.test(line)) {
       const entered = blocks.flatMap((block) => lines.map((each) => block.get(each) ?? add(block, each)))
       return void this.#open.push({ line, blocks: entered })
@@ -60,7 +60,7 @@ export class IosModel {
   }
 
   #set(block: Block, line: string): void {
-    const setting = (each: string) => ONE_VALUE.exec(each)?.[0]
+    const setting = (each: string) => SINGLE_VALUED_LINE.exec(each)?.[0]
     if (block.has(line)) return
     if (line.startsWith('vrf ')) drop(block, (each) => each.startsWith('ip address'))
     if (line.endsWith('secondary'))
@@ -98,7 +98,7 @@ export class IosModel {
 
   /** A canonical form of the configuration, for comparison. */
   get state(): string[] {
-    return shown(this.#root).filter((line) => !/^(line vty \d+|vlan 1)$/.test(line))
+    return renderBlock(this.#root).filter((line) => !/^(line vty \d+|vlan 1)$/.test(line))
   }
 }
 
@@ -112,7 +112,7 @@ function drop(block: Block, isMeant: (line: string) => boolean): number {
   return [...block.keys()].filter((line) => isMeant(line) && block.delete(line)).length
 }
 
-function spelledOut(line: string): string[] {
+function expandRanges(line: string): string[] {
   const [, start, numbers = ''] = /^((?:no )?(?:vlan|line vty) )([\d, -]+)$/.exec(line) ?? []
   if (start === undefined) return [line]
   return numbers.split(',').flatMap((part) => {
@@ -121,9 +121,9 @@ function spelledOut(line: string): string[] {
   })
 }
 
-function shown(block: Block): string[] {
-  const place = (line: string) => IN_ORDER.exec(line)?.[0] ?? line
+function renderBlock(block: Block): string[] {
+  const place = (line: string) => ORDERED_LINE.exec(line)?.[0] ?? line
   return [...block]
     .sort(([a], [b]) => Number(place(a) > place(b)) - Number(place(a) < place(b)))
-    .flatMap(([line, inner]) => [line, ...shown(inner).map((each) => `${line} > ${each}`)])
+    .flatMap(([line, inner]) => [line, ...renderBlock(inner).map((each) => `${line} > ${each}`)])
 }

@@ -1,7 +1,7 @@
 import { ok } from 'node:assert/strict'
 
-const ONE_VALUE = /^set .* (host-name|mtu|description|then) /
-const IN_ORDER = /^set .*\b(term|import|authentication-order|name-server)(?= )/
+const SINGLE_VALUED_LINE = /^set .* (host-name|mtu|description|then) /
+const ORDERED_LINE = /^set .*\b(term|import|authentication-order|name-server)(?= )/
 
 /**
  * A model of how `set`, `delete` and `insert` change a Junos configuration. It throws if a device would
@@ -18,12 +18,12 @@ export class JunosModel {
     for (const line of lines) {
       const [verb, path = ''] = line.split(/ (.*)/)
       if (verb !== 'set' && verb !== 'insert')
-        ok(this.#lines.some(below(path)), `statement not found: ${line}`)
-      if (verb === 'delete') this.#lines = this.#lines.filter((each) => !below(path)(each))
+        ok(this.#lines.some(createPathMatcher(path)), `statement not found: ${line}`)
+      if (verb === 'delete') this.#lines = this.#lines.filter((each) => !createPathMatcher(path)(each))
       else if (verb === 'activate') this.#lines = this.#lines.filter((each) => each !== `deactivate ${path}`)
       else if (verb === 'insert') this.#insert(path)
       else if (!this.#lines.includes(line)) {
-        const setting = ONE_VALUE.exec(line)?.[0]
+        const setting = SINGLE_VALUED_LINE.exec(line)?.[0]
         this.#lines = [...this.#lines.filter((each) => !setting || !each.startsWith(setting)), line]
       }
       // An entry keeps its position as long as it exists, even if it is empty
@@ -43,11 +43,11 @@ export class JunosModel {
 
   /** A canonical form of the configuration, for comparison. */
   get state(): string[] {
-    const place = (line: string) => (/ term \S+ /.test(line) ? line : (IN_ORDER.exec(line)?.[0] ?? line))
+    const place = (line: string) => (/ term \S+ /.test(line) ? line : (ORDERED_LINE.exec(line)?.[0] ?? line))
     return this.#lines.toSorted((a, b) => Number(place(a) > place(b)) - Number(place(a) < place(b)))
   }
 }
 
-function below(path: string): (line: string) => boolean {
+function createPathMatcher(path: string): (line: string) => boolean {
   return (line) => `${line.slice(line.indexOf(' ') + 1)} `.startsWith(`${path} `)
 }

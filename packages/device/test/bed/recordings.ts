@@ -14,27 +14,27 @@ export interface Recording {
 }
 
 /** Read-only commands. Other commands depend on the state in which they were recorded. */
-const READING = /^(show|display|get|more|cat|about|\/export|\/system .*print)\b/
+const READ_ONLY_COMMAND = /^(show|display|get|more|cat|about|\/export|\/system .*print)\b/
 const ESCAPES: Readonly<Record<string, string>> = { a: '\x07', b: '\b', e: '\x1b', n: '\n', r: '\r', t: '\t' }
 /** Prompts for sessions that were recorded without a terminal, and so have none. */
 const PROMPTS: Readonly<Record<string, string>> = { routeros: '[ops@router] > ', junos: 'ops@router> ' }
 
 /** Reads Oxidized's simulations and scrapli's telnet sessions from a folder. */
-export function recordingsIn(folder: string): Recording[] {
+export function readRecordings(folder: string): Recording[] {
   return readdirSync(folder, { recursive: true, encoding: 'utf8' })
     .sort()
     .flatMap((name) => {
       const read = () => parse(readFileSync(join(folder, name), 'utf8'), { uniqueKeys: false })
       if (/dummy/.test(name)) return []
-      if (name.endsWith('simulation.yaml')) return ofOxidized(name, read())
-      return /get_config.*-telnet\]\.yaml$/.test(name) ? ofScrapli(name, read()) : []
+      if (name.endsWith('simulation.yaml')) return parseOxidized(name, read())
+      return /get_config.*-telnet\]\.yaml$/.test(name) ? parseScrapli(name, read()) : []
     })
     .filter(({ replies }) => replies.size > 0)
 }
 
 type Commands = Readonly<Record<string, unknown>>
 
-function ofOxidized(name: string, { commands }: { commands: Commands | Commands[] }): Recording {
+function parseOxidized(name: string, { commands }: { commands: Commands | Commands[] }): Recording {
   const unescaped = (text: unknown) =>
     Buffer.from(String(text ?? ''))
       .toString('latin1')
@@ -43,7 +43,7 @@ function ofOxidized(name: string, { commands }: { commands: Commands | Commands[
       )
   const steps = [commands].flat().flatMap((each) => Object.entries(each))
   const platform = /([a-z\d]+)#/.exec(name)?.[1] ?? ''
-  return recordingOf(
+  return buildRecording(
     name,
     platform,
     steps.map(([typed, reply]) => [typed, unescaped(reply)]),
@@ -55,17 +55,17 @@ interface Interaction {
   expected_channel_input: string | null
 }
 
-function ofScrapli(name: string, sessions: Record<string, { interactions: Interaction[] }>): Recording {
+function parseScrapli(name: string, sessions: Record<string, { interactions: Interaction[] }>): Recording {
   const all = Object.values(sessions)[0]?.interactions ?? []
   // A command, then its echo and a return, then its output
   const steps = all.map(({ expected_channel_input: typed }, at): [string, string] => [
     `${typed}\n`,
     `${typed}${all[at + 2]?.channel_output ?? ''}`,
   ])
-  return recordingOf(name, /\[(\w+)/.exec(name)?.[1] ?? '', steps)
+  return buildRecording(name, /\[(\w+)/.exec(name)?.[1] ?? '', steps)
 }
 
-function recordingOf(
+function buildRecording(
   name: string,
   platform: string,
   steps: readonly [typed: string, reply: string][],
@@ -75,7 +75,7 @@ function recordingOf(
   for (const [typed, reply] of steps) {
     const command = typed.trim()
     if (typed !== ' ') pages = []
-    if (READING.test(command)) replies.set(command, pages)
+    if (READ_ONLY_COMMAND.test(command)) replies.set(command, pages)
     const isEchoed = command !== '' && reply.startsWith(command.slice(0, 20))
     // Drop a message after a pager, which arrived only because the recorder waited
     pages.push(reply.slice(isEchoed ? reply.indexOf('\n') + 1 : 0).replace(/(?<=--More-- \0).*/s, ''))
@@ -92,19 +92,19 @@ function recordingOf(
 }
 
 /** Finds the recorded form of a command, which may have extra filters or options. */
-export function recordedAs({ replies }: Recording, command: string): string | undefined {
+export function findRecordedCommand({ replies }: Recording, command: string): string | undefined {
   if (replies.has(command)) return command
   return [...replies.keys()].find((each) => each.startsWith(`${command} `) && !/\| (i|grep) \S\S/.test(each))
 }
 
 /** Returns a script that replays a recording, and prints nothing for other commands. */
-export function playing(recording: Recording): Script {
+export function createReplayScript(recording: Recording): Script {
   return {
     prompt: recording.prompt,
     reply: async (line, console) => {
       if (line === 'end') console.prompt = console.prompt.replace('(config)', '')
       if (line === 'configure terminal') console.prompt = recording.prompt
-      const pages = recording.replies.get(recordedAs(recording, line) ?? '') ?? []
+      const pages = recording.replies.get(findRecordedCommand(recording, line) ?? '') ?? []
       for (const page of pages.slice(0, -1)) await console.key(page)
       console.write(pages.at(-1) ?? '')
       return undefined

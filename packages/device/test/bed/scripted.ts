@@ -25,7 +25,7 @@ export interface Script {
   reply?(line: string, console: Console): string | null | undefined | Promise<string | null | undefined>
 }
 
-export interface Scripted {
+export interface ScriptedSession {
   readonly host: Device
   /** The lines that were typed. */
   readonly typed: string[]
@@ -33,13 +33,13 @@ export interface Scripted {
   hangUp(): Promise<void>
 }
 
-const STALL = 30
+const STALL_MS = 30
 
 /** Runs `work` with a device whose output is fully controlled by `script`. */
 export async function withScript<T>(
   script: Script,
   place: Partial<Place> & { options?: DeviceOptions },
-  work: (scripted: Scripted) => Promise<T>,
+  work: (scripted: ScriptedSession) => Promise<T>,
 ): Promise<T> {
   const typed: string[] = []
   const sockets = new Set<Socket>()
@@ -67,14 +67,14 @@ export async function withScript<T>(
 }
 
 async function serve(socket: Socket, script: Script, typed: string[]): Promise<void> {
-  const keys = keysOf(socket)
+  const keys = readKeys(socket)
   const { greet, reply = () => undefined, echo = (line) => console.write(`${line}\r\n`) } = script
   const console: Console = {
     prompt: script.prompt,
     write: (text) => void socket.write(text.replace(/(?<!\r)\n/g, '\r\n'), 'latin1'),
     stall: async (text) => {
       console.write(text)
-      await setTimeout(STALL)
+      await setTimeout(STALL_MS)
     },
     key: async (question = '') => {
       console.write(question)
@@ -100,14 +100,14 @@ async function serve(socket: Socket, script: Script, typed: string[]): Promise<v
   }
 }
 
-async function* keysOf(socket: Socket): AsyncGenerator<string, undefined> {
+async function* readKeys(socket: Socket): AsyncGenerator<string, undefined> {
   for await (const bytes of socket) yield* (bytes as Buffer).toString('latin1').replaceAll('\0', '')
 }
 
 /**
  * Returns a script with fixed outputs, whose prompt changes after certain lines. The keys are line prefixes.
  */
-export function fixed(
+export function fixedScript(
   prompt: string,
   outputs: Readonly<Record<string, string>> = {},
   prompts: Readonly<Record<string, string>> = {},
@@ -124,7 +124,7 @@ export function fixed(
 }
 
 /** Defines one test per case, and runs the cases concurrently, because they mostly wait. */
-export function together<Case>(
+export function itConcurrently<Case>(
   cases: Readonly<Record<string, Case>>,
   check: (each: Case) => Promise<unknown>,
 ): void {

@@ -71,12 +71,12 @@ export async function startSshd(
     hostKey: readFileSync(at('host.pub'), 'utf8').split(' ').slice(0, 2).join(' '),
     place: { url: `ssh://127.0.0.1:${port}`, identity: at('id'), knownHosts: at('known_hosts') },
     renew: async () => {
-      await end(server)
+      await stopServer(server)
       makeKey(at('host'))
       server = await run(at('sshd.conf'), port)
     },
     stop: async () => {
-      await end(server)
+      await stopServer(server)
       folder.remove()
     },
   }
@@ -107,7 +107,7 @@ async function run(config: string, port: number): Promise<ChildProcess> {
   return server
 }
 
-async function end(server: ChildProcess): Promise<void> {
+async function stopServer(server: ChildProcess): Promise<void> {
   if (server.exitCode !== null || server.signalCode !== null) return
   server.kill()
   await once(server, 'exit')

@@ -32,15 +32,15 @@ export async function startTerminalServer(prompt: string): Promise<TerminalServe
 async function serve(socket: Socket, prompt: string, typed: string[]): Promise<void> {
   while (!socket.destroyed) {
     socket.write(`\r\n${prompt}`)
-    const line = await lineFrom(socket)
+    const line = await readLine(socket)
     typed.push(line)
     const [, host, port] = /^telnet (\S+) (\d+)$/.exec(line) ?? []
     if (port === undefined) socket.write(line === '' ? '' : '% Unknown command\r\n')
-    else await leadOn(socket, String(host), Number(port))
+    else await forwardConnection(socket, String(host), Number(port))
   }
 }
 
-async function leadOn(socket: Socket, host: string, port: number): Promise<void> {
+async function forwardConnection(socket: Socket, host: string, port: number): Promise<void> {
   socket.write(`Trying ${host}, ${port} ... `)
   const next = connect(port, '127.0.0.1').setNoDelay(true)
   try {
@@ -60,7 +60,7 @@ async function leadOn(socket: Socket, host: string, port: number): Promise<void>
 }
 
 /** What is typed up to a return, with its echo. */
-function lineFrom(socket: Socket): Promise<string> {
+function readLine(socket: Socket): Promise<string> {
   return new Promise((resolve) => {
     let line = ''
     const read = (bytes: Buffer) => {

@@ -1,5 +1,5 @@
 /** Resolves to the messages of the package's warnings while `work` runs. They are not printed. */
-export async function warningsOf(work: () => Promise<unknown>): Promise<string[]> {
+export async function captureWarnings(work: () => Promise<unknown>): Promise<string[]> {
   const messages: string[] = []
   const { emitWarning } = process
   process.emitWarning = (warning) => void messages.push(String(warning))

@@ -3,7 +3,7 @@ import { execFile, execFileSync } from 'node:child_process'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { type Box, startBox, type Talk } from '../bed/box.ts'
+import { type Box, type CommandContext, startBox } from '../bed/box.ts'
 import { czmqDevice } from '../bed/command.ts'
 import { testFolder } from '../bed/folder.ts'
 import { itNeeding } from '../bed/programs.ts'
@@ -13,7 +13,7 @@ describe('czmq-device', () => {
   let box: Box
   let session = ''
   before(async () => {
-    const leave = (talk: Talk) => {
+    const leave = (talk: CommandContext) => {
       talk.prompt = 'r1#'
     }
     box = await startBox({

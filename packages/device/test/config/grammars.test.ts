@@ -214,7 +214,7 @@ const cases: readonly (readonly [string, string, string, string, string])[] = [
 ]
 
 /** The driver, the wanted lines, and the message. */
-const refused: readonly (readonly [string, string, RegExp])[] = [
+const refusedCases: readonly (readonly [string, string, RegExp])[] = [
   ['junos', 'system {|    host-name r1;|}', /desired configuration, line 2, "system {", is not a set line/],
   ['junos', 'set system host-name r1;', /line 2, .* is not a set line/],
   ['junos', 'set c d|delete a b', /line 3, "delete a b", is not a set line/],
@@ -240,7 +240,7 @@ describe('the grammar of a driver', () => {
   for (const [what, driver, running, wanted, lines] of cases)
     it(`${what} (${driver})`, () => deepEqual(difference(driver, running, wanted), lines))
 
-  for (const [driver, wanted, message] of refused)
+  for (const [driver, wanted, message] of refusedCases)
     it(`refuses ${JSON.stringify(wanted)} (${driver})`, () => {
       const running = driver === 'junos' ? '' : 'interface GigabitEthernet0/1'
       throws(() => difference(driver, running, wanted), { name: 'InvalidTemplate', message })

@@ -6,7 +6,7 @@ import { findDriver } from '../../src/drivers/registry.ts'
 import { template } from '../../src/index.ts'
 import { testFolder } from '../bed/folder.ts'
 
-const times = (count: number, line: (index: number) => string): string =>
+const repeatLines = (count: number, line: (index: number) => string): string =>
   Array.from({ length: count }, (_, index) => line(index)).join('\n')
 
 /** Eight times the input may take 24 times as long; quadratic time would be 64. */
@@ -21,20 +21,24 @@ function checkLinear(prepare: (count: number) => () => unknown, count: number): 
 }
 
 const bgp = (count: number) =>
-  `router bgp 1\n${times(count, (n) => ` neighbor n${n} remote-as 2\n neighbor n${n} description a`)}`
-const both =
+  `router bgp 1\n${repeatLines(count, (n) => ` neighbor n${n} remote-as 2\n neighbor n${n} description a`)}`
+const configurationPair =
   (line: (n: number, side: number) => string, start = '') =>
   (count: number) =>
-    [0, 1].map((side) => start + times(count, (n) => line(side === 0 ? n : count - n, side)))
+    [0, 1].map((side) => start + repeatLines(count, (n) => line(side === 0 ? n : count - n, side)))
 
 const shapes: readonly (readonly [string, string, (count: number) => string[]])[] = [
   ['neighbours are removed', 'ios', (count) => [bgp(count), bgp(count / 2)]],
-  ['users change', 'ios', both((n, side) => `username u${n} secret 9 ${side}`)],
-  ['numbered lists change', 'ios', both((n, side) => `access-list ${n} permit ${side}`)],
-  ['negations change', 'nxos', both((n, side) => (side === 0 ? `no a ${n}` : `a ${n} b`))],
-  ['a list is reversed', 'eos', both((n) => ` permit ${n}`, 'ip access-list A\n')],
-  ['interfaces are replaced', 'ios', both((n, side) => `interface Vlan${n}.${side}\n vrf forwarding A`)],
-  ['terms are reversed', 'junos', both((n) => `set firewall filter F term t${n} then accept`)],
+  ['users change', 'ios', configurationPair((n, side) => `username u${n} secret 9 ${side}`)],
+  ['numbered lists change', 'ios', configurationPair((n, side) => `access-list ${n} permit ${side}`)],
+  ['negations change', 'nxos', configurationPair((n, side) => (side === 0 ? `no a ${n}` : `a ${n} b`))],
+  ['a list is reversed', 'eos', configurationPair((n) => ` permit ${n}`, 'ip access-list A\n')],
+  [
+    'interfaces are replaced',
+    'ios',
+    configurationPair((n, side) => `interface Vlan${n}.${side}\n vrf forwarding A`),
+  ],
+  ['terms are reversed', 'junos', configurationPair((n) => `set firewall filter F term t${n} then accept`)],
 ]
 
 describe('the time for a diff', () => {
@@ -48,7 +52,7 @@ describe('the time for a diff', () => {
     })
 
   it('is bounded by a limit on expanded ranges', () => {
-    const wanted = times(10_000, () => 'vlan 1-4094')
+    const wanted = repeatLines(10_000, () => 'vlan 1-4094')
     throws(() => diff('', wanted, findDriver('ios').configuration ?? { show: '' }), /more than 500000 lines/)
   })
 })
@@ -61,7 +65,7 @@ describe('the time for a template', () => {
       const file = join(path, String(count))
       writeFileSync(
         file,
-        times(count, (n) => `ip prefix-list \${name} seq ${n} deny any`),
+        repeatLines(count, (n) => `ip prefix-list \${name} seq ${n} deny any`),
       )
       return () => equal(template<{ name: string }>(file)({ name: 'A' }).length, count)
     }, 136_000)

@@ -8,7 +8,7 @@ import { iosConfiguration, junosConfiguration } from '../bed/configurations.ts'
 import { IosModel } from '../bed/ios-model.ts'
 import { JunosModel } from '../bed/junos-model.ts'
 
-const RUNS = { seed: 25, numRuns: Number(process.env.DIFF_RUNS ?? 100) }
+const PROPERTY_OPTIONS = { seed: 25, numRuns: Number(process.env.DIFF_RUNS ?? 100) }
 const GRAMMARS = { ios: ciscoIosGrammar, nxos: ciscoNxosGrammar, eos: aristaEosGrammar }
 const junos: Configuration = { show: '', grammar: 'set' }
 
@@ -23,7 +23,7 @@ describe('the diff of random configurations', () => {
         deepEqual(model.state, state)
         ok(!model.removed.some((line) => line.startsWith('vlan') && state.includes(line)))
       })
-      fc.assert(property, RUNS)
+      fc.assert(property, PROPERTY_OPTIONS)
     })
 
   it('converts one into the other in a model of Junos', () => {
@@ -33,7 +33,7 @@ describe('the diff of random configurations', () => {
       model.type(diff(a, b, junos))
       deepEqual(model.state, new JunosModel(b).state)
     })
-    fc.assert(property, RUNS)
+    fc.assert(property, PROPERTY_OPTIONS)
   })
 
   it('never silently drops an added line', () => {
@@ -54,7 +54,7 @@ describe('the diff of random configurations', () => {
             return /^InvalidTemplate: In the desired configuration, line [23],/.test(String(error))
           }
         }),
-        RUNS,
+        PROPERTY_OPTIONS,
       )
   })
 })

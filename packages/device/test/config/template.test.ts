@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { config, template, type Value } from '../../src/index.ts'
 import { testFolder } from '../bed/folder.ts'
 
-const invalid = (message: RegExp) => ({ name: 'InvalidTemplate', message })
+const invalidTemplateError = (message: RegExp) => ({ name: 'InvalidTemplate', message })
 
 describe('config', () => {
   const port = (...values: [string, Value]) => config`
@@ -22,16 +22,25 @@ describe('config', () => {
   })
 
   it('rejects values that would inject a command, without showing them', () => {
-    const broken = invalid(
+    const broken = invalidTemplateError(
       /^The template, line 3: value 2 has a line break, which would start another command\. /,
     )
     throws(() => port('Gi0/1', 'x\nreload'), broken)
     throws(() => port('Gi0/1', ['a', 'x\rreload']), broken)
-    throws(() => port('Gi0/1', 'x\u0003'), invalid(/line 3: value 2 has the control character U\+0003$/))
-    throws(() => port('Gi0/1', 'x\treload'), invalid(/U\+0009$/))
-    throws(() => port(undefined as never, 'x'), invalid(/line 2: there is no value for value 1$/))
-    throws(() => port('x', Number.NaN), invalid(/line 3: value 2 is NaN, not/))
-    throws(() => port('x', { kind: 'secret' } as never), invalid(/line 3: value 2 is object, not/))
+    throws(
+      () => port('Gi0/1', 'x\u0003'),
+      invalidTemplateError(/line 3: value 2 has the control character U\+0003$/),
+    )
+    throws(() => port('Gi0/1', 'x\treload'), invalidTemplateError(/U\+0009$/))
+    throws(
+      () => port(undefined as never, 'x'),
+      invalidTemplateError(/line 2: there is no value for value 1$/),
+    )
+    throws(() => port('x', Number.NaN), invalidTemplateError(/line 3: value 2 is NaN, not/))
+    throws(
+      () => port('x', { kind: 'secret' } as never),
+      invalidTemplateError(/line 3: value 2 is object, not/),
+    )
   })
 
   it('produces one line for each string of a list, and none for null', () => {
@@ -63,9 +72,15 @@ describe('config', () => {
     const block = (names: Value) => config`
       interface ${names}
        shutdown`
-    throws(() => block(['a', 'b']), invalid(/line 2: a line that starts a block cannot have a list or null/))
-    throws(() => block(null), invalid(/line 2: a line that starts a block/))
-    throws(() => config`${['a', 'b']} ${['c', 'd']}`, invalid(/line 1: a line cannot have two lists/))
+    throws(
+      () => block(['a', 'b']),
+      invalidTemplateError(/line 2: a line that starts a block cannot have a list or null/),
+    )
+    throws(() => block(null), invalidTemplateError(/line 2: a line that starts a block/))
+    throws(
+      () => config`${['a', 'b']} ${['c', 'd']}`,
+      invalidTemplateError(/line 1: a line cannot have two lists/),
+    )
   })
 })
 
@@ -85,11 +100,17 @@ describe('template', () => {
       save('cd ${dir}\nls\nnetstat | grep ${ port }\n', 'shell'),
     )
     deepEqual(shell({ dir: '/tmp', port: 22 }), ['cd /tmp', 'ls', 'netstat | grep 22'])
-    throws(() => shell({ dir: 'a\nreboot', port: 22 }), invalid(/^shell, line 1: dir has a line break/))
-    throws(() => shell({ dir: 'a' } as never), invalid(/^shell, line 3: there is no value for port$/))
+    throws(
+      () => shell({ dir: 'a\nreboot', port: 22 }),
+      invalidTemplateError(/^shell, line 1: dir has a line break/),
+    )
+    throws(
+      () => shell({ dir: 'a' } as never),
+      invalidTemplateError(/^shell, line 3: there is no value for port$/),
+    )
     throws(
       () => template(save('${constructor}', 'x'))({}),
-      invalid(/line 1: there is no value for constructor$/),
+      invalidTemplateError(/line 1: there is no value for constructor$/),
     )
   })
 
@@ -101,9 +122,12 @@ describe('template', () => {
       deepEqual(template(save(content, `${index}.txt`))({ port: 'Gi0/1' }), lines)
     throws(
       () => template(save(Buffer.from('Z\xFCrich', 'latin1'), 'latin.txt')),
-      invalid(/latin\.txt.*save it as UTF-8/),
+      invalidTemplateError(/latin\.txt.*save it as UTF-8/),
     )
-    throws(() => template(join(folder.path, 'none.txt')), invalid(/none\.txt cannot be read: ENOENT/))
+    throws(
+      () => template(join(folder.path, 'none.txt')),
+      invalidTemplateError(/none\.txt cannot be read: ENOENT/),
+    )
   })
 
   it('keeps other dollar signs, and supports an escaped placeholder', () => {
@@ -112,7 +136,13 @@ describe('template', () => {
   })
 
   it('reports the line of an invalid placeholder', () => {
-    throws(() => template(save('a\n${b + 1}', 'bad')), invalid(/^bad, line 2: \$\{b \+ 1\} is not a name in/))
-    throws(() => template(save('a\n\n${b', 'open')), invalid(/^open, line 3: \$\{b is not a name in/))
+    throws(
+      () => template(save('a\n${b + 1}', 'bad')),
+      invalidTemplateError(/^bad, line 2: \$\{b \+ 1\} is not a name in/),
+    )
+    throws(
+      () => template(save('a\n\n${b', 'open')),
+      invalidTemplateError(/^open, line 3: \$\{b is not a name in/),
+    )
   })
 })

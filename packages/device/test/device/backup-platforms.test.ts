@@ -1,5 +1,5 @@
 import { equal, rejects } from 'node:assert/strict'
-import { fixed, withScript } from '../bed/scripted.ts'
+import { fixedScript, withScript } from '../bed/scripted.ts'
 
 describe('the backup of a platform', () => {
   for (const [driver, prompt, command, output, message] of [
@@ -14,14 +14,14 @@ describe('the backup of a platform', () => {
     ],
   ] as const)
     it(`rejects if ${driver} reports that its output is incomplete`, () =>
-      withScript(fixed(prompt, { [command]: output }), { driver }, ({ host }) =>
+      withScript(fixedScript(prompt, { [command]: output }), { driver }, ({ host }) =>
         rejects(host.backup(), { name: 'CommandFailed', message }),
       ))
 
   it('masks a secret that only its context identifies on ArubaOS', () => {
     const text = 'vrrp 7\n  authentication Xyzzy\nend'
     return withScript(
-      fixed('(c1) #', { 'show running-config': text }),
+      fixedScript('(c1) #', { 'show running-config': text }),
       { driver: 'aruba-os' },
       async ({ host }) => equal(await host.backup({ secrets: 'hide' }), text.replaceAll('Xyzzy', '<hidden>')),
     )

@@ -1,6 +1,6 @@
 import { deepEqual, doesNotMatch, equal, match } from 'node:assert/strict'
-import { fixed, together, withScript } from '../bed/scripted.ts'
-import { warningsOf } from '../bed/warnings.ts'
+import { fixedScript, itConcurrently, withScript } from '../bed/scripted.ts'
+import { captureWarnings } from '../bed/warnings.ts'
 
 describe('a backup hides the secrets in ordinary settings of', () => {
   const cases: Record<string, [driver: string, prompt: string, lines: string[], last: string]> = {
@@ -33,9 +33,9 @@ describe('a backup hides the secrets in ordinary settings of', () => {
       'end',
     ],
   }
-  together(cases, ([driver, prompt, lines, last]) => {
+  itConcurrently(cases, ([driver, prompt, lines, last]) => {
     const text = [...lines, last].join('\n')
-    return withScript(fixed(prompt, { show: text, cat: text }), { driver }, async ({ host }) => {
+    return withScript(fixedScript(prompt, { show: text, cat: text }), { driver }, async ({ host }) => {
       const hidden = await host.backup({ secrets: 'hide' })
       doesNotMatch(hidden, /Tulip/)
       equal(hidden.split('\n').length, lines.length + 1)
@@ -60,23 +60,25 @@ describe('a backup', () => {
   }
   for (const [driver, [prompt, outputs]] of Object.entries(withheld))
     it(`warns if secrets were requested but the device withheld them: ${driver}`, () =>
-      withScript(fixed(prompt, outputs), { driver }, async ({ host }) => {
-        match((await warningsOf(() => host.backup())).join(), /cannot restore the device/)
-        deepEqual(await warningsOf(() => host.backup({ secrets: 'hide' })), [])
+      withScript(fixedScript(prompt, outputs), { driver }, async ({ host }) => {
+        match((await captureWarnings(() => host.backup())).join(), /cannot restore the device/)
+        deepEqual(await captureWarnings(() => host.backup({ secrets: 'hide' })), [])
       }))
 
   it('does not mistake asterisks in a banner for a withheld secret', () =>
     withScript(
-      fixed('r1#', { show: 'hostname r1\nbanner motd ^C\n ***** Keep out *****\n^C\nend' }),
+      fixedScript('r1#', { show: 'hostname r1\nbanner motd ^C\n ***** Keep out *****\n^C\nend' }),
       { driver: 'ios' },
-      async ({ host }) => deepEqual(await warningsOf(() => host.backup()), []),
+      async ({ host }) => deepEqual(await captureWarnings(() => host.backup()), []),
     ))
 
   it('omits the transient status comments of RouterOS', () => {
     const text =
       '/ip dns\n# ether1 not ready\n# received packet from 192.0.2.1 bad format\n# Firmware upgraded successfully, please reboot\nset a'
-    return withScript(fixed('[ops@r1] > ', { '/export': text }), { driver: 'routeros' }, async ({ host }) =>
-      equal(await host.backup(), '/ip dns\nset a'),
+    return withScript(
+      fixedScript('[ops@r1] > ', { '/export': text }),
+      { driver: 'routeros' },
+      async ({ host }) => equal(await host.backup(), '/ip dns\nset a'),
     )
   })
 })

@@ -2,12 +2,12 @@ import { deepEqual, doesNotMatch, equal, ok, rejects } from 'node:assert/strict'
 import { inspect } from 'node:util'
 import { hideSecrets } from '../../src/device/hide-secrets.ts'
 import { backupOf, findDriver } from '../../src/drivers/registry.ts'
-import { fixed, withScript } from '../bed/scripted.ts'
+import { fixedScript, withScript } from '../bed/scripted.ts'
 
 const HEAD =
   'Building configuration...\n\nCurrent configuration : 99 bytes\n!\n! Last configuration change at 09:00\n'
 const BODY = 'hostname r1\nenable secret 5 Xyzzy\nend'
-const ios = (running: string) => fixed('r1#', { 'show running-config': running })
+const ios = (running: string) => fixedScript('r1#', { 'show running-config': running })
 
 describe('a backup', () => {
   it('omits volatile lines, and hides secrets on request', () =>
@@ -28,7 +28,7 @@ describe('a backup', () => {
       ))
 
   it('falls back to the next command if the device refuses the first', () => {
-    const script = fixed('[ops@r] > ', {
+    const script = fixedScript('[ops@r] > ', {
       '/export show-sensitive': 'expected end of command',
       '/export': '/ip dns',
     })
@@ -108,7 +108,7 @@ const secrets = [
   '   exec /usr/bin/TerminAttr -ingestauth=key,Xyzzy',
   ` pin verification auto %^%#a'Xyzzy"Xyzzy<Xyzzy%^%#`,
 ]
-const harmless = [
+const harmlessLines = [
   'service password-encryption',
   'password encryption aes',
   'crypto key generate rsa',
@@ -131,7 +131,7 @@ describe('hiding secrets', () => {
     })
 
   it('leaves other lines unchanged', () =>
-    deepEqual(hideSecrets(harmless.join('\n'), {}), harmless.join('\n')))
+    deepEqual(hideSecrets(harmlessLines.join('\n'), {}), harmlessLines.join('\n')))
 
   it('masks a community that is named like a keyword', () =>
     doesNotMatch(hideSecrets('snmp-server community write RW', {}), /write/))

@@ -1,6 +1,6 @@
 import { deepEqual, equal, rejects } from 'node:assert/strict'
 import type { ConfigureOptions } from '../../src/index.ts'
-import { fixed, type Script, together, withScript } from '../bed/scripted.ts'
+import { fixedScript, itConcurrently, type Script, withScript } from '../bed/scripted.ts'
 
 /** A platform as its vendor's documentation describes it. */
 interface Platform {
@@ -101,7 +101,7 @@ const platforms: Record<string, Platform> = {
 type Calls = readonly (readonly [lines: string[], options: ConfigureOptions, error?: RegExp])[]
 
 /** Runs the calls, checks that the device is back in its first mode, and resolves to the typed lines. */
-function typedFor(script: Script, driver: string, calls: Calls): Promise<string[]> {
+function collectTypedLines(script: Script, driver: string, calls: Calls): Promise<string[]> {
   return withScript(script, { driver }, async ({ host, typed }) => {
     await host.open()
     const { mode } = host
@@ -113,10 +113,10 @@ function typedFor(script: Script, driver: string, calls: Calls): Promise<string[
   })
 }
 
-function scriptOf({ prompt, prompts, outputs, refusal, failure }: Platform, isFailing = false): Script {
+function buildScript({ prompt, prompts, outputs, refusal, failure }: Platform, isFailing = false): Script {
   const { commit: _, ...staying } = prompts
   const all = { ...outputs, bogus: refusal, ...(isFailing && { commit: failure }) }
-  const script = fixed(prompt, all, isFailing ? staying : prompts)
+  const script = fixedScript(prompt, all, isFailing ? staying : prompts)
   // Committing a session by name does not enter it
   return {
     ...script,
@@ -126,9 +126,10 @@ function scriptOf({ prompt, prompts, outputs, refusal, failure }: Platform, isFa
 }
 
 describe('a candidate configuration is committed, confirmed and discarded:', () =>
-  together(platforms, async (platform) => {
+  itConcurrently(platforms, async (platform) => {
     const { driver, enter, commit, discard, confirm } = platform
-    const typed = (calls: Calls, isFailing = false) => typedFor(scriptOf(platform, isFailing), driver, calls)
+    const typed = (calls: Calls, isFailing = false) =>
+      collectTypedLines(buildScript(platform, isFailing), driver, calls)
     deepEqual(await typed([[['line 1', 'end'], {}]]), [...enter, 'line 1', ...commit])
     const refused = await typed([
       [['line 1', 'bogus', 'line 2'], { onError: 'discard' }, /CommandFailed: "bogus"/],
@@ -148,30 +149,32 @@ describe('a candidate configuration is committed, confirmed and discarded:', () 
   }))
 
 describe('configure', () => {
-  const ladder = { 'configure terminal': 'sw(config)#', end: 'sw#' }
+  const modePrompts = { 'configure terminal': 'sw(config)#', end: 'sw#' }
 
   it('works on an EOS without configuration sessions, unless an option requires one', async () => {
-    const script = fixed('sw#', {}, ladder)
+    const script = fixedScript('sw#', {}, modePrompts)
     const entered = ['configure session NAME', 'configure terminal']
-    deepEqual(await typedFor(script, 'eos', [[['line 1'], {}]]), [...entered, 'line 1', 'end'])
-    deepEqual(await typedFor(script, 'eos', [[['line 1'], { confirm: 5 }, /no candidate/]]), [
+    deepEqual(await collectTypedLines(script, 'eos', [[['line 1'], {}]]), [...entered, 'line 1', 'end'])
+    deepEqual(await collectTypedLines(script, 'eos', [[['line 1'], { confirm: 5 }, /no candidate/]]), [
       ...entered,
       'end',
     ])
   })
 
   it("confirms another program's commit on EOS only if this package made it", async () => {
-    const script = fixed('sw#', {
+    const script = fixedScript('sw#', {
       show: '  Name    State\n  early   completed\n  late    pendingCommitTimer\n  czmq-0a1b2c3d pendingCommitTimer',
     })
-    equal((await typedFor(script, 'eos', [[[], {}]])).at(-1), 'configure session NAME commit')
-    const foreign = fixed('sw#', { show: '  late    pendingCommitTimer' })
-    deepEqual(await typedFor(foreign, 'eos', [[[], {}]]), ['show configuration sessions'])
+    equal((await collectTypedLines(script, 'eos', [[[], {}]])).at(-1), 'configure session NAME commit')
+    const foreign = fixedScript('sw#', { show: '  late    pendingCommitTimer' })
+    deepEqual(await collectTypedLines(foreign, 'eos', [[[], {}]]), ['show configuration sessions'])
   })
 
   it('refuses to save an unconfirmed commit', async () =>
     deepEqual(
-      await typedFor(fixed('sw#'), 'eos', [[['line 1'], { confirm: 5, save: true }, /TypeError/]]),
+      await collectTypedLines(fixedScript('sw#'), 'eos', [
+        [['line 1'], { confirm: 5, save: true }, /TypeError/],
+      ]),
       [],
     ))
 
@@ -184,7 +187,7 @@ describe('configure', () => {
       return line === 'bogus' ? 'Command fail. Return code -61' : ''
     }
     const lines = ['config policy', 'config sub', 'bogus']
-    const typed = await typedFor({ prompt: 'fw # ', reply }, 'fortios', [
+    const typed = await collectTypedLines({ prompt: 'fw # ', reply }, 'fortios', [
       [lines, { save: true }, /CommandFailed/],
     ])
     deepEqual(typed, [...lines, 'end', 'end'])
@@ -192,12 +195,12 @@ describe('configure', () => {
 
   it('does not mistake the text of a banner for a refusal, a question or a prompt', async () => {
     const banner = ['banner motd @', '% Invalid users, keep out', 'sw(config)#', 'Password:', '@']
-    const script = fixed('sw#', {}, ladder)
+    const script = fixedScript('sw#', {}, modePrompts)
     const reply: Script['reply'] = async (line, console) => {
       if (line === banner[0]) while ((await console.ask()) !== '@') await console.stall('')
       return script.reply?.(line, console)
     }
-    deepEqual(await typedFor({ ...script, reply }, 'ios', [[banner, {}]]), [
+    deepEqual(await collectTypedLines({ ...script, reply }, 'ios', [[banner, {}]]), [
       'configure terminal',
       ...banner,
       'end',
@@ -235,12 +238,12 @@ describe('a save has to report success:', () => {
   const cases = Object.fromEntries(
     Object.entries(saves).map(([driver, rest]) => [driver, [driver, ...rest] as const]),
   )
-  together(cases, async ([driver, prompt, command, success, failure]) => {
-    await withScript(fixed(prompt, { [command]: success }), { driver }, async ({ host, typed }) => {
+  itConcurrently(cases, async ([driver, prompt, command, success, failure]) => {
+    await withScript(fixedScript(prompt, { [command]: success }), { driver }, async ({ host, typed }) => {
       await host.save()
       equal(typed.at(-1), command)
     })
-    await withScript(fixed(prompt, { [command]: failure }), { driver }, async ({ host }) => {
+    await withScript(fixedScript(prompt, { [command]: failure }), { driver }, async ({ host }) => {
       await rejects(host.save(), { name: 'CommandFailed' })
       equal((await host.run(command)).ok, false)
     })
@@ -251,7 +254,7 @@ describe('a change on Cisco IOS', () => {
   it('confirms the removal of a user', () => {
     const question =
       'This operation will remove all username related configurations with same name.Do you want to continue? [confirm]'
-    const script = fixed('r1#', {}, { configure: 'r1(config)#', end: 'r1#' })
+    const script = fixedScript('r1#', {}, { configure: 'r1(config)#', end: 'r1#' })
     const reply: Script['reply'] = async (line, console) => {
       if (line === 'no username ada') await console.ask(question)
       return script.reply?.(line, console)

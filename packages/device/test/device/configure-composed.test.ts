@@ -1,13 +1,13 @@
 import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import { type CommandFailed, config, type Device, device } from '../../src/index.ts'
 import { startBox } from '../bed/box.ts'
-import { composeIos, composeJunos } from '../bed/composed.ts'
+import { startSimulatedIos, startSimulatedJunos } from '../bed/composed.ts'
 
 describe('the configuration of a simulated Junos device', () => {
-  let mx: Awaited<ReturnType<typeof composeJunos>>
+  let mx: Awaited<ReturnType<typeof startSimulatedJunos>>
   let router: Device
   before(async () => {
-    mx = await composeJunos(['system host-name mx', 'interfaces ge-0/0/0 mtu 1500'])
+    mx = await startSimulatedJunos(['system host-name mx', 'interfaces ge-0/0/0 mtu 1500'])
     router = device(`telnet://127.0.0.1:${mx.port}/junos`)
   })
   after(async () => {
@@ -67,10 +67,10 @@ describe('the configuration of a simulated Junos device', () => {
 })
 
 describe('the configuration of a simulated Cisco IOS device', () => {
-  let r1: Awaited<ReturnType<typeof composeIos>>
+  let r1: Awaited<ReturnType<typeof startSimulatedIos>>
   let router: Device
   before(async () => {
-    r1 = await composeIos()
+    r1 = await startSimulatedIos()
     router = device(`telnet://127.0.0.1:${r1.port}/cisco-ios`)
   })
   after(async () => {

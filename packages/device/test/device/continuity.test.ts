@@ -1,9 +1,9 @@
 import { equal, rejects } from 'node:assert/strict'
 import { device } from '../../src/index.ts'
 import { itNeeding } from '../bed/programs.ts'
-import { fixed, withScript } from '../bed/scripted.ts'
+import { fixedScript, withScript } from '../bed/scripted.ts'
 
-const router = fixed('r1>', {}, { enable: 'r1#', configure: 'r1(config)#', end: 'r1#' })
+const router = fixedScript('r1>', {}, { enable: 'r1#', configure: 'r1(config)#', end: 'r1#' })
 
 describe('after a session has ended', () => {
   it('the privileged mode is entered again', () =>

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { device } from '../../src/index.ts'
 import { testFolder } from '../bed/folder.ts'
 import { itNeeding } from '../bed/programs.ts'
-import { fixed, together, withScript } from '../bed/scripted.ts'
+import { fixedScript, itConcurrently, withScript } from '../bed/scripted.ts'
 
 const IOS = 'Cisco IOS Software, C2960 Software, Version 15.0(2)'
 const ASA = 'Cisco Adaptive Security Appliance Software Version 9.8(4)'
@@ -20,8 +20,8 @@ describe('detect identifies the driver with read-only commands:', () => {
     'an unknown device': ['common', { 'show version': 'Acme OS 1, compatible with Cisco IOS Software' }],
     'two matching drivers': ['common', { 'show version': `${IOS}\nFRRouting 8.4` }],
   }
-  together(cases, ([driver, outputs]) =>
-    withScript(fixed('r1#', outputs), {}, async ({ host, typed }) => {
+  itConcurrently(cases, ([driver, outputs]) =>
+    withScript(fixedScript('r1#', outputs), {}, async ({ host, typed }) => {
       equal(await host.detect(), driver)
       deepEqual(
         typed.filter((line) => !/^(show |display |get |$)/.test(line)),
@@ -40,7 +40,7 @@ describe('detect identifies the driver with read-only commands:', () => {
 describe('the platform autodetect', () => {
   const { path, remove } = testFolder()
   after(remove)
-  const router = fixed('r1#', { 'show version': IOS, 'show running-config': 'hostname r1\nend' })
+  const router = fixedScript('r1#', { 'show version': IOS, 'show running-config': 'hostname r1\nend' })
   const replayed = (file: string) => device({ url: `replay://${file}`, driver: 'autodetect' })
 
   it('switches to the detected driver, both in the session and in its replay', async () => {

@@ -18,7 +18,7 @@ import {
 import { testFolder } from '../bed/folder.ts'
 import { HAS_FRR, startRouter } from '../bed/frr.ts'
 import { type PasswordOptions, type PasswordServer, startPasswordServer } from '../bed/passwords.ts'
-import { processes } from '../bed/processes.ts'
+import { describeChildProcesses } from '../bed/processes.ts'
 import { HAS_SSHD, type Sshd, startSshd } from '../bed/sshd.ts'
 
 describeWith('sshd', HAS_SSHD, 'a device reached through jump hosts', () => {
@@ -169,7 +169,7 @@ describeWith('sshd', HAS_SSHD, 'a device reached through jump hosts', () => {
     const hop = place(`ada@127.0.0.1:${gate.port}`, { password })
     const host = through([hop, `ada:love-lace@127.0.0.1:${target.port}`])
     await host.open()
-    const seen = processes()
+    const seen = describeChildProcesses()
     delete process.env.DEVICE_TEST_PASSWORD
     match(seen, /jump-\d+\.config/)
     doesNotMatch(seen, /love-lace|open-sesame/)

@@ -9,7 +9,7 @@ import { freePort } from '../../../../test/helpers/port.ts'
 import { type Device, type DeviceOptions, device, type Place, secret } from '../../src/index.ts'
 import { testFolder } from '../bed/folder.ts'
 import { type PasswordOptions, type PasswordServer, startPasswordServer } from '../bed/passwords.ts'
-import { processes } from '../bed/processes.ts'
+import { describeChildProcesses } from '../bed/processes.ts'
 import { HAS_SSHD, startSshd } from '../bed/sshd.ts'
 
 for (const transport of ['openssh', 'ssh2'] as const)
@@ -128,7 +128,7 @@ for (const transport of ['openssh', 'ssh2'] as const)
       const { port } = await passwords({ password: 'love-lace' })
       const host = at(`ada:love-lace@127.0.0.1:${port}`)
       await host.open()
-      const seen = processes()
+      const seen = describeChildProcesses()
       delete process.env.DEVICE_TEST_PASSWORD
       delete process.env.DEVICE_TEST_URL
       match(seen, /norc/)

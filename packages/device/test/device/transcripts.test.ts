@@ -3,41 +3,41 @@ import { chmodSync, existsSync, readFileSync, statSync, writeFileSync } from 'no
 import { join } from 'node:path'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { type Device, device, type Place, secret } from '../../src/index.ts'
-import { type BoxOptions, startBox, type Talk } from '../bed/box.ts'
+import { type BoxOptions, type CommandContext, startBox } from '../bed/box.ts'
 import { testFolder } from '../bed/folder.ts'
 import { HAS_FRR, startRouter } from '../bed/frr.ts'
 import { startPasswordServer } from '../bed/passwords.ts'
 import { itNeeding, SSH_LOGIN } from '../bed/programs.ts'
 
 const { path, remove } = testFolder()
-const started: { stop(): Promise<void> }[] = []
-const opened: Device[] = []
+const servers: { stop(): Promise<void> }[] = []
+const openDevices: Device[] = []
 
-async function begun<T extends { stop(): Promise<void> }>(starting: Promise<T>): Promise<T> {
+async function trackServer<T extends { stop(): Promise<void> }>(starting: Promise<T>): Promise<T> {
   const server = await starting
-  started.push(server)
+  servers.push(server)
   return server
 }
 
-function at(place: Place | string): Device {
+function createDevice(place: Place | string): Device {
   const made = device(place)
-  opened.push(made)
+  openDevices.push(made)
   return made
 }
 
-async function endAll(): Promise<void> {
-  await Promise.all(opened.splice(0).map((each) => each.close()))
-  await Promise.all(started.splice(0).map((each) => each.stop()))
+async function closeAll(): Promise<void> {
+  await Promise.all(openDevices.splice(0).map((each) => each.close()))
+  await Promise.all(servers.splice(0).map((each) => each.stop()))
 }
 
-const box = (options: Partial<BoxOptions> = {}) => begun(startBox({ prompt: 'r1# ', ...options }))
+const box = (options: Partial<BoxOptions> = {}) => trackServer(startBox({ prompt: 'r1# ', ...options }))
 
 describe('the events of a device', () => {
-  afterEach(endAll)
+  afterEach(closeAll)
 
   it('report the states of a session in order', async () => {
     const { port } = await box({ login: { user: 'ada', password: 'lovelace' } })
-    const host = at(`telnet://ada:lovelace@127.0.0.1:${port}`)
+    const host = createDevice(`telnet://ada:lovelace@127.0.0.1:${port}`)
     const states: string[] = []
     host.rules.set('user', { in: 'login', when: /Username: $/, send: 'ada', to: 'asked' })
     host.rules.set('password', {
@@ -61,7 +61,7 @@ describe('the events of a device', () => {
 
   it('report received text without secrets, including unsolicited text', async () => {
     const { port } = await box({ login: { user: 'ada', password: 'lovelace' } })
-    const host = at(`telnet://ada:lovelace@127.0.0.1:${port}`)
+    const host = createDevice(`telnet://ada:lovelace@127.0.0.1:${port}`)
     let output = ''
     const logged = new Promise<void>((resolve) => {
       host.on('output', (text) => {
@@ -77,14 +77,14 @@ describe('the events of a device', () => {
   })
 
   it('hide a partial secret at the end of a session, as errors do', async () => {
-    const half = ({ say, end }: Talk) => {
+    const half = ({ say, end }: CommandContext) => {
       say('the password is lovel')
       end()
       // No prompt follows
       return new Promise(() => {})
     }
     const { port } = await box({ login: { user: 'ada', password: 'lovelace' }, commands: { half } })
-    const host = at(`telnet://ada:lovelace@127.0.0.1:${port}`)
+    const host = createDevice(`telnet://ada:lovelace@127.0.0.1:${port}`)
     let output = ''
     host.on('output', (text) => {
       output += text
@@ -94,9 +94,9 @@ describe('the events of a device', () => {
   })
 
   itNeeding(SSH_LOGIN, 'show a plain prompt for a shell', async () => {
-    const { port } = await begun(startPasswordServer())
+    const { port } = await trackServer(startPasswordServer())
     const place = { url: `ssh://ada:lovelace@127.0.0.1:${port}`, knownHosts: join(path, 'known') }
-    const host = at({ ...place, identity: '/dev/null' })
+    const host = createDevice({ ...place, identity: '/dev/null' })
     await host.open()
     let output = ''
     host.on('output', (text) => {
@@ -111,7 +111,7 @@ describe('the events of a device', () => {
     const listen = (warning: unknown) => warnings.push(warning)
     process.on('warning', listen)
     const { port } = await box()
-    const host = at(`telnet://127.0.0.1:${port}`)
+    const host = createDevice(`telnet://127.0.0.1:${port}`)
     host.on('output', () => {
       throw new Error('a mistake')
     })
@@ -135,7 +135,7 @@ describe('the events of a device', () => {
 })
 
 describe('a transcript of a device', () => {
-  afterEach(endAll)
+  afterEach(closeAll)
   after(remove)
 
   it('is private, holds several sessions without secrets, and can be replayed', async () => {
@@ -143,7 +143,7 @@ describe('a transcript of a device', () => {
     const file = join(path, 'box.txt')
     writeFileSync(file, '# What r1 said\n')
     chmodSync(file, 0o644)
-    const host = at(`telnet://ada:lovelace@127.0.0.1:${port}`)
+    const host = createDevice(`telnet://ada:lovelace@127.0.0.1:${port}`)
     host.record(file)
     const [version, log] = [await host('version'), await host('log lovelace')]
     await host.close()
@@ -157,7 +157,7 @@ describe('a transcript of a device', () => {
     // The prompt was learned with one return in each session
     equal(text.match(/^\S+ > $/gm)?.length, 2)
 
-    const replayed = at(`replay://${file}`)
+    const replayed = createDevice(`replay://${file}`)
     deepEqual([await replayed('version'), await replayed('log lovelace')], [version, log])
     deepEqual([await replayed('page'), await replayed('version')], ['one\ntwo\nthree', version])
   })
@@ -165,7 +165,7 @@ describe('a transcript of a device', () => {
   it('begins with the prompt if a session is open', async () => {
     const { port } = await box()
     const file = join(path, 'open.txt')
-    const host = at(`telnet://127.0.0.1:${port}`)
+    const host = createDevice(`telnet://127.0.0.1:${port}`)
     await host('version')
     host.record(file)
     await host('version')
@@ -174,7 +174,7 @@ describe('a transcript of a device', () => {
 
   it('prevents commands from running if it cannot be written', async () => {
     const { port, typed } = await box()
-    const host = at(`telnet://127.0.0.1:${port}`)
+    const host = createDevice(`telnet://127.0.0.1:${port}`)
     throws(() => host.record(join(path, 'missing', 'file')), { name: 'TranscriptFailed', message: /ENOENT/ })
     await host('version')
     if (!existsSync('/dev/full')) return
@@ -194,7 +194,10 @@ describe('a transcript of a device', () => {
   it('can be recorded by only one device at a time', async () => {
     const { port } = await box()
     const file = join(path, 'shared.txt')
-    const [one, other] = [at(`telnet://127.0.0.1:${port}`), at(`telnet://127.0.0.1:${port}`)]
+    const [one, other] = [
+      createDevice(`telnet://127.0.0.1:${port}`),
+      createDevice(`telnet://127.0.0.1:${port}`),
+    ]
     one.record(file)
     await one('version')
     one.record(file)
@@ -206,14 +209,17 @@ describe('a transcript of a device', () => {
 
   it('explains why it cannot be replayed', async () => {
     const file = join(path, 'short.txt')
-    await rejects(at('replay:///nowhere/r1.txt')('id'), { name: 'TranscriptFailed', message: /ENOENT/ })
+    await rejects(createDevice('replay:///nowhere/r1.txt')('id'), {
+      name: 'TranscriptFailed',
+      message: /ENOENT/,
+    })
     writeFileSync(file, 'r1#\n')
-    await rejects(at(`replay://${file}`)('id'), {
+    await rejects(createDevice(`replay://${file}`)('id'), {
       name: 'TranscriptFailed',
       message: /line 1 does not begin/,
     })
     writeFileSync(file, '< r1# \n> \n< \n< r1# \n> show clock\n< show clock\n< 12:00\n< r1# \n')
-    const host = at(`replay://${file}`)
+    const host = createDevice(`replay://${file}`)
     equal(await host('show clock'), '12:00')
     await rejects(host('show version'), {
       name: 'TranscriptFailed',
@@ -222,9 +228,9 @@ describe('a transcript of a device', () => {
   })
 
   itNeeding(SSH_LOGIN, 'can record and replay a shell', async () => {
-    const { port } = await begun(startPasswordServer())
+    const { port } = await trackServer(startPasswordServer())
     const file = join(path, 'shell.txt')
-    const host = at({
+    const host = createDevice({
       url: `ssh://ada:lovelace@127.0.0.1:${port}`,
       knownHosts: join(path, 'known'),
       identity: '/dev/null',
@@ -239,21 +245,21 @@ describe('a transcript of a device', () => {
       ['', 1],
       ['a b', 0],
     ])
-    deepEqual(await work(at(`replay://${file}`)), results)
+    deepEqual(await work(createDevice(`replay://${file}`)), results)
     match(readFileSync(file, 'utf8'), /^=== ended by the device$/m)
   })
 })
 
 describeWith('FRRouting', HAS_FRR, 'a transcript of a router', () => {
   const { path, remove } = testFolder()
-  afterEach(endAll)
+  afterEach(closeAll)
   after(remove)
 
   it('replays the modes of the router', async () => {
-    const { port } = await begun(startRouter())
+    const { port } = await trackServer(startRouter())
     const file = join(path, 'router.txt')
     const secrets = { enable: secret('zebrapw') }
-    const router = at({ url: `telnet://:zebra@127.0.0.1:${port}/frr`, secrets })
+    const router = createDevice({ url: `telnet://:zebra@127.0.0.1:${port}/frr`, secrets })
     router.record(file)
     const work = async (device: Device) => [
       await device('enable'),
@@ -267,6 +273,6 @@ describeWith('FRRouting', HAS_FRR, 'a transcript of a router', () => {
     const hidden = results.map((each) =>
       each.replaceAll('zebrapw', '<enable>').replaceAll('zebra', '<password>'),
     )
-    deepEqual(await work(at({ url: `replay://${file}`, driver: 'frr' })), hidden)
+    deepEqual(await work(createDevice({ url: `replay://${file}`, driver: 'frr' })), hidden)
   })
 })

@@ -1,10 +1,10 @@
 import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import { Inventory } from '../../src/index.ts'
 import { startBox } from '../bed/box.ts'
-import { fixed, type Script, withScript } from '../bed/scripted.ts'
-import { warningsOf } from '../bed/warnings.ts'
+import { fixedScript, type Script, withScript } from '../bed/scripted.ts'
+import { captureWarnings } from '../bed/warnings.ts'
 
-const XR = fixed('pe#', {}, { configure: 'pe(config)#', end: 'pe#' })
+const XR = fixedScript('pe#', {}, { configure: 'pe(config)#', end: 'pe#' })
 
 /** Junos prints a line above each prompt, in all sessions, while a commit is pending. */
 function junos(state = { isWaiting: false }): Script {
@@ -49,7 +49,7 @@ describe('a trial commit of Junos', () => {
       await rejects(host.configure(['set a', 'commit'], { confirm: 5 }), /would be permanent/)
       equal(typed.includes('set a'), false)
       await host.configure('set a', { confirm: 5 })
-      match((await warningsOf(() => host.configure('set b'))).join(), /has also confirmed/)
+      match((await captureWarnings(() => host.configure('set b'))).join(), /has also confirmed/)
     }))
 
   it('is not confirmed by a text without settings, or by an empty diff', () => {
@@ -76,7 +76,7 @@ describe('a trial commit of Junos', () => {
 describe('a trial commit that needs its session', () => {
   it('is confirmed in the same session without a warning', () =>
     withScript(XR, { driver: 'iosxr' }, async ({ host, typed }) => {
-      const warnings = await warningsOf(async () => {
+      const warnings = await captureWarnings(async () => {
         await host.configure('line', { confirm: 5 })
         await rejects(host.backup(), { name: 'ModeUnreachable', message: /Call confirm\(\) first/ })
         await host.confirm()
@@ -89,7 +89,9 @@ describe('a trial commit that needs its session', () => {
     it(`causes a warning if the session ${how}, and can no longer be confirmed`, () =>
       withScript(XR, { driver: 'iosxr' }, async ({ host, typed }) => {
         await host.configure('line', { confirm: 5 })
-        const warnings = await warningsOf(() => (how === 'is closed' ? host.close() : host.enter('exec')))
+        const warnings = await captureWarnings(() =>
+          how === 'is closed' ? host.close() : host.enter('exec'),
+        )
         match(warnings.join(), /rolls the trial commit back/)
         await rejects(host.configure([]), { name: 'NothingToConfirm' })
         await rejects(host.confirm(), { name: 'NothingToConfirm' })
@@ -116,7 +118,7 @@ describe('a trial commit that needs its session', () => {
     })
     const inventory = Inventory.of([`telnet://127.0.0.1:${box.port}/iosxr`])
     const errors: string[] = []
-    await warningsOf(async () => {
+    await captureWarnings(async () => {
       for await (const { error } of inventory.run((host) => host.configure('line', { confirm: 5 })))
         errors.push(String(error))
     })
@@ -128,23 +130,23 @@ describe('a trial commit that needs its session', () => {
 describe('a trial commit of VyOS', () => {
   it('causes a warning if it is saved', () =>
     withScript(
-      fixed('ops@gw:~$ ', {}, { configure: 'ops@gw# ', exit: 'ops@gw:~$ ' }),
+      fixedScript('ops@gw:~$ ', {}, { configure: 'ops@gw# ', exit: 'ops@gw:~$ ' }),
       { driver: 'vyos' },
       async ({ host }) => {
         await host.configure('set a', { confirm: 5 })
-        match((await warningsOf(() => host.save())).join(), /A trial commit was saved/)
+        match((await captureWarnings(() => host.save())).join(), /A trial commit was saved/)
       },
     ))
 })
 
 describe('confirm()', () => {
   it('fails on a device without trial commits', () =>
-    withScript(fixed('r1#'), { driver: 'ios' }, ({ host }) =>
+    withScript(fixedScript('r1#'), { driver: 'ios' }, ({ host }) =>
       rejects(host.confirm(), { name: 'InvalidDriver' }),
     ))
 
   it('fails on VyOS if no commit is pending, although configure([]) does not', () => {
-    const script = fixed(
+    const script = fixedScript(
       'ops@gw:~$ ',
       { confirm: 'No confirm pending' },
       { configure: 'ops@gw# ', exit: 'ops@gw:~$ ' },

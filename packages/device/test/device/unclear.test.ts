@@ -1,11 +1,11 @@
 import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import { type CommandFailed, type ConfigureOptions, driver } from '../../src/index.ts'
-import { fixed, together, withScript } from '../bed/scripted.ts'
-import { warningsOf } from '../bed/warnings.ts'
+import { fixedScript, itConcurrently, withScript } from '../bed/scripted.ts'
+import { captureWarnings } from '../bed/warnings.ts'
 
 type Modes = readonly [prompt: string, prompts: Record<string, string>]
 
-const LADDER: Modes = ['r1#', { configure: 'r1(config)#', end: 'r1#' }]
+const IOS_MODES: Modes = ['r1#', { configure: 'r1(config)#', end: 'r1#' }]
 const MODES: Readonly<Record<string, Modes>> = {
   junos: ['ops@r1> ', { configure: '[edit]\nops@r1# ', exit: 'ops@r1> ' }],
   comware: ['<r1>', { 'system-view': '[r1]', return: '<r1>' }],
@@ -18,9 +18,9 @@ const MODES: Readonly<Record<string, Modes>> = {
  * Configures `line` and `next`. Resolves to the lines typed from `line` on, and to the failed commands or the
  * error.
  */
-function configured(name: string, outputs: Record<string, string>, options: ConfigureOptions = {}) {
-  const [prompt, prompts] = MODES[name] ?? LADDER
-  return withScript(fixed(prompt, outputs, prompts), { driver: name }, async ({ host, typed }) => {
+function runConfigure(name: string, outputs: Record<string, string>, options: ConfigureOptions = {}) {
+  const [prompt, prompts] = MODES[name] ?? IOS_MODES
+  return withScript(fixedScript(prompt, outputs, prompts), { driver: name }, async ({ host, typed }) => {
     const outcome = await host.configure(['line', 'next'], options).then(
       (replies) =>
         replies.flatMap(({ ok, unclear, command }) =>
@@ -96,8 +96,8 @@ describe('the verdict on a reply:', () => {
     ],
     'a line of Garderos': ['garderos', 'line', 'Set.'],
   }
-  together(cases, async ([name, command, reply, verdict]) => {
-    const { outcome } = await configured(name, { [command]: reply }, { save: true, onUnclear: 'stop' })
+  itConcurrently(cases, async ([name, command, reply, verdict]) => {
+    const { outcome } = await runConfigure(name, { [command]: reply }, { save: true, onUnclear: 'stop' })
     deepEqual(
       outcome,
       verdict === undefined
@@ -129,35 +129,42 @@ describe('an unclear reply that begins like an error', () => {
   }
   for (const [title, [name, options, expected, last]] of Object.entries(cases))
     it(title, () =>
-      warningsOf(async () => {
-        const { outcome, typed } = await configured(name, outputs, options)
+      captureWarnings(async () => {
+        const { outcome, typed } = await runConfigure(name, outputs, options)
         deepEqual([outcome, typed[1], typed.at(-1)], [expected, 'next', last])
       }),
     )
 
   it('prevents the commit on IOS XR, and is a failure if the commit itself gets it', () =>
-    warningsOf(async () => {
-      const { outcome, typed } = await configured('cisco-xr', outputs)
+    captureWarnings(async () => {
+      const { outcome, typed } = await runConfigure('cisco-xr', outputs)
       deepEqual([outcome, typed.slice(0, 3)], [failure, ['line', 'next', 'abort']])
-      equal((await configured('cisco-xr', { commit: outputs.line })).outcome, 'CommandFailed: commit unclear')
+      equal(
+        (await runConfigure('cisco-xr', { commit: outputs.line })).outcome,
+        'CommandFailed: commit unclear',
+      )
     }))
 
   it('prevents the next save(), once', () =>
-    withScript(fixed(LADDER[0], outputs, LADDER[1]), { driver: 'ios' }, async ({ host, typed }) => {
-      await warningsOf(() => host.configure('line'))
-      await rejects(host.save(), /"line" is unclear.* Nothing was saved/)
-      equal(typed.includes('write memory'), false)
-      await host.save()
-      equal(typed.at(-1), 'write memory')
-    }))
+    withScript(
+      fixedScript(IOS_MODES[0], outputs, IOS_MODES[1]),
+      { driver: 'ios' },
+      async ({ host, typed }) => {
+        await captureWarnings(() => host.configure('line'))
+        await rejects(host.save(), /"line" is unclear.* Nothing was saved/)
+        equal(typed.includes('write memory'), false)
+        await host.save()
+        equal(typed.at(-1), 'write memory')
+      },
+    ))
 })
 
 describe('an unclear reply', () => {
   const outputs = { line: 'The moon is full' }
 
   it('is not ok, causes one warning, and does not stop the change', async () => {
-    const warnings = await warningsOf(async () =>
-      deepEqual(await configured('ios', outputs, { save: true }), {
+    const warnings = await captureWarnings(async () =>
+      deepEqual(await runConfigure('ios', outputs, { save: true }), {
         outcome: ['line unclear'],
         typed: ['line', 'next', 'end', 'write memory'],
       }),
@@ -167,7 +174,7 @@ describe('an unclear reply', () => {
   })
 
   it("discards the candidate with onUnclear: 'stop'", async () =>
-    deepEqual((await configured('junos', outputs, { onUnclear: 'stop' })).typed, [
+    deepEqual((await runConfigure('junos', outputs, { onUnclear: 'stop' })).typed, [
       'line',
       'rollback 0',
       'exit configuration-mode',
@@ -176,12 +183,12 @@ describe('an unclear reply', () => {
   it('is accepted if the call or the driver declares it as a remark', async () => {
     driver({ name: 'ios-at-night', extends: 'cisco-ios', remarks: [/moon/] })
     const results = await Promise.all([
-      configured(
+      runConfigure(
         'ios',
         { line: '% Cannot see the moon\nat noon' },
         { remarks: [/^% Cannot see.*\nat noon$/] },
       ),
-      configured('ios-at-night', { ...outputs, next: PORTFAST }),
+      runConfigure('ios-at-night', { ...outputs, next: PORTFAST }),
     ])
     deepEqual(
       results.map(({ outcome }) => outcome),
@@ -190,14 +197,18 @@ describe('an unclear reply', () => {
   })
 
   it('causes a warning that hides the secret in its line', () =>
-    withScript(fixed(LADDER[0], { username: 'Hm' }, LADDER[1]), { driver: 'ios' }, async ({ host }) => {
-      const warnings = await warningsOf(() => host.configure('username ada secret tulip'))
-      match(warnings.join(), /"username ada secret <hidden>"/)
-    }))
+    withScript(
+      fixedScript(IOS_MODES[0], { username: 'Hm' }, IOS_MODES[1]),
+      { driver: 'ios' },
+      async ({ host }) => {
+        const warnings = await captureWarnings(() => host.configure('username ada secret tulip'))
+        match(warnings.join(), /"username ada secret <hidden>"/)
+      },
+    ))
 
   it('is not reported for a display command, or a command that the caller runs in the mode config', () =>
     withScript(
-      fixed(LADDER[0], { do: 'Up', ping: 'Up', odd: '% Odd' }, LADDER[1]),
+      fixedScript(IOS_MODES[0], { do: 'Up', ping: 'Up', odd: '% Odd' }, IOS_MODES[1]),
       { driver: 'ios' },
       async ({ host }) => {
         equal((await host.configure('do show clock'))[0]?.ok, true)
@@ -212,17 +223,21 @@ describe('a failure in reply to the step that leaves a block', () => {
   const end = '% Failed to create VLANs 2500\nExtended VLAN(s) not allowed in current VTP mode.'
 
   it('is CommandFailed, and nothing is saved', async () =>
-    deepEqual(await configured('ios', { end }, { save: true }), {
+    deepEqual(await runConfigure('ios', { end }, { save: true }), {
       outcome: 'CommandFailed: end refused',
       typed: ['line', 'next', 'end'],
     }))
 
   it("also prevents a save that leaves the caller's block", () =>
-    withScript(fixed(LADDER[0], { end }, LADDER[1]), { driver: 'ios' }, async ({ host, typed }) => {
-      await host.enter('config')
-      await rejects(host.save(), /"end" failed: % Failed to create/)
-      equal(typed.includes('write memory'), false)
-    }))
+    withScript(
+      fixedScript(IOS_MODES[0], { end }, IOS_MODES[1]),
+      { driver: 'ios' },
+      async ({ host, typed }) => {
+        await host.enter('config')
+        await rejects(host.save(), /"end" failed: % Failed to create/)
+        equal(typed.includes('write memory'), false)
+      },
+    ))
 })
 
 describe('a change fails if', () => {
@@ -240,16 +255,16 @@ describe('a change fails if', () => {
       'ERROR: No patch\na\nb\nc',
     ],
   }
-  together(cases, async ([name, command, success, failure]) => {
+  itConcurrently(cases, async ([name, command, success, failure]) => {
     for (const text of [success, failure])
-      await withScript(fixed('r1#', { [command]: text }), { driver: name }, async ({ host }) =>
+      await withScript(fixedScript('r1#', { [command]: text }), { driver: name }, async ({ host }) =>
         equal((await host.run(command)).ok, text === success),
       )
   })
 
   it('EOS has reached its limit of configuration sessions', () =>
     withScript(
-      fixed('r1#', { 'configure session': 'Maximum number of pending sessions has been reached' }),
+      fixedScript('r1#', { 'configure session': 'Maximum number of pending sessions has been reached' }),
       { driver: 'eos' },
       ({ host }) => rejects(host.configure('line'), /Maximum number/),
     ))

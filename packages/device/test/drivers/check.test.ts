@@ -7,7 +7,7 @@ const config = { prompt: '%h#', to: { exec: 'exit' } }
 const when = /code: $/
 
 /** Invalid drivers, and the field that the error names. */
-const invalid: readonly [field: string, data: Partial<DriverData>][] = [
+const invalidDrivers: readonly [field: string, data: Partial<DriverData>][] = [
   ['name', { name: 'a b' }],
   ['extends', { extends: 'linus' }],
   ['aliases[1]', { aliases: ['b', '/'] }],
@@ -34,7 +34,7 @@ const invalid: readonly [field: string, data: Partial<DriverData>][] = [
 ]
 
 describe('the validation of a driver', () => {
-  for (const [field, data] of invalid)
+  for (const [field, data] of invalidDrivers)
     it(`names the invalid field: ${field}`, () => {
       throws(() => driver({ name: 'a', ...data }), {
         name: 'InvalidDriver',

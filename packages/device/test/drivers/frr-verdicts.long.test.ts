@@ -8,7 +8,7 @@ import { testFolder } from '../bed/folder.ts'
 import { HAS_FRR, type Router, startRouter } from '../bed/frr.ts'
 import { FRR_LINES } from '../bed/frr-lines.ts'
 import { hasProgram } from '../bed/programs.ts'
-import { warningsOf } from '../bed/warnings.ts'
+import { captureWarnings } from '../bed/warnings.ts'
 
 const VTYSH = '/usr/bin/vtysh'
 
@@ -46,7 +46,7 @@ describeWith('frr and script', HAS_FRR && hasProgram('script'), 'the verdict on 
       secrets: { enable: secret('zebrapw') },
     })
     await rejects(host.configure(`route-map ${'x'.repeat(5000)}`), /cuts it after 4095\. Nothing was sent/)
-    await warningsOf(async () =>
+    await captureWarnings(async () =>
       deepEqual(
         (await host.configure(['route-map M permit 1', 'description Büro'])).map(({ unclear }) => unclear),
         [false, true],
@@ -61,7 +61,7 @@ describeWith('frr and script', HAS_FRR && hasProgram('script'), 'the verdict on 
     })
     const wrong: string[] = []
     const counts = { accepted: 0, rejected: 0 }
-    await warningsOf(async () => {
+    await captureWarnings(async () => {
       for (const [block, text] of FRR_LINES)
         for (const line of text.split(/\n */)) {
           const lines = [...block, line]

@@ -4,7 +4,7 @@ import { common } from '../../src/drivers/data/common.ts'
 import { builtInDrivers } from '../../src/drivers/data/index.ts'
 import { behaviourOf, findDriver } from '../../src/drivers/registry.ts'
 import { type Device, device, driver, secret } from '../../src/index.ts'
-import { type Box, startBox, type Talk } from '../bed/box.ts'
+import { type Box, type CommandContext, startBox } from '../bed/box.ts'
 
 /** Prompts from published sessions: the first mode, the next one, and the configuration mode. */
 const prompts: readonly [name: string, ...shown: (readonly [prompt: string, mode: string])[]][] = [
@@ -53,7 +53,7 @@ describe('a router with Junos', () => {
   let changes = false
   let box: Box
   let mx: Device
-  const edit = (talk: Talk, place: string) => {
+  const edit = (talk: CommandContext, place: string) => {
     talk.prompt = `\r\n{master:0}[edit${place}]\r\nada@mx# `
   }
   before(async () => {

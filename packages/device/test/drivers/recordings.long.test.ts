@@ -4,8 +4,8 @@ import { join } from 'node:path'
 import xterm from '@xterm/headless'
 import { detect } from '../../src/device/detect.ts'
 import { backupOf, findDriver, isDriverName } from '../../src/drivers/registry.ts'
-import { playing, type Recording, recordedAs, recordingsIn } from '../bed/recordings.ts'
-import { together, withScript } from '../bed/scripted.ts'
+import { createReplayScript, findRecordedCommand, type Recording, readRecordings } from '../bed/recordings.ts'
+import { itConcurrently, withScript } from '../bed/scripted.ts'
 
 /**
  * A folder with sessions recorded at real devices: `spec/model/data` of Oxidized, and replay sessions of
@@ -24,11 +24,11 @@ const DRIVERS: Readonly<Record<string, string>> = {
 const SECRET =
   /^(?!.*(Serial|Cryptochecksum|ssh-rsa)).*(AAAAAAAAAABBBB|PASSREMOVED|CMNTREMOVED|SECR3T|PASSW0RD|\$\d[a-z]?\$)/m
 
-const textOf = (lines: readonly string[]) =>
+const normalizeLines = (lines: readonly string[]) =>
   lines.map((line) => line.replace(/\s+/g, ' ').trim()).filter(Boolean)
 
 /** Renders a reply with xterm.js. A pager after a wrapped line has its own row, which is not compared. */
-async function shown({ replies }: Recording, command: string): Promise<string[]> {
+async function renderReply({ replies }: Recording, command: string): Promise<string[]> {
   const bytes = (replies.get(command) ?? []).join('').replace(/.\[7mlines [\d-]+ .\[m.\[K\r.\[K/g, '')
   const terminal = new xterm.Terminal({
     cols: 200,
@@ -44,28 +44,32 @@ async function shown({ replies }: Recording, command: string): Promise<string[]>
     lines.push((line?.isWrapped ? lines.pop() : '') + (line?.translateToString() ?? ''))
   }
   terminal.dispose()
-  return textOf(lines)
+  return normalizeLines(lines)
 }
 
 async function check(recording: Recording): Promise<void> {
   const driver = findDriver(DRIVERS[recording.platform] ?? recording.platform)
-  const script = playing(recording)
+  const script = createReplayScript(recording)
   await withScript(script, {}, async ({ host }) => {
     for (const command of recording.replies.keys())
-      deepEqual(textOf((await host.run(command)).text.split('\n')), await shown(recording, command), command)
-    const probe = recordedAs(recording, driver.detect?.command ?? '')
-    const hasVersion = probe !== undefined && (await shown(recording, probe)).length > 1
+      deepEqual(
+        normalizeLines((await host.run(command)).text.split('\n')),
+        await renderReply(recording, command),
+        command,
+      )
+    const probe = findRecordedCommand(recording, driver.detect?.command ?? '')
+    const hasVersion = probe !== undefined && (await renderReply(recording, probe)).length > 1
     equal(await host.detect(), hasVersion ? driver.name : 'common')
   })
   const { commands = [], volatile = [] } = backupOf(driver) ?? {}
-  const command = commands.map((each) => recordedAs(recording, each)).find(Boolean)
+  const command = commands.map((each) => findRecordedCommand(recording, each)).find(Boolean)
   if (command === undefined) return
-  const expected = (await shown(recording, command)).filter(
+  const expected = (await renderReply(recording, command)).filter(
     (line) => !volatile.some((each) => each.test(line)),
   )
   await withScript(script, { driver: driver.name }, async ({ host }) => {
     const whole = await host.backup()
-    deepEqual(textOf(whole.split('\n')), expected)
+    deepEqual(normalizeLines(whole.split('\n')), expected)
     const hidden = await host.backup({ secrets: 'hide' })
     doesNotMatch(hidden, SECRET)
     equal(hidden.split('\n').length, whole.split('\n').length)
@@ -75,13 +79,13 @@ async function check(recording: Recording): Promise<void> {
 describe('sessions recorded on real devices yield the expected outputs, driver and backup:', function () {
   this.timeout(180_000)
   if (DEVICE_RECORDINGS === undefined) return void it('DEVICE_RECORDINGS names no folder')
-  const recordings = recordingsIn(DEVICE_RECORDINGS)
+  const recordings = readRecordings(DEVICE_RECORDINGS)
   it('finds at least one recording', () => ok(recordings.length > 0))
-  together(Object.fromEntries(recordings.map((each) => [each.name, each])), check)
+  itConcurrently(Object.fromEntries(recordings.map((each) => [each.name, each])), check)
 })
 
 /** The first two are filed under the wrong platform. ICOS does not identify itself. */
-const OTHERS: Readonly<Record<string, string>> = {
+const DETECTION_EXCEPTIONS: Readonly<Record<string, string>> = {
   aruba_os: 'hp-procurve',
   hp_procurve: 'aruba-instant',
   broadcom_icos: 'common',
@@ -105,7 +109,7 @@ describe('the outputs that ntc-templates has recorded', function () {
       })
       const driver = await detect(run, { mode: 'exec', prompt: 'r1#', isShell: false })
       const own = isDriverName(platform) ? findDriver(platform) : null
-      if (driver !== (OTHERS[platform] ?? (own?.detect === undefined ? 'common' : own.name)))
+      if (driver !== (DETECTION_EXCEPTIONS[platform] ?? (own?.detect === undefined ? 'common' : own.name)))
         found.add(`${file}: ${driver}`)
     }
     deepEqual([...found], [])

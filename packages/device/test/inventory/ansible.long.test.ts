@@ -7,8 +7,8 @@ import fc from 'fast-check'
 import { stringify } from 'yaml'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { type Entry, secret } from '../../src/index.ts'
-import { knownText } from '../../src/target/secret.ts'
-import { entriesOf, type Files, inventories, loginOf } from '../bed/inventories.ts'
+import { getKnownText } from '../../src/target/secret.ts'
+import { describeLogin, entriesOf, type Files, useInventoryFolder } from '../bed/inventories.ts'
 
 const HAS_ANSIBLE = (process.env.PATH ?? '')
   .split(delimiter)
@@ -83,7 +83,7 @@ function filesOf(
 
 describeWith('ansible-inventory', HAS_ANSIBLE, 'an inventory, compared with the real Ansible,', function () {
   this.timeout(120_000)
-  const { save } = inventories()
+  const { save } = useInventoryFolder()
   const ansible = async (program: string, ...args: string[]) => {
     const env = {
       PATH: process.env.PATH,
@@ -202,8 +202,8 @@ describeWith('ansible-inventory', HAS_ANSIBLE, 'an inventory, compared with the 
     ])
     writeFileSync(join(folder, 'host_vars/r1.yml'), inline)
     const { r1 } = await entriesOf(hosts, { vaultPassword: secret.file(key) })
-    equal(loginOf(r1), 'ssh://r1 common lové')
-    equal(knownText(r1?.data.note as never), '{{ a }}0123456789')
+    equal(describeLogin(r1), 'ssh://r1 common lové')
+    equal(getKnownText(r1?.data.note as never), '{{ a }}0123456789')
     match(await entriesOf(hosts, { vaultPassword: secret('wrong') }).then(String, String), /another password/)
   })
 })

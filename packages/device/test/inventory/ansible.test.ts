@@ -2,10 +2,10 @@ import { deepEqual, doesNotMatch, equal, match, ok, rejects, throws } from 'node
 import { join } from 'node:path'
 import { inspect } from 'node:util'
 import { config, Inventory, secret, Unevaluated } from '../../src/index.ts'
-import { entriesOf, inventories, loginOf } from '../bed/inventories.ts'
+import { describeLogin, entriesOf, useInventoryFolder } from '../bed/inventories.ts'
 
 describe('an Ansible inventory', () => {
-  const { read, save } = inventories()
+  const { read, save } = useInventoryFolder()
 
   const local: readonly [host: string, group: string, url: string | RegExp][] = [
     ['r1 ansible_host=192.0.2.1', 'ansible_connection=local', 'ssh://192.0.2.1'],
@@ -26,7 +26,7 @@ describe('an Ansible inventory', () => {
     it(`resolves "${host}" in a group with ${JSON.stringify(group)} to ${url}`, async () => {
       const [entry] = Object.values(await read({ hosts: `[a]\n${host}\n[a:vars]\n${group}\n[b]\nother` }))
       if (typeof url === 'string') equal(entry?.target.url, url)
-      else match(loginOf(entry), url)
+      else match(describeLogin(entry), url)
     })
 
   it("follows Ansible's precedence: files over the inventory, and hosts over groups", async () => {
@@ -38,7 +38,10 @@ describe('an Ansible inventory', () => {
       'host_vars/r1.yaml': 'a: host file\nansible_ssh_port: 2201\nansible_ssh_user: grace',
     })
     deepEqual(r1?.data, { a: 'host file', b: 'host', c: 'all file', d: 'group' })
-    deepEqual([r1, r2].map(loginOf), ['ssh://grace@r1:2201 cisco-ios 0123', 'ssh://ada@r2:22 cisco-ios 0123'])
+    deepEqual([r1, r2].map(describeLogin), [
+      'ssh://grace@r1:2201 cisco-ios 0123',
+      'ssh://ada@r2:22 cisco-ios 0123',
+    ])
   })
 
   it('is recognised by its content under any name', async () => {
@@ -89,7 +92,7 @@ describe('an Ansible inventory', () => {
         'dns: {domain: example.org}',
       ].join('\n'),
     }).finally(() => delete process.env.DEVICE_TEST_USER)
-    equal(loginOf(r1), 'ssh://ada@r1.example.org common hid{{den}}')
+    equal(describeLogin(r1), 'ssh://ada@r1.example.org common hid{{den}}')
     doesNotMatch(inspect(r1, { depth: 9 }), /hid\{/)
   })
 
@@ -111,9 +114,9 @@ describe('an Ansible inventory', () => {
       doesNotMatch(JSON.stringify(r1?.data), /\{[{%#]|__encrypt|\$ANSIBLE/)
       throws(() => `location ${found}`, { name: 'InvalidInventory' })
       throws(() => config`location ${found as never}`, { name: 'InvalidTemplate' })
-      match(loginOf(r2), /a\.yml:4: password is (a template|encrypted).*--ask-password/)
+      match(describeLogin(r2), /a\.yml:4: password is (a template|encrypted).*--ask-password/)
       equal(
-        loginOf((await read(files, { defaults: { password: secret('asked') } })).r2),
+        describeLogin((await read(files, { defaults: { password: secret('asked') } })).r2),
         'ssh://r2 common asked',
       )
     })
@@ -124,9 +127,9 @@ describe('an Ansible inventory', () => {
       'host_vars/r2.yml': 'a: [',
       'group_vars/locked.yml': '$ANSIBLE_VAULT;1.1;AES256\n3061',
     })
-    equal(loginOf(r1), 'ssh://r1 common')
-    match(loginOf(r2), /r2\.yml:1: /)
-    match(loginOf(r3), /locked\.yml cannot be read: it is encrypted .*--vault-password-file/)
+    equal(describeLogin(r1), 'ssh://r1 common')
+    match(describeLogin(r2), /r2\.yml:1: /)
+    match(describeLogin(r3), /locked\.yml cannot be read: it is encrypted .*--vault-password-file/)
   })
 
   it('follows the proxy commands of paramiko and libssh, and the user and port among the arguments', async () => {

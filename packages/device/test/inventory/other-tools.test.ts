@@ -1,12 +1,12 @@
 import { deepEqual, equal, match, rejects, throws } from 'node:assert/strict'
 import { join } from 'node:path'
 import { device, Inventory } from '../../src/index.ts'
-import { entriesOf, inventories, loginOf } from '../bed/inventories.ts'
+import { describeLogin, entriesOf, useInventoryFolder } from '../bed/inventories.ts'
 
 const namesOf = (inventory: Inventory) => [...inventory].map(({ name }) => name)
 
 describe('a nornir inventory', () => {
-  const { read, save } = inventories()
+  const { read, save } = useInventoryFolder()
   const files = {
     'hosts.yaml': `
 r1: {hostname: 192.0.2.1, groups: [edge, oslo], data: {rack: 4}}
@@ -24,11 +24,11 @@ oslo: {platform: eos, port: 2022, data: {site: oslo, rack: 1}}`,
 
   it('inherits values from each group and its parents, then from the defaults', async () => {
     const { r1, r2, r3 } = await read(files)
-    equal(loginOf(r1), 'ssh://ada@192.0.2.1:2022 junos 0123')
+    equal(describeLogin(r1), 'ssh://ada@192.0.2.1:2022 junos 0123')
     deepEqual(r1?.data, { rack: 4, role: 'edge', site: 'none', ntp: '192.0.2.9' })
     deepEqual(r1?.groups, ['edge', 'routers', 'oslo'])
-    equal(loginOf(r2), 'telnet://ada@192.0.2.2:23 cisco-ios 0123 007')
-    match(loginOf(r3), /hosts\.yaml:7: the group "missing" is not in/)
+    equal(describeLogin(r2), 'telnet://ada@192.0.2.2:23 cisco-ios 0123 007')
+    match(describeLogin(r3), /hosts\.yaml:7: the group "missing" is not in/)
   })
 
   it('is also found by its folder, and by config.yaml', async () => {
@@ -45,7 +45,7 @@ oslo: {platform: eos, port: 2022, data: {site: oslo, rack: 1}}`,
 })
 
 describe('a YAML file of devices', () => {
-  const { read } = inventories()
+  const { read } = useInventoryFolder()
 
   it("supports netmiko's groups, and skips __meta__", async () => {
     const text = '__meta__: {encryption: false}\nr1: {host: a}\nr2: {host: b, groups: [x]}\nall: [r1, r2]'
@@ -70,7 +70,7 @@ describe('a YAML file of devices', () => {
     const { sw499 } = await read({
       'a.yml': ['r1: &usual {user: x, port: 2, pass: 01}', ...devices].join('\n'),
     })
-    equal(loginOf(sw499), 'ssh://ada@sw499:2 common 01')
+    equal(describeLogin(sw499), 'ssh://ada@sw499:2 common 01')
     const levels = Array.from({ length: 9 }, (_, level) => `  - &a${level + 1} [${`*a${level},`.repeat(9)}]`)
     await rejects(
       read({ 'a.yml': `r1:\n data:\n  - &a0 x\n${levels.join('\n')}` }),
@@ -87,14 +87,17 @@ describe('a YAML file of devices', () => {
 })
 
 describe('a table of devices', () => {
-  const { read, save } = inventories()
+  const { read, save } = useInventoryFolder()
   const open = (text: string) => Inventory.read(join(save({ 'a.csv': text }), 'a.csv'))
 
   it('may be a NetBox export', async () => {
     const inventory = await open(
       'Name,Role,IP Address,Platform\nr1,Router,2001:db8::2/64,Cisco IOS XE\n,Patch Panel,,\nr2,Switch,192.0.2.2/24,Cisco NX-OS',
     )
-    deepEqual([...inventory].map(loginOf), ['ssh://[2001:db8::2] cisco-ios', 'ssh://192.0.2.2 cisco-nxos'])
+    deepEqual([...inventory].map(describeLogin), [
+      'ssh://[2001:db8::2] cisco-ios',
+      'ssh://192.0.2.2 cisco-nxos',
+    ])
     match(inventory.warnings.join(), /a\.csv:3: the row has no name, host or url/)
   })
 

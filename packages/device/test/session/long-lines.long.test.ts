@@ -8,10 +8,10 @@ import { testFolder } from '../bed/folder.ts'
 import { describeNeeding } from '../bed/programs.ts'
 import { HAS_SSHD, startSshd } from '../bed/sshd.ts'
 
-const LIMIT = 256 * 1024
+const LINE_LIMIT_BYTES = 256 * 1024
 
 /** Words that differ, so that a lost or repeated piece changes the checksum. */
-function wordsOf(bytes: number): string {
+function generateWords(bytes: number): string {
   const words = Array.from({ length: Math.ceil(bytes / 100) }, (_, at) => `é${at}`.padEnd(98, 'x'))
   return Buffer.from(words.join(' '))
     .subarray(0, bytes)
@@ -21,7 +21,7 @@ function wordsOf(bytes: number): string {
 
 async function checkWhole(host: Device, sizes: readonly number[]): Promise<void> {
   for (const size of sizes) {
-    const text = wordsOf(size - 'echo  | md5sum'.length)
+    const text = generateWords(size - 'echo  | md5sum'.length)
     const sum = createHash('md5').update(`${text}\n`).digest('hex')
     equal(await host(`echo ${text} | md5sum`), `${sum}  -`, `${size} bytes`)
   }
@@ -43,7 +43,7 @@ for (const shell of ['bash', 'dash', 'zsh', 'tcsh', 'fish', 'busybox sh'])
       remove()
     })
 
-    it('arrives whole', () => checkWhole(host, [1000, 1001, 1025, 4095, 4096, 5000, LIMIT]))
+    it('arrives whole', () => checkWhole(host, [1000, 1001, 1025, 4095, 4096, 5000, LINE_LIMIT_BYTES]))
 
     it("reports its exit status, and affects the shell's state", async () => {
       const filler = `echo ${'x'.repeat(5000)} >/dev/null`
@@ -56,7 +56,7 @@ for (const shell of ['bash', 'dash', 'zsh', 'tcsh', 'fish', 'busybox sh'])
       equal(await host(`echo "one"\necho '${'x'.repeat(4999)}' | wc -c\necho three`), 'one\n5000\nthree'))
 
     it('is rejected above the limit, before any earlier line is sent', async () => {
-      await rejects(host(`touch ${path}/early\necho ${'x'.repeat(LIMIT)}`), {
+      await rejects(host(`touch ${path}/early\necho ${'x'.repeat(LINE_LIMIT_BYTES)}`), {
         name: 'InvalidTemplate',
         message: /the limit is 262144\. Nothing was sent/,
         delivered: false,
@@ -75,10 +75,10 @@ for (const shell of ['bash', 'dash', 'zsh', 'tcsh', 'fish', 'busybox sh'])
 
     if (shell !== 'fish' && shell !== 'tcsh')
       it('arrives whole in a here-document, or is rejected', async () => {
-        const sent = host(`cat >${path}/file <<END\n${wordsOf(9000)}\nEND`)
+        const sent = host(`cat >${path}/file <<END\n${generateWords(9000)}\nEND`)
         if (shell === 'busybox sh') return rejects(sent, /only as a separate command\. Nothing was sent/)
         await sent
-        equal(readFileSync(join(path, 'file'), 'utf8'), `${wordsOf(9000)}\n`)
+        equal(readFileSync(join(path, 'file'), 'utf8'), `${generateWords(9000)}\n`)
       })
   })
 
@@ -100,7 +100,7 @@ describeWith('sshd', HAS_SSHD, 'a long line over ssh', () => {
       const sshd = await startSshd()
       try {
         await using host = device({ ...sshd.place, transport })
-        await checkWhole(host, [4096, LIMIT])
+        await checkWhole(host, [4096, LINE_LIMIT_BYTES])
       } finally {
         await sshd.stop()
       }

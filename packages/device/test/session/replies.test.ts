@@ -1,11 +1,11 @@
 import { deepEqual, equal, rejects } from 'node:assert/strict'
 import { device, secret } from '../../src/index.ts'
 import { itNeeding } from '../bed/programs.ts'
-import { type Console, fixed, type Script, together, withScript } from '../bed/scripted.ts'
+import { type Console, fixedScript, itConcurrently, type Script, withScript } from '../bed/scripted.ts'
 
 const EVENT = '%OSPF-5-ADJCHG: Process 1, Nbr 192.0.2.7 on Vlan4 from FULL to DOWN, Dead timer expired'
 const LOG = `Jun  9 08:15:44.120: ${EVENT}`
-const LONG = `show interfaces ${'Ethernet1/1,'.repeat(8)}Ethernet2/2 counters`
+const LONG_COMMAND = `show interfaces ${'Ethernet1/1,'.repeat(8)}Ethernet2/2 counters`
 const output = (line: string) => (line.startsWith('show') ? `${line.length} letters` : undefined)
 
 describe('each command gets its own output, if its echo', () => {
@@ -30,14 +30,14 @@ describe('each command gets its own output, if its echo', () => {
     'has its end masked': (line, { write }) => write(`${line.replace(/(?<=^show ).*/, '******')}\n`),
     'ends without a line feed': (line, { write }) => write(`${line}\x1b[24;0H\x1bE\x1b[24;1H`),
   }
-  together(echoes, (echo) => {
+  itConcurrently(echoes, (echo) => {
     const script: Script = {
       prompt: 'core#',
       echo: (line, console) => (line.startsWith('show') ? echo(line, console) : console.write(`${line}\n`)),
       reply: output,
     }
     return withScript(script, { driver: 'cisco-ios' }, async ({ host }) => {
-      for (const line of ['show vlan', LONG, 'show ip arp']) equal(await host(line), output(line))
+      for (const line of ['show vlan', LONG_COMMAND, 'show ip arp']) equal(await host(line), output(line))
     })
   })
 })
@@ -74,7 +74,7 @@ describe('an output is complete and clean despite', () => {
     'a log message between two prompts': [logged(`\n${LOG}\ncore#`)],
     'a log message in the output': [async () => `first\n\n${LOG}\nsecond`, 'second'],
   }
-  together(cases, ([reply, second]) => {
+  itConcurrently(cases, ([reply, second]) => {
     const script: Script = {
       prompt: 'core#',
       reply: (line, console) => (line === 'print' ? reply(console) : output(line)),
@@ -106,7 +106,7 @@ describe('a reply', () => {
   })
 
   it('keeps the log messages in a displayed file', () =>
-    withScript(fixed('core#', { more: `Crash report\n${LOG}` }), {}, async ({ host }) =>
+    withScript(fixedScript('core#', { more: `Crash report\n${LOG}` }), {}, async ({ host }) =>
       equal(await host('more flash:last'), `Crash report\n${LOG}`),
     ))
 
@@ -166,8 +166,8 @@ describe('a prompt with another name is accepted:', () => {
     'a name from the command, without a driver': ['common', '[old]', 'sysname branch', '[branch]', 'exec'],
     'a directory of PowerShell': ['common', 'PS C:\\Users\\ops> ', 'cd ..\\..', 'PS C:\\> ', 'exec'],
   }
-  together(cases, ([driver, before, command, after, mode]) =>
-    withScript(fixed(before, { show: 'up' }, { [command]: after }), { driver }, async ({ host }) => {
+  itConcurrently(cases, ([driver, before, command, after, mode]) =>
+    withScript(fixedScript(before, { show: 'up' }, { [command]: after }), { driver }, async ({ host }) => {
       deepEqual([await host(command), await host('show'), host.mode], ['', 'up', mode])
     }),
   )
@@ -182,7 +182,7 @@ describe('at a login, the password', () => {
     'is not the new password': ['Enter new password:', 'common', null],
     'is not repeated': ['Retype password:', 'common', null],
   }
-  together(questions, ([question, driver, answer]) => {
+  itConcurrently(questions, ([question, driver, answer]) => {
     const place = {
       driver,
       password: secret('word'),
@@ -209,7 +209,7 @@ describe('a login succeeds', () => {
       'n',
     ],
   }
-  together(keys, ([driver, prompt, question, wanted]) =>
+  itConcurrently(keys, ([driver, prompt, question, wanted]) =>
     withScript(
       { prompt, greet: async ({ key }) => equal(await key(question), wanted) },
       { driver },

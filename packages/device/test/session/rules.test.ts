@@ -1,6 +1,6 @@
 import { deepEqual, equal, rejects, throws } from 'node:assert/strict'
 import { type Device, device, type Rule, secret } from '../../src/index.ts'
-import { type Box, type BoxOptions, startBox, type Talk } from '../bed/box.ts'
+import { type Box, type BoxOptions, type CommandContext, startBox } from '../bed/box.ts'
 
 describe('dialogue rules', () => {
   const started: { box: Box; host: Device }[] = []
@@ -75,7 +75,7 @@ describe('dialogue rules', () => {
   it('can wake a silent device, and do so only once', async () => {
     const silent =
       (times: number) =>
-      async ({ ask }: Talk) => {
+      async ({ ask }: CommandContext) => {
         for (let count = 0; count < times; count++) await ask('')
       }
     const wake: Rule = { in: 'login', when: 'silence', send: '' }

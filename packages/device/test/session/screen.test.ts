@@ -22,8 +22,8 @@ const movement = fc.oneof(
   fc.constantFrom('\x1b[7m', '\x1b[?25h', '\x1b]0;title\x07', '\x1b(B', '\x1b='),
   fc.tuple(count, fc.constantFrom('C', 'D', 'G')).map(([times, kind]) => `\x1b[${times}${kind}`),
 )
-const sent = fc.array(fc.oneof(word, movement), { maxLength: 30 }).map((parts) => parts.join(''))
-const trimmed = (all: readonly string[]) => all.map((line) => line.trimEnd())
+const deviceOutput = fc.array(fc.oneof(word, movement), { maxLength: 30 }).map((parts) => parts.join(''))
+const trimLines = (all: readonly string[]) => all.map((line) => line.trimEnd())
 
 describe('the screen', () => {
   it('shows what xterm.js shows', async () => {
@@ -36,8 +36,8 @@ describe('the screen', () => {
         (_, row) => active.getLine(row)?.translateToString() ?? '',
       )
     }
-    const same = async (text: string) => deepEqual(trimmed(renderLines(text)), trimmed(await shown(text)))
-    await fc.assert(fc.asyncProperty(sent, same), { seed: 7, numRuns: 100 })
+    const same = async (text: string) => deepEqual(trimLines(renderLines(text)), trimLines(await shown(text)))
+    await fc.assert(fc.asyncProperty(deviceOutput, same), { seed: 7, numRuns: 100 })
     terminal.dispose()
   })
 
@@ -47,7 +47,7 @@ describe('the screen', () => {
       for (let at = 0; at < text.length; at += size) screen.add(text.slice(at, at + size))
       deepEqual(screen.lines, renderLines(text))
     }
-    fc.assert(fc.property(sent, fc.integer({ min: 1, max: 5 }), same), { seed: 7, numRuns: 500 })
+    fc.assert(fc.property(deviceOutput, fc.integer({ min: 1, max: 5 }), same), { seed: 7, numRuns: 500 })
   })
 
   it('starts a new line if a switch inserts one or writes to another row', () => {

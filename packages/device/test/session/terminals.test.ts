@@ -5,7 +5,7 @@ import { type Box, type BoxOptions, startBox } from '../bed/box.ts'
 const VERSION = 'Version 1\n a\tb  \nnot a prompt>'
 
 /** Unusual terminal behaviours of devices. */
-const habits: readonly [name: string, options: Partial<BoxOptions>][] = [
+const quirks: readonly [name: string, options: Partial<BoxOptions>][] = [
   [
     'a banner with prompts in it',
     { greet: async ({ say }) => say('\r\nsw1#\r\nlogin as sw1> or sw1#\r\n% denied $ \r\n') },
@@ -56,7 +56,7 @@ describe('a session works on a device with', () => {
     return host
   }
 
-  for (const [name, options] of habits)
+  for (const [name, options] of quirks)
     it(name, async () => {
       const host = await start(options)
       equal(await host('version'), VERSION)

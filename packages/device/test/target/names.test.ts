@@ -1,7 +1,7 @@
 import { deepEqual, equal, match, rejects, throws } from 'node:assert/strict'
 import { device, Inventory } from '../../src/index.ts'
-import { fixed, withScript } from '../bed/scripted.ts'
-import { warningsOf } from '../bed/warnings.ts'
+import { fixedScript, withScript } from '../bed/scripted.ts'
+import { captureWarnings } from '../bed/warnings.ts'
 
 describe('an unknown name', () => {
   const url = 'replay:///nonexistent'
@@ -44,9 +44,9 @@ describe('an unknown name', () => {
 
   it('causes one warning otherwise, and the call works', async () => {
     const place = { rack: 'tulip', options: { colour: 'red' } } as never
-    const warnings = await warningsOf(async () => {
+    const warnings = await captureWarnings(async () => {
       for (const _ of [1, 2])
-        await withScript(fixed('r1#', { a: 'b' }), place, async ({ host }) =>
+        await withScript(fixedScript('r1#', { a: 'b' }), place, async ({ host }) =>
           equal(await host('a', { retries: 2 } as never), 'b'),
         )
     })

@@ -3,7 +3,7 @@ import { InvalidUrl, UnsupportedProtocol } from '../../src/target/errors.ts'
 import { parseUrl } from '../../src/target/url.ts'
 
 /** URL, then protocol, user, password, host, port, driver. */
-const valid: readonly [string, ...(string | number | null)[]][] = [
+const validUrls: readonly [string, ...(string | number | null)[]][] = [
   ['telnet://u:p@localhost:21/linux', 'telnet', 'u', 'p', 'localhost', 21, 'linux'],
   ['ssh://user@localhost:21/linux', 'ssh', 'user', null, 'localhost', 21, 'linux'],
   ['ssh://localhost', 'ssh', null, null, 'localhost', null, null],
@@ -19,7 +19,7 @@ const valid: readonly [string, ...(string | number | null)[]][] = [
   ['local:///usr/bin/vtysh', 'local', null, null, '/usr/bin/vtysh', null, null],
 ]
 
-const invalid = [
+const invalidUrls = [
   'linux:hidden',
   'ssh://',
   '',
@@ -41,12 +41,12 @@ const invalid = [
 ]
 
 describe('the URL of a device', () => {
-  for (const [url, protocol, user, password, host, port, driver] of valid)
+  for (const [url, protocol, user, password, host, port, driver] of validUrls)
     it(`may be ${url}`, () => {
       deepEqual(parseUrl(url), { protocol, user, password, host, port, driver })
     })
 
-  for (const url of invalid)
+  for (const url of invalidUrls)
     it(`may not be ${JSON.stringify(url)}`, () => {
       throws(() => parseUrl(url), InvalidUrl)
       try {

@@ -22,7 +22,7 @@ function recordedOutputs(folder: string): string[][] {
 }
 
 /** Has a fake device print each output, and resolves to those whose rows differ from the recorded ones. */
-function problemsOf(folder: string, platform: string): Promise<string[]> {
+function findMismatches(folder: string, platform: string): Promise<string[]> {
   let output = ''
   const sign = findDriver(platform).name === 'vyos' ? '>' : '#'
   const script = { prompt: `device-under-test${sign}`, reply: () => output }
@@ -62,5 +62,5 @@ describe('parsing the recorded outputs of ntc-templates', function () {
 
   it('covers at least one platform', () => ok(platforms.length > 0))
   for (const platform of platforms)
-    it(platform, async () => deepEqual(await problemsOf(join(top, platform), platform), []))
+    it(platform, async () => deepEqual(await findMismatches(join(top, platform), platform), []))
 })

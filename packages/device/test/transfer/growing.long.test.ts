@@ -6,7 +6,7 @@ import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { device, driver } from '../../src/index.ts'
 import { type FileServer, HAS_FILE_SERVER, startFileServer } from '../bed/file-server.ts'
 
-const START = Buffer.from('an old line\n'.repeat(50_000))
+const INITIAL_CONTENT = Buffer.from('an old line\n'.repeat(50_000))
 
 for (const protocol of ['sftp', 'scp'] as const)
   describeWith('sshd', HAS_FILE_SERVER, `a log that is downloaded by ${protocol}`, () => {
@@ -21,7 +21,7 @@ for (const protocol of ['sftp', 'scp'] as const)
     /** `change` is called at the start and at the end of the copy. */
     async function download(name: string, change: (log: string, bytes: number) => void) {
       const [log, local] = [join(server.home, 'log'), join(server.home, 'copy')]
-      writeFileSync(log, START)
+      writeFileSync(log, INITIAL_CONTENT)
       await using host = device({ ...server.place, driver: name })
       const result = await host.download('log', local, {
         protocol,
@@ -33,13 +33,16 @@ for (const protocol of ['sftp', 'scp'] as const)
     for (const name of ['linux', 'whole-files']) {
       it(`contains the initial content if the file grows: ${name}`, async () => {
         const { copy, checksum } = await download(name, (log) => appendFileSync(log, 'a new line\n'))
-        ok(copy.subarray(0, START.length).equals(START))
+        ok(copy.subarray(0, INITIAL_CONTENT.length).equals(INITIAL_CONTENT))
         equal(checksum, name === 'linux' ? `sha256:${createHash('sha256').update(copy).digest('hex')}` : null)
       })
 
       it(`fails if the file is rewritten: ${name}`, () =>
         rejects(
-          download(name, (log, bytes) => bytes === START.length && writeFileSync(log, `new${START}`)),
+          download(
+            name,
+            (log, bytes) => bytes === INITIAL_CONTENT.length && writeFileSync(log, `new${INITIAL_CONTENT}`),
+          ),
           { name: 'TransferFailed', message: /checksum/ },
         ))
     }

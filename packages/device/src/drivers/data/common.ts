@@ -3,11 +3,11 @@ import type { DriverData } from '../types.ts'
 import { refusals } from './failures.ts'
 
 /**
- * The first half of the pattern for "Press any key to continue". The second half, `TO_CONTINUE`, excludes
+ * The first half of the pattern for "Press any key to continue". The second half, `PRESS_KEY_END`, excludes
  * prompts that mention aborting, rebooting or erasing.
  */
-const PRESS = '\\b(press|hit|strike|type)( the)?'
-const TO_CONTINUE =
+const PRESS_KEY_START = '\\b(press|hit|strike|type)( the)?'
+const PRESS_KEY_END =
   '( key| bar)? (to (continue|see|view|show|get)|for)\\b(?!.*\\b(abort|cancel|re(boot|load|start)|eras)).*$'
 /**
  * Matches a pager that lists its keys. "Space" counts only if it is written as a key, unlike in "disk space".
@@ -57,12 +57,12 @@ export const common: DriverData = {
     less: { when: AMBIGUOUS_PAGER, send: { key: ' ' }, wait: PAGER_SILENCE_MS },
     keys: { when: PAGER_WITH_KEYS, send: { key: ' ' }, wait: PAGER_SILENCE_MS },
     enter: {
-      when: new RegExp(`${PRESS} <?(enter|return|cr)>?${TO_CONTINUE}`, 'i'),
+      when: new RegExp(`${PRESS_KEY_START} <?(enter|return|cr)>?${PRESS_KEY_END}`, 'i'),
       send: { key: '\r' },
       wait: PAGER_SILENCE_MS,
     },
     key: {
-      when: new RegExp(`${PRESS} (any key|a key|<?space(bar)?>?)${TO_CONTINUE}`, 'i'),
+      when: new RegExp(`${PRESS_KEY_START} (any key|a key|<?space(bar)?>?)${PRESS_KEY_END}`, 'i'),
       send: { key: ' ' },
       wait: PAGER_SILENCE_MS,
     },

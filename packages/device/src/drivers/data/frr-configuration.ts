@@ -4,7 +4,7 @@ import { misplaced } from './ios-family-grammar.ts'
 import { percentLine } from './replies.ts'
 
 /** Single-valued settings whose `no` form does not accept the value. */
-const singleValued: readonly RegExp[] = [
+const singleValuedSettings: readonly RegExp[] = [
   // Negating the whole line would remove only the option, such as `detail` or `no-summary`
   /^log-adjacency-changes/,
   /^area \S+ (stub|nssa)/,
@@ -42,7 +42,7 @@ const grammar: Grammar = {
   // These determine whether a neighbour is shown as active or inactive
   basic: [/^(no )?bgp default (ipv4|ipv6|l2vpn)-/],
   single: [
-    ...singleValued,
+    ...singleValuedSettings,
     /^(hostname|domainname|(enable )?password) /,
     /^neighbor \S+ (interface )?remote-as /,
     /^neighbor \S+ (route-map|prefix-list|filter-list|distribute-list) (?=\S+ in$)/,
@@ -52,7 +52,7 @@ const grammar: Grammar = {
     /^segment-routing global-block /,
     /^(exec-timeout|detect-multiplier|(echo |echo-)?((receive|transmit)-)?interval) /,
   ],
-  short: singleValued,
+  short: singleValuedSettings,
   owners: [/^(neighbor \S+) (?:.*peer-group (\S+)|peer-group|interface|remote-as)/],
   definitions: [
     /^((?:ip |ipv6 )?(?:access-list|prefix-list) \S+)/,

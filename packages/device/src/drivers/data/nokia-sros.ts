@@ -1,8 +1,8 @@
 import type { DriverData } from '../types.ts'
 
 const refusals = [/^(Error|MINOR|MAJOR|CRITICAL): /]
-const saving = /^Writing (configuration|file) to /
-const volatile = [/^# (Generated|Finished|Last modified|Commit ID| {2}Committed) /]
+const saveMessage = /^Writing (configuration|file) to /
+const volatileLines = [/^# (Generated|Finished|Last modified|Commit ID| {2}Committed) /]
 
 /** Nokia routers with the classic CLI. If the login ends in the MD-CLI, that driver takes over. */
 export const nokiaSros: DriverData = {
@@ -17,7 +17,7 @@ export const nokiaSros: DriverData = {
   // Each of the two CLIs accepts one of these commands and refuses the other
   setUp: ['environment no more', 'environment more false'],
   refusals,
-  remarks: [saving],
+  remarks: [saveMessage],
   checks: [
     { command: /^\/?admin save\b/, success: /Completed|\bOK\b/, failure: /^(Error|MINOR|MAJOR|CRITICAL): / },
   ],
@@ -29,7 +29,7 @@ export const nokiaSros: DriverData = {
     refusals,
     diff: false,
   },
-  backup: { mode: 'exec', commands: ['admin display-config'], end: /^exit all$/, volatile },
+  backup: { mode: 'exec', commands: ['admin display-config'], end: /^exit all$/, volatile: volatileLines },
   detect: { command: 'show version', output: /^TiMOS-/m },
 }
 
@@ -52,7 +52,7 @@ export const nokiaSrosMd: DriverData = {
   },
   refusals,
   remarks: [
-    saving,
+    saveMessage,
     /^INFO: CLI #\d+: (Entering|Exiting|Uncommitted changes are (discarded|kept) on|Commit confirmed)/,
     /^(Saving configuration\W* OK|Completed\.)$/,
   ],
@@ -70,5 +70,5 @@ export const nokiaSrosMd: DriverData = {
     refusals,
     diff: false,
   },
-  backup: { commands: ['admin show configuration'], end: /^ *\}$/, volatile },
+  backup: { commands: ['admin show configuration'], end: /^ *\}$/, volatile: volatileLines },
 }

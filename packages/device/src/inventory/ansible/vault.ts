@@ -5,7 +5,9 @@ import { expandHome } from '../file-text.ts'
 import { messageOf } from '../source.ts'
 import { LOCKED_VAULT_VALUE, Unevaluated } from '../values.ts'
 
-const UNDECRYPTABLE = new Unevaluated('is encrypted by ansible-vault with another password, or is damaged')
+const UNDECRYPTABLE_VALUE = new Unevaluated(
+  'is encrypted by ansible-vault with another password, or is damaged',
+)
 
 /** Decrypts the formats 1.1 and 1.2 of ansible-vault: PBKDF2, AES-256 in counter mode, and an HMAC. */
 export class Vault {
@@ -57,10 +59,10 @@ export class Vault {
 function decryptPayload(text: string, password: string): string | Unevaluated {
   const body = Buffer.from(text.slice(text.indexOf('\n')).replace(/\s/g, ''), 'hex').toString('latin1')
   const [salt, mac, data] = body.split('\n').map((each) => Buffer.from(each, 'hex'))
-  if (!salt || mac?.length !== 32 || !data) return UNDECRYPTABLE
+  if (!salt || mac?.length !== 32 || !data) return UNDECRYPTABLE_VALUE
   const keys = pbkdf2Sync(password, salt, 10_000, 80, 'sha256')
   if (!timingSafeEqual(mac, createHmac('sha256', keys.subarray(32, 64)).update(data).digest()))
-    return UNDECRYPTABLE
+    return UNDECRYPTABLE_VALUE
   const padded = createDecipheriv('aes-256-ctr', keys.subarray(0, 32), keys.subarray(64)).update(data)
   return padded.subarray(0, padded.length - (padded.at(-1) ?? 0)).toString()
 }

@@ -9,7 +9,7 @@ export const DYNAMIC_INVENTORY_MESSAGE =
 
 /** Returns whether a file defines Ansible groups or configures an Ansible plugin. */
 export function isAnsible(yaml: Yaml): boolean {
-  const content = asRecord(yaml.content({ twice: () => {} }))
+  const content = asRecord(yaml.content({ onDuplicateKey: () => {} }))
   const isGroup = (value: unknown) =>
     isRecord(value) &&
     (typeof value.hosts === 'string' || ['hosts', 'children'].some((key) => typeof value[key] === 'object'))
@@ -18,9 +18,9 @@ export function isAnsible(yaml: Yaml): boolean {
 
 /** Returns a file's content as Ansible reads it, which is as YAML 1.1. */
 export function readAnsibleContent(yaml: Yaml, warn: Warn): Values {
-  const twice = (key: string, line: number) =>
+  const onDuplicateKey = (key: string, line: number) =>
     warn({ file: yaml.file, line }, `${JSON.stringify(key)} appears twice; the last value is used`)
-  const content = yaml.content({ plain, twice }) ?? {}
+  const content = yaml.content({ convertPlainScalar, onDuplicateKey }) ?? {}
   if (!isRecord(content)) throw inventoryError(yaml, 1, 'the file does not contain an object')
   return content
 }
@@ -29,7 +29,7 @@ export function readAnsibleContent(yaml: Yaml, warn: Warn): Values {
  * Converts an unquoted scalar. Dates and base-60 numbers stay strings, so that the community 65000:10 does
  * not become 3900010.
  */
-function plain(text: string, standard: unknown, key: string): unknown {
+function convertPlainScalar(text: string, standard: unknown, key: string): unknown {
   if (/^ansible_/.test(key) && fieldOf(key) !== null) return text
   if (/^(yes|Yes|YES|true|True|TRUE|on|On|ON)$/.test(text)) return true
   if (/^(no|No|NO|false|False|FALSE|off|Off|OFF)$/.test(text)) return false

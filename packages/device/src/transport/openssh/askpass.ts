@@ -7,12 +7,12 @@ import { getReaper, type Reaper } from '../reaper.ts'
 /**
  * Answers a question from ssh. If it rejects, no answer is sent, and the caller must kill that ssh process.
  */
-export type Answer = (question: string) => Promise<string>
+export type Answerer = (question: string) => Promise<string>
 
 /** The answer function of each ssh process, by its file name prefix in the private folder. */
-const answerers = new Map<string, Answer>()
+const answerers = new Map<string, Answerer>()
 let nextId = 0
-let listening: Socket | undefined
+let questionPipe: Socket | undefined
 
 /** The environment through which an ssh process can ask questions, until `stop` is called. */
 export interface AskpassRegistration {
@@ -21,7 +21,7 @@ export interface AskpassRegistration {
 }
 
 /** Starts answering the questions of one ssh process. */
-export async function answerQuestions(answer: Answer): Promise<AskpassRegistration> {
+export async function answerQuestions(answer: Answerer): Promise<AskpassRegistration> {
   const reaper = await getReaper()
   const name = `${nextId++}`
   answerers.set(name, answer)
@@ -39,23 +39,23 @@ export async function answerQuestions(answer: Answer): Promise<AskpassRegistrati
 }
 
 function listen({ folder }: Reaper): void {
-  if (listening !== undefined) return
+  if (questionPipe !== undefined) return
   // Opening the pipe for writing too prevents an EOF after each question
   const fd = openSync(join(folder, 'questions'), constants.O_RDWR | constants.O_NONBLOCK)
-  listening = new Socket({ fd, readable: true, writable: false })
-  listening.unref()
+  questionPipe = new Socket({ fd, readable: true, writable: false })
+  questionPipe.unref()
   let rest = ''
-  listening.setEncoding('utf8').on('data', (text: string) => {
+  questionPipe.setEncoding('utf8').on('data', (text: string) => {
     const names = (rest + text).split('\n')
     rest = names.pop() ?? ''
     for (const name of names) void reply(join(folder, name), answerers.get(name.split('.')[0] ?? ''))
   })
 }
 
-async function reply(file: string, answer: Answer | undefined): Promise<void> {
+async function reply(file: string, answer: Answerer | undefined): Promise<void> {
   try {
     const question = await readFile(`${file}.question`, 'utf8')
-    send(`${file}.answer`, (await answer?.(question)) ?? '')
+    writeAnswer(`${file}.answer`, (await answer?.(question)) ?? '')
   } catch {
     // ssh has exited or will get no answer, so remove the question's files
     for (const kind of ['question', 'answer']) rm(`${file}.${kind}`, { force: true }).catch(() => {})
@@ -66,7 +66,7 @@ async function reply(file: string, answer: Answer | undefined): Promise<void> {
  * Writes an answer. Opening the pipe for both reading and writing never blocks, and keeps the data until the
  * script reads it.
  */
-function send(pipe: string, text: string): void {
+function writeAnswer(pipe: string, text: string): void {
   const fd = openSync(pipe, constants.O_RDWR | constants.O_NONBLOCK)
   writeSync(fd, `${text}\n`)
   const cleanupTimer = setInterval(() => {

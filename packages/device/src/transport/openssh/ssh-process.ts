@@ -59,11 +59,11 @@ export class SshProcess implements Channel {
   #command = ''
   #child: Child | null = null
   #failure: DeviceError | null = null
-  #passage: JumpConnection | null = null
+  #jumpConnection: JumpConnection | null = null
   #stop = () => {}
-  #cleaned: Promise<void> | null = null
+  #cleanup: Promise<void> | null = null
   #ended: Promise<void> = Promise.resolve()
-  #progress: () => void = () => {}
+  #restartTimeout: () => void = () => {}
 
   constructor(options: SshProcessOptions) {
     this.#options = options
@@ -91,7 +91,7 @@ export class SshProcess implements Channel {
     const { jump, about } = this.#options
     const cancelled = () => new Cancelled('The signal was aborted before the login', about)
     // Connect the jump host before taking a login slot, because it needs a slot itself and could deadlock
-    this.#passage = (await jump?.enter(signal)) ?? null
+    this.#jumpConnection = (await jump?.enter(signal)) ?? null
     try {
       await loginSlots.run(() => this.#start(listener, signal), signal, cancelled)
     } catch (error) {
@@ -104,7 +104,10 @@ export class SshProcess implements Channel {
     const { secrets, about, prepare } = this.#options
     const { folder, keep } = await getReaper()
     this.#files = `${folder}/ssh-${nextId++}`
-    const { args, environment, input, stop } = await prepare(`${this.#files}.config`, this.#passage?.config)
+    const { args, environment, input, stop } = await prepare(
+      `${this.#files}.config`,
+      this.#jumpConnection?.config,
+    )
     if (stop !== undefined) this.#stop = stop
     if (signal.aborted) throw new Cancelled('The signal was aborted', about)
     const errors = openSync(`${this.#files}.errors`, 'wx', 0o600)
@@ -132,7 +135,7 @@ export class SshProcess implements Channel {
         () => this.fail(silenceError(this.log, connectTimeout, about)),
         connectTimeout,
       )
-      this.#progress = () => silence.refresh()
+      this.#restartTimeout = () => silence.refresh()
       const settle = () => {
         clearTimeout(silence)
         signal.removeEventListener('abort', cancel)
@@ -163,22 +166,22 @@ export class SshProcess implements Channel {
 
   /** Lets the jump host refine an error, since it may know the cause. */
   async #refineError(failure: DeviceError): Promise<DeviceError> {
-    return (await this.#passage?.explain(failure, `${this.#command}\n${this.log}`)) ?? failure
+    return (await this.#jumpConnection?.explain(failure, `${this.#command}\n${this.log}`)) ?? failure
   }
 
   #cleanUp(): Promise<void> {
-    this.#cleaned ??= (async () => {
+    this.#cleanup ??= (async () => {
       this.#stop()
       for (const kind of ['config', 'log', 'errors'])
         rm(`${this.#files}.${kind}`, { force: true }).catch(() => {})
-      await this.#passage?.leave()
+      await this.#jumpConnection?.leave()
     })()
-    return this.#cleaned
+    return this.#cleanup
   }
 
   /** Restarts the login timeout, because ssh has asked a question. */
   progress(): void {
-    this.#progress()
+    this.#restartTimeout()
   }
 
   /** Kills the process, and reports `failure` as the cause. */

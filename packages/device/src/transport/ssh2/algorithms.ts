@@ -21,21 +21,25 @@ const DEFAULT_KEY_ALGORITHMS = [
 ]
 
 /** How ssh's configuration changes a list of algorithms: it either extends the defaults or replaces them. */
-export interface Choice {
+export interface AlgorithmChoice {
   readonly added: readonly string[]
   /** The replacement list, or null if the defaults are kept. */
   readonly only: readonly string[] | null
 }
 
 /** The algorithms to offer to a host, by kind. */
-export type Choices = Readonly<Record<Kind, Choice>>
+export type AlgorithmChoices = Readonly<Record<Kind, AlgorithmChoice>>
 
 /**
  * Derives the changes by comparing `ssh -G` with ssh's defaults, because the ssh2 package has different
  * defaults.
  */
-export function chooseAlgorithms(values: SshValues, defaults: SshValues, isLegacy: boolean): Choices {
-  const choice = (kind: Kind): Choice => {
+export function chooseAlgorithms(
+  values: SshValues,
+  defaults: SshValues,
+  isLegacy: boolean,
+): AlgorithmChoices {
+  const choice = (kind: Kind): AlgorithmChoice => {
     const [own = [], usual = []] = [values, defaults].map((each) =>
       each.get(OPTION_BY_KIND[kind])?.[0]?.split(','),
     )
@@ -47,14 +51,14 @@ export function chooseAlgorithms(values: SshValues, defaults: SshValues, isLegac
 }
 
 /** Returns the host key algorithms to request. */
-export function listKeyAlgorithms({ added, only }: Choice): string[] {
+export function listKeyAlgorithms({ added, only }: AlgorithmChoice): string[] {
   return [...new Set(only ?? [...DEFAULT_KEY_ALGORITHMS, ...added])].filter(
     (each) => DEFAULT_KEY_ALGORITHMS.includes(each) || each === 'ssh-dss',
   )
 }
 
 /** Converts a choice to ssh2's format. It uses patterns, because ssh2 rejects unsupported names. */
-export function toSsh2List({ added, only }: Choice): Record<string, RegExp[]> {
+export function toSsh2List({ added, only }: AlgorithmChoice): Record<string, RegExp[]> {
   const patterns = (only ?? added).map((name) => new RegExp(`^${name.replaceAll('.', '\\.')}$`))
   return only === null ? { append: patterns } : { remove: [/./], append: patterns }
 }

@@ -5,10 +5,10 @@ import { type Circumstances, DeviceError, HostKeyRefused, NegotiationFailed } fr
 import { listKeyAlgorithms, RSA_ALGORITHMS } from './algorithms.ts'
 import {
   checkHostKey,
+  formatKnownHostName,
   formatKnownHostsLine,
   type KnownHost,
-  knownName,
-  knownTypes,
+  listKnownKeyTypes,
   parseKnownHosts,
 } from './known-hosts.ts'
 import type { Settings } from './settings.ts'
@@ -19,8 +19,8 @@ export class HostKeyCheck {
   readonly #name: readonly [host: string, port: number]
   readonly #fingerprint: string | null
   readonly #about: Circumstances
-  #known: KnownHost[] = []
-  #accepted: Buffer | null = null
+  #knownHosts: KnownHost[] = []
+  #acceptedKey: Buffer | null = null
 
   /** @param hostKey `new`, `known` or a fingerprint */
   constructor(settings: Settings, hostKey: string, about: Circumstances) {
@@ -43,10 +43,10 @@ export class HostKeyCheck {
         this.#about,
       )
     if (this.#fingerprint !== null) return kinds
-    this.#known = parseKnownHosts(
+    this.#knownHosts = parseKnownHosts(
       (await Promise.all([...knownHosts, ...globalKnownHosts].map(readKnownHosts))).join('\n'),
     )
-    const known = knownTypes(this.#known, ...this.#name).flatMap((each) =>
+    const known = listKnownKeyTypes(this.#knownHosts, ...this.#name).flatMap((each) =>
       each === 'ssh-rsa' ? RSA_ALGORITHMS : [each],
     )
     return [...new Set([...kinds.filter((each) => known.includes(each)), ...kinds])]
@@ -55,9 +55,9 @@ export class HostKeyCheck {
   /** @throws HostKeyRefused */
   async check(key: Buffer): Promise<void> {
     // The key is presented again whenever a long session rekeys
-    if (this.#accepted?.equals(key)) return
+    if (this.#acceptedKey?.equals(key)) return
     await this.#check(key)
-    this.#accepted = key
+    this.#acceptedKey = key
   }
 
   async #check(key: Buffer): Promise<void> {
@@ -67,7 +67,7 @@ export class HostKeyCheck {
       if (shown === this.#fingerprint) return
       throw this.#refusalError(`The host key of ${hop} is ${shown}, not ${this.#fingerprint}`)
     }
-    const verdict = checkHostKey(this.#known, ...this.#name, key)
+    const verdict = checkHostKey(this.#knownHosts, ...this.#name, key)
     if (verdict === 'changed')
       throw this.#refusalError(
         `The host key of ${hop} has changed to ${shown}. This may be a man-in-the-middle attack. If the host was reinstalled, remove its old key from known_hosts with ssh-keygen -R.`,
@@ -91,7 +91,7 @@ export class HostKeyCheck {
     const [file] = knownHosts
     if (file === undefined) return
     const text = await readKnownHosts(file)
-    const line = formatKnownHostsLine(knownName(...this.#name), key, isHashed)
+    const line = formatKnownHostsLine(formatKnownHostName(...this.#name), key, isHashed)
     await mkdir(dirname(file), { recursive: true, mode: 0o700 })
     await appendFile(file, text === '' || text.endsWith('\n') ? line : `\n${line}`, { mode: 0o600 })
   }

@@ -33,16 +33,16 @@ export function keyTypeOf(key: Buffer): string {
 }
 
 /** Returns a host's name in known_hosts, which includes the port unless that is 22. */
-export function knownName(host: string, port: number): string {
+export function formatKnownHostName(host: string, port: number): string {
   const name = host.toLowerCase()
   return port === 22 ? name : `[${name}]:${port}`
 }
 
 /** Checks a key in the same way as OpenSSH. A key that is known without a port is also accepted with one. */
 export function checkHostKey(known: readonly KnownHost[], host: string, port: number, key: Buffer): Verdict {
-  const verdict = checkKeyForName(known, knownName(host, port), key)
+  const verdict = checkKeyForName(known, formatKnownHostName(host, port), key)
   if (verdict !== 'new' || port === 22) return verdict
-  const withoutPort = checkKeyForName(known, knownName(host, 22), key)
+  const withoutPort = checkKeyForName(known, formatKnownHostName(host, 22), key)
   return withoutPort === 'changed' ? 'new' : withoutPort
 }
 
@@ -58,8 +58,8 @@ function checkKeyForName(known: readonly KnownHost[], name: string, key: Buffer)
 }
 
 /** Returns the key types that are known for a host. */
-export function knownTypes(known: readonly KnownHost[], host: string, port: number): string[] {
-  const names = [knownName(host, port), knownName(host, 22)]
+export function listKnownKeyTypes(known: readonly KnownHost[], host: string, port: number): string[] {
+  const names = [formatKnownHostName(host, port), formatKnownHostName(host, 22)]
   const own = known.filter(
     (each) => each.marker === null && names.some((name) => matchesNames(each.names, name)),
   )

@@ -4,7 +4,7 @@ import { DeviceError } from '../../target/errors.ts'
 import { sshDefaults } from '../ssh-client.ts'
 import { buildSshConfig, type SshOptions } from '../ssh-config.ts'
 import { type ResolvedConfig, resolveConfig, type SshHost } from '../ssh-resolve.ts'
-import { type Choices, chooseAlgorithms } from './algorithms.ts'
+import { type AlgorithmChoices, chooseAlgorithms } from './algorithms.ts'
 import { expandHome, expandTokens, resolveFileList } from './paths.ts'
 
 export interface SettingsTarget extends SshOptions, SshHost {}
@@ -27,7 +27,7 @@ export interface Settings {
   isHashed: boolean
   /** The allowed authentication methods, in order. */
   methods: readonly string[]
-  algorithms: Choices
+  algorithms: AlgorithmChoices
 }
 
 /** Unsupported options that cannot be ignored, because they affect the route or which hosts are trusted. */

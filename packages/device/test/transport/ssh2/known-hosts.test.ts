@@ -5,8 +5,8 @@ import { join } from 'node:path'
 import { describeWith } from '../../../../../test/helpers/describe-with.ts'
 import {
   checkHostKey,
+  formatKnownHostName,
   formatKnownHostsLine,
-  knownName,
   parseKnownHosts,
   type Verdict,
 } from '../../../src/transport/ssh2/known-hosts.ts'
@@ -52,7 +52,7 @@ describeWith('sshd', HAS_SSHD, 'the lines of known_hosts', () => {
       execFileSync('ssh-keygen', ['-q', '-t', type, '-N', '', '-f', join(path, type)])
       return keyOf(join(path, type))
     }
-    const name = knownName('127.0.0.1', server.port)
+    const name = formatKnownHostName('127.0.0.1', server.port)
     const right = server.hostKey
     const [hashed = ''] = formatKnownHostsLine(
       name,

@@ -2,12 +2,12 @@ import { type Context, Moved, type NameRecord } from '@czmq/remote'
 import type { Inventory } from '../inventory/inventory.ts'
 import { chooseAgent, hashInventory } from './choice.ts'
 import { Claims, DEVICE_PREFIX } from './claims.ts'
+import { CoalescedTask } from './coalesced-task.ts'
 import { type FactsOptions, FactsReader } from './facts.ts'
 import { HolderTracker } from './holders.ts'
 import { ManagedDevice } from './managed-device.ts'
 import { DEVICE_INTERFACE } from './messages.ts'
 import { RecordMirror } from './records.ts'
-import { CoalescedTask } from './repeated.ts'
 
 export interface ClaimedDevicesOptions extends FactsOptions {
   readonly context: Context

@@ -1,7 +1,7 @@
 import type { Device } from '../device/device.ts'
 import type { Inventory } from '../inventory/inventory.ts'
+import { CoalescedTask } from './coalesced-task.ts'
 import type { ManagedDevice, PublishedFacts } from './managed-device.ts'
-import { CoalescedTask } from './repeated.ts'
 
 export interface FactsOptions {
   readonly devices: Inventory

@@ -8,9 +8,9 @@ import {
   DeviceError,
 } from '../target/errors.ts'
 import { originOf, type Secret } from '../target/secret.ts'
+import type { Jump, JumpConnection } from './jump.ts'
 import type { SshProcess } from './openssh/ssh-process.ts'
 import { createOpenSsh, type OpenSshTarget } from './openssh/transport.ts'
-import type { Jump, JumpConnection } from './passage.ts'
 import { getReaper } from './reaper.ts'
 import { buildSharedConfig } from './ssh-config.ts'
 import { errorFromLog } from './ssh-failures.ts'

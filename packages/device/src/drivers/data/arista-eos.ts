@@ -1,7 +1,7 @@
 import type { DriverData } from '../types.ts'
 import { aristaEosGrammar } from './arista-eos-grammar.ts'
 import { ciscoLikeRefusals, fileCommands, SAVE_COMMAND } from './failures.ts'
-import { iosModes } from './ladder.ts'
+import { iosModes } from './ios-modes.ts'
 import { ciscoLikeRemarks } from './replies.ts'
 
 /** Arista switches. */

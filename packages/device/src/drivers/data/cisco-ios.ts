@@ -1,7 +1,7 @@
 import type { DriverData } from '../types.ts'
 import { ciscoIosConfiguration, ciscoIosRemarks } from './cisco-ios-configuration.ts'
 import { ciscoLikeRefusals, fileCommands, SAVE_COMMAND } from './failures.ts'
-import { iosModes } from './ladder.ts'
+import { iosModes } from './ios-modes.ts'
 
 /** Routers and switches with Cisco IOS or IOS XE. */
 export const ciscoIos: DriverData = {

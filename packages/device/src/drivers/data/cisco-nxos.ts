@@ -1,7 +1,7 @@
 import type { DriverData } from '../types.ts'
 import { ciscoNxosGrammar } from './cisco-nxos-grammar.ts'
 import { ciscoLikeRefusals, fileCommands, SAVE_COMMAND } from './failures.ts'
-import { iosModes } from './ladder.ts'
+import { iosModes } from './ios-modes.ts'
 import { ciscoLikeRemarks, plainRefusal } from './replies.ts'
 
 /** Switches with Cisco NX-OS. */

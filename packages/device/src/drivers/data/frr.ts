@@ -1,7 +1,7 @@
 import type { DriverData } from '../types.ts'
 import { SAVE_COMMAND } from './failures.ts'
 import { frrConfiguration, frrRemarks } from './frr-configuration.ts'
-import { iosModes } from './ladder.ts'
+import { iosModes } from './ios-modes.ts'
 
 /** FRRouting, by telnet to one of its daemons or in `vtysh`. */
 export const frr: DriverData = {

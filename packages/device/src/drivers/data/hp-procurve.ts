@@ -1,6 +1,6 @@
 import type { DriverData } from '../types.ts'
 import { fileCommands, SAVE_COMMAND } from './failures.ts'
-import { iosModes } from './ladder.ts'
+import { iosModes } from './ios-modes.ts'
 
 /** HP and Aruba switches with ProVision or ArubaOS-Switch. */
 export const hpProcurve: DriverData = {

@@ -1,6 +1,6 @@
 import type { DriverData } from '../types.ts'
 import { fileCommands } from './failures.ts'
-import { iosModes } from './ladder.ts'
+import { iosModes } from './ios-modes.ts'
 import { plainRefusal, warning } from './replies.ts'
 
 /** Ruckus and Brocade ICX switches. */

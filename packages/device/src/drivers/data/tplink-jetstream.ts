@@ -1,6 +1,6 @@
 import type { DriverData } from '../types.ts'
 import { fileCommands } from './failures.ts'
-import { iosModes } from './ladder.ts'
+import { iosModes } from './ios-modes.ts'
 
 /** TP-Link switches and OLTs. */
 export const tplinkJetstream: DriverData = {

@@ -1,6 +1,6 @@
 import type { DriverData } from '../types.ts'
 import { ciscoLikeRefusals, fileCommands } from './failures.ts'
-import { iosModes } from './ladder.ts'
+import { iosModes } from './ios-modes.ts'
 import { ciscoLikeRemarks } from './replies.ts'
 
 /** V-SOL OLTs. Most of their commands work only in the mode `config`. */

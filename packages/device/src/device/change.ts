@@ -87,7 +87,7 @@ export class Change {
     if (connection.trial.isRunning)
       connection.warn(
         'CZMQ_DEVICE_UNCONFIRMED',
-        'A trial commit was saved, so it would return at the next start even after its rollback. Call confirm(), or save again after the rollback',
+        'A trial commit was saved, so a restart would restore it even after its rollback. Call confirm(), or save again after the rollback',
       )
   }
 

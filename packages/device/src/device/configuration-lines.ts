@@ -45,7 +45,7 @@ function checkLine(line: unknown, index: number): string {
     : text.includes('?') && 'a "?"'
   if (found)
     throw new InvalidTemplate(
-      `Line ${index + 1} has ${found}, which the device would not take as text. Nothing was sent`,
+      `Line ${index + 1} has ${found}, which the device would not take literally. Nothing was sent`,
     )
   if (text.includes(HIDDEN_SECRET))
     throw new InvalidTemplate(`Line ${index + 1} has ${HIDDEN_SECRET} in place of a secret. Nothing was sent`)

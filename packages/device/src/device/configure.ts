@@ -98,6 +98,6 @@ function checkOptions(name: string, configuration: Configuration, options: Confi
     )
   if (confirm !== undefined && options.save && configuration.save !== undefined)
     throw new TypeError(
-      'A configuration that is saved before it is confirmed would return at the next start. Save it with confirm({ save: true })',
+      'A trial commit cannot be saved before it is confirmed, because a restart would restore it. Save it with confirm({ save: true })',
     )
 }

@@ -23,7 +23,7 @@ export function readDeviceList(yaml: Yaml, content: unknown, warn: Warn): Row[] 
       throw inventoryError(
         at,
         at.line,
-        `${JSON.stringify(name)} has devices below it, so it must be the only key at the top`,
+        `${JSON.stringify(name)} has devices below it, so it must be the only top-level key`,
       )
     if (fields !== null && !isRecord(fields))
       throw inventoryError(

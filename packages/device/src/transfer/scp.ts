@@ -110,7 +110,7 @@ async function readFinalAck(wire: BufferedChannel, what: string, allowance: numb
     text += next.toString('latin1')
   }
   throw new TransferFailed(
-    `${what}: the device does not confirm it, but says ${quoteDeviceText(text.slice(-300))}`,
+    `${what}: the device sent no acknowledgement, only ${quoteDeviceText(text.slice(-300))}`,
   )
 }
 

@@ -32,7 +32,7 @@ export class LocalTransport implements Transport {
     const { command, secrets, about } = this.#target
     await checkScript(about)
     const { keep } = await getReaper()
-    if (signal.aborted) throw new Cancelled('The signal was aborted before the start', about)
+    if (signal.aborted) throw new Cancelled('The signal was aborted before the program started', about)
     const shell = process.env.SHELL || userInfo().shell || '/bin/sh'
     const words = (command.length === 0 ? [shell] : command).map(quoteForShell)
     // The new terminal has no size and no echo. This line must work in any shell

@@ -44,7 +44,7 @@ async function answerJumpHost(question: string, keyring: Keyring, hostKey: strin
   if (owner === undefined || !keyring.has(owner)) {
     const advice = owner === undefined ? '' : `Set secrets[${JSON.stringify(owner)}], or `
     throw new SecretMissing(
-      `A jump host that ssh's configuration names asks ${JSON.stringify(question)}. ${advice}write the jump host before the device: device(['ssh://user:password@host', …])`,
+      `A jump host from ssh's configuration asks ${JSON.stringify(question)}. ${advice}write the jump host before the device: device(['ssh://user:password@host', …])`,
       { hop: owner ?? null },
     )
   }

@@ -158,7 +158,9 @@ for (const protocol of ['sftp', 'scp'] as const)
           }
           equal((await upload('\\0')).bytes, IMAGE.length)
           await rejects(upload('\\1No space\\n'), { message: /on the device: "No space"/ })
-          await rejects(upload('Signature not valid'), { message: /does not confirm.*Signature not valid/ })
+          await rejects(upload('Signature not valid'), {
+            message: /sent no acknowledgement.*Signature not valid/,
+          })
         })
 
       if (protocol === 'scp')

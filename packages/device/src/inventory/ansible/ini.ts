@@ -41,10 +41,7 @@ export function readIni({ file, text }: Source, groups: Groups, warn: Warn): voi
 function parseGroupVariable(content: string, at: Position, warn: Warn): [name: string, value: unknown] {
   const [name, value] = parseVariable(content, at, 'a variable must be written as name=value')
   if (typeof value === 'string' && /\s[#;]/.test(value) && content.endsWith(value))
-    warn(
-      at,
-      `as in Ansible, what looks like a comment is part of the value of ${name}. Put the value in quotes`,
-    )
+    warn(at, `as in Ansible, the trailing comment is part of the value of ${name}. Put the value in quotes`)
   return [name, value]
 }
 
@@ -54,7 +51,7 @@ function addHost(groups: Groups, group: Group, content: string, at: Position): v
   const [pattern = '', ...others] = words
   if (pattern.includes('='))
     throw inventoryError(at, at.line, 'a variable must follow a host, or be in a section [group:vars]')
-  const advice = 'what follows the name of a host must be written as name=value, with quotes around spaces'
+  const advice = 'variables after a host name must be written as name=value, with quotes around spaces'
   groups.add(group, pattern, {
     values: Object.fromEntries(others.map((each) => parseVariable(each, at, advice))),
     at,

@@ -69,7 +69,9 @@ export async function readAnsibleRows(
     const row = toRow(name, Object.fromEntries([...written.keys()].map((key) => [key, variables.get(key)])))
     work += variables.visitedCount + all.length
     if (work > MAX_VARIABLES)
-      throw new InvalidInventory(`${path} is too large: its hosts may have ${MAX_VARIABLES} variables in all`)
+      throw new InvalidInventory(
+        `${path} is too large: its hosts may have at most ${MAX_VARIABLES} variables in total`,
+      )
     const unread = layers.find((each) => each instanceof InvalidInventory)
     const shown = all.map((each) => each.name).filter((each) => each !== 'all' && each !== 'ungrouped')
     const connection = written.get('ansible_connection')
